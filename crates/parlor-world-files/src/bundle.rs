@@ -85,21 +85,21 @@ impl WorldBundle {
 
     fn write_as(&self, method: CompressionMethod, to: impl Write + Seek) -> anyhow::Result<()> {
         let mut zip = ZipWriter::new(to);
-        let mut put = |name: &str, bytes: &[u8]| -> anyhow::Result<()> {
+        let mut add_file = |name: &str, bytes: &[u8]| -> anyhow::Result<()> {
             let options = SimpleFileOptions::default().compression_method(method);
             zip.start_file(name, options)?;
             zip.write_all(bytes)?;
             Ok(())
         };
 
-        put(WORLD, self.text.as_bytes())?;
+        add_file(WORLD, self.text.as_bytes())?;
         for (path, bytes) in &self.files {
-            put(&format!("{FILES}{path}"), bytes)?;
+            add_file(&format!("{FILES}{path}"), bytes)?;
         }
         for (slug, kept) in &self.catalogue {
-            put(&format!("{CATALOGUE}{slug}{CARD}"), &kept.card)?;
+            add_file(&format!("{CATALOGUE}{slug}{CARD}"), &kept.card)?;
             if let Some(picture) = &kept.picture {
-                put(&format!("{CATALOGUE}{slug}{PICTURE}"), picture)?;
+                add_file(&format!("{CATALOGUE}{slug}{PICTURE}"), picture)?;
             }
         }
         zip.finish()?;
@@ -239,7 +239,6 @@ impl BundleEntry {
 /// Whether a path stays below its base directory on every system, and avoids files that programs read automatically,
 /// such as `.env` and `.git`.
 pub fn is_plain(path: &str) -> bool {
-    let plain = |part: Component<'_>| matches!(part, Component::Normal(_));
     !path.is_empty()
         && path.len() <= 1_000
         && !path.contains(|c: char| c == '\\' || c == ':' || c.is_control())
@@ -247,7 +246,9 @@ pub fn is_plain(path: &str) -> bool {
         && !path
             .split('/')
             .any(|part| part.starts_with('.') || part.eq_ignore_ascii_case(SETTINGS))
-        && Path::new(path).components().all(plain)
+        && Path::new(path)
+            .components()
+            .all(|part| matches!(part, Component::Normal(_)))
 }
 
 #[cfg(test)]

@@ -12,17 +12,20 @@ pub fn text(file: &str) -> Option<&'static str> {
 
 /// The name of the world whose title or name this is, whatever its case and its separators: "low-water".
 pub(crate) fn with_title(typed: &str) -> Option<&'static str> {
-    let plain = |text: &str| text.to_lowercase().replace([' ', '-', '_'], "");
+    let typed = normalized(typed);
     BUNDLED.files().find_map(|file| {
         let name = file.path().to_str()?.strip_suffix(".toml")?;
         // The first title in a bundled file is the world's.
-        let mut lines = file.contents_utf8()?.lines();
-        let title = lines.find_map(|line| line.strip_prefix("title = \"")?.split('"').next())?;
-        [name, title]
-            .map(plain)
-            .contains(&plain(typed))
-            .then_some(name)
+        let title = file
+            .contents_utf8()?
+            .lines()
+            .find_map(|line| line.strip_prefix("title = \"")?.split('"').next())?;
+        (normalized(name) == typed || normalized(title) == typed).then_some(name)
     })
+}
+
+fn normalized(title: &str) -> String {
+    title.to_lowercase().replace([' ', '-', '_'], "")
 }
 
 #[cfg(test)]

@@ -79,10 +79,9 @@ pub(super) fn outside_names(document: &Value) -> Vec<OutsideName> {
 
 /// True if no other world would choose this name for a queue or an exchange.
 pub(super) fn is_own_bus_name(name: &str, world: &Slug) -> bool {
-    let rest = name
-        .strip_prefix("{world}")
-        .or_else(|| name.strip_prefix(world.as_str()));
-    rest.is_some_and(|rest| rest.starts_with(['.', '-']))
+    name.strip_prefix("{world}")
+        .or_else(|| name.strip_prefix(world.as_str()))
+        .is_some_and(|rest| rest.starts_with(['.', '-']))
 }
 
 /// The directory, beside the world file, for the files that are added on the page.
@@ -119,8 +118,8 @@ impl<'a> Confinement<'a> {
 
     /// The values of `document` that reach further than they may.
     pub fn violations(&self, document: &Value) -> Vec<PointedProblem> {
-        let names = outside_names(document).into_iter();
-        names
+        outside_names(document)
+            .into_iter()
             .filter(|name| !self.allows(name.kind, &name.value))
             .map(|name| self.problem(name))
             .collect()
@@ -160,9 +159,14 @@ impl<'a> Confinement<'a> {
             .iter()
             .map(|problem| (problem.line, problem.column))
             .collect();
-        let others = parlor_check::load(text, &name, &super::vocabulary(), &read).err();
-        let others = others.into_iter().flat_map(|problems| problems.0);
-        problems.extend(others.filter(|problem| !places.contains(&(problem.line, problem.column))));
+        if let Err(others) = parlor_check::load(text, &name, &super::vocabulary(), &read) {
+            problems.extend(
+                others
+                    .0
+                    .into_iter()
+                    .filter(|problem| !places.contains(&(problem.line, problem.column))),
+            );
+        }
         problems.sort_by_key(|problem| (problem.line, problem.column));
         Err(problems)
     }
@@ -173,16 +177,19 @@ impl<'a> Confinement<'a> {
     }
 
     fn allows(&self, kind: OutsideKind, value: &str) -> bool {
-        let is_own_file = || self.is_own(value) && (self.exists)(value);
         self.known.contains(&(kind, value.to_owned()))
             || match kind {
-                OutsideKind::File => is_own_file(),
+                OutsideKind::File => self.is_own_file(value),
                 OutsideKind::Faces => self.is_own(value),
                 OutsideKind::Model => !value.contains('@'),
-                OutsideKind::Topics => value == crate::topics::MODEL || is_own_file(),
+                OutsideKind::Topics => value == crate::topics::MODEL || self.is_own_file(value),
                 OutsideKind::Port => false,
                 OutsideKind::BusName => is_own_bus_name(value, self.world),
             }
+    }
+
+    fn is_own_file(&self, path: &str) -> bool {
+        self.is_own(path) && (self.exists)(path)
     }
 
     /// Decides for each file that the check asks for, so a key that is missing from [`OUTSIDE_KEYS`] reads nothing.

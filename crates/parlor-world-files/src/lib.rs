@@ -107,8 +107,9 @@ impl WorldSource {
 
 /// The directory in which a world file finds the files that it names.
 pub fn directory_of(path: &Path) -> PathBuf {
-    let parent = path.parent().filter(|dir| !dir.as_os_str().is_empty());
-    parent.map_or_else(|| PathBuf::from("."), Path::to_path_buf)
+    path.parent()
+        .filter(|dir| !dir.as_os_str().is_empty())
+        .map_or_else(|| PathBuf::from("."), Path::to_path_buf)
 }
 
 /// Reads and checks a world, given a path or the name of a bundled world.
@@ -219,14 +220,21 @@ pub fn reviewed(name: &str) -> anyhow::Result<Result<(World, PlotReview), FilePr
 /// # Errors
 /// As [`load`]; two worlds of the same name.
 pub fn load_all(names: &[String]) -> anyhow::Result<Vec<Arc<World>>> {
-    let readings = watched::read_all(names)?.into_iter();
-    Ok(readings.map(|reading| reading.world).collect())
+    Ok(watched::read_all(names)?
+        .into_iter()
+        .map(|reading| reading.world)
+        .collect())
 }
 
 /// The slugs of a world's first characters, for the error message about an unknown character.
 pub fn cast_list(world: &World) -> String {
-    let slugs = world.cast.iter().map(|character| character.slug.as_str());
-    slugs.take(20).collect::<Vec<_>>().join(", ")
+    world
+        .cast
+        .iter()
+        .map(|character| character.slug.as_str())
+        .take(20)
+        .collect::<Vec<_>>()
+        .join(", ")
 }
 
 pub fn bundled_names() -> Vec<&'static str> {
@@ -315,10 +323,9 @@ fn find_topics(
 
 /// A problem with the source of topics, located at its line in the world file.
 fn problem_of_topics(source: &WorldSource, file: &str, message: String) -> FileProblem {
-    let names_file = |line: &str| line.trim_start().starts_with("source") && line.contains(file);
     let (number, column) = (1..)
         .zip(source.text.lines())
-        .find(|(_, line)| names_file(line))
+        .find(|(_, line)| line.trim_start().starts_with("source") && line.contains(file))
         .map_or((1, 1), |(number, line)| {
             let before = line.find(file).map_or(0, |at| at.saturating_sub(1));
             (number, 1 + line[..before].chars().count())
@@ -346,10 +353,10 @@ fn read_file(source: &WorldSource, file: &str) -> Result<Vec<u8>, String> {
 
 /// A file below `dir`; links that lead out of it are refused.
 pub fn read_inside(dir: &Path, file: &str) -> Result<Vec<u8>, String> {
-    let real = |path: &Path| path.canonicalize().map_err(|e| e.to_string());
     parlor_os::files::check_name(Path::new(file)).map_err(|e| e.to_string())?;
-    let path = real(&dir.join(file))?;
-    if !path.starts_with(real(dir)?) {
+    let path = dir.join(file).canonicalize().map_err(|e| e.to_string())?;
+    let dir = dir.canonicalize().map_err(|e| e.to_string())?;
+    if !path.starts_with(dir) {
         return Err("it leads out of the directory of the file that names it".to_owned());
     }
     read_bytes(&path).map_err(|e| format!("{e:#}"))
@@ -369,10 +376,10 @@ pub fn read_bytes(path: &Path) -> anyhow::Result<Vec<u8>> {
 /// A file's bytes; one with more than `max` is refused.
 pub fn read_at_most(path: &Path, max: u64) -> anyhow::Result<Vec<u8>> {
     let mut bytes = Vec::new();
-    let read = parlor_os::files::check_name(path)
+    parlor_os::files::check_name(path)
         .and_then(|()| File::open(path))
-        .and_then(|file| file.take(max + 1).read_to_end(&mut bytes));
-    read.with_context(|| unreadable(path))?;
+        .and_then(|file| file.take(max + 1).read_to_end(&mut bytes))
+        .with_context(|| unreadable(path))?;
     if bytes.len() as u64 > max {
         bail!(
             "'{}' is too large: at most {} MiB are read",

@@ -50,36 +50,48 @@ pub fn with_pointers(text: &str, problems: Vec<FileProblem>) -> Vec<WorldFinding
     let line_starts: Vec<usize> = std::iter::once(0)
         .chain(text.match_indices('\n').map(|(at, _)| at + 1))
         .collect();
-    let pointer_of = |problem: &FileProblem| {
-        let start = *line_starts.get(problem.line.checked_sub(1)?)?;
-        let (within, _) = text[start..]
-            .char_indices()
-            .nth(problem.column.checked_sub(1)?)?;
-        pointer_at(root.as_ref()?, start + within)
-    };
-    let finding = |problem: FileProblem| WorldFinding {
-        pointer: pointer_of(&problem).unwrap_or_default(),
-        problem,
-    };
-    problems.into_iter().map(finding).collect()
+    problems
+        .into_iter()
+        .map(|problem| {
+            let pointer = offset_of(&problem, text, &line_starts)
+                .and_then(|offset| pointer_at(root.as_ref()?, offset))
+                .unwrap_or_default();
+            WorldFinding { pointer, problem }
+        })
+        .collect()
+}
+
+/// The byte offset of a problem, whose line and column count from 1.
+fn offset_of(problem: &FileProblem, text: &str, line_starts: &[usize]) -> Option<usize> {
+    let start = *line_starts.get(problem.line.checked_sub(1)?)?;
+    let (within, _) = text[start..]
+        .char_indices()
+        .nth(problem.column.checked_sub(1)?)?;
+    Some(start + within)
 }
 
 /// The pointer, relative to `node`, of the innermost key or value that begins at `offset`. The parser has limited the depth.
 fn pointer_at(node: &DeValue<'_>, offset: usize) -> Option<String> {
-    let inside = |value: &DeValue<'_>, starts: &[usize]| {
-        pointer_at(value, offset).or_else(|| starts.contains(&offset).then(String::new))
-    };
     match node {
         DeValue::Table(table) => table.iter().find_map(|(key, value)| {
-            let rest = inside(value.get_ref(), &[key.span().start, value.span().start])?;
+            let rest = pointer_in_entry(
+                value.get_ref(),
+                &[key.span().start, value.span().start],
+                offset,
+            )?;
             Some(format!("/{}{rest}", escape(key.get_ref())))
         }),
         DeValue::Array(list) => list.iter().enumerate().find_map(|(index, value)| {
-            let rest = inside(value.get_ref(), &[value.span().start])?;
+            let rest = pointer_in_entry(value.get_ref(), &[value.span().start], offset)?;
             Some(format!("/{index}{rest}"))
         }),
         _ => None,
     }
+}
+
+/// As [`pointer_at`], but the pointer is empty if `offset` is only one of the entry's own `starts`.
+fn pointer_in_entry(value: &DeValue<'_>, starts: &[usize], offset: usize) -> Option<String> {
+    pointer_at(value, offset).or_else(|| starts.contains(&offset).then(String::new))
 }
 
 /// The values that `pattern` matches, each with its pointer. A `*` in it stands for every key or entry.
@@ -88,8 +100,11 @@ pub(crate) fn matching<'a>(document: &'a Value, pattern: &str) -> Vec<(String, &
     for wanted in pattern.split('/').skip(1) {
         let mut inner = Vec::new();
         for (pointer, value) in found {
-            let keyed = value.as_object().into_iter().flatten();
-            let keyed = keyed.filter(|(key, _)| wanted == "*" || *key == wanted);
+            let keyed = value
+                .as_object()
+                .into_iter()
+                .flatten()
+                .filter(|(key, _)| wanted == "*" || *key == wanted);
             inner.extend(keyed.map(|(key, value)| (format!("{pointer}/{}", escape(key)), value)));
 
             let listed = value

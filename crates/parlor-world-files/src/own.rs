@@ -68,13 +68,12 @@ impl OwnWorlds {
 
     /// The names of all drafts, in order.
     pub fn draft_names(&self) -> Vec<Slug> {
-        let entries = fs::read_dir(self.dir.join(DRAFTS))
+        let mut names: Vec<_> = fs::read_dir(self.dir.join(DRAFTS))
             .into_iter()
             .flatten()
-            .flatten();
-        let names = entries
-            .filter_map(|entry| Slug::new(entry.file_name().to_str()?.strip_suffix(".json")?).ok());
-        let mut names: Vec<_> = names.collect();
+            .flatten()
+            .filter_map(|entry| Slug::new(entry.file_name().to_str()?.strip_suffix(".json")?).ok())
+            .collect();
         names.sort();
         names
     }
@@ -97,8 +96,9 @@ impl OwnWorlds {
 
     /// The directories into which worlds of this name were moved aside, the latest last.
     fn removed_dirs(&self, name: &Slug) -> Vec<PathBuf> {
-        let entries = fs::read_dir(self.dir.join(REMOVED)).into_iter().flatten();
-        let mut dirs: Vec<_> = entries
+        let mut dirs: Vec<_> = fs::read_dir(self.dir.join(REMOVED))
+            .into_iter()
+            .flatten()
             .flatten()
             .filter(|entry| {
                 entry.file_name().to_string_lossy().rsplitn(3, '-').nth(2) == Some(name.as_str())
@@ -131,9 +131,13 @@ impl OwnWorlds {
 
     /// The names of all of them, in order.
     pub fn names(&self) -> Vec<Slug> {
-        let entries = fs::read_dir(&self.dir).into_iter().flatten().flatten();
-        let names = entries.filter_map(|entry| Slug::new(entry.file_name().to_str()?).ok());
-        let mut names: Vec<_> = names.filter(|name| self.has(name)).collect();
+        let mut names: Vec<_> = fs::read_dir(&self.dir)
+            .into_iter()
+            .flatten()
+            .flatten()
+            .filter_map(|entry| Slug::new(entry.file_name().to_str()?).ok())
+            .filter(|name| self.has(name))
+            .collect();
         names.sort();
         names
     }

@@ -104,8 +104,12 @@ pub fn cards_of(bundle: &WorldBundle) -> anyhow::Result<Vec<(Slug, Card)>> {
     let mut cards = Vec::new();
     for (slug, kept) in &bundle.catalogue {
         let card = from_json(&kept.card).with_context(|| format!("'{slug}'"))?;
-        let picture = kept.picture.as_deref().map(Picture::stored).transpose();
-        let picture = picture.map_err(|why| anyhow::anyhow!("the picture of '{slug}' {why}"))?;
+        let picture = kept
+            .picture
+            .as_deref()
+            .map(Picture::stored)
+            .transpose()
+            .map_err(|why| anyhow::anyhow!("the picture of '{slug}' {why}"))?;
         cards.push((slug.clone(), card.with_picture(picture.map(Arc::new))));
     }
     Ok(cards)

@@ -155,16 +155,16 @@ fn renaming(
 
     let mut slug = document.pointer(&format!("{entry}/slug")).cloned();
     if slug.is_none() {
-        let kept = saved_slug(saved, &entry, old)
+        slug = saved_slug(saved, &entry, old)
             .or_else(|| slug_in_use(document, old))
-            .filter(|slug| !belongs_to_another(document, &entry, slug));
-        let successor = || {
-            let name = name
-                .as_str()
-                .filter(|_| entry.starts_with("/characters/"))?;
-            slug_for_successor(document, name, saved, former)
-        };
-        slug = kept.or_else(successor).map(Value::String);
+            .filter(|slug| !belongs_to_another(document, &entry, slug))
+            .or_else(|| {
+                let name = name
+                    .as_str()
+                    .filter(|_| entry.starts_with("/characters/"))?;
+                slug_for_successor(document, name, saved, former)
+            })
+            .map(Value::String);
         changes.extend(
             slug.clone()
                 .map(|slug| FormChange::Set(format!("{entry}/slug"), slug)),
@@ -187,8 +187,8 @@ fn renaming(
     let reference = slug.unwrap_or(name);
     let references = NAMING_KEYS
         .iter()
-        .flat_map(|pattern| matching(document, pattern));
-    let references = references.filter(|(_, value)| *value == old);
+        .flat_map(|pattern| matching(document, pattern))
+        .filter(|(_, value)| *value == old);
     changes.extend(references.map(|(pointer, _)| FormChange::Set(pointer, reference.clone())));
     changes
 }
@@ -199,13 +199,15 @@ fn belongs_to_another(document: &Value, entry: &str, slug: &str) -> bool {
     let (list, _) = entry.rsplit_once('/').unwrap_or_default();
     let name = document.pointer(&format!("{entry}/name"));
     let entries = matching(document, &format!("{list}/*"));
-    let written = entries.iter().find(|(_, other)| other["slug"] == slug);
-    let owner = written.or_else(|| {
-        entries
-            .iter()
-            .find(|(_, other)| other.get("slug").is_none() && other.get("name") == name)
-    });
-    owner.is_some_and(|(pointer, _)| pointer != entry)
+    entries
+        .iter()
+        .find(|(_, other)| other["slug"] == slug)
+        .or_else(|| {
+            entries
+                .iter()
+                .find(|(_, other)| other.get("slug").is_none() && other.get("name") == name)
+        })
+        .is_some_and(|(pointer, _)| pointer != entry)
 }
 
 fn saved_slug(saved: &dyn Fn() -> Option<Arc<World>>, entry: &str, name: &str) -> Option<String> {
@@ -254,19 +256,28 @@ pub(crate) fn numbered_slug(slug: &Slug, is_free: impl Fn(&Slug) -> bool) -> Slu
 }
 
 fn setting_slug(document: &Value, pointer: String, slug: Value) -> Vec<FormChange> {
-    let entry = document.pointer(pointer.trim_end_matches("/slug"));
-    let old = entry.and_then(|entry| {
-        let derived = || Some(Slug::of_name(entry["name"].as_str()?)?.to_string());
-        entry["slug"].as_str().map(str::to_owned).or_else(derived)
-    });
+    let old = document
+        .pointer(pointer.trim_end_matches("/slug"))
+        .and_then(slug_of_entry);
     let written = matching(document, "/characters/*/slug");
-    let is_anothers = |old: &String| {
-        (written.iter()).any(|(at, other)| *at != pointer && **other == old.as_str())
-    };
+    let own_old = old.filter(|old| {
+        let belongs_to_another = written
+            .iter()
+            .any(|(at, other)| *at != pointer && **other == old.as_str());
+        !belongs_to_another
+    });
 
-    match (old.filter(|old| !is_anothers(old)), slug.as_str()) {
+    match (own_old, slug.as_str()) {
         (Some(old), Some(new)) => slug_change(document, pointer, &old, new),
         _ => vec![FormChange::Set(pointer, slug)],
+    }
+}
+
+/// The slug that an entry has written down, or else the one that follows from its name.
+fn slug_of_entry(entry: &Value) -> Option<String> {
+    match entry["slug"].as_str() {
+        Some(slug) => Some(slug.to_owned()),
+        None => Some(Slug::of_name(entry["name"].as_str()?)?.to_string()),
     }
 }
 
@@ -284,8 +295,8 @@ pub(crate) fn slug_change(
 
     let references = NAMING_KEYS
         .iter()
-        .flat_map(|pattern| matching(document, pattern));
-    let references = references.filter(|(_, value)| **value == old);
+        .flat_map(|pattern| matching(document, pattern))
+        .filter(|(_, value)| **value == old);
     changes.extend(references.map(|(pointer, _)| FormChange::Set(pointer, json!(new))));
 
     let replies = matching(document, &format!("/facts/*/replies/{old}"));
@@ -301,20 +312,19 @@ pub(crate) fn slug_change(
 
 /// Gives a uid of its own to each fact whose id or text would give it the one that another fact has pinned.
 pub fn uids_for_successors(document: &Value) -> Vec<FormChange> {
-    let uids = matching(document, "/facts/*/uid").into_iter();
-    let pinned: HashSet<FactId> = uids
+    let pinned: HashSet<FactId> = matching(document, "/facts/*/uid")
+        .into_iter()
         .filter_map(|(_, uid)| uid.as_str()?.parse().ok())
         .collect();
     let world = document["world"]["name"].as_str().unwrap_or_default();
-    let is_successor = |fact: &Value| {
-        let name = fact["id"].as_str().or(fact["text"].as_str());
-        fact.get("uid").is_none()
-            && name.is_some_and(|name| pinned.contains(&id_of_fact(world, name)))
-    };
 
-    let facts = matching(document, "/facts/*").into_iter();
-    facts
-        .filter(|(_, fact)| is_successor(fact))
+    matching(document, "/facts/*")
+        .into_iter()
+        .filter(|(_, fact)| {
+            let name = fact["id"].as_str().or(fact["text"].as_str());
+            fact.get("uid").is_none()
+                && name.is_some_and(|name| pinned.contains(&id_of_fact(world, name)))
+        })
         .map(|(entry, _)| FormChange::Set(format!("{entry}/uid"), json!(random_id())))
         .collect()
 }
@@ -331,9 +341,12 @@ fn fact_pin(
         .as_str()
         .filter(|_| table.get("uid").is_none())?;
     let world = saved()?;
-    let mut facts = world.plot.facts.all();
-    let fact = facts
-        .find(|fact| fact.text == text.trim() && fact.name.as_deref() == table["id"].as_str())?;
+    let id = table["id"].as_str();
+    let fact = world
+        .plot
+        .facts
+        .all()
+        .find(|fact| fact.text == text.trim() && fact.name.as_deref() == id)?;
     Some(FormChange::Set(format!("{entry}/uid"), json!(fact.id)))
 }
 
@@ -365,9 +378,10 @@ fn removal(
 ) -> Vec<FormChange> {
     let character = document.pointer(&pointer).unwrap_or(&Value::Null);
     let name = character["name"].as_str().unwrap_or_default();
-    let slug = character["slug"].as_str().map(str::to_owned);
-    let slug = slug.or_else(|| saved_slug(saved, &pointer, name));
-    let slug = slug
+    let slug = character["slug"]
+        .as_str()
+        .map(str::to_owned)
+        .or_else(|| saved_slug(saved, &pointer, name))
         .or_else(|| Some(Slug::of_name(name)?.to_string()))
         .unwrap_or_default();
 
@@ -412,10 +426,11 @@ fn fitted(
 
 fn free_name(document: &Value, name: &str) -> String {
     let taken = matching(document, "/characters/*/name");
-    let is_free = |name: &String| taken.iter().all(|(_, other)| **other != *name);
     let numbered = (2..taken.len() + 3).map(|number| format!("{name} {number}"));
-    let mut names = std::iter::once(name.to_owned()).chain(numbered);
-    names.find(is_free).unwrap_or_default()
+    std::iter::once(name.to_owned())
+        .chain(numbered)
+        .find(|name| taken.iter().all(|(_, other)| **other != *name))
+        .unwrap_or_default()
 }
 
 #[cfg(test)]

@@ -143,8 +143,8 @@ pub fn from_cards(
 fn free_name(name: &str, taken: &mut HashSet<String>) -> String {
     let stem: String = name.chars().take(NAME_CHARS_MAX - 4).collect();
     let numbered = (2..=CARDS_MAX + 1).map(|number| format!("{} {number}", stem.trim_end()));
-    let mut candidates = std::iter::once(name.to_owned()).chain(numbered);
-    candidates
+    std::iter::once(name.to_owned())
+        .chain(numbered)
         .find(|name| taken.insert(name.to_lowercase()))
         .unwrap_or_default()
 }
@@ -231,14 +231,14 @@ pub fn adopt(
         .iter()
         .filter(|outside| outside.kind == OutsideKind::BusName);
     for foreign in bus_names.filter(|outside| !is_own_bus_name(&outside.value, name)) {
-        let rest = foreign
+        let own = foreign
             .value
             .strip_prefix(old_name)
-            .filter(|rest| rest.starts_with(['.', '-']));
-        let own = rest.map_or_else(
-            || format!("{name}.{}", foreign.value),
-            |rest| format!("{name}{rest}"),
-        );
+            .filter(|rest| rest.starts_with(['.', '-']))
+            .map_or_else(
+                || format!("{name}.{}", foreign.value),
+                |rest| format!("{name}{rest}"),
+            );
         renamed.push(set(&foreign.pointer, json!(own)));
     }
     // The default name of a place's inbox doesn't include the world's.

@@ -15,8 +15,9 @@ pub(super) fn switch_off(text: &str, name: &str) -> Option<String> {
         .take_while(|line| !is_foreign_header(line, name));
 
     // Comments after the last value are about what follows.
-    let is_value = |line: &&str| !line.trim().is_empty() && !line.trim_start().starts_with('#');
-    let length = Vec::from_iter(body.copied()).iter().rposition(is_value);
+    let length = Vec::from_iter(body.copied())
+        .iter()
+        .rposition(|line| !line.trim().is_empty() && !line.trim_start().starts_with('#'));
     let block = start..=length.map_or(start, |last| start + 1 + last);
     let marked = lines.iter().enumerate().flat_map(|(number, line)| {
         let mark = if block.contains(&number) { MARK } else { "" };
@@ -64,17 +65,22 @@ fn is_foreign_header(line: &str, name: &str) -> bool {
 
 /// True if both texts are valid, and mean the same except that only `on` has the mechanic.
 fn differs_only_in(on: &str, off: &str, name: &str) -> bool {
-    let split = |text| {
-        let mut document = document_of(text)?;
-        let mechanics = document.as_object_mut()?.remove("mechanics");
-        let mut mechanics = match mechanics {
-            Some(Value::Object(mechanics)) => mechanics,
-            _ => serde_json::Map::new(),
-        };
-        let is_on = mechanics.remove(name).is_some();
-        Some((is_on, (document, mechanics)))
+    let (Some((on, mut on_mechanics)), Some((off, off_mechanics))) =
+        (split_off_mechanics(on), split_off_mechanics(off))
+    else {
+        return false;
     };
-    matches!((split(on), split(off)), (Some((true, rest)), Some((false, other))) if rest == other)
+    on_mechanics.remove(name).is_some() && on_mechanics == off_mechanics && on == off
+}
+
+/// A text's document without its mechanics, and those mechanics. `None` if the text is invalid.
+fn split_off_mechanics(text: &str) -> Option<(Value, serde_json::Map<String, Value>)> {
+    let mut document = document_of(text)?;
+    let mechanics = match document.as_object_mut()?.remove("mechanics") {
+        Some(Value::Object(mechanics)) => mechanics,
+        _ => serde_json::Map::new(),
+    };
+    Some((document, mechanics))
 }
 
 #[cfg(test)]

@@ -50,8 +50,9 @@ fn parse(text: &str) -> Result<DocumentMut, String> {
 
 /// Splits a JSON pointer into its keys.
 pub(super) fn keys_of(pointer: &str) -> Result<Vec<String>, String> {
-    let keys = pointer.split('/').skip(1);
-    let keys: Vec<_> = keys
+    let keys: Vec<_> = pointer
+        .split('/')
+        .skip(1)
         .map(|key| key.replace("~1", "/").replace("~0", "~"))
         .collect();
     if !pointer.starts_with('/') || keys.len() > DEPTH_MAX {
@@ -96,11 +97,16 @@ fn edit(
 
     let keys_before = item.as_inline_table().map(InlineTable::len);
     let is_value = item.is_value();
-    let missing = || format!("the file has nothing at /{}", path[..=depth].join("/"));
     let next = Some(&mut *item)
         .filter(|item| !item.is_none())
         .and_then(|item| child(item, key));
-    edit(next.ok_or_else(missing)?, path, depth + 1, is_value, change)?;
+    edit(
+        next.ok_or_else(|| format!("the file has nothing at /{}", path[..=depth].join("/")))?,
+        path,
+        depth + 1,
+        is_value,
+        change,
+    )?;
 
     if item
         .as_array_of_tables()
@@ -208,15 +214,19 @@ fn replace(value: &mut Value, json: &Json) -> Result<(), String> {
 
 /// Changes only the entries between the beginning and the end that both lists share.
 fn write_list(list: &mut Array, entries: &[Json]) -> Result<(), String> {
-    let same = |(value, json): &(&Value, &Json)| is_same(value, json);
     let old: Vec<_> = list.iter().collect();
-    let start = old.iter().copied().zip(entries).take_while(same).count();
+    let start = old
+        .iter()
+        .copied()
+        .zip(entries)
+        .take_while(|(value, json)| is_same(value, json))
+        .count();
     let end = old[start..]
         .iter()
         .copied()
         .rev()
         .zip(entries[start..].iter().rev())
-        .take_while(same)
+        .take_while(|(value, json)| is_same(value, json))
         .count();
 
     let changed = &entries[start..entries.len() - end];
@@ -270,12 +280,14 @@ fn gap(list: &mut Array, index: usize) -> String {
         return text_of(value.decor().prefix());
     }
     // Without a comma after the last entry, what follows that entry belongs to it.
-    let last = index.checked_sub(1).and_then(|last| list.get_mut(last));
-    let suffix = last.map(|value| {
-        let suffix = text_of(value.decor().suffix());
-        value.decor_mut().set_suffix("");
-        suffix
-    });
+    let suffix = index
+        .checked_sub(1)
+        .and_then(|last| list.get_mut(last))
+        .map(|value| {
+            let suffix = text_of(value.decor().suffix());
+            value.decor_mut().set_suffix("");
+            suffix
+        });
     suffix.unwrap_or_default() + &text_of(Some(list.trailing()))
 }
 
@@ -388,20 +400,26 @@ fn find<'a>(document: &'a mut DocumentMut, path: &[String]) -> Option<&'a mut It
 
 /// Replaces the lines above a table's header or above a key, and returns them. `None` if `key` has no line of its own.
 fn replace_lines_above(parent: &mut Item, key: &str, lines: &str) -> Option<String> {
-    let swap = |decor: &mut toml_edit::Decor| {
-        let old = text_of(decor.prefix());
-        decor.set_prefix(lines);
-        old
-    };
     match parent {
-        Item::ArrayOfTables(tables) => Some(swap(tables.get_mut(key.parse().ok()?)?.decor_mut())),
+        Item::ArrayOfTables(tables) => Some(replace_prefix(
+            tables.get_mut(key.parse().ok()?)?.decor_mut(),
+            lines,
+        )),
         Item::Table(table) => match table.get_mut(key)? {
-            Item::Table(inner) => Some(swap(inner.decor_mut())),
-            Item::ArrayOfTables(tables) => Some(swap(tables.get_mut(0)?.decor_mut())),
-            _ => Some(swap(table.key_mut(key)?.leaf_decor_mut())),
+            Item::Table(inner) => Some(replace_prefix(inner.decor_mut(), lines)),
+            Item::ArrayOfTables(tables) => {
+                Some(replace_prefix(tables.get_mut(0)?.decor_mut(), lines))
+            }
+            _ => Some(replace_prefix(table.key_mut(key)?.leaf_decor_mut(), lines)),
         },
         _ => None,
     }
+}
+
+fn replace_prefix(decor: &mut toml_edit::Decor, prefix: &str) -> String {
+    let old = text_of(decor.prefix());
+    decor.set_prefix(prefix);
+    old
 }
 
 fn to_value(json: &Json) -> Result<Value, String> {

@@ -34,15 +34,9 @@ impl FileStamps {
 
     /// The current state of the same files.
     pub fn now(&self) -> Self {
-        let again = |stamps: &BTreeMap<PathBuf, FileStamp>| {
-            stamps
-                .keys()
-                .map(|path| (path.clone(), stamp_of(path)))
-                .collect()
-        };
         Self {
-            named: again(&self.named),
-            others: again(&self.others),
+            named: current_stamps(&self.named),
+            others: current_stamps(&self.others),
         }
     }
 
@@ -61,6 +55,13 @@ impl FileStamps {
                 .or_insert_with_key(|dir| stamp_of(dir));
         }
     }
+}
+
+fn current_stamps(stamps: &BTreeMap<PathBuf, FileStamp>) -> BTreeMap<PathBuf, FileStamp> {
+    stamps
+        .keys()
+        .map(|path| (path.clone(), stamp_of(path)))
+        .collect()
 }
 
 /// A world as it was read from its files.

@@ -100,8 +100,10 @@ impl MissingWorld {
     }
 
     pub fn problem(&self) -> String {
-        let last = self.last_file.as_ref();
-        let last = last.map_or_else(String::new, |file| format!(" (it was {file})"));
+        let last = self
+            .last_file
+            .as_ref()
+            .map_or_else(String::new, |file| format!(" (it was {file})"));
         format!(
             "the file of the world '{}' can't be found{last}, and the store has {} for it",
             self.name, self.past

@@ -83,8 +83,12 @@ impl ComparedVersions<'_> {
     }
 
     async fn of_facts(&self, store: &dyn WorldFileStore) -> PortResult<Vec<EditConsequence>> {
-        let facts = self.world.plot.facts.all().zip(&self.identities.facts);
-        let mut facts: HashMap<FactId, _> = facts
+        let mut facts: HashMap<FactId, _> = self
+            .world
+            .plot
+            .facts
+            .all()
+            .zip(&self.identities.facts)
             .enumerate()
             .map(|(index, (fact, id))| (*id, (index, &**fact)))
             .collect();
@@ -154,14 +158,13 @@ impl ComparedVersions<'_> {
             }
 
             FactFate::Leaves => {
-                let has_its_id =
-                    |(_, new): &&(usize, &Fact)| new.name.is_some() && new.name == old.name;
                 let only = added.first().filter(|_| added.len() == 1 && !old.has_left);
                 // One click must not put a secret into the notebooks of those who knew a public fact.
-                let heir =
-                    added.iter().find(has_its_id).or(only).filter(|(_, new)| {
-                        old.is_secret || matches!(new.secrecy, FactSecrecy::None)
-                    });
+                let heir = added
+                    .iter()
+                    .find(|(_, new)| new.name.is_some() && new.name == old.name)
+                    .or(only)
+                    .filter(|(_, new)| old.is_secret || matches!(new.secrecy, FactSecrecy::None));
                 EditConsequence {
                     message: format!(
                         "{known}. This version doesn't have it, so it is missing from their notebooks and saves"

@@ -56,28 +56,29 @@ fn match_cast(
     let known: HashMap<_, _> = before.cast.iter().map(|who| (&who.slug, who)).collect();
     let cast: Vec<_> = file_cast(world).collect();
     let mut slugs: Vec<_> = cast.iter().map(|who| who.slug.clone()).collect();
-    let is_settled = |index: &usize| {
+    let (settled, open): (Vec<_>, Vec<_>) = (0..cast.len()).partition(|index| {
         let old = known.get(&slugs[*index]).filter(|old| !old.has_left);
         document["characters"][*index].get("slug").is_some()
             || old
                 .is_some_and(|old| former_owner_of_description(cast[*index], old, before).is_none())
-    };
-    let (settled, open): (Vec<_>, Vec<_>) = (0..cast.len()).partition(is_settled);
+    });
 
     let claimed: HashSet<_> = settled.iter().map(|index| &cast[*index].slug).collect();
-    let unclaimed = before
+    let mut unclaimed: Vec<_> = before
         .cast
         .iter()
-        .filter(|who| !claimed.contains(&who.slug));
-    let mut unclaimed: Vec<_> = unclaimed.collect();
+        .filter(|who| !claimed.contains(&who.slug))
+        .collect();
     unclaimed.truncate(PAIRS_MAX / open.len().max(1));
 
     let mut new = open;
     for rule in [has_description_of, is_same_character] {
         new.retain(|index| {
-            let found = unclaimed.iter().position(|old| rule(cast[*index], old));
-            let found = found.map(|found| slugs[*index] = unclaimed.remove(found).slug.clone());
-            found.is_none()
+            let Some(found) = unclaimed.iter().position(|old| rule(cast[*index], old)) else {
+                return true;
+            };
+            slugs[*index] = unclaimed.remove(found).slug.clone();
+            false
         });
     }
 
@@ -85,8 +86,9 @@ fn match_cast(
     let is_used = |slug: &Slug| known.contains_key(slug) || used_slugs.contains(slug);
     for index in new {
         if is_used(&slugs[index]) {
-            let is_free = |slug: &Slug| !is_used(slug) && !taken.contains(slug);
-            slugs[index] = numbered_slug(&cast[index].slug, is_free);
+            slugs[index] = numbered_slug(&cast[index].slug, |slug| {
+                !is_used(slug) && !taken.contains(slug)
+            });
             taken.insert(slugs[index].clone());
         }
     }
@@ -101,10 +103,10 @@ pub(super) fn former_owner_of_description<'a>(
     before: &'a WorldOutline,
 ) -> Option<&'a OutlinedCharacter> {
     let own = description_of(who, &who.name).filter(|own| old.description != Some(*own))?;
-    let is_owner = |other: &&OutlinedCharacter| {
-        !other.has_left && other.slug != old.slug && other.description == Some(own)
-    };
-    before.cast.iter().find(is_owner)
+    before
+        .cast
+        .iter()
+        .find(|other| !other.has_left && other.slug != old.slug && other.description == Some(own))
 }
 
 /// True if `old` is in the saved version, and differs from `who` in nothing but perhaps its name.
@@ -150,11 +152,11 @@ fn match_facts(world: &World, document: &Value, before: &WorldOutline) -> Vec<Fa
         |new, old, is_pinned| !is_pinned && has_same_id(new, old),
         |new, old, is_pinned| !is_pinned && is_reworded(new, old),
     ];
-    let candidates = before
+    let mut candidates: Vec<_> = before
         .facts
         .iter()
-        .filter(|old| unclaimed.contains_key(&old.id));
-    let mut candidates: Vec<_> = candidates.collect();
+        .filter(|old| unclaimed.contains_key(&old.id))
+        .collect();
     for (number, rule) in rules.into_iter().enumerate() {
         let open: Vec<_> = (0..facts.len())
             .filter(|index| ids[*index].is_none())
@@ -163,15 +165,16 @@ fn match_facts(world: &World, document: &Value, before: &WorldOutline) -> Vec<Fa
             break;
         }
         for index in open {
-            let found = candidates
+            ids[index] = candidates
                 .iter()
-                .position(|old| rule(&facts[index], old, is_pinned(index)));
-            ids[index] = found.map(|found| candidates.remove(found).id);
+                .position(|old| rule(&facts[index], old, is_pinned(index)))
+                .map(|found| candidates.remove(found).id);
         }
     }
 
-    let numbered = ids.into_iter().zip(&facts).enumerate();
-    numbered
+    ids.into_iter()
+        .zip(&facts)
+        .enumerate()
         .map(|(index, (id, fact))| {
             let own = is_pinned(index).then_some(fact.id);
             id.or(own).unwrap_or_else(|| FactId(random_id()))

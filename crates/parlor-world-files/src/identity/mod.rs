@@ -51,8 +51,12 @@ pub fn outline_of(world: &World, earlier: &WorldOutline, now: DateTime<Utc>) -> 
         let mut next = before.map_or_else(|| outlined(who), |before| outlined_again(who, before));
         if before.is_none_or(|before| before.has_left || before.name != who.name) {
             // Conversations name their speakers, so the earlier ones under this name may be somebody else's.
-            let mut slugs = holders.get(&who.name).into_iter().flatten();
-            next.since = slugs.any(|slug| **slug != who.slug).then_some(now);
+            next.since = holders
+                .get(&who.name)
+                .into_iter()
+                .flatten()
+                .any(|slug| **slug != who.slug)
+                .then_some(now);
         }
         cast.push(next);
     }
@@ -96,14 +100,16 @@ pub async fn outline_from_talks(
     now: DateTime<Utc>,
 ) -> PortResult<WorldOutline> {
     let catalogue = store.catalogue(&world.name).await?;
-    // The slug of a character from a chat world's catalogue is an id.
-    let was_in_file = |slug: &Slug| {
-        slug.as_str().parse::<Uuid>().is_err()
-            && catalogue.iter().all(|listed| listed.slug != *slug)
-    };
-    let slugs = store.character_stakes(&world.name).await?.into_keys();
-    let cast = slugs
-        .filter(|slug| was_in_file(slug) && world.character(slug).is_none())
+    let cast = store
+        .character_stakes(&world.name)
+        .await?
+        .into_keys()
+        .filter(|slug| {
+            // The slug of a character from a chat world's catalogue is an id.
+            let was_in_file = slug.as_str().parse::<Uuid>().is_err()
+                && catalogue.iter().all(|listed| listed.slug != *slug);
+            was_in_file && world.character(slug).is_none()
+        })
         .map(|slug| outlined(&Character::new(slug.clone(), slug.as_str())));
     let earlier = WorldOutline {
         cast: cast.collect(),
@@ -124,8 +130,9 @@ fn outlined(who: &Character) -> OutlinedCharacter {
 }
 
 fn outlined_again(who: &Character, before: &OutlinedCharacter) -> OutlinedCharacter {
-    let names = std::iter::once(&before.name).chain(&before.former_names);
-    let former_names = names.filter(|name| **name != who.name);
+    let former_names = std::iter::once(&before.name)
+        .chain(&before.former_names)
+        .filter(|name| **name != who.name);
     OutlinedCharacter {
         former_names: former_names.take(FORMER_NAMES_MAX).cloned().collect(),
         since: before.since,

@@ -78,8 +78,9 @@ pub fn other_slugs<'a>(
     world: &'a World,
     identities: &'a WorldIdentities,
 ) -> impl Iterator<Item = (usize, &'a Slug, &'a Slug)> {
-    let numbered = file_cast(world).zip(&identities.cast).enumerate();
-    numbered
+    file_cast(world)
+        .zip(&identities.cast)
+        .enumerate()
         .map(|(index, (who, slug))| (index, &who.slug, slug))
         .filter(|(_, written, slug)| written != slug)
 }

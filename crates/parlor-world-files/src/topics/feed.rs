@@ -22,8 +22,11 @@ pub fn topics_of(bytes: &[u8], category: Option<&str>) -> anyhow::Result<Vec<Top
         Some(b'{') => entries_of_json(text)?,
         _ => return topics_of_toml(text),
     };
-    let topics = entries.into_iter().filter_map(|one| one.topic(category));
-    Ok(topics.take(TOPICS_MAX).collect())
+    Ok(entries
+        .into_iter()
+        .filter_map(|entry| entry.topic(category))
+        .take(TOPICS_MAX)
+        .collect())
 }
 
 fn topics_of_toml(text: &str) -> anyhow::Result<Vec<Topic>> {
@@ -33,12 +36,16 @@ fn topics_of_toml(text: &str) -> anyhow::Result<Vec<Topic>> {
     }
     let file: TopicFile =
         toml::from_str(text).context("neither a feed nor TOML with [[topics]]")?;
-    let topics = file.topics.into_iter().filter_map(|mut topic| {
-        topic.text = tidy(&topic.text)?;
-        topic.sentiment = topic.sentiment.clamp(-1.0, 1.0);
-        Some(topic)
-    });
-    Ok(topics.take(TOPICS_MAX).collect())
+    Ok(file
+        .topics
+        .into_iter()
+        .filter_map(|mut topic| {
+            topic.text = tidy(&topic.text)?;
+            topic.sentiment = topic.sentiment.clamp(-1.0, 1.0);
+            Some(topic)
+        })
+        .take(TOPICS_MAX)
+        .collect())
 }
 
 #[derive(Debug, Default)]
@@ -206,8 +213,10 @@ fn entries_of_xml(text: &str) -> anyhow::Result<Vec<TopicEntry>> {
 /// unescapes the text, because many feeds have titles that are escaped twice.
 pub fn tidy(text: &str) -> Option<String> {
     let text = unescaped(text);
-    let words = text.split(|c: char| c.is_whitespace() || c.is_control());
-    let words: Vec<&str> = words.filter(|word| !word.is_empty()).collect();
+    let words: Vec<&str> = text
+        .split(|c: char| c.is_whitespace() || c.is_control())
+        .filter(|word| !word.is_empty())
+        .collect();
     let line: String = words.join(" ").chars().take(TOPIC_CHARS_MAX).collect();
     (!line.is_empty()).then_some(line)
 }

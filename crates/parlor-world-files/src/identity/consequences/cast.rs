@@ -28,18 +28,23 @@ impl ComparedVersions<'_> {
     ) -> PortResult<Vec<EditConsequence>> {
         let name = &self.world.name;
         let slugs: HashSet<_> = self.identities.cast.iter().collect();
-        let current = self.before.cast.iter().filter(|old| !old.has_left);
-        let current: HashMap<_, _> = current.map(|old| (&old.slug, old)).collect();
-        let members = file_cast(self.world).zip(&self.identities.cast).enumerate();
-        let (staying, arriving): (Vec<_>, Vec<_>) = members
-            .map(|(index, (who, slug))| ComparedMember { index, slug, who })
-            .partition(|member| current.contains_key(member.slug));
-        let absent = self
+        let current: HashMap<_, _> = self
             .before
             .cast
             .iter()
-            .filter(|old| !slugs.contains(&old.slug));
-        let leaving: Vec<_> = absent
+            .filter(|old| !old.has_left)
+            .map(|old| (&old.slug, old))
+            .collect();
+        let (staying, arriving): (Vec<_>, Vec<_>) = file_cast(self.world)
+            .zip(&self.identities.cast)
+            .enumerate()
+            .map(|(index, (who, slug))| ComparedMember { index, slug, who })
+            .partition(|member| current.contains_key(member.slug));
+        let leaving: Vec<_> = self
+            .before
+            .cast
+            .iter()
+            .filter(|old| !slugs.contains(&old.slug))
             .filter(|old| self.is_reported(old.has_left))
             .collect();
 
@@ -76,8 +81,10 @@ impl ComparedVersions<'_> {
             )))
         }));
 
-        let is_renamed = |member: &ComparedMember<'_>| current[member.slug].name != member.who.name;
-        let renamed: Vec<_> = staying.into_iter().filter(is_renamed).collect();
+        let renamed: Vec<_> = staying
+            .into_iter()
+            .filter(|member| current[member.slug].name != member.who.name)
+            .collect();
         if !renamed.is_empty() && has_conversations(store, name).await? {
             found.extend(renamed.iter().map(|member| {
                 plain(format!(
@@ -185,11 +192,13 @@ impl ComparedVersions<'_> {
             return self.inheritance(new, stakes);
         }
 
-        let namesakes = self.before.cast.iter().filter(|old| old.name == *name);
-        let slugs = namesakes
+        let (slug, earlier) = self
+            .before
+            .cast
+            .iter()
+            .filter(|old| old.name == *name)
             .map(|old| old.slug.clone())
-            .chain(Slug::of_name(name));
-        let (slug, earlier) = slugs
+            .chain(Slug::of_name(name))
             .filter(|slug| !self.identities.cast.contains(slug))
             .filter(|slug| leaving.iter().all(|old| old.slug != *slug))
             .find_map(|slug| stakes.get_key_value(&slug))?;
