@@ -230,8 +230,8 @@ impl Bundles {
     /// Counts the rows of these worlds that this process is done with but that are still in their bundles.
     pub(crate) fn done_with(&self, worlds: &[Slug]) -> u64 {
         let held = self.held.lock();
-        let states = held.bundles.values();
-        states
+        held.bundles
+            .values()
             .filter(|state| worlds.contains(&state.world))
             .map(|state| u64::from(state.size.saturating_sub(state.waiting + state.pending)))
             .sum()

@@ -48,8 +48,9 @@ impl SessionAppends for PostgresStore {
         }
 
         let mut connection = self.connection(WHAT).await?;
-        let appended = append(&mut connection, &lines).await;
-        let appended = appended.map_err(|error| self.failed(WHAT, &error))?;
+        let appended = append(&mut connection, &lines)
+            .await
+            .map_err(|error| self.failed(WHAT, &error))?;
         self.keep_warm(*connection);
         Ok(appended)
     }
@@ -148,9 +149,9 @@ fn bind_lines<'q>(
     lines: &[NewLine],
     events: &[Option<LineAnnouncement>],
 ) -> Query<'q> {
-    let events = || events.iter().map(Option::as_ref);
-    let rows = || events().map(|event| Some(&event?.row));
-    let envelopes = || rows().map(|row| Some(&row?.envelope));
+    let events = events.iter().map(Option::as_ref);
+    let rows = events.clone().map(|event| Some(&event?.row));
+    let envelopes = rows.clone().map(|row| Some(&row?.envelope));
     bind!(
         query,
         array(lines.iter().map(|line| line.session)),
@@ -160,17 +161,17 @@ fn bind_lines<'q>(
         array(lines.iter().map(|line| line.at)),
         array(lines.iter().map(|line| &line.text)),
         array(lines.iter().map(|line| line.title.as_deref())),
-        array(envelopes().map(|e| Some(e?.id))),
-        array(envelopes().map(|e| Some(&e?.world))),
-        array(rows().map(|row| Some(&row?.inbox))),
-        array(rows().map(|row| Some(row?.due_at))),
-        array(rows().map(|row| Some(row?.parked))),
-        array(envelopes().map(|e| Some(e?.kind()))),
-        array(envelopes().map(|e| Some(&e?.recipient))),
-        array(envelopes().map(|e| Some(e?.time))),
-        array(envelopes().map(|e| Some(e?.traceparent.to_string()))),
-        array(events().map(|event| Some(&event?.head))),
-        array(events().map(|event| event?.tail.as_deref())),
+        array(envelopes.clone().map(|e| Some(e?.id))),
+        array(envelopes.clone().map(|e| Some(&e?.world))),
+        array(rows.clone().map(|row| Some(&row?.inbox))),
+        array(rows.clone().map(|row| Some(row?.due_at))),
+        array(rows.map(|row| Some(row?.parked))),
+        array(envelopes.clone().map(|e| Some(e?.kind()))),
+        array(envelopes.clone().map(|e| Some(&e?.recipient))),
+        array(envelopes.clone().map(|e| Some(e?.time))),
+        array(envelopes.map(|e| Some(e?.traceparent.to_string()))),
+        array(events.clone().map(|event| Some(&event?.head))),
+        array(events.map(|event| event?.tail.as_deref())),
     )
 }
 

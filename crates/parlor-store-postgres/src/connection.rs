@@ -264,8 +264,9 @@ pub(crate) async fn within<T>(
     limit: Duration,
     answer: impl Future<Output = Result<T, Error>>,
 ) -> Result<T, Error> {
-    let answered = tokio::time::timeout(limit, answer).await;
-    answered.unwrap_or_else(|_| Err(no_answer(limit)))
+    tokio::time::timeout(limit, answer)
+        .await
+        .unwrap_or_else(|_| Err(no_answer(limit)))
 }
 
 fn no_answer(limit: Duration) -> Error {

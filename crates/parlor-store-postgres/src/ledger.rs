@@ -168,7 +168,6 @@ impl<'a> Ledger<'a> {
     }
 
     fn holds(&self, step: &Effects) -> bool {
-        let active = |id| self.conversation(id).filter(|found| found.is_active());
         match &step.guard {
             Guard::None => true,
             // Moves are decided by the database (`travel`) and never reach this point.
@@ -177,7 +176,9 @@ impl<'a> Ledger<'a> {
                 conversation,
                 exchanges,
                 ..
-            } => active(conversation).is_some_and(|c| c.exchanges == *exchanges),
+            } => self
+                .conversation(conversation)
+                .is_some_and(|found| found.is_active() && found.exchanges == *exchanges),
             Guard::Aside { conversation, late } => {
                 let found = self.conversation(conversation);
                 found.is_some_and(|found| *late || found.is_active())
@@ -220,8 +221,10 @@ impl<'a> Ledger<'a> {
         }
 
         let place = self.next_place();
-        let home = self.entries.get_mut(&message.conversation_id);
-        let (entry, mark) = home.ok_or(OrphanMessage(message.id, message.conversation_id))?;
+        let (entry, mark) = self
+            .entries
+            .get_mut(&message.conversation_id)
+            .ok_or(OrphanMessage(message.id, message.conversation_id))?;
         touch(mark);
         entry.messages += 1;
         entry.asides += i64::from(message.kind == MessageKind::Aside);
@@ -326,9 +329,12 @@ impl<'a> Ledger<'a> {
 
     /// The existing conversations that the batch changed, ordered by id.
     pub(crate) fn changed(&self) -> Vec<&LedgerEntry> {
-        let entries = self.entries.values();
-        let changed = entries.filter(|(_, mark)| *mark == WriteKind::Changed);
-        let mut changed: Vec<_> = changed.map(|(entry, _)| entry).collect();
+        let mut changed: Vec<_> = self
+            .entries
+            .values()
+            .filter(|(_, mark)| *mark == WriteKind::Changed)
+            .map(|(entry, _)| entry)
+            .collect();
         changed.sort_by_key(|entry| entry.conversation.id);
         changed
     }

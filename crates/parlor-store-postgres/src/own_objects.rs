@@ -62,8 +62,7 @@ impl OwnObjects {
 
     /// Returns true if the table, partition or view of this name is Parlor's.
     pub fn has_relation(&self, name: &str) -> bool {
-        let month = name.strip_prefix(PARTITION_PREFIX);
-        let is_partition = month.is_some_and(|month| {
+        let is_partition = name.strip_prefix(PARTITION_PREFIX).is_some_and(|month| {
             month.len() == "2026m01".len() && month.chars().all(|c| c.is_ascii_digit() || c == 'm')
         });
         self.tables.contains(name)
@@ -83,8 +82,9 @@ fn created_by(line: &'static str) -> Option<(&'static str, &'static str)> {
 
 /// The names of the tables, views, sequences and indexes that these migrations create.
 fn relations_of(migrations: impl Iterator<Item = &'static str>) -> BTreeSet<&'static str> {
-    let created = migrations.flat_map(str::lines).filter_map(created_by);
-    created
+    migrations
+        .flat_map(str::lines)
+        .filter_map(created_by)
         .filter(|(kind, _)| matches!(*kind, "TABLE" | "VIEW" | "SEQUENCE" | "INDEX"))
         .map(|(_, name)| name)
         .collect()
@@ -94,15 +94,16 @@ impl PostgresStore {
     /// Fails if another program has an object with a name that a pending migration needs.
     pub(crate) async fn check_names_are_free(&self) -> PortResult<()> {
         // The names are read first. If another process migrates meanwhile, its objects then count as Parlor's.
-        let taken = self.with_connection(
-            "can't list the database's tables",
-            |mut connection| async move {
-                sqlx::query_scalar::<_, String>(TAKEN_NAMES_SQL)
-                    .fetch_all(&mut *connection)
-                    .await
-            },
-        );
-        let mut taken = taken.await?;
+        let mut taken = self
+            .with_connection(
+                "can't list the database's tables",
+                |mut connection| async move {
+                    sqlx::query_scalar::<_, String>(TAKEN_NAMES_SQL)
+                        .fetch_all(&mut *connection)
+                        .await
+                },
+            )
+            .await?;
         let applied = self.applied_migrations().await?;
 
         if applied.is_empty() || schema::has_ours(&applied) {
@@ -148,13 +149,16 @@ impl PostgresStore {
     pub async fn foreign_relations(&self, own: &OwnObjects) -> Result<Vec<String>, PortError> {
         const WHAT: &str = "can't list the database's tables";
         let mut connection = self.private_connection(WHAT).await?;
-        let relations = self.relations(&mut connection).await;
-        let relations = relations.map_err(|error| self.failed(WHAT, &error))?;
+        let relations = self
+            .relations(&mut connection)
+            .await
+            .map_err(|error| self.failed(WHAT, &error))?;
 
-        let is_foreign =
-            |(name, _, in_our_schema): &Relation| !(*in_our_schema && own.has_relation(name));
-        let foreign = relations.into_iter().filter(is_foreign);
-        Ok(foreign.map(|(_, quoted, _)| quoted).collect())
+        Ok(relations
+            .into_iter()
+            .filter(|(name, _, in_our_schema)| !(*in_our_schema && own.has_relation(name)))
+            .map(|(_, quoted, _)| quoted)
+            .collect())
     }
 
     async fn relations(&self, connection: &mut PgConnection) -> Result<Vec<Relation>, Error> {

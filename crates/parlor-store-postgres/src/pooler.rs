@@ -63,8 +63,9 @@ impl Connector {
             Self::through_pooler(bare, &settings).await
         });
 
-        let late = |_| PortError::retryable(&what, format!("no answer in {CONNECT_TIMEOUT:?}"));
-        let found = found.await.map_err(late)?;
+        let found = found.await.map_err(|_| {
+            PortError::retryable(&what, format!("no answer in {CONNECT_TIMEOUT:?}"))
+        })?;
         found.map_err(|error| port_error(&what, &error))
     }
 
@@ -238,12 +239,17 @@ pub(crate) fn settings_of(options: &str) -> Vec<(String, String)> {
         }
     }
 
-    let setting = |word: &String| {
-        let word = word.strip_prefix("-c").unwrap_or(word);
-        let (name, value) = word.trim_start_matches('-').split_once('=')?;
-        Some((name.replace('-', "_"), value.to_owned()))
-    };
-    words.iter().filter_map(setting).collect()
+    words
+        .iter()
+        .filter_map(|word| parse_setting(word))
+        .collect()
+}
+
+/// Parses `-cname=value`, `--name=value` or `name=value`.
+fn parse_setting(word: &str) -> Option<(String, String)> {
+    let word = word.strip_prefix("-c").unwrap_or(word);
+    let (name, value) = word.trim_start_matches('-').split_once('=')?;
+    Some((name.replace('-', "_"), value.to_owned()))
 }
 
 /// A URL without the settings in it.

@@ -38,18 +38,20 @@ fn migration(file: &'static File<'static>) -> Migration {
 
 /// The number of the latest migration that this program has.
 pub fn schema_version() -> i64 {
-    let versions = MIGRATIONS.iter().map(|migration| migration.version);
-    versions.max().unwrap_or_default()
+    MIGRATIONS
+        .iter()
+        .map(|migration| migration.version)
+        .max()
+        .unwrap_or_default()
 }
 
 /// The tables that the migrations create, in order of creation.
 pub(crate) fn tables() -> Vec<&'static str> {
     let mut migrations: Vec<_> = MIGRATIONS.iter().collect();
     migrations.sort_by_key(|migration| migration.version);
-    let lines = migrations
+    migrations
         .into_iter()
-        .flat_map(|migration| migration.sql.as_str().lines());
-    lines
+        .flat_map(|migration| migration.sql.as_str().lines())
         .filter_map(|line| line.strip_prefix("CREATE TABLE ")?.split(' ').next())
         .collect()
 }
@@ -71,10 +73,10 @@ pub(crate) fn may_have_data(applied: &HashMap<i64, Vec<u8>>) -> bool {
 
 /// The SQL of the migrations that are not among these.
 pub(crate) fn pending_sql(applied: &HashMap<i64, Vec<u8>>) -> impl Iterator<Item = &'static str> {
-    let pending = MIGRATIONS
+    MIGRATIONS
         .iter()
-        .filter(|known| !applied.contains_key(&known.version));
-    pending.map(|known| known.sql.as_str())
+        .filter(|known| !applied.contains_key(&known.version))
+        .map(|known| known.sql.as_str())
 }
 
 /// The SQL of these applied migrations, given by version with their checksums. Fails if one is not this program's.
@@ -113,12 +115,12 @@ const RESTORED_WORDS_SQL: &str = "UPDATE words_done SET xact = '0', seq = 0 WHER
 impl PostgresStore {
     /// The checksums of the applied migrations, by version.
     pub(crate) async fn applied_migrations(&self) -> PortResult<HashMap<i64, Vec<u8>>> {
-        let applied = self.with_transaction(READING, |mut transaction| async move {
+        self.with_transaction(READING, |mut transaction| async move {
             let applied = applied(&mut transaction).await?;
             transaction.rollback().await?;
             Ok(applied)
-        });
-        applied.await
+        })
+        .await
     }
 
     /// Names of the migrations that are not applied.
@@ -126,10 +128,9 @@ impl PostgresStore {
         self.check_names_are_free().await?;
         let applied = self.applied_migrations().await?;
         sql_of(&applied)?;
-        let pending = MIGRATIONS
+        Ok(MIGRATIONS
             .iter()
-            .filter(|known| !applied.contains_key(&known.version));
-        Ok(pending
+            .filter(|known| !applied.contains_key(&known.version))
             .map(|known| format!("{:04}_{}", known.version, known.description))
             .collect())
     }
@@ -149,12 +150,14 @@ impl PostgresStore {
             migrator.create_schema(format!("\"{schema}\""));
         }
 
-        let result = apply_migrations(&mut connection, migrator, self.pooler_begin()).await;
-        result.map_err(|error| self.migration_failed(WHAT, error))?;
+        apply_migrations(&mut connection, migrator, self.pooler_begin())
+            .await
+            .map_err(|error| self.migration_failed(WHAT, error))?;
 
         let failed = |error| self.failed(WHAT, &error);
-        let adopted = adopt_log(&mut connection, self.begin_sql()).await;
-        let adopted = adopted.map_err(failed)?;
+        let adopted = adopt_log(&mut connection, self.begin_sql())
+            .await
+            .map_err(failed)?;
         if adopted > 0 {
             tracing::info!(
                 changes = adopted,

@@ -66,8 +66,8 @@ impl PostgresStore {
     /// True if this store, which is in the default schema, must be used although the URL names `schema`. Earlier releases
     /// ignored the parameter, and their data must not seem to vanish. An empty schema is taken as made for a new store.
     async fn takes_the_place_of(&self, schema: &str) -> PortResult<bool> {
-        let is_meant =
-            self.with_transaction("can't look for the schema", |mut transaction| async move {
+        let is_meant = self
+            .with_transaction("can't look for the schema", |mut transaction| async move {
                 let mut is_meant = false;
                 for sql in [HAS_STORE_SQL, IS_EMPTY_SQL] {
                     is_meant |= sqlx::query_scalar::<_, bool>(sql)
@@ -77,8 +77,9 @@ impl PostgresStore {
                 }
                 transaction.rollback().await?;
                 Ok(is_meant)
-            });
-        if is_meant.await? {
+            })
+            .await?;
+        if is_meant {
             return Ok(false);
         }
 

@@ -117,9 +117,13 @@ fn bind_as<'q, T, Bound>(
 where
     Bound: Encode<'q, Postgres> + Type<Postgres> + PgHasArrayType + 'q,
 {
-    let convert = |value: &'q Option<T>| value.as_ref().map(convert);
     match values {
-        ParameterValues::One(value) => query.bind(convert(value)),
-        ParameterValues::List(values) => query.bind(values.iter().map(convert).bind_iter()),
+        ParameterValues::One(value) => query.bind(value.as_ref().map(convert)),
+        ParameterValues::List(values) => query.bind(
+            values
+                .iter()
+                .map(move |value| value.as_ref().map(convert))
+                .bind_iter(),
+        ),
     }
 }

@@ -18,8 +18,9 @@ impl PostgresStore {
         work: impl FnOnce(Box<TimedConnection>) -> F,
     ) -> PortResult<T> {
         let connection = self.connection(what).await?;
-        let done = work(connection).await;
-        done.map_err(|error| self.failed(what, &error))
+        work(connection)
+            .await
+            .map_err(|error| self.failed(what, &error))
     }
 
     /// Runs `work` in a transaction, which `work` has to end. After an error it is rolled back.
@@ -29,8 +30,9 @@ impl PostgresStore {
         work: impl FnOnce(Transaction) -> F,
     ) -> PortResult<T> {
         let transaction = self.begin(what).await?;
-        let done = work(transaction).await;
-        done.map_err(|error| self.failed(what, &error))
+        work(transaction)
+            .await
+            .map_err(|error| self.failed(what, &error))
     }
 
     /// Runs a statement and converts each row with `read`.

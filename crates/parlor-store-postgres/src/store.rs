@@ -139,8 +139,10 @@ impl PostgresStore {
 
     /// Opens a dedicated connection, outside the pool.
     pub(crate) async fn private_connection(&self, what: &str) -> PortResult<PgConnection> {
-        let connected = self.connector.connect().await;
-        connected.map_err(|error| self.failed(what, &error))
+        self.connector
+            .connect()
+            .await
+            .map_err(|error| self.failed(what, &error))
     }
 
     /// The SQL that begins a transaction, behind a pooler in transaction mode.
@@ -210,8 +212,10 @@ impl PostgresStore {
     /// Rolls back a transaction before the caller continues. A transaction that is only dropped keeps its locks, and
     /// holds back the log of changes for everybody, until its connection is next serviced.
     pub(crate) async fn give_up(&self, what: &str, transaction: Transaction) -> PortResult<()> {
-        let ended = transaction.rollback().await;
-        ended.map_err(|error| self.failed(what, &error))
+        transaction
+            .rollback()
+            .await
+            .map_err(|error| self.failed(what, &error))
     }
 
     /// Converts `error`, met while doing `what` ("can't .."), to a port error.
@@ -296,9 +300,7 @@ fn connect_options(url: &str, options: &PostgresOptions) -> PortResult<PgConnect
         return Ok(connect);
     };
 
-    let good = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '_';
-    let starts_well = schema.starts_with(|c: char| c.is_ascii_lowercase() || c == '_');
-    if !starts_well || !schema.chars().all(good) || schema.len() > SCHEMA_BYTES_MAX {
+    if !is_valid_schema_name(schema) {
         return Err(PortError::terminal(
             WHAT,
             format_args!(
@@ -307,6 +309,14 @@ fn connect_options(url: &str, options: &PostgresOptions) -> PortResult<PgConnect
         ));
     }
     Ok(connect.options([("search_path", schema)]))
+}
+
+fn is_valid_schema_name(name: &str) -> bool {
+    name.len() <= SCHEMA_BYTES_MAX
+        && name.starts_with(|c: char| c.is_ascii_lowercase() || c == '_')
+        && name
+            .chars()
+            .all(|c| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '_')
 }
 
 fn address_of(connect: &PgConnectOptions) -> String {

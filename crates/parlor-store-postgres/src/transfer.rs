@@ -51,8 +51,11 @@ impl PostgresStore {
             return Err(PortError::terminal("nothing was changed", why));
         }
 
-        let names: Vec<_> = tables.iter().map(|table| table.name.as_str()).collect();
-        let names = names.join(", ");
+        let names = tables
+            .iter()
+            .map(|table| table.name.as_str())
+            .collect::<Vec<_>>()
+            .join(", ");
         let truncate = format!("TRUNCATE {names}");
         run(&mut transaction, truncate).await.map_err(failed)?;
         for table in &tables {
@@ -128,8 +131,10 @@ async fn shapes(
     let columns: Vec<(String, String, String, bool)> = query.fetch_all(connection).await?;
     let mut tables = Vec::<TableShape>::new();
     let mut counters = Vec::new();
-    for (name, column, kind, counts) in columns {
-        counters.extend(counts.then(|| (name.clone(), column.clone())));
+    for (name, column, kind, is_identity) in columns {
+        if is_identity {
+            counters.push((name.clone(), column.clone()));
+        }
         match tables.last_mut().filter(|table| table.name == name) {
             Some(table) => table.columns.push((column, kind)),
             None => tables.push(TableShape {

@@ -148,11 +148,12 @@ impl Feeds for PostgresStore {
             PostFilter::FollowedBy(name) => bind!(page(FOLLOWED_SQL), name),
             PostFilter::RepliesTo(id) => bind!(page(REPLIES_SQL), *id),
         };
-        let post = |row: &PgRow| {
-            let major = row.try_get(0)?;
-            Ok((Cursor { major, minor: 0 }, read(row)?))
-        };
-        let posts = self.rows("can't list posts", query, post).await?;
+        let posts = self
+            .rows("can't list posts", query, |row| {
+                let major = row.try_get(0)?;
+                Ok((Cursor { major, minor: 0 }, read(row)?))
+            })
+            .await?;
         Ok(Page::of_items(posts, limit))
     }
 

@@ -153,28 +153,35 @@ async fn update_companions(
     run: &GenerationRun,
     people: &[&HouseholdResult],
 ) -> Result<bool, Error> {
-    let changes = people
+    let (owners, changes): (Vec<Uuid>, Vec<&CompanionChange>) = people
         .iter()
-        .flat_map(|person| person.changes.iter().map(|change| (person.owner.0, change)));
-    let (owners, changes): (Vec<Uuid>, Vec<&CompanionChange>) = changes.unzip();
+        .flat_map(|person| person.changes.iter().map(|change| (person.owner.0, change)))
+        .unzip();
     if changes.is_empty() {
         return Ok(true);
     }
 
-    let all = || changes.iter();
-    let unhappy_counts: Vec<i64> = all().map(|c| i64::from(c.unhappy_count)).collect();
+    let numbers: Vec<_> = changes.iter().map(|c| i16::from(c.number)).collect();
+    let versions: Vec<_> = changes.iter().map(|c| c.version).collect();
+    let moods: Vec<_> = changes.iter().map(|c| c.mood.as_str()).collect();
+    let unhappy_counts: Vec<_> = changes.iter().map(|c| i64::from(c.unhappy_count)).collect();
+    let activities: Vec<_> = changes.iter().map(|c| c.activity.as_str()).collect();
+    let busy_until: Vec<_> = changes.iter().map(|c| c.busy_until).collect();
+    let moods_before: Vec<_> = changes.iter().map(|c| c.mood_before.as_str()).collect();
     let done = sqlx::query(CHANGE_SQL)
         .bind(run.world.as_str())
         .bind(owners)
-        .bind(all().map(|c| i16::from(c.number)).collect::<Vec<_>>())
-        .bind(all().map(|c| c.version).collect::<Vec<_>>())
-        .bind(all().map(|c| c.mood.as_str()).collect::<Vec<_>>())
+        .bind(numbers)
+        .bind(versions)
+        .bind(moods)
         .bind(unhappy_counts)
-        .bind(all().map(|c| c.activity.as_str()).collect::<Vec<_>>())
-        .bind(all().map(|c| c.busy_until).collect::<Vec<_>>())
-        .bind(all().map(|c| c.mood_before.as_str()).collect::<Vec<_>>())
+        .bind(activities)
+        .bind(busy_until)
+        .bind(moods_before)
         .execute(connection)
         .await?;
+
+    // A companion that has changed since it was read matches no row.
     Ok(done.rows_affected() == changes.len() as u64)
 }
 
@@ -183,25 +190,29 @@ async fn move_runaways(
     run: &GenerationRun,
     people: &[&HouseholdResult],
 ) -> Result<bool, Error> {
-    let runaways = people
+    let (owners, runaways): (Vec<Uuid>, Vec<&NewRunaway>) = people
         .iter()
-        .flat_map(|person| person.runaways.iter().map(|gone| (person.owner.0, gone)));
-    let (owners, runaways): (Vec<Uuid>, Vec<&NewRunaway>) = runaways.unzip();
+        .flat_map(|person| person.runaways.iter().map(|gone| (person.owner.0, gone)))
+        .unzip();
     if runaways.is_empty() {
         return Ok(true);
     }
 
-    let all = || runaways.iter();
+    let numbers: Vec<_> = runaways.iter().map(|r| i16::from(r.number)).collect();
+    let versions: Vec<_> = runaways.iter().map(|r| r.version).collect();
+    let difficulties: Vec<_> = runaways.iter().map(|r| r.difficulty.as_str()).collect();
     let done = sqlx::query(RUN_AWAY_SQL)
         .bind(run.world.as_str())
         .bind(owners)
-        .bind(all().map(|r| i16::from(r.number)).collect::<Vec<_>>())
-        .bind(all().map(|r| r.version).collect::<Vec<_>>())
-        .bind(all().map(|r| r.difficulty.as_str()).collect::<Vec<_>>())
+        .bind(numbers)
+        .bind(versions)
+        .bind(difficulties)
         .bind(run.at)
         .bind(run.id)
         .execute(connection)
         .await?;
+
+    // A companion that has changed since it was read matches no row.
     Ok(done.rows_affected() == runaways.len() as u64)
 }
 
@@ -210,14 +221,16 @@ async fn update_ties(
     run: &GenerationRun,
     people: &[&HouseholdResult],
 ) -> Result<bool, Error> {
-    let changed = || people.iter().filter(|person| has_new_ties_or_past(person));
-    let owners: Vec<Uuid> = changed().map(|person| person.owner.0).collect();
+    let changed = people.iter().filter(|person| has_new_ties_or_past(person));
+    let owners: Vec<Uuid> = changed.clone().map(|person| person.owner.0).collect();
     if owners.is_empty() {
         return Ok(true);
     }
 
-    let ties = changed().map(|person| person.ties.as_deref().map(Tie::to_bytes));
-    let past_conversations = changed().map(|person| {
+    let ties = changed
+        .clone()
+        .map(|person| person.ties.as_deref().map(Tie::to_bytes));
+    let past_conversations = changed.map(|person| {
         person
             .past_conversations
             .as_deref()
@@ -245,10 +258,11 @@ async fn owners_exist(
     run: &GenerationRun,
     people: &[&HouseholdResult],
 ) -> Result<bool, Error> {
-    let unchanged = people
+    let owners: Vec<Uuid> = people
         .iter()
-        .filter(|person| person.conversation.is_some() && !has_new_ties_or_past(person));
-    let owners: Vec<Uuid> = unchanged.map(|person| person.owner.0).collect();
+        .filter(|person| person.conversation.is_some() && !has_new_ties_or_past(person))
+        .map(|person| person.owner.0)
+        .collect();
     if owners.is_empty() {
         return Ok(true);
     }
@@ -329,15 +343,15 @@ fn add_messages(
     conversation: &BulkConversation,
     mut seq: i64,
 ) -> i64 {
-    let names = || conversation.participants.iter().map(|p| p.name.as_str());
-    let name = |at: usize| {
-        conversation
-            .participants
-            .get(at)
-            .map_or("", |p| p.name.as_str())
-    };
+    let names = conversation
+        .participants
+        .iter()
+        .map(|participant| participant.name.as_str());
 
     for (number, line) in (1_i32..).zip(&conversation.lines) {
+        let sender = names.clone().nth(line.speaker).unwrap_or_default();
+        let recipient = names.clone().nth(line.to).unwrap_or_default();
+
         rows.start_row();
         rows.uuid(conversation.id.0); // conversation_id
         rows.int8(i64::from(number)); // position
@@ -347,15 +361,15 @@ fn add_messages(
         rows.text(run.world.as_str()); // world
         rows.text("group"); // conversation_kind
         rows.int8(i64::from(number)); // line_order
-        rows.text(name(line.speaker)); // sender
-        rows.texts(std::iter::once(name(line.to))); // recipients
+        rows.text(sender); // sender
+        rows.texts(std::iter::once(recipient)); // recipients
         rows.text(&line.text); // body
         rows.text("line"); // kind
         rows.text("ai"); // role
         rows.float8(line.sentiment); // sentiment
         rows.texts(std::iter::empty()); // heard_from
         rows.boolean(false); // fallback
-        rows.texts(names()); // audience
+        rows.texts(names.clone()); // audience
         seq += 1;
     }
     seq
@@ -382,26 +396,27 @@ async fn insert_notices(
     run: &GenerationRun,
     people: &[&HouseholdResult],
 ) -> Result<(), Error> {
-    let all = || {
-        people.iter().flat_map(|person| {
+    let notices: Vec<_> = people
+        .iter()
+        .flat_map(|person| {
             let owner = person.owner.0;
             person.notices.iter().map(move |notice| (owner, notice))
         })
-    };
-    if all().next().is_none() {
+        .collect();
+    if notices.is_empty() {
         return Ok(());
     }
 
     let statement = query!(
         NOTIFY_SQL,
         &run.world,
-        array(all().map(|(_, notice)| notice.id)),
-        array(all().map(|(owner, _)| owner)),
-        array(all().map(|(_, notice)| notice.kind.as_str())),
-        array(all().map(|(_, notice)| notice.text.as_str())),
-        array(all().map(|(_, notice)| notice.companion)),
-        array(all().map(|(_, notice)| notice.coins)),
-        array(all().map(|(_, notice)| notice.created_at))
+        array(notices.iter().map(|(_, notice)| notice.id)),
+        array(notices.iter().map(|(owner, _)| *owner)),
+        array(notices.iter().map(|(_, notice)| notice.kind.as_str())),
+        array(notices.iter().map(|(_, notice)| notice.text.as_str())),
+        array(notices.iter().map(|(_, notice)| notice.companion)),
+        array(notices.iter().map(|(_, notice)| notice.coins)),
+        array(notices.iter().map(|(_, notice)| notice.created_at))
     );
     statement.execute(connection).await?;
     Ok(())
@@ -412,23 +427,25 @@ async fn pay_coins(
     run: &GenerationRun,
     people: &[&HouseholdResult],
 ) -> Result<(), Error> {
-    let found = || {
-        people.iter().filter_map(|person| {
+    let found: Vec<_> = people
+        .iter()
+        .filter_map(|person| {
             let conversation = person.conversation.as_ref()?;
             (conversation.details.coins > 0).then_some((person.owner.0, conversation))
         })
-    };
-    if found().next().is_none() {
+        .collect();
+    if found.is_empty() {
         return Ok(());
     }
 
-    let statement = query!(
-        COINS_SQL,
-        array(found().map(|(owner, _)| owner)),
-        array(found().map(|(_, conversation)| conversation.details.coins)),
-        array(found().map(|(_, conversation)| format!("found {}", conversation.id))),
-        run.at
-    );
+    let owners = found.iter().map(|(owner, _)| *owner);
+    let coins = found
+        .iter()
+        .map(|(_, conversation)| conversation.details.coins);
+    let keys = found
+        .iter()
+        .map(|(_, conversation)| format!("found {}", conversation.id));
+    let statement = query!(COINS_SQL, array(owners), array(coins), array(keys), run.at);
     statement.execute(connection).await?;
     Ok(())
 }

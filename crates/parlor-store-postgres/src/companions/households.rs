@@ -35,8 +35,7 @@ pub(super) async fn households(
     let (first, last): (Vec<Uuid>, Vec<Uuid>) = ranges.iter().copied().unzip();
     let find = query!(HOUSEHOLDS_SQL, world, array(&first), array(&last));
     let rows = find.fetch_all(&mut *connection).await?;
-    let households: Result<Vec<Household>, Error> = rows.iter().map(household).collect();
-    let mut households = households?;
+    let mut households = rows.iter().map(household).collect::<Result<Vec<_>, _>>()?;
     households.sort_unstable_by_key(|household| household.owner.0);
 
     let find = query!(COMPANIONS_SQL, world, array(&first), array(&last));

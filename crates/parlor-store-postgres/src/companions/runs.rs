@@ -176,14 +176,18 @@ impl CompanionRunStore for PostgresStore {
             let people = households(&mut connection, &run.world, &ranges).await?;
             // Batches are cut in owner order, so each takes the next households.
             let mut people = people.into_iter().peekable();
-            let batches = claimed.into_iter().map(|(number, _, last)| {
-                let next = || people.next_if(|household| household.owner.0 <= last);
-                Ok(ClaimedBatch {
-                    number: count(number)?,
-                    households: std::iter::from_fn(next).collect(),
+            claimed
+                .into_iter()
+                .map(|(number, _, last)| {
+                    let households = std::iter::from_fn(|| {
+                        people.next_if(|household| household.owner.0 <= last)
+                    });
+                    Ok(ClaimedBatch {
+                        number: count(number)?,
+                        households: households.collect(),
+                    })
                 })
-            });
-            batches.collect()
+                .collect()
         })
         .await
     }
@@ -213,8 +217,8 @@ impl CompanionRunStore for PostgresStore {
         until: DateTime<Utc>,
     ) -> PortResult<bool> {
         let take = query!(LEASE_SQL, name, holder, now, until);
-        let taken = self.row("can't take a lease", take, first::<bool>);
-        Ok(taken.await?.is_some())
+        let taken = self.row("can't take a lease", take, first::<bool>).await?;
+        Ok(taken.is_some())
     }
 }
 

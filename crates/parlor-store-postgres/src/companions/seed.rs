@@ -32,8 +32,8 @@ pub(super) async fn seed(
 
     let insert = sqlx::query_scalar(SEED_HOUSEHOLDS_SQL);
     let insert = bind!(insert, world, array(&ids), now);
-    let new: Vec<Uuid> = insert.fetch_all(&mut *connection).await?;
-    let new: std::collections::HashSet<Uuid> = new.into_iter().collect();
+    let created: Vec<Uuid> = insert.fetch_all(&mut *connection).await?;
+    let new: std::collections::HashSet<Uuid> = created.into_iter().collect();
 
     let mut rows = Copy::new(COMPANIONS);
     for (owner, companions) in people.iter().filter(|(owner, _)| new.contains(&owner.0)) {

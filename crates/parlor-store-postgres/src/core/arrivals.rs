@@ -142,8 +142,7 @@ impl<'a> Arrivals<'a> {
         outbox: &OutboxPart,
         now: DateTime<Utc>,
     ) -> Result<Option<i64>, Error> {
-        let time = |at: &DateTime<Utc>| at.to_rfc3339_opts(SecondsFormat::Micros, true);
-        let made = || self.made.iter().map(|(new, _)| &new.made);
+        let moves = self.made.iter().map(|(new, _)| &new.made);
         let whos = self.made.iter().map(|(new, _)| {
             let who: Vec<_> = new.travellers.iter().map(|t| t.slug.to_string()).collect();
             array_text(&who)
@@ -156,16 +155,24 @@ impl<'a> Arrivals<'a> {
             self.world,
             self.run,
             array(self.arrived.iter().map(|(id, ..)| id)),
-            array(self.arrived.iter().map(|(_, at, _)| time(at))),
+            array(
+                self.arrived
+                    .iter()
+                    .map(|(_, at, _)| at.to_rfc3339_opts(SecondsFormat::Micros, true))
+            ),
             array(self.arrived.iter().map(|(.., place)| *place)),
-            array(made().map(|m| m.id)),
-            array(made().map(|m| m.from.as_ref().map(|from| &from.slug))),
-            array(made().map(|m| &m.to.slug)),
-            array(made().map(|m| m.by)),
-            array(made().map(|m| &m.incident.text)),
-            array(made().map(|m| m.sent_at)),
+            array(moves.clone().map(|m| m.id)),
+            array(
+                moves
+                    .clone()
+                    .map(|m| m.from.as_ref().map(|from| &from.slug))
+            ),
+            array(moves.clone().map(|m| &m.to.slug)),
+            array(moves.clone().map(|m| m.by)),
+            array(moves.clone().map(|m| &m.incident.text)),
+            array(moves.clone().map(|m| m.sent_at)),
             array(whos),
-            array(made().map(json_text)),
+            array(moves.map(json_text)),
             array(self.made.iter().map(|(_, place)| *place)),
             array(self.departing.iter().map(|who| who.slug)),
             array(self.departing.iter().map(|who| who.nth)),

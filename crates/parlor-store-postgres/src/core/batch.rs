@@ -151,8 +151,12 @@ pub(crate) async fn write(
     outbox: &OutboxPart,
     now: DateTime<Utc>,
 ) -> Result<Option<WriteResult>, Error> {
-    let sends = ledger.sends.values().copied();
-    let parked: Vec<&OutboxRow> = sends.filter(|row| row.parked).collect();
+    let parked: Vec<&OutboxRow> = ledger
+        .sends
+        .values()
+        .copied()
+        .filter(|row| row.parked)
+        .collect();
     let opened = ledger.opened();
     let changed = ledger.changed();
     let only_lines = opened.is_empty()
@@ -191,40 +195,40 @@ pub(crate) struct OutboxPart {
 
 /// $37 to $52.
 fn bind_opened<'q>(query: Query<'q>, opened: &[(&LedgerEntry, i64)]) -> Query<'q> {
-    let all = || opened.iter().map(|(entry, _)| &entry.conversation);
+    let conversations = opened.iter().map(|(entry, _)| &entry.conversation);
     bind!(
         query,
-        array(all().map(|c| c.id)),
+        array(conversations.clone().map(|c| c.id)),
         array(opened.iter().map(|(_, place)| *place)),
-        array(all().map(|c| &c.world)),
-        array(all().map(|c| c.kind)),
-        array(all().map(|c| c.parent_id)),
-        array(all().map(|c| c.status)),
-        array(all().map(|c| array_text(&c.participants))),
-        array(all().map(|c| c.topic.as_deref())),
-        array(all().map(|c| c.exchanges)),
-        array(all().map(|c| c.carried)),
+        array(conversations.clone().map(|c| &c.world)),
+        array(conversations.clone().map(|c| c.kind)),
+        array(conversations.clone().map(|c| c.parent_id)),
+        array(conversations.clone().map(|c| c.status)),
+        array(conversations.clone().map(|c| array_text(&c.participants))),
+        array(conversations.clone().map(|c| c.topic.as_deref())),
+        array(conversations.clone().map(|c| c.exchanges)),
+        array(conversations.clone().map(|c| c.carried)),
         array(opened.iter().map(|(entry, _)| entry.messages)),
         array(opened.iter().map(|(entry, _)| entry.asides)),
         array(opened.iter().map(|(entry, _)| entry.since)),
         array(opened.iter().map(|(entry, _)| entry.until)),
-        array(all().map(|c| c.created_at)),
-        array(all().map(|c| c.ended_at)),
+        array(conversations.clone().map(|c| c.created_at)),
+        array(conversations.map(|c| c.ended_at)),
     )
 }
 
 /// $1 to $10.
 fn bind_changed<'q>(query: Query<'q>, changed: &[&LedgerEntry]) -> Query<'q> {
-    let all = || changed.iter().map(|entry| &entry.conversation);
-    let found = || changed.iter().map(|entry| entry.found);
+    let conversations = changed.iter().map(|entry| &entry.conversation);
+    let found = changed.iter().map(|entry| entry.found);
     bind!(
         query,
-        array(all().map(|c| c.id)),
-        array(found().map(|f| f.exchanges)),
-        array(found().map(|f| f.status)),
-        array(all().map(|c| c.exchanges)),
-        array(all().map(|c| c.status)),
-        array(all().map(|c| c.ended_at)),
+        array(conversations.clone().map(|c| c.id)),
+        array(found.clone().map(|f| f.exchanges)),
+        array(found.map(|f| f.status)),
+        array(conversations.clone().map(|c| c.exchanges)),
+        array(conversations.clone().map(|c| c.status)),
+        array(conversations.map(|c| c.ended_at)),
         array(changed.iter().map(|e| e.messages - e.found.messages)),
         array(changed.iter().map(|e| e.asides - e.found.asides)),
         array(changed.iter().map(|entry| entry.since)),
@@ -235,29 +239,29 @@ fn bind_changed<'q>(query: Query<'q>, changed: &[&LedgerEntry]) -> Query<'q> {
 /// $11 to $30.
 fn bind_said<'q>(query: Query<'q>, ledger: &Ledger<'_>) -> Query<'q> {
     let said = &ledger.said;
-    let all = || said.iter().map(|s| s.message);
+    let messages = said.iter().map(|s| s.message);
     bind!(
         query,
-        array(all().map(|m| m.conversation_id)),
+        array(messages.clone().map(|m| m.conversation_id)),
         array(said.iter().map(|s| s.offset)),
-        array(all().map(|m| m.created_at)),
-        array(all().map(|m| m.id)),
+        array(messages.clone().map(|m| m.created_at)),
+        array(messages.clone().map(|m| m.id)),
         array(said.iter().map(|s| s.place)),
         array(said.iter().map(|s| ledger.world_of(s))),
-        array(all().map(|m| m.parent_id)),
-        array(all().map(|m| m.conversation_kind)),
+        array(messages.clone().map(|m| m.parent_id)),
+        array(messages.clone().map(|m| m.conversation_kind)),
         array(said.iter().map(|s| s.order)),
-        array(all().map(|m| &m.from)),
-        array(all().map(|m| array_text(&m.to))),
-        array(all().map(|m| &m.text)),
-        array(all().map(|m| m.kind)),
-        array(all().map(|m| m.role)),
-        array(all().map(|m| m.sentiment)),
-        array(all().map(|m| array_text(&m.heard_from))),
-        array(all().map(|m| m.fallback)),
+        array(messages.clone().map(|m| &m.from)),
+        array(messages.clone().map(|m| array_text(&m.to))),
+        array(messages.clone().map(|m| &m.text)),
+        array(messages.clone().map(|m| m.kind)),
+        array(messages.clone().map(|m| m.role)),
+        array(messages.clone().map(|m| m.sentiment)),
+        array(messages.clone().map(|m| array_text(&m.heard_from))),
+        array(messages.clone().map(|m| m.fallback)),
         array(said.iter().map(|s| array_text(s.audience))),
         array(said.iter().map(|s| s.latency.map(|latency| latency.pack()))),
-        array(all().map(|m| m.quarrel)),
+        array(messages.map(|m| m.quarrel)),
     )
 }
 
@@ -276,19 +280,19 @@ fn bind_happened<'q>(query: Query<'q>, happened: &[LoggedChange]) -> Query<'q> {
 
 /// $59 to $68.
 fn bind_parked<'q>(query: Query<'q>, parked: &[&OutboxRow]) -> Query<'q> {
-    let all = || parked.iter().map(|row| &*row.envelope);
+    let envelopes = parked.iter().map(|row| &*row.envelope);
     bind!(
         query,
-        array(all().map(|e| e.id)),
-        array(all().map(|e| &e.world)),
+        array(envelopes.clone().map(|e| e.id)),
+        array(envelopes.clone().map(|e| &e.world)),
         array(parked.iter().map(|row| &row.inbox)),
         array(parked.iter().map(|row| row.due_at)),
-        array(all().map(parlor_model::Envelope::kind)),
-        array(all().map(|e| e.conversation)),
-        array(all().map(|e| &e.recipient)),
-        array(all().map(|e| e.time)),
-        array(all().map(|e| e.traceparent.to_string())),
-        array(all().map(envelope_data)),
+        array(envelopes.clone().map(parlor_model::Envelope::kind)),
+        array(envelopes.clone().map(|e| e.conversation)),
+        array(envelopes.clone().map(|e| &e.recipient)),
+        array(envelopes.clone().map(|e| e.time)),
+        array(envelopes.clone().map(|e| e.traceparent.to_string())),
+        array(envelopes.map(envelope_data)),
     )
 }
 

@@ -65,8 +65,10 @@ impl Changes for PostgresStore {
 
     async fn latest_change(&self) -> PortResult<Cursor> {
         let find = query!(LATEST_SQL);
-        let latest = self.row("can't read the end of the log of changes", find, decode);
-        Ok(latest.await?.unwrap_or(Cursor::START))
+        let latest = self
+            .row("can't read the end of the log of changes", find, decode)
+            .await?;
+        Ok(latest.unwrap_or(Cursor::START))
     }
 
     fn commits(&self) -> watch::Receiver<u64> {

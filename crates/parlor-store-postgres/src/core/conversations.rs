@@ -171,9 +171,11 @@ fn conversations_query(
 
 /// Builds a page from the rows of [`SEARCH_SQL`]. If it reaches the last row scanned, the list continues there.
 fn search(rows: Vec<(i64, Conversation, u32)>, limit: u32, name: &str) -> Page<Conversation> {
-    let mut shown = rows.iter().take(limit as usize);
-    let last_scanned = shown.find(|(.., place)| *place == CONVERSATIONS_SEARCHED);
-    let end = last_scanned.map(|&(minor, ..)| Cursor { major: 0, minor });
+    let end = rows
+        .iter()
+        .take(limit as usize)
+        .find(|(.., place)| *place == CONVERSATIONS_SEARCHED)
+        .map(|&(minor, ..)| Cursor { major: 0, minor });
     let rows = rows.into_iter().map(|(seq, found, _)| (seq, found));
     let mut page = page(rows.collect(), limit);
     page.items.retain(|conversation| conversation.has(name));
@@ -202,6 +204,10 @@ fn one_more(limit: u32) -> i64 {
 }
 
 fn page<T>(rows: Vec<(i64, T)>, limit: u32) -> Page<T> {
-    let placed = |(minor, item)| (Cursor { major: 0, minor }, item);
-    Page::of_items(rows.into_iter().map(placed).collect(), limit)
+    Page::of_items(
+        rows.into_iter()
+            .map(|(minor, item)| (Cursor { major: 0, minor }, item))
+            .collect(),
+        limit,
+    )
 }

@@ -283,19 +283,19 @@ async fn put_in_outbox(
         .iter()
         .filter_map(|row| Some((row, row.data(&messages)?)))
         .collect();
-    let all = || rows.iter().map(|(row, _)| row);
+    let packed = rows.iter().map(|(row, _)| row);
     let unpack = query!(
         UNPACK_SQL,
         taken_at,
         world,
-        array(all().map(|row| row.id)),
-        array(all().map(|row| &row.inbox)),
-        array(all().map(|row| row.due_at)),
-        array(all().map(|row| &row.kind)),
-        array(all().map(|row| row.conversation)),
-        array(all().map(|row| &row.recipient)),
-        array(all().map(|row| row.time)),
-        array(all().map(|row| &row.traceparent)),
+        array(packed.clone().map(|row| row.id)),
+        array(packed.clone().map(|row| &row.inbox)),
+        array(packed.clone().map(|row| row.due_at)),
+        array(packed.clone().map(|row| &row.kind)),
+        array(packed.clone().map(|row| row.conversation)),
+        array(packed.clone().map(|row| &row.recipient)),
+        array(packed.clone().map(|row| row.time)),
+        array(packed.map(|row| &row.traceparent)),
         array(rows.iter().map(|(_, data)| data)),
     );
     connection.run(unpack).await.map(drop)
@@ -320,9 +320,11 @@ async fn park(
     sendable: &Sendable,
     now: DateTime<Utc>,
 ) -> Result<(), Error> {
-    let attribute = |name| sendable.attributes.get(name).map(String::as_str);
-    let envelope = Envelope::decode(attribute, sendable.data.as_bytes());
-    let envelope = envelope.map_err(|error| Error::Decode(Box::new(error)))?;
+    let envelope = Envelope::decode(
+        |name| sendable.attributes.get(name).map(String::as_str),
+        sendable.data.as_bytes(),
+    )
+    .map_err(|error| Error::Decode(Box::new(error)))?;
     let park = query!(
         PARK_SQL,
         envelope.id,

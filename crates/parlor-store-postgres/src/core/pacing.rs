@@ -39,7 +39,9 @@ impl PaceStore for PostgresStore {
 
     async fn pace(&self, world: &Slug) -> PortResult<Option<Pace>> {
         let find = query!("SELECT pace FROM worlds WHERE slug = $1", world);
-        let found = self.row("can't read a pace", find, first::<Option<i64>>);
-        Ok(found.await?.flatten().and_then(pace_from_micros))
+        let found = self
+            .row("can't read a pace", find, first::<Option<i64>>)
+            .await?;
+        Ok(found.flatten().and_then(pace_from_micros))
     }
 }

@@ -1,7 +1,7 @@
 //! Recall of older lines, for scenes and for searches.
 
 use crate::connection::TimedConnection;
-use crate::core::words::{self, IndexHit};
+use crate::core::words;
 use crate::decode::decode;
 use crate::parameter::{array, query};
 use crate::row::{conversation_columns, first, message_columns};
@@ -138,8 +138,10 @@ async fn remind(
             }
         }
     }
-    let best = reminders.iter().zip(asked).zip(found);
-    Ok(best
+    Ok(reminders
+        .iter()
+        .zip(asked)
+        .zip(found)
         .map(|((reminder, (asked, volume)), found)| {
             reminder.best(&Scale::new(&asked, volume, reminder.at), found)
         })
@@ -215,11 +217,15 @@ async fn find_hits(
     let mut groups: Vec<Vec<&str>> = vec![worlds.iter().map(String::as_str).collect()];
     groups.extend(question.words.iter().map(|word| vec![word.as_str()]));
     let terms = words::all_of(&groups);
-    let place = |hit: IndexHit| (hit.seq, hit.message);
+
     if rarest <= COMMON_LINES {
         let hits = words::find_rare(connection, &[terms], end, most).await?;
-        return Ok((hits.into_iter().map(place).collect(), 0));
+        return Ok((
+            hits.into_iter().map(|hit| (hit.seq, hit.message)).collect(),
+            0,
+        ));
     }
+
     let count = i64::try_from(question.worlds.len()).unwrap_or(i64::MAX);
     let walk = (WALK_MAX / count.max(1)).max(WALK_MIN);
     let mut hits = Hits::new();
@@ -228,9 +234,11 @@ async fn find_hits(
         let bounds = (most, walk);
         let (more, down_to) =
             words::find_common(connection, &terms, world.as_str(), end, bounds).await?;
-        hits.extend(more.into_iter().map(place));
+        hits.extend(more.into_iter().map(|hit| (hit.seq, hit.message)));
         floor = floor.max(down_to);
     }
+
+    // Below the highest position at which a world's scan stopped, hits of that world could be missing.
     hits.retain(|(seq, _)| *seq >= floor);
     hits.sort_by_key(|(seq, _)| std::cmp::Reverse(*seq));
     hits.truncate(usize::try_from(most).unwrap_or(usize::MAX));

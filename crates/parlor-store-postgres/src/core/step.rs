@@ -234,9 +234,14 @@ impl PostgresStore {
         steps: &[Effects],
     ) -> PortResult<Option<Vec<CommitOutcome>>> {
         let (journeys, others): (Vec<_>, Vec<_>) = steps.iter().partition(|step| step.is_travel());
-        let is_plain = |step: &&Effects| step.guard == Guard::None && clears_only(step);
-        let mut sends = journeys.iter().flat_map(|step| &step.sends);
-        if !others.iter().all(is_plain) || sends.any(|row| row.parked) {
+        let others_only_clear = others
+            .iter()
+            .all(|step| step.guard == Guard::None && clears_only(step));
+        let parks_rows = journeys
+            .iter()
+            .flat_map(|step| &step.sends)
+            .any(|row| row.parked);
+        if !others_only_clear || parks_rows {
             return Ok(None);
         }
         let Some(arrivals) = Arrivals::of(journeys.into_iter()) else {
@@ -249,8 +254,10 @@ impl PostgresStore {
 
         let mut connection = self.connection(COMMIT).await?;
         let part = self.outbox_part(&ledger, Vec::new());
-        let written = arrivals.write(&mut connection, &part, self.clock.now());
-        let written = written.await.map(|base| base.map(WriteResult::apart));
+        let written = arrivals
+            .write(&mut connection, &part, self.clock.now())
+            .await
+            .map(|base| base.map(WriteResult::apart));
         if written.is_ok() {
             self.keep_warm(*connection);
         }
@@ -267,8 +274,8 @@ impl PostgresStore {
         for _ in 0..TRIES_MAX {
             let mut transaction = self.begin(COMMIT).await?;
             let journeys: Vec<_> = steps.iter().filter(|step| step.is_travel()).collect();
-            let held = arrivals::write_each(&mut transaction, &journeys, self.clock.now()).await;
-            let mut held = held
+            let mut held = arrivals::write_each(&mut transaction, &journeys, self.clock.now())
+                .await
                 .map_err(|error| self.failed(COMMIT, &error))?
                 .into_iter();
 
@@ -322,8 +329,12 @@ impl PostgresStore {
             return Ok(Some(outcomes));
         }
 
-        let unparked = ledger.sends.values().filter(|row| !row.parked);
-        let replaces = unparked.map(|row| row.envelope.id).collect();
+        let replaces = ledger
+            .sends
+            .values()
+            .filter(|row| !row.parked)
+            .map(|row| row.envelope.id)
+            .collect();
         let part = self.outbox_part(&ledger, replaces);
         let opened = ledger.opened().len();
         let written = batch::write(&mut transaction, &ledger, &part, self.clock.now()).await;
@@ -360,9 +371,12 @@ impl PostgresStore {
             return written.map_err(|error| self.failed(COMMIT, &error));
         };
 
-        let changed = ledger.changed();
-        let ids = changed.iter().map(|entry| entry.conversation.id);
-        let before = ids.zip(written.messages.iter().copied()).collect();
+        let before = ledger
+            .changed()
+            .iter()
+            .map(|entry| entry.conversation.id)
+            .zip(written.messages.iter().copied())
+            .collect();
         self.recent.note(ledger, &before);
 
         self.bundles.add(written.base, part.bundles);
@@ -405,10 +419,11 @@ fn advanced(steps: &[Effects]) -> Option<Vec<ConversationId>> {
             Guard::None | Guard::Aside { .. } | Guard::Open | Guard::Travel { .. } => return None,
         }
 
-        let opened = |id| step.opened.iter().any(|conversation| conversation.id == id);
-        let known = |id| advanced.last() == Some(&id) || opened(id);
-        let mut conversations = step.messages.iter().map(|new| new.message.conversation_id);
-        if !conversations.all(known) {
+        let writes_only_to_own = step.messages.iter().all(|new| {
+            let id = new.message.conversation_id;
+            advanced.last() == Some(&id) || step.opened.iter().any(|opened| opened.id == id)
+        });
+        if !writes_only_to_own {
             return None;
         }
     }
@@ -419,9 +434,11 @@ fn advanced(steps: &[Effects]) -> Option<Vec<ConversationId>> {
 
 /// Unparked rows that may already be in the outbox: those of steps with no guard against running twice.
 fn replaced(steps: &[Effects]) -> Vec<EventId> {
-    let unguarded = steps.iter().filter(|step| step.guard == Guard::None);
-    let rows = unguarded.flat_map(|step| &step.sends);
-    rows.filter(|row| !row.parked)
+    steps
+        .iter()
+        .filter(|step| step.guard == Guard::None)
+        .flat_map(|step| &step.sends)
+        .filter(|row| !row.parked)
         .map(|row| row.envelope.id)
         .collect()
 }
@@ -446,11 +463,12 @@ pub(crate) async fn lock(
     connection: &mut TimedConnection,
     ids: &BTreeSet<Uuid>,
 ) -> Result<Vec<LedgerEntry>, Error> {
-    let entry = |row: &PgRow| {
-        let (conversation, counters, span) = decode(row)?;
-        Ok(LedgerEntry::new(conversation, counters, span))
-    };
-    connection.rows(query!(LOCK_SQL, array(ids)), entry).await
+    connection
+        .rows(query!(LOCK_SQL, array(ids)), |row| {
+            let (conversation, counters, span) = decode(row)?;
+            Ok(LedgerEntry::new(conversation, counters, span))
+        })
+        .await
 }
 
 /// Finds the already stored messages among those whose guard can't detect a redelivery. Runs after locking, so that

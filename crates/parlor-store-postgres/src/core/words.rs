@@ -200,10 +200,6 @@ fn line(row: &PgRow) -> Result<UnindexedLine, Error> {
 }
 
 async fn add(connection: &mut TimedConnection, lines: &[UnindexedLine]) -> Result<(), Error> {
-    let terms = |line: &UnindexedLine| {
-        let all: Vec<String> = line.marks.iter().chain(&line.words).cloned().collect();
-        array_text(&all)
-    };
     let add = query!(
         ADD_SQL,
         array(lines.iter().map(|l| l.seq)),
@@ -211,9 +207,14 @@ async fn add(connection: &mut TimedConnection, lines: &[UnindexedLine]) -> Resul
         array(lines.iter().map(|l| l.conversation)),
         array(lines.iter().map(|l| l.position)),
         array(lines.iter().map(|l| l.created_at)),
-        array(lines.iter().map(terms)),
+        array(lines.iter().map(terms_text)),
     );
     apply(connection, lines, add, 1).await
+}
+
+fn terms_text(line: &UnindexedLine) -> String {
+    let terms: Vec<String> = line.marks.iter().chain(&line.words).cloned().collect();
+    array_text(&terms)
 }
 
 /// Runs `change`, and adjusts the word counts for the lines whose `seq` it returns. `times` is 1 for added lines and -1
@@ -264,22 +265,26 @@ pub(crate) async fn counted(
         array(pairs.iter().map(|(_, word)| *word)),
     );
     let found: Vec<(u64, Volume)> = connection.rows(list, decode).await?;
-    let counted = found.into_iter().zip(pairs);
-    let counted = counted.map(|((lines, volume), (_, word))| {
-        let word = (*word).to_owned();
-        (QueryWord { word, lines }, volume)
-    });
-    Ok(counted.collect())
+    Ok(found
+        .into_iter()
+        .zip(pairs)
+        .map(|((lines, volume), (_, word))| {
+            let word = (*word).to_owned();
+            (QueryWord { word, lines }, volume)
+        })
+        .collect())
 }
 
 /// Builds an index query in which every group must match through one of its terms. Terms are words or marks, made of
 /// letters and digits, so they only need quoting.
 pub(crate) fn all_of(groups: &[Vec<&str>]) -> String {
-    let group = |terms: &Vec<&str>| {
-        let quoted: Vec<_> = terms.iter().map(|term| format!("'{term}'")).collect();
-        format!("({})", quoted.join(" | "))
-    };
-    let groups: Vec<_> = groups.iter().map(group).collect();
+    let groups: Vec<_> = groups
+        .iter()
+        .map(|terms| {
+            let quoted: Vec<_> = terms.iter().map(|term| format!("'{term}'")).collect();
+            format!("({})", quoted.join(" | "))
+        })
+        .collect();
     groups.join(" & ")
 }
 

@@ -55,13 +55,13 @@ impl<'a> HistoryBatch<'a> {
             "WITH chosen AS MATERIALIZED (SELECT * FROM {}) {sql}",
             self.own_rows()
         );
-        let times = || self.items.iter().map(|item| item.at);
+        let times = self.items.iter().map(|item| item.at);
         let keys = array(self.items.iter().map(|item| &item.key));
         query!(
             AssertSqlSafe(sql),
             self.world,
-            times().min(),
-            times().max(),
+            times.clone().min(),
+            times.max(),
             keys
         )
     }

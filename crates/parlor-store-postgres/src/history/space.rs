@@ -3,7 +3,7 @@
 use crate::connection::TimedConnection;
 use crate::core::partition;
 use crate::decode::decode;
-use crate::parameter::query;
+use crate::parameter::{Query, query};
 use crate::row::first;
 use crate::store::PostgresStore;
 use parlor_ports::PortResult;
@@ -68,29 +68,39 @@ async fn shrink(connection: &mut TimedConnection, table: &ShrinkableTable) -> Re
     let ShrinkableTable {
         name, primary_key, ..
     } = table;
-    // The server has quoted the names.
-    let statement = |sql: String| sqlx::query(AssertSqlSafe(sql)).persistent(false);
+
     connection.run(query!(IMPATIENT_SQL)).await?;
     let measure = format!(
         "SELECT count(*), coalesce(sum(bytes), 0)
          FROM (SELECT pg_column_size(t) AS bytes FROM {name} t LIMIT {REWRITTEN_ROWS_MAX}) kept"
     );
-    let (rows, bytes): (i64, i64) = connection.one_row(statement(measure), decode).await?;
+    let (rows, bytes): (i64, i64) = connection
+        .one_row(one_off_statement(measure), decode)
+        .await?;
     if rows == 0 && table.is_past_month {
         connection
-            .run(statement(format!("LOCK TABLE ONLY messages, {name}")))
+            .run(one_off_statement(format!(
+                "LOCK TABLE ONLY messages, {name}"
+            )))
             .await?;
-        let is_still_empty = statement(format!("SELECT NOT EXISTS (SELECT FROM {name})"));
+        let is_still_empty = one_off_statement(format!("SELECT NOT EXISTS (SELECT FROM {name})"));
         if connection.one_row(is_still_empty, first).await? {
             connection
-                .run(statement(format!("DROP TABLE {name}")))
+                .run(one_off_statement(format!("DROP TABLE {name}")))
                 .await?;
         }
     } else if rows < REWRITTEN_ROWS_MAX && table.bytes > BLOAT_MIN * bytes + TINY_BYTES {
         // Unlike VACUUM FULL, this runs in a transaction, and so behind a pooler.
         connection
-            .run(statement(format!("CLUSTER {name} USING {primary_key}")))
+            .run(one_off_statement(format!(
+                "CLUSTER {name} USING {primary_key}"
+            )))
             .await?;
     }
     Ok(())
+}
+
+/// A statement that is not cached. The names in `sql` must be those that the server has quoted.
+fn one_off_statement(sql: String) -> Query<'static> {
+    sqlx::query(AssertSqlSafe(sql)).persistent(false)
 }

@@ -103,8 +103,10 @@ impl TravelStore for PostgresStore {
     async fn begin_travel(&self, run: NewTravelRun) -> PortResult<bool> {
         const WHAT: &str = "can't begin a run";
         let mut transaction = self.begin(WHAT).await?;
-        let failed = |error: Error| self.failed(WHAT, &error);
-        if !begin(&mut transaction, &run).await.map_err(failed)? {
+        let is_new = begin(&mut transaction, &run)
+            .await
+            .map_err(|error| self.failed(WHAT, &error))?;
+        if !is_new {
             self.give_up(WHAT, transaction).await?;
             return Ok(false);
         }
@@ -158,31 +160,32 @@ async fn read_places(
     connection: &mut TimedConnection,
     requests: &[PlaceRequest],
 ) -> Result<Vec<PlaceRecord>, Error> {
-    let worlds = || requests.iter().map(|r| r.world.as_str());
-    let arrivals = || requests.iter().map(|r| r.arrival);
-    let onward = arrivals().map(|id| id.map(Move::onward_id));
-    let moves = array(arrivals());
+    let worlds = requests.iter().map(|r| r.world.as_str());
+    let arrivals = requests.iter().map(|r| r.arrival);
+    let onward = arrivals.clone().map(|id| id.map(Move::onward_id));
+    let moves = array(arrivals.clone());
     let onward = array(onward);
-    let list = query!(PLACES_SQL, array(worlds()), moves, onward);
+    let list = query!(PLACES_SQL, array(worlds.clone()), moves, onward);
 
-    let place = |row: &PgRow| {
-        Ok(PlaceRecord {
-            paused: row.try_get(0)?,
-            pace: row.try_get::<Option<i64>, _>(1)?.and_then(pace_from_micros),
-            run: decode_at(row, 2)?,
-            arrival: decode_at(row, 3)?,
-            relieved: row.try_get(4)?,
-            ..PlaceRecord::default()
+    let mut records = connection
+        .rows(list, |row| {
+            Ok(PlaceRecord {
+                paused: row.try_get(0)?,
+                pace: row.try_get::<Option<i64>, _>(1)?.and_then(pace_from_micros),
+                run: decode_at(row, 2)?,
+                arrival: decode_at(row, 3)?,
+                relieved: row.try_get(4)?,
+                ..PlaceRecord::default()
+            })
         })
-    };
-    let mut records = connection.rows(list, place).await?;
+        .await?;
 
     let list = query!(
         HERE_SQL,
-        array(worlds()),
+        array(worlds),
         array(requests.iter().map(|r| &r.place)),
         array(records.iter().map(|r| r.run)),
-        array(arrivals()),
+        array(arrivals),
         HERE_MAX,
     );
     for row in &list.fetch_all(&mut *connection).await? {
@@ -221,8 +224,11 @@ async fn crowds(
 
     for (request, record) in requests.iter().zip(records) {
         let Some(run) = record.run else { continue };
-        let count = |place| counts[&(&request.world, place, run.0)];
-        record.crowds = request.crowds.iter().map(count).collect();
+        record.crowds = request
+            .crowds
+            .iter()
+            .map(|place| counts[&(&request.world, place, run.0)])
+            .collect();
     }
     Ok(())
 }
@@ -235,8 +241,8 @@ async fn begin(connection: &mut TimedConnection, run: &NewTravelRun) -> Result<b
         return Ok(false);
     }
 
-    let seen: Vec<i64> = connection.rows(query!(LOCK_CAST_SQL, world), first).await?;
-    let seen = seen.into_iter().max().unwrap_or(0).to_string();
+    let seen_by_each: Vec<i64> = connection.rows(query!(LOCK_CAST_SQL, world), first).await?;
+    let seen = seen_by_each.into_iter().max().unwrap_or(0).to_string();
     connection.run(query!(EMPTY_SQL, world)).await?;
     let place_all = query!(
         PLACE_ALL_SQL,

@@ -43,9 +43,9 @@ pub(super) async fn waiting(
 
     let onward = moves.iter().map(|made| Move::onward_id(made.id).0);
     let find = query!(MADE_SQL, array(onward));
-    let made: Vec<Uuid> = connection.rows(find, first).await?;
-    let made: HashSet<_> = made.into_iter().collect();
-    moves.retain(|waits| !made.contains(&Move::onward_id(waits.id).0));
+    let found: Vec<Uuid> = connection.rows(find, first).await?;
+    let made_onward: HashSet<_> = found.into_iter().collect();
+    moves.retain(|waiting| !made_onward.contains(&Move::onward_id(waiting.id).0));
     moves.truncate(limit as usize);
     Ok(moves)
 }
