@@ -16,8 +16,8 @@ const BUSY: Duration = Duration::from_secs(10);
 /// # Errors
 /// Fails if the database doesn't exist, or the new file already exists or can't be written.
 pub async fn backup(from: PathBuf, to: PathBuf) -> PortResult<()> {
-    let copied = tokio::task::spawn_blocking(move || copy(&from, &to)).await;
-    copied
+    tokio::task::spawn_blocking(move || copy(&from, &to))
+        .await
         .map_err(|error| PortError::terminal("backup", error))?
         .map_err(|error| PortError::terminal("backup", error))
 }
@@ -40,9 +40,9 @@ fn open_existing(file: &Path) -> rusqlite::Result<Connection> {
 /// # Errors
 /// Fails if the database is damaged or can't be written.
 pub fn checkpoint(file: &Path) -> PortResult<()> {
-    let done = open_existing(file)
-        .and_then(|connection| connection.execute_batch("PRAGMA wal_checkpoint(TRUNCATE)"));
-    done.map_err(|error| PortError::terminal("checkpoint", error))
+    open_existing(file)
+        .and_then(|connection| connection.execute_batch("PRAGMA wal_checkpoint(TRUNCATE)"))
+        .map_err(|error| PortError::terminal("checkpoint", error))
 }
 
 /// Brings the schema of a database that no store has open up to date, without saving a copy of it.
@@ -50,8 +50,10 @@ pub fn checkpoint(file: &Path) -> PortResult<()> {
 /// # Errors
 /// Fails if a newer version of the program wrote the database, or it can't be written.
 pub fn migrate_file(file: &Path) -> PortResult<()> {
-    let migrated = || migrate::migrate(&mut open_existing(file)?);
-    migrated().map_err(|fault| fault.at("migrate"))
+    open_existing(file)
+        .map_err(Into::into)
+        .and_then(|mut conn| migrate::migrate(&mut conn))
+        .map_err(|fault| fault.at("migrate"))
 }
 
 /// Applies the pending migrations, after saving a copy of the database if an earlier version has used it.
@@ -91,26 +93,24 @@ fn save_before_upgrade(connection: &Connection, version: usize) {
 
 /// Removes what killed upgrades have left of this copy: `COPY.PID.part`, and SQLite's journal for it.
 fn remove_unfinished(copy: &Path) {
-    let is_unfinished = |file: &PathBuf| {
-        let numbered = file.with_extension("");
-        let process_id = numbered.extension().unwrap_or_default().to_string_lossy();
-        file.extension()
-            .is_some_and(|ending| ending == "part" || ending == "part-journal")
-            && process_id.parse::<u32>().is_ok()
-            && numbered.with_extension("") == copy
-    };
-
     let Some(Ok(entries)) = copy.parent().map(std::fs::read_dir) else {
         return;
     };
-    for file in entries
-        .flatten()
-        .map(|entry| entry.path())
-        .filter(is_unfinished)
-    {
-        // A file that stays only takes up space.
-        let _ = std::fs::remove_file(file);
+    for file in entries.flatten().map(|entry| entry.path()) {
+        if is_unfinished_part(&file, copy) {
+            // A file that stays only takes up space.
+            let _ = std::fs::remove_file(file);
+        }
     }
+}
+
+fn is_unfinished_part(file: &Path, copy: &Path) -> bool {
+    let numbered = file.with_extension("");
+    let process_id = numbered.extension().unwrap_or_default().to_string_lossy();
+    file.extension()
+        .is_some_and(|ending| ending == "part" || ending == "part-journal")
+        && process_id.parse::<u32>().is_ok()
+        && numbered.with_extension("") == copy
 }
 
 fn save(connection: &Connection, file: &Path, to: &Path) -> Result<(), Box<dyn std::error::Error>> {

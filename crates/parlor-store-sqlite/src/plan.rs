@@ -32,10 +32,9 @@ fn plan(sql: &str) -> String {
 fn plan_on(conn: &Connection, sql: &str) -> String {
     let mut explain = conn.prepare(&format!("EXPLAIN QUERY PLAN {sql}")).unwrap();
     let nulls = vec![None::<i64>; explain.parameter_count()];
-    let lines = explain
+    explain
         .query_map(params_from_iter(nulls), |row| row.get::<_, String>(3))
-        .unwrap();
-    lines
+        .unwrap()
         .collect::<rusqlite::Result<Vec<_>>>()
         .unwrap()
         .join("; ")

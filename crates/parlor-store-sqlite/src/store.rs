@@ -60,9 +60,11 @@ impl SqliteStore {
             Location::File(path) => Some(Readers::new(path.clone())),
         };
 
-        let start = move || Writer::start(connect::writer(&options)?, clock, options.spares_disk);
-        let started = tokio::task::spawn_blocking(start).await;
-        let started = started.map_err(|error| PortError::terminal(&doing, error))?;
+        let started = tokio::task::spawn_blocking(move || {
+            Writer::start(connect::writer(&options)?, clock, options.spares_disk)
+        })
+        .await
+        .map_err(|error| PortError::terminal(&doing, error))?;
         Ok(Self {
             writer: started.map_err(|fault| fault.at(&doing))?,
             readers,

@@ -198,10 +198,11 @@ impl Writer {
         work: impl FnOnce(&mut Connection) -> Result<T> + Send + 'static,
     ) -> Result<T> {
         let (reply, answer) = oneshot::channel();
-        let work = move |conn: &mut Connection| {
+        self.send(WriteRequest::Alone(Box::new(move |conn| {
+            // The caller may have been cancelled, and then nobody waits for the result.
             let _ = reply.send(work(conn));
-        };
-        self.send(WriteRequest::Alone(Box::new(work))).await?;
+        })))
+        .await?;
         answer.await.unwrap_or(Err(Fault::Closed))
     }
 
@@ -209,6 +210,7 @@ impl Writer {
     pub(crate) async fn stop(&self) {
         let (done, wait) = oneshot::channel();
         if self.send(WriteRequest::Stop(done)).await.is_ok() {
+            // An error means that the thread has ended without answering, so it has stopped too.
             let _ = wait.await;
         }
     }
@@ -289,6 +291,7 @@ impl Service {
                         checkpoints.end();
                     }
                     drop(self.conn);
+                    // The caller of `stop` may have been cancelled.
                     let _ = done.send(());
                     return;
                 }
@@ -371,8 +374,9 @@ impl Service {
         let logged = tx.logged;
         let eraser = self.eraser.as_ref().filter(|_| tx.erases);
         if eraser.is_some() {
-            let asked = self.conn.run(erase::ASK, params![now]);
-            asked.map_err(Rollback::Whole)?;
+            self.conn
+                .run(erase::ASK, params![now])
+                .map_err(Rollback::Whole)?;
         }
         self.conn.run("COMMIT", []).map_err(Rollback::Whole)?;
 

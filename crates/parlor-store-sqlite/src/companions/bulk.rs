@@ -180,13 +180,13 @@ impl<'a> BulkStatements<'a> {
             .iter()
             .map(|p| p.name.clone())
             .collect();
-        let names = codec::join(&names)?;
+        let joined_names = codec::join(&names)?;
         let lines = i64::try_from(conversation.lines.len()).unwrap_or(i64::MAX);
         let conversation_seq = self.conversation.insert(params![
             conversation.id,
             self.world,
             lines,
-            names,
+            joined_names,
             conversation.topic,
             self.run.at,
             line_time(self.run.at, lines),
@@ -196,12 +196,6 @@ impl<'a> BulkStatements<'a> {
         ])?;
 
         for (number, line) in (1_i64..).zip(&conversation.lines) {
-            let name = |at: usize| {
-                conversation
-                    .participants
-                    .get(at)
-                    .map_or("", |p| p.name.as_str())
-            };
             self.message.execute(params![
                 self.next_seq,
                 conversation_seq,
@@ -210,9 +204,9 @@ impl<'a> BulkStatements<'a> {
                 number,
                 line.sentiment,
                 line_time(self.run.at, number),
-                name(line.speaker),
-                name(line.to),
-                names,
+                names.get(line.speaker).map_or("", String::as_str),
+                names.get(line.to).map_or("", String::as_str),
+                joined_names,
                 line.text,
             ])?;
             self.next_seq += 1;

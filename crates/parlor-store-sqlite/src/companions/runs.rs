@@ -128,20 +128,23 @@ impl CompanionRunStore for SqliteStore {
         limit: u32,
     ) -> PortResult<Vec<ClaimedBatch>> {
         let id = run.id;
-        let claim = move |tx: &mut Tx<'_>| {
-            let free: Vec<BatchRange> = tx.rows(FREE, params![id, now, limit], decode)?;
-            for (number, ..) in &free {
-                tx.run(CLAIM, params![id, number, until])?;
-            }
-            Ok(free)
-        };
-        let claimed = self.write("claim a batch", claim).await?;
+        let claimed = self
+            .write("claim a batch", move |tx| {
+                let free: Vec<BatchRange> = tx.rows(FREE, params![id, now, limit], decode)?;
+                for (number, ..) in &free {
+                    tx.run(CLAIM, params![id, number, until])?;
+                }
+                Ok(free)
+            })
+            .await?;
         self.read_in(&run.world, "read a batch", move |conn, world| {
-            let batch = |&(number, first, last): &BatchRange| {
-                let households = households(conn, world, first, last)?;
-                Ok(ClaimedBatch { number, households })
-            };
-            claimed.iter().map(batch).collect()
+            claimed
+                .iter()
+                .map(|&(number, first, last)| {
+                    let households = households(conn, world, first, last)?;
+                    Ok(ClaimedBatch { number, households })
+                })
+                .collect()
         })
         .await
     }
@@ -223,8 +226,8 @@ fn begin(tx: &mut Tx<'_>, run: &NewCompanionRun) -> Result<GenerationRun> {
 
 /// The maximum number of people in a run, as a `LIMIT`.
 fn people_max(run: &NewCompanionRun) -> i64 {
-    let people_max = run.accounts_max;
-    people_max.map_or(-1, |people_max| i64::try_from(people_max).unwrap_or(-1))
+    run.accounts_max
+        .map_or(-1, |people_max| i64::try_from(people_max).unwrap_or(-1))
 }
 
 /// Splits the households into batches and returns the number of households.

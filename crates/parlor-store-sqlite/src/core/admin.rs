@@ -64,8 +64,10 @@ impl StoreAdmin for SqliteStore {
     }
 
     async fn migrate(&self) -> PortResult<()> {
-        let migrated = self.writer.alone(backup::save_and_migrate).await;
-        migrated.map_err(|fault| fault.at("migrate"))
+        self.writer
+            .alone(backup::save_and_migrate)
+            .await
+            .map_err(|fault| fault.at("migrate"))
     }
 
     async fn ping(&self) -> PortResult<()> {
@@ -153,7 +155,7 @@ impl StoreAdmin for SqliteStore {
     ) -> PortResult<String> {
         let key = key.to_owned();
         let digest = digest.to_owned();
-        let remember = move |tx: &mut Tx<'_>| {
+        self.write("remember a key", move |tx| {
             tx.run(
                 "DELETE FROM idempotency_keys WHERE at < ?1",
                 params![now - KEY_LIFE],
@@ -165,8 +167,8 @@ impl StoreAdmin for SqliteStore {
             )?;
             let find = "SELECT digest FROM idempotency_keys WHERE key = ?1";
             tx.one_row(find, params![key], first)
-        };
-        self.write("remember a key", remember).await
+        })
+        .await
     }
 
     async fn close(&self) {

@@ -100,8 +100,11 @@ fn has_space(
     };
     let to = &new.made.to.slug;
     let there: u32 = conn.one_row(CROWD, params![world, to, run], first)?;
-    let before = before.iter().filter(|other| other.new.made.to.slug == *to);
-    let before: usize = before.map(|other| other.new.travellers.len()).sum();
+    let before: usize = before
+        .iter()
+        .filter(|other| other.new.made.to.slug == *to)
+        .map(|other| other.new.travellers.len())
+        .sum();
     let free = usize::try_from(capacity.saturating_sub(there)).unwrap_or(usize::MAX);
     Ok(before + new.travellers.len() <= free)
 }

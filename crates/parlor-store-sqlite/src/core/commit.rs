@@ -64,27 +64,40 @@ impl EncodedStep {
     /// # Errors
     /// Fails if a name can't be stored.
     pub(crate) fn encode(effects: &Effects) -> Result<Self> {
-        let named = |conversation: &Conversation| {
-            codec::join(&conversation.participants).map(|names| (conversation.clone(), names))
-        };
-        let said = |new: &NewMessage| {
-            Ok(EncodedMessage {
-                to: codec::join(&new.message.to)?,
-                audience: codec::join(&new.audience)?,
-                audience_names: Arc::clone(&new.audience),
-                heard_from: codec::join(&new.message.heard_from)?,
-                latency: new.latency.map(|latency| latency.pack()),
-                message: Arc::clone(&new.message),
+        let opened = effects
+            .opened
+            .iter()
+            .map(|conversation| {
+                codec::join(&conversation.participants).map(|names| (conversation.clone(), names))
             })
-        };
+            .collect::<Result<_>>()?;
+        let messages = effects
+            .messages
+            .iter()
+            .map(EncodedMessage::encode)
+            .collect::<Result<_>>()?;
+
         Ok(Self {
             guard: effects.guard.clone(),
             follows: effects.follows,
-            opened: effects.opened.iter().map(named).collect::<Result<_>>()?,
-            messages: effects.messages.iter().map(said).collect::<Result<_>>()?,
+            opened,
+            messages,
             moves: effects.moves.iter().map(EncodedMove::encode).collect(),
             sends: effects.sends.iter().map(EncodedRow::encode).collect(),
             clears: effects.clears.clone(),
+        })
+    }
+}
+
+impl EncodedMessage {
+    fn encode(new: &NewMessage) -> Result<Self> {
+        Ok(Self {
+            to: codec::join(&new.message.to)?,
+            audience: codec::join(&new.audience)?,
+            audience_names: Arc::clone(&new.audience),
+            heard_from: codec::join(&new.message.heard_from)?,
+            latency: new.latency.map(|latency| latency.pack()),
+            message: Arc::clone(&new.message),
         })
     }
 }
@@ -139,17 +152,13 @@ struct MessagePosition {
 impl WriteResult {
     /// Adds the written messages to the cache.
     pub(crate) fn note(&self, steps: &[EncodedStep], recent: &RecentMessages) {
-        let said = |line: &MessagePosition| {
-            let step = steps.get(line.step)?;
-            Some((step, step.messages.get(line.message)?))
-        };
         for line in self.lines.iter().filter(|line| line.position.is_none()) {
-            if let Some((_, said)) = said(line) {
+            if let Some((_, said)) = message_at(steps, line) {
                 recent.forget(said.message.conversation_id);
             }
         }
         recent.note(self.lines.iter().filter_map(|line| {
-            let (step, said) = said(line)?;
+            let (step, said) = message_at(steps, line)?;
             let position = line.position?;
             let id = said.message.conversation_id;
             let mut opened = step.opened.iter().map(|(conversation, _)| conversation);
@@ -169,6 +178,14 @@ impl WriteResult {
             })
         }));
     }
+}
+
+fn message_at<'s>(
+    steps: &'s [EncodedStep],
+    line: &MessagePosition,
+) -> Option<(&'s EncodedStep, &'s EncodedMessage)> {
+    let step = steps.get(line.step)?;
+    Some((step, step.messages.get(line.message)?))
 }
 
 /// The statements of a step, prepared once for all steps of a batch.
@@ -442,8 +459,10 @@ fn say(
                 return Ok(None);
             }
             // A new conversation's count already includes its first line.
-            let mut opened = step.opened.iter();
-            let opens = opened.any(|(conversation, _)| conversation.id == message.conversation_id);
+            let opens = step
+                .opened
+                .iter()
+                .any(|(conversation, _)| conversation.id == message.conversation_id);
             let position = (opens && found.messages() == 1).then_some(1);
             (found, message.order, position)
         }

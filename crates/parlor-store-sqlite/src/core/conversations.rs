@@ -66,18 +66,18 @@ pub(crate) fn conversations_query(
     ];
 
     let mut conditions = String::new();
-    let mut and = |condition: &str, value: Value| {
+    let mut add_condition = |condition: &str, value: Value| {
         values.push(value);
         conditions.push_str(&format!(" AND {condition} ?{}", values.len()));
     };
     if let Some(kind) = filter.kind {
-        and("c.kind =", kind.code().into());
+        add_condition("c.kind =", kind.code().into());
     }
     if let Some(parent) = filter.parent {
-        and("c.parent =", parent.0.as_bytes().to_vec().into());
+        add_condition("c.parent =", parent.0.as_bytes().to_vec().into());
     }
     if let Some(world) = &filter.world {
-        and(
+        add_condition(
             "c.world = (SELECT id FROM worlds WHERE name =",
             world.as_str().to_owned().into(),
         );
@@ -249,9 +249,9 @@ pub(crate) fn page<T>(
     limit: u32,
     read: impl Fn(&Row<'_>) -> rusqlite::Result<T>,
 ) -> Result<Page<T>> {
-    let placed = |row: &Row<'_>| {
+    let items = conn.rows(sql, values, |row| {
         let major = row.get(0)?;
         Ok((Cursor { major, minor: 0 }, read(row)?))
-    };
-    Ok(Page::of_items(conn.rows(sql, values, placed)?, limit))
+    })?;
+    Ok(Page::of_items(items, limit))
 }

@@ -105,14 +105,16 @@ fn inspect(
 }
 
 fn tally(conn: &Connection, worlds: &[Slug]) -> Result<StoreCounts> {
-    let count = |sql: &str, world: &Slug, max: u32| -> Result<u32> {
-        let found: Option<u32> = conn.row(sql, params![world, max], first)?;
-        Ok(found.unwrap_or(0))
-    };
     let mut tally = StoreCounts::default();
     for world in worlds {
-        tally.active += count(COUNT_ACTIVE, world, COUNTED_MAX - tally.active)?;
-        tally.conversations += count(COUNT_ALL, world, COUNTED_MAX - tally.conversations)?;
+        tally.active += count_up_to(conn, COUNT_ACTIVE, world, COUNTED_MAX - tally.active)?;
+        tally.conversations +=
+            count_up_to(conn, COUNT_ALL, world, COUNTED_MAX - tally.conversations)?;
     }
     Ok(tally)
+}
+
+fn count_up_to(conn: &Connection, sql: &str, world: &Slug, max: u32) -> Result<u32> {
+    let found: Option<u32> = conn.row(sql, params![world, max], first)?;
+    Ok(found.unwrap_or(0))
 }

@@ -100,8 +100,10 @@ impl OutboxStore for SqliteStore {
             return Ok(ephemeral.take_outbox(worlds, now, abandoned, limit));
         }
         let worlds = worlds.to_vec();
-        let take = move |tx: &mut Tx<'_>| take(tx.conn, &worlds, now, abandoned, limit);
-        self.write("take rows of the outbox", take).await
+        self.write("take rows of the outbox", move |tx| {
+            take(tx.conn, &worlds, now, abandoned, limit)
+        })
+        .await
     }
 
     async fn clear_outbox(&self, ids: &[EventId]) -> PortResult<()> {
@@ -113,14 +115,14 @@ impl OutboxStore for SqliteStore {
             return Ok(());
         }
         let ids = ids.to_vec();
-        let clear = move |tx: &mut Tx<'_>| {
+        self.write("clear rows of the outbox", move |tx| {
             let mut clear = tx.conn.prepare_cached(CLEAR)?;
             for id in &ids {
                 clear.execute(params![id])?;
             }
             Ok(())
-        };
-        self.write("clear rows of the outbox", clear).await
+        })
+        .await
     }
 
     async fn outbox_depth(&self, worlds: &[Slug]) -> PortResult<u64> {
@@ -142,8 +144,10 @@ impl OutboxStore for SqliteStore {
             return Ok(());
         }
         let sending = row.as_ref().map(EncodedRow::encode);
-        let keep = move |tx: &mut Tx<'_>| keep(tx, &letter, sending.as_ref());
-        self.write("store a dead letter", keep).await
+        self.write("store a dead letter", move |tx| {
+            keep(tx, &letter, sending.as_ref())
+        })
+        .await
     }
 
     async fn dead_letters(&self, world: &Slug, limit: u32) -> PortResult<Vec<DeadLetter>> {
@@ -169,8 +173,10 @@ impl OutboxStore for SqliteStore {
         }
         let world = world.clone();
         let ids = to_json(&ids);
-        let take = move |tx: &mut Tx<'_>| take_letters(tx.conn, &world, &ids, replay, now);
-        self.write("remove dead letters", take).await
+        self.write("remove dead letters", move |tx| {
+            take_letters(tx.conn, &world, &ids, replay, now)
+        })
+        .await
     }
 }
 

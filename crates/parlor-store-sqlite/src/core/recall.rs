@@ -147,13 +147,18 @@ fn search(
         .collect();
     let mut groups: Vec<Vec<&str>> = vec![worlds.iter().map(String::as_str).collect()];
     groups.extend(asked.iter().map(|asked| vec![asked.word.as_str()]));
-    let look = |most| -> Result<Hits> {
-        let hits = words::find(conn, &groups, stretch, most)?;
-        Ok(hits.into_iter().map(|hit| (hit.seq, hit.message)).collect())
+
+    let hits_max = match question.sort {
+        Sort::Newest => limit.saturating_add(1),
+        Sort::Best => BEST_OF,
     };
+    let hits: Hits = words::find(conn, &groups, stretch, hits_max)?
+        .into_iter()
+        .map(|hit| (hit.seq, hit.message))
+        .collect();
     let page = match question.sort {
-        Sort::Newest => newest_page(look(limit.saturating_add(1))?, stretch.0, limit),
-        Sort::Best => best_page(look(BEST_OF)?, (&asked, volume), after, stretch.1, limit),
+        Sort::Newest => newest_page(hits, stretch.0, limit),
+        Sort::Best => best_page(hits, (&asked, volume), after, stretch.1, limit),
     };
     with_conversations(conn, page)
 }
@@ -163,8 +168,12 @@ fn counted_everywhere(
     conn: &Connection,
     question: &SearchRequest,
 ) -> Result<(Vec<QueryWord>, Volume)> {
-    let unseen = |word| QueryWord { word, lines: 0 };
-    let mut asked: Vec<_> = question.words.iter().cloned().map(unseen).collect();
+    let mut asked: Vec<_> = question
+        .words
+        .iter()
+        .cloned()
+        .map(|word| QueryWord { word, lines: 0 })
+        .collect();
     let mut volume = Volume::default();
     for world in &question.worlds {
         let Some(world) = find_world(conn, world.as_str())? else {

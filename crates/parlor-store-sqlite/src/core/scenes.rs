@@ -11,7 +11,7 @@ use crate::fault::Result;
 use crate::parameter::params;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
-use parlor_model::{Conversation, Effects, Message};
+use parlor_model::{Conversation, Effects, Message, MessageId};
 use parlor_ports::PortResult;
 use parlor_ports::recall::reminder;
 use parlor_ports::store::{CommitOutcome, SceneRecord, SceneRequest, StepStore};
@@ -150,8 +150,8 @@ fn scene(
     }
 
     let place = MessageContext::of(&conversation);
-    let (message, memory) = match remember(newest, seq, place, request, true)? {
-        (None, _) if request.message.is_some() => remember(newest, seq, place, request, false)?,
+    let (message, memory) = match remember(newest, seq, place, request, request.message)? {
+        (None, _) if request.message.is_some() => remember(newest, seq, place, request, None)?,
         seen => seen,
     };
     Ok(Some(SceneRecord {
@@ -167,17 +167,16 @@ fn scene(
 /// The message that an event is about, and the memory up to it.
 type MessageAndMemory = (Option<Arc<Message>>, Vec<Arc<Message>>);
 
-/// Scans back from the newest message to the requested one (if `to_message`), then continues until the memory is
-/// full. The requested message is nearly always among the newest few.
+/// Scans back from the newest message to the `wanted` one, if there is one, then continues until the memory is full.
+/// The wanted message is nearly always among the newest few.
 fn remember(
     newest: &mut CachedStatement<'_>,
     seq: i64,
     place: MessageContext,
     request: &SceneRequest,
-    to_message: bool,
+    wanted: Option<MessageId>,
 ) -> Result<MessageAndMemory> {
     let window = usize::try_from(request.window).unwrap_or(usize::MAX);
-    let wanted = request.message.filter(|_| to_message);
     let mut message = None;
     let mut memory = Vec::new();
     let mut rows = newest.query(params![seq])?;

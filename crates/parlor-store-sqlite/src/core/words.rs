@@ -218,11 +218,13 @@ pub(crate) fn find(
     (from, before): (i64, i64),
     limit: u32,
 ) -> Result<Vec<IndexHit>> {
-    let any_of = |terms: &Vec<&str>| {
-        let quoted: Vec<_> = terms.iter().map(|term| format!("\"{term}\"")).collect();
-        format!("({})", quoted.join(" OR "))
-    };
-    let groups: Vec<_> = groups.iter().map(any_of).collect();
+    let groups: Vec<_> = groups
+        .iter()
+        .map(|terms| {
+            let quoted: Vec<_> = terms.iter().map(|term| format!("\"{term}\"")).collect();
+            format!("({})", quoted.join(" OR "))
+        })
+        .collect();
     let values = params![groups.join(" AND "), before, from, limit];
     conn.rows(&matching_query(), values, |row| {
         Ok(IndexHit {

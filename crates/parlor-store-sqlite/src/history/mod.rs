@@ -90,17 +90,16 @@ impl Archive for SqliteStore {
         let after = after.cloned();
         self.read("read what is old", move |conn| {
             let after = after.as_ref().map_or(Ok(ItemKey::START), ItemKey::of)?;
-            let item = |ItemKey { at, seq }| {
-                let rows = rows::export(conn, &ItemShape::of(filter.kind), seq)?;
-                Ok(HistoryItem {
-                    at,
-                    key: seq.to_string(),
-                    rows,
-                })
-            };
             old_items(conn, &filter, after, limit)?
                 .into_iter()
-                .map(item)
+                .map(|ItemKey { at, seq }| {
+                    let rows = rows::export(conn, &ItemShape::of(filter.kind), seq)?;
+                    Ok(HistoryItem {
+                        at,
+                        key: seq.to_string(),
+                        rows,
+                    })
+                })
                 .collect()
         })
         .await

@@ -55,8 +55,11 @@ pub(super) fn import(
     json: &str,
 ) -> Result<Option<i64>> {
     let mut tables: RowsByTable = serde_json::from_str(json).map_err(|_| misfit())?;
-    let own = tables.get(shape.table()).and_then(|rows| rows.first());
-    let own = own.cloned().ok_or_else(misfit)?;
+    let own = tables
+        .get(shape.table())
+        .and_then(|rows| rows.first())
+        .cloned()
+        .ok_or_else(misfit)?;
     if is_in_store(conn, shape.table(), &own)? || is_of_deleted_account(conn, &own)? {
         return Ok(None);
     }
@@ -105,8 +108,10 @@ fn relink(
     set("messages", "world", world_number);
 
     if table == "posts" {
-        let author = own.get("author").and_then(Value::as_str);
-        let author = author.and_then(|name| Slug::new(name).ok());
+        let author = own
+            .get("author")
+            .and_then(Value::as_str)
+            .and_then(|name| Slug::new(name).ok());
         let feed = feed_of(world, &author.ok_or_else(misfit)?);
         let find = "SELECT seq FROM conversations WHERE id = ?1";
         let feed = conn.row(find, params![feed], first)?.ok_or_else(misfit)?;
@@ -143,9 +148,10 @@ fn insert(
     columns: &[(String, String)],
     row: &JsonRow,
 ) -> Result<()> {
-    let field =
-        |(name, kind): &(String, String)| Some((name.clone(), stored(row.get(name)?, kind)?));
-    let (names, values): (Vec<_>, Vec<_>) = columns.iter().filter_map(field).unzip();
+    let (names, values): (Vec<_>, Vec<_>) = columns
+        .iter()
+        .filter_map(|(name, kind)| Some((name.clone(), stored(row.get(name)?, kind)?)))
+        .unzip();
     if names.len() != row.len() {
         return Err(misfit());
     }

@@ -225,13 +225,16 @@ fn convert(
     item: &HistoryItem,
     change: impl FnOnce(&ItemRows) -> Option<(String, ItemRows)>,
 ) -> PortResult<HistoryItem> {
-    let archived = serde_json::from_str(&item.rows).ok();
-    let (key, rows) = archived.as_ref().and_then(change).ok_or_else(|| {
-        PortError::terminal(
-            "can't convert an archive",
-            "a line is not as Parlor wrote it",
-        )
-    })?;
+    let (key, rows) = serde_json::from_str(&item.rows)
+        .ok()
+        .as_ref()
+        .and_then(change)
+        .ok_or_else(|| {
+            PortError::terminal(
+                "can't convert an archive",
+                "a line is not as Parlor wrote it",
+            )
+        })?;
     Ok(HistoryItem {
         at: item.at,
         key,
@@ -248,11 +251,13 @@ fn converted(
     for (table, rows) in archived {
         let (_, columns) = TABLES.iter().find(|(name, _)| name == table)?;
         for row in rows {
-            let fields = columns.iter().map(|pair| {
-                let (name, value) = field(*pair, row)?;
-                Some((name.to_owned(), value))
-            });
-            let row = fields.collect::<Option<_>>()?;
+            let row = columns
+                .iter()
+                .map(|pair| {
+                    let (name, value) = field(*pair, row)?;
+                    Some((name.to_owned(), value))
+                })
+                .collect::<Option<_>>()?;
             tables.entry(table.clone()).or_default().push(row);
         }
     }
@@ -284,8 +289,11 @@ fn link_conversation(rows: &mut ItemRows) -> Option<()> {
     }
 
     // All times have the same format, so their texts sort as they do.
-    let times = messages.iter().chain([&own]);
-    let times: Vec<_> = times.filter_map(|row| row["created_at"].as_str()).collect();
+    let times: Vec<_> = messages
+        .iter()
+        .chain([&own])
+        .filter_map(|row| row["created_at"].as_str())
+        .collect();
     let added = [
         ("message_count", json!(total)),
         ("messages_since", json!(times.iter().min())),
@@ -363,10 +371,13 @@ impl ValueForm {
             Real | Json => value.to_string().into(),
             Time => copy_text::integer(value.as_str()?)?.into(),
             Flag => i64::from(value.as_bool()?).into(),
-            Names => {
-                let names = value.as_array()?.iter().map(Value::as_str);
-                names.collect::<Option<Vec<_>>>()?.join("\n").into()
-            }
+            Names => value
+                .as_array()?
+                .iter()
+                .map(Value::as_str)
+                .collect::<Option<Vec<_>>>()?
+                .join("\n")
+                .into(),
             Word(of) => functions::words(of)?
                 .iter()
                 .position(|word| value == word)?

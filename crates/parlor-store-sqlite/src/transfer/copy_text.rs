@@ -48,17 +48,23 @@ pub(super) fn rfc3339(micros: i64) -> Option<String> {
 
 /// Converts a number, boolean, time or day to its value in an integer column.
 pub(super) fn integer(field: &str) -> Option<i64> {
-    let time = || {
-        DateTime::parse_from_str(field, "%Y-%m-%d %H:%M:%S%.f%#z")
-            .or_else(|_| DateTime::parse_from_rfc3339(field))
-    };
     match field {
         "t" => Some(1),
         "f" => Some(0),
-        _ => (field.parse().ok())
-            .or_else(|| Some(time().ok()?.timestamp_micros()))
+        _ => field
+            .parse()
+            .ok()
+            .or_else(|| parse_micros(field))
             .or_else(|| Some(field.parse::<NaiveDate>().ok()?.to_epoch_days().into())),
     }
+}
+
+/// Parses a time, as PostgreSQL or RFC 3339 writes it, into microseconds since the epoch.
+fn parse_micros(field: &str) -> Option<i64> {
+    let time = DateTime::parse_from_str(field, "%Y-%m-%d %H:%M:%S%.f%#z")
+        .or_else(|_| DateTime::parse_from_rfc3339(field))
+        .ok()?;
+    Some(time.timestamp_micros())
 }
 
 /// The bytes of a `bytea` or a `uuid`.
@@ -66,8 +72,10 @@ pub(super) fn bytes(field: &str) -> Option<Vec<u8>> {
     let Some(digits) = field.strip_prefix("\\x") else {
         return Some(Uuid::try_parse(field).ok()?.as_bytes().to_vec());
     };
-    let byte = |at| u8::from_str_radix(digits.get(at..at + 2)?, 16).ok();
-    (0..digits.len()).step_by(2).map(byte).collect()
+    (0..digits.len())
+        .step_by(2)
+        .map(|at| u8::from_str_radix(digits.get(at..at + 2)?, 16).ok())
+        .collect()
 }
 
 /// The items of a `text[]`, one per line.
@@ -87,8 +95,10 @@ pub(super) fn lines_of(array: &str) -> Option<String> {
 }
 
 fn array_of(lines: &str) -> String {
-    let quoted = |item: &str| format!("\"{}\"", item.replace('\\', "\\\\").replace('"', "\\\""));
-    let items: Vec<_> = lines.split_terminator('\n').map(quoted).collect();
+    let items: Vec<_> = lines
+        .split_terminator('\n')
+        .map(|item| format!("\"{}\"", item.replace('\\', "\\\\").replace('"', "\\\"")))
+        .collect();
     format!("{{{}}}", items.join(","))
 }
 

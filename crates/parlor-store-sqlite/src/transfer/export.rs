@@ -33,16 +33,17 @@ impl PostgresRows {
     /// # Errors
     /// Fails if the file can't be read, or comes from a newer version of the program.
     pub fn open(file: &Path) -> PortResult<Self> {
-        let open = || -> Result<Connection> {
-            let mut conn = Connection::open(file)?;
-            migrate::migrate(&mut conn)?;
-            functions::add_to(&conn)?;
-            conn.execute_batch(include_str!("to_postgres.sql"))?;
-            Ok(conn)
-        };
-        let conn = open().map_err(|fault| fault.at("read the backup"))?;
+        let conn = open_for_export(file).map_err(|fault| fault.at("read the backup"))?;
         Ok(Self(Arc::new(Mutex::new(conn))))
     }
+}
+
+fn open_for_export(file: &Path) -> Result<Connection> {
+    let mut conn = Connection::open(file)?;
+    migrate::migrate(&mut conn)?;
+    functions::add_to(&conn)?;
+    conn.execute_batch(include_str!("to_postgres.sql"))?;
+    Ok(conn)
 }
 
 impl TableSource for PostgresRows {
@@ -68,11 +69,6 @@ fn send_rows(
     table: &TableShape,
     pieces: &Sender<PortResult<Vec<u8>>>,
 ) -> Result<()> {
-    let send = |piece: String| {
-        pieces
-            .blocking_send(Ok(piece.into_bytes()))
-            .map_err(|_| Fault::Closed)
-    };
     let mut statement = conn.prepare(&query(conn, table)?)?;
     let mut rows = statement.query([])?;
     let mut piece = String::new();
@@ -85,20 +81,29 @@ fn send_rows(
             piece.push(if is_last { '\n' } else { '\t' });
         }
         if piece.len() >= PIECE_BYTES {
-            send(std::mem::take(&mut piece))?;
+            send_piece(pieces, std::mem::take(&mut piece))?;
         }
     }
-    send(piece)
+    send_piece(pieces, piece)
+}
+
+fn send_piece(pieces: &Sender<PortResult<Vec<u8>>>, piece: String) -> Result<()> {
+    pieces
+        .blocking_send(Ok(piece.into_bytes()))
+        .map_err(|_| Fault::Closed)
 }
 
 fn query(conn: &Connection, table: &TableShape) -> Result<String> {
     let view = format!("postgres_{}", table.name);
     let has_view = conn.exists("SELECT 1 FROM sqlite_temp_schema WHERE name = ?1", [&view])?;
-    let column = |(name, _): &(String, String)| match name.as_str() {
-        "world" => WORLD_NAME.to_owned(),
-        name => format!("t.\"{name}\""),
-    };
-    let columns: Vec<_> = table.columns.iter().map(column).collect();
+    let columns: Vec<_> = table
+        .columns
+        .iter()
+        .map(|(name, _)| match name.as_str() {
+            "world" => WORLD_NAME.to_owned(),
+            name => format!("t.\"{name}\""),
+        })
+        .collect();
     let columns = columns.join(", ");
     let source = if has_view { &view } else { &table.name };
     Ok(format!("SELECT {columns} FROM \"{source}\" AS t"))

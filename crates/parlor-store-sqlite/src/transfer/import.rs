@@ -83,7 +83,6 @@ fn read_script(conn: &Connection, script: impl BufRead) -> Result<()> {
 /// The quoted table and column names in `COPY public.worlds (slug, paused) FROM stdin;`. The monthly partitions of
 /// `messages` map to one table.
 fn copy_head(line: &str) -> Option<(String, Vec<String>)> {
-    let quoted = |name: &str| format!("\"{}\"", name.replace('"', ""));
     let (table, columns) = line
         .strip_prefix("COPY ")?
         .strip_suffix(") FROM stdin;")?
@@ -94,7 +93,14 @@ fn copy_head(line: &str) -> Option<(String, Vec<String>)> {
     } else {
         table
     };
-    Some((quoted(table), columns.split(", ").map(quoted).collect()))
+    Some((
+        quoted_name(table),
+        columns.split(", ").map(quoted_name).collect(),
+    ))
+}
+
+fn quoted_name(name: &str) -> String {
+    format!("\"{}\"", name.replace('"', ""))
 }
 
 fn check_version(conn: &Connection, known: i64) -> Result<()> {

@@ -18,19 +18,23 @@ pub(super) fn recent_moves(
     request: &PastRequest,
 ) -> Result<Vec<Move>> {
     let mut found = BTreeMap::new();
-    let mut add = |made: Move| found.insert((made.sent_at, made.id), made);
     let mut latest = conn.prepare_cached(&format!(
         "{MOVE} FROM moves AS m WHERE m.seq > (SELECT max(seq) FROM moves) - ?2 AND +m.run = ?1
          ORDER BY m.seq DESC"
     ))?;
-    let moves = latest.query_map(params![run, LOOKED_THROUGH], read_move)?;
-    let left = |made: &Move| {
-        let from = made.from.as_ref();
-        from.is_some_and(|from| from.slug == request.place)
-    };
-    let moves = moves.filter(|made| made.as_ref().map_or(true, left));
-    for made in moves.take(request.limit as usize) {
-        add(made?);
+    let departures = latest
+        .query_map(params![run, LOOKED_THROUGH], read_move)?
+        .filter(|made| match made {
+            Ok(made) => made
+                .from
+                .as_ref()
+                .is_some_and(|from| from.slug == request.place),
+            // An error is kept, so that the loop returns it.
+            Err(_) => true,
+        });
+    for made in departures.take(request.limit as usize) {
+        let made = made?;
+        found.insert((made.sent_at, made.id), made);
     }
 
     let mut own = conn.prepare_cached(&format!(
@@ -40,7 +44,8 @@ pub(super) fn recent_moves(
     for who in &request.people {
         let asked = params![run, who, request.limit];
         for made in own.query_map(asked, read_move)? {
-            add(made?);
+            let made = made?;
+            found.insert((made.sent_at, made.id), made);
         }
     }
     Ok(found.into_values().collect())
