@@ -109,7 +109,10 @@ impl QueryOutput {
     }
 
     pub(crate) fn decode_first<T: DecodeRow>(self) -> SqlResult<Option<T>> {
-        let first = self.rows.into_iter().next();
-        first.map(|row| T::decode(&mut row.into_iter())).transpose()
+        self.rows
+            .into_iter()
+            .next()
+            .map(|row| T::decode(&mut row.into_iter()))
+            .transpose()
     }
 }

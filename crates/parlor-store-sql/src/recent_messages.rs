@@ -75,8 +75,10 @@ impl RecentMessages {
             return None;
         }
         let window = request.window as usize;
-        let newest_first = tail.messages.iter().rev();
-        let mut memory: Vec<_> = newest_first
+        let mut memory: Vec<_> = tail
+            .messages
+            .iter()
+            .rev()
             .filter(|(_, audience)| audience.contains(&request.viewer))
             .take(window)
             .map(|(message, _)| message.clone())

@@ -94,8 +94,9 @@ fn choose_alternatives(source: &str, kind: DatabaseKind) -> String {
 /// The row that an `unnest` has for one item of its lists.
 fn single_row(unnest: &Captures<'_>) -> String {
     let (_, [values, table, names]) = unnest.extract();
-    let columns = values.split(", ").zip(names.split(", "));
-    let columns: Vec<_> = columns
+    let columns: Vec<_> = values
+        .split(", ")
+        .zip(names.split(", "))
         .map(|(value, name)| format!("{value} AS {name}"))
         .collect();
     format!("(SELECT {}) AS {table}", columns.join(", "))

@@ -277,8 +277,11 @@ impl AccountStore for dyn Database {
         const DOING: &str = "change the secret of a grant";
         // Needs no transaction: a second caller with the same old secret finds that the secret has changed.
         if let Some(account) = self.row(DOING, query!(ROTATE, id, old, new, now)).await? {
-            let account = self.account(account).await?.map(Box::new);
-            return Ok(account.map_or(RotateResult::Unknown, RotateResult::Rotated));
+            return Ok(self
+                .account(account)
+                .await?
+                .map(Box::new)
+                .map_or(RotateResult::Unknown, RotateResult::Rotated));
         }
         let stolen = self.row(DOING, query!(END_STOLEN, id, now)).await?;
         Ok(stolen.map_or(RotateResult::Unknown, RotateResult::Reused))

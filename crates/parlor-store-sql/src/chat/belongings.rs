@@ -43,9 +43,10 @@ impl PersonExportStore for dyn Database {
         after: Option<Cursor>,
         limit: u32,
     ) -> PortResult<Page<KeptAttempt>> {
-        let time = |attempt: &KeptAttempt| attempt.at;
-        self.newest_first(&ATTEMPTS, owner, after, limit, time)
-            .await
+        self.newest_first(&ATTEMPTS, owner, after, limit, |attempt: &KeptAttempt| {
+            attempt.at
+        })
+        .await
     }
 
     async fn all_payments(
@@ -54,8 +55,9 @@ impl PersonExportStore for dyn Database {
         after: Option<Cursor>,
         limit: u32,
     ) -> PortResult<Page<Payment>> {
-        let time = |payment: &Payment| payment.made_at;
-        self.newest_first(&PAYMENTS, owner, after, limit, time)
-            .await
+        self.newest_first(&PAYMENTS, owner, after, limit, |payment: &Payment| {
+            payment.made_at
+        })
+        .await
     }
 }

@@ -93,8 +93,9 @@ pub(super) async fn fit_versions(
 ) -> SqlResult<usize> {
     let versions: Vec<(Slug, Slug, u64, CatalogueSize)> =
         tx.rows(query!(VERSIONS_OF_OWNER, owner)).await?;
-    let sizes = versions.iter().map(|(.., size)| *size);
-    let mut excess = sizes
+    let mut excess = versions
+        .iter()
+        .map(|(.., size)| *size)
         .fold(CatalogueSize::default(), CatalogueSize::plus)
         .minus(quota);
 

@@ -35,10 +35,9 @@ pub(super) async fn convert(
     }
     // The orders of a chat have no gaps.
     for after in (0..seen.lines).step_by(LINES_SINCE_MAX as usize) {
-        let lines = tx
+        let lines: Vec<_> = tx
             .rows(query!(LINES, room.id, after, LINES_SINCE_MAX))
-            .await?;
-        let lines: Vec<_> = lines
+            .await?
             .into_iter()
             .map(|line| TalkLine::of_chat(line, room.owner))
             .collect();

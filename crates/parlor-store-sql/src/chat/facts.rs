@@ -90,12 +90,14 @@ impl FactStore for dyn Database {
         let rows = self
             .rows("read facts", query!(CHANGES, world, after, limit))
             .await?;
-        let change = |(revision, id, fact)| FactChange {
-            revision,
-            id: FactId(id),
-            fact,
-        };
-        Ok(rows.into_iter().map(change).collect())
+        Ok(rows
+            .into_iter()
+            .map(|(revision, id, fact)| FactChange {
+                revision,
+                id: FactId(id),
+                fact,
+            })
+            .collect())
     }
 
     async fn case_lines(&self, world: &Slug, person: Uuid) -> PortResult<Vec<CaseLine>> {
@@ -107,10 +109,9 @@ impl FactStore for dyn Database {
         let in_rooms: Vec<(ConversationId, SeatNumber, TalkLine)> = self
             .rows(DOING, query!(CASE_IN_ROOMS, world, person))
             .await?;
-        let in_chats = in_chats
-            .into_iter()
-            .map(|(talk, line)| (talk, PERSON_SEAT, TalkLine::of_chat(line, person)));
         Ok(in_chats
+            .into_iter()
+            .map(|(talk, line)| (talk, PERSON_SEAT, TalkLine::of_chat(line, person)))
             .chain(in_rooms)
             .map(|(talk, seat, line)| CaseLine { talk, seat, line })
             .collect())

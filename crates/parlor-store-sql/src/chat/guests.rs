@@ -97,8 +97,10 @@ static HAND_OVER: &[&Statement] = &[
 #[async_trait]
 impl Guests for dyn Database {
     async fn predates_guests(&self) -> PortResult<bool> {
-        let found = self.row("read how old the store is", query!(PREDATES_GUESTS));
-        Ok(found.await?.unwrap_or(true))
+        let found = self
+            .row("read how old the store is", query!(PREDATES_GUESTS))
+            .await?;
+        Ok(found.unwrap_or(true))
     }
 
     async fn add_guest(&self, account: &Account, guests_max: u32) -> PortResult<bool> {
@@ -122,8 +124,10 @@ impl Guests for dyn Database {
     }
 
     async fn is_unlimited_guest(&self, guest: AccountId) -> PortResult<bool> {
-        let found = self.row("read a guest's limit", query!(IS_UNLIMITED, guest));
-        Ok(found.await?.unwrap_or(false))
+        let found = self
+            .row("read a guest's limit", query!(IS_UNLIMITED, guest))
+            .await?;
+        Ok(found.unwrap_or(false))
     }
 
     async fn guest_lines(&self, guest: AccountId) -> PortResult<Option<u32>> {

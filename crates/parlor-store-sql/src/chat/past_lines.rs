@@ -130,8 +130,10 @@ impl PastLines for dyn Database {
         let lines = self
             .rows(DOING, in_ranges(&CHAT_LINES, ranges, None))
             .await?;
-        let as_room_line = |(talk, owner, line)| (talk, TalkLine::of_chat(line, owner));
-        Ok(lines.into_iter().map(as_room_line).collect())
+        Ok(lines
+            .into_iter()
+            .map(|(talk, owner, line)| (talk, TalkLine::of_chat(line, owner)))
+            .collect())
     }
 
     async fn past_bytes(&self, kind: TalkKind, ranges: &[LineRange]) -> PortResult<u64> {

@@ -133,10 +133,6 @@ impl RoomRevision {
 
 /// Builds the query that inserts or overwrites lines. It changes nothing else, such as the room or its deliveries.
 pub(super) fn write_lines(room: ConversationId, lines: &[TalkLine]) -> Query {
-    let audience = |line: &TalkLine| {
-        let seats: Vec<_> = line.audience.iter().map(u32::to_string).collect();
-        format!(" {} ", seats.join(" "))
-    };
     query!(
         WRITE_LINES,
         room,
@@ -144,15 +140,22 @@ pub(super) fn write_lines(room: ConversationId, lines: &[TalkLine]) -> Query {
         each(lines.iter().map(|line| line.id)),
         each(lines.iter().map(|line| line.account)),
         each(lines.iter().map(AsJson)),
-        each(lines.iter().map(audience)),
+        each(lines.iter().map(audience_text)),
         each(lines.iter().map(|line| line.passes_on.is_some()))
     )
 }
 
+/// The seats that hear a line, each with a space on both sides: ` 1 2 `.
+fn audience_text(line: &TalkLine) -> String {
+    let seats: Vec<_> = line.audience.iter().map(u32::to_string).collect();
+    format!(" {} ", seats.join(" "))
+}
+
 /// Voids the summaries that cover those of the lines that have changed.
 pub(super) fn void_summaries(room: ConversationId, lines: &[TalkLine]) -> Vec<Query> {
-    let changed = lines.iter().filter(|line| !line.changes.is_none());
-    changed
+    lines
+        .iter()
+        .filter(|line| !line.changes.is_none())
         .map(|line| query!(VOID_OF_ROOM_LINE, room, line.at, line.account))
         .collect()
 }

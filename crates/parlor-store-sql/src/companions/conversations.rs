@@ -71,12 +71,17 @@ pub(super) async fn list(
         from.minor,
         i64::from(limit) + 1
     );
-    let with_cursor = |(minor, record): (i64, ConversationRecord)| {
-        let major = record.conversation.created_at.timestamp_micros();
-        (Cursor { major, minor }, record)
-    };
     let found = database.rows(DOING, list).await?;
-    let mut page = Page::of_items(found.into_iter().map(with_cursor).collect(), limit);
+    let mut page = Page::of_items(
+        found
+            .into_iter()
+            .map(|(minor, record): (i64, ConversationRecord)| {
+                let major = record.conversation.created_at.timestamp_micros();
+                (Cursor { major, minor }, record)
+            })
+            .collect(),
+        limit,
+    );
     complete(database, &mut page.items).await?;
     Ok(page)
 }

@@ -196,8 +196,10 @@ impl Companions for dyn Database {
         after: Option<Cursor>,
         limit: u32,
     ) -> PortResult<Page<Notice>> {
-        let time = |notice: &Notice| notice.created_at;
-        self.newest_first(&NOTICES, owner, after, limit, time).await
+        self.newest_first(&NOTICES, owner, after, limit, |notice: &Notice| {
+            notice.created_at
+        })
+        .await
     }
 }
 

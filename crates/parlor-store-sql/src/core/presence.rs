@@ -55,9 +55,15 @@ impl Presence for dyn Database {
             each(roles.iter().map(|(_, report)| report.started_at)),
             now
         );
-        let stopped: Vec<(Uuid, bool)> = self.rows("supervise roles", supervise).await?;
-        let desired = |id| DesiredState::stopped_if(stopped.contains(&(id, true)));
-        Ok(roles.iter().map(|(id, _)| desired(*id)).collect())
+        let rows: Vec<(Uuid, bool)> = self.rows("supervise roles", supervise).await?;
+        let stopped: Vec<Uuid> = rows
+            .into_iter()
+            .filter_map(|(id, is_stopped)| is_stopped.then_some(id))
+            .collect();
+        Ok(roles
+            .iter()
+            .map(|(id, _)| DesiredState::stopped_if(stopped.contains(id)))
+            .collect())
     }
 
     async fn forget_roles(&self, ids: &[Uuid]) -> PortResult<()> {

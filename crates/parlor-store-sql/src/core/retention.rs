@@ -87,13 +87,17 @@ decode_fields! {
 #[async_trait]
 impl RetentionStore for dyn Database {
     async fn predates_retention(&self) -> PortResult<bool> {
-        let found = self.row("read how old the store is", query!(PREDATES_RETENTION));
-        Ok(found.await?.unwrap_or(true))
+        let found = self
+            .row("read how old the store is", query!(PREDATES_RETENTION))
+            .await?;
+        Ok(found.unwrap_or(true))
     }
 
     async fn retention_state(&self) -> PortResult<(RetentionState, u64)> {
-        let found = self.row("read the retention in force", query!(STATE));
-        Ok(found.await?.unwrap_or_default())
+        let found = self
+            .row("read the retention in force", query!(STATE))
+            .await?;
+        Ok(found.unwrap_or_default())
     }
 
     async fn replace_retention_state(
@@ -101,8 +105,10 @@ impl RetentionStore for dyn Database {
         revision: u64,
         state: &RetentionState,
     ) -> PortResult<bool> {
-        let trusted_at = state.clock.map(|clock| clock.trusted_at);
-        let trusted_at = trusted_at.unwrap_or_default();
+        let trusted_at = state
+            .clock
+            .map(|clock| clock.trusted_at)
+            .unwrap_or_default();
         let replace = query!(REPLACE_STATE, revision, trusted_at, AsJson(state));
         self.changed("store the retention in force", replace).await
     }
@@ -122,8 +128,10 @@ impl RetentionStore for dyn Database {
     }
 
     async fn store_moves(&self) -> PortResult<u32> {
-        let found = self.row("read how often the store has moved", query!(STORE_MOVES));
-        Ok(found.await?.unwrap_or(0))
+        let found = self
+            .row("read how often the store has moved", query!(STORE_MOVES))
+            .await?;
+        Ok(found.unwrap_or(0))
     }
 
     async fn record_use(

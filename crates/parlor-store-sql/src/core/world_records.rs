@@ -68,8 +68,10 @@ impl WorldRecords for dyn Database {
     }
 
     async fn world_outlines(&self) -> PortResult<BTreeMap<Slug, WorldOutline>> {
-        let rows = self.rows("read the worlds' outlines", query!(OUTLINES));
-        Ok(rows.await?.into_iter().collect())
+        let rows = self
+            .rows("read the worlds' outlines", query!(OUTLINES))
+            .await?;
+        Ok(rows.into_iter().collect())
     }
 
     async fn put_world_outline(&self, world: &Slug, outline: &WorldOutline) -> PortResult<()> {
@@ -85,14 +87,18 @@ impl WorldRecords for dyn Database {
     }
 
     async fn world_stakes(&self) -> PortResult<BTreeMap<Slug, WorldStakes>> {
-        let rows = self.rows("count what people have in the worlds", query!(OF_WORLDS));
-        Ok(rows.await?.into_iter().collect())
+        let rows = self
+            .rows("count what people have in the worlds", query!(OF_WORLDS))
+            .await?;
+        Ok(rows.into_iter().collect())
     }
 
     async fn character_stakes(&self, world: &Slug) -> PortResult<BTreeMap<Slug, CharacterStakes>> {
         let count = query!(OF_CHARACTERS, world);
-        let rows = self.rows("count the talks with a world's characters", count);
-        Ok(rows.await?.into_iter().collect())
+        let rows = self
+            .rows("count the talks with a world's characters", count)
+            .await?;
+        Ok(rows.into_iter().collect())
     }
 
     async fn players_knowing(&self, world: &Slug, fact: FactId) -> PortResult<u64> {

@@ -96,16 +96,22 @@ fn abandon_since_save(content: &mut SaveContent, changed: &[TalkLine], now: Date
 }
 
 fn restored_talks(content: &SaveContent, old_ids: Vec<ConversationId>) -> Vec<RestoredTalk> {
-    let chats = content.chats.iter();
-    let chats = chats.map(|chat| (chat.id, TalkKind::Chat, vec![chat.character.clone()]));
+    let chats = content
+        .chats
+        .iter()
+        .map(|chat| (chat.id, TalkKind::Chat, vec![chat.character.clone()]));
     let rooms = content.rooms.iter().map(|room| {
-        let seated = room.members.iter().filter(|member| member.has_seat());
-        let characters = seated.filter_map(|member| Some(member.character.as_ref()?.slug.clone()));
+        let characters = room
+            .members
+            .iter()
+            .filter(|member| member.has_seat())
+            .filter_map(|member| Some(member.character.as_ref()?.slug.clone()));
         (room.id, TalkKind::Room, characters.collect())
     });
 
-    let talks = chats.chain(rooms).zip(old_ids);
-    talks
+    chats
+        .chain(rooms)
+        .zip(old_ids)
         .map(|((id, kind, characters), saved_as)| RestoredTalk {
             id,
             saved_as,

@@ -60,8 +60,10 @@ impl Playthroughs for dyn Database {
     }
 
     async fn playthrough(&self, of: &WorldPlayer) -> PortResult<Playthrough> {
-        let found = self.row("read a playthrough", query!(STATE, of.owner, of.world));
-        Ok(found.await?.unwrap_or_default())
+        let found = self
+            .row("read a playthrough", query!(STATE, of.owner, of.world))
+            .await?;
+        Ok(found.unwrap_or_default())
     }
 
     async fn change_playthrough(
@@ -120,8 +122,10 @@ impl Playthroughs for dyn Database {
     async fn save_content(&self, of: &WorldPlayer, name: &str) -> PortResult<Option<SaveContent>> {
         let find = query!(CONTENT, of.owner, of.world, name);
         let json: Option<String> = self.row("read a save", find).await?;
-        let content = json.as_deref().map(serde_json::from_str).transpose();
-        content.map_err(|error| PortError::terminal("can't read a save", error))
+        json.as_deref()
+            .map(serde_json::from_str)
+            .transpose()
+            .map_err(|error| PortError::terminal("can't read a save", error))
     }
 
     async fn delete_save(&self, of: &WorldPlayer, name: &str) -> PortResult<bool> {
@@ -168,8 +172,10 @@ async fn read_content(
     name: &str,
 ) -> SqlResult<Option<SaveContent>> {
     let json: Option<String> = tx.row(query!(CONTENT, of.owner, of.world, name)).await?;
-    let content = json.as_deref().map(serde_json::from_str).transpose();
-    content.map_err(SqlError::unreadable)
+    json.as_deref()
+        .map(serde_json::from_str)
+        .transpose()
+        .map_err(SqlError::unreadable)
 }
 
 /// A player's talks in a world, which nobody else can change until the transaction ends.

@@ -65,9 +65,12 @@ pub(super) async fn save(
     }
 
     // A room of the player's own may have another person by the time that the save is loaded.
-    let own = content.rooms.iter().flat_map(|room| &room.lines);
-    let changed = own.filter(|line| line.changes.revision > 0).chain(&changed);
-    content.revisions = changed
+    content.revisions = content
+        .rooms
+        .iter()
+        .flat_map(|room| &room.lines)
+        .filter(|line| line.changes.revision > 0)
+        .chain(&changed)
         .map(|line| (line.id, line.changes.revision))
         .collect();
     content.through = content.line_times().fold(save.at, Ord::max);

@@ -83,8 +83,9 @@ impl ValueWrites for dyn Database {
                 return Ok(Ok(None));
             };
 
-            let all = std::iter::once(&replacement).chain(&copies);
-            let lines = all.map(|one| ValuedLine::new(one.session, one.line.at, &one.line.changes));
+            let lines = std::iter::once(&replacement)
+                .chain(&copies)
+                .map(|edit| ValuedLine::new(edit.session, edit.line.at, &edit.line.changes));
             if let Err(broken) = follow(&tx, &player, lines.collect(), &rules).await? {
                 tx.run(query!(ROLL_BACK)).await;
                 return Ok(Err(broken));
