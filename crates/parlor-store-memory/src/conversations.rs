@@ -85,8 +85,9 @@ impl EphemeralConversations {
         &self,
         seq: u64,
     ) -> impl DoubleEndedIterator<Item = &EphemeralConversation> {
-        let range = self.order.range(..seq);
-        range.filter_map(|(_, id)| self.by_id.get(id))
+        self.order
+            .range(..seq)
+            .filter_map(|(_, id)| self.by_id.get(id))
     }
 
     /// Adds a conversation, which always starts out active.
@@ -169,8 +170,7 @@ impl EphemeralConversations {
             || self.by_id.len() - self.closed.len().min(self.by_id.len()) > ACTIVE_MAX
         {
             let over = self.closed.pop_front();
-            let first = || self.order.first_key_value().map(|(_, id)| *id);
-            let Some(id) = over.or_else(first) else {
+            let Some(id) = over.or_else(|| self.order.first_key_value().map(|(_, id)| *id)) else {
                 return;
             };
             if let Some(entry) = self.by_id.remove(&id) {
@@ -189,7 +189,8 @@ impl EphemeralConversation {
 
     /// The first line after this one that was said to the others.
     pub(crate) fn answer_to(&self, seq: u64) -> Option<&SharedLine> {
-        let mut later = self.said().filter(|said| said.seq > seq);
-        later.find(|said| said.message.kind == MessageKind::Line)
+        self.said()
+            .filter(|said| said.seq > seq)
+            .find(|said| said.message.kind == MessageKind::Line)
     }
 }

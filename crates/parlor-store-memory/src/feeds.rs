@@ -76,9 +76,13 @@ impl EphemeralPosts {
 
     /// Positions of an author's posts before `before`, newest first.
     fn by(&self, world: WorldId, author: &Slug, before: u64) -> impl Iterator<Item = u64> {
-        let own = self.by_author.get(&(world, author.clone()));
-        let own = own.into_iter().flatten().rev().copied();
-        own.skip_while(move |seq| *seq >= before)
+        self.by_author
+            .get(&(world, author.clone()))
+            .into_iter()
+            .flatten()
+            .rev()
+            .copied()
+            .skip_while(move |seq| *seq >= before)
     }
 }
 
@@ -129,27 +133,33 @@ impl EphemeralStore {
         };
 
         let feeds = &state.feeds;
-        let all = feeds.posts.range(..before).rev();
-        let all = all.filter(|(_, post)| post.world == world);
+        let all = feeds
+            .posts
+            .range(..before)
+            .rev()
+            .filter(|(_, post)| post.world == world);
         let positions: Vec<u64> = match which {
             PostFilter::All => all.map(|(seq, _)| *seq).take(one_more).collect(),
             PostFilter::Of(author) => feeds.by(world, author, before).take(one_more).collect(),
-            PostFilter::RepliesTo(id) => {
-                let replies = all.filter(|(_, post)| {
-                    post.kind == PostKind::Reply && post.about.as_ref() == Some(id)
-                });
-                replies.map(|(seq, _)| *seq).take(one_more).collect()
-            }
+            PostFilter::RepliesTo(id) => all
+                .filter(|(_, post)| post.kind == PostKind::Reply && post.about.as_ref() == Some(id))
+                .map(|(seq, _)| *seq)
+                .take(one_more)
+                .collect(),
             PostFilter::FollowedBy(_) => {
-                let latest = |author| feeds.by(world, author, before).take(one_more);
-                let mut latest: Vec<_> = followed.iter().flat_map(latest).collect();
+                let mut latest: Vec<_> = followed
+                    .iter()
+                    .flat_map(|author| feeds.by(world, author, before).take(one_more))
+                    .collect();
                 latest.sort_unstable_by(|a, b| b.cmp(a));
                 latest
             }
         };
 
-        let placed = |seq: &u64| Some((cursor(*seq), state.post(feeds.posts.get(seq)?)));
-        let posts = positions.iter().take(one_more).filter_map(placed);
+        let posts = positions
+            .iter()
+            .take(one_more)
+            .filter_map(|seq| Some((cursor(*seq), state.post(feeds.posts.get(seq)?))));
         Page::of_items(posts.collect(), limit)
     }
 
@@ -162,29 +172,40 @@ impl EphemeralStore {
     ) -> Vec<Words> {
         let state = self.state.lock();
         let world = state.find_world(world);
-        let wanted = |post: &&EphemeralPost| {
-            let at = post.said.message.created_at;
-            Some(post.world) == world && post.kind != PostKind::Repost && from <= at && at < until
-        };
-        let posts = state.feeds.posts.values().rev().filter(wanted);
-        let words = posts.map(|post| (post.author.clone(), post.said.message.text.clone()));
-        words.take(limit as usize).collect()
+        state
+            .feeds
+            .posts
+            .values()
+            .rev()
+            .filter(|post| {
+                let at = post.said.message.created_at;
+                Some(post.world) == world
+                    && post.kind != PostKind::Repost
+                    && from <= at
+                    && at < until
+            })
+            .map(|post| (post.author.clone(), post.said.message.text.clone()))
+            .take(limit as usize)
+            .collect()
     }
 
     pub fn like_post(&self, world: &Slug, who: &Slug, post: MessageId) -> bool {
         let mut state = self.state.lock();
         let world = state.find_world(world);
-        let liked = state.feeds.get_mut(post);
-        let liked = liked.filter(|post| Some(post.world) == world);
-        liked.is_some_and(|post| post.likes.insert(who.clone()))
+        state
+            .feeds
+            .get_mut(post)
+            .filter(|post| Some(post.world) == world)
+            .is_some_and(|post| post.likes.insert(who.clone()))
     }
 
     /// The number of posts on an author's feed.
     pub fn posts_count(&self, world: &Slug, author: &Slug) -> u32 {
         let state = self.state.lock();
-        let world = state.find_world(world);
-        let own = world.and_then(|world| state.feeds.by_author.get(&(world, author.clone())));
-        own.map_or(0, |own| number(own.len()))
+        state
+            .find_world(world)
+            .and_then(|world| state.feeds.by_author.get(&(world, author.clone())))
+            .map_or(0, |own| number(own.len()))
     }
 }
 

@@ -17,7 +17,7 @@ use self::outbox::Outbox;
 use chrono::{DateTime, Utc};
 use parking_lot::Mutex;
 use parlor_model::conversations::pace::Pace;
-use parlor_model::{Clock, Conversation, ConversationId, Effects, Guard, Slug};
+use parlor_model::{Clock, Conversation, ConversationId, Effects, Guard, MessageId, Slug};
 use parlor_ports::store::{CommitOutcome, Happening};
 use parlor_ports::{PortError, PortResult};
 use std::collections::HashSet;
@@ -225,11 +225,6 @@ impl EphemeralState {
     }
 
     fn guard_holds(&self, step: &Effects) -> bool {
-        let active = |id| {
-            self.conversations
-                .get(id)
-                .filter(|t| t.conversation.is_active())
-        };
         match step.guard {
             Guard::None => true,
             Guard::Open => step
@@ -240,14 +235,16 @@ impl EphemeralState {
                 conversation,
                 exchanges,
                 ..
-            } => {
-                active(conversation).is_some_and(|entry| entry.conversation.exchanges == exchanges)
-            }
+            } => self.conversations.get(conversation).is_some_and(|entry| {
+                entry.conversation.is_active() && entry.conversation.exchanges == exchanges
+            }),
             Guard::Aside { conversation, late } => {
-                let is_again = |id| step.messages.iter().any(|new| new.message.id == id);
                 self.conversations.get(conversation).is_some_and(|entry| {
                     (late || entry.conversation.is_active())
-                        && !entry.lines.iter().any(|line| is_again(line.message.id))
+                        && !entry
+                            .lines
+                            .iter()
+                            .any(|line| has_message(step, line.message.id))
                 })
             }
             Guard::Travel { .. } => false,
@@ -270,4 +267,8 @@ impl EphemeralState {
             self.log.happened(world, Happening::Closed(closed));
         }
     }
+}
+
+fn has_message(step: &Effects, id: MessageId) -> bool {
+    step.messages.iter().any(|new| new.message.id == id)
 }

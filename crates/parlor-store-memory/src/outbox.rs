@@ -108,8 +108,8 @@ impl EphemeralStore {
     pub fn outbox_depth(&self, worlds: &[Slug]) -> u64 {
         let state = self.state.lock();
         let rows = state.outbox.rows.values();
-        let wanted = |row: &&EphemeralRow| worlds.contains(&state.worlds[row.world].name);
-        rows.filter(wanted).count() as u64
+        rows.filter(|row| worlds.contains(&state.worlds[row.world].name))
+            .count() as u64
     }
 
     pub fn keep_dead_letter(&self, letter: DeadLetter, row: Option<OutboxRow>) {
@@ -129,8 +129,14 @@ impl EphemeralStore {
 
     pub fn dead_letters(&self, world: &Slug, limit: u32) -> Vec<DeadLetter> {
         let state = self.state.lock();
-        let letters = state.outbox.letters.iter().map(|(letter, _)| letter);
-        let mut own: Vec<_> = letters.filter(|l| l.world == *world).cloned().collect();
+        let mut own: Vec<_> = state
+            .outbox
+            .letters
+            .iter()
+            .map(|(letter, _)| letter)
+            .filter(|l| l.world == *world)
+            .cloned()
+            .collect();
         own.sort_by_key(|letter| letter.at);
         own.truncate(limit as usize);
         own
@@ -145,13 +151,13 @@ impl EphemeralStore {
         now: DateTime<Utc>,
     ) -> u64 {
         let mut state = self.state.lock();
-        let chosen = |(letter, row): &(DeadLetter, Option<OutboxRow>)| {
-            let named = ids.is_empty() || ids.contains(&letter.id);
-            letter.world == *world && named && (row.is_some() || !replay)
-        };
 
         let letters = std::mem::take(&mut state.outbox.letters);
-        let (taken, kept): (VecDeque<_>, VecDeque<_>) = letters.into_iter().partition(chosen);
+        let (taken, kept): (VecDeque<_>, VecDeque<_>) =
+            letters.into_iter().partition(|(letter, row)| {
+                let named = ids.is_empty() || ids.contains(&letter.id);
+                letter.world == *world && named && (row.is_some() || !replay)
+            });
         state.outbox.letters = kept;
         let count = taken.len() as u64;
         for row in taken.into_iter().filter_map(|(_, row)| row) {
@@ -178,14 +184,18 @@ impl EphemeralState {
         abandoned: Option<AbandonedFilter>,
         limit: usize,
     ) -> Vec<EventId> {
-        let settings = |id: &EventId| {
-            let row = self.outbox.rows.get(id)?;
-            self.worlds.get(row.world)
-        };
-        let parked = self.outbox.parked.iter();
-        let mut due: Vec<_> = parked
+        let mut due: Vec<_> = self
+            .outbox
+            .parked
+            .iter()
             .take_while(|((due_at, _), _)| *due_at <= now)
-            .filter(|(_, id)| settings(id).is_some_and(|w| !w.paused && worlds.contains(&w.name)))
+            .filter(|(_, id)| {
+                self.outbox
+                    .rows
+                    .get(id)
+                    .and_then(|row| self.worlds.get(row.world))
+                    .is_some_and(|world| !world.paused && worlds.contains(&world.name))
+            })
             .take(limit)
             .copied()
             .collect();

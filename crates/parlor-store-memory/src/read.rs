@@ -91,19 +91,23 @@ impl EphemeralStore {
     /// See [`parlor_ports::recall::Recall::witnessed`].
     pub fn witnessed(&self, world: &Slug, name: &str, limit: u32) -> Vec<Message> {
         let state = self.state.lock();
-        let recent = state
+        state
             .recent_lines(world, u64::MAX)
-            .take(RECENT_LINES_SEARCHED as usize);
-        let heard = recent.filter(|said| said.audience.iter().any(|listener| listener == name));
-        let heard = heard.take(limit as usize);
-        heard.map(|said| (*said.message).clone()).collect()
+            .take(RECENT_LINES_SEARCHED as usize)
+            .filter(|said| said.audience.iter().any(|listener| listener == name))
+            .take(limit as usize)
+            .map(|said| (*said.message).clone())
+            .collect()
     }
 
     pub fn changes(&self, after: Cursor, limit: u32) -> Vec<Change> {
         let state = self.state.lock();
-        let entries = state.log.after(u64::try_from(after.major).unwrap_or(0));
-        let entries = entries.take(limit as usize);
-        entries.map(|entry| state.change_of(entry)).collect()
+        state
+            .log
+            .after(u64::try_from(after.major).unwrap_or(0))
+            .take(limit as usize)
+            .map(|entry| state.change_of(entry))
+            .collect()
     }
 
     pub fn latest_change(&self) -> Cursor {
@@ -126,9 +130,11 @@ impl EphemeralStore {
         let mut busy = HashMap::new();
         for entry in state.talking(world) {
             for name in &entry.conversation.participants {
-                match busy.get_mut(name) {
-                    Some(count) => *count += 1,
-                    None => _ = busy.insert(name.clone(), 1),
+                // Unlike `entry`, this clones a name only when it is new.
+                if let Some(count) = busy.get_mut(name) {
+                    *count += 1;
+                } else {
+                    busy.insert(name.clone(), 1);
                 }
             }
         }
@@ -138,13 +144,16 @@ impl EphemeralStore {
     /// See [`parlor_ports::directory::BotActivity::silent`].
     pub fn silent(&self, world: &Slug, before: DateTime<Utc>, limit: u32) -> Vec<ConversationId> {
         let state = self.state.lock();
-        let silent = state.talking(world).filter(|entry| {
-            let latest = entry.lines.back();
-            entry.conversation.created_at < before
-                && latest.is_none_or(|said| said.message.created_at < before)
-        });
-        let ids = silent.map(|entry| entry.conversation.id);
-        ids.take(limit as usize).collect()
+        state
+            .talking(world)
+            .filter(|entry| {
+                let latest = entry.lines.back();
+                entry.conversation.created_at < before
+                    && latest.is_none_or(|said| said.message.created_at < before)
+            })
+            .map(|entry| entry.conversation.id)
+            .take(limit as usize)
+            .collect()
     }
 
     /// See [`parlor_ports::inspect::Inspection::inspect`].
@@ -154,16 +163,24 @@ impl EphemeralStore {
         within: Option<ConversationId>,
     ) -> Option<InspectionResult> {
         let state = self.state.lock();
-        let wanted = |said: &&SharedLine| said.message.id == id;
         let said = match within {
-            Some(within) => state.conversations.get(within)?.said().find(wanted),
-            None => {
-                let newest = state.log.before(u64::MAX).rev().filter_map(LogEntry::said);
-                newest.take(NEWEST_SEARCHED as usize).find(wanted)
-            }
+            Some(within) => state
+                .conversations
+                .get(within)?
+                .said()
+                .find(|said| said.message.id == id),
+            None => state
+                .log
+                .before(u64::MAX)
+                .rev()
+                .filter_map(LogEntry::said)
+                .take(NEWEST_SEARCHED as usize)
+                .find(|said| said.message.id == id),
         }?;
-        let entry = state.conversations.get(said.message.conversation_id);
-        let next = entry.and_then(|entry| entry.answer_to(said.seq));
+        let next = state
+            .conversations
+            .get(said.message.conversation_id)
+            .and_then(|entry| entry.answer_to(said.seq));
         Some(InspectionResult {
             message: (*said.message).clone(),
             audience: said.audience.to_vec(),
@@ -180,12 +197,14 @@ impl EphemeralStore {
         let state = self.state.lock();
         let mut tally = StoreCounts::default();
 
-        let own = |entry: &&EphemeralConversation| {
+        for entry in state.conversations.all() {
             let conversation = &entry.conversation;
-            conversation.kind != ConversationKind::Feed && worlds.contains(&conversation.world)
-        };
-        for entry in state.conversations.all().filter(own) {
-            tally.active += u32::from(entry.conversation.is_active());
+            if conversation.kind == ConversationKind::Feed || !worlds.contains(&conversation.world)
+            {
+                continue;
+            }
+
+            tally.active += u32::from(conversation.is_active());
             tally.conversations += 1;
             if tally.conversations == COUNTED_MAX {
                 break;
@@ -205,10 +224,13 @@ impl EphemeralState {
             .and_then(|id| lines.iter().rposition(|l| l.message.id == id));
         let seen = about.map_or(lines.len(), |position| position + 1);
 
-        let heard = lines.range(..seen).rev();
-        let heard = heard.filter(|said| said.audience.contains(&request.viewer));
-        let heard = heard.take(request.window as usize);
-        let mut memory: Vec<_> = heard.map(|said| Arc::clone(&said.message)).collect();
+        let mut memory: Vec<_> = lines
+            .range(..seen)
+            .rev()
+            .filter(|said| said.audience.contains(&request.viewer))
+            .take(request.window as usize)
+            .map(|said| Arc::clone(&said.message))
+            .collect();
         memory.reverse();
 
         Some(SceneRecord {
@@ -235,8 +257,9 @@ impl EphemeralState {
     /// A world's lines before this position, newest first.
     fn recent_lines(&self, world: &Slug, before: u64) -> impl Iterator<Item = &SharedLine> {
         let world: Option<WorldId> = self.find_world(world);
-        let entries = self.log.before(before).rev();
-        entries
+        self.log
+            .before(before)
+            .rev()
             .filter(move |entry| Some(entry.world) == world)
             .filter_map(LogEntry::said)
     }
@@ -256,18 +279,23 @@ impl EphemeralState {
 impl EphemeralConversation {
     /// The position to continue after.
     fn position(&self, after: MessageCursor) -> u64 {
-        let latest = |wanted: &dyn Fn(&Message) -> bool| {
-            let found = self.lines.iter().rev().find(|said| wanted(&said.message));
-            found.map_or(0, |said| said.seq)
-        };
         match after {
             MessageCursor::Start | MessageCursor::Order(0) => 0,
             MessageCursor::Cursor(cursor) => u64::try_from(cursor.major).unwrap_or(0),
-            MessageCursor::Order(order) => latest(&|message| {
+            MessageCursor::Order(order) => self.latest_position(|message| {
                 message.kind != parlor_model::MessageKind::Aside && message.order <= order
             }),
-            MessageCursor::Message(id) => latest(&|message| message.id == id),
+            MessageCursor::Message(id) => self.latest_position(|message| message.id == id),
         }
+    }
+
+    /// The position of the latest message that is wanted, or 0, which is the start, if there is none.
+    fn latest_position(&self, is_wanted: impl Fn(&Message) -> bool) -> u64 {
+        self.lines
+            .iter()
+            .rev()
+            .find(|said| is_wanted(&said.message))
+            .map_or(0, |said| said.seq)
     }
 }
 
@@ -295,8 +323,9 @@ fn wanted(conversation: &Conversation, filter: &ConversationFilter) -> bool {
 }
 
 fn page<'a>(lines: impl Iterator<Item = &'a SharedLine>, limit: u32) -> Page<Message> {
-    let lines = lines.take((limit as usize).saturating_add(1));
-    let placed = lines.map(|said| (cursor(said.seq), (*said.message).clone()));
+    let placed = lines
+        .take((limit as usize).saturating_add(1))
+        .map(|said| (cursor(said.seq), (*said.message).clone()));
     Page::of_items(placed.collect(), limit)
 }
 
