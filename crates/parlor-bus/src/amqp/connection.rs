@@ -87,7 +87,6 @@ impl AmqpConnection {
     }
 
     pub(super) async fn publisher(self: &Arc<Self>) -> PortResult<Publisher> {
-        let failed = |error| PortError::retryable("can't open a channel to publish", error);
         let permit = Arc::clone(&self.publishing)
             .acquire_owned()
             .await
@@ -96,18 +95,25 @@ impl AmqpConnection {
         let idle = self.idle.lock().pop();
         let channel = match idle.filter(|channel| channel.status().connected()) {
             Some(channel) => channel,
-            None => {
-                let channel = self.channel().await.map_err(failed)?;
-                let options = ConfirmSelectOptions::default();
-                channel.confirm_select(options).await.map_err(failed)?;
-                channel
-            }
+            None => self
+                .confirming_channel()
+                .await
+                .map_err(|error| PortError::retryable("can't open a channel to publish", error))?,
         };
         Ok(Publisher {
             channel,
             connection: Arc::clone(self),
             _permit: permit,
         })
+    }
+
+    /// Opens a channel on which the broker confirms what is published.
+    async fn confirming_channel(&self) -> lapin::Result<Channel> {
+        let channel = self.channel().await?;
+        channel
+            .confirm_select(ConfirmSelectOptions::default())
+            .await?;
+        Ok(channel)
     }
 
     /// Marks the connection as unusable.

@@ -154,8 +154,9 @@ impl AmqpSubscription {
     /// Drops the inboxes that have been removed in the meantime.
     fn drop_removed_inboxes(&mut self, core: &AmqpState) {
         let topologies = core.topologies.lock();
-        let inboxes = &mut self.options.inboxes;
-        inboxes.retain(|inbox| topologies.route(inbox).is_some());
+        self.options
+            .inboxes
+            .retain(|inbox| topologies.route(inbox).is_some());
     }
 
     /// Retries consuming indefinitely, unless the broker closes the whole connection in response.
@@ -244,11 +245,12 @@ impl Drop for AmqpSubscription {
 impl Drop for ChannelConsumer {
     fn drop(&mut self) {
         if let Some((slot, consumer)) = self.slot.take() {
-            let tag = |item| match item {
-                ConsumerEvent::Delivered(_, message) => Some(message.delivery_tag),
-                ConsumerEvent::Ended(..) => None,
-            };
-            let waiting = mem::take(&mut self.items).filter_map(move |item| ready(tag(item)));
+            let waiting = mem::take(&mut self.items).filter_map(|item| {
+                ready(match item {
+                    ConsumerEvent::Delivered(_, message) => Some(message.delivery_tag),
+                    ConsumerEvent::Ended(..) => None,
+                })
+            });
             slot.leave(consumer, waiting);
         }
     }
@@ -328,15 +330,15 @@ async fn consume(
     let epoch = core.next_epoch();
     let connection = Arc::clone(connection);
     let options = options.clone();
-    let starting = tokio::spawn(async move {
+    tokio::spawn(async move {
         if connection.shared.suits(&options) {
             consume_shared(epoch, connection, &options).await
         } else {
             consume_dedicated(epoch, &connection, &options).await
         }
-    });
-    let stopped = |error| lapin::Error::from(io::Error::other(error));
-    starting.await.map_err(stopped)?
+    })
+    .await
+    .map_err(|error| lapin::Error::from(io::Error::other(error)))?
 }
 
 async fn consume_dedicated(
@@ -353,11 +355,15 @@ async fn consume_dedicated(
         .basic_qos(share, BasicQosOptions { global: false })
         .await?;
 
-    let starting = options.inboxes.iter().enumerate().map(|(n, inbox)| {
-        let tag = format!("{}.{epoch}.{n}", options.group);
-        consume_inbox(channel.clone(), inbox.as_str().into(), tag)
-    });
-    let starting: Vec<_> = starting.collect();
+    let starting: Vec<_> = options
+        .inboxes
+        .iter()
+        .enumerate()
+        .map(|(n, inbox)| {
+            let tag = format!("{}.{epoch}.{n}", options.group);
+            consume_inbox(channel.clone(), inbox.as_str().into(), tag)
+        })
+        .collect();
     // Wait for all of them, even if one has failed.
     let begun: Vec<_> = stream::iter(starting)
         .buffered(STARTING_MAX)

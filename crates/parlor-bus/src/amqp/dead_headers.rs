@@ -78,8 +78,10 @@ impl DeadMark {
             _ => None,
         };
         let at = at.and_then(|at| DateTime::from_timestamp(at, 0));
-        let why = death.get("reason").and_then(as_text);
-        let why = why.unwrap_or("unknown reason");
+        let why = death
+            .get("reason")
+            .and_then(as_text)
+            .unwrap_or("unknown reason");
         Some(Self {
             inbox: as_text(death.get("queue")?)?.to_owned(),
             reason: format!("put aside by the broker: {why}"),

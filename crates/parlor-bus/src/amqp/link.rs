@@ -129,9 +129,10 @@ impl AmqpState {
             Ok(connected) => connected.map_err(|e| fault::connecting(&self.address, &e))?,
             Err(_) => return Err(self.timeout_error()),
         };
-        let ping_channel = timeout(CONNECT_MAX, client.create_channel()).await;
-        let ping_channel = ping_channel.map_err(|_| self.timeout_error())?;
-        let ping_channel = ping_channel.map_err(|e| fault::connecting(&self.address, &e))?;
+        let ping_channel = timeout(CONNECT_MAX, client.create_channel())
+            .await
+            .map_err(|_| self.timeout_error())?
+            .map_err(|e| fault::connecting(&self.address, &e))?;
         Ok(Arc::new(AmqpConnection::new(client, ping_channel)))
     }
 

@@ -11,10 +11,11 @@ use super::dead_headers;
 use super::fault::{self, NOT_FOUND};
 use super::link::AmqpState;
 use super::publish::{self, OutgoingMessage, PublishResult};
+use super::settle::AckFrame;
 use super::topology::inspect;
 use super::wire::{self, AmqpMessage, short};
 use lapin::Channel;
-use lapin::options::{BasicAckOptions, BasicGetOptions, BasicNackOptions};
+use lapin::options::{BasicGetOptions, BasicNackOptions};
 use lapin::types::ShortString;
 use parlor_model::Slug;
 use parlor_ports::bus::dead_letter_id;
@@ -130,7 +131,7 @@ impl<'a> DeadLetterBrowser<'a> {
 
             if self.is_known(&letter) {
                 self.stay = self.stay.saturating_sub(1);
-                self.acknowledge(letter.tag, false).await?;
+                self.acknowledge(AckFrame::One(letter.tag)).await?;
                 continue;
             }
             self.renewing |= dead_headers::returns(&letter.message) >= RETURNS_MAX;
@@ -163,7 +164,7 @@ impl<'a> DeadLetterBrowser<'a> {
         };
         self.held_bytes -= letter.message.body.len();
         self.stay = self.stay.saturating_sub(1);
-        self.acknowledge(letter.tag, false).await
+        self.acknowledge(AckFrame::One(letter.tag)).await
     }
 
     /// Returns the held letters to the queue.
@@ -216,14 +217,17 @@ impl<'a> DeadLetterBrowser<'a> {
         for name in self.held.iter().filter_map(UnackedLetter::name) {
             *names.entry(name).or_default() += 1;
         }
-        let copy = |letter: &UnackedLetter| {
-            // Two letters with the same name are distinct: neither may be mistaken for a copy of the other.
-            let name = letter.name().filter(|name| names.get(name) == Some(&1));
-            let name = name.as_ref().map(|(_, name)| name.as_str());
-            let message = dead_headers::copy(&letter.message, name);
-            OutgoingMessage::to_queue(self.queue.clone(), message)
-        };
-        let copies: Vec<_> = self.held.iter().map(copy).collect();
+        let copies: Vec<_> = self
+            .held
+            .iter()
+            .map(|letter: &UnackedLetter| {
+                // Two letters with the same name are distinct: neither may be mistaken for a copy of the other.
+                let unique = letter.name().filter(|name| names.get(name) == Some(&1));
+                let name = unique.as_ref().map(|(_, name)| name.as_str());
+                let message = dead_headers::copy(&letter.message, name);
+                OutgoingMessage::to_queue(self.queue.clone(), message)
+            })
+            .collect();
 
         for sent in publish::send(self.connection, &copies).await {
             match sent {
@@ -236,20 +240,22 @@ impl<'a> DeadLetterBrowser<'a> {
         }
 
         // Removed letters are already acknowledged.
-        self.acknowledge(last, true).await?;
+        self.acknowledge(AckFrame::UpTo(last)).await?;
         for letter in self.held.drain(..) {
-            letter.name().map(|name| self.seen.remove(&name));
+            if let Some(name) = letter.name() {
+                self.seen.remove(&name);
+            }
         }
         self.held_bytes = 0;
         Ok(())
     }
 
-    async fn acknowledge(&self, tag: u64, multiple: bool) -> PortResult<()> {
-        let acknowledged = self.channel.basic_ack(tag, BasicAckOptions { multiple });
-        let context = "can't remove a dead letter";
-        acknowledged
+    async fn acknowledge(&self, frame: AckFrame) -> PortResult<()> {
+        let (tag, options) = frame.arguments();
+        self.channel
+            .basic_ack(tag, options)
             .await
-            .map_err(|error| PortError::retryable(context, error))
+            .map_err(|error| PortError::retryable("can't remove a dead letter", error))
     }
 }
 

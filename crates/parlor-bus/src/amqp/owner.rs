@@ -34,8 +34,10 @@ pub(super) async fn claim(
         auto_delete: store.passing,
         ..Default::default()
     };
-    let declared = channel.exchange_declare(short(mark), ExchangeKind::Fanout, options, arguments);
-    if let Err(error) = declared.await {
+    let declared = channel
+        .exchange_declare(short(mark), ExchangeKind::Fanout, options, arguments)
+        .await;
+    if let Err(error) = declared {
         return match fault::code(&error) {
             Some(PRECONDITION_FAILED) => Ok(Ownership::Theirs),
             Some(ACCESS_REFUSED) => Ok(Ownership::Unknown(error.to_string())),
@@ -45,14 +47,18 @@ pub(super) async fn claim(
 
     if store.passing {
         let options = QueueDeclareOptions::exclusive();
-        let queue = channel.queue_declare(short(""), options, FieldTable::default());
-        let queue = queue.await.map_err(failed)?;
+        let queue = channel
+            .queue_declare(short(""), options, FieldTable::default())
+            .await
+            .map_err(failed)?;
         let name = queue.name().clone();
         let key = short("");
         let options = QueueBindOptions::default();
         let arguments = FieldTable::default();
-        let bound = channel.queue_bind(name, short(mark), key, options, arguments);
-        bound.await.map_err(failed)?;
+        channel
+            .queue_bind(name, short(mark), key, options, arguments)
+            .await
+            .map_err(failed)?;
     }
     Ok(Ownership::Ours)
 }
@@ -85,8 +91,10 @@ pub(super) async fn ask(
 /// [`parlor_ports::bus::Bus::disown`].
 pub(super) async fn disown(connection: &AmqpConnection, mark: &str) -> PortResult<()> {
     let channel = connection.channel().await.map_err(failed)?;
-    let deleted = channel.exchange_delete(short(mark), ExchangeDeleteOptions::default());
-    deleted.await.map_err(failed)
+    channel
+        .exchange_delete(short(mark), ExchangeDeleteOptions::default())
+        .await
+        .map_err(failed)
 }
 
 fn failed(error: lapin::Error) -> PortError {

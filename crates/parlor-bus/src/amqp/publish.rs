@@ -2,7 +2,6 @@
 
 use super::connection::{AmqpConnection, Publisher};
 use super::link::AmqpState;
-use super::topology::QueueRoute;
 use super::wire::{self, AmqpMessage};
 use crate::texts::{absent, undeclared};
 use futures::FutureExt;
@@ -64,17 +63,21 @@ pub(super) async fn publish(core: &AmqpState, batch: &[OutgoingEnvelope]) -> Vec
         return results;
     }
 
-    let encode = |(at, route): &(usize, Arc<QueueRoute>)| OutgoingMessage {
-        exchange: route.exchange.clone(),
-        key: route.key.clone(),
-        message: wire::encode(&batch[*at].envelope),
-    };
     let is_permanent = |at: usize| core.topologies.lock().is_permanent(&batch[at].inbox);
     let outcomes = match core.connection().await {
         Ok(connection) => {
-            let outgoing = routes.iter().map(encode).collect();
-            let may_redeclare = |sent: usize| is_permanent(routes[sent].0);
-            send_or_redeclare(core, &connection, outgoing, may_redeclare).await
+            let outgoing = routes
+                .iter()
+                .map(|(at, route)| OutgoingMessage {
+                    exchange: route.exchange.clone(),
+                    key: route.key.clone(),
+                    message: wire::encode(&batch[*at].envelope),
+                })
+                .collect();
+            send_or_redeclare(core, &connection, outgoing, |sent| {
+                is_permanent(routes[sent].0)
+            })
+            .await
         }
         Err(error) => vec![PublishResult::Failed(error); routes.len()],
     };
@@ -251,8 +254,8 @@ fn unroutable(inbox: &str) -> PortError {
 /// Fails if one of the inboxes is not declared by any topology.
 pub(super) fn check_declared(core: &AmqpState, inboxes: &[String]) -> PortResult<()> {
     let topologies = core.topologies.lock();
-    let missing = inboxes
+    inboxes
         .iter()
-        .find(|inbox| topologies.route(inbox).is_none());
-    missing.map_or(Ok(()), |inbox| Err(undeclared(inbox)))
+        .find(|inbox| topologies.route(inbox).is_none())
+        .map_or(Ok(()), |inbox| Err(undeclared(inbox)))
 }

@@ -45,11 +45,21 @@ struct Tags {
     is_shared: bool,
 }
 
-#[derive(Debug, PartialEq, Eq)]
-enum AckFrame {
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum AckFrame {
     One(u64),
     /// This tag and every unsettled one below it.
     UpTo(u64),
+}
+
+impl AckFrame {
+    /// The arguments of `basic_ack`.
+    pub(super) fn arguments(self) -> (u64, BasicAckOptions) {
+        match self {
+            Self::One(tag) => (tag, BasicAckOptions { multiple: false }),
+            Self::UpTo(tag) => (tag, BasicAckOptions { multiple: true }),
+        }
+    }
 }
 
 impl Tags {
@@ -127,17 +137,14 @@ impl ConsumerChannel {
     /// with its connection, the message is redelivered.
     fn acknowledge(&mut self, tags: Vec<u64>) {
         for frame in self.tags.acknowledge(tags) {
-            let (tag, multiple) = match frame {
-                AckFrame::One(tag) => (tag, false),
-                AckFrame::UpTo(tag) => (tag, true),
-            };
-            let options = BasicAckOptions { multiple };
+            let (tag, options) = frame.arguments();
             let _ = self.channel.basic_ack(tag, options).now_or_never();
         }
     }
 
     fn release(&mut self, tag: u64) {
         if self.tags.taken.remove(&tag).is_some() {
+            // As in `acknowledge`, there is no need to wait: if the frame is lost, the message is redelivered anyway.
             let _ = self.channel.basic_nack(tag, REQUEUE_ONE).now_or_never();
         }
     }

@@ -48,26 +48,25 @@ impl Topologies {
 
     /// The dead-letter queue of a world, even one that was not declared through this bus.
     pub(super) fn dead_letters_of(&self, world: &Slug) -> ShortString {
-        let known = self.all.iter().find(|t| t.world == *world);
-        known.map_or_else(
+        self.all.iter().find(|t| t.world == *world).map_or_else(
             || short(&format!("{world}-dead-letters")),
             |t| short(&t.dead_letters),
         )
     }
 
     pub(super) fn remember(&mut self, topology: &Topology) {
-        let same = |t: &&mut Topology| {
-            t.world == topology.world
-                && t.passing == topology.passing
-                && t.exchange == topology.exchange
-                && t.exchange_kind == topology.exchange_kind
-                && t.dead_letters == topology.dead_letters
-        };
-        if let Some(known) = self.all.iter_mut().find(same) {
-            let had = known.inboxes.iter().map(|b| (&b.inbox, &b.key));
-            let had: HashSet<_> = had.collect();
+        let known = self
+            .all
+            .iter_mut()
+            .find(|known| has_same_setup(known, topology));
+        if let Some(known) = known {
+            let had: HashSet<_> = known
+                .inboxes
+                .iter()
+                .map(|binding| (&binding.inbox, &binding.key))
+                .collect();
             let mut new = topology.inboxes.clone();
-            new.retain(|b| !had.contains(&(&b.inbox, &b.key)));
+            new.retain(|binding| !had.contains(&(&binding.inbox, &binding.key)));
             known.inboxes.extend(new);
         } else {
             self.all.push(topology.clone());
@@ -112,6 +111,15 @@ impl Topologies {
     }
 }
 
+/// True if two topologies declare the same things for the same world, apart from their inboxes.
+fn has_same_setup(known: &Topology, other: &Topology) -> bool {
+    known.world == other.world
+        && known.passing == other.passing
+        && known.exchange == other.exchange
+        && known.exchange_kind == other.exchange_kind
+        && known.dead_letters == other.dead_letters
+}
+
 /// Routes a message through the world's exchange if its key matches only that inbox. Otherwise (fan-out, patterns, a
 /// key shared by several inboxes) uses the default exchange and the queue's name.
 fn routes(all: &[Topology]) -> HashMap<String, Arc<QueueRoute>> {
@@ -154,8 +162,13 @@ fn routes(all: &[Topology]) -> HashMap<String, Arc<QueueRoute>> {
 /// Creates whatever is missing from `topology`.
 pub(super) async fn declare(connection: &AmqpConnection, topology: &Topology) -> PortResult<()> {
     check_names(topology)?;
-    let failed = |error| fault::declaring(topology.world.as_str(), &error);
-    let channel = connection.channel().await.map_err(failed)?;
+    create_missing(connection, topology)
+        .await
+        .map_err(|error| fault::declaring(topology.world.as_str(), &error))
+}
+
+async fn create_missing(connection: &AmqpConnection, topology: &Topology) -> lapin::Result<()> {
+    let channel = connection.channel().await?;
 
     if !topology.exchange.is_empty() {
         let options = ExchangeDeclareOptions {
@@ -164,12 +177,11 @@ pub(super) async fn declare(connection: &AmqpConnection, topology: &Topology) ->
         };
         let name = short(&topology.exchange);
         let kind = kind_of(topology.exchange_kind);
-        let declared = channel.exchange_declare(name, kind, options, FieldTable::default());
-        declared.await.map_err(failed)?;
+        channel
+            .exchange_declare(name, kind, options, FieldTable::default())
+            .await?;
     }
-    let channel = declare_dead_letters(connection, channel, topology)
-        .await
-        .map_err(failed)?;
+    let channel = declare_dead_letters(connection, channel, topology).await?;
 
     let others = Mutex::new(None);
     stream::iter(topology.inboxes.iter().map(Ok))
@@ -188,11 +200,8 @@ pub(super) async fn declare(connection: &AmqpConnection, topology: &Topology) ->
                 }
             }
         })
-        .await
-        .map_err(failed)?;
-    others
-        .into_inner()
-        .map_or(Ok(()), |error| Err(failed(error)))
+        .await?;
+    others.into_inner().map_or(Ok(()), Err)
 }
 
 /// Declares the dead-letter queue. An existing queue is accepted as it is, since it may have been created with its
@@ -204,8 +213,10 @@ async fn declare_dead_letters(
 ) -> lapin::Result<Channel> {
     let name = short(&topology.dead_letters);
     let options = QueueDeclareOptions::durable();
-    let declared = channel.queue_declare(name.clone(), options, FieldTable::default());
-    match declared.await {
+    let declared = channel
+        .queue_declare(name.clone(), options, FieldTable::default())
+        .await;
+    match declared {
         Err(error) if fault::code(&error) == Some(fault::PRECONDITION_FAILED) => {
             let another = connection.channel().await?;
             inspect(&another, name).await?;
@@ -281,8 +292,10 @@ async fn declare_inbox(
 }
 
 fn check_names(topology: &Topology) -> PortResult<()> {
-    let inboxes = topology.inboxes.iter().flat_map(|b| [&b.inbox, &b.key]);
-    let too_long = inboxes
+    let too_long = topology
+        .inboxes
+        .iter()
+        .flat_map(|b| [&b.inbox, &b.key])
         .chain([&topology.exchange, &topology.dead_letters])
         .find(|name| name.len() > MAX_SHORT_STRING_LENGTH);
     let Some(name) = too_long else {

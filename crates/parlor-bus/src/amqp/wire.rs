@@ -78,19 +78,23 @@ pub(super) fn decode(message: &AmqpMessage) -> Result<Arc<Envelope>, ForeignMess
             found[at] = as_text(value);
         }
     }
-    let look_up = |name| found[ATTRIBUTES.iter().position(|a| *a == name)?];
-    Envelope::decode(look_up, &message.body)
-        .map(Arc::new)
-        .map_err(|error| ForeignMessage {
-            headers: with_reply(&message.properties),
-            body: message.body.clone(),
-            reason: error.to_string(),
-        })
+    Envelope::decode(
+        |name| found[ATTRIBUTES.iter().position(|a| *a == name)?],
+        &message.body,
+    )
+    .map(Arc::new)
+    .map_err(|error| ForeignMessage {
+        headers: with_reply(&message.properties),
+        body: message.body.clone(),
+        reason: error.to_string(),
+    })
 }
 
 pub(super) fn header_texts(properties: &BasicProperties) -> Vec<(String, String)> {
-    let headers = properties.headers().iter().flatten();
-    headers
+    properties
+        .headers()
+        .iter()
+        .flatten()
         .map(|(name, value)| (name.to_string(), describe(value)))
         .collect()
 }

@@ -75,8 +75,10 @@ impl Bus for EmbeddedBus {
 
     async fn publish(&self, batch: &[OutgoingEnvelope]) -> Vec<PortResult<()>> {
         let mut queues = self.core.queues.lock();
-        let push = |out: &OutgoingEnvelope| queues.push(&out.inbox, Arc::clone(&out.envelope));
-        batch.iter().map(push).collect()
+        batch
+            .iter()
+            .map(|out| queues.push(&out.inbox, Arc::clone(&out.envelope)))
+            .collect()
     }
 
     async fn note(&self, to: &str, _correlation: Option<&str>, _body: Bytes) -> PortResult<()> {

@@ -83,15 +83,19 @@ impl Queues {
     }
 
     fn index_of(&self, inbox: &str) -> PortResult<usize> {
-        let at = self.names.get(inbox).copied();
-        at.ok_or_else(|| undeclared(inbox))
+        self.names
+            .get(inbox)
+            .copied()
+            .ok_or_else(|| undeclared(inbox))
     }
 
     /// Creates the missing inboxes. If one belongs to another world, creates nothing.
     pub(super) fn declare(&mut self, topology: &Topology) -> PortResult<()> {
         let ours = &topology.world;
-        let bindings = topology.inboxes.iter();
-        let mut existing = bindings.filter_map(|binding| self.names.get(binding.inbox.as_str()));
+        let mut existing = topology
+            .inboxes
+            .iter()
+            .filter_map(|binding| self.names.get(binding.inbox.as_str()));
         if let Some(at) = existing.find(|at| self.inboxes[**at].world != *ours) {
             let InboxQueue { name, world, .. } = &self.inboxes[*at];
             let context = format!("can't declare inbox '{name}' of world '{ours}'");

@@ -95,10 +95,11 @@ impl Bus for FaultyBus {
         }
 
         let results = self.inner.publish(batch).await;
-        let doubled = batch
+        let doubled: Vec<_> = batch
             .iter()
-            .filter(|_| self.link.switches.hits(FaultKind::Double).is_some());
-        let doubled: Vec<_> = doubled.cloned().collect();
+            .filter(|_| self.link.switches.hits(FaultKind::Double).is_some())
+            .cloned()
+            .collect();
         if !doubled.is_empty() {
             self.inner.publish(&doubled).await;
         }

@@ -38,10 +38,10 @@ impl FaultySubscription {
             FaultKind::Reorder,
             FaultKind::Delay,
         ];
-        let fault = kinds
+        let hit = kinds
             .into_iter()
-            .find_map(|kind| self.link.switches.hits(kind));
-        let hit = fault.map(|fault| (fault.kind, Instant::now() + fault.by.unwrap_or_default()));
+            .find_map(|kind| self.link.switches.hits(kind))
+            .map(|fault| (fault.kind, Instant::now() + fault.by.unwrap_or_default()));
         self.held.push(HeldDelivery { delivery, hit });
     }
 
@@ -49,14 +49,14 @@ impl FaultySubscription {
     fn arrived(&mut self, max: usize) -> Vec<Delivery> {
         let now = Instant::now();
         let link = &self.link;
-        let is_free = |held: &mut HeldDelivery| {
+        let due = self.held.extract_if(.., |held| {
             held.hit
                 .is_none_or(|(kind, until)| until <= now || !link.is_on(kind))
-        };
+        });
 
         let mut arrived = Vec::new();
         let mut lost = Vec::new();
-        for HeldDelivery { delivery, hit } in self.held.extract_if(.., is_free).take(max) {
+        for HeldDelivery { delivery, hit } in due.take(max) {
             match hit {
                 Some((FaultKind::Lose, _)) => lost.push((delivery, Verdict::Release)),
                 _ => arrived.push(delivery),

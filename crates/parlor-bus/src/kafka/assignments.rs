@@ -37,11 +37,19 @@ pub(super) struct Assignments {
     by_number: HashMap<u32, AssignedPartition>,
     numbers: HashMap<TopicPartition, u32>,
     next_number: u32,
-    /// Assignment number, offset, and whether the record was delivered before.
-    waiting: VecDeque<(u32, i64, bool)>,
+    waiting: VecDeque<WaitingRecord>,
     waiting_bytes: usize,
     out: usize,
     prefetch: usize,
+}
+
+/// A record that is waiting to be handed out.
+#[derive(Debug)]
+struct WaitingRecord {
+    /// The number of its partition's assignment.
+    number: u32,
+    offset: i64,
+    redelivered: bool,
 }
 
 impl Assignments {
@@ -74,7 +82,7 @@ impl Assignments {
             let here = assigned.offsets.values().filter(|held| !held.out);
             self.waiting_bytes -= here.map(|held| held.record.bytes()).sum::<usize>();
         }
-        self.waiting.retain(|(other, ..)| *other != number);
+        self.waiting.retain(|waiting| waiting.number != number);
     }
 
     pub(super) fn revoke_all(&mut self) {
@@ -96,7 +104,11 @@ impl Assignments {
         let bytes = record.bytes();
         let held = UnsettledRecord { record, out: false };
         if assigned.offsets.receive(offset, held) {
-            self.waiting.push_back((number, offset, false));
+            self.waiting.push_back(WaitingRecord {
+                number,
+                offset,
+                redelivered: false,
+            });
             self.waiting_bytes += bytes;
         }
     }
@@ -107,11 +119,11 @@ impl Assignments {
 
     /// How many records of these partitions are handed out and unsettled.
     pub(super) fn out_of(&self, partitions: &[TopicPartition]) -> usize {
-        let all = partitions
+        partitions
             .iter()
-            .filter_map(|partition| self.numbers.get(partition));
-        let all = all.filter_map(|number| self.by_number.get(number));
-        all.map(|assigned| assigned.offsets.values().filter(|held| held.out).count())
+            .filter_map(|partition| self.numbers.get(partition))
+            .filter_map(|number| self.by_number.get(number))
+            .map(|assigned| assigned.offsets.values().filter(|held| held.out).count())
             .sum()
     }
 
@@ -120,7 +132,12 @@ impl Assignments {
         let free_slots = self.prefetch.saturating_sub(self.out).min(max);
         let mut deliveries = Vec::with_capacity(free_slots.min(self.waiting.len()));
         while deliveries.len() < free_slots {
-            let Some((number, offset, redelivered)) = self.waiting.pop_front() else {
+            let Some(WaitingRecord {
+                number,
+                offset,
+                redelivered,
+            }) = self.waiting.pop_front()
+            else {
                 break;
             };
             let Some(assigned) = self.by_number.get_mut(&number) else {
@@ -173,7 +190,11 @@ impl Assignments {
             let bytes = held.record.bytes();
             self.out -= 1;
             self.waiting_bytes += bytes;
-            self.waiting.push_front((token.lane, offset, true));
+            self.waiting.push_front(WaitingRecord {
+                number: token.lane,
+                offset,
+                redelivered: true,
+            });
         }
     }
 
@@ -184,20 +205,19 @@ impl Assignments {
 
     /// Takes the pending commits, of all partitions or only the given ones.
     pub(super) fn take_commits(&mut self, of: Option<&[TopicPartition]>) -> Vec<Commit> {
-        let all = self.by_number.values_mut();
-        let all = all.filter(|assigned| {
-            of.is_none_or(|partitions| partitions.contains(&assigned.partition))
-        });
-        all.filter_map(|assigned| {
-            let (offset, metadata) = assigned.offsets.take_commit()?;
-            let partition = assigned.partition.clone();
-            Some(Commit {
-                partition,
-                offset,
-                metadata,
+        self.by_number
+            .values_mut()
+            .filter(|assigned| of.is_none_or(|partitions| partitions.contains(&assigned.partition)))
+            .filter_map(|assigned| {
+                let (offset, metadata) = assigned.offsets.take_commit()?;
+                let partition = assigned.partition.clone();
+                Some(Commit {
+                    partition,
+                    offset,
+                    metadata,
+                })
             })
-        })
-        .collect()
+            .collect()
     }
 
     /// Every partition's current offset, even if already committed. Used for the final commit.
@@ -213,7 +233,7 @@ impl Assignments {
             .filter_map(|partition| self.numbers.get(partition).copied())
             .collect();
         self.waiting
-            .retain(|(number, ..)| !numbers.contains(number));
+            .retain(|waiting| !numbers.contains(&waiting.number));
     }
 
     /// Marks all partitions to be committed again, because their last commit may have failed.

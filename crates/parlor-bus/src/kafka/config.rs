@@ -96,13 +96,9 @@ impl KafkaSettings {
     }
 
     fn set(&mut self, name: &str, value: String) -> PortResult<()> {
-        let number = |max: i32| {
-            let number = value.parse().ok().filter(|n| (1..=max).contains(n));
-            number.ok_or_else(|| refused(format_args!("{name} must be a number from 1 to {max}")))
-        };
         match name {
-            "partitions" => self.partitions = number(PARTITIONS_MAX)?,
-            "replication" => self.replication = number(i32::from(i16::MAX))?,
+            "partitions" => self.partitions = parse_count(name, &value, PARTITIONS_MAX)?,
+            "replication" => self.replication = parse_count(name, &value, i32::from(i16::MAX))?,
             "key" => {
                 self.key = match value.as_str() {
                     "conversation" => PartitionKey::Conversation,
@@ -147,11 +143,12 @@ impl KafkaSettings {
     }
 
     fn has_own_authorities(&self) -> bool {
-        let is_set = |name: &&str| std::env::var_os(name).is_some();
         self.native
             .iter()
             .any(|(name, _)| name.starts_with("ssl.ca."))
-            || ["SSL_CERT_FILE", "SSL_CERT_DIR"].iter().any(is_set)
+            || ["SSL_CERT_FILE", "SSL_CERT_DIR"]
+                .iter()
+                .any(|name| std::env::var_os(name).is_some())
     }
 
     fn finish(&self, mut config: ClientConfig) -> ClientConfig {
@@ -200,6 +197,14 @@ impl KafkaSettings {
         config.set("fetch.wait.max.ms", "10");
         config
     }
+}
+
+fn parse_count(name: &str, value: &str, max: i32) -> PortResult<i32> {
+    value
+        .parse()
+        .ok()
+        .filter(|count| (1..=max).contains(count))
+        .ok_or_else(|| refused(format_args!("{name} must be a number from 1 to {max}")))
 }
 
 fn decoded(text: &str) -> PortResult<String> {

@@ -106,6 +106,7 @@ impl KafkaSubscription {
             })
             .map_err(|error| PortError::retryable(&context, error))?;
         core.consuming.spawn(async move {
+            // Nothing is ever sent: the thread signals its end by dropping the sender.
             let _ = end.await;
         });
         Ok(Self { shared })
@@ -301,11 +302,10 @@ fn commit<C: ConsumerContext>(consumer: &BaseConsumer<C>, commits: &[Commit], mo
 pub(super) struct RebalanceListener(Arc<ConsumerState>);
 
 fn partitions(list: &TopicPartitionList) -> Vec<TopicPartition> {
-    let elements = list.elements();
-    let partition = elements
+    list.elements()
         .iter()
-        .map(|e| (Arc::from(e.topic()), e.partition()));
-    partition.collect()
+        .map(|e| (Arc::from(e.topic()), e.partition()))
+        .collect()
 }
 
 impl ClientContext for RebalanceListener {
@@ -396,8 +396,10 @@ impl ConsumerContext for RebalanceListener {
             return;
         }
         for partition in assigned {
-            let last = asked.as_ref().ok();
-            let last = last.and_then(|all| all.find_partition(&partition.0, partition.1));
+            let last = asked
+                .as_ref()
+                .ok()
+                .and_then(|all| all.find_partition(&partition.0, partition.1));
             let metadata = last.as_ref().map_or("", |last| last.metadata());
             assignments.assign(partition, metadata);
         }

@@ -77,10 +77,16 @@ impl KafkaState {
     pub(super) fn new(url: &str, clock: Arc<dyn Clock>) -> PortResult<Self> {
         let settings = KafkaSettings::parse(url)?;
         let watcher = Watcher::default();
-        let creating = |error: KafkaError| fault::creating(&error);
-        let producer = producer(&settings, watcher.clone()).map_err(creating)?;
-        let admin = settings.admin().create().map_err(creating)?;
-        let inspector = settings.reader().create().map_err(creating)?;
+        let producer =
+            producer(&settings, watcher.clone()).map_err(|error| fault::creating(&error))?;
+        let admin = settings
+            .admin()
+            .create()
+            .map_err(|error| fault::creating(&error))?;
+        let inspector = settings
+            .reader()
+            .create()
+            .map_err(|error| fault::creating(&error))?;
         Ok(Self {
             settings,
             clock,
@@ -151,8 +157,9 @@ impl KafkaState {
     pub(super) async fn ping(&self) -> PortResult<()> {
         const PING_MAX: Duration = Duration::from_secs(2);
         self.check_open()?;
-        let answer = self.probe(PING_MAX).await;
-        answer.map_err(|error| fault::of("Kafka does not answer", &error))
+        self.probe(PING_MAX)
+            .await
+            .map_err(|error| fault::of("Kafka does not answer", &error))
     }
 
     /// Asks for a topic that exists on any cluster with a consumer, since listing all topics is expensive.
@@ -193,6 +200,7 @@ impl KafkaState {
 pub(super) async fn blocking<T: Send + 'static>(
     request: impl FnOnce() -> KafkaResult<T> + Send + 'static,
 ) -> KafkaResult<T> {
-    let answer = tokio::task::spawn_blocking(request).await;
-    answer.unwrap_or(Err(KafkaError::Canceled))
+    tokio::task::spawn_blocking(request)
+        .await
+        .unwrap_or(Err(KafkaError::Canceled))
 }

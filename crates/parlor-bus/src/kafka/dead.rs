@@ -39,10 +39,9 @@ pub(super) async fn keep(
 ) -> Vec<PortResult<()>> {
     let topics: Vec<Option<String>> = {
         let topics = core.topics.lock();
-        let route = |d: &Delivery| topics.route(&d.inbox).map(|r| r.dead_letters.to_string());
         rejected
             .iter()
-            .map(|(delivery, ..)| route(delivery))
+            .map(|(delivery, ..)| Some(topics.route(&delivery.inbox)?.dead_letters.to_string()))
             .collect()
     };
 
@@ -56,11 +55,13 @@ pub(super) async fn keep(
     let mut sent = publish::send(core, outgoing).await.into_iter();
 
     let context = "can't keep a dead letter";
-    let outcome = |topic: &Option<String>| match topic.as_ref().and_then(|_| sent.next()) {
-        Some(sent) => sent.map_err(|error| PortError::retryable(context, error)),
-        None => Err(PortError::retryable(context, "its inbox is not declared")),
-    };
-    topics.iter().map(outcome).collect()
+    topics
+        .iter()
+        .map(|topic| match topic.as_ref().and_then(|_| sent.next()) {
+            Some(sent) => sent.map_err(|error| PortError::retryable(context, error)),
+            None => Err(PortError::retryable(context, "its inbox is not declared")),
+        })
+        .collect()
 }
 
 fn marked(
@@ -98,11 +99,15 @@ fn marked(
 fn unmarked(mut record: KafkaRecord) -> (KafkaRecord, Option<String>) {
     let inbox = record.text(INBOX).map(str::to_owned);
     if inbox.is_some() {
-        let key = record.headers.iter().find(|(name, _)| name == KEY);
-        record.key = key.and_then(|(_, value)| value.clone());
+        record.key = record
+            .headers
+            .iter()
+            .find(|(name, _)| name == KEY)
+            .and_then(|(_, value)| value.clone());
     }
-    let is_mark = |name: &str| MARKS.contains(&name);
-    record.headers.retain(|(name, _)| !is_mark(name));
+    record
+        .headers
+        .retain(|(name, _)| !MARKS.contains(&name.as_ref()));
     (record, inbox)
 }
 
@@ -150,8 +155,11 @@ pub(super) async fn list(
 ) -> PortResult<Vec<DeadLetter>> {
     let (_, found) = load(core, world).await?;
     let now = core.clock.now();
-    let letters = found.into_iter().take(limit);
-    Ok(letters.map(|found| letter(world, found, now)).collect())
+    Ok(found
+        .into_iter()
+        .take(limit)
+        .map(|found| letter(world, found, now))
+        .collect())
 }
 
 fn letter(world: &Slug, found: DeadRecord, now: DateTime<Utc>) -> DeadLetter {
@@ -189,8 +197,8 @@ pub(super) async fn take_out(
         }
         if action == DeadLetterAction::Replay {
             let (record, inbox) = unmarked(found.record);
-            let known = |inbox: &String| core.topics.lock().route(inbox).is_some();
-            let Some(inbox) = inbox.filter(known) else {
+            let declared = inbox.filter(|inbox| core.topics.lock().route(inbox).is_some());
+            let Some(inbox) = declared else {
                 tracing::warn!(bus = "kafka", id = %found.id, "a dead letter is kept because it names no declared inbox");
                 continue;
             };

@@ -81,8 +81,10 @@ fn again_while<T>(
     let until = Instant::now() + ANSWER_MAX;
     loop {
         let asked = ask();
-        let error = asked.as_ref().err();
-        let code = error.and_then(KafkaError::rdkafka_error_code);
+        let code = asked
+            .as_ref()
+            .err()
+            .and_then(KafkaError::rdkafka_error_code);
         if Instant::now() >= until || !code.is_some_and(&is_temporary) {
             return asked;
         }

@@ -78,8 +78,10 @@ impl<T> Offsets<T> {
 
     /// The offset to commit: there is no unsettled record below it.
     fn floor(&self) -> Option<i64> {
-        let lowest = self.unsettled.first_key_value().map(|(offset, _)| *offset);
-        lowest.or(self.next)
+        self.unsettled
+            .first_key_value()
+            .map(|(offset, _)| *offset)
+            .or(self.next)
     }
 
     /// Offset and metadata to commit, when there is something new.
@@ -134,15 +136,15 @@ pub(super) fn read(metadata: &str) -> BTreeSet<i64> {
 fn parse(metadata: &str) -> Option<BTreeSet<i64>> {
     /// More than any of our commits can list.
     const SETTLED_MAX: i64 = 1 << 20;
-    let number = |text: &str| i64::from_str_radix(text, 16).ok().filter(|n| *n >= 0);
+
     let mut parts = metadata.strip_prefix(VERSION)?.split(',');
-    let mut at = number(parts.next()?)?;
+    let mut at = parse_hex(parts.next()?)?;
     let mut settled = BTreeSet::new();
     let mut left = SETTLED_MAX;
     for part in parts {
         let (skip, length) = part.split_once('+')?;
-        let start = at.checked_add(number(skip)?)?;
-        let length = number(length)?;
+        let start = at.checked_add(parse_hex(skip)?)?;
+        let length = parse_hex(length)?;
         left -= length.min(left + 1);
         if left < 0 {
             return None;
@@ -151,6 +153,12 @@ fn parse(metadata: &str) -> Option<BTreeSet<i64>> {
         settled.extend(start..at);
     }
     Some(settled)
+}
+
+fn parse_hex(text: &str) -> Option<i64> {
+    i64::from_str_radix(text, 16)
+        .ok()
+        .filter(|number| *number >= 0)
 }
 
 /// How many of a group's records above the committed offset are settled, from a commit's metadata.

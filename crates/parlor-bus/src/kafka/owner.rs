@@ -93,6 +93,7 @@ async fn write(core: &KafkaState, mark: &str, value: Vec<u8>) -> PortResult<()> 
         headers: Vec::new(),
         body: Some(value.into()),
     };
-    let sent = send_one(core, mark, record).await;
-    sent.map_err(|error| PortError::retryable(WHAT, error))
+    send_one(core, mark, record)
+        .await
+        .map_err(|error| PortError::retryable(WHAT, error))
 }

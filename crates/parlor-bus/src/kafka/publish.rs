@@ -30,11 +30,14 @@ pub(super) async fn publish(core: &KafkaState, batch: &[OutgoingEnvelope]) -> Ve
                 .map(|out| topics.route(&out.inbox).is_some())
                 .collect()
         };
-        let outgoing = part.iter().zip(&known).filter(|(_, known)| **known);
-        let outgoing = outgoing.map(|(out, _)| OutgoingRecord {
-            topic: &out.inbox,
-            record: wire::encode(&out.envelope, key(core, &out.inbox, &out.envelope)),
-        });
+        let outgoing = part
+            .iter()
+            .zip(&known)
+            .filter(|(_, known)| **known)
+            .map(|(out, _)| OutgoingRecord {
+                topic: &out.inbox,
+                record: wire::encode(&out.envelope, key(core, &out.inbox, &out.envelope)),
+            });
         let mut sent = send(core, outgoing.collect()).await.into_iter();
         for (out, known) in part.iter().zip(known) {
             let outcome = if known { sent.next() } else { None };
@@ -62,11 +65,13 @@ pub(super) async fn send(
     }
 
     let producer = core.producer();
-    // This is looked up before sending, because the inbox may be forgotten while the record is in flight.
-    let is_transient = |topic: &str| core.topics.lock().is_transient(topic);
     let waiting: Vec<_> = outgoing
         .iter()
-        .map(|s| (s.topic, is_transient(s.topic), enqueue(&producer, s)))
+        .map(|record| {
+            // This is looked up before sending, because the inbox may be forgotten while the record is in flight.
+            let is_transient = core.topics.lock().is_transient(record.topic);
+            (record.topic, is_transient, enqueue(&producer, record))
+        })
         .collect();
 
     let mut results = Vec::with_capacity(waiting.len());

@@ -44,9 +44,12 @@ impl Topics {
         match self.worlds.get_mut(&topology.world) {
             Some(known) => {
                 let had: HashSet<&str> = known.inboxes.iter().map(|b| b.inbox.as_str()).collect();
-                let new = topology.inboxes.iter();
-                let new = new.filter(|b| !had.contains(b.inbox.as_str()));
-                let new: Vec<_> = new.cloned().collect();
+                let new: Vec<_> = topology
+                    .inboxes
+                    .iter()
+                    .filter(|b| !had.contains(b.inbox.as_str()))
+                    .cloned()
+                    .collect();
                 known.inboxes.extend(new);
             }
             None => {
@@ -90,8 +93,9 @@ impl Topics {
     fn to_redeclare(&self, topology: &Topology, group: Option<&str>) -> Topology {
         let mut topology = topology.clone();
         topology.inboxes.retain(|binding| {
-            let route = self.route(&binding.inbox);
-            let consumer = route.and_then(|route| route.group.as_deref());
+            let consumer = self
+                .route(&binding.inbox)
+                .and_then(|route| route.group.as_deref());
             !self.is_transient(&binding.inbox) || (group.is_some() && consumer == group)
         });
         topology
@@ -112,14 +116,17 @@ impl Topics {
 
     /// The topologies of the worlds in which this group consumes an inbox, without the transient inboxes of others.
     pub(super) fn consumed(&self, group: &str) -> Vec<Topology> {
-        let ours = |world: &Slug| {
-            let mut routes = self.routes.values();
-            routes.any(|r| r.world == *world && r.group.as_deref() == Some(group))
-        };
-        let worlds = self.worlds.iter().filter(|(world, _)| ours(world));
-        worlds
+        self.worlds
+            .iter()
+            .filter(|(world, _)| self.is_consumed_by(world, group))
             .map(|(_, topology)| self.to_redeclare(topology, Some(group)))
             .collect()
+    }
+
+    fn is_consumed_by(&self, world: &Slug, group: &str) -> bool {
+        self.routes
+            .values()
+            .any(|route| route.world == *world && route.group.as_deref() == Some(group))
     }
 
     /// The group that consumes an inbox: ours, or else the one that other processes use by convention.
@@ -128,8 +135,9 @@ impl Topics {
         if let Some(group) = route.and_then(|route| route.group.clone()) {
             return Some(group);
         }
-        let place = inbox.strip_suffix("-messages");
-        let place = place.map(|place| format!("{place}-group"));
+        let place = inbox
+            .strip_suffix("-messages")
+            .map(|place| format!("{place}-group"));
         let cast = route.map(|route| route.cast_group.to_string());
         place.or(cast)
     }

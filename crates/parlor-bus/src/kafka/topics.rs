@@ -99,8 +99,9 @@ async fn wait_for_leaders(core: &KafkaState, partitions: HashMap<String, i32>) {
                 answer => return answer,
             }
         }
-    });
-    if let Err(error) = asking.await {
+    })
+    .await;
+    if let Err(error) = asking {
         tracing::warn!(bus = "kafka", %error, "new topics don't answer yet");
     }
 }
@@ -117,7 +118,7 @@ fn is_forbidden(code: Code) -> bool {
 async fn exists(core: &KafkaState, name: &str) -> Result<bool, Code> {
     let inspector = Arc::clone(&core.inspector);
     let name = name.to_owned();
-    let asking = blocking(move || {
+    blocking(move || {
         let metadata = inspector.fetch_metadata(Some(&name), ANSWER_MAX)?;
         let mut errors = metadata
             .topics()
@@ -125,8 +126,9 @@ async fn exists(core: &KafkaState, name: &str) -> Result<bool, Code> {
             .filter_map(|topic| topic.error())
             .map(Code::from);
         Ok(!errors.any(|code| fault::is_gone(code) || is_forbidden(code)))
-    });
-    asking.await.map_err(|error| {
+    })
+    .await
+    .map_err(|error| {
         error
             .rdkafka_error_code()
             .unwrap_or(Code::OperationTimedOut)
@@ -149,11 +151,15 @@ fn log<'a>(core: &KafkaState, name: &'a str) -> NewTopic<'a> {
 pub(super) async fn create_log(core: &KafkaState, name: &str) -> Result<(), Code> {
     let topics = [log(core, name)];
     let options = options();
-    let asked = core.admin.create_topics(&topics, &options).await;
-    let asked = asked.map_err(|error| {
-        let code = error.rdkafka_error_code();
-        code.unwrap_or(Code::OperationTimedOut)
-    })?;
+    let asked = core
+        .admin
+        .create_topics(&topics, &options)
+        .await
+        .map_err(|error| {
+            error
+                .rdkafka_error_code()
+                .unwrap_or(Code::OperationTimedOut)
+        })?;
     match asked.into_iter().next() {
         Some(Err((_, code))) if is_forbidden(code) && exists(core, name).await? => Ok(()),
         Some(Err((_, code))) if code != Code::TopicAlreadyExists => Err(code),
@@ -200,9 +206,11 @@ pub(super) async fn declare_again(core: &KafkaState, inbox: &str) -> PortResult<
 }
 
 fn check_name(context: &str, name: &str) -> PortResult<()> {
-    let fits = |c: char| c.is_ascii_alphanumeric() || matches!(c, '.' | '_' | '-');
-    let dots = name.chars().all(|c| c == '.');
-    if !dots && name.len() <= NAME_BYTES_MAX && name.chars().all(fits) {
+    let has_valid_characters = name
+        .chars()
+        .all(|c| c.is_ascii_alphanumeric() || matches!(c, '.' | '_' | '-'));
+    let is_only_dots = name.chars().all(|c| c == '.');
+    if has_valid_characters && !is_only_dots && name.len() <= NAME_BYTES_MAX {
         return Ok(());
     }
     let name = &name[..name.floor_char_boundary(NAME_BYTES_MAX)];

@@ -29,8 +29,9 @@ pub(super) async fn inboxes(
     core.check_open()?;
     let asking = Arc::clone(core);
     let names = names.to_vec();
-    let asked = blocking(move || fault::until_settled(|| statuses_of(&asking, &names))).await;
-    asked.map_err(|error| fault::of("can't ask about inboxes", &error))
+    blocking(move || fault::until_settled(|| statuses_of(&asking, &names)))
+        .await
+        .map_err(|error| fault::of("can't ask about inboxes", &error))
 }
 
 fn statuses_of(core: &KafkaState, names: &[String]) -> KafkaResult<Vec<InboxStatus>> {
@@ -66,23 +67,27 @@ fn statuses_of(core: &KafkaState, names: &[String]) -> KafkaResult<Vec<InboxStat
         for (name, ready) in &lag {
             statuses.entry(name).or_default().0 = *ready;
         }
-        let ours = |name: &str| lag.contains_key(name) || !strays.iter().any(|(n, _)| *n == name);
-        for (name, members) in members(core, &group, &inboxes, ours)? {
+        let member_counts = members(core, &group, &inboxes, |name| {
+            lag.contains_key(name) || !strays.iter().any(|(stray, _)| *stray == name)
+        })?;
+        for (name, members) in member_counts {
             statuses.entry(name).or_default().1 += members;
         }
     }
 
-    let status = |name: &String| {
-        let found = statuses.get(name.as_str());
-        let (ready, consumers) = found.copied().unwrap_or_default();
-        InboxStatus {
-            name: name.clone(),
-            exists: found.is_some(),
-            ready,
-            consumers,
-        }
-    };
-    Ok(names.iter().map(status).collect())
+    Ok(names
+        .iter()
+        .map(|name| {
+            let found = statuses.get(name.as_str());
+            let (ready, consumers) = found.copied().unwrap_or_default();
+            InboxStatus {
+                name: name.clone(),
+                exists: found.is_some(),
+                ready,
+                consumers,
+            }
+        })
+        .collect())
 }
 
 /// Resolves `offset` (the beginning or the end) for every partition of these topics.
@@ -107,9 +112,13 @@ pub(super) fn offsets_at(
 /// Groups whose names suggest that they may consume an inbox not declared through this bus.
 fn groups_like_ours(core: &KafkaState) -> KafkaResult<Vec<String>> {
     let all = core.inspector.fetch_group_list(None, ANSWER_MAX)?;
-    let names = all.groups().iter().map(|group| group.name().to_owned());
-    let ours = names.filter(|name| name.ends_with("-cast") || name.ends_with("-group"));
-    Ok(ours.take(OBSERVERS_MAX / 2).collect())
+    Ok(all
+        .groups()
+        .iter()
+        .map(|group| group.name().to_owned())
+        .filter(|name| name.ends_with("-cast") || name.ends_with("-group"))
+        .take(OBSERVERS_MAX / 2)
+        .collect())
 }
 
 fn number(offset: Option<&Offset>) -> u64 {
@@ -120,23 +129,23 @@ fn number(offset: Option<&Offset>) -> u64 {
 /// The partition count of each topic. Missing topics are omitted.
 fn partitions(core: &KafkaState, names: &[String]) -> KafkaResult<HashMap<String, i32>> {
     let mut found = HashMap::new();
-    let mut note = |topic: &MetadataTopic| {
-        let count = i32::try_from(topic.partitions().len()).unwrap_or(i32::MAX);
-        if topic.error().is_none() && count > 0 {
-            found.insert(topic.name().to_owned(), count);
-        }
-    };
     if names.len() > SINGLY_MAX {
         let all = core.inspector.fetch_metadata(None, ANSWER_MAX)?;
-        all.topics().iter().for_each(&mut note);
+        found.extend(all.topics().iter().filter_map(partition_count));
         found.retain(|name, _| names.contains(name));
     } else {
         for name in names {
-            let one = core.inspector.fetch_metadata(Some(name), ANSWER_MAX)?;
-            one.topics().iter().for_each(&mut note);
+            let metadata = core.inspector.fetch_metadata(Some(name), ANSWER_MAX)?;
+            found.extend(metadata.topics().iter().filter_map(partition_count));
         }
     }
     Ok(found)
+}
+
+/// A topic's name and its number of partitions. `None` if it has none, or the broker reports an error for it.
+fn partition_count(topic: &MetadataTopic) -> Option<(String, i32)> {
+    let count = i32::try_from(topic.partitions().len()).unwrap_or(i32::MAX);
+    (topic.error().is_none() && count > 0).then(|| (topic.name().to_owned(), count))
 }
 
 fn list<'a>(

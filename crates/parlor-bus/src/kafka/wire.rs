@@ -24,8 +24,10 @@ pub(super) struct KafkaRecord {
 impl KafkaRecord {
     pub(super) fn of(message: &impl Message) -> Self {
         let headers = message.headers().map_or_else(Vec::new, |headers| {
-            let header = |h: Header<'_, &[u8]>| (h.key.to_owned(), h.value.map(<[u8]>::to_vec));
-            headers.iter().map(header).collect()
+            headers
+                .iter()
+                .map(|h| (h.key.to_owned(), h.value.map(<[u8]>::to_vec)))
+                .collect()
         });
         Self {
             key: message.key().map(<[u8]>::to_vec),
@@ -101,13 +103,7 @@ pub(super) fn note(correlation: Option<&str>, body: Bytes) -> KafkaRecord {
 
 pub(super) fn decode(record: &KafkaRecord) -> Result<Arc<Envelope>, ForeignMessage> {
     let body = record.body.clone().unwrap_or_default();
-    let look_up = |wanted: &str| {
-        let found = record.headers.iter().rev().find(|(name, _)| {
-            attribute(name).is_some_and(|name| name.eq_ignore_ascii_case(wanted))
-        })?;
-        std::str::from_utf8(found.1.as_deref()?).ok()
-    };
-    Envelope::decode(look_up, &body)
+    Envelope::decode(|name| find_attribute(record, name), &body)
         .map(Arc::new)
         .map_err(|error| ForeignMessage {
             headers: header_texts(record),
@@ -116,13 +112,23 @@ pub(super) fn decode(record: &KafkaRecord) -> Result<Arc<Envelope>, ForeignMessa
         })
 }
 
+/// The value of the last header that holds this attribute.
+fn find_attribute<'r>(record: &'r KafkaRecord, wanted: &str) -> Option<&'r str> {
+    let (_, value) =
+        record.headers.iter().rev().find(|(name, _)| {
+            attribute(name).is_some_and(|name| name.eq_ignore_ascii_case(wanted))
+        })?;
+    std::str::from_utf8(value.as_deref()?).ok()
+}
+
 pub(super) fn header_texts(record: &KafkaRecord) -> Vec<(String, String)> {
-    let text = |value: &Option<Vec<u8>>| {
-        String::from_utf8_lossy(value.as_deref().unwrap_or_default()).into_owned()
-    };
-    let headers = record.headers.iter();
-    headers
-        .map(|(name, value)| (name.clone(), text(value)))
+    record
+        .headers
+        .iter()
+        .map(|(name, value)| {
+            let text = String::from_utf8_lossy(value.as_deref().unwrap_or_default());
+            (name.clone(), text.into_owned())
+        })
         .collect()
 }
 
