@@ -62,7 +62,7 @@ fn verifier(algorithm: &Algorithm, key: &DecodingKey) -> Result<Box<dyn JwtVerif
 
 impl signature::Verifier<Vec<u8>> for RingVerifier {
     fn verify(&self, message: &[u8], signature: &Vec<u8>) -> Result<(), signature::Error> {
-        let rsa = |parameters| {
+        let verify_rsa = |parameters| {
             let DecodingKeyKind::RsaModulusExponent { n, e } = self.key.kind() else {
                 return None;
             };
@@ -72,21 +72,21 @@ impl signature::Verifier<Vec<u8>> for RingVerifier {
             };
             key.verify(parameters, message, signature).ok()
         };
-        let curve = |scheme| {
+        let verify_curve = |scheme| {
             let key = UnparsedPublicKey::new(scheme, self.key.try_get_as_bytes().ok()?);
             key.verify(message, signature).ok()
         };
 
         let verified = match self.algorithm {
-            Algorithm::RS256 => rsa(&scheme::RSA_PKCS1_2048_8192_SHA256),
-            Algorithm::RS384 => rsa(&scheme::RSA_PKCS1_2048_8192_SHA384),
-            Algorithm::RS512 => rsa(&scheme::RSA_PKCS1_2048_8192_SHA512),
-            Algorithm::PS256 => rsa(&scheme::RSA_PSS_2048_8192_SHA256),
-            Algorithm::PS384 => rsa(&scheme::RSA_PSS_2048_8192_SHA384),
-            Algorithm::PS512 => rsa(&scheme::RSA_PSS_2048_8192_SHA512),
-            Algorithm::ES256 => curve(&scheme::ECDSA_P256_SHA256_FIXED),
-            Algorithm::ES384 => curve(&scheme::ECDSA_P384_SHA384_FIXED),
-            Algorithm::EdDSA => curve(&scheme::ED25519),
+            Algorithm::RS256 => verify_rsa(&scheme::RSA_PKCS1_2048_8192_SHA256),
+            Algorithm::RS384 => verify_rsa(&scheme::RSA_PKCS1_2048_8192_SHA384),
+            Algorithm::RS512 => verify_rsa(&scheme::RSA_PKCS1_2048_8192_SHA512),
+            Algorithm::PS256 => verify_rsa(&scheme::RSA_PSS_2048_8192_SHA256),
+            Algorithm::PS384 => verify_rsa(&scheme::RSA_PSS_2048_8192_SHA384),
+            Algorithm::PS512 => verify_rsa(&scheme::RSA_PSS_2048_8192_SHA512),
+            Algorithm::ES256 => verify_curve(&scheme::ECDSA_P256_SHA256_FIXED),
+            Algorithm::ES384 => verify_curve(&scheme::ECDSA_P384_SHA384_FIXED),
+            Algorithm::EdDSA => verify_curve(&scheme::ED25519),
             _ => None,
         };
         verified.ok_or_else(signature::Error::new)

@@ -28,21 +28,29 @@ const SYSTEMS: [(&str, &str); 7] = [
 
 /// Describes a client by its `User-Agent`: `Firefox on Linux`, `curl`.
 pub(super) fn of(agent: &str) -> Option<String> {
-    let find = |names: &[(&str, &'static str)]| {
-        let found = names.iter().find(|(sign, _)| agent.contains(sign));
-        found.map(|(_, name)| *name)
-    };
-    match (find(&BROWSERS), find(&SYSTEMS)) {
+    match (find_name(agent, &BROWSERS), find_name(agent, &SYSTEMS)) {
         (Some(browser), Some(system)) => Some(format!("{browser} on {system}")),
         (Some(browser), None) => Some(browser.to_owned()),
         (None, _) => program(agent),
     }
 }
 
+/// The first of the `names` whose sign occurs in `agent`.
+fn find_name(agent: &str, names: &[(&str, &'static str)]) -> Option<&'static str> {
+    names
+        .iter()
+        .find(|(sign, _)| agent.contains(sign))
+        .map(|(_, name)| *name)
+}
+
 /// The name of a program, without its version or other details.
 fn program(agent: &str) -> Option<String> {
-    let name = agent.split(['/', ' ', '(']).next()?;
-    let name: String = name.chars().take(PROGRAM_CHARS_MAX).collect();
+    let name: String = agent
+        .split(['/', ' ', '('])
+        .next()?
+        .chars()
+        .take(PROGRAM_CHARS_MAX)
+        .collect();
     Some(name).filter(|name| !name.is_empty())
 }
 

@@ -239,9 +239,12 @@ pub fn is_account_of(source: &str, account: &Account) -> bool {
 
 /// Builds a username from the subject's usable characters and a random suffix that nobody can claim in advance.
 fn username_of(subject: &str) -> Option<Username> {
-    let fits = |c: char| c.is_ascii_alphanumeric() || "._@".contains(c);
-    let fitting = subject.chars().map(|c| if fits(c) { c } else { '-' });
-    let shown: String = fitting
+    let shown: String = subject
+        .chars()
+        .map(|c| match c {
+            'a'..='z' | 'A'..='Z' | '0'..='9' | '.' | '_' | '@' => c,
+            _ => '-',
+        })
         .skip_while(|c| !c.is_ascii_alphanumeric())
         .take(SHOWN_CHARS_MAX)
         .collect();

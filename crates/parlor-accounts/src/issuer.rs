@@ -67,38 +67,40 @@ pub(super) struct IssuedClaims {
 
 impl IssuerOptions {
     fn check_audience(&self, claims: &Value) -> Result<(), AccountError> {
-        let has_ours = |name: &str| {
-            let is_ours = |named: &Value| self.audiences.iter().any(|ours| named == ours);
-            claim(claims, name).is_some_and(|named| match named {
-                Value::Array(several) => several.iter().any(is_ours),
-                one => is_ours(one),
-            })
-        };
-        if has_ours(&self.audience_claim) {
+        if self.names_our_audience(claims, &self.audience_claim) {
             return Ok(());
         }
 
         let why = "is not for the audience in the setting 'issuer.audience'";
-        Err(
-            match ["aud", "azp", "client_id"]
-                .into_iter()
-                .find(|name| has_ours(name))
-            {
-                Some(name) => refused(&format!(
-                    "{why}, unless 'issuer.audience_claim' is set to '{name}'"
-                )),
-                None => refused(why),
-            },
-        )
+        let other_claim = ["aud", "azp", "client_id"]
+            .into_iter()
+            .find(|name| self.names_our_audience(claims, name));
+        Err(match other_claim {
+            Some(name) => refused(&format!(
+                "{why}, unless 'issuer.audience_claim' is set to '{name}'"
+            )),
+            None => refused(why),
+        })
+    }
+
+    /// True if the claim `name`, which may be one value or a list, has one of the configured audiences.
+    fn names_our_audience(&self, claims: &Value, name: &str) -> bool {
+        let named = match claim(claims, name) {
+            Some(Value::Array(several)) => several.as_slice(),
+            Some(single) => std::slice::from_ref(single),
+            None => return false,
+        };
+        named
+            .iter()
+            .any(|audience| self.audiences.iter().any(|ours| audience == ours))
     }
 
     fn session<'c>(&self, claims: &'c Value) -> Option<&'c Value> {
-        let mut names = self
-            .session_claim
+        self.session_claim
             .as_deref()
             .into_iter()
-            .chain(SESSION_CLAIMS);
-        names.find_map(|name| claim(claims, name))
+            .chain(SESSION_CLAIMS)
+            .find_map(|name| claim(claims, name))
     }
 }
 
@@ -124,8 +126,7 @@ impl Issuer {
         let client = reqwest::Client::builder()
             .user_agent(USER_AGENT)
             .timeout(FETCH_TIME_MAX)
-            .redirect(reqwest::redirect::Policy::none());
-        let client = client
+            .redirect(reqwest::redirect::Policy::none())
             .build()
             .map_err(|error| format!("can't create an HTTP client for the issuer: {error}"))?;
         Ok(Self(Arc::new(IssuerState {
@@ -176,17 +177,18 @@ impl Issuer {
             ));
         }
 
-        let subject = claims["sub"].as_str().filter(|subject| !subject.is_empty());
-        let subject = subject.ok_or_else(|| refused("has no 'sub': it must name its user"))?;
+        let subject = claims["sub"]
+            .as_str()
+            .filter(|subject| !subject.is_empty())
+            .ok_or_else(|| refused("has no 'sub': it must name its user"))?;
         let name = claim(&claims, &options.name_claim);
-        let id_of = |text: &str| Uuid::new_v5(&Uuid::NAMESPACE_OID, text.as_bytes());
         let session = options.session(&claims);
         Ok(Some(IssuedClaims {
             issuer: issuer.to_owned(),
             subject: subject.to_owned(),
             name: name.and_then(Value::as_str).map(str::to_owned),
-            session: session.map(|session| id_of(&format!("{issuer}\n{subject}\n{session}"))),
-            token_id: id_of(token.signed_part()),
+            session: session.map(|session| derive_id(&format!("{issuer}\n{subject}\n{session}"))),
+            token_id: derive_id(token.signed_part()),
             ends_at,
         }))
     }
@@ -194,8 +196,8 @@ impl Issuer {
     /// The issuer's keys, refetched if they are stale or lack this id. While the issuer is unavailable, the last
     /// known keys are used.
     async fn keys(&self, id: Option<&str>) -> Result<Arc<[IssuerKey]>, AccountError> {
-        let known = || self.0.keys.lock().clone();
-        let usable = known().filter(|(_, keys)| keys.iter().any(|key| key.is_named(id)));
+        let cached = self.0.keys.lock().clone();
+        let usable = cached.filter(|(_, keys)| keys.iter().any(|key| key.is_named(id)));
         let mut fetched_at = match (usable, self.0.fetched_at.try_lock()) {
             (Some((read_at, keys)), _) if read_at.elapsed() < KEYS_CACHED_FOR => return Ok(keys),
             (Some((_, keys)), Err(_)) => return Ok(keys),
@@ -215,7 +217,8 @@ impl Issuer {
         }
 
         let detail = "the keys of the token's issuer can't be read; the server's log says why";
-        let (_, keys) = known().ok_or(AccountError::Unavailable(detail))?;
+        let cached = self.0.keys.lock().clone();
+        let (_, keys) = cached.ok_or(AccountError::Unavailable(detail))?;
         Ok(keys)
     }
 
@@ -226,22 +229,27 @@ impl Issuer {
         } else {
             let base = options.url.trim_end_matches('/');
             let at = format!("{base}/.well-known/openid-configuration");
-            let url = self.fetch(&at).await?["jwks_uri"]
+            self.fetch(&at).await?["jwks_uri"]
                 .as_str()
-                .map(str::to_owned);
-            url.ok_or_else(|| format!("{at} names no 'jwks_uri'"))?
+                .map(str::to_owned)
+                .ok_or_else(|| format!("{at} names no 'jwks_uri'"))?
         };
 
         let set = self.fetch(&url).await?;
-        let keys = set["keys"].as_array();
-        let keys = keys.ok_or_else(|| format!("{url} has no 'keys'"))?;
-        let usable = keys.iter().cloned().filter_map(IssuerKey::of);
-        Ok(usable.collect())
+        let keys = set["keys"]
+            .as_array()
+            .ok_or_else(|| format!("{url} has no 'keys'"))?;
+        Ok(keys.iter().cloned().filter_map(IssuerKey::of).collect())
     }
 
     async fn fetch(&self, url: &str) -> Result<Value, String> {
-        let answer = self.0.client.get(url).send().await;
-        let mut answer = answer.map_err(|error| error.to_string())?;
+        let mut answer = self
+            .0
+            .client
+            .get(url)
+            .send()
+            .await
+            .map_err(|error| error.to_string())?;
         if !answer.status().is_success() {
             return Err(format!("{url} answers {}", answer.status()));
         }
@@ -257,12 +265,15 @@ impl Issuer {
     }
 }
 
+fn derive_id(text: &str) -> Uuid {
+    Uuid::new_v5(&Uuid::NAMESPACE_OID, text.as_bytes())
+}
+
 /// A claim by its name, or by a path with dots.
 fn claim<'c>(claims: &'c Value, name: &str) -> Option<&'c Value> {
-    let nested = || name.split('.').try_fold(claims, Value::get);
     claims
         .get(name)
-        .or_else(nested)
+        .or_else(|| name.split('.').try_fold(claims, Value::get))
         .filter(|value| !value.is_null())
 }
 

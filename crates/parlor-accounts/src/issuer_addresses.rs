@@ -43,10 +43,11 @@ impl KnownIssuers {
         url: &str,
     ) -> PortResult<Vec<String>> {
         let known = self.all(store).await?;
-        let linked = known
+        Ok(known
             .iter()
-            .filter(|known| known.moved_to.as_deref() == Some(url));
-        Ok(linked.map(|known| known.url.clone()).collect())
+            .filter(|known| known.moved_to.as_deref() == Some(url))
+            .map(|known| known.url.clone())
+            .collect())
     }
 }
 

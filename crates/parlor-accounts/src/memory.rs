@@ -13,31 +13,35 @@ const GROUPS: [(&str, &str, &str); 2] = [
 /// The memory of the container or the machine, in bytes; `None` if neither is known.
 pub(super) fn memory_bytes() -> Option<u64> {
     let own = fs::read_to_string("/proc/self/cgroup").unwrap_or_default();
-    let machine = fs::read_to_string("/proc/meminfo").ok();
-    let machine = machine.and_then(|text| total_of(&text));
-    let groups = GROUPS.iter().filter_map(|(root, controller, file)| {
-        smallest_limit(Path::new(root), path_of(&own, controller), file)
-    });
-    groups.chain(machine).min()
+    let machine = fs::read_to_string("/proc/meminfo")
+        .ok()
+        .and_then(|text| total_of(&text));
+    GROUPS
+        .iter()
+        .filter_map(|(root, controller, file)| {
+            smallest_limit(Path::new(root), path_of(&own, controller), file)
+        })
+        .chain(machine)
+        .min()
 }
 
 /// This process's cgroup, from `/proc/self/cgroup`: `4:memory:/path`, or `0::/path`.
 fn path_of<'a>(own: &'a str, controller: &str) -> &'a str {
-    let groups = own
-        .lines()
-        .filter_map(|line| line.split_once(':')?.1.split_once(':'));
-    let mut paths = groups.filter(|(names, _)| names.split(',').any(|name| name == controller));
-    paths.next().map_or("/", |(_, path)| path)
+    own.lines()
+        .filter_map(|line| line.split_once(':')?.1.split_once(':'))
+        .find(|(names, _)| names.split(',').any(|name| name == controller))
+        .map_or("/", |(_, path)| path)
 }
 
 /// The smallest limit of a cgroup and its ancestors. Inside a container, its own cgroup is often the root.
 fn smallest_limit(root: &Path, group: &str, file: &str) -> Option<u64> {
     let group = root.join(group.trim_start_matches('/'));
-    let all = group
+    group
         .ancestors()
-        .take_while(|above| above.starts_with(root));
-    let limits = all.filter_map(|group| fs::read_to_string(group.join(file)).ok());
-    limits.filter_map(|text| text.trim().parse().ok()).min()
+        .take_while(|above| above.starts_with(root))
+        .filter_map(|group| fs::read_to_string(group.join(file)).ok())
+        .filter_map(|text| text.trim().parse().ok())
+        .min()
 }
 
 /// `MemTotal` of `/proc/meminfo`.

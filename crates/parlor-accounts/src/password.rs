@@ -61,8 +61,9 @@ pub(super) fn has_usual_length(password: &str) -> bool {
 fn is_regular(text: &str) -> bool {
     let codes: Vec<i64> = text.chars().map(|c| i64::from(u32::from(c))).collect();
     let steps: Vec<i64> = codes.windows(2).map(|two| two[1] - two[0]).collect();
-    let is_sequence = |step: i64| step.abs() <= 1 && steps.iter().all(|other| *other == step);
-    steps.first().is_some_and(|first| is_sequence(*first))
+    steps
+        .first()
+        .is_some_and(|first| first.abs() <= 1 && steps.iter().all(|step| step == first))
 }
 
 /// Hashes and checks passwords. Cheap to clone.
@@ -110,13 +111,10 @@ impl Passwords {
     /// [`AccountError::Unavailable`] if the queue is full; 500 if the system provides no random bytes.
     pub async fn hash(&self, password: String) -> Result<PasswordHash, AccountError> {
         let argon2 = self.argon2.clone();
-        let hashed = move || {
-            let mut salt = [0; SALT_BYTES];
-            getrandom::fill(&mut salt).ok()?;
-            let hash = argon2.hash_password_with_salt(password.as_bytes(), &salt);
-            hash.ok().map(|hash| PasswordHash(hash.to_string()))
-        };
-        let hash = self.hashing.work_then(|| Ok(()), hashed).await?;
+        let hash = self
+            .hashing
+            .work_then(|| Ok(()), move || hash_with_new_salt(&argon2, &password))
+            .await?;
         hash.ok_or(AccountError::Internal)
     }
 
@@ -133,18 +131,30 @@ impl Passwords {
     ) -> Result<bool, AccountError> {
         let argon2 = self.argon2.clone();
         let decoy = self.decoy.clone();
-        let checked = move || {
-            // The first caller creates the decoy, whether or not the account exists.
-            let decoy = decoy.get_or_init(|| {
-                let made = argon2.hash_password_with_salt(b"nobody's", &[0x5a; SALT_BYTES]);
-                made.expect("the salt is long enough").to_string()
-            });
-            let kept = hash.as_ref().map_or(decoy, |hash| &hash.0).as_str();
-            let fits = argon2.verify_password(password.as_bytes(), kept).is_ok();
-            fits && hash.is_some()
-        };
-        self.checking.work_then(admit, checked).await
+        self.checking
+            .work_then(admit, move || {
+                // The first caller creates the decoy, whether or not the account exists.
+                let decoy = decoy.get_or_init(|| {
+                    argon2
+                        .hash_password_with_salt(b"nobody's", &[0x5a; SALT_BYTES])
+                        .expect("the salt is long enough")
+                        .to_string()
+                });
+                let kept = hash.as_ref().map_or(decoy, |hash| &hash.0).as_str();
+                let fits = argon2.verify_password(password.as_bytes(), kept).is_ok();
+                fits && hash.is_some()
+            })
+            .await
     }
+}
+
+fn hash_with_new_salt(argon2: &Argon2<'_>, password: &str) -> Option<PasswordHash> {
+    let mut salt = [0; SALT_BYTES];
+    getrandom::fill(&mut salt).ok()?;
+    let hash = argon2
+        .hash_password_with_salt(password.as_bytes(), &salt)
+        .ok()?;
+    Some(PasswordHash(hash.to_string()))
 }
 
 /// How many passwords may be hashed, and how many checked, at a time. At least one of each.
@@ -171,22 +181,23 @@ impl HashQueue {
         admit: impl FnOnce() -> Result<(), AccountError>,
         work: impl FnOnce() -> T + Send + 'static,
     ) -> Result<T, AccountError> {
-        let busy = |_| {
+        let slot = Arc::clone(&self.waiting).try_acquire_owned().map_err(|_| {
             AccountError::Unavailable("too many people are signing up or in: try again in a moment")
-        };
-        let slot = Arc::clone(&self.waiting).try_acquire_owned();
-        let slot = slot.map_err(busy)?;
-        let permit = Arc::clone(&self.working).acquire_owned().await;
-        let permit = permit.map_err(|_| AccountError::Internal)?;
+        })?;
+        let permit = Arc::clone(&self.working)
+            .acquire_owned()
+            .await
+            .map_err(|_| AccountError::Internal)?;
         admit()?;
 
         // The thread releases the permits, even if the caller has gone away.
-        let task = tokio::task::spawn_blocking(move || {
+        tokio::task::spawn_blocking(move || {
             let done = work();
             drop((permit, slot));
             done
-        });
-        task.await.map_err(|_| AccountError::Internal)
+        })
+        .await
+        .map_err(|_| AccountError::Internal)
     }
 }
 

@@ -28,10 +28,13 @@ impl GrantToken {
 
     /// Parses a token; `None` if the text is malformed.
     pub fn parse(text: &str) -> Option<Self> {
-        let is_digit = |c: u8| c.is_ascii_digit() || (b'a'..=b'f').contains(&c);
         let (id, secret) = text.split_once('.')?;
-        let fits =
-            text.len() == CHARS && id.len() == 32 && id.bytes().chain(secret.bytes()).all(is_digit);
+        let fits = text.len() == CHARS
+            && id.len() == 32
+            && id
+                .bytes()
+                .chain(secret.bytes())
+                .all(|c| c.is_ascii_digit() || (b'a'..=b'f').contains(&c));
         fits.then_some(())?;
         Some(Self {
             id: Uuid::try_parse(id).ok()?,

@@ -7,6 +7,7 @@ pub use guests::forget_silent_guests;
 use super::networks::{KnownNetworks, digest};
 use super::password::{Passwords, has_usual_length, objection};
 use super::secret::GrantToken;
+use super::sign_up::SignUpAccount;
 use super::signing::PublishedSigner;
 use super::throttle::{SignInAttempt, Throttle};
 use super::{
@@ -126,8 +127,10 @@ impl Accounts {
     pub async fn register(&self, request: SignUpRequest) -> Result<Account, AccountError> {
         let guest = self.guest_with(request.cookie.as_ref()).await?;
         let name = if request.name.is_empty() {
-            let chosen = guest.as_ref().and_then(Account::called);
-            chosen.unwrap_or_else(|| request.username.clone())
+            guest
+                .as_ref()
+                .and_then(Account::called)
+                .unwrap_or_else(|| request.username.clone())
         } else {
             request.name
         };
@@ -172,9 +175,16 @@ impl Accounts {
             },
             None => new_account(AccountId((self.ids)()), username, name, now),
         };
-        let who = (&account, guest.is_some());
-        let created = self.sign_up.create(&self.auth, who, &hash, invitation);
-        match created.await? {
+        let newcomer = if guest.is_some() {
+            SignUpAccount::FormerGuest(&account)
+        } else {
+            SignUpAccount::New(&account)
+        };
+        let created = self
+            .sign_up
+            .create(&self.auth, newcomer, &hash, invitation)
+            .await?;
+        match created {
             CreateResult::Created => Ok(account),
             CreateResult::Taken => Err(AccountError::UsernameTaken),
         }
@@ -289,8 +299,10 @@ impl Accounts {
         }
 
         // Check the throttle again at the front of the queue, so that parallel guesses can't bypass it.
-        let check_throttle = || self.throttled(&attempt);
-        let fits = self.passwords.check(password, hash, check_throttle).await?;
+        let fits = self
+            .passwords
+            .check(password, hash, || self.throttled(&attempt))
+            .await?;
         if let Some(found) = found.filter(|_| fits) {
             self.throttle.succeeded(&attempt);
             return Ok(found);

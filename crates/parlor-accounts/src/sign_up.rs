@@ -7,6 +7,14 @@ use parlor_ports::accounts::{CreateResult, PasswordHash};
 use parlor_ports::invitations;
 use serde::{Deserialize, Serialize};
 
+/// The account that somebody signs up for.
+#[derive(Clone, Copy)]
+pub(super) enum SignUpAccount<'a> {
+    New(&'a Account),
+    /// It has the id of the guest that they have been so far.
+    FormerGuest(&'a Account),
+}
+
 /// Who may sign up.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
@@ -36,26 +44,28 @@ impl SignUp {
     pub(super) async fn create(
         self,
         auth: &Auth,
-        (account, is_guest): (&Account, bool),
+        newcomer: SignUpAccount<'_>,
         password: &PasswordHash,
         invitation: &str,
     ) -> Result<CreateResult, AccountError> {
         let store = &auth.store;
-        let create = || match is_guest {
-            true => store.register_guest(account, password),
-            false => store.create_account(account, password),
+        let (SignUpAccount::New(account) | SignUpAccount::FormerGuest(account)) = newcomer;
+        let create = || match newcomer {
+            SignUpAccount::New(_) => store.create_account(account, password),
+            SignUpAccount::FormerGuest(_) => store.register_guest(account, password),
         };
         if self != Self::Invitation {
             return Ok(create().await?);
         }
 
         let code = invitations::digest(invitation);
-        let expires_at = store.take_invitation(&code).await?;
-        let expires_at = expires_at.filter(|at| *at > account.created_at);
-        let wrong = || {
-            AccountError::Uninvited("the invitation is wrong, used or expired: ask for a new one")
-        };
-        let expires_at = expires_at.ok_or_else(wrong)?;
+        let expires_at = store
+            .take_invitation(&code)
+            .await?
+            .filter(|at| *at > account.created_at)
+            .ok_or(AccountError::Uninvited(
+                "the invitation is wrong, used or expired: ask for a new one",
+            ))?;
 
         let made = create().await?;
         if made == CreateResult::Taken {

@@ -137,14 +137,16 @@ impl Throttle {
     /// How long a sign-in attempt has to wait; `None` if it may proceed.
     pub(crate) fn wait(&self, attempt: &SignInAttempt, now: DateTime<Utc>) -> Option<TimeDelta> {
         let mut tries = self.tries.lock();
-        let left = |subject: &ThrottleKey, bound| tries.get(subject)?.left(bound, now);
+        let time_left = |subject: &ThrottleKey, bound| tries.get(subject)?.left(bound, now);
         if attempt.is_known {
-            return left(&attempt.guesser(), &HOUSEMATE);
+            return time_left(&attempt.guesser(), &HOUSEMATE);
         }
 
-        let own = left(&attempt.guesser(), &GUESSER);
-        let network = attempt.network.map(ThrottleKey::Network);
-        let shared = network.and_then(|network| left(&network, &NETWORK));
+        let own = time_left(&attempt.guesser(), &GUESSER);
+        let shared = attempt
+            .network
+            .map(ThrottleKey::Network)
+            .and_then(|network| time_left(&network, &NETWORK));
         let wait = own.max(shared);
         if wait.is_some() {
             return wait;

@@ -117,8 +117,11 @@ impl Verifier {
 
     fn key(&self, id: Option<&str>) -> Result<PublicKey, TokenError> {
         let id = id.ok_or(TokenError::UnknownKey)?;
-        let known = self.keys.iter().find(|(known, _)| known == id);
-        known.map(|(_, key)| *key).ok_or(TokenError::UnknownKey)
+        self.keys
+            .iter()
+            .find(|(known, _)| known == id)
+            .map(|(_, key)| *key)
+            .ok_or(TokenError::UnknownKey)
     }
 }
 
@@ -149,17 +152,20 @@ impl Claims {
 
 /// The keys as a JSON Web Key Set (RFC 7517).
 pub fn key_set(keys: &[PublicKey]) -> Value {
-    let key = |key: &PublicKey| {
-        json!({
-            "kty": "OKP",
-            "crv": "Ed25519",
-            "x": URL_SAFE_NO_PAD.encode(key.0),
-            "kid": key_id(*key),
-            "use": "sig",
-            "alg": ALGORITHM,
+    let keys: Vec<_> = keys
+        .iter()
+        .map(|key| {
+            json!({
+                "kty": "OKP",
+                "crv": "Ed25519",
+                "x": URL_SAFE_NO_PAD.encode(key.0),
+                "kid": key_id(*key),
+                "use": "sig",
+                "alg": ALGORITHM,
+            })
         })
-    };
-    json!({ "keys": keys.iter().map(key).collect::<Vec<_>>() })
+        .collect();
+    json!({ "keys": keys })
 }
 
 /// A key's id: its thumbprint (RFC 7638).

@@ -89,23 +89,21 @@ impl Accounts {
 
 /// Periodically deletes guests who have not come back; never returns. Safe to run in several processes.
 pub async fn forget_silent_guests(store: Arc<dyn Store>, clock: Arc<dyn Clock>) {
-    let store = &*store;
-    let clock = &*clock;
-    let forget = || async move {
-        let before = clock.now() - KEPT_FOR;
-        for guest in store.silent_guests(before, FORGET_BATCH_MAX).await? {
-            // They may have just signed up.
-            if store.guest_lines(guest).await?.is_some() {
-                store.delete_account(guest).await?;
-            }
-        }
-        PortResult::Ok(())
-    };
-
     loop {
         tokio::time::sleep(FORGET_EVERY).await;
-        if let Err(error) = forget().await {
+        if let Err(error) = forget_batch(&*store, &*clock).await {
             tracing::warn!(%error, "inactive guests can't be deleted yet");
         }
     }
+}
+
+async fn forget_batch(store: &dyn Store, clock: &dyn Clock) -> PortResult<()> {
+    let before = clock.now() - KEPT_FOR;
+    for guest in store.silent_guests(before, FORGET_BATCH_MAX).await? {
+        // They may have just signed up.
+        if store.guest_lines(guest).await?.is_some() {
+            store.delete_account(guest).await?;
+        }
+    }
+    Ok(())
 }
