@@ -57,10 +57,11 @@ pub(super) fn blurb(notes: &str, name: &str) -> String {
         .lines()
         .map(str::trim)
         .filter(|row| row.contains(char::is_alphabetic) && !row.starts_with("http"));
-    let sentence = rows
+    let row = rows
         .clone()
-        .find(|row| row.len() > HEADING_BYTES_MAX || row.ends_with(ends_sentence));
-    let row = sentence.or_else(|| rows.next()).unwrap_or_default();
+        .find(|row| row.len() > HEADING_BYTES_MAX || row.ends_with(ends_sentence))
+        .or_else(|| rows.next())
+        .unwrap_or_default();
     shorten(
         &Vec::from_iter(row.split_whitespace()).join(" "),
         BLURB_CHARS_MAX,

@@ -144,8 +144,10 @@ impl CardFields {
         .into_iter()
         .chain(&self.tags)
         .chain(assets.flat_map(|asset| [&asset.kind, &asset.uri, &asset.name]));
-        let texts = self.spoken_texts().chain(others.map(String::as_str));
-        texts.map(|text| STRING_BYTES + text.len()).sum()
+        self.spoken_texts()
+            .chain(others.map(String::as_str))
+            .map(|text| STRING_BYTES + text.len())
+            .sum()
     }
 
     pub(super) fn warning_of_remote_assets(&self) -> Option<String> {
@@ -165,10 +167,11 @@ impl CardFields {
 
     /// The asset that is the character's picture: the main icon, or the only one.
     pub fn icon(&self) -> Option<&Asset> {
-        let icons = || self.assets.iter().filter(|asset| asset.kind == "icon");
-        icons()
+        let mut icons = self.assets.iter().filter(|asset| asset.kind == "icon");
+        icons
+            .clone()
             .find(|asset| asset.name == "main")
-            .or_else(|| icons().next())
+            .or_else(|| icons.next())
     }
 }
 

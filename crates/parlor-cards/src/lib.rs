@@ -264,8 +264,9 @@ impl Card {
 
     /// The character's slug, unless it is already taken (`Zoë Quince` → `zoe-quince`).
     pub fn slug(&self) -> Slug {
-        let mut candidates = Slug::candidates(&self.name());
-        candidates.next().expect("every name has some")
+        Slug::candidates(&self.name())
+            .next()
+            .expect("every name has some")
     }
 
     /// A copy of the card with this display name. Its texts still call the character by the old name.

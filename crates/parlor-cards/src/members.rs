@@ -64,22 +64,13 @@ impl Members {
         extent: JsonExtent,
     ) -> Result<impl Iterator<Item = Self>, CardError> {
         extent.check(text.as_bytes())?;
-        let wrong = |error: serde_json::Error| {
-            CardError::Json(match error.is_eof() {
-                true => format!(
-                    "it breaks off in line {}, so the file may be incomplete",
-                    error.line()
-                ),
-                false => error.to_string(),
-            })
-        };
 
         let mut items: Vec<&RawValue> = Vec::new();
         if text.trim_start().starts_with('[') {
-            items = serde_json::from_str(text).map_err(wrong)?;
+            items = serde_json::from_str(text).map_err(|error| json_error(&error))?;
         } else {
             for (number, row) in (1..).zip(serde_json::Deserializer::from_str(text).into_iter()) {
-                let row: &RawValue = row.map_err(wrong)?;
+                let row: &RawValue = row.map_err(|error| json_error(&error))?;
                 if !row.get().starts_with('{') {
                     return Err(CardError::Json(format!("row {number} is not an object")));
                 }
@@ -88,8 +79,10 @@ impl Members {
         }
 
         // An object with an unreadable key becomes an empty one, which every caller refuses.
-        let objects = items.into_iter().filter(|raw| raw.get().starts_with('{'));
-        Ok(objects.map(|raw| Self::of(raw).unwrap_or_default()))
+        Ok(items
+            .into_iter()
+            .filter(|raw| raw.get().starts_with('{'))
+            .map(|raw| Self::of(raw).unwrap_or_default()))
     }
 
     /// A card's outer object without `data`, and the object under that key. The text is read only once.
@@ -137,8 +130,9 @@ impl Members {
 
     /// At most `max` strings of a list.
     pub(super) fn texts(&self, key: &str, max: usize) -> Vec<String> {
-        let items = self.list(key).into_iter().flatten();
-        items
+        self.list(key)
+            .into_iter()
+            .flatten()
             .filter_map(|raw| parse_if(raw, '"'))
             .take(max)
             .collect()
@@ -208,9 +202,9 @@ impl Members {
 
     /// The names of all members whose value is not null, empty, false or zero.
     pub fn names(&self) -> impl Iterator<Item = &str> {
-        let says = |raw: &str| !matches!(raw, "null" | "\"\"" | "[]" | "{}" | "false" | "0");
-        let members = self.written().filter(move |(_, raw)| says(raw));
-        members.map(|(name, _)| name)
+        self.written()
+            .filter(|(_, raw)| !matches!(*raw, "null" | "\"\"" | "[]" | "{}" | "false" | "0"))
+            .map(|(name, _)| name)
     }
 
     /// Removes and returns the object under `key`; a value of any other type is left in place.
@@ -283,6 +277,17 @@ impl Members {
     }
 }
 
+fn json_error(error: &serde_json::Error) -> CardError {
+    CardError::Json(if error.is_eof() {
+        format!(
+            "it breaks off in line {}, so the file may be incomplete",
+            error.line()
+        )
+    } else {
+        error.to_string()
+    })
+}
+
 struct EnvelopeVisitor;
 
 impl<'de> Visitor<'de> for EnvelopeVisitor {
@@ -333,12 +338,12 @@ pub(super) fn truth(text: &str) -> Option<bool> {
 
 /// Parses a finite number.
 pub(super) fn number(text: &str) -> Option<f64> {
-    let number = text.trim().parse().ok();
-    number.filter(|n: &f64| n.is_finite())
+    text.trim().parse().ok().filter(|n: &f64| n.is_finite())
 }
 
 /// Parses a count; `None` if the number is negative or too large.
 pub(super) fn count(text: &str) -> Option<u32> {
-    let fits = |number: &f64| (0.0..=f64::from(u32::MAX)).contains(number);
-    number(text).filter(fits).map(|number| number as u32)
+    number(text)
+        .filter(|number| (0.0..=f64::from(u32::MAX)).contains(number))
+        .map(|number| number as u32)
 }

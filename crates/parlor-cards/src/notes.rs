@@ -152,8 +152,9 @@ impl Card {
 
 /// Every text that is spoken or sent to a model.
 fn used_texts<'a>(fields: &'a CardFields, book: Option<&'a Book>) -> Vec<&'a str> {
-    let entries = book.iter().flat_map(|book| &book.entries);
-    let lore = entries
+    let lore = book
+        .iter()
+        .flat_map(|book| &book.entries)
         .filter(|entry| entry.enabled)
         .map(|entry| entry.content.as_str());
     fields.spoken_texts().chain(lore).collect()
@@ -165,8 +166,11 @@ fn shown(name: &str) -> String {
 
 /// Notes on the lorebook entries that are too long for a prompt.
 fn over_budget(book: &Book, budget: LoreBudget) -> Vec<String> {
-    let enabled = book.entries.iter().filter(|entry| entry.enabled);
-    let (constant, others): (Vec<_>, Vec<_>) = enabled.partition(|entry| entry.is_constant());
+    let (constant, others): (Vec<_>, Vec<_>) = book
+        .entries
+        .iter()
+        .filter(|entry| entry.enabled)
+        .partition(|entry| entry.is_constant());
     let mut notes = Vec::new();
     let wanted: usize = constant.iter().map(|entry| estimate(&entry.content)).sum();
     if wanted > budget.constant_tokens {
@@ -183,11 +187,11 @@ fn over_budget(book: &Book, budget: LoreBudget) -> Vec<String> {
     }
 
     let most = budget.tokens;
-    let too_long = others
+    let too_long: Vec<String> = others
         .iter()
         .filter(|entry| estimate(&entry.content) > most)
-        .map(|entry| entry.title());
-    let too_long: Vec<String> = too_long.collect();
+        .map(|entry| entry.title())
+        .collect();
     if !too_long.is_empty() {
         notes.push(format!(
             "{} never included: lore has {most} tokens in a prompt ('context_tokens_max' of [llm] gives more)",

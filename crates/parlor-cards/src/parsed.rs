@@ -89,8 +89,9 @@ impl Card {
 
     /// The start of the creator's notes, as plain words.
     pub fn blurb(&self) -> String {
-        let make = || blurb::blurb(&self.data.text("creator_notes"), &self.name());
-        cached_text(&self.parsed.blurb, make)
+        cached_text(&self.parsed.blurb, || {
+            blurb::blurb(&self.data.text("creator_notes"), &self.name())
+        })
     }
 
     /// A short description of the character, for people and for dialects that do not use cards.

@@ -19,19 +19,23 @@ pub(super) fn of_png(bytes: &[u8]) -> Option<[u32; 2]> {
 
 /// From the frame header (ITU T.81, B.2.2). Stray bytes between segments are skipped, as viewers skip them.
 pub(super) fn of_jpeg(bytes: &[u8]) -> Option<[u32; 2]> {
-    let number = |place| at(bytes, place).map(u16::from_be_bytes);
     let mut place = 2;
     loop {
         place += match at::<2>(bytes, place)? {
             [0xff, 0xc0..=0xc3 | 0xc5..=0xc7 | 0xc9..=0xcb | 0xcd..=0xcf] => {
-                return Some([number(place + 7)?, number(place + 5)?].map(u32::from));
+                return Some([u16_at(bytes, place + 7)?, u16_at(bytes, place + 5)?].map(u32::from));
             }
             // Padding, and markers without a segment.
             [0xff, 0x00 | 0x01 | 0xd0..=0xd9 | 0xff] => 1,
-            [0xff, _] => 2 + usize::from(number(place + 2)?),
+            [0xff, _] => 2 + usize::from(u16_at(bytes, place + 2)?),
             _ => 1,
         };
     }
+}
+
+/// Reads a big-endian number.
+fn u16_at(bytes: &[u8], place: usize) -> Option<u16> {
+    at(bytes, place).map(u16::from_be_bytes)
 }
 
 /// From the first chunk, which is a canvas, a lossless picture or a lossy one (RFC 9649).

@@ -157,8 +157,10 @@ impl Card {
 
     fn put_lore(&mut self, lore: &[LoreEntryText]) -> Result<(), CardError> {
         check_count("lorebook entries", lore.len(), LORE_ENTRIES_MAX)?;
-        let entries = lore.iter().map(|entry| Ok(entry.written()?.to_raw()));
-        let mut entries: Vec<_> = entries.collect::<Result<_, CardError>>()?;
+        let mut entries: Vec<_> = lore
+            .iter()
+            .map(|entry| Ok(entry.written()?.to_raw()))
+            .collect::<Result<_, CardError>>()?;
         let mut book = self.data.object("character_book").unwrap_or_default();
         entries.extend(
             forms::entries(&book)

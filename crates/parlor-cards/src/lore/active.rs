@@ -33,11 +33,14 @@ pub fn active<'b>(book: &'b Book, talk: &LoreContext<'_>) -> Vec<ActiveEntry<'b>
         by_worth(a, b, has_priorities).then_with(|| by_position(a.entry, b.entry, book))
     });
 
-    let ranked = found.iter().zip(0_u32..).map(|(one, rank)| ActiveEntry {
-        entry: one.entry,
-        priority: rank.into(),
-    });
-    let mut entries: Vec<_> = ranked.collect();
+    let mut entries: Vec<_> = found
+        .iter()
+        .zip(0_u32..)
+        .map(|(one, rank)| ActiveEntry {
+            entry: one.entry,
+            priority: rank.into(),
+        })
+        .collect();
     entries.sort_by(|a, b| by_position(a.entry, b.entry, book));
     entries
 }

@@ -62,8 +62,8 @@ pub fn share(requests: &[TokenRequest], budget: LoreBudget) -> Vec<Option<usize>
         .into_iter()
         .partition(|index| requests[*index].constant);
 
-    let wanted = |entries: &[usize]| -> usize { entries.iter().map(|i| requests[*i].tokens).sum() };
-    if wanted(&constant) > budget.constant_tokens {
+    let wanted_by_constant: usize = constant.iter().map(|index| requests[*index].tokens).sum();
+    if wanted_by_constant > budget.constant_tokens {
         constant.truncate(budget.constant_entries_max());
     }
     // Shortest first, so that the unused part of their share goes to the others.

@@ -130,9 +130,12 @@ fn first_keys(kept: &mut Vec<String>, value: &str) -> bool {
 
 /// The first `max` entries that are not blank, trimmed.
 pub(super) fn comma_separated(text: &str, max: usize) -> Vec<String> {
-    let entries = text.split(',').map(str::trim);
-    let entries = entries.filter(|entry| !entry.is_empty());
-    entries.take(max).map(str::to_owned).collect()
+    text.split(',')
+        .map(str::trim)
+        .filter(|entry| !entry.is_empty())
+        .take(max)
+        .map(str::to_owned)
+        .collect()
 }
 
 /// A negative depth is treated as zero: after the latest line.

@@ -176,10 +176,8 @@ impl<'a> EntrySettings<'a> {
     /// From 0 to 1. Files store it as a percentage.
     pub(super) fn probability(&self) -> f64 {
         let is_used = self.flag("useProbability").unwrap_or(true);
-        let percent = self
-            .number("probability")
-            .or_else(|| self.extensions.number("risu_activationPercent"));
-        percent
+        self.number("probability")
+            .or_else(|| self.extensions.number("risu_activationPercent"))
             .filter(|_| is_used)
             .map_or(1.0, |percent| (percent / 100.0).clamp(0.0, 1.0))
     }
@@ -195,14 +193,18 @@ impl<'a> EntrySettings<'a> {
 
     /// SillyTavern's numeric position takes precedence over the card's named one.
     fn place(&self) -> LorePlace {
-        let depth = || LorePlace::Depth(self.count("depth").unwrap_or(DEPTH));
         match self.text("position").as_str() {
             "1" | "5" | "6" | "after_char" => LorePlace::AfterDescription,
             // Next to the author's note, which is at this depth.
             "2" | "3" => LorePlace::Depth(DEPTH),
-            "4" | "at_depth" => depth(),
+            "4" | "at_depth" => LorePlace::Depth(self.count("depth").unwrap_or(DEPTH)),
             _ => LorePlace::BeforeDescription,
         }
+    }
+
+    /// True if a flag is there and is set.
+    fn is_on(&self, key: &str) -> bool {
+        self.flag(key).unwrap_or(false)
     }
 
     /// How the entry's keys are matched. `whole_words` is the book's default.
@@ -271,7 +273,6 @@ impl LoreEntry {
         let excluded = keys.add(&name, &decorators.exclude_keys, key_style);
 
         let written = wanted.iter().filter(|key| !key.trim().is_empty());
-        let flag = |key: &str| settings.flag(key).unwrap_or(false);
         Self {
             number,
             keys: primary,
@@ -300,14 +301,14 @@ impl LoreEntry {
             sticky: settings.count("sticky").unwrap_or(0),
             cooldown: settings.count("cooldown").unwrap_or(0),
             triggers: settings.triggers(),
-            is_scored: flag("use_group_scoring"),
-            sources: SOURCES.map(flag),
+            is_scored: settings.is_on("use_group_scoring"),
+            sources: SOURCES.map(|key| settings.is_on(key)),
             is_of_sillytavern: is_of_sillytavern(&settings.extensions),
             delay: settings.count("delay").unwrap_or(0),
-            found_in_lore: !flag("exclude_recursion"),
-            waits_for_recursion: flag("delay_until_recursion"),
-            brings_up: !flag("prevent_recursion"),
-            ignores_budget: flag("ignore_budget"),
+            found_in_lore: !settings.is_on("exclude_recursion"),
+            waits_for_recursion: settings.is_on("delay_until_recursion"),
+            brings_up: !settings.is_on("prevent_recursion"),
+            ignores_budget: settings.is_on("ignore_budget"),
             decorators,
             name,
         }
@@ -322,10 +323,11 @@ impl LoreEntry {
             &self.excluded,
         ];
         let ids: usize = ids.into_iter().map(Vec::capacity).sum();
-        let words = (self.groups.iter())
+        let words: usize = (self.groups.iter())
             .chain(&self.decorators.additional_keys)
-            .chain(&self.decorators.exclude_keys);
-        let words: usize = words.map(|word| 2 * size_of::<String>() + word.len()).sum();
+            .chain(&self.decorators.exclude_keys)
+            .map(|word| 2 * size_of::<String>() + word.len())
+            .sum();
         size_of::<Self>() + ids * size_of::<KeyId>() + words
     }
 

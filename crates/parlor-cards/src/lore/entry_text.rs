@@ -41,8 +41,9 @@ impl LoreEntryText {
 
     /// The entry in the card format.
     pub(crate) fn written(&self) -> Result<Members, CardError> {
-        let stored = Members::parse_all(&self.settings)?.last();
-        let mut entry = stored.unwrap_or_else(new_entry);
+        let mut entry = Members::parse_all(&self.settings)?
+            .last()
+            .unwrap_or_else(new_entry);
         let before = Self::of(entry.clone());
 
         entry.put("content", &self.content);

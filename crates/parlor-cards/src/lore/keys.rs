@@ -89,22 +89,25 @@ impl LoreKeys {
 
     /// The working memory for [`Self::find`]. It grows with the text that is searched, so the book doesn't keep it.
     pub(super) fn pattern_caches(&self) -> Vec<Cache> {
-        let patterns = self.patterns.iter();
-        patterns
+        self.patterns
+            .iter()
             .map(|(pattern, _)| pattern.create_cache())
             .collect()
     }
 
     /// The keys that contain name macros, with the names filled in.
     pub(super) fn named(&self, filling: &MacroValues) -> Vec<NamedKey> {
-        let keys = self.named.iter().map(|key| {
-            let mut text = filling.fill("lore/key", &key.text);
-            if !key.how.exact {
-                text = text.to_lowercase();
-            }
-            NamedKey { text, ..*key }
-        });
-        keys.filter(|key| !key.text.trim().is_empty()).collect()
+        self.named
+            .iter()
+            .map(|key| {
+                let mut text = filling.fill("lore/key", &key.text);
+                if !key.how.exact {
+                    text = text.to_lowercase();
+                }
+                NamedKey { text, ..*key }
+            })
+            .filter(|key| !key.text.trim().is_empty())
+            .collect()
     }
 
     /// Calls `hit` for each key found in `text`, possibly more than once. Patterns are matched only against the last
@@ -290,9 +293,8 @@ impl KeysBuilder {
             match compile(&key.1, exact) {
                 Ok(pattern) => self.compiled.push((pattern, self.keys.len())),
                 Err(reason) => {
-                    let short = |text: &str| text.chars().take(60).collect::<String>();
-                    let name = short(name);
-                    let pattern = short(&key.1);
+                    let name = excerpt(name);
+                    let pattern = excerpt(&key.1);
                     self.unusable.push(format!(
                         "the lore entry '{name}' has a pattern '{pattern}' that can't be used: {reason}"
                     ));
@@ -362,6 +364,11 @@ impl KeysBuilder {
     }
 }
 
+/// As much of a text as a warning quotes.
+fn excerpt(text: &str) -> String {
+    text.chars().take(60).collect()
+}
+
 /// Pattern and flags of `/storm|gale/i`.
 fn delimited(text: &str) -> Option<(&str, &str)> {
     let (pattern, flags) = text.trim().strip_prefix('/')?.rsplit_once('/')?;
@@ -384,8 +391,7 @@ fn is_literal(text: &str) -> bool {
 /// Compiles a regular expression, bare (`storm|gale`) or delimited as in other languages (`/storm|gale/i`). A bare
 /// one is case-insensitive unless `exact` is set.
 fn compile(text: &str, exact: bool) -> Result<Regex, String> {
-    let delimited = delimited(text);
-    let (pattern, flags) = delimited.unwrap_or((text, if exact { "" } else { "i" }));
+    let (pattern, flags) = delimited(text).unwrap_or((text, if exact { "" } else { "i" }));
     let syntax = syntax::Config::new()
         .case_insensitive(flags.contains('i'))
         .multi_line(flags.contains('m'))
@@ -420,8 +426,7 @@ fn compile(text: &str, exact: bool) -> Result<Regex, String> {
 /// Gives `\w` and `\W` the meaning that they have in JavaScript. With the letters of all scripts, each takes a third of
 /// the size that a pattern may have.
 fn with_ascii_words(pattern: &str) -> String {
-    let parts = pattern.split(r"\\");
-    let parts = parts.map(|part| {
+    let parts = pattern.split(r"\\").map(|part| {
         part.replace(r"\w", "[[:word:]]")
             .replace(r"\W", "[[:^word:]]")
     });

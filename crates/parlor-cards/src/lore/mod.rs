@@ -141,8 +141,7 @@ impl Book {
     }
 
     pub(super) fn text_bytes(&self) -> usize {
-        let entries = self.entries.iter();
-        let texts = entries.flat_map(|entry| {
+        let texts = self.entries.iter().flat_map(|entry| {
             [&entry.name, &entry.content]
                 .into_iter()
                 .chain(&entry.outlet)
@@ -198,15 +197,14 @@ const NAMED_MAX: usize = 10;
 
 /// Formats entries as the start of a sentence: their count and the first few names.
 pub(super) fn named_entries(names: &[String]) -> String {
-    let short = |name: &String| -> String {
-        let name: String = name.chars().filter(|c| !c.is_control()).take(40).collect();
-        format!("'{name}'")
-    };
     let named: Vec<String> = names
         .iter()
         .filter(|name| !name.trim().is_empty())
         .take(NAMED_MAX)
-        .map(short)
+        .map(|name| -> String {
+            let name: String = name.chars().filter(|c| !c.is_control()).take(40).collect();
+            format!("'{name}'")
+        })
         .collect();
     let of = match (named.len(), names.len()) {
         (0, _) => String::new(),

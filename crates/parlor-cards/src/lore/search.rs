@@ -208,11 +208,13 @@ impl<'a, 'b> LoreSearch<'a, 'b> {
             return true;
         }
 
-        let has = |key: &KeyId| self.age_of_key(*key, entry).is_some();
+        let is_found = |key: &KeyId| self.age_of_key(*key, entry).is_some();
         (is_recursion || !entry.waits_for_recursion)
-            && (entry.decorators.additional_keys.is_empty() || entry.additional.iter().any(has))
-            && !entry.excluded.iter().any(has)
-            && (entry.constant || (entry.keys.iter().any(has) && has_secondary(entry, has)))
+            && (entry.decorators.additional_keys.is_empty()
+                || entry.additional.iter().any(is_found))
+            && !entry.excluded.iter().any(is_found)
+            && (entry.constant
+                || (entry.keys.iter().any(is_found) && has_secondary(entry, is_found)))
     }
 
     /// `None` if the key is in none of the texts that this entry searches.
@@ -336,16 +338,16 @@ fn replay_start(all: u32, known: u32) -> u32 {
     (all - known).next_multiple_of(step).max(1)
 }
 
-fn has_secondary(entry: &LoreEntry, has: impl Fn(&KeyId) -> bool) -> bool {
-    let any = || entry.secondary.iter().any(&has);
-    let all = || !entry.lacks_secondary && entry.secondary.iter().all(&has);
+fn has_secondary(entry: &LoreEntry, is_found: impl Fn(&KeyId) -> bool) -> bool {
     if !entry.selective || (entry.secondary.is_empty() && !entry.lacks_secondary) {
         return true;
     }
+
+    let mut keys = entry.secondary.iter();
     match entry.logic {
-        Logic::AndAny => entry.secondary.is_empty() || any(),
-        Logic::NotAll => !all(),
-        Logic::NotAny => !any(),
-        Logic::AndAll => all(),
+        Logic::AndAny => entry.secondary.is_empty() || keys.any(is_found),
+        Logic::NotAll => entry.lacks_secondary || !keys.all(is_found),
+        Logic::NotAny => !keys.any(is_found),
+        Logic::AndAll => !entry.lacks_secondary && keys.all(is_found),
     }
 }

@@ -31,15 +31,11 @@ impl UnusedSettings {
             self.silent.push(entry.title());
         }
 
-        let unsupported = [
-            (entry.decorators.has_unknown, "an unknown @@ decorator"),
-            (
-                settings.count("delay_until_recursion") > Some(1),
-                "a level of recursion",
-            ),
-        ];
-        for (_, what) in unsupported.into_iter().filter(|(is_set, _)| *is_set) {
-            *self.settings.entry(what).or_default() += 1;
+        if entry.decorators.has_unknown {
+            *self.settings.entry("an unknown @@ decorator").or_default() += 1;
+        }
+        if settings.count("delay_until_recursion") > Some(1) {
+            *self.settings.entry("a level of recursion").or_default() += 1;
         }
         if entry.triggers.as_ref().is_some_and(Vec::is_empty) {
             self.untriggered.push(entry.title());
@@ -50,8 +46,9 @@ impl UnusedSettings {
         }
         for (key, what) in UNUSED {
             let value = settings.extension(key);
-            let is_listed = || settings.extensions.names().any(|name| name == key);
-            if !matches!(value.as_str(), "" | "false" | "0") || is_listed() {
+            let is_set = !matches!(value.as_str(), "" | "false" | "0")
+                || settings.extensions.names().any(|name| name == key);
+            if is_set {
                 *self.settings.entry(what).or_default() += 1;
             }
         }
@@ -72,11 +69,12 @@ impl UnusedSettings {
             ));
         }
 
-        let waiting = book
+        let waiting: Vec<String> = book
             .entries
             .iter()
-            .filter(|entry| entry.waits_for_recursion);
-        let waiting: Vec<String> = waiting.map(LoreEntry::title).collect();
+            .filter(|entry| entry.waits_for_recursion)
+            .map(LoreEntry::title)
+            .collect();
         if !book.recursive && !waiting.is_empty() {
             warnings.push(format!(
                 "{} only activated by other entries, but this book has no recursive_scanning",

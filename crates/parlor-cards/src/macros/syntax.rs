@@ -134,8 +134,10 @@ impl<'a> MacroText<'a> {
     }
 
     fn close(&self, start: usize) -> Option<usize> {
-        let found = self.ends.binary_search_by_key(&start, |(start, _)| *start);
-        found.ok().map(|index| self.ends[index].1)
+        self.ends
+            .binary_search_by_key(&start, |(start, _)| *start)
+            .ok()
+            .map(|index| self.ends[index].1)
     }
 
     fn tag(&self, start: usize, close: usize) -> MacroTag {
@@ -195,16 +197,15 @@ impl<'a> MacroText<'a> {
                 continue;
             }
 
-            let is_before = |block: &mut OpenBlock| {
-                block.divider.as_ref().unwrap_or(&block.opening).end <= tag.span.start
-            };
             if tag.name == "else"
                 && let Some(block) = open.get_mut("if").and_then(|all| all.last_mut())
-                && is_before(block)
+                && block.is_before(tag.span.start)
             {
                 block.divider.get_or_insert(tag.span);
             } else if let Some(name) = tag.name.strip_prefix('/')
-                && let Some(block) = open.get_mut(name).and_then(|all| all.pop_if(is_before))
+                && let Some(block) = open
+                    .get_mut(name)
+                    .and_then(|all| all.pop_if(|block| block.is_before(tag.span.start)))
             {
                 blocks.insert(block.opening.start, block.closed_by(tag.span));
             }
@@ -214,6 +215,11 @@ impl<'a> MacroText<'a> {
 }
 
 impl OpenBlock {
+    /// True if the block's latest tag, which is its divider or else its opening, ends at or before `offset`.
+    fn is_before(&self, offset: usize) -> bool {
+        self.divider.as_ref().unwrap_or(&self.opening).end <= offset
+    }
+
     fn closed_by(self, closing: MacroSpan) -> MacroBlock {
         MacroBlock {
             body: self.opening.end..self.divider.as_ref().unwrap_or(&closing).start,
