@@ -21,8 +21,11 @@ struct DialectMeter {
 
 impl DialectMeters {
     pub(crate) fn of<'a>(dialects: impl Iterator<Item = &'a String>) -> Self {
-        let meter = |name: &String| (name.clone(), DialectMeter::of(name));
-        Self(dialects.map(meter).collect())
+        Self(
+            dialects
+                .map(|name| (name.clone(), DialectMeter::of(name)))
+                .collect(),
+        )
     }
 
     pub fn count(&self, dialect: &str, spoken: &PortResult<Utterance>, took: Duration) {
@@ -35,16 +38,12 @@ impl DialectMeters {
 
 impl DialectMeter {
     fn of(dialect: &str) -> Self {
-        let lines = |outcome: &'static str| {
-            let dialect = dialect.to_owned();
-            metrics::counter!(metric::DIALECT_LINES, "dialect" => dialect, "outcome" => outcome)
-        };
         Self {
             seconds: metrics::histogram!(metric::DIALECT_SECONDS, "dialect" => dialect.to_owned()),
-            spoken: lines("spoken"),
-            fallback: lines("fallback"),
-            later: lines("later"),
-            failed: lines("failed"),
+            spoken: line_counter(dialect, "spoken"),
+            fallback: line_counter(dialect, "fallback"),
+            later: line_counter(dialect, "later"),
+            failed: line_counter(dialect, "failed"),
         }
     }
 
@@ -58,4 +57,9 @@ impl DialectMeter {
         };
         lines.increment(1);
     }
+}
+
+fn line_counter(dialect: &str, outcome: &'static str) -> metrics::Counter {
+    let dialect = dialect.to_owned();
+    metrics::counter!(metric::DIALECT_LINES, "dialect" => dialect, "outcome" => outcome)
 }

@@ -172,8 +172,10 @@ impl StoreContact {
             }
         }
 
-        let is_new = |joined_at| before < joined_at + RECONNECTING;
-        if term.is_destructive && history.joined_at.is_some_and(is_new) {
+        let has_just_joined = history
+            .joined_at
+            .is_some_and(|joined_at| before < joined_at + RECONNECTING);
+        if term.is_destructive && has_just_joined {
             return DateTime::UNIX_EPOCH;
         }
         before

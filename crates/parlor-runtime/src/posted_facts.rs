@@ -34,12 +34,12 @@ impl PostedFacts {
     /// unavailable, the previous copy is returned.
     pub async fn of(&self, world: &World, store: &dyn PlotStore) -> Arc<FactBook> {
         let wanted_at = Instant::now();
-        let copy = self.0.lock().entry(world.name.clone()).or_default().clone();
-        let mut copy = copy.lock().await;
-        if copy
+        let shared = self.0.lock().entry(world.name.clone()).or_default().clone();
+        let mut copy = shared.lock().await;
+        let is_stale = copy
             .read_at
-            .is_none_or(|at| at + FACTS_FRESH_FOR <= wanted_at)
-        {
+            .is_none_or(|at| at + FACTS_FRESH_FOR <= wanted_at);
+        if is_stale {
             let began = Instant::now();
             match store
                 .fact_changes(&world.name, copy.revision, u32::MAX)
@@ -58,8 +58,8 @@ impl PostedFacts {
     /// False if no game has added anything to a playthrough of this world. Answers there need not look for one.
     pub async fn has_playthroughs(&self, world: &Slug, store: &dyn PlotStore) -> PortResult<bool> {
         let wanted_at = Instant::now();
-        let copy = self.0.lock().entry(world.clone()).or_default().clone();
-        let mut copy = copy.lock().await;
+        let shared = self.0.lock().entry(world.clone()).or_default().clone();
+        let mut copy = shared.lock().await;
         let is_stale = copy
             .searched_at
             .is_none_or(|at| at + FACTS_FRESH_FOR <= wanted_at);

@@ -29,8 +29,12 @@ pub struct ProcessRuntime {
 
 impl ProcessRuntime {
     pub fn new(runtimes: Vec<WorldRuntime>, store: Arc<dyn Store>, clock: Arc<dyn Clock>) -> Self {
-        let engines = runtimes.iter().map(|runtime| &runtime.engine);
-        let worlds: Vec<_> = engines.map(Engine::world).cloned().collect();
+        let worlds: Vec<_> = runtimes
+            .iter()
+            .map(|runtime| &runtime.engine)
+            .map(Engine::world)
+            .cloned()
+            .collect();
         let names = worlds.iter().map(|world| world.name.clone());
         let running = runtimes.into_iter().map(RunningWorld::new);
 

@@ -142,10 +142,10 @@ impl QuarrelCache {
 
 /// False if one of the two has left the cast, or if the line was said under their name before they joined it.
 fn is_remembered(world: &World, cause: &Message) -> bool {
-    let mut names = cause.to.iter().chain([&cause.from]);
-    names.all(|name| {
-        let character = world.named(name);
-        character.is_some_and(|character| world.may_remember(character, cause))
+    cause.to.iter().chain([&cause.from]).all(|name| {
+        world
+            .named(name)
+            .is_some_and(|character| world.may_remember(character, cause))
     })
 }
 
@@ -174,8 +174,12 @@ async fn lines_back_to(
 
 /// Those of `lines` that begin, continue or end a quarrel, oldest first.
 fn quarrel_lines(lines: Vec<Message>) -> Vec<QuarrelLine> {
-    let lines = lines.into_iter().rev().map(Arc::new);
-    lines.filter_map(|line| QuarrelLine::of(&line)).collect()
+    lines
+        .into_iter()
+        .rev()
+        .map(Arc::new)
+        .filter_map(|line| QuarrelLine::of(&line))
+        .collect()
 }
 
 fn record_all(book: &mut QuarrelBook, lines: Vec<QuarrelLine>) {

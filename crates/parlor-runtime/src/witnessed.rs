@@ -70,10 +70,12 @@ async fn began_among_characters(
             Some(known) => *known,
             None => {
                 // A conversation that is gone counts as gossip of unknown origin.
-                let found = store.conversation(id).await?;
-                let found = found.map_or((ConversationKind::Side, None), |conversation| {
-                    (conversation.kind, conversation.parent_id)
-                });
+                let found = store
+                    .conversation(id)
+                    .await?
+                    .map_or((ConversationKind::Side, None), |conversation| {
+                        (conversation.kind, conversation.parent_id)
+                    });
                 ancestry.insert(id, found);
                 found
             }
@@ -136,12 +138,15 @@ fn companion_experiences(
     let (own, others): (Vec<_>, Vec<_>) = record
         .participants
         .iter()
-        .partition(|one| one.companion == id);
+        .partition(|participant| participant.companion == id);
     let Some(own) = own.first() else {
         return Vec::new();
     };
 
-    let others: Vec<Name> = others.iter().map(|one| one.name.as_str().into()).collect();
+    let others: Vec<Name> = others
+        .iter()
+        .map(|other| other.name.as_str().into())
+        .collect();
     let experience = |kind, text, at| PromptExperience {
         occasion: record.conversation.id.0,
         others: others.clone(),
@@ -195,26 +200,32 @@ pub async fn scenes(
     };
     let known = moves(store, &request).await?;
 
-    let is_own = |made: &Move| made.characters.iter().any(|who| who.slug == me.slug);
     // Whoever has never left has seen all that happened at their place.
-    let has_stayed = !known.iter().any(is_own);
+    let has_stayed = !known.iter().any(|made| has_taken_part(me, made));
     Ok(known
         .iter()
         .filter(|made| me.since.is_none_or(|since| since <= made.sent_at))
         .filter(|made| {
-            has_stayed || is_own(made) || has_watched(&me.slug, made, &known, MOVES_READ)
+            has_stayed
+                || has_taken_part(me, made)
+                || has_watched(&me.slug, made, &known, MOVES_READ)
         })
         .cloned()
         .collect())
 }
 
+fn has_taken_part(me: &Character, made: &Move) -> bool {
+    made.characters.iter().any(|who| who.slug == me.slug)
+}
+
 /// The latest moves from a place, and those whose scenes the people there took part in or watched, oldest first.
 pub async fn moves(store: &dyn Store, past: &PastRequest) -> PortResult<Vec<Move>> {
     let own = store.recent_moves(past).await?;
-    let visited = own
+    let visited: BTreeSet<_> = own
         .iter()
-        .filter_map(|made| Some(&made.from.as_ref()?.slug));
-    let visited: BTreeSet<_> = visited.filter(|place| **place != past.place).collect();
+        .filter_map(|made| Some(&made.from.as_ref()?.slug))
+        .filter(|place| **place != past.place)
+        .collect();
 
     let mut moves = own.clone();
     for place in visited {

@@ -23,16 +23,20 @@ impl WorldRuntime {
 
     /// How many of the latest lines a scene of this character holds.
     pub fn window_of(&self, character: &Character) -> u32 {
-        let dialect = self.dialect_of(character);
-        let looks_back = dialect.and_then(|dialect| dialect.looks_back());
-        let window = self.engine.world().memory.window;
-        window.min(looks_back.unwrap_or(u32::MAX))
+        let looks_back = self
+            .dialect_of(character)
+            .and_then(|dialect| dialect.looks_back());
+        self.engine
+            .world()
+            .memory
+            .window
+            .min(looks_back.unwrap_or(u32::MAX))
     }
 
     /// Whether this character's words depend on its mood, its bonds, and how lines treat it.
     pub fn shows_feelings(&self, character: &Character) -> bool {
-        let dialect = self.dialect_of(character);
-        dialect.is_none_or(|dialect| dialect.shows_feelings())
+        self.dialect_of(character)
+            .is_none_or(|dialect| dialect.shows_feelings())
     }
 }
 
