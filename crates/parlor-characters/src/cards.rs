@@ -53,8 +53,9 @@ impl Characters {
         let world = self.home_for(owner, world)?;
 
         let mut warnings = card_warnings(&world, &card);
-        let copying = tokio::task::spawn_blocking(move || private_copy(card, owner.account));
-        let card = copying.await.map_err(|_| CharacterError::Damaged)??;
+        let card = tokio::task::spawn_blocking(move || private_copy(card, owner.account))
+            .await
+            .map_err(|_| CharacterError::Damaged)??;
         if let Some(overflow) = self.overflow_of(&world, &card).await {
             warnings.push(format!(
                 "the card has about {} tokens, and the connected model has room for {}, so it reads only a part",
@@ -62,8 +63,10 @@ impl Characters {
             ));
         }
 
-        let twin = self.find_twin(&world, owner.account, &card).await?;
-        let twin = twin.filter(|twin| !is_world_named || twin.world.name == world.name);
+        let twin = self
+            .find_twin(&world, owner.account, &card)
+            .await?
+            .filter(|twin| !is_world_named || twin.world.name == world.name);
         let is_new = twin.is_none();
         let saved = match twin {
             Some(twin) => twin,

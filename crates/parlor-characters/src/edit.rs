@@ -89,16 +89,21 @@ impl CharacterEdit {
 
     /// Refuses an edit that is too long, or that would leave the character without a name or a description.
     pub(crate) fn check(&self) -> Result<(), CharacterError> {
-        let fits = |text: &Option<String>, max: usize| {
-            text.as_ref().is_none_or(|text| text.chars().count() <= max)
-        };
         let likes = self.likes.as_deref().unwrap_or_default();
-        let like_fits = |like: &String| like.chars().count() <= LIKE_CHARS_MAX;
-        let likes_fit = likes.len() <= LIKES_MAX && likes.iter().all(like_fits);
+        let likes_fit = likes.len() <= LIKES_MAX
+            && likes
+                .iter()
+                .all(|like| like.chars().count() <= LIKE_CHARS_MAX);
         for (field, is_short_enough) in [
-            ("name", fits(&self.name, NAME_CHARS_MAX)),
-            ("system_prompt", fits(&self.system_prompt, PROMPT_CHARS_MAX)),
-            ("greeting", fits(&self.greeting, GREETING_CHARS_MAX)),
+            ("name", fits(self.name.as_deref(), NAME_CHARS_MAX)),
+            (
+                "system_prompt",
+                fits(self.system_prompt.as_deref(), PROMPT_CHARS_MAX),
+            ),
+            (
+                "greeting",
+                fits(self.greeting.as_deref(), GREETING_CHARS_MAX),
+            ),
             ("likes", likes_fit),
         ] {
             if !is_short_enough {
@@ -155,6 +160,10 @@ impl CharacterEdit {
             own["visibility"] = json!(visibility);
         }
     }
+}
+
+fn fits(text: Option<&str>, chars_max: usize) -> bool {
+    text.is_none_or(|text| text.chars().count() <= chars_max)
 }
 
 /// Replaces a card, except for what an uploaded one may not decide.

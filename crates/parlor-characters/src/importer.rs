@@ -203,13 +203,13 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
         let card = &card.called(&character.name);
         let slug = character.slug.clone();
         let address = character.address().clone();
-        let entry = entry_of(self.world, slug, address, card);
-        let entry = entry.map_err(CardImportError::TooLarge)?;
+        let entry = entry_of(self.world, slug, address, card).map_err(CardImportError::TooLarge)?;
 
         let put = self
             .catalogue
-            .put_character(&entry, policy, Arc::new(options.requester), now);
-        let (replaced, dropped_versions) = match put.await? {
+            .put_character(&entry, policy, Arc::new(options.requester), now)
+            .await?;
+        let (replaced, dropped_versions) = match put {
             PutResult::Added { dropped } => (false, dropped),
             PutResult::Replaced { dropped } => (true, dropped),
             PutResult::Full(why) => return Err(CardImportError::Full(why)),
@@ -371,18 +371,16 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
 /// Resolves name clashes: returns the character with its own slug and name if they are free, otherwise with unused
 /// ones.
 pub fn tell_apart(world: &World, taken: &TakenNames, own: Character) -> Character {
-    let is_free = |character: &Character| taken.objection(world, character).is_none();
-    if is_free(&own) {
+    if taken.objection(world, &own).is_none() {
         return own;
     }
-    let names = (1..=NAMESAKES_MAX).map(|number| numbered_name(&own.name, number));
-    let other = names
+    (1..=NAMESAKES_MAX)
+        .map(|number| numbered_name(&own.name, number))
         .flat_map(|name| {
-            let slugs = Slug::candidates(&name);
-            slugs.map(move |slug| Character::new(slug, name.clone()))
+            Slug::candidates(&name).map(move |slug| Character::new(slug, name.clone()))
         })
-        .find(is_free);
-    other.unwrap_or(own)
+        .find(|namesake| taken.objection(world, namesake).is_none())
+        .unwrap_or(own)
 }
 
 /// Candidate addresses and names for a character, best first. A replaced character keeps its address.

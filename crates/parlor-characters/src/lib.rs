@@ -63,11 +63,15 @@ impl Characters {
         named: Option<&str>,
     ) -> Result<Arc<World>, CharacterError> {
         let open = self.worlds.all();
-        let for_chats = || open.iter().filter(|world| world.has_chat()).cloned();
-        let may_add = owner.requester.is_exempt() || for_chats().next().is_some();
+        let mut for_chats = open
+            .iter()
+            .filter(|world| world.has_chat())
+            .cloned()
+            .peekable();
+        let may_add = owner.requester.is_exempt() || for_chats.peek().is_some();
         let built_in = self.worlds.built_in().filter(|_| may_add);
 
-        let mut homes = for_chats().chain(built_in);
+        let mut homes = for_chats.chain(built_in);
         let found = match named {
             Some(name) => homes.find(|world| world.name.as_str() == name),
             None => homes.min_by_key(|world| world.edition.standing == WorldStanding::Opened),

@@ -150,7 +150,7 @@ impl PictureConverter {
     ) -> Option<Vec<u8>> {
         let permit = self.decoding.clone().acquire_owned().await;
         let reserved = self.cache.place();
-        let work = tokio::task::spawn_blocking(move || {
+        tokio::task::spawn_blocking(move || {
             let _permit = permit;
             // The cache gives way to the pixels.
             reserved.get_or(|| ((), pictures::decoding_bytes(&file)));
@@ -158,8 +158,9 @@ impl PictureConverter {
             // The reservation must end before the permit does.
             drop(reserved);
             converted
-        });
-        work.await.ok()?
+        })
+        .await
+        .ok()?
     }
 
     /// The picture as a PNG, or a plain one if there is none.
@@ -170,7 +171,7 @@ impl PictureConverter {
             Some(file) => self.convert(file, pictures::as_png).await,
         };
         let why = "is damaged or too large for a PNG: download the card as JSON, or choose another picture";
-        let picture = png.and_then(|file| Picture::stored(&file).ok());
-        picture.ok_or_else(|| CharacterError::InvalidPicture(why.to_owned()))
+        png.and_then(|file| Picture::stored(&file).ok())
+            .ok_or_else(|| CharacterError::InvalidPicture(why.to_owned()))
     }
 }

@@ -48,9 +48,10 @@ pub async fn unlist<C: Catalogue + ?Sized>(
     world: &Slug,
     slug: &Slug,
 ) -> Result<(), CharacterError> {
-    let unknown = || CharacterError::UnknownCharacter(slug.clone());
-    let kept = catalogue.kept_card(world, slug).await?;
-    let kept = kept.ok_or_else(unknown)?;
+    let kept = catalogue
+        .kept_card(world, slug)
+        .await?
+        .ok_or_else(|| CharacterError::UnknownCharacter(slug.clone()))?;
     let card = stored(&kept.card)?;
     let own = card.own();
     let owner = own.owner.ok_or(CharacterError::Ownerless)?;

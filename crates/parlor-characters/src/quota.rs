@@ -36,15 +36,18 @@ pub struct CatalogueQuota {
 impl CatalogueQuota {
     /// This quota for each account, with the default for all of them together.
     pub fn of(each_account: CatalogueSize) -> Self {
-        let together = |of: fn(CatalogueSize) -> u64| {
-            of(each_account).max(of(DEFAULT_ACCOUNT_QUOTA)) * QUOTAS_PER_SERVER
-        };
+        let card_bytes = each_account
+            .card_bytes
+            .max(DEFAULT_ACCOUNT_QUOTA.card_bytes);
+        let picture_bytes = each_account
+            .picture_bytes
+            .max(DEFAULT_ACCOUNT_QUOTA.picture_bytes);
         Self {
             each_account,
             all_accounts: CatalogueSize {
                 characters: CHARACTERS_OF_ALL_ACCOUNTS_MAX.max(each_account.characters),
-                card_bytes: together(|size| size.card_bytes),
-                picture_bytes: together(|size| size.picture_bytes),
+                card_bytes: card_bytes * QUOTAS_PER_SERVER,
+                picture_bytes: picture_bytes * QUOTAS_PER_SERVER,
             },
         }
     }
@@ -135,8 +138,10 @@ fn limit_exceeded(
     growth: CatalogueGrowth,
 ) -> Option<String> {
     let CatalogueGrowth { old_size, new_size } = growth;
-    let is_over = |of: fn(CatalogueSize) -> u64| {
-        of(new_size) > of(old_size) && of(others) + of(new_size) > of(limit)
+    // What doesn't grow is always allowed, even if it is over the limit already.
+    let is_over = |measure: fn(CatalogueSize) -> u64| {
+        measure(new_size) > measure(old_size)
+            && measure(others) + measure(new_size) > measure(limit)
     };
 
     let most = if is_over(|amount| amount.characters) {

@@ -188,10 +188,11 @@ impl Characters {
         };
 
         let over = ReplacePolicy::Version(kept.version);
-        let put =
-            self.store
-                .put_character(&entry, over, Arc::new(owner.requester), self.clock.now());
-        match put.await? {
+        let put = self
+            .store
+            .put_character(&entry, over, Arc::new(owner.requester), self.clock.now())
+            .await?;
+        match put {
             PutResult::Added { dropped } | PutResult::Replaced { dropped } => {
                 Ok(Some((changed, dropped)))
             }
@@ -211,10 +212,11 @@ impl Characters {
         self.director.look_for_newcomers(&world.name).await;
 
         let world = self.worlds.get(&world.name).unwrap_or(world);
-        let joined = world
+        let character = world
             .character(&stored.slug)
-            .filter(|joined| joined.card_version >= stored.card_version);
-        let character = joined.cloned().unwrap_or_else(|| Arc::new(stored));
+            .filter(|joined| joined.card_version >= stored.card_version)
+            .cloned()
+            .unwrap_or_else(|| Arc::new(stored));
         if character.picture {
             // The next list needs it. If this fails, that list's request makes it.
             self.thumbnail(&world, &character).await.ok();
