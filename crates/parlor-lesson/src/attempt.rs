@@ -20,9 +20,9 @@ const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// The directory that holds all of this user's attempts.
 pub(super) fn home(settings: &Settings) -> anyhow::Result<PathBuf> {
-    let of_current =
-        std::env::var_os(VARIABLE).and_then(|folder| Some(Path::new(&folder).parent()?.to_owned()));
-    let home = of_current.unwrap_or_else(|| settings.data_dir.join("lessons"));
+    let home = std::env::var_os(VARIABLE)
+        .and_then(|folder| Some(Path::new(&folder).parent()?.to_owned()))
+        .unwrap_or_else(|| settings.data_dir.join("lessons"));
     Ok(std::path::absolute(home)?)
 }
 
@@ -86,11 +86,18 @@ impl LessonAttempt {
 
     /// All attempts that have not been cleaned up, oldest first.
     pub(super) fn all(home: &Path) -> Vec<Self> {
-        let folders = fs::read_dir(home).into_iter().flatten().flatten();
-        let mut all: Vec<_> = folders.filter_map(|entry| Self::at(entry.path())).collect();
+        let mut all: Vec<_> = fs::read_dir(home)
+            .into_iter()
+            .flatten()
+            .flatten()
+            .filter_map(|entry| Self::at(entry.path()))
+            .collect();
         all.sort_by_cached_key(|attempt| {
-            let record = attempt.own("record.json").metadata();
-            record.and_then(|file| file.modified()).ok()
+            attempt
+                .own("record.json")
+                .metadata()
+                .and_then(|file| file.modified())
+                .ok()
         });
         all
     }
@@ -134,9 +141,10 @@ impl LessonAttempt {
         // Somebody else may have closed it.
         let _ = fs::remove_file(self.own("open"));
         let began = Instant::now();
-        let attendance = File::open(self.own("attendance"));
-        let is_attended = || matches!(&attendance, Ok(file) if file.try_lock().is_err());
-        while is_attended() && began.elapsed() < END_WITHIN {
+        let Ok(attendance) = File::open(self.own("attendance")) else {
+            return;
+        };
+        while attendance.try_lock().is_err() && began.elapsed() < END_WITHIN {
             tokio::time::sleep(POLL_INTERVAL).await;
         }
     }
@@ -161,13 +169,16 @@ impl LessonAttempt {
             fs::rename(&progress.0, &past.0)?;
         }
 
-        let cleared = self.record.servers.clear(&self.folder).await;
-        cleared.with_context(|| {
-            format!(
-                "lesson {} is not cleaned up yet; later: parlor lesson end",
-                lesson.number
-            )
-        })?;
+        self.record
+            .servers
+            .clear(&self.folder)
+            .await
+            .with_context(|| {
+                format!(
+                    "lesson {} is not cleaned up yet; later: parlor lesson end",
+                    lesson.number
+                )
+            })?;
 
         match fs::remove_dir_all(&self.folder) {
             Err(error) if error.kind() != std::io::ErrorKind::NotFound => Err(error.into()),

@@ -53,8 +53,11 @@ pub(super) async fn look_for_goals(attempt: &LessonAttempt, url: &str) -> Option
 }
 
 async fn fetch(url: String) -> reqwest::Result<String> {
-    let client = reqwest::Client::builder().timeout(ANSWER_WITHIN).no_proxy();
-    let client = client.tls_certs_only([]).build()?;
+    let client = reqwest::Client::builder()
+        .timeout(ANSWER_WITHIN)
+        .no_proxy()
+        .tls_certs_only([])
+        .build()?;
     client.get(url).send().await?.text().await
 }
 
@@ -63,8 +66,10 @@ pub(super) async fn run(command: &[OsString]) -> anyhow::Result<ExitStatus> {
     let (program, args) = command.split_first().context("name a program")?;
     let lifecycle = Lifecycle::new()?;
     attend(None);
-    let child = tokio::process::Command::new(program).args(args).spawn();
-    let mut child = child.with_context(|| format!("{} can't be started", program.display()))?;
+    let mut child = tokio::process::Command::new(program)
+        .args(args)
+        .spawn()
+        .with_context(|| format!("{} can't be started", program.display()))?;
     tokio::select! {
         ended = child.wait() => Ok(ExitStatus::success_if(ended?.success())),
         () = lifecycle.until_stopped() => child.kill().await.map(|()| ExitStatus::Success).map_err(Into::into),

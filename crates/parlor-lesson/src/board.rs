@@ -62,11 +62,10 @@ pub(super) async fn serve(
     kafka: Option<String>,
 ) -> anyhow::Result<()> {
     let settings = &config.settings;
-    let of_kind = |url: &String, scheme| url.starts_with(scheme).then(|| url.clone());
     let servers = ClassServers {
-        rabbitmq: of_kind(&settings.bus, "amqp"),
-        kafka: kafka.or_else(|| of_kind(&settings.bus, "kafka")),
-        postgres: of_kind(&settings.store, "postgres"),
+        rabbitmq: url_with_scheme(&settings.bus, "amqp"),
+        kafka: kafka.or_else(|| url_with_scheme(&settings.bus, "kafka")),
+        postgres: url_with_scheme(&settings.store, "postgres"),
     };
 
     private::create_dir(home)?;
@@ -113,6 +112,10 @@ pub(super) async fn serve(
     lifecycle.ended().map(drop)
 }
 
+fn url_with_scheme(url: &str, scheme: &str) -> Option<String> {
+    url.starts_with(scheme).then(|| url.to_owned())
+}
+
 /// Reads the saved class, or starts a new one with a random code.
 fn load_or_create(file: &Path) -> ClassRoll {
     let saved = std::fs::read(file)
@@ -138,8 +141,10 @@ async fn receive(
     let mut roll = board.roll.lock();
     let is_full =
         roll.students.len() >= STUDENTS_MAX && !roll.students.contains_key(&report.student);
-    let is_unknown = |at: LessonStanding| course::numbered(at.lesson).is_none();
-    if is_full || report.at.is_some_and(is_unknown) {
+    let names_unknown_lesson = report
+        .at
+        .is_some_and(|at| course::numbered(at.lesson).is_none());
+    if is_full || names_unknown_lesson {
         return Err(StatusCode::UNPROCESSABLE_ENTITY);
     }
 

@@ -34,8 +34,10 @@ pub(super) fn list(home: &Path) -> anyhow::Result<()> {
 
 /// The progress of an open attempt, or else of the latest finished one.
 fn progress_of(attempt: Option<&LessonAttempt>, home: &Path, lesson: &Lesson) -> LessonProgress {
-    let past = || LessonProgress::past(home, lesson);
-    attempt.map_or_else(past, LessonAttempt::progress)
+    attempt.map_or_else(
+        || LessonProgress::past(home, lesson),
+        LessonAttempt::progress,
+    )
 }
 
 /// The attempt that this shell is in, or else the latest one that is open.
@@ -109,10 +111,9 @@ fn print_goals(lesson: &Lesson, progress: &LessonProgress, is_open: bool) -> any
 /// Prints the reply to an answer. Returns true if the answer is right.
 fn judge(lesson: &Lesson, progress: &LessonProgress, letter: &str) -> anyhow::Result<bool> {
     let letter = letter.trim_end_matches(')');
-    let is_it = |(known, _): &(char, _)| letter.eq_ignore_ascii_case(&known.to_string());
     let (_, answer) = ('a'..)
         .zip(&lesson.answers)
-        .find(is_it)
+        .find(|(known, _)| letter.eq_ignore_ascii_case(&known.to_string()))
         .context("answer with a, b or c")?;
     if answer.right {
         progress.understand()?;

@@ -101,8 +101,7 @@ pub(super) async fn join(home: &Path, address: &str, name: &str) -> anyhow::Resu
         servers: ClassServers::default(),
     };
 
-    let joined = class.send(None).await;
-    class.servers = joined.with_context(|| {
+    class.servers = class.send(None).await.with_context(|| {
         format!("no class answers at {address}: copy the whole address from the teacher's board")
     })?;
 

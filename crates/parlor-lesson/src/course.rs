@@ -127,8 +127,10 @@ pub(super) fn file(name: &str) -> &'static str {
     if let Some((_, text)) = EXTRA_FILES.iter().find(|(known, _)| *known == name) {
         return text;
     }
-    let file = TEACHING.get_file(name);
-    file.and_then(|file| file.contents_utf8()).unwrap_or("")
+    TEACHING
+        .get_file(name)
+        .and_then(|file| file.contents_utf8())
+        .unwrap_or("")
 }
 
 #[cfg(test)]

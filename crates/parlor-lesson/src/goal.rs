@@ -23,19 +23,22 @@ impl Goal {
         let Some((first, others)) = self.find.split_first() else {
             return true;
         };
-        let mut ends = seen.match_indices(first.as_str()).filter_map(|(at, _)| {
-            let mut rest = &seen[at + first.len()..];
-            for text in others {
-                rest = rest.split_once(text.as_str())?.1;
-            }
-            Some(rest)
-        });
-        ends.any(|rest| self.is_within_bounds(rest))
+        seen.match_indices(first.as_str())
+            .filter_map(|(at, _)| {
+                let mut rest = &seen[at + first.len()..];
+                for text in others {
+                    rest = rest.split_once(text.as_str())?.1;
+                }
+                Some(rest)
+            })
+            .any(|rest| self.is_within_bounds(rest))
     }
 
     fn is_within_bounds(&self, rest: &str) -> bool {
-        let digits = rest.split(|c: char| !c.is_ascii_digit() && c != '.').next();
-        let number = digits.and_then(|digits| digits.parse::<f64>().ok());
+        let number = rest
+            .split(|c: char| !c.is_ascii_digit() && c != '.')
+            .next()
+            .and_then(|digits| digits.parse::<f64>().ok());
         let Some(number) = number else {
             return self.at_least.is_none() && self.at_most.is_none();
         };

@@ -23,12 +23,15 @@ impl ReservedPorts {
     }
 
     fn reserve_from(first: u16) -> anyhow::Result<Self> {
-        let free = (first..PORTS.end).chain(PORTS).filter_map(|port| {
-            let mark = UdpSocket::bind((Ipv4Addr::LOCALHOST, port)).ok()?;
-            TcpListener::bind((Ipv4Addr::LOCALHOST, port)).ok()?;
-            Some((port, mark))
-        });
-        let (numbers, marks): (Vec<_>, Vec<_>) = free.take(3).unzip();
+        let (numbers, marks): (Vec<_>, Vec<_>) = (first..PORTS.end)
+            .chain(PORTS)
+            .filter_map(|port| {
+                let mark = UdpSocket::bind((Ipv4Addr::LOCALHOST, port)).ok()?;
+                TcpListener::bind((Ipv4Addr::LOCALHOST, port)).ok()?;
+                Some((port, mark))
+            })
+            .take(3)
+            .unzip();
         Ok(Self {
             numbers: numbers.try_into().ok().context("no port is free")?,
             _marks: marks,

@@ -34,33 +34,24 @@ pub(super) struct LessonServers {
 impl LessonServers {
     /// Chooses the servers: from the settings if they are of the right kind, else the class's, else this machine's.
     pub(super) fn choose(settings: &Settings, class: &ClassServers, lesson: &Lesson) -> Self {
-        let choose = |server: NeededServer| {
-            let (set, scheme, of_class, usual) = match server {
-                NeededServer::RabbitMq => (&settings.bus, "amqp", &class.rabbitmq, RABBITMQ),
-                NeededServer::Kafka => (&settings.bus, "kafka", &class.kafka, KAFKA),
-                NeededServer::Postgres => (&settings.store, "postgres", &class.postgres, POSTGRES),
-            };
-            let own = Some(set).filter(|url| url.starts_with(scheme));
-            let url = own.or(of_class.as_ref()).map_or(usual, String::as_str);
-            lesson.servers.contains(&server).then(|| url.to_owned())
-        };
-
         let partitions = format!("partitions={}", lesson.partitions.unwrap_or(1));
-        let kafka = choose(NeededServer::Kafka).map(|url| with_query(&url, &partitions));
+        let kafka = choose_url(NeededServer::Kafka, settings, class, lesson)
+            .map(|url| with_query(&url, &partitions));
         Self {
             name: format!("lesson{}_{:08x}", lesson.number, random_id().as_fields().0),
-            bus: choose(NeededServer::RabbitMq).or(kafka),
-            postgres: choose(NeededServer::Postgres),
+            bus: choose_url(NeededServer::RabbitMq, settings, class, lesson).or(kafka),
+            postgres: choose_url(NeededServer::Postgres, settings, class, lesson),
         }
     }
 
     /// The variables that point Parlor at these servers. Connections are limited: a class has many processes, and
     /// PostgreSQL allows few.
     pub(super) fn variables(&self) -> Vec<(&'static str, String)> {
-        let in_schema =
-            |url: &String| with_query(url, &format!("options[search_path]={}", self.name));
         let bus = self.bus.as_deref().unwrap_or("embedded");
-        let store = self.postgres.as_ref().map(in_schema);
+        let store = self
+            .postgres
+            .as_ref()
+            .map(|url| with_query(url, &format!("options[search_path]={}", self.name)));
         let mut variables = vec![
             ("PARLOR_BUS", bus.to_owned()),
             ("PARLOR_BUS_PREFIX", self.prefix()),
@@ -68,8 +59,9 @@ impl LessonServers {
             ("PARLOR_TUNING__STORE_CONNECTIONS", "2".to_owned()),
         ];
 
-        let kafka = bus.strip_prefix("kafka://");
-        let kafka = kafka.and_then(|rest| rest.split('?').next()?.rsplit('@').next());
+        let kafka = bus
+            .strip_prefix("kafka://")
+            .and_then(|rest| rest.split('?').next()?.rsplit('@').next());
         variables.extend(kafka.map(|hosts| ("kafka", hosts.to_owned())));
         variables
     }
@@ -83,20 +75,17 @@ impl LessonServers {
 
     /// Checks that the servers answer.
     pub(super) async fn reach(&self) -> anyhow::Result<()> {
-        let remedy = |url: &str, flag| {
-            format!(
-                "this lesson needs {}: start it, name another with {flag}, or join your class (parlor lesson join)",
-                redact(url)
-            )
-        };
         if let Some(url) = &self.bus {
-            let bus = resolve::waiting(WAIT, || connect_bus(url)).await;
-            bus.with_context(|| remedy(url, "--bus"))?.close().await;
+            resolve::waiting(WAIT, || connect_bus(url))
+                .await
+                .with_context(|| unreachable_message(url, "--bus"))?
+                .close()
+                .await;
         }
         if let Some(url) = &self.postgres {
             resolve::waiting(WAIT, || self.connect_store(url))
                 .await
-                .with_context(|| remedy(url, "--store"))?;
+                .with_context(|| unreachable_message(url, "--store"))?;
         }
         Ok(())
     }
@@ -104,10 +93,13 @@ impl LessonServers {
     /// Creates the attempt's schema.
     pub(super) async fn prepare(&self) -> anyhow::Result<()> {
         if let Some(url) = &self.postgres {
-            let made = self.connect_store(url).await?.reset_schema(true).await;
-            made.context(
-                "each attempt has a schema of its own: the user needs CREATE on the database",
-            )?;
+            self.connect_store(url)
+                .await?
+                .reset_schema(true)
+                .await
+                .context(
+                    "each attempt has a schema of its own: the user needs CREATE on the database",
+                )?;
         }
         Ok(())
     }
@@ -144,16 +136,43 @@ impl LessonServers {
     }
 }
 
+/// `None` if the lesson doesn't need this server.
+fn choose_url(
+    server: NeededServer,
+    settings: &Settings,
+    class: &ClassServers,
+    lesson: &Lesson,
+) -> Option<String> {
+    let (set, scheme, of_class, usual) = match server {
+        NeededServer::RabbitMq => (&settings.bus, "amqp", &class.rabbitmq, RABBITMQ),
+        NeededServer::Kafka => (&settings.bus, "kafka", &class.kafka, KAFKA),
+        NeededServer::Postgres => (&settings.store, "postgres", &class.postgres, POSTGRES),
+    };
+    let url = Some(set)
+        .filter(|url| url.starts_with(scheme))
+        .or(of_class.as_ref())
+        .map_or(usual, String::as_str);
+    lesson.servers.contains(&server).then(|| url.to_owned())
+}
+
+fn unreachable_message(url: &str, flag: &str) -> String {
+    format!(
+        "this lesson needs {}: start it, name another with {flag}, or join your class (parlor lesson join)",
+        redact(url)
+    )
+}
+
 async fn connect_bus(url: &str) -> anyhow::Result<Arc<dyn Bus>> {
     resolve::broker(url, Arc::new(SystemClock)).await
 }
 
 fn worlds_in(folder: &Path) -> Vec<Arc<World>> {
-    let files = std::fs::read_dir(folder).into_iter().flatten().flatten();
-    let files = files
+    std::fs::read_dir(folder)
+        .into_iter()
+        .flatten()
+        .flatten()
         .filter_map(|file| file.path().into_os_string().into_string().ok())
-        .filter(|path| path.ends_with(".toml"));
-    files
+        .filter(|path| path.ends_with(".toml"))
         .filter_map(|name| parlor_world_files::load(&name).ok())
         .collect()
 }

@@ -118,10 +118,10 @@ async fn run_shell(
     let mut ending = StopListener::new(&[StopRequest::HangUp, StopRequest::Terminate])?;
     let _ignored = StopListener::new(&[StopRequest::Interrupt])?;
 
-    let own = std::env::var("SHELL")
+    let program = std::env::var("SHELL")
         .ok()
-        .filter(|shell| shell.ends_with("/bash") || shell.ends_with("/zsh"));
-    let program = own.unwrap_or_else(|| "bash".to_owned());
+        .filter(|shell| shell.ends_with("/bash") || shell.ends_with("/zsh"))
+        .unwrap_or_else(|| "bash".to_owned());
     let mut shell = tokio::process::Command::new(&program);
     shell
         .arg("-i")
@@ -177,27 +177,27 @@ pub(super) async fn end(home: &Path) -> anyhow::Result<()> {
 }
 
 fn unowned(home: &Path) -> impl Iterator<Item = LessonAttempt> {
-    let all = LessonAttempt::all(home).into_iter();
-    all.filter(|attempt| !attempt.is_owned())
+    LessonAttempt::all(home)
+        .into_iter()
+        .filter(|attempt| !attempt.is_owned())
 }
 
 fn variables(
     attempt: &LessonAttempt,
     ports: &ReservedPorts,
 ) -> anyhow::Result<Vec<(&'static str, String)>> {
-    let text = |path: &Path| path.to_string_lossy().into_owned();
     let [port, spare, other] = ports.numbers;
     let programs = std::env::current_exe()?
         .parent()
-        .map(text)
+        .map(path_text)
         .unwrap_or_default();
     let path = std::env::var("PATH").unwrap_or_default();
     let came_from = std::env::current_dir().unwrap_or_default();
 
     let mut variables = attempt.record.servers.variables();
     variables.extend([
-        (attempt::VARIABLE, text(&attempt.folder)),
-        ("PARLOR_DATA_DIR", text(&attempt.own("data"))),
+        (attempt::VARIABLE, path_text(&attempt.folder)),
+        ("PARLOR_DATA_DIR", path_text(&attempt.own("data"))),
         ("PARLOR_LISTEN", format!("127.0.0.1:{port}")),
         ("PARLOR_CACHE", "memory".to_owned()),
         ("PARLOR_LLM", "none".to_owned()),
@@ -205,9 +205,13 @@ fn variables(
         ("server", format!("http://127.0.0.1:{port}")),
         ("spare_port", spare.to_string()),
         ("other_port", other.to_string()),
-        ("came_from", text(&came_from)),
+        ("came_from", path_text(&came_from)),
     ]);
     Ok(variables)
+}
+
+fn path_text(path: &Path) -> String {
+    path.to_string_lossy().into_owned()
 }
 
 /// The script that another shell sources to enter the lesson.
