@@ -45,7 +45,7 @@ pub(super) enum ServerUpdate {
 #[derive(Debug, Clone, Default)]
 pub(super) struct PaneView {
     pub(super) filter: String,
-    pub(super) sort: ColumnOrder,
+    pub(super) sort: Option<ColumnOrder>,
     /// The selected row's index, and its key.
     selected: usize,
     key: Option<String>,
@@ -121,9 +121,10 @@ impl Board {
     /// The index of the selected row. The selection follows its row when that moves.
     pub(super) fn selected(&self, rows: &[PaneRow]) -> usize {
         let view = self.view();
-        let key = view.key.as_ref();
-        let at = key.and_then(|key| rows.iter().position(|row| row.key == *key));
-        at.unwrap_or(view.selected.min(rows.len().saturating_sub(1)))
+        view.key
+            .as_ref()
+            .and_then(|key| rows.iter().position(|row| row.key == *key))
+            .unwrap_or(view.selected.min(rows.len().saturating_sub(1)))
     }
 
     /// Applies an update from the server.
@@ -252,8 +253,9 @@ impl Board {
             KeyCode::Char('/') => self.typing = true,
             KeyCode::Char('s') => self.sort_by_next(),
             KeyCode::Char('r') => {
-                let sort = &mut self.view_mut().sort;
-                *sort = sort.map(|(column, down)| (column, !down));
+                if let Some(sort) = &mut self.view_mut().sort {
+                    sort.is_descending = !sort.is_descending;
+                }
             }
             KeyCode::Char('w') => self.next_world(),
             KeyCode::Enter => self.open(),
@@ -308,19 +310,27 @@ impl Board {
     /// Sorts by the next column; after the last, returns to the server's order. Numbers sort descending first.
     fn sort_by_next(&mut self) {
         let columns = self.tab.columns().len();
-        let next = self.view().sort.map_or(0, |(column, _)| column + 1);
+        let next = self.view().sort.map_or(0, |sort| sort.column + 1);
         let Some(Ok(rows)) = self.tab.rows(self.shown()) else {
             return;
         };
-        let cell = rows.first().and_then(|row| row.cells.get(next));
-        let down = cell.is_some_and(|(cell, _)| cell.sorts_down());
-        self.view_mut().sort = (next < columns).then_some((next, down));
+        let is_descending = rows
+            .first()
+            .and_then(|row| row.cells.get(next))
+            .is_some_and(|(cell, _)| cell.sorts_down());
+        self.view_mut().sort = (next < columns).then_some(ColumnOrder {
+            column: next,
+            is_descending,
+        });
     }
 
     fn next_world(&mut self) {
         let figures = &self.latest.figures;
-        let at = figures.worlds.iter().position(|w| *w == figures.world.name);
-        let next = at.map_or(0, |at| (at + 1) % figures.worlds.len());
+        let next = figures
+            .worlds
+            .iter()
+            .position(|w| *w == figures.world.name)
+            .map_or(0, |at| (at + 1) % figures.worlds.len());
         self.world = figures.worlds.get(next).cloned();
         self.held = None;
         self.with = None;
@@ -338,12 +348,12 @@ impl Board {
                 let Some(Ok(list)) = &self.shown().figures.conversations else {
                     return;
                 };
-                let conversation = list
+                self.transcript = list
                     .items
                     .iter()
                     .find(|conversation| conversation.id == key)
-                    .cloned();
-                self.transcript = conversation.map(LiveTranscript::new);
+                    .cloned()
+                    .map(LiveTranscript::new);
             }
             Tab::People => {
                 self.with = Some(key);

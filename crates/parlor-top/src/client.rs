@@ -108,8 +108,11 @@ impl ApiClient {
 
     async fn figures(&self, board: &BoardQuery) -> RequestResult<WorldSnapshot> {
         let worlds: RowList<WorldRow> = self.ask("api/worlds", &[]).await?;
-        let names = worlds.items.iter();
-        let names = names.map(|world| world.name.clone()).collect();
+        let names = worlds
+            .items
+            .iter()
+            .map(|world| world.name.clone())
+            .collect();
         let mut worlds = worlds.items.into_iter();
         let world = match &board.world {
             Some(name) => worlds.find(|world| world.name == *name),
@@ -137,8 +140,10 @@ impl ApiClient {
         let of_world = [("world", world.name.as_str())];
         figures.stats = Some(self.ask("api/stats", &of_world).await?);
         // Inbox depths are recorded even while another pane is shown.
-        let inboxes = self.list("api/bus/inboxes", &of_world, rows_max(board, Tab::Inboxes));
-        figures.inboxes = answer(inboxes.await)?;
+        let inboxes = self
+            .list("api/bus/inboxes", &of_world, rows_max(board, Tab::Inboxes))
+            .await;
+        figures.inboxes = answer(inboxes)?;
         figures.conversations = answer(self.conversations(&world, board.with.as_deref()).await)?;
         figures.people = answer(self.people(&world, board, &figures).await)?;
         figures.world = world;
@@ -152,20 +157,17 @@ impl ApiClient {
         with: Option<&str>,
     ) -> RequestResult<PaneRows<ConversationRow>> {
         let path = format!("api/worlds/{}/conversations", world.name);
-        let query = |status| {
-            let mut query = vec![("status", status)];
-            query.extend(with.map(|name| ("participant", name)));
-            query
-        };
-        let mut conversations: PaneRows<ConversationRow> =
-            self.list(&path, &query("ACTIVE"), PAGE_SIZE).await?;
+        let mut conversations: PaneRows<ConversationRow> = self
+            .list(&path, &conversation_query("ACTIVE", with), PAGE_SIZE)
+            .await?;
         // A feed never ends, and is not a conversation between anyone.
         conversations
             .items
             .retain(|conversation| conversation.kind != "feed");
         conversations.count = conversations.items.len();
-        let over: PaneRows<ConversationRow> =
-            self.list(&path, &query("CLOSED"), CLOSED_MAX).await?;
+        let over: PaneRows<ConversationRow> = self
+            .list(&path, &conversation_query("CLOSED", with), CLOSED_MAX)
+            .await?;
         conversations.items.extend(over.items);
         Ok(conversations)
     }
@@ -203,8 +205,12 @@ impl ApiClient {
             let named: PaneRows<ResidentRow> =
                 self.list("api/directory", &query, PAGE_SIZE).await?;
             let known = bots.items.last().map(|bot| bot.name.clone());
-            let is_later = |bot: &ResidentRow| Some(&bot.name) > known.as_ref();
-            bots.items.extend(named.items.into_iter().filter(is_later));
+            bots.items.extend(
+                named
+                    .items
+                    .into_iter()
+                    .filter(|bot| Some(&bot.name) > known.as_ref()),
+            );
         }
         Ok(bots)
     }
@@ -317,8 +323,10 @@ impl ApiClient {
     }
 
     async fn get(&self, path: &str, query: &[(&str, &str)]) -> RequestResult<Response> {
-        let url = self.base.join(path);
-        let url = url.map_err(|error| RequestError::Refused(error.to_string()))?;
+        let url = self
+            .base
+            .join(path)
+            .map_err(|error| RequestError::Refused(error.to_string()))?;
         let request = self.client.get(url).query(query);
         let answer = request.send().await.map_err(away)?;
         if answer.status().is_success() {
@@ -327,14 +335,24 @@ impl ApiClient {
 
         let status = answer.status();
         let problem: serde_json::Value = answer.json().await.unwrap_or_default();
-        let detail = problem["detail"].as_str();
-        let why = detail.map_or_else(|| format!("the server says {status}"), str::to_owned);
+        let why = problem["detail"]
+            .as_str()
+            .map_or_else(|| format!("the server says {status}"), str::to_owned);
         Err(if status.is_server_error() {
             RequestError::Away(why)
         } else {
             RequestError::Refused(why)
         })
     }
+}
+
+fn conversation_query<'a>(
+    status: &'a str,
+    participant: Option<&'a str>,
+) -> Vec<(&'static str, &'a str)> {
+    let mut query = vec![("status", status)];
+    query.extend(participant.map(|name| ("participant", name)));
+    query
 }
 
 fn rows_max(board: &BoardQuery, pane: Tab) -> usize {
@@ -358,8 +376,10 @@ fn update_of(id: &str, event: &SseEvent) -> Option<ServerUpdate> {
 }
 
 async fn send(updates: &mpsc::Sender<ServerUpdate>, what: ServerUpdate) -> RequestResult<()> {
-    let gone = |_| RequestError::Away("nobody listens any more".to_owned());
-    updates.send(what).await.map_err(gone)
+    updates
+        .send(what)
+        .await
+        .map_err(|_| RequestError::Away("nobody listens any more".to_owned()))
 }
 
 /// Treats a refusal as an answer to show; only an unavailable server is an error.

@@ -181,20 +181,23 @@ pub(super) fn cast(
         }
     }
 
-    let person = |character: CharacterRow| {
-        let mut acting = roles.iter();
-        let role = acting.find(|role| role.acts_for(world, &character.slug));
-        ResidentRow {
-            since: role.map(|role| role.started_at),
-            last_seen: role.and_then(|role| role.last_seen),
-            inbox: owned.get(character.slug.as_str()).copied().cloned(),
-            busy: busy.get(character.name.as_str()).copied().unwrap_or(0),
-            dialect: Some(character.dialect),
-            name: character.name,
-            foreign: false,
-        }
-    };
-    characters.into_iter().map(person).collect()
+    characters
+        .into_iter()
+        .map(|character| {
+            let role = roles
+                .iter()
+                .find(|role| role.acts_for(world, &character.slug));
+            ResidentRow {
+                since: role.map(|role| role.started_at),
+                last_seen: role.and_then(|role| role.last_seen),
+                inbox: owned.get(character.slug.as_str()).copied().cloned(),
+                busy: busy.get(character.name.as_str()).copied().unwrap_or(0),
+                dialect: Some(character.dialect),
+                name: character.name,
+                foreign: false,
+            }
+        })
+        .collect()
 }
 
 /// The server's data on the screen, as opposed to the user's view state.

@@ -104,20 +104,31 @@ impl Tab {
         }
     }
 
-    /// The number of rows (for conversations, of active ones), and whether there are more than that.
-    pub(super) fn count(self, shown: &ScreenData) -> Option<(u64, bool)> {
-        fn of<T>(answer: &PaneResult<T>) -> Option<(u64, bool)> {
-            let list = answer.as_ref()?.as_ref().ok()?;
-            Some((list.count as u64, list.more))
-        }
+    /// The number of rows (for conversations, of active ones). `None` if they are not known.
+    pub(super) fn count(self, shown: &ScreenData) -> Option<PaneCount> {
         let figures = &shown.figures;
         match self {
-            Self::Inboxes => of(&figures.inboxes),
-            Self::People => of(&figures.people),
-            Self::Conversations => of(&figures.conversations),
-            Self::Roles => of(&figures.roles),
+            Self::Inboxes => count_rows(&figures.inboxes),
+            Self::People => count_rows(&figures.people),
+            Self::Conversations => count_rows(&figures.conversations),
+            Self::Roles => count_rows(&figures.roles),
         }
     }
+}
+
+/// The figure on a pane's tab.
+pub(super) struct PaneCount {
+    pub(super) rows: u64,
+    /// True if the server has more rows than were counted.
+    pub(super) has_more: bool,
+}
+
+fn count_rows<T>(answer: &PaneResult<T>) -> Option<PaneCount> {
+    let list = answer.as_ref()?.as_ref().ok()?;
+    Some(PaneCount {
+        rows: list.count as u64,
+        has_more: list.more,
+    })
 }
 
 fn rows<T>(
@@ -136,9 +147,16 @@ fn text(text: impl Into<String>) -> (PaneCell, Highlight) {
 }
 
 fn inbox(inbox: &InboxRow, shown: &ScreenData) -> PaneRow {
-    let mark = |wrong: bool, mark: Highlight| if wrong { mark } else { Highlight::Plain };
-    let waiting = mark(inbox.ready > 0, Highlight::Notable);
-    let unread = mark(inbox.consumers == 0, Highlight::Bad);
+    let waiting = if inbox.ready > 0 {
+        Highlight::Notable
+    } else {
+        Highlight::Plain
+    };
+    let unread = if inbox.consumers == 0 {
+        Highlight::Bad
+    } else {
+        Highlight::Plain
+    };
     let depths = shown.depths.get(&inbox.name);
     let history = depths.into_iter().flatten().copied().collect();
     PaneRow {

@@ -49,8 +49,12 @@ pub(super) struct PaneRow {
     pub(super) cells: Vec<(PaneCell, Highlight)>,
 }
 
-/// The column to sort by, and whether the order is descending. `None` keeps the server's order.
-pub(super) type ColumnOrder = Option<(usize, bool)>;
+/// How a pane's rows are sorted. Without one, they keep the server's order.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct ColumnOrder {
+    pub(super) column: usize,
+    pub(super) is_descending: bool,
+}
 
 impl PaneCell {
     /// Whether to sort descending first: the largest numbers are the interesting ones.
@@ -85,17 +89,26 @@ impl PaneCell {
 }
 
 /// Keeps the rows that contain every word of `filter`, and sorts them.
-pub(super) fn arrange(rows: &mut Vec<PaneRow>, filter: &str, sort: ColumnOrder) {
+pub(super) fn arrange(rows: &mut Vec<PaneRow>, filter: &str, sort: Option<ColumnOrder>) {
     let filter = filter.to_lowercase();
     let words: Vec<_> = filter.split_whitespace().collect();
     rows.retain(|row| words.iter().all(|word| has(row, word)));
-    if let Some((column, down)) = sort {
+
+    if let Some(ColumnOrder {
+        column,
+        is_descending,
+    }) = sort
+    {
         rows.sort_by(|a, b| {
             let order = match (a.cells.get(column), b.cells.get(column)) {
                 (Some((a, _)), Some((b, _))) => a.compare(b),
                 _ => Ordering::Equal,
             };
-            if down { order.reverse() } else { order }
+            if is_descending {
+                order.reverse()
+            } else {
+                order
+            }
         });
     }
 }
@@ -132,12 +145,14 @@ pub(super) fn ago(span: TimeDelta) -> String {
 pub(super) fn bars(values: &[u64], width: usize) -> String {
     let shown = &values[values.len().saturating_sub(width)..];
     let top = shown.iter().copied().max().unwrap_or(0).max(4);
-    let bar = |value: &u64| {
-        let level = value.saturating_mul(BARS.len() as u64).div_ceil(top);
-        let level = usize::try_from(level).unwrap_or(BARS.len()).min(BARS.len());
-        level.checked_sub(1).map_or(' ', |at| BARS[at])
-    };
-    let bars: String = shown.iter().map(bar).collect();
+    let bars: String = shown
+        .iter()
+        .map(|value| {
+            let level = value.saturating_mul(BARS.len() as u64).div_ceil(top);
+            let level = usize::try_from(level).unwrap_or(BARS.len()).min(BARS.len());
+            level.checked_sub(1).map_or(' ', |at| BARS[at])
+        })
+        .collect();
     format!("{bars:>width$}")
 }
 
@@ -163,9 +178,23 @@ mod tests {
     #[test]
     fn rows_are_found_by_all_words_and_sorted_by_value_not_by_text() {
         let mut rows = vec![row("q-Ross", 9), row("q-Rachel", 100), row("bots", 1)];
-        arrange(&mut rows, "Q- r", Some((1, true)));
+        arrange(
+            &mut rows,
+            "Q- r",
+            Some(ColumnOrder {
+                column: 1,
+                is_descending: true,
+            }),
+        );
         assert_eq!(keys(&rows), ["q-Rachel", "q-Ross"]);
-        arrange(&mut rows, "", Some((0, false)));
+        arrange(
+            &mut rows,
+            "",
+            Some(ColumnOrder {
+                column: 0,
+                is_descending: false,
+            }),
+        );
         assert_eq!(keys(&rows), ["q-Rachel", "q-Ross"]);
         arrange(&mut rows, "nobody", None);
         assert!(rows.is_empty());

@@ -137,13 +137,15 @@ fn summary(shown: &ScreenData) -> Line<'static> {
         bars(&rates, RATE_WIDTH).cyan(),
     ];
 
-    let mut figure = |value: u64, what: &'static str| {
+    let figures = [
+        (stats.conversations_closed, " talks over"),
+        (stats.outbox_depth, " to be sent"),
+        (stats.live_viewers, " watch"),
+    ];
+    for (value, label) in figures {
         parts.push(format!("  {}", short(value)).bold());
-        parts.push(what.dim());
-    };
-    figure(stats.conversations_closed, " talks over");
-    figure(stats.outbox_depth, " to be sent");
-    figure(stats.live_viewers, " watch");
+        parts.push(label.dim());
+    }
     if stats.messages_lost > 0 {
         let lost = format!("  {} lost", short(stats.messages_lost));
         parts.push(lost.red().bold());
@@ -153,10 +155,16 @@ fn summary(shown: &ScreenData) -> Line<'static> {
 
 fn tab_line(board: &Board, counts: bool) -> Line<'static> {
     let tabs = Tab::ALL.into_iter().enumerate().flat_map(|(at, tab)| {
-        let count = tab.count(board.shown()).filter(|_| counts);
-        let count = count.map_or_else(String::new, |(n, more)| {
-            format!(" {}{}", short(n), if more { "+" } else { "" })
-        });
+        let count = tab
+            .count(board.shown())
+            .filter(|_| counts)
+            .map_or_else(String::new, |count| {
+                format!(
+                    " {}{}",
+                    short(count.rows),
+                    if count.has_more { "+" } else { "" }
+                )
+            });
         let text = format!(" {} {}{count} ", at + 1, tab.title());
         let title = if tab == board.tab {
             text.reversed()
@@ -172,8 +180,8 @@ fn draw_pane(frame: &mut Frame<'_>, board: &Board, now: DateTime<Utc>, area: Rec
     let rows = match board.rows() {
         None => return frame.render_widget("Asking ..".dim(), area),
         Some(Err(why)) => {
-            let why = Paragraph::new(format!("Not available: {}", plain(why)));
-            let why = why.wrap(Wrap::default());
+            let why =
+                Paragraph::new(format!("Not available: {}", plain(why))).wrap(Wrap::default());
             return frame.render_widget(why, area);
         }
         Some(Ok(rows)) => rows,
@@ -187,8 +195,11 @@ fn draw_pane(frame: &mut Frame<'_>, board: &Board, now: DateTime<Utc>, area: Rec
         return frame.render_widget(text.dim(), area);
     }
 
-    let columns = board.tab.columns().iter().enumerate();
-    let columns: Vec<_> = columns
+    let columns: Vec<_> = board
+        .tab
+        .columns()
+        .iter()
+        .enumerate()
         .filter(|(_, column)| column.from_width <= area.width)
         .collect();
     let selected = board.selected(&rows);
@@ -210,10 +221,10 @@ fn draw_pane(frame: &mut Frame<'_>, board: &Board, now: DateTime<Utc>, area: Rec
 
 fn head(board: &Board, columns: &[(usize, &PaneColumn)], first: &PaneRow) -> widgets::Row<'static> {
     let cells = columns.iter().map(|(at, column)| {
-        let arrow = match board.view().sort {
-            Some((by, true)) if by == *at => "↓",
-            Some((by, false)) if by == *at => "↑",
-            _ => "",
+        let arrow = match board.view().sort.filter(|sort| sort.column == *at) {
+            Some(sort) if sort.is_descending => "↓",
+            Some(_) => "↑",
+            None => "",
         };
         let line = Line::from(format!("{}{arrow}", column.title));
         widgets::Cell::from(line.alignment(alignment(&first.cells[*at].0)))
@@ -278,14 +289,11 @@ fn draw_transcript(frame: &mut Frame<'_>, transcript: &LiveTranscript, area: Rec
 
     let (until, after) = lines.split_at(lines.len() - transcript.back());
     let width = usize::from(said.width);
-    let rows = |lines: &[&MessageRow]| -> Vec<_> {
-        lines.iter().flat_map(|line| wrapped(line, width)).collect()
-    };
-    let mut shown = rows(until);
+    let mut shown: Vec<_> = until.iter().flat_map(|line| wrapped(line, width)).collect();
     let height = usize::from(said.height);
     if shown.len() < height {
         // Fill the screen even when scrolled to the beginning.
-        shown.extend(rows(after));
+        shown.extend(after.iter().flat_map(|line| wrapped(line, width)));
         shown.truncate(height);
     }
     let shown = shown.split_off(shown.len().saturating_sub(height));
@@ -301,16 +309,18 @@ fn wrapped(said: &MessageRow, width: usize) -> Vec<Line<'static>> {
     let text = format!("{mark}{}", plain(&said.text));
     let rows = textwrap::wrap(&text, width.saturating_sub(indent.len()).max(10));
 
-    let row = |(at, row): (usize, std::borrow::Cow<'_, str>)| {
-        let words = Span::from(row.into_owned());
-        let words = if aside { words.dim() } else { words };
-        if at > 0 {
-            return Line::from(vec![indent.clone().into(), words]);
-        }
-        let name = from.clone().fg(colour(&said.from)).bold();
-        Line::from(vec![name, "  ".into(), words])
-    };
-    rows.into_iter().enumerate().map(row).collect()
+    rows.into_iter()
+        .enumerate()
+        .map(|(at, row)| {
+            let words = Span::from(row.into_owned());
+            let words = if aside { words.dim() } else { words };
+            if at > 0 {
+                return Line::from(vec![indent.clone().into(), words]);
+            }
+            let name = from.clone().fg(colour(&said.from)).bold();
+            Line::from(vec![name, "  ".into(), words])
+        })
+        .collect()
 }
 
 /// Right-aligns a name in this many terminal columns, truncating it if it is longer.
@@ -401,7 +411,6 @@ fn draw_help(frame: &mut Frame<'_>, area: Rect) {
 
     let width = text.width() + 4;
     let height = text.height() + 2;
-    let size = |length: usize| Constraint::Length(u16::try_from(length).unwrap_or(u16::MAX));
     let fits = usize::from(area.width) >= width && usize::from(area.height) >= height;
     let block = if fits {
         Block::bordered()
@@ -411,7 +420,11 @@ fn draw_help(frame: &mut Frame<'_>, area: Rect) {
         Block::new()
     };
 
-    let area = area.centered(size(width), size(height));
+    let area = area.centered(fixed_length(width), fixed_length(height));
     frame.render_widget(Clear, area);
     frame.render_widget(Paragraph::new(text).block(block), area);
+}
+
+fn fixed_length(length: usize) -> Constraint {
+    Constraint::Length(u16::try_from(length).unwrap_or(u16::MAX))
 }
