@@ -8,8 +8,12 @@ const NUMBERED_DEVICES: [&str; 2] = ["COM", "LPT"];
 /// True if Windows would refuse a file or directory of this name, or would open something else instead: a device, a
 /// stream inside another file (`a:b`), or the name without its final dot or space.
 pub fn is_forbidden_on_windows(name: &str) -> bool {
-    let stem = name.split('.').next().unwrap_or_default();
-    let stem = stem.trim_end_matches(' ').to_ascii_uppercase();
+    let stem = name
+        .split('.')
+        .next()
+        .unwrap_or_default()
+        .trim_end_matches(' ')
+        .to_ascii_uppercase();
     let without_digit = stem.strip_suffix(|c: char| c.is_ascii_digit() || "¹²³".contains(c));
 
     DEVICES.contains(&stem.as_str())

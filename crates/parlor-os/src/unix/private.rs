@@ -98,8 +98,9 @@ pub fn is_open_to_others(path: &Path, metadata: &Metadata) -> io::Result<bool> {
 fn wanted(path: &Path, metadata: &Metadata) -> io::Result<u32> {
     let parent = path
         .parent()
-        .filter(|parent| !parent.as_os_str().is_empty());
-    let parent = parent.unwrap_or(Path::new(".")).metadata()?;
+        .filter(|parent| !parent.as_os_str().is_empty())
+        .unwrap_or(Path::new("."))
+        .metadata()?;
     let owners = metadata.mode() & OWNER_READ_WRITE;
     let is_shared_with_group =
         parent.mode() & GROUP_DIRECTORY == GROUP_DIRECTORY && parent.uid() != metadata.uid();
@@ -129,10 +130,12 @@ pub fn open_directory(dir: &Path) -> io::Result<Option<OpenDirectory>> {
 /// Makes a directory private if an earlier version created it, and returns whether it did. The names of all files
 /// that those versions kept there begin with one of `own_prefixes`.
 pub fn restrict_old_directory(dir: &Path, own_prefixes: &[&str]) -> bool {
-    let is_open = |metadata: &Metadata| metadata.mode() & GROUP_AND_OTHER_BITS != 0;
-    let Some(metadata) = dir.metadata().ok().filter(is_open) else {
+    let Ok(metadata) = dir.metadata() else {
         return false;
     };
+    if metadata.mode() & GROUP_AND_OTHER_BITS == 0 {
+        return false;
+    }
     was_made_by_parlor(dir, &metadata, own_prefixes).unwrap_or_default()
         && fs::set_permissions(dir, Permissions::from_mode(DIRECTORY)).is_ok()
 }
@@ -149,8 +152,10 @@ fn was_made_by_parlor(dir: &Path, metadata: &Metadata, own_prefixes: &[&str]) ->
     for file in fs::read_dir(dir)? {
         let file = file?;
         let name = file.file_name();
-        let is_ours = |ours: &&str| name.as_encoded_bytes().starts_with(ours.as_bytes());
-        if !own_prefixes.iter().any(is_ours) {
+        let is_ours = own_prefixes
+            .iter()
+            .any(|prefix| name.as_encoded_bytes().starts_with(prefix.as_bytes()));
+        if !is_ours {
             return Ok(false);
         }
         let file = file.metadata()?;
@@ -162,9 +167,11 @@ fn was_made_by_parlor(dir: &Path, metadata: &Metadata, own_prefixes: &[&str]) ->
 /// The process's umask, read from `/proc` because the system call would change it for a moment.
 fn umask() -> u32 {
     let status = fs::read_to_string("/proc/self/status").unwrap_or_default();
-    let mask = status.lines().find_map(|line| line.strip_prefix("Umask:"));
-    let mask = mask.and_then(|mask| u32::from_str_radix(mask.trim(), 8).ok());
-    mask.unwrap_or(0o022)
+    status
+        .lines()
+        .find_map(|line| line.strip_prefix("Umask:"))
+        .and_then(|mask| u32::from_str_radix(mask.trim(), 8).ok())
+        .unwrap_or(0o022)
 }
 
 #[cfg(test)]

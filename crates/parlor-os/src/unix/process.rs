@@ -91,8 +91,8 @@ pub fn open_in_browser(url: &str) -> io::Result<()> {
     };
     let mut command = Command::new(opener);
     command.arg(url).stdin(Stdio::null()).stdout(Stdio::null());
-    let started = shield_from_ctrl_c(&mut command).spawn();
-    started
+    shield_from_ctrl_c(&mut command)
+        .spawn()
         .map(drop)
         .map_err(|error| io::Error::new(error.kind(), format!("{opener}: {error}")))
 }

@@ -14,14 +14,17 @@ impl StopListener {
     /// # Errors
     /// Fails if the handlers can't be installed.
     pub fn new(requests: &[StopRequest]) -> io::Result<Self> {
-        let signals = requests.iter().map(|request| {
-            signal(match request {
-                StopRequest::Interrupt => SignalKind::interrupt(),
-                StopRequest::Terminate => SignalKind::terminate(),
-                StopRequest::HangUp => SignalKind::hangup(),
+        requests
+            .iter()
+            .map(|request| {
+                signal(match request {
+                    StopRequest::Interrupt => SignalKind::interrupt(),
+                    StopRequest::Terminate => SignalKind::terminate(),
+                    StopRequest::HangUp => SignalKind::hangup(),
+                })
             })
-        });
-        signals.collect::<io::Result<_>>().map(Self)
+            .collect::<io::Result<_>>()
+            .map(Self)
     }
 
     /// Waits for the next request. None is lost if the future is dropped.
