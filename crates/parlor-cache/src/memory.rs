@@ -158,12 +158,18 @@ impl Cache for MemoryCache {
     async fn holders(&self, sessions: &[ConversationId]) -> PortResult<Vec<Vec<SessionHolder>>> {
         let now = Instant::now();
         let holders = self.holders.lock();
-        let of = |session: &ConversationId| {
-            let known = holders.get(session).into_iter().flatten();
-            let living = known.filter(|(_, until)| **until > now);
-            living.map(|(holder, _)| holder.clone()).collect()
-        };
-        Ok(sessions.iter().map(of).collect())
+        Ok(sessions
+            .iter()
+            .map(|session| {
+                holders
+                    .get(session)
+                    .into_iter()
+                    .flatten()
+                    .filter(|(_, until)| **until > now)
+                    .map(|(holder, _)| holder.clone())
+                    .collect()
+            })
+            .collect())
     }
 
     async fn count(&self, key: &str, by: u64, window: Duration) -> PortResult<CounterValue> {

@@ -141,8 +141,10 @@ impl Cache for RedisCache {
     ) -> PortResult<()> {
         let mut all = Vec::with_capacity(lines.len());
         for (session, lines) in lines {
-            let json = |line: &SessionLine| Ok((line.order, serde_json::to_vec(line)?));
-            let written: Result<Vec<_>, serde_json::Error> = lines.iter().map(json).collect();
+            let written: Result<Vec<_>, serde_json::Error> = lines
+                .iter()
+                .map(|line| Ok((line.order, serde_json::to_vec(line)?)))
+                .collect();
             let written =
                 written.map_err(|error| PortError::terminal("a line can't be written", error))?;
             all.push((self.key('l', session), written));
@@ -173,12 +175,11 @@ impl Cache for RedisCache {
     }
 
     async fn forget(&self, sessions: &[ConversationId]) -> PortResult<()> {
-        let keys = sessions
+        let keys: Vec<String> = sessions
             .iter()
-            .flat_map(|session| ['l', 'h'].map(|kind| self.key(kind, session)));
-        let keys: Vec<String> = keys.collect();
-        let del = |some: &[String]| Cmd::del(some);
-        self.ask::<_, _, ()>("forget sessions", &keys, del)
+            .flat_map(|session| ['l', 'h'].map(|kind| self.key(kind, session)))
+            .collect();
+        self.ask::<_, _, ()>("forget sessions", &keys, |some| Cmd::del(some))
             .await
             .map(drop)
     }
@@ -189,17 +190,16 @@ impl Cache for RedisCache {
         sessions: &[ConversationId],
         lease: Duration,
     ) -> PortResult<()> {
-        let hold = |some: &[ConversationId]| {
+        self.ask::<_, _, i64>("hold sessions", sessions, |some| {
             let mut call = HOLD.arg(name_of(holder));
             call.arg(millis(lease));
             for session in some {
                 call.key(self.key('h', session));
             }
             call
-        };
-        self.ask::<_, _, i64>("hold sessions", sessions, hold)
-            .await
-            .map(drop)
+        })
+        .await
+        .map(drop)
     }
 
     async fn release(&self, holder: &SessionHolder, session: ConversationId) -> PortResult<u32> {
@@ -209,21 +209,24 @@ impl Cache for RedisCache {
     }
 
     async fn holders(&self, sessions: &[ConversationId]) -> PortResult<Vec<Vec<SessionHolder>>> {
-        let ask = |some: &[ConversationId]| {
-            let mut call = HOLDERS.prepare_invoke();
-            for session in some {
-                call.key(self.key('h', session));
-            }
-            call
-        };
-        let found: Vec<Vec<Vec<String>>> =
-            self.ask("find who holds sessions", sessions, ask).await?;
-        let holders = |names: Vec<String>| {
-            let mut holders: Vec<_> = names.iter().filter_map(|name| holder_of(name)).collect();
-            holders.sort();
-            holders
-        };
-        Ok(found.into_iter().flatten().map(holders).collect())
+        let found: Vec<Vec<Vec<String>>> = self
+            .ask("find who holds sessions", sessions, |some| {
+                let mut call = HOLDERS.prepare_invoke();
+                for session in some {
+                    call.key(self.key('h', session));
+                }
+                call
+            })
+            .await?;
+        Ok(found
+            .into_iter()
+            .flatten()
+            .map(|names| {
+                let mut holders: Vec<_> = names.iter().filter_map(|name| holder_of(name)).collect();
+                holders.sort();
+                holders
+            })
+            .collect())
     }
 
     async fn count(&self, key: &str, by: u64, window: Duration) -> PortResult<CounterValue> {
@@ -243,12 +246,12 @@ impl Cache for RedisCache {
     async fn server_report(&self) -> PortResult<ServerReport> {
         let hello = server::hello();
         let reply: HashMap<String, Value> = self.link.call("report its version", &hello).await?;
-        let text = |name: &str| match reply.get(name) {
-            Some(Value::BulkString(text)) => String::from_utf8_lossy(text).into_owned(),
-            _ => String::new(),
-        };
         // Valkey reports itself as Redis 7 unless configured otherwise.
-        let mut report = ServerReport::of(&text("server"), &text("version"), OLDEST);
+        let mut report = ServerReport::of(
+            &reply_text(&reply, "server"),
+            &reply_text(&reply, "version"),
+            OLDEST,
+        );
 
         let mut info = redis::cmd("INFO");
         info.arg("memory");
@@ -285,13 +288,22 @@ fn holder_of(name: &str) -> Option<SessionHolder> {
 
 /// Whether the server has a memory limit and evicts nothing on reaching it.
 fn refuses_when_full(memory: &str) -> bool {
-    let value = |name: &str| {
-        memory
-            .lines()
-            .find_map(|line| line.strip_prefix(name)?.strip_prefix(':'))
-    };
-    value("maxmemory").is_some_and(|limit| limit != "0")
-        && value("maxmemory_policy") == Some("noeviction")
+    info_value(memory, "maxmemory").is_some_and(|limit| limit != "0")
+        && info_value(memory, "maxmemory_policy") == Some("noeviction")
+}
+
+/// The value of a `name:value` line in the reply to `INFO`.
+fn info_value<'a>(info: &'a str, name: &str) -> Option<&'a str> {
+    info.lines()
+        .find_map(|line| line.strip_prefix(name)?.strip_prefix(':'))
+}
+
+/// A member of the reply to `HELLO`. It is empty if that member is missing or is not a text.
+fn reply_text(reply: &HashMap<String, Value>, name: &str) -> String {
+    match reply.get(name) {
+        Some(Value::BulkString(text)) => String::from_utf8_lossy(text).into_owned(),
+        _ => String::new(),
+    }
 }
 
 /// A session's key, and its lines with their order.

@@ -63,13 +63,8 @@ impl RedisLink {
         what: &str,
         call: &impl RedisRequest,
     ) -> PortResult<T> {
-        let failed = |cause: &dyn std::fmt::Display| {
-            // Truncated, because a pipeline reports one error per command.
-            let cause: String = cause.to_string().chars().take(CAUSE_CHARS_MAX).collect();
-            PortError::retryable(&format!("the cache can't {what}"), cause)
-        };
         if self.is_failing_fast() {
-            return Err(failed(&"it was unavailable a moment ago"));
+            return Err(call_failed(what, "it was unavailable a moment ago"));
         }
 
         let mut used = None;
@@ -86,9 +81,9 @@ impl RedisLink {
                 return Ok(value);
             }
             // The server is up but refused: it is loading, full or read-only.
-            Ok(Err(error)) if is_an_answer(&error) => return Err(failed(&error)),
-            Ok(Err(error)) => failed(&error),
-            Err(_) => failed(&"it does not answer"),
+            Ok(Err(error)) if is_an_answer(&error) => return Err(call_failed(what, error)),
+            Ok(Err(error)) => call_failed(what, error),
+            Err(_) => call_failed(what, "it does not answer"),
         };
         self.note_failure(used, &error);
         Err(error)
@@ -109,8 +104,9 @@ impl RedisLink {
         // Spawned, so that connecting continues after the caller times out.
         let task = tokio::spawn(async move {
             let _guard = guard;
-            let connection = timeout(CONNECT_TIME_MAX, server.connect()).await;
-            let connection = connection.map_err(|_| failure("no connection in time"))??;
+            let connection = timeout(CONNECT_TIME_MAX, server.connect())
+                .await
+                .map_err(|_| failure("no connection in time"))??;
             let mut state = state.lock();
             state.epoch += 1;
             state.connection = Some(connection.clone());
@@ -149,6 +145,12 @@ impl RedisLink {
             tracing::info!("the cache is back");
         }
     }
+}
+
+fn call_failed(what: &str, cause: impl std::fmt::Display) -> PortError {
+    // Truncated, because a pipeline reports one error per command.
+    let cause: String = cause.to_string().chars().take(CAUSE_CHARS_MAX).collect();
+    PortError::retryable(&format!("the cache can't {what}"), cause)
 }
 
 fn failure(what: &'static str) -> RedisError {
