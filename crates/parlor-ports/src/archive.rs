@@ -72,8 +72,9 @@ pub struct NoMonth;
 impl FromStr for Month {
     type Err = NoMonth;
     fn from_str(text: &str) -> Result<Self, Self::Err> {
-        let day = NaiveDate::parse_from_str(&format!("{text}-01"), "%Y-%m-%d");
-        day.map(Self).map_err(|_| NoMonth)
+        NaiveDate::parse_from_str(&format!("{text}-01"), "%Y-%m-%d")
+            .map(Self)
+            .map_err(|_| NoMonth)
     }
 }
 

@@ -288,6 +288,10 @@ pub fn dead_letter_id(content: &Result<Arc<Envelope>, ForeignMessage>) -> EventI
 
 /// The inboxes of a topology, plus its dead-letter queue.
 pub fn queues_of(topology: &Topology) -> Vec<String> {
-    let inboxes = topology.inboxes.iter().map(|binding| binding.inbox.clone());
-    inboxes.chain([topology.dead_letters.clone()]).collect()
+    topology
+        .inboxes
+        .iter()
+        .map(|binding| binding.inbox.clone())
+        .chain([topology.dead_letters.clone()])
+        .collect()
 }

@@ -309,10 +309,10 @@ impl PutContext {
         quota: &dyn QuotaRule,
     ) -> PutResult {
         let before = self.before.as_ref();
-        let lower = |name: &str| name.to_lowercase();
         // A character can keep a name and address that others now have too, but cannot make them public.
         let kept = before.filter(|before| entry.is_apart || !before.is_apart);
-        let keeps_name = kept.is_some_and(|before| lower(&before.name) == lower(&entry.name));
+        let keeps_name =
+            kept.is_some_and(|before| before.name.to_lowercase() == entry.name.to_lowercase());
         let keeps_address = kept.is_some_and(|before| before.address == entry.address);
 
         match (over, before) {

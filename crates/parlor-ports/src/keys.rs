@@ -49,11 +49,13 @@ impl ApiKey {
 
     /// Parses a key; `None` if the text is malformed.
     pub fn parse(text: &str) -> Option<Self> {
-        let is_digit = |c: u8| c.is_ascii_digit() || (b'a'..=b'f').contains(&c);
         let (prefix, secret) = text.strip_prefix(KEY_SIGN)?.split_once('-')?;
         let fits = text.len() == KEY_CHARS
             && prefix.len() == 2 * PREFIX_BYTES
-            && prefix.bytes().chain(secret.bytes()).all(is_digit);
+            && prefix
+                .bytes()
+                .chain(secret.bytes())
+                .all(|c| c.is_ascii_digit() || (b'a'..=b'f').contains(&c));
         fits.then(|| Self(text.to_owned()))
     }
 
@@ -86,8 +88,11 @@ pub struct KeyDigest(pub [u8; 32]);
 impl KeyDigest {
     /// Compares two digests in constant time.
     pub fn matches(&self, other: &Self) -> bool {
-        let differing = self.0.iter().zip(other.0);
-        let differing = differing.fold(0, |sum, (a, b)| black_box(sum | (a ^ b)));
+        let differing = self
+            .0
+            .iter()
+            .zip(other.0)
+            .fold(0, |sum, (a, b)| black_box(sum | (a ^ b)));
         black_box(differing) == 0
     }
 }

@@ -88,8 +88,12 @@ impl AnswerRecall {
     }
 
     pub fn unpack(of: Acquaintance, keys: &[u8]) -> Self {
-        let keys = keys.as_chunks().0.iter();
-        let keys = keys.map(|key| LineKey(Uuid::from_bytes(*key))).collect();
+        let keys = keys
+            .as_chunks()
+            .0
+            .iter()
+            .map(|key| LineKey(Uuid::from_bytes(*key)))
+            .collect();
         Self { of, keys }
     }
 }

@@ -39,12 +39,20 @@ impl fmt::Display for Cursor {
 impl FromStr for Cursor {
     type Err = String;
     fn from_str(text: &str) -> Result<Self, Self::Err> {
-        let parse = |part: &str| i64::from_str_radix(part, 16).ok().filter(|n| *n >= 0);
-        match text.split_once('-').map(|(a, b)| (parse(a), parse(b))) {
+        let parts = text
+            .split_once('-')
+            .map(|(major, minor)| (parse_hex(major), parse_hex(minor)));
+        match parts {
             Some((Some(major), Some(minor))) => Ok(Self { major, minor }),
             _ => Err("not a cursor of this server: use a nextCursor or event id as given".into()),
         }
     }
+}
+
+fn parse_hex(text: &str) -> Option<i64> {
+    i64::from_str_radix(text, 16)
+        .ok()
+        .filter(|number| *number >= 0)
 }
 
 impl<T> Default for Page<T> {
@@ -94,8 +102,7 @@ impl<T> Page<T> {
         let more = items.len() > limit as usize;
         items.truncate(limit as usize);
 
-        let last = items.last().filter(|_| more).map(&key);
-        let next = last.map(|last| {
+        let next = items.last().filter(|_| more).map(&key).map(|last| {
             let same = items.iter().filter(|item| key(item) == last).count();
             let before = if last == from.major { from.minor } else { 0 };
             Cursor {

@@ -69,30 +69,29 @@ impl LineReplacement {
     /// have a line with its id and time, including this session.
     pub fn of_copies(&self, holders: &[(TalkLineage, SessionLine)]) -> Vec<Self> {
         let line = &self.line;
-        let edit = self.taken_back.as_ref();
-        let edit = edit.and_then(|text| LineEdit::for_copies(text, &line.text, &line.changes));
+        let edit = self
+            .taken_back
+            .as_ref()
+            .and_then(|text| LineEdit::for_copies(text, &line.text, &line.changes));
         let source = holders.iter().find(|(talk, _)| talk.id == self.session);
         let (Some(edit), Some((source, _))) = (edit, source) else {
             return Vec::new();
         };
 
-        let is_copy = |(talk, _): &&(TalkLineage, SessionLine)| source.is_source_of(talk, line.at);
-        let replacement = |(talk, copy): &(TalkLineage, SessionLine)| {
-            Some(Self {
-                session: talk.id,
-                line: SessionLine {
-                    care: LineCare::graver(copy.care.clone(), line.care.clone()),
-                    ..copy.edited(&edit)?
-                },
-                taken_back: Some(copy.text.clone()),
-                scope: self.scope,
-            })
-        };
-
         holders
             .iter()
-            .filter(is_copy)
-            .filter_map(replacement)
+            .filter(|(talk, _)| source.is_source_of(talk, line.at))
+            .filter_map(|(talk, copy)| {
+                Some(Self {
+                    session: talk.id,
+                    line: SessionLine {
+                        care: LineCare::graver(copy.care.clone(), line.care.clone()),
+                        ..copy.edited(&edit)?
+                    },
+                    taken_back: Some(copy.text.clone()),
+                    scope: self.scope,
+                })
+            })
             .collect()
     }
 }

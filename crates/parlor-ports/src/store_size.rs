@@ -39,8 +39,10 @@ pub struct StoreGrowth {
 impl StoreGrowth {
     /// `samples` are oldest first.
     pub fn of(mut size: StoreSize, samples: &[SizeSample], now: DateTime<Utc>) -> Self {
-        let capacity = samples.last().and_then(|latest| latest.capacity_bytes);
-        let left = capacity.map(|capacity| capacity.saturating_sub(size.bytes));
+        let left = samples
+            .last()
+            .and_then(|latest| latest.capacity_bytes)
+            .map(|capacity| capacity.saturating_sub(size.bytes));
         size.free_bytes = size.free_bytes.into_iter().chain(left).min();
 
         let span = samples
@@ -48,8 +50,10 @@ impl StoreGrowth {
             .map(|oldest| now - oldest.at)
             .unwrap_or_default();
         let days = span.as_seconds_f64() / TimeDelta::days(1).as_seconds_f64();
-        let oldest = samples.first().filter(|_| span >= GROWTH_SPAN_MIN);
-        let bytes_per_day = oldest.map(|oldest| (size.bytes as f64 - oldest.bytes as f64) / days);
+        let bytes_per_day = samples
+            .first()
+            .filter(|_| span >= GROWTH_SPAN_MIN)
+            .map(|oldest| (size.bytes as f64 - oldest.bytes as f64) / days);
 
         Self {
             size,

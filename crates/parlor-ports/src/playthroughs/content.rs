@@ -68,15 +68,20 @@ impl SaveContent {
     pub fn line_times(&self) -> impl Iterator<Item = DateTime<Utc>> {
         let in_chats = self.chats.iter().flat_map(|chat| &chat.lines);
         let in_rooms = self.rooms.iter().flat_map(|room| &room.lines);
-        let in_chats = in_chats.map(|line| line.at);
-        in_chats.chain(in_rooms.map(|line| line.at))
+        in_chats
+            .map(|line| line.at)
+            .chain(in_rooms.map(|line| line.at))
     }
 
     /// Gives the talks new ids that are derived from `seed`, and makes them belong to `owner`, who may have saved them
     /// as a guest. Returns the old ids, those of the chats first.
     pub fn renew_ids(&mut self, owner: Uuid, seed: Uuid) -> Vec<ConversationId> {
-        let chats = self.chats.iter().map(|chat| chat.id);
-        let old_ids: Vec<_> = chats.chain(self.rooms.iter().map(|room| room.id)).collect();
+        let old_ids: Vec<_> = self
+            .chats
+            .iter()
+            .map(|chat| chat.id)
+            .chain(self.rooms.iter().map(|room| room.id))
+            .collect();
         let new_ids: HashMap<_, _> = old_ids
             .iter()
             .map(|old| (*old, ConversationId::derive(seed, &old.to_string())))
@@ -87,8 +92,10 @@ impl SaveContent {
             renew(&mut chat.id);
             chat.branched_from.iter_mut().for_each(renew);
             for line in &mut chat.lines {
-                let actions = line.changes.plot.actions_mut();
-                actions.for_each(|action| renew(&mut action.talk));
+                line.changes
+                    .plot
+                    .actions_mut()
+                    .for_each(|action| renew(&mut action.talk));
             }
         }
 
@@ -100,13 +107,15 @@ impl SaveContent {
             }
             for line in &mut room.lines {
                 line.account = line.account.map(|_| owner);
-                let actions = line.changes.plot.actions_mut();
-                actions.for_each(|action| renew(&mut action.talk));
+                line.changes
+                    .plot
+                    .actions_mut()
+                    .for_each(|action| renew(&mut action.talk));
             }
         }
 
-        let marked = self.marks.iter_mut();
-        marked
+        self.marks
+            .iter_mut()
             .filter_map(|(_, mark)| mark.talk.as_mut())
             .for_each(renew);
         old_ids
