@@ -139,8 +139,8 @@ impl Terminal {
             }
             MessageKind::Scene => format!("{tag}   *  {text}{note}"),
             MessageKind::Line => {
-                let to: Vec<_> = message.to.iter().map(|name| self.name(name)).collect();
-                let to = to.join(", ");
+                let recipients: Vec<_> = message.to.iter().map(|name| self.name(name)).collect();
+                let to = recipients.join(", ");
                 let order = message.order;
                 let indent = if message.parent_id.is_some() {
                     "   ~ "

@@ -38,18 +38,19 @@ impl Followed {
     }
 
     fn is_due(&self) -> bool {
-        let has_ended = |thread: &HeldThread| {
-            thread
-                .happenings
-                .iter()
-                .any(|what| matches!(what, Happening::Closed(_)))
-        };
         let held: usize = self
             .threads
             .iter()
             .map(|thread| thread.happenings.len())
             .sum();
-        held > HELD_MAX || (self.is_closed && self.threads.iter().all(has_ended))
+        held > HELD_MAX
+            || (self.is_closed
+                && self.threads.iter().all(|thread| {
+                    thread
+                        .happenings
+                        .iter()
+                        .any(|what| matches!(what, Happening::Closed(_)))
+                }))
     }
 
     fn into_happenings(self) -> impl Iterator<Item = Happening> {
