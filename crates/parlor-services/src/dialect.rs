@@ -90,6 +90,7 @@ pub trait Dialect: Send + Sync {
         pieces: &mpsc::Sender<String>,
     ) -> PortResult<Utterance> {
         let said = self.speak(prompt).await?;
+        // The caller may have dropped the receiver, and still gets the whole line.
         let _ = pieces.send(said.text.clone()).await;
         Ok(said)
     }

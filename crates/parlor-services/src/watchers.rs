@@ -35,8 +35,7 @@ impl Watchers {
 
     /// True if the world should begin nothing by itself.
     pub fn is_resting(&self, world: &Slug) -> bool {
-        let is_over = |at: Instant| at.elapsed() > Self::WATCHED_FOR;
         let looked_at = self.0.read().get(world).copied();
-        looked_at.is_some_and(|at| at.is_none_or(is_over))
+        looked_at.is_some_and(|at| at.is_none_or(|at| at.elapsed() > Self::WATCHED_FOR))
     }
 }

@@ -58,9 +58,14 @@ impl Worlds {
     /// The open world or the placeholder with this name.
     pub fn get(&self, name: &Slug) -> Option<Arc<World>> {
         let open = self.list.borrow();
-        let is_meant = |world: &&Arc<World>| world.name == *name;
-        let found = open.iter().find(is_meant).cloned();
-        found.or_else(|| self.placeholders.read().iter().find(is_meant).cloned())
+        if let Some(world) = open.iter().find(|world| world.name == *name) {
+            return Some(world.clone());
+        }
+        let placeholders = self.placeholders.read();
+        placeholders
+            .iter()
+            .find(|world| world.name == *name)
+            .cloned()
     }
 
     pub fn open(&self, name: &Slug) -> Option<Arc<World>> {
@@ -107,10 +112,13 @@ impl Worlds {
     fn change(&self, name: &Slug, next: Option<Arc<World>>) {
         self.list.send_modify(|open| {
             let mut placeholders = self.placeholders.write();
-            let all = open.iter().chain(&*placeholders);
-            let others = all.filter(|known| known.name != *name).cloned();
-            let (hidden, shown): (Vec<_>, Vec<_>) =
-                others.chain(next).partition(|world| world.is_placeholder());
+            let (hidden, shown): (Vec<_>, Vec<_>) = open
+                .iter()
+                .chain(&*placeholders)
+                .filter(|known| known.name != *name)
+                .cloned()
+                .chain(next)
+                .partition(|world| world.is_placeholder());
             *placeholders = hidden;
             *open = shown.into();
         });
@@ -144,8 +152,11 @@ impl Worlds {
 
 /// Returns false if there is no world with this one's name.
 fn replace_in(worlds: &mut [Arc<World>], world: Arc<World>) -> bool {
-    let place = worlds.iter_mut().find(|known| known.name == world.name);
-    place.map(|place| *place = world).is_some()
+    worlds
+        .iter_mut()
+        .find(|known| known.name == world.name)
+        .map(|place| *place = world)
+        .is_some()
 }
 
 impl From<Vec<Arc<World>>> for Worlds {
