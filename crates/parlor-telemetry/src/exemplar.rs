@@ -18,8 +18,11 @@ thread_local! {
 /// Attributes the values that `measure` records to this trace, if there is one. With sampling, a dropped trace
 /// produces no exemplar, because it would lead nowhere.
 pub fn of<T>(trace: impl Into<Option<Uuid>>, measure: impl FnOnce() -> T) -> T {
-    let is_kept = |trace: &Uuid| trace::tracer().is_none_or(|tracer| tracer.wants(*trace));
-    let before = TRACE.replace(trace.into().filter(is_kept));
+    let before = TRACE.replace(
+        trace
+            .into()
+            .filter(|trace| trace::tracer().is_none_or(|tracer| tracer.wants(*trace))),
+    );
     let measured = measure();
     TRACE.set(before);
     measured

@@ -41,8 +41,8 @@ impl LogQuota {
     }
 
     fn take_at(&self, now: Instant) -> Permit {
-        let mut left = self.0.lock();
-        let left = left.get_or_insert(Left {
+        let mut state = self.0.lock();
+        let left = state.get_or_insert(Left {
             lines: BURST,
             at: now,
         });
