@@ -26,8 +26,10 @@ impl Cascade {
     /// parent.
     pub(super) fn add(&mut self, account: u32, from: u32, at_ms: u64) {
         let parent = self.indices.get(&from).copied().unwrap_or(0);
-        let above = self.sharers.get(parent as usize);
-        let depth = above.map_or(0, |above| above.depth + 1);
+        let depth = self
+            .sharers
+            .get(parent as usize)
+            .map_or(0, |above| above.depth + 1);
         self.indices.insert(account, self.scale());
         self.sharers.push(Sharer {
             account,

@@ -75,8 +75,9 @@ fn study(form: &mut LocatedFile<'_>, schema: &Value, files: &NamedFiles<'_>) -> 
         form.blame("/experiment/name", invalid.to_string(), help);
     });
 
-    let base = Builder::new(&file, files).experiment();
-    let base = base.map_err(|mistakes| mistakes.into_iter().for_each(|one| blame(form, one)));
+    let base = Builder::new(&file, files)
+        .experiment()
+        .map_err(|mistakes| mistakes.into_iter().for_each(|one| blame(form, one)));
     let axes = sweep::axes(form, schema, &json, &file)?;
     let experiment = base.ok()?;
 

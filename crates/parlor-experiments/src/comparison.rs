@@ -84,12 +84,6 @@ impl Comparison {
     }
 
     fn add_curves(&mut self, condition: usize, plan: &Experiment, outcome: &RunOutcome) {
-        let mut add = |about: &str, name: &str, points: &mut dyn Iterator<Item = (u64, f64)>| {
-            let curves = self.curves.entry(Measure::new(about, name)).or_default();
-            let curve = curves.entry(condition).or_default();
-            points.for_each(|(at_ms, value)| curve.entry(at_ms).or_default().add(value));
-        };
-
         for (index, post) in plan.posts.iter().enumerate() {
             if outcome.posts[index].author.is_none() {
                 continue;
@@ -100,17 +94,44 @@ impl Comparison {
             let before = (0..)
                 .map(|n| (n * plan.every_ms, 0.0))
                 .take_while(|(at_ms, _)| *at_ms < first_ms);
-            let reached = samples.clone().map(|one| (one.at_ms, one.reached.into()));
-            add(&post.name, "reached", &mut before.clone().chain(reached));
-            let scale = samples.map(|one| (one.at_ms, one.scale.into()));
-            add(&post.name, "scale", &mut before.chain(scale));
+            let reached = samples
+                .clone()
+                .map(|sample| (sample.at_ms, sample.reached.into()));
+            self.add_points(
+                condition,
+                Measure::new(&post.name, "reached"),
+                before.clone().chain(reached),
+            );
+            let scale = samples.map(|sample| (sample.at_ms, sample.scale.into()));
+            self.add_points(
+                condition,
+                Measure::new(&post.name, "scale"),
+                before.chain(scale),
+            );
         }
 
         if !outcome.climate.is_empty() {
-            let all = outcome.climate.iter().filter(|one| one.group.is_none());
-            let mut means = all.clone().map(|one| (one.at_ms, one.mean));
-            add(CROWD, "opinion", &mut means);
-            add(CROWD, "opinion_sd", &mut all.map(|one| (one.at_ms, one.sd)));
+            let samples = outcome
+                .climate
+                .iter()
+                .filter(|sample| sample.group.is_none());
+            let means = samples.clone().map(|sample| (sample.at_ms, sample.mean));
+            self.add_points(condition, Measure::new(CROWD, "opinion"), means);
+            let deviations = samples.map(|sample| (sample.at_ms, sample.sd));
+            self.add_points(condition, Measure::new(CROWD, "opinion_sd"), deviations);
+        }
+    }
+
+    fn add_points(
+        &mut self,
+        condition: usize,
+        measure: Measure,
+        points: impl Iterator<Item = (u64, f64)>,
+    ) {
+        let curves = self.curves.entry(measure).or_default();
+        let curve = curves.entry(condition).or_default();
+        for (at_ms, value) in points {
+            curve.entry(at_ms).or_default().add(value);
         }
     }
 
@@ -191,12 +212,15 @@ impl Comparison {
 fn baselines(study: &Study, condition: usize) -> BTreeSet<usize> {
     let first = &study.conditions[0].values;
     let own = &study.conditions[condition].values;
-    let others = (0..own.len()).filter_map(|setting| {
-        let mut values = own.clone();
-        values[setting] = first[setting].clone();
-        study.conditions.iter().position(|one| one.values == values)
-    });
-    others.chain([0]).filter(|one| *one != condition).collect()
+    (0..own.len())
+        .filter_map(|setting| {
+            let mut values = own.clone();
+            values[setting] = first[setting].clone();
+            study.conditions.iter().position(|one| one.values == values)
+        })
+        .chain([0])
+        .filter(|one| *one != condition)
+        .collect()
 }
 
 fn of_posts(plan: &Experiment, outcome: &RunOutcome) -> impl Iterator<Item = (Measure, f64)> {

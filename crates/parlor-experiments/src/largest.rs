@@ -1,7 +1,7 @@
 //! The largest questions that an experiment can ask, by which a file is checked before any model is called.
 
 use crate::crowd::INTERESTS_MAX;
-use crate::plan::{Experiment, InterventionAction, Pick, TrackedPost};
+use crate::plan::{Experiment, InterventionAction, Pick};
 use crate::questions::{
     AccountPortrait, CrowdQuestion, CrowdTask, OPINION_SCALE, ShownPost, timeline_posts_max,
 };
@@ -41,21 +41,31 @@ impl Experiment {
             for question in worst.readings(prompt_tokens_max) {
                 all.push(("a reading of the timeline".to_owned(), question));
             }
-            let mut add = |what: &str, task| {
-                all.push((what.to_owned(), worst.question(self.length_ms, task)));
-            };
-            add("writing a post", CrowdTask::Write(worst.topic.clone()));
+
+            let task = CrowdTask::Write(worst.topic.clone());
+            all.push((
+                "writing a post".to_owned(),
+                worst.question(self.length_ms, task),
+            ));
+
             if let Some(text) = &self.thinking.opinion_question {
                 let task = CrowdTask::Answer(text.clone(), OPINION_SCALE);
-                add("the opinion question", task);
+                all.push((
+                    "the opinion question".to_owned(),
+                    worst.question(self.length_ms, task),
+                ));
             }
         }
 
         for survey in &self.surveys {
             let last_ms = survey.at_ms.last().copied().unwrap_or(0);
-            for one in survey.questions.iter().filter(|one| one.state.is_none()) {
-                let task = CrowdTask::Answer(one.text.clone(), one.form.clone());
-                let what = format!("the question '{}' of '{}'", one.name, survey.name);
+            let for_model = survey
+                .questions
+                .iter()
+                .filter(|question| question.state.is_none());
+            for question in for_model {
+                let task = CrowdTask::Answer(question.text.clone(), question.form.clone());
+                let what = format!("the question '{}' of '{}'", question.name, survey.name);
                 all.push((what, worst.question(last_ms, task)));
             }
         }
@@ -71,8 +81,11 @@ impl<'a> WorstCase<'a> {
         let candidates = if has_names { 0..=last } else { last..=last };
         let names = candidates.map(|account| size(&plan.name_of(account)));
 
-        let personas = plan.profiles().iter().map(|own| &own.persona);
-        let personas = personas.chain(plan.groups.iter().map(|group| &group.persona));
+        let personas = plan
+            .profiles()
+            .iter()
+            .map(|own| &own.persona)
+            .chain(plan.groups.iter().map(|group| &group.persona));
         let groups = plan.groups.iter().map(|group| size(&group.name));
         let topic = filler(plan.topics.iter().map(|topic| size(topic)).max());
         let topics = plan.topics.iter().filter(|topic| !topic.is_empty());
@@ -117,19 +130,21 @@ impl<'a> WorstCase<'a> {
     }
 
     fn tracked_until(&self, at_ms: u64) -> impl Iterator<Item = ShownPost> {
-        let is_posted = move |post: &&TrackedPost| post.at_ms.is_some_and(|own| own <= at_ms);
-        let posted = self.plan.posts.iter().filter(is_posted);
-        posted.map(|post| ShownPost {
-            author: match post.who.pick {
-                Pick::Account(account) => self.plan.name_of(account),
-                _ => self.account.name.clone(),
-            },
-            topic: self.plan.topics[post.topic].clone(),
-            text: (!post.text.is_empty()).then(|| post.text.as_str().into()),
-            stance: self.stance(),
-            is_tracked: true,
-            ..ShownPost::default()
-        })
+        self.plan
+            .posts
+            .iter()
+            .filter(move |post| post.at_ms.is_some_and(|own| own <= at_ms))
+            .map(|post| ShownPost {
+                author: match post.who.pick {
+                    Pick::Account(account) => self.plan.name_of(account),
+                    _ => self.account.name.clone(),
+                },
+                topic: self.plan.topics[post.topic].clone(),
+                text: (!post.text.is_empty()).then(|| post.text.as_str().into()),
+                stance: self.stance(),
+                is_tracked: true,
+                ..ShownPost::default()
+            })
     }
 
     /// Full timelines with none, one, two and so on of the tracked posts, the longest first.
@@ -155,7 +170,8 @@ impl<'a> WorstCase<'a> {
             ..ShownPost::default()
         };
 
-        let reading = |in_timeline: usize| {
+        let mut readings = Vec::new();
+        for in_timeline in 0..=slots.min(tracked.len()) {
             let (earlier, longest) = tracked.split_at(tracked.len() - in_timeline);
             let reposted = longest.iter().map(|post| ShownPost {
                 via: via.clone(),
@@ -174,18 +190,20 @@ impl<'a> WorstCase<'a> {
             if plan.behaviour.exposures_max() <= 1 {
                 question.portrait.seen = earlier.iter().map(|post| (post.clone(), true)).collect();
             }
-            question
-        };
-        (0..=slots.min(tracked.len())).map(reading).collect()
+            readings.push(question);
+        }
+        readings
     }
 
     /// The highest value of a setting of the feed, at the start or after any intervention.
     fn feed_setting_max(&self, key: &str, at_start: f64) -> f64 {
-        let interventions = self.plan.interventions.iter();
-        let later = interventions.filter_map(|one| match &one.act {
-            InterventionAction::Feed(changes) => changes[key].as_f64(),
-            _ => None,
-        });
-        later.fold(at_start, f64::max)
+        self.plan
+            .interventions
+            .iter()
+            .filter_map(|one| match &one.act {
+                InterventionAction::Feed(changes) => changes[key].as_f64(),
+                _ => None,
+            })
+            .fold(at_start, f64::max)
     }
 }

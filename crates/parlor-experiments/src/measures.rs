@@ -111,9 +111,9 @@ pub(crate) fn titles(study: &Study) -> IndexMap<Measure, String> {
 
 /// The study's outcome with its title: the measure that the file names, or else the first.
 pub(crate) fn outcome(study: &Study) -> Option<(Measure, String)> {
-    let is_meant = |measure: &Measure| study.outcome.as_ref().is_none_or(|it| it == measure);
-    let mut all = titles(study).into_iter();
-    all.find(|(measure, _)| is_meant(measure))
+    titles(study)
+        .into_iter()
+        .find(|(measure, _)| study.outcome.as_ref().is_none_or(|named| named == measure))
 }
 
 fn of_question(plan: &Experiment, question: &SurveyQuestion) -> Vec<(String, String)> {
@@ -130,13 +130,15 @@ fn of_question(plan: &Experiment, question: &SurveyQuestion) -> Vec<(String, Str
             format!("Mean answer ({least} to {most}) to “{text}”")
         }
         (None, AnswerForm::Options(options)) => {
-            let share = |option: &String| {
-                (
-                    option_share(option),
-                    format!("Share who answered “{option}” to “{text}”"),
-                )
-            };
-            return options.iter().map(share).collect();
+            return options
+                .iter()
+                .map(|option| {
+                    (
+                        option_share(option),
+                        format!("Share who answered “{option}” to “{text}”"),
+                    )
+                })
+                .collect();
         }
         (None, AnswerForm::Free) => return Vec::new(),
     };

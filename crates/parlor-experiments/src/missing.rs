@@ -87,34 +87,43 @@ impl ConditionReplies {
         measure: &Measure,
         difference: Option<MeanEstimate>,
     ) -> Option<MissingReplies> {
-        let pair = |kind, tally: &dyn Fn(&Self) -> ReplyTally| MissingReplies {
-            kind,
-            own: tally(self),
-            baseline: tally(baseline),
+        let answers = MissingReplies {
+            kind: "answers",
+            own: self.answers_about(measure),
+            baseline: baseline.answers_about(measure),
         };
-        let differ = |it: &MissingReplies| it.own.differs_from(it.baseline);
-
-        let answers = pair("answers", &|one| {
-            let tally = one.by_question.get(&measure.about);
-            tally.copied().unwrap_or_default()
-        });
-        let are_answers_in_doubt = if difference.is_some_and(|it| it.excludes_zero()) {
+        let are_answers_in_doubt = if difference.is_some_and(|estimate| estimate.excludes_zero()) {
             answers.own.missing() + answers.baseline.missing() > 0
                 && self.could_equal(baseline, measure)
         } else {
-            differ(&answers)
+            answers.own.differs_from(answers.baseline)
         };
         if are_answers_in_doubt {
             return Some(answers);
         }
 
         let decisions = [
-            pair("decisions", &|one| one.decisions),
-            pair("decisions about tracked posts", &|one| {
-                one.decisions_on_tracked_posts
-            }),
+            MissingReplies {
+                kind: "decisions",
+                own: self.decisions,
+                baseline: baseline.decisions,
+            },
+            MissingReplies {
+                kind: "decisions about tracked posts",
+                own: self.decisions_on_tracked_posts,
+                baseline: baseline.decisions_on_tracked_posts,
+            },
         ];
-        decisions.into_iter().find(differ)
+        decisions
+            .into_iter()
+            .find(|replies| replies.own.differs_from(replies.baseline))
+    }
+
+    fn answers_about(&self, measure: &Measure) -> ReplyTally {
+        self.by_question
+            .get(&measure.about)
+            .copied()
+            .unwrap_or_default()
     }
 
     /// Whether some values of the missing answers would make the mean difference zero.
@@ -136,12 +145,14 @@ impl ConditionReplies {
 
 /// The bounds of each measure of a question in one run.
 fn bounds_of(form: &AnswerForm, answers: &[&SurveyAnswer]) -> Vec<(String, Bounds)> {
-    let values = answers.iter().filter_map(|one| one.value);
+    let values = answers.iter().filter_map(|answer| answer.value);
     let asked = answers.len() as f64;
     let missing = asked - values.clone().count() as f64;
     let bounds = |sum: f64, least: f64, most: f64| {
-        let mean_with = |end: f64| (sum + missing * end) / asked;
-        (mean_with(least), mean_with(most))
+        (
+            (sum + missing * least) / asked,
+            (sum + missing * most) / asked,
+        )
     };
 
     match form {
@@ -150,13 +161,13 @@ fn bounds_of(form: &AnswerForm, answers: &[&SurveyAnswer]) -> Vec<(String, Bound
             let bounds = bounds(values.sum(), (*least).into(), (*most).into());
             vec![("mean".to_owned(), bounds)]
         }
-        AnswerForm::Options(options) => {
-            let share = |(number, option): (u32, &String)| {
+        AnswerForm::Options(options) => (1..)
+            .zip(options)
+            .map(|(number, option): (u32, &String)| {
                 let chosen = values.clone().filter(|value| *value == f64::from(number));
                 let bounds = bounds(chosen.count() as f64, 0.0, 1.0);
                 (option_share(option), bounds)
-            };
-            (1..).zip(options).map(share).collect()
-        }
+            })
+            .collect(),
     }
 }

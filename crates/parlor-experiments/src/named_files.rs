@@ -153,12 +153,12 @@ impl<'a> NamedFiles<'a> {
         let mut problems = self.problems.into_inner();
         // Profile problems come first, because they cause unknown accounts in the network.
         let profiles = self.profiles.into_inner();
-        let is_of_profiles = |path: &str| {
-            profiles
+        problems.sort_by_cached_key(|problem| {
+            let is_in_profiles = profiles
                 .keys()
-                .any(|(file, _)| Path::new(path).ends_with(file))
-        };
-        problems.sort_by_cached_key(|one| (!is_of_profiles(&one.file), one.file.clone(), one.line));
+                .any(|(file, _)| Path::new(&problem.file).ends_with(file));
+            (!is_in_profiles, problem.file.clone(), problem.line)
+        });
         (problems, self.notes.into_inner())
     }
 }

@@ -8,8 +8,8 @@ use serde_json::{Value, json};
 pub(super) fn parse(mut json: Value) -> Result<ExperimentFile, Mistake> {
     let written = json["feed"].take();
     json["feed"] = overlay(feed_defaults(), &written);
-    let unreadable = |error| Mistake::without_help("", format!("can't be read: {error}"));
-    serde_json::from_value(json).map_err(unreadable)
+    serde_json::from_value(json)
+        .map_err(|error| Mistake::without_help("", format!("can't be read: {error}")))
 }
 
 /// Merges `changes` into `base`, recursing into tables.

@@ -52,9 +52,12 @@ impl Study {
 
     /// A label for a condition, like `feed.by = time, follows.degree = 4`; empty if nothing is swept.
     pub fn label_of(&self, condition: usize) -> String {
-        let settings = self.swept.iter().zip(&self.conditions[condition].values);
-        let settings = settings.map(|(path, value)| format!("{path} = {}", text_of(value)));
-        settings.collect::<Vec<_>>().join(", ")
+        self.swept
+            .iter()
+            .zip(&self.conditions[condition].values)
+            .map(|(path, value)| format!("{path} = {}", text_of(value)))
+            .collect::<Vec<_>>()
+            .join(", ")
     }
 }
 
@@ -259,9 +262,11 @@ impl Experiment {
         if let Some(profile) = self.profile(account) {
             return profile.name.clone();
         }
-        let named = self.follows.edges.as_ref();
-        let name = named.and_then(|edges| edges.names.get(account as usize));
-        name.cloned()
+        self.follows
+            .edges
+            .as_ref()
+            .and_then(|edges| edges.names.get(account as usize))
+            .cloned()
             .unwrap_or_else(|| format!("a{}", u64::from(account) + 1))
     }
 
@@ -285,8 +290,9 @@ impl Experiment {
 
     /// Empty unless a file provides profiles.
     pub(crate) fn profiles(&self) -> &[AccountProfile] {
-        let roster = self.roster.as_ref();
-        roster.map_or(&[], |roster| &roster.profiles.accounts)
+        self.roster
+            .as_ref()
+            .map_or(&[], |roster| &roster.profiles.accounts)
     }
 
     /// Whether a model or a person decides for some accounts.
@@ -296,18 +302,25 @@ impl Experiment {
 
     /// Whether the experiment needs a language model.
     pub fn asks_model(&self) -> bool {
-        let takes_part = |one: &u32| {
-            self.participants
-                .iter()
-                .any(|it| it.who.named.contains(one))
-        };
-        let asks_others = |survey: &Survey| {
-            let named = &survey.who.named;
-            let are_participants = !named.is_empty() && named.iter().all(takes_part);
-            !survey.only_thinking
-                && !are_participants
-                && survey.questions.iter().any(|one| one.state.is_none())
-        };
-        !self.thinking.who.is_nobody() || self.surveys.iter().any(asks_others)
+        !self.thinking.who.is_nobody()
+            || self.surveys.iter().any(|survey| {
+                let named = &survey.who.named;
+                let are_participants = !named.is_empty()
+                    && named
+                        .iter()
+                        .all(|account| self.is_named_participant(*account));
+                !survey.only_thinking
+                    && !are_participants
+                    && survey
+                        .questions
+                        .iter()
+                        .any(|question| question.state.is_none())
+            })
+    }
+
+    fn is_named_participant(&self, account: u32) -> bool {
+        self.participants
+            .iter()
+            .any(|reserved| reserved.who.named.contains(&account))
     }
 }

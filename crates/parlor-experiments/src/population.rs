@@ -35,8 +35,9 @@ impl Population {
         for account in 0..plan.accounts {
             let profile = plan.roster.as_ref().zip(plan.profile(account));
             let drawn = weighted(plan.groups.iter().map(|g| g.share), whole, &mut sorter);
-            let named = profile.and_then(|(roster, own)| Some(roster.groups[own.group?]));
-            let group = named.unwrap_or(drawn);
+            let group = profile
+                .and_then(|(roster, own)| Some(roster.groups[own.group?]))
+                .unwrap_or(drawn);
             members[group].push(account);
             groups.push(u16::try_from(group).unwrap_or(0));
 
@@ -76,12 +77,18 @@ impl Population {
 
     /// Draws the accounts that participants decide for, and then, from the rest, those that a model decides for.
     fn assign_kinds(&mut self, plan: &Experiment, dice: &Dice) {
-        let reserved = plan.participants.iter();
-        let reserved = reserved.map(|reserved| (&reserved.who, AccountKind::Person));
+        let reserved = plan
+            .participants
+            .iter()
+            .map(|reserved| (&reserved.who, AccountKind::Person));
         for (who, kind) in reserved.chain([(&plan.thinking.who, AccountKind::Model)]) {
             let mut roll = dice.roll(&format!("experiment.kind.{}", kind.name()));
-            let is_free = |account: u32| self.kinds[account as usize] == AccountKind::Rules;
-            for account in self.sample(who, is_free, &mut roll) {
+            let drawn = self.sample(
+                who,
+                |account| self.kinds[account as usize] == AccountKind::Rules,
+                &mut roll,
+            );
+            for account in drawn {
                 self.kinds[account as usize] = kind;
             }
         }
@@ -115,8 +122,11 @@ impl Population {
 
     /// The total activity, measured in accounts of ordinary activity.
     pub(super) fn active(&self) -> f64 {
-        let sum = self.active_each.last().or(self.active.last());
-        sum.copied().unwrap_or(0.0)
+        self.active_each
+            .last()
+            .or(self.active.last())
+            .copied()
+            .unwrap_or(0.0)
     }
 
     /// Draws the next account to act, weighted by activity.
@@ -160,9 +170,10 @@ impl Population {
             Pick::Account(account) => vec![account],
             _ => self.members_of(who.group),
         };
-        let followers = |one: &u32| graph.followers(*one).len();
-        among.retain(|one| {
-            !not.contains(one) && (who.pick != Pick::LeastFollowed || followers(one) > 0)
+        let follower_count = |account: &u32| graph.followers(*account).len();
+        among.retain(|account| {
+            !not.contains(account)
+                && (who.pick != Pick::LeastFollowed || follower_count(account) > 0)
         });
 
         let count = among.len().min(who.count as usize);
@@ -174,8 +185,10 @@ impl Population {
         draw_first(&mut among, drawn, roll);
 
         match who.pick {
-            Pick::MostFollowed => among.sort_by_cached_key(|one| std::cmp::Reverse(followers(one))),
-            Pick::LeastFollowed => among.sort_by_cached_key(followers),
+            Pick::MostFollowed => {
+                among.sort_by_cached_key(|account| std::cmp::Reverse(follower_count(account)))
+            }
+            Pick::LeastFollowed => among.sort_by_cached_key(follower_count),
             Pick::Random | Pick::Account(_) => {}
         }
         among.truncate(count);
@@ -190,12 +203,15 @@ fn active_each(plan: &Experiment, groups: &[u16]) -> Vec<f64> {
         return Vec::new();
     }
     let mut sum = 0.0;
-    let each = profiles.iter().zip(groups).map(|(own, group)| {
-        let group = &plan.groups[usize::from(*group)];
-        sum += own.activity.unwrap_or(group.activity);
-        sum
-    });
-    each.collect()
+    profiles
+        .iter()
+        .zip(groups)
+        .map(|(own, group)| {
+            let group = &plan.groups[usize::from(*group)];
+            sum += own.activity.unwrap_or(group.activity);
+            sum
+        })
+        .collect()
 }
 
 /// Draws an index with probability weight / `whole`.

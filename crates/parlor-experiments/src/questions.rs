@@ -54,9 +54,10 @@ impl AccountSample {
 
     /// How many to draw out of `among`. A positive share draws at least one.
     pub(crate) fn size(&self, among: usize) -> usize {
-        let part = (among as f64 * self.share).round() as usize;
-        let part = part.max(usize::from(self.share > 0.0));
-        self.count.map_or(part, |count| count as usize)
+        let by_share = (among as f64 * self.share).round() as usize;
+        let least = usize::from(self.share > 0.0);
+        self.count
+            .map_or(by_share.max(least), |count| count as usize)
     }
 }
 
@@ -133,10 +134,10 @@ impl AnswerForm {
     pub fn value_of(&self, answer: &str) -> Option<f64> {
         match self {
             Self::Free => None,
-            Self::Options(options) => {
-                let found = (1_u32..).zip(options).find(|(_, option)| *option == answer);
-                found.map(|(number, _)| number.into())
-            }
+            Self::Options(options) => (1_u32..)
+                .zip(options)
+                .find(|(_, option)| *option == answer)
+                .map(|(number, _)| number.into()),
             Self::Scale(..) => answer.parse().ok(),
         }
     }

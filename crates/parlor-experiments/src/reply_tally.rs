@@ -43,8 +43,11 @@ impl ReplyTally {
     }
 
     pub(crate) fn differs_from(self, other: Self) -> bool {
-        let share = |one: Self| one.missing() as f64 / one.asked as f64;
         self.asked.min(other.asked) > 0
-            && (share(self) - share(other)).abs() >= SHARE_GAP_MIN - f64::EPSILON
+            && (self.missing_share() - other.missing_share()).abs() >= SHARE_GAP_MIN - f64::EPSILON
+    }
+
+    fn missing_share(self) -> f64 {
+        self.missing() as f64 / self.asked as f64
     }
 }

@@ -75,8 +75,10 @@ pub(super) fn axes(
         });
     }
 
-    let counts = axes.iter().map(|axis| axis.values.len());
-    let count = counts.fold(1, usize::saturating_mul);
+    let count = axes
+        .iter()
+        .map(|axis| axis.values.len())
+        .fold(1, usize::saturating_mul);
     let repeats = file.experiment.repeats;
     if count > CONDITIONS_MAX || count.saturating_mul(repeats as usize) > RUNS_MAX {
         let message = format!("that makes {count} combinations, {repeats} times each");
@@ -97,8 +99,11 @@ pub(super) fn conditions(
     let mut combinations: Vec<Vec<Value>> = vec![Vec::new()];
     for axis in axes {
         for values in std::mem::take(&mut combinations) {
-            let longer = |value| [&values[..], std::slice::from_ref(value)].concat();
-            combinations.extend(axis.values.iter().map(longer));
+            combinations.extend(
+                axis.values
+                    .iter()
+                    .map(|value| [&values[..], std::slice::from_ref(value)].concat()),
+            );
         }
     }
 
@@ -108,13 +113,16 @@ pub(super) fn conditions(
         let tried = axes.clone().fold(json.clone(), |json, (axis, value)| {
             with(json, &axis.pointer, value)
         });
-        let built = parse(tried).map_err(|mistake| vec![mistake]);
-        let built = built.and_then(|file| Builder::new(&file, files).experiment());
+        let built = parse(tried)
+            .map_err(|mistake| vec![mistake])
+            .and_then(|file| Builder::new(&file, files).experiment());
         match built {
             Ok(experiment) => conditions.push(Condition { values, experiment }),
             Err(mistakes) => {
-                let settings = axes.map(|(axis, value)| format!("{} = {value}", axis.path));
-                let settings = settings.collect::<Vec<_>>().join(", ");
+                let settings = axes
+                    .map(|(axis, value)| format!("{} = {value}", axis.path))
+                    .collect::<Vec<_>>()
+                    .join(", ");
                 for mistake in mistakes {
                     let message = format!("with {settings}: {}", mistake.message);
                     form.blame("/sweep", message, mistake.help);

@@ -106,8 +106,10 @@ impl Timelines {
 
     /// Whether an account remembers having read a post.
     pub(super) fn has_read(&self, account: u32, post: u32) -> bool {
-        let read = self.read.of(account as usize).iter();
-        read.fold(false, |found, one| found | (*one == post))
+        self.read
+            .of(account as usize)
+            .iter()
+            .fold(false, |found, one| found | (*one == post))
     }
 
     pub(super) fn note_read(&mut self, account: u32, post: u32) {

@@ -89,14 +89,18 @@ impl CrowdWords {
 
 impl TopicTexts {
     fn near(&self, stance: f64) -> Option<&[(f64, Arc<str>)]> {
-        let below = |limit: f64| self.by_stance.partition_point(|(one, _)| *one < limit);
-        let neighbours = self.by_stance[below(stance).saturating_sub(1)..]
+        let neighbours = self.by_stance[self.count_below(stance).saturating_sub(1)..]
             .iter()
             .take(2);
         let reach = neighbours
-            .map(|(one, _)| (one - stance).abs())
+            .map(|(neighbour, _)| (neighbour - stance).abs())
             .reduce(f64::min)?
             + STANCE_SLACK;
-        Some(&self.by_stance[below(stance - reach)..below(stance + reach)])
+        Some(&self.by_stance[self.count_below(stance - reach)..self.count_below(stance + reach)])
+    }
+
+    fn count_below(&self, limit: f64) -> usize {
+        self.by_stance
+            .partition_point(|(stance, _)| *stance < limit)
     }
 }

@@ -3,7 +3,8 @@
 use super::Builder;
 use crate::file::{InterventionTable, What};
 use crate::plan::{
-    Correction, CrowdTrigger, Experiment, Intervention, InterventionAction, Pick, TrackedPost,
+    AccountSelection, Correction, CrowdTrigger, Experiment, Intervention, InterventionAction, Pick,
+    TrackedPost,
 };
 
 impl Builder<'_> {
@@ -85,11 +86,6 @@ impl Builder<'_> {
         table: &InterventionTable,
         at: &str,
     ) -> Option<InterventionAction> {
-        let who = |this: &mut Self| {
-            let who = table.who.as_deref();
-            let group = table.group.as_deref();
-            this.who(experiment, who, group, table.count, at)
-        };
         Some(match table.what {
             What::Hide => InterventionAction::Hide(self.tracked(table, at)?),
             What::Slow => {
@@ -102,14 +98,15 @@ impl Builder<'_> {
             }
             What::Mute => {
                 self.required(table.who.as_ref(), "who", "\"most-followed\"", at)?;
-                InterventionAction::Mute(who(self))
+                InterventionAction::Mute(self.affected_accounts(experiment, table, at))
             }
             What::Follow | What::Unfollow => {
                 self.required(table.who.as_ref(), "who", "\"most-followed\"", at)?;
                 let followers = self.required(table.followers, "followers", "100", at)?;
+                let who = self.affected_accounts(experiment, table, at);
                 match table.what {
-                    What::Follow => InterventionAction::Follow(who(self), followers),
-                    _ => InterventionAction::Unfollow(who(self), followers),
+                    What::Follow => InterventionAction::Follow(who, followers),
+                    _ => InterventionAction::Unfollow(who, followers),
                 }
             }
             What::Feed => {
@@ -119,6 +116,17 @@ impl Builder<'_> {
             }
             What::Correct => return None,
         })
+    }
+
+    fn affected_accounts(
+        &mut self,
+        experiment: &Experiment,
+        table: &InterventionTable,
+        at: &str,
+    ) -> AccountSelection {
+        let who = table.who.as_deref();
+        let group = table.group.as_deref();
+        self.who(experiment, who, group, table.count, at)
     }
 
     fn correction(
@@ -160,8 +168,11 @@ impl Builder<'_> {
 
     /// The post that an intervention is about.
     fn tracked(&mut self, table: &InterventionTable, at: &str) -> Option<usize> {
-        let sample = self.file.posts.first();
-        let sample = sample.map_or("\"..\"".to_owned(), |post| format!("\"{}\"", post.name));
+        let sample = self
+            .file
+            .posts
+            .first()
+            .map_or("\"..\"".to_owned(), |post| format!("\"{}\"", post.name));
         let name = self.required(table.post.as_ref(), "post", &sample, at)?;
         self.post_named(name, at)
     }

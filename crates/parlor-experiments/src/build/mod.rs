@@ -74,8 +74,11 @@ impl<'a> Builder<'a> {
 
         self.topics = self.topics();
         let follows = self.follows();
-        let named = follows.edges.as_ref().map(|edges| edges.names.len() as u32);
-        let accounts = named.unwrap_or(self.accounts());
+        let accounts = follows
+            .edges
+            .as_ref()
+            .map(|edges| edges.names.len() as u32)
+            .unwrap_or(self.accounts());
         let groups = self.groups();
 
         let mut experiment = Experiment {
@@ -154,10 +157,15 @@ impl<'a> Builder<'a> {
 
     fn posts(&mut self, experiment: &mut Experiment) {
         let file = self.file;
-        let corrections = file.interventions.iter();
-        let corrections = corrections.filter(|one| one.what == What::Correct);
-        let names = file.posts.iter().map(|post| post.name.as_str());
-        let names = names.chain(corrections.map(|one| one.name.as_str()));
+        let corrections = file
+            .interventions
+            .iter()
+            .filter(|one| one.what == What::Correct);
+        let names = file
+            .posts
+            .iter()
+            .map(|post| post.name.as_str())
+            .chain(corrections.map(|one| one.name.as_str()));
         self.check_unique("posts", names);
         for (index, table) in file.posts.iter().enumerate() {
             let post = self.post(experiment, table, &format!("/posts/{index}"));
@@ -261,8 +269,8 @@ impl<'a> Builder<'a> {
             "least-followed" => Pick::LeastFollowed,
             name => {
                 let rules = ["random", "most-followed", "least-followed"];
-                let account = self.account_named(experiment, format!("{at}/who"), name, &rules);
-                account.map_or(Pick::Random, Pick::Account)
+                self.account_named(experiment, format!("{at}/who"), name, &rules)
+                    .map_or(Pick::Random, Pick::Account)
             }
         };
 
@@ -281,24 +289,26 @@ impl<'a> Builder<'a> {
 
     /// Checks that the expected posts, reads and interests fit the limits.
     fn check_limits(&mut self, experiment: &Experiment) {
-        let whole: f64 = experiment.groups.iter().map(|group| group.share).sum();
-        let active = experiment.groups.iter().map(|g| g.share * g.activity);
-        let active = active.sum::<f64>() / whole.max(f64::MIN_POSITIVE);
-        let own = self.profiles.iter().flat_map(|profiles| &profiles.accounts);
-        let more: f64 = own.filter_map(|own| Some(own.activity? - active)).sum();
+        let total_share: f64 = experiment.groups.iter().map(|group| group.share).sum();
+        let total_activity: f64 = experiment
+            .groups
+            .iter()
+            .map(|group| group.share * group.activity)
+            .sum();
+        let mean_activity = total_activity / total_share.max(f64::MIN_POSITIVE);
+        let extra_activity: f64 = self
+            .profiles
+            .iter()
+            .flat_map(|profiles| &profiles.accounts)
+            .filter_map(|profile| Some(profile.activity? - mean_activity))
+            .sum();
         let hours = experiment.length_ms as f64 / 3_600_000.0;
-        let hours = hours * (f64::from(experiment.accounts) * active + more);
+        let active_hours =
+            hours * (f64::from(experiment.accounts) * mean_activity + extra_activity);
 
-        let most = |key: &str, first: f64| {
-            let interventions = experiment.interventions.iter();
-            let changes = interventions.filter_map(|one| match &one.act {
-                InterventionAction::Feed(changes) => changes[key].as_f64(),
-                _ => None,
-            });
-            changes.fold(first, f64::max) * hours
-        };
-        let posts = most("posts_per_hour", experiment.feed.posts_per_hour);
-        let reads = most("reads_per_hour", experiment.feed.reads_per_hour);
+        let feed = &experiment.feed;
+        let posts = highest_rate(experiment, "posts_per_hour", feed.posts_per_hour) * active_hours;
+        let reads = highest_rate(experiment, "reads_per_hour", feed.reads_per_hour) * active_hours;
         for (key, count, max) in [("posts", posts, POSTS_MAX), ("reads", reads, READS_MAX)] {
             if count > max {
                 let message = format!("these accounts would make {count:.0} {key} in this time");
@@ -387,4 +397,16 @@ impl<'a> Builder<'a> {
             }
         }
     }
+}
+
+/// The highest value that the feed's setting `key` has at the start or after any intervention.
+fn highest_rate(experiment: &Experiment, key: &str, initial: f64) -> f64 {
+    experiment
+        .interventions
+        .iter()
+        .filter_map(|intervention| match &intervention.act {
+            InterventionAction::Feed(changes) => changes[key].as_f64(),
+            _ => None,
+        })
+        .fold(initial, f64::max)
 }

@@ -15,8 +15,10 @@ pub(super) fn is_same_name(one: &str, other: &str) -> bool {
 
 /// The index of a name. An exact match takes priority.
 fn index_of<'n>(name: &str, mut names: impl Iterator<Item = &'n String> + Clone) -> Option<usize> {
-    let exact = names.clone().position(|one| one == name);
-    exact.or_else(|| names.position(|one| is_same_name(one, name)))
+    names
+        .clone()
+        .position(|one| one == name)
+        .or_else(|| names.position(|one| is_same_name(one, name)))
 }
 
 impl Builder<'_> {
@@ -59,12 +61,20 @@ impl Builder<'_> {
 
     /// Every topic that someone is interested in, plus the empty topic for posts that name none.
     pub(super) fn topics(&self) -> Vec<String> {
-        let groups = &self.file.groups;
-        let interests = groups.iter().flat_map(|group| group.interests.keys());
-        let mut topics: BTreeSet<String> = interests.cloned().collect();
-        let own = self.profiles.iter().flat_map(|profiles| &profiles.topics);
-        let is_new = |topic: &&String| index_of(topic, topics.iter()).is_none();
-        let new: Vec<_> = own.filter(is_new).cloned().collect();
+        let mut topics: BTreeSet<String> = self
+            .file
+            .groups
+            .iter()
+            .flat_map(|group| group.interests.keys())
+            .cloned()
+            .collect();
+        let new: Vec<_> = self
+            .profiles
+            .iter()
+            .flat_map(|profiles| &profiles.topics)
+            .filter(|topic| index_of(topic, topics.iter()).is_none())
+            .cloned()
+            .collect();
         topics.extend(new);
         if topics.is_empty() || self.file.posts.iter().any(|post| post.topic.is_empty()) {
             topics.insert(String::new());
@@ -110,18 +120,22 @@ impl Builder<'_> {
             self.report("/groups/0/share", message, "write a share above 0");
         }
 
-        let group = |group: GroupTable| PopulationGroup {
-            share: group.share,
-            activity: group.activity,
-            interests: (self.topics.iter())
-                .map(|topic| group.interests.get(topic).copied().unwrap_or(0.0))
-                .collect(),
-            opinion: group.opinion,
-            threshold: group.threshold.unwrap_or(self.file.behaviour.threshold),
-            name: group.name,
-            persona: group.persona,
-        };
-        tables.into_iter().map(group).collect()
+        tables
+            .into_iter()
+            .map(|group| PopulationGroup {
+                share: group.share,
+                activity: group.activity,
+                interests: self
+                    .topics
+                    .iter()
+                    .map(|topic| group.interests.get(topic).copied().unwrap_or(0.0))
+                    .collect(),
+                opinion: group.opinion,
+                threshold: group.threshold.unwrap_or(self.file.behaviour.threshold),
+                name: group.name,
+                persona: group.persona,
+            })
+            .collect()
     }
 
     /// The profiles with their groups and topics looked up.
@@ -129,8 +143,11 @@ impl Builder<'_> {
         let file = self.file.population.file.as_ref()?;
         let profiles = self.profiles.clone()?;
         let names = groups.iter().map(|group| &group.name);
-        let group = |name: &String| index_of(name, names.clone());
-        let indices: Vec<_> = profiles.groups.iter().map(group).collect();
+        let indices: Vec<_> = profiles
+            .groups
+            .iter()
+            .map(|name| index_of(name, names.clone()))
+            .collect();
         let unknown = profiles.accounts.iter().filter_map(|own| {
             let name = &profiles.groups[own.group.filter(|group| indices[*group].is_none())?];
             let like = suggest(name, "the groups", names.clone().map(String::as_str));
@@ -143,10 +160,13 @@ impl Builder<'_> {
         });
         self.files.blame(file, unknown.collect());
 
-        let topic = |name: &String| index_of(name, self.topics.iter()).unwrap_or(0);
         Some(Roster {
             groups: indices.iter().map(|index| index.unwrap_or(0)).collect(),
-            topics: profiles.topics.iter().map(topic).collect(),
+            topics: profiles
+                .topics
+                .iter()
+                .map(|name| index_of(name, self.topics.iter()).unwrap_or(0))
+                .collect(),
             profiles,
         })
     }

@@ -141,19 +141,29 @@ impl Builder<'_> {
             let help = "keep either 'accounts' or the keys that give a number or a group";
             self.report(format!("{at}/accounts"), message, help);
         }
-        let accounts = names.iter().enumerate().filter_map(|(index, name)| {
-            self.account_named(experiment, format!("{at}/accounts/{index}"), name, &[])
-        });
-        accounts.collect::<BTreeSet<_>>().into_iter().collect()
+        names
+            .iter()
+            .enumerate()
+            .filter_map(|(index, name)| {
+                self.account_named(experiment, format!("{at}/accounts/{index}"), name, &[])
+            })
+            .collect::<BTreeSet<_>>()
+            .into_iter()
+            .collect()
     }
 
     fn survey(&mut self, experiment: &Experiment, table: &SurveyTable, at: &str) -> Survey {
-        let times = table.at.iter().enumerate().filter_map(|(index, time)| {
-            // A survey may be the last thing that happens.
-            let end = millis(time).filter(|ms| *ms == experiment.length_ms);
-            end.or_else(|| self.moment(&format!("{at}/at/{index}"), time))
-        });
-        let at_ms: BTreeSet<u64> = times.collect();
+        let at_ms: BTreeSet<u64> = table
+            .at
+            .iter()
+            .enumerate()
+            .filter_map(|(index, time)| {
+                // A survey may be the last thing that happens.
+                millis(time)
+                    .filter(|ms| *ms == experiment.length_ms)
+                    .or_else(|| self.moment(&format!("{at}/at/{index}"), time))
+            })
+            .collect();
 
         let names = table
             .questions
@@ -222,8 +232,8 @@ impl Builder<'_> {
             );
         }
 
-        let form = AnswerForm::new(&table.options, &table.scale);
-        let form = form.map_err(|(message, help)| self.report(at, message, help));
+        let form = AnswerForm::new(&table.options, &table.scale)
+            .map_err(|(message, help)| self.report(at, message, help));
         SurveyQuestion {
             name: table.name.clone(),
             text: table.text.clone(),

@@ -303,10 +303,17 @@ impl<'a> Crowd<'a> {
                 && outcome.likes >= when.likes
                 && outcome.cascade.depth() >= when.depth
         });
-        let mean = || self.opinions.as_ref().map_or(0.0, Opinions::mean);
         has_spread
-            && when.opinion_above.is_none_or(|least| mean() > least)
-            && when.opinion_below.is_none_or(|most| mean() < most)
+            && when
+                .opinion_above
+                .is_none_or(|least| self.mean_opinion() > least)
+            && when
+                .opinion_below
+                .is_none_or(|most| self.mean_opinion() < most)
+    }
+
+    fn mean_opinion(&self) -> f64 {
+        self.opinions.as_ref().map_or(0.0, Opinions::mean)
     }
 
     /// Samples the opinions, and how far each tracked post has spread.

@@ -31,18 +31,22 @@ impl Opinions {
     pub(super) fn draw(plan: &Experiment, groups: &[u16], dice: &Dice) -> Option<Self> {
         let rules = plan.behaviour.opinion.clone()?;
         let mut roll = dice.roll("experiment.opinions");
-        let first = (0..).zip(groups).map(|(account, group)| {
-            let drawn =
-                plan.groups[usize::from(*group)].opinion + (roll.unit() * 2.0 - 1.0) * rules.spread;
-            let own = plan.profile(account).and_then(|own| own.opinion);
-            bounded(own.unwrap_or(drawn))
-        });
-        let first: Vec<f32> = first.collect();
+        let first: Vec<f32> = (0..)
+            .zip(groups)
+            .map(|(account, group)| {
+                let drawn = plan.groups[usize::from(*group)].opinion
+                    + (roll.unit() * 2.0 - 1.0) * rules.spread;
+                let own = plan.profile(account).and_then(|own| own.opinion);
+                bounded(own.unwrap_or(drawn))
+            })
+            .collect();
 
         let mut topics = plan.topics.iter().map(|topic| plain_name(topic));
-        let index = |name: &String| topics.position(|topic| topic == plain_name(name));
         Some(Self {
-            topic: rules.topic.as_ref().and_then(index),
+            topic: rules
+                .topic
+                .as_ref()
+                .and_then(|name| topics.position(|topic| topic == plain_name(name))),
             sum: first.iter().copied().map(f64::from).sum(),
             now: first.clone(),
             stances: Vec::new(),
@@ -70,9 +74,10 @@ impl Opinions {
 
     /// How much a reader's agreement with a post adds to their interest.
     pub(super) fn agreement(&self, reader: u32, post: u32) -> f64 {
-        let nearness = |stance: f64| 1.0 - (stance - self.of(reader)).abs();
-        self.stance(post)
-            .map_or(0.0, |stance| self.rules.agreement * nearness(stance))
+        self.stance(post).map_or(0.0, |stance| {
+            let nearness = 1.0 - (stance - self.of(reader)).abs();
+            self.rules.agreement * nearness
+        })
     }
 
     /// Moves a reader's opinion after they have seen a post.
@@ -102,13 +107,14 @@ impl Opinions {
 
     /// Statistics for the whole crowd, and for each of the `count` groups if there are several.
     pub(super) fn measure(&self, at_ms: u64, groups: &[u16], count: usize) -> Vec<OpinionSample> {
-        let whose = std::iter::once(None).chain((0..count).map(Some));
-        let empty = |group| OpinionSample {
-            at_ms,
-            group,
-            ..OpinionSample::default()
-        };
-        let mut samples: Vec<_> = whose.map(empty).collect();
+        let mut samples: Vec<_> = std::iter::once(None)
+            .chain((0..count).map(Some))
+            .map(|group| OpinionSample {
+                at_ms,
+                group,
+                ..OpinionSample::default()
+            })
+            .collect();
 
         // Welford's method; `sd` holds the sum of squares until the end.
         for (opinion, group) in self.now.iter().zip(groups) {

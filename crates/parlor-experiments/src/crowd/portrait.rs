@@ -16,10 +16,16 @@ impl Crowd<'_> {
     pub(crate) fn portrait(&self, account: u32) -> AccountPortrait {
         let plan = self.plan;
         let group = &plan.groups[usize::from(self.people.groups[account as usize])];
-        let own = plan.profile(account).map(|own| &own.persona);
-        let persona = own.filter(|own| !own.is_empty()).unwrap_or(&group.persona);
-        let rules = plan.behaviour.opinion.as_ref();
-        let topic = rules.and_then(|rules| rules.topic.clone());
+        let persona = plan
+            .profile(account)
+            .map(|own| &own.persona)
+            .filter(|own| !own.is_empty())
+            .unwrap_or(&group.persona);
+        let topic = plan
+            .behaviour
+            .opinion
+            .as_ref()
+            .and_then(|rules| rules.topic.clone());
         let opinion = self.opinions.as_ref().map(|all| all.of(account));
         AccountPortrait {
             name: plan.name_of(account),
@@ -33,37 +39,51 @@ impl Crowd<'_> {
         }
     }
 
+    /// The latest texts that an account wrote, and whether each is that of a tracked post.
     fn written(&self, account: u32) -> Vec<(Arc<str>, bool)> {
-        let posts = self.plan.posts.iter().zip(&self.outcome.posts);
-        let own = posts.filter(|(_, result)| result.author == Some(account));
-        let mut tracked = Vec::from_iter(own.map(|(post, _)| post.text.as_str()));
+        let mut tracked: Vec<_> = self
+            .plan
+            .posts
+            .iter()
+            .zip(&self.outcome.posts)
+            .filter(|(_, result)| result.author == Some(account))
+            .map(|(post, _)| post.text.as_str())
+            .collect();
 
         let mut texts = Vec::new();
         for text in self.wrote.get(&account).into_iter().flatten() {
             // An author who repeats the words of their tracked post makes an ordinary post.
-            let place = tracked.iter().position(|one| *one == &**text);
-            let is_tracked = place.map(|place| tracked.swap_remove(place)).is_some();
+            let is_tracked = tracked
+                .iter()
+                .position(|one| *one == &**text)
+                .map(|place| tracked.swap_remove(place))
+                .is_some();
             texts.push((Arc::clone(text), is_tracked));
         }
         texts
     }
 
     fn strongest_interests(&self, account: u32) -> Vec<(String, f64)> {
-        let topics = self.plan.topics.iter().enumerate();
-        let interests = topics.map(|(index, topic)| (topic, self.people.interest(account, index)));
-        let mut interests: Vec<_> = interests
+        let mut interests: Vec<_> = self
+            .plan
+            .topics
+            .iter()
+            .enumerate()
+            .map(|(index, topic)| (topic, self.people.interest(account, index)))
             .filter(|(topic, one)| !topic.is_empty() && one.abs() >= INTEREST_MIN)
             .collect();
         interests.sort_by(|one, other| other.1.abs().total_cmp(&one.1.abs()));
-        let strongest = interests.into_iter().take(INTERESTS_MAX);
-        strongest
+        interests
+            .into_iter()
+            .take(INTERESTS_MAX)
             .map(|(topic, interest)| (topic.clone(), interest))
             .collect()
     }
 
+    /// The tracked posts that an account has seen, oldest first, and whether it reposted each.
     fn remembered(&self, account: u32) -> Vec<(ShownPost, bool)> {
-        let seen = (0..self.trackers.len()).filter(|index| self.was_shown(account, *index));
-        let mut seen: Vec<_> = seen
+        let mut seen: Vec<_> = (0..self.trackers.len())
+            .filter(|index| self.was_shown(account, *index))
             .filter_map(|index| Some((self.trackers[index].post?, index)))
             .collect();
         seen.sort_unstable();
@@ -74,12 +94,11 @@ impl Crowd<'_> {
 
     /// The latest untracked posts that an account has read and that have a text or a stance, oldest first.
     pub(crate) fn recently_read(&self, account: u32) -> Vec<ShownPost> {
-        let read = self
+        let mut latest: Vec<_> = self
             .timelines
             .read_latest_first(account)
-            .map(|post| self.post_in_words(post));
-        let telling = read.filter(|post| post.text.is_some() || post.stance.is_some());
-        let mut latest: Vec<_> = telling
+            .map(|post| self.post_in_words(post))
+            .filter(|post| post.text.is_some() || post.stance.is_some())
             .take(self.plan.words.settings.remembers as usize)
             .collect();
         latest.reverse();

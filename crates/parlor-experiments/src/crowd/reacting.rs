@@ -195,11 +195,14 @@ impl Crowd<'_> {
     }
 
     fn corrections(&self, index: usize) -> impl Iterator<Item = (usize, f64)> {
-        let posts = self.plan.posts.iter().enumerate();
-        posts.filter_map(move |(number, post)| {
-            let correction = post.corrects.filter(|one| one.post == index)?;
-            Some((number, correction.chance))
-        })
+        self.plan
+            .posts
+            .iter()
+            .enumerate()
+            .filter_map(move |(number, post)| {
+                let correction = post.corrects.filter(|one| one.post == index)?;
+                Some((number, correction.chance))
+            })
     }
 
     fn was_shown_correction(&self, reader: u32, index: usize) -> bool {

@@ -123,12 +123,14 @@ impl Crowd<'_> {
 
     fn tracked_fits(&self, reader: u32, index: usize, is_followed: bool) -> bool {
         let tracker = &self.trackers[index];
-        let comes_again = || {
-            let times = tracker.exposures.get(&reader);
-            times.is_some_and(|times| *times < self.plan.behaviour.exposures_max())
-                && !self.has_shared(reader, index)
-        };
-        !tracker.hidden && (!tracker.has_seen(reader) || is_followed && comes_again())
+        !tracker.hidden
+            && (!tracker.has_seen(reader) || is_followed && self.may_see_again(reader, index))
+    }
+
+    fn may_see_again(&self, reader: u32, index: usize) -> bool {
+        let exposures = self.trackers[index].exposures.get(&reader);
+        exposures.is_some_and(|times| *times < self.plan.behaviour.exposures_max())
+            && !self.has_shared(reader, index)
     }
 
     fn rank(&self, reader: u32, offered: &OfferedPosts, at_ms: u64, order: &mut RankTournament) {

@@ -24,10 +24,9 @@ impl Crowd<'_> {
                 .profile(post.author)
                 .map_or(&[][..], |own| &own.texts);
             let stance = self.opinions.as_ref().and_then(|all| all.stance(index));
-            let roll = || {
+            self.plan.words.draw(own, post.topic.into(), stance, || {
                 Dice::new(self.seed, Uuid::from_u128(post.number.into())).roll("experiment.words")
-            };
-            self.plan.words.draw(own, post.topic.into(), stance, roll)
+            })
         } else {
             None
         };

@@ -10,9 +10,8 @@ use std::collections::HashSet;
 /// keeps the original tie.
 pub(super) fn ties(accounts: u32, degree: u32, rewire: f64, roll: &mut Roll) -> Vec<AccountPair> {
     let half = degree / 2;
-    let near = |one: u32, step: u32| (one, (one + step) % accounts);
     let mut ties: Vec<AccountPair> = (1..=half)
-        .flat_map(|step| (0..accounts).map(move |one| near(one, step)))
+        .flat_map(|step| (0..accounts).map(move |account| (account, (account + step) % accounts)))
         .collect();
     let mut known: HashSet<AccountPair> = ties.iter().map(|tie| sorted(*tie)).collect();
 

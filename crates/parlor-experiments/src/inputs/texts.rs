@@ -58,7 +58,7 @@ fn from_table(file: &str, separator: u8) -> Option<Result<Vec<StockText>, String
     let [text, topic, stance] = ["text", "topic", "stance"].map(|name| {
         headings
             .iter()
-            .position(|one| one.trim().eq_ignore_ascii_case(name))
+            .position(|heading| heading.trim().eq_ignore_ascii_case(name))
     });
     text?;
 
@@ -69,18 +69,19 @@ fn from_table(file: &str, separator: u8) -> Option<Result<Vec<StockText>, String
                 "line {line} has more cells than headings: put quotes around its text"
             ));
         }
-        let cell = |column: Option<usize>| {
-            column
-                .and_then(|column| row.get(column))
-                .unwrap_or_default()
-                .trim()
-        };
         Ok(StockText {
-            text: cell(text).into(),
-            topic: Some(cell(topic).to_owned()).filter(|topic| !topic.is_empty()),
-            stance: number_in(cell(stance), "stance", -1.0..=1.0)
+            text: trimmed_cell(&row, text).into(),
+            topic: Some(trimmed_cell(&row, topic).to_owned()).filter(|topic| !topic.is_empty()),
+            stance: number_in(trimmed_cell(&row, stance), "stance", -1.0..=1.0)
                 .map_err(|(wrong, help)| format!("in line {line}, {wrong}: {help}"))?,
         })
     });
     Some(texts.collect())
+}
+
+fn trimmed_cell(row: &csv::StringRecord, column: Option<usize>) -> &str {
+    column
+        .and_then(|column| row.get(column))
+        .unwrap_or_default()
+        .trim()
 }

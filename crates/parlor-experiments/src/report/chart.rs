@@ -35,8 +35,11 @@ impl ChartAxis {
         let high = if high - low > 1e-9 { high } else { low + 1.0 };
         let rough = (high - low) / 5.0;
         let unit = libm::pow(10.0, libm::log10(rough).floor());
-        let is_enough = |times: &f64| times * unit >= rough;
-        let step = unit * [1.0, 2.0, 5.0].into_iter().find(is_enough).unwrap_or(10.0);
+        let step = unit
+            * [1.0, 2.0, 5.0]
+                .into_iter()
+                .find(|times: &f64| times * unit >= rough)
+                .unwrap_or(10.0);
         Self {
             low: (low / step).floor() * step,
             high: (high / step).ceil() * step,
@@ -54,9 +57,10 @@ impl ChartAxis {
         let digits = (0..9)
             .take_while(|digits| self.step * 10_f64.powi(*digits) < 0.999)
             .count();
-        let values = (0..).map(|n| ((self.low / self.step).round() + f64::from(n)) * self.step);
-        let values = values.take_while(|value| *value < self.high + self.step / 2.0);
-        values.map(move |value| (self.at(value), format!("{value:.digits$}")))
+        (0..)
+            .map(|n| ((self.low / self.step).round() + f64::from(n)) * self.step)
+            .take_while(|value| *value < self.high + self.step / 2.0)
+            .map(move |value| (self.at(value), format!("{value:.digits$}")))
     }
 
     /// Renders this as the horizontal axis of a chart whose bottom is at `foot`.
@@ -74,19 +78,31 @@ impl ChartAxis {
     }
 }
 
-/// A curve's points: hours, mean, and the lower and upper bound of the interval.
-fn points(curve: &MeanCurve) -> Vec<[f64; 4]> {
+/// A curve's mean at one time, with the bounds of its interval.
+struct CurvePoint {
+    hours: f64,
+    mean: f64,
+    low: f64,
+    high: f64,
+}
+
+fn points(curve: &MeanCurve) -> Vec<CurvePoint> {
     let step = curve.len().div_ceil(POINTS_MAX);
-    let kept = curve
+    curve
         .iter()
         .enumerate()
-        .filter(|(place, _)| place % step == 0 || place + 1 == curve.len());
-    let points = kept.filter_map(|(_, (at_ms, sum))| {
-        let estimate = sum.estimate()?;
-        let (low, high) = estimate.ends();
-        Some([*at_ms as f64 / 3_600_000.0, estimate.mean, low, high])
-    });
-    points.collect()
+        .filter(|(place, _)| place % step == 0 || place + 1 == curve.len())
+        .filter_map(|(_, (at_ms, sum))| {
+            let estimate = sum.estimate()?;
+            let (low, high) = estimate.ends();
+            Some(CurvePoint {
+                hours: *at_ms as f64 / 3_600_000.0,
+                mean: estimate.mean,
+                low,
+                high,
+            })
+        })
+        .collect()
 }
 
 /// Charts a measure over time for the first few conditions.
@@ -96,29 +112,44 @@ pub(super) fn curves(study: &Study, title: &str, all: &BTreeMap<usize, MeanCurve
         .filter(|(condition, _)| **condition < COLOURS.len())
         .map(|(condition, curve)| (*condition, points(curve)))
         .collect();
-    let every = || curves.iter().flat_map(|(_, points)| points);
+    let all_points = curves.iter().flat_map(|(_, points)| points);
     let foot = HEIGHT - 42.0;
-    let across = ChartAxis::around(every().map(|point| point[0]), (60.0, WIDTH - 16.0));
-    let up = ChartAxis::around(every().flat_map(|point| [point[2], point[3]]), (foot, 10.0));
+    let across = ChartAxis::around(
+        all_points.clone().map(|point| point.hours),
+        (60.0, WIDTH - 16.0),
+    );
+    let up = ChartAxis::around(
+        all_points.flat_map(|point| [point.low, point.high]),
+        (foot, 10.0),
+    );
 
     let mut drawing = across.below(foot, "hours");
     drawing.extend(up.ticks().map(|(y, label)| {
         format!(r##"<path d="M60 {y:.1}H{}" stroke="#ddd"/><text x="54" y="{:.1}" text-anchor="end">{label}</text>"##, WIDTH - 16.0, y + 4.0)
     }));
 
+    let coordinates = |hours, value| format!("{:.1},{:.1} ", across.at(hours), up.at(value));
     for (condition, points) in &curves {
-        let line = |column: usize| points.iter().map(move |point| (point[0], point[column]));
-        let place = |(hours, value)| format!("{:.1},{:.1} ", across.at(hours), up.at(value));
-        let band: String = line(2).chain(line(3).rev()).map(place).collect();
-        let mean: String = line(1).map(place).collect();
+        let lower = points
+            .iter()
+            .map(|point| coordinates(point.hours, point.low));
+        let upper = points
+            .iter()
+            .map(|point| coordinates(point.hours, point.high));
+        let band: String = lower.chain(upper.rev()).collect();
+        let mean: String = points
+            .iter()
+            .map(|point| coordinates(point.hours, point.mean))
+            .collect();
         let colour = colour(*condition);
         drawing += &format!(
             r#"<polygon points="{band}" fill="{colour}" opacity=".15"/><polyline points="{mean}" fill="none" stroke="{colour}" stroke-width="2"/>"#
         );
     }
 
-    let named = curves.iter().filter(|_| !study.swept.is_empty());
-    let legend: Vec<_> = named
+    let legend: Vec<_> = curves
+        .iter()
+        .filter(|_| !study.swept.is_empty())
         .map(|(condition, _)| (*condition, condition_name(study, *condition)))
         .collect();
     figure(

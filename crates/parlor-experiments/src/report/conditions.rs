@@ -16,13 +16,16 @@ pub(super) fn by_condition(
     study: &Study,
     mut figures: impl Iterator<Item = (usize, String)>,
 ) -> String {
-    let with_name = |(condition, figure)| {
-        if study.swept.is_empty() {
-            return figure;
-        }
-        format!("{figure} with {}", condition_name(study, condition))
-    };
-    let mut listed = Vec::from_iter(figures.by_ref().take(LISTED_MAX).map(with_name));
+    let mut listed: Vec<_> = figures
+        .by_ref()
+        .take(LISTED_MAX)
+        .map(|(condition, figure)| {
+            if study.swept.is_empty() {
+                return figure;
+            }
+            format!("{figure} with {}", condition_name(study, condition))
+        })
+        .collect();
     if figures.next().is_some() {
         listed.push("manifest.json has the other conditions".to_owned());
     }

@@ -91,18 +91,10 @@ pub(super) fn table(
 ) -> String {
     let mut body = String::new();
     for (name, cells) in rows.by_ref().take(ROWS_MAX) {
-        let cell = |cell: &String| {
-            format!(
-                "<td>{}</td>",
-                escape(cell)
-                    .replace('[', "<span>[")
-                    .replace(']', "]</span>")
-            )
-        };
         body += &format!(
             "<tr><th scope=\"row\">{}</th>{}</tr>\n",
             escape(name),
-            String::from_iter(cells.iter().map(cell))
+            String::from_iter(cells.iter().map(|cell| figure_cell(cell)))
         );
     }
     if body.is_empty() {
@@ -112,13 +104,19 @@ pub(super) fn table(
     let more = rows
         .next()
         .map_or("", |_| " (the first rows; the result tables have all)");
-    let head = String::from_iter(
-        headings
-            .iter()
-            .map(|one| format!("<th scope=\"col\">{one}</th>")),
-    );
+    let head: String = headings
+        .iter()
+        .map(|heading| format!("<th scope=\"col\">{heading}</th>"))
+        .collect();
     format!(
         "<div class=\"panel\"><table><caption>{}{more}</caption>\n<thead><tr>{head}</tr></thead>\n{body}</table></div>\n",
         escape(caption)
     )
+}
+
+fn figure_cell(text: &str) -> String {
+    let content = escape(text)
+        .replace('[', "<span>[")
+        .replace(']', "]</span>");
+    format!("<td>{content}</td>")
 }

@@ -162,8 +162,10 @@ fn models(study: &Study, uses: &[ConditionModelUse]) -> Vec<String> {
     let Some(models) = models_in_words(uses) else {
         return Vec::new();
     };
-    let origins = uses.iter().flat_map(|one| &one.origins);
-    let dates = origins.filter_map(|one| one.date.as_ref());
+    let dates = uses
+        .iter()
+        .flat_map(|one| &one.origins)
+        .filter_map(|one| one.date.as_ref());
     let when = match dates.clone().min().zip(dates.max()) {
         Some((first, last)) if first == last => format!(" on {first}"),
         Some((first, last)) => format!(" between {first} and {last}"),
@@ -187,8 +189,11 @@ fn models(study: &Study, uses: &[ConditionModelUse]) -> Vec<String> {
 fn prompts(study: &Study, uses: &[ConditionModelUse]) -> Option<String> {
     uses.iter()
         .find(|one| !one.origins.is_empty() || one.cuts.prompts_shortened > 0)?;
-    let sizes = study.plans().map(|plan| plan.thinking.prompt_tokens_max);
-    let sizes: IndexSet<_> = sizes.map(grouped).collect();
+    let sizes: IndexSet<_> = study
+        .plans()
+        .map(|plan| plan.thinking.prompt_tokens_max)
+        .map(grouped)
+        .collect();
     let cuts = cuts_in_words(study, uses);
     Some(format!(
         "A prompt had at most {} tokens; {}.",
@@ -198,8 +203,10 @@ fn prompts(study: &Study, uses: &[ConditionModelUse]) -> Option<String> {
 }
 
 fn replies(study: &Study, comparison: &Comparison) -> Option<String> {
-    let mut replies = comparison.replies.values();
-    replies.find(|one| one.all().asked > 0)?;
+    comparison
+        .replies
+        .values()
+        .find(|one| one.all().asked > 0)?;
     Some(match unusable_replies(study, comparison) {
         Some(counts) => format!(
             "{} This includes replies that were only partly readable. What could not be read had no effect, and a survey's figures are among those who answered.",

@@ -30,20 +30,26 @@ pub fn caveat(study: &Study, comparison: &Comparison) -> Option<String> {
 
 /// A clause that counts the unusable replies under each condition, if there are any.
 pub fn unusable_replies(study: &Study, comparison: &Comparison) -> Option<String> {
-    let mut replies = comparison.replies.values();
-    replies.find(|one| one.all().missing() > 0)?;
+    comparison
+        .replies
+        .values()
+        .find(|one| one.all().missing() > 0)?;
 
-    let asked = comparison.replies.iter();
-    let asked = asked.filter(|(_, one)| one.all().asked > 0);
-    let counts = asked.map(|(condition, one)| {
-        let kinds = [
-            (one.decisions, "decisions"),
-            (one.answers, "survey answers"),
-        ];
-        let kinds = kinds.into_iter().filter(|(tally, _)| tally.asked > 0);
-        let kinds = kinds.map(|(tally, kind)| format!("{} {kind}", tally.in_words()));
-        (*condition, Vec::from_iter(kinds).join(" and "))
-    });
+    let counts = comparison
+        .replies
+        .iter()
+        .filter(|(_, one)| one.all().asked > 0)
+        .map(|(condition, one)| {
+            let kinds = [
+                (one.decisions, "decisions"),
+                (one.answers, "survey answers"),
+            ];
+            let kinds = kinds
+                .into_iter()
+                .filter(|(tally, _)| tally.asked > 0)
+                .map(|(tally, kind)| format!("{} {kind}", tally.in_words()));
+            (*condition, Vec::from_iter(kinds).join(" and "))
+        });
     Some(format!(
         "replies were unreadable, refused or missing for {}",
         by_condition(study, counts)
@@ -52,18 +58,21 @@ pub fn unusable_replies(study: &Study, comparison: &Comparison) -> Option<String
 
 /// Tables of the unusable decisions and survey answers under each condition.
 pub(super) fn reply_tables(study: &Study, comparison: &Comparison) -> [String; 2] {
-    let row = |(condition, tally): (usize, ReplyTally)| {
-        let cells = [tally.unreadable, tally.refused, tally.asked].map(grouped);
-        (tally.asked > 0).then(|| (condition_name(study, condition), cells.to_vec()))
-    };
-    let all = comparison.replies.iter();
-    let decisions = all
-        .clone()
-        .filter_map(|(at, one)| row((*at, one.decisions)));
-    let answers = all.filter_map(|(at, one)| row((*at, one.answers)));
+    let replies = &comparison.replies;
+    let decisions = replies
+        .iter()
+        .filter_map(|(condition, replies)| tally_row(study, *condition, replies.decisions));
+    let answers = replies
+        .iter()
+        .filter_map(|(condition, replies)| tally_row(study, *condition, replies.answers));
     let headings = ["Condition", "Unreadable", "Refused", "Asked"];
     [
         table("Decisions, in all runs", &headings, decisions),
         table("Survey answers, in all runs", &headings, answers),
     ]
+}
+
+fn tally_row(study: &Study, condition: usize, tally: ReplyTally) -> Option<(String, Vec<String>)> {
+    let cells = [tally.unreadable, tally.refused, tally.asked].map(grouped);
+    (tally.asked > 0).then(|| (condition_name(study, condition), cells.to_vec()))
 }

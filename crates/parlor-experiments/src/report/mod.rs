@@ -68,7 +68,6 @@ impl StudyReport {
         let results = StudyResults::new(study, comparison);
         let prompts = model_use::cut_tables(study, uses);
         let replies = missing::reply_tables(study, comparison);
-        let warning = |one| format!("<p class=\"warning\"><b>Note:</b> {}.</p>\n", escape(one));
         let methods = format!(
             "<p class=\"soft\">Click the paragraph to select it.</p><p class=\"methods panel\">{}</p>\n\
              <details><summary>The whole model, by the ODD protocol</summary>{}</details>",
@@ -84,7 +83,10 @@ impl StudyReport {
                  <p class=\"brand\">Parlor experiment · {name}</p><h1>{question}</h1>\n"
             ),
             results.finding().unwrap_or_else(|| NO_FINDING.to_owned()),
-            warnings.iter().map(warning).collect(),
+            warnings
+                .iter()
+                .map(|one| format!("<p class=\"warning\"><b>Note:</b> {}.</p>\n", escape(one)))
+                .collect(),
             section("Results", &results.means()),
             section("Who answered", &results.turnout()),
             section(

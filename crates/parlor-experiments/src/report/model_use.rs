@@ -71,17 +71,24 @@ impl ConditionModelUse {
 
     /// Returns a warning for each way in which the model got something other than what the file describes.
     pub fn warnings(study: &Study, uses: &[Self]) -> Vec<String> {
-        let mut warnings = Vec::from_iter(changed_temperatures(study, uses).iter().map(|change| {
-            format!("{change}: remove it, write one that this model takes, or use another model")
-        }));
+        let mut warnings: Vec<_> = changed_temperatures(study, uses)
+            .iter()
+            .map(|change| {
+                format!(
+                    "{change}: remove it, write one that this model takes, or use another model"
+                )
+            })
+            .collect();
         warnings.extend(idle_sweep(study, uses));
         warnings.extend(cuts_in_words(study, uses).map(|cuts| {
             format!("{cuts}: raise 'prompt_tokens_max' under [thinking] to show more")
         }));
 
-        let origins = uses.iter().flat_map(|one| &one.origins);
-        let versions = origins.filter_map(|one| Some((&one.model, one.version.as_ref()?)));
-        let versions: IndexSet<_> = versions.collect();
+        let versions: IndexSet<_> = uses
+            .iter()
+            .flat_map(|one| &one.origins)
+            .filter_map(|one| Some((&one.model, one.version.as_ref()?)))
+            .collect();
         let models: IndexSet<_> = versions.iter().map(|(model, _)| model).collect();
         if models.len() < versions.len() {
             let several =
@@ -154,16 +161,18 @@ pub(super) fn changed_temperatures(study: &Study, uses: &[ConditionModelUse]) ->
 /// A clause about conditions that differ only in a temperature, and yet were answered at the same one.
 pub(super) fn idle_sweep(study: &Study, uses: &[ConditionModelUse]) -> Option<String> {
     let axis = study.swept.iter().position(|path| path == TEMPERATURE)?;
-    let are_alike = |&(one, other): &(usize, usize)| {
-        let [values, others] = [one, other].map(|it| &study.conditions[it].values);
-        let differing = (0..values.len()).filter(|it| values[*it] != others[*it]);
-        differing.eq([axis])
-            && !uses[one].origins.is_empty()
-            && uses[one].temperatures() == uses[other].temperatures()
-    };
-    let mut pairs = (0..uses.len()).flat_map(|other| (0..other).map(move |one| (one, other)));
-    let (one, other) = pairs.find(are_alike)?;
-    let is_ignored = uses[one].origins.iter().any(|it| it.temperature_ignored);
+    let (one, other) = (0..uses.len())
+        .flat_map(|other| (0..other).map(move |one| (one, other)))
+        .find(|&(one, other)| {
+            differ_only_in(study, [one, other], axis)
+                && !uses[one].origins.is_empty()
+                && uses[one].temperatures() == uses[other].temperatures()
+        })?;
+
+    let is_ignored = uses[one]
+        .origins
+        .iter()
+        .any(|origin| origin.temperature_ignored);
     let respect = match is_ignored {
         true => "any setting that the model applies",
         false => "what the model is sent",
@@ -175,14 +184,21 @@ pub(super) fn idle_sweep(study: &Study, uses: &[ConditionModelUse]) -> Option<St
     ))
 }
 
+/// Whether two conditions differ in the swept setting `axis`, and in no other.
+fn differ_only_in(study: &Study, conditions: [usize; 2], axis: usize) -> bool {
+    let [values, others] = conditions.map(|condition| &study.conditions[condition].values);
+    (0..values.len())
+        .filter(|index| values[*index] != others[*index])
+        .eq([axis])
+}
+
 /// A clause that counts what gave way under each condition, if anything did.
 pub(super) fn cuts_in_words(study: &Study, uses: &[ConditionModelUse]) -> Option<String> {
     uses.iter().find(|one| one.cuts.prompts_shortened > 0)?;
-    let asked = uses
+    let counts = uses
         .iter()
         .enumerate()
-        .filter(|(_, one)| one.cuts.prompts > 0);
-    let counts = asked.map(|(condition, one)| {
+        .filter(|(_, one)| one.cuts.prompts > 0).map(|(condition, one)| {
         let [shortened, all, posts, left_out, personas] = figures(one.cuts);
         let words = format!(
             "{shortened} of {all} prompts (posts shortened: {posts}, posts left out: {left_out}, personas shortened: {personas})"
@@ -208,16 +224,6 @@ fn figures(cuts: PromptCuts) -> [String; 5] {
 
 /// Tables of what gave way under each condition.
 pub(super) fn cut_tables(study: &Study, uses: &[ConditionModelUse]) -> [String; 2] {
-    let rows = |columns: std::ops::Range<usize>| {
-        let asked = uses
-            .iter()
-            .enumerate()
-            .filter(|(_, one)| one.cuts.prompts > 0);
-        asked.map(move |(condition, one)| {
-            let cells = figures(one.cuts)[columns.clone()].to_vec();
-            (condition_name(study, condition), cells)
-        })
-    };
     let parts = [
         "Condition",
         "Posts shortened",
@@ -226,9 +232,32 @@ pub(super) fn cut_tables(study: &Study, uses: &[ConditionModelUse]) -> [String; 
     ];
     let prompts = ["Condition", "Shortened", "All"];
     [
-        table("Prompts, in all runs", &prompts, rows(0..2)),
-        table("What gave way in prompts", &parts, rows(2..5)),
+        table(
+            "Prompts, in all runs",
+            &prompts,
+            cut_rows(study, uses, 0..2),
+        ),
+        table(
+            "What gave way in prompts",
+            &parts,
+            cut_rows(study, uses, 2..5),
+        ),
     ]
+}
+
+/// A row for each condition in which a prompt was cut, with these `columns` of its [`figures`].
+fn cut_rows(
+    study: &Study,
+    uses: &[ConditionModelUse],
+    columns: std::ops::Range<usize>,
+) -> impl Iterator<Item = (String, Vec<String>)> {
+    uses.iter()
+        .enumerate()
+        .filter(|(_, usage)| usage.cuts.prompts > 0)
+        .map(move |(condition, usage)| {
+            let cells = figures(usage.cuts)[columns.clone()].to_vec();
+            (condition_name(study, condition), cells)
+        })
 }
 
 /// Names each model with the versions that it reported and the settings that it was sent; `None` if none replied.
@@ -244,17 +273,16 @@ pub(super) fn models_in_words(uses: &[ConditionModelUse]) -> Option<String> {
 }
 
 fn settings_in_words(origins: &[&ReplyOrigin]) -> String {
-    let joined = |all: IndexSet<String>| Vec::from_iter(all).join(" and ");
-    let versions = origins.iter().filter_map(|one| one.version.clone());
-    let version = match joined(versions.collect()) {
+    let versions = origins.iter().filter_map(|origin| origin.version.clone());
+    let version = match join_distinct(versions) {
         none if none.is_empty() => "version not reported".to_owned(),
         versions => format!("version {versions}"),
     };
-    let temperatures = origins.iter().map(|one| temperature_in_words(one));
-    let mut parts = vec![version, joined(temperatures.collect())];
+    let temperatures = origins.iter().map(|origin| temperature_in_words(origin));
+    let mut parts = vec![version, join_distinct(temperatures)];
     parts.extend(efforts_in_words(origins.iter().copied()));
 
-    let limits = origins.iter().filter_map(|one| one.tokens_out_max);
+    let limits = origins.iter().filter_map(|origin| origin.tokens_out_max);
     parts.push(match limits.clone().min().zip(limits.max()) {
         Some((least, most)) if least == most => {
             format!("a limit of {most} tokens a reply, with any reasoning")
@@ -264,8 +292,16 @@ fn settings_in_words(origins: &[&ReplyOrigin]) -> String {
         }
         None => "limit of a reply not recorded".to_owned(),
     });
-    if origins.iter().any(|one| one.schema_sent == Some(false)) {
+    let is_schema_refused = origins
+        .iter()
+        .any(|origin| origin.schema_sent == Some(false));
+    if is_schema_refused {
         parts.push("without the reply's schema, which it refused".to_owned());
     }
     parts.join("; ")
+}
+
+fn join_distinct(texts: impl Iterator<Item = String>) -> String {
+    let distinct: IndexSet<String> = texts.collect();
+    Vec::from_iter(distinct).join(" and ")
 }

@@ -37,12 +37,13 @@ pub(super) fn follows(run: &FinishedRun<'_>) -> String {
     let most = graph.followers(accounts[0]).len().max(1) as f64;
     let places = lay_out(accounts.len(), &ties);
 
-    let drawn = zip(&accounts, places).map(|(account, at)| DrawnAccount {
-        account: *account,
-        at,
-        radius: 2.0 + 6.0 * (graph.followers(*account).len() as f64 / most).sqrt(),
-    });
-    let drawn: Vec<_> = drawn.collect();
+    let drawn: Vec<_> = zip(&accounts, places)
+        .map(|(account, at)| DrawnAccount {
+            account: *account,
+            at,
+            radius: 2.0 + 6.0 * (graph.followers(*account).len() as f64 / most).sqrt(),
+        })
+        .collect();
 
     let part = if accounts.len() < count as usize {
         format!(
@@ -78,28 +79,28 @@ fn ties_among(graph: &Graph, accounts: &[u32]) -> Vec<(usize, usize)> {
 /// placement" (1991). A pull towards the centre keeps unconnected nodes close.
 fn lay_out(count: usize, ties: &[(usize, usize)]) -> Vec<(f64, f64)> {
     let ideal = (1.0 / count as f64).sqrt();
-    let spiral = |place: usize| {
-        let (sin, cos) = libm::sincos(place as f64 * 2.4);
-        let out = (place as f64 + 0.5).sqrt() * ideal;
-        (out * cos, out * sin)
-    };
-    let mut places: Vec<(f64, f64)> = (0..count).map(spiral).collect();
+    let mut places: Vec<(f64, f64)> = (0..count)
+        .map(|place| {
+            let (sin, cos) = libm::sincos(place as f64 * 2.4);
+            let out = (place as f64 + 0.5).sqrt() * ideal;
+            (out * cos, out * sin)
+        })
+        .collect();
 
     for round in 0..ROUNDS {
         let mut moves: Vec<(f64, f64)> = places.iter().map(|(x, y)| (-x * 1.5, -y * 1.5)).collect();
-        let mut push = |one: usize, other: usize, force: &dyn Fn(f64) -> f64| {
-            let x = places[one].0 - places[other].0;
-            let y = places[one].1 - places[other].1;
-            let force = force((x * x + y * y).max(1e-9));
-            moves[one] = (moves[one].0 + x * force, moves[one].1 + y * force);
-            moves[other] = (moves[other].0 - x * force, moves[other].1 - y * force);
-        };
 
         for one in 0..count {
-            (0..one).for_each(|other| push(one, other, &|squared| ideal * ideal / squared));
+            for other in 0..one {
+                push_apart(&places, &mut moves, (one, other), |squared| {
+                    ideal * ideal / squared
+                });
+            }
         }
         for (one, other) in ties {
-            push(*one, *other, &|squared| -0.1 * squared.sqrt() / ideal);
+            push_apart(&places, &mut moves, (*one, *other), |squared| {
+                -0.1 * squared.sqrt() / ideal
+            });
         }
 
         let far = 0.15 * f64::from(ROUNDS - round) / f64::from(ROUNDS);
@@ -116,6 +117,20 @@ fn lay_out(count: usize, ties: &[(usize, usize)]) -> Vec<(f64, f64)> {
         .into_iter()
         .map(|(x, y)| (x / reach, y / reach))
         .collect()
+}
+
+/// Adds a force between two nodes to their `moves`. `force` is given their squared distance, and attracts if negative.
+fn push_apart(
+    places: &[(f64, f64)],
+    moves: &mut [(f64, f64)],
+    (one, other): (usize, usize),
+    force: impl Fn(f64) -> f64,
+) {
+    let x = places[one].0 - places[other].0;
+    let y = places[one].1 - places[other].1;
+    let force = force((x * x + y * y).max(1e-9));
+    moves[one] = (moves[one].0 + x * force, moves[one].1 + y * force);
+    moves[other] = (moves[other].0 - x * force, moves[other].1 - y * force);
 }
 
 /// Draws a post's cascade: the author in the centre, one ring per depth, one sector per branch.
@@ -155,8 +170,10 @@ pub(super) fn cascade(run: &FinishedRun<'_>, post: usize) -> String {
     } else {
         String::new()
     };
-    let label = (!run.study.swept.is_empty()).then(|| condition_name(run.study, run.condition));
-    let label = label.map(|label| format!(" ({label})")).unwrap_or_default();
+    let label = (!run.study.swept.is_empty())
+        .then(|| condition_name(run.study, run.condition))
+        .map(|label| format!(" ({label})"))
+        .unwrap_or_default();
     let about = format!(
         "in run {}{label}: {first}{} accounts, the author in the middle",
         run.number,
@@ -174,13 +191,9 @@ fn draw(
     title: &str,
     about: &str,
 ) -> String {
-    let at = |one: &DrawnAccount| {
-        <[f64; 2]>::from(one.at).map(|at| SIZE / 2.0 + at * (SIZE / 2.0 - 12.0))
-    };
-
     let lines = ties.iter().map(|(one, other)| {
-        let [x, y] = at(&drawn[*one]);
-        let [to_x, to_y] = at(&drawn[*other]);
+        let [x, y] = in_pixels(drawn[*one].at);
+        let [to_x, to_y] = in_pixels(drawn[*other].at);
         format!("M{x:.0} {y:.0}L{to_x:.0} {to_y:.0}")
     });
     let mut drawing = format!(
@@ -189,18 +202,24 @@ fn draw(
     );
 
     drawing.extend(drawn.iter().rev().map(|one| {
-        let [x, y] = at(one);
+let [x, y] = in_pixels(one.at);
         let colour = colour(run.outcome.groups[one.account as usize].into());
         let name = run.plan.name_of(one.account);
         format!(r#"<circle cx="{x:.0}" cy="{y:.0}" r="{:.1}" fill="{colour}"><title>{}</title></circle>"#, one.radius, escape(&name))
     }));
 
-    let groups = run
+    let legend: Vec<_> = run
         .plan
         .groups
         .iter()
         .filter(|_| run.plan.groups.len() > 1)
-        .take(COLOURS.len());
-    let legend: Vec<_> = groups.map(|group| group.name.clone()).enumerate().collect();
+        .take(COLOURS.len())
+        .map(|group| group.name.clone())
+        .enumerate()
+        .collect();
     figure(title, about, (SIZE, SIZE), drawing, &legend)
+}
+
+fn in_pixels(place: (f64, f64)) -> [f64; 2] {
+    <[f64; 2]>::from(place).map(|at| SIZE / 2.0 + at * (SIZE / 2.0 - 12.0))
 }

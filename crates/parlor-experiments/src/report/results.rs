@@ -55,8 +55,11 @@ impl<'a> StudyResults<'a> {
     }
 
     fn against_first(&self, measure: &Measure) -> Vec<(usize, MeanEstimate)> {
-        let all = self.differences.get(measure).into_iter().flatten();
-        all.filter(|one| one.against == 0)
+        self.differences
+            .get(measure)
+            .into_iter()
+            .flatten()
+            .filter(|one| one.against == 0)
             .map(|one| (one.condition, one.estimate))
             .collect()
     }
@@ -110,8 +113,8 @@ impl<'a> StudyResults<'a> {
             ),
             Some(_) => format!("From {} repetitions of a simulated crowd.", estimate.n),
         };
-        let caveat = caveat(self.study, self.comparison);
-        let but = caveat.map_or_else(String::new, |it| format!(", but {}", escape(it)));
+        let but = caveat(self.study, self.comparison)
+            .map_or_else(String::new, |it| format!(", but {}", escape(it)));
         let text = format!(
             "<div><p class=\"finding\">{sentence}{but}.</p><p class=\"soft\">{basis}</p></div>"
         );
@@ -136,42 +139,46 @@ impl<'a> StudyResults<'a> {
     }
 
     pub(super) fn means(&self) -> String {
-        let tables = |are_main: bool| {
-            let some = self
-                .titles
-                .iter()
-                .filter(|(measure, _)| self.is_main(measure) == are_main);
-            grid(some.map(|(measure, title)| {
-                let rows = self.means_of(measure).map(|(condition, one)| {
-                    (
-                        self.name(condition),
-                        vec![one.in_words(), one.n.to_string()],
-                    )
-                });
-                table(title, &["Condition", "Mean [95% interval]", "Runs"], rows)
-            }))
-        };
+        let (main, others): (Vec<_>, Vec<_>) = self
+            .titles
+            .iter()
+            .partition(|(measure, _)| self.is_main(measure));
         format!(
             "{}<details><summary>More measures</summary>{}</details>",
-            tables(true),
-            tables(false)
+            self.tables_of_means(&main),
+            self.tables_of_means(&others)
         )
     }
 
+    fn tables_of_means(&self, measures: &[(&Measure, &String)]) -> String {
+        grid(measures.iter().map(|(measure, title)| {
+            let rows = self.means_of(measure).map(|(condition, mean)| {
+                (
+                    self.name(condition),
+                    vec![mean.in_words(), mean.n.to_string()],
+                )
+            });
+            table(title, &["Condition", "Mean [95% interval]", "Runs"], rows)
+        }))
+    }
+
     pub(super) fn turnout(&self) -> String {
-        let asked = self
+        let asked: IndexMap<_, _> = self
             .study
             .plans()
             .flat_map(questions)
-            .filter(|(question, ..)| question.state.is_none());
-        let asked: IndexMap<_, _> = asked
+            .filter(|(question, ..)| question.state.is_none())
             .map(|(question, about, when)| {
                 (about, format!("“{}” {when}, in all runs", question.text))
             })
             .collect();
         grid(asked.iter().map(|(about, title)| {
-            let counts = self.comparison.turnout.get(about).into_iter().flatten();
-            let rows = counts
+            let rows = self
+                .comparison
+                .turnout
+                .get(about)
+                .into_iter()
+                .flatten()
                 .map(|(condition, counts)| (self.name(*condition), counts.map(grouped).to_vec()));
             table(title, &["Condition", "Answered", "Asked"], rows)
         }))

@@ -186,14 +186,13 @@ impl Simulation<'_> {
             }
             (DecisionSubject::Timeline(acts), CrowdAnswer::SomeActions(actions, others)) => {
                 self.act(&record, &acts, actions);
-                let unread = |text| DecisionRecord {
-                    action: "unreadable-action",
-                    text,
-                    ..record
-                };
                 self.deliberation
                     .records
-                    .extend(others.into_iter().map(unread));
+                    .extend(others.into_iter().map(|text| DecisionRecord {
+                        action: "unreadable-action",
+                        text,
+                        ..record
+                    }));
             }
             (DecisionSubject::Opinion, CrowdAnswer::Words(text)) => {
                 if let (Some(opinions), Ok(point)) = (&mut self.crowd.opinions, text.parse::<f64>())

@@ -37,23 +37,23 @@ impl Simulation<'_> {
         let post = &self.plan.posts[index];
         let others: Vec<u32> = match post.corrects {
             Some(correction) => self.author_of(correction.post).into_iter().collect(),
-            None => {
-                let posts = self.plan.posts.iter().zip(&self.crowd.outcome.posts);
-                let corrections =
-                    posts.filter(|(one, _)| one.corrects.is_some_and(|it| it.post == index));
-                let authors = corrections.filter_map(|(one, result)| match one.who.pick {
+            None => self
+                .plan
+                .posts
+                .iter()
+                .zip(&self.crowd.outcome.posts)
+                .filter(|(one, _)| one.corrects.is_some_and(|it| it.post == index))
+                .filter_map(|(one, result)| match one.who.pick {
                     Pick::Account(account) => Some(account),
                     _ => result.author,
-                });
-                authors.collect()
-            }
+                })
+                .collect(),
         };
-        let picked = || {
+        self.crowd.outcome.posts[index].author.or_else(|| {
             self.pick(&post.who, &others, "post", &post.name)
                 .first()
                 .copied()
-        };
-        self.crowd.outcome.posts[index].author.or_else(picked)
+        })
     }
 
     pub(super) fn intervene(&mut self, index: usize, at_ms: u64) {

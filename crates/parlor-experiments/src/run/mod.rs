@@ -215,10 +215,16 @@ impl<'a> Simulation<'a> {
     fn into_outcome(self, is_stopped: bool) -> RunOutcome {
         let crowd = self.crowd;
         let graph = &crowd.graph;
-        let count = |list: &[u32]| u32::try_from(list.len()).unwrap_or(u32::MAX);
-        let standing = |one| (count(graph.followed(one)), count(graph.followers(one)));
+        let standing = (0..self.plan.accounts)
+            .map(|account| {
+                let followed = count_accounts(graph.followed(account));
+                let followers = count_accounts(graph.followers(account));
+                (followed, followers)
+            })
+            .collect();
+
         RunOutcome {
-            standing: (0..self.plan.accounts).map(standing).collect(),
+            standing,
             groups: crowd.people.groups,
             kinds: crowd.people.kinds,
             graph: crowd.first_graph.unwrap_or(crowd.graph),
@@ -229,4 +235,8 @@ impl<'a> Simulation<'a> {
             ..crowd.outcome
         }
     }
+}
+
+fn count_accounts(accounts: &[u32]) -> u32 {
+    u32::try_from(accounts.len()).unwrap_or(u32::MAX)
 }

@@ -14,22 +14,23 @@ impl Simulation<'_> {
         let mut roll = self
             .dice
             .roll(&format!("experiment.survey.{}", survey.name));
-        let fits = |account: u32| {
-            !survey.only_thinking || people.kinds[account as usize] != AccountKind::Rules
-        };
-        let sample = people.sample(&survey.who, fits, &mut roll);
+        let sample = people.sample(
+            &survey.who,
+            |account| !survey.only_thinking || people.kinds[account as usize] != AccountKind::Rules,
+            &mut roll,
+        );
 
         for accounts in sample.chunks(BATCH_MAX / survey.questions.len().max(1)) {
-            let questions = || survey.questions.iter().enumerate();
-            let pairs = accounts
-                .iter()
-                .flat_map(|account| questions().map(|one| (*account, one)));
+            let pairs = accounts.iter().flat_map(|account| {
+                let questions = survey.questions.iter().enumerate();
+                questions.map(|numbered| (*account, numbered))
+            });
             let mut asked = Vec::new();
-            for (account, (_, one)) in pairs.clone() {
-                if one.state.is_none() {
+            for (account, (_, question)) in pairs.clone() {
+                if question.state.is_none() {
                     let task = CrowdTask::Answer(
-                        one.text.clone(),
-                        self.form_for(account, &survey.name, one),
+                        question.text.clone(),
+                        self.form_for(account, &survey.name, question),
                     );
                     asked.push(self.question(account, task));
                 }

@@ -102,16 +102,18 @@ impl Table {
 
     /// The table's columns. Tables with settings get one column per swept setting, named by its path.
     pub fn columns(self, study: &Study) -> Vec<Column> {
-        let column = |name: &str, holds| Column {
-            name: name.to_owned(),
-            holds,
-        };
-        let fixed = |name: &str| column(name, columns::holds(name));
-        let mut all: Vec<Column> = columns::leading(self).split(',').map(fixed).collect();
+        let mut all: Vec<Column> = columns::leading(self)
+            .split(',')
+            .map(fixed_column)
+            .collect();
         if let Some(trailing) = columns::after_settings(self) {
-            let swept = study.swept.iter().enumerate();
-            all.extend(swept.map(|(index, path)| column(path, holds(study, index))));
-            all.extend(trailing.iter().copied().map(fixed));
+            for (index, path) in study.swept.iter().enumerate() {
+                all.push(Column {
+                    name: path.clone(),
+                    holds: holds(study, index),
+                });
+            }
+            all.extend(trailing.iter().copied().map(fixed_column));
         }
         all
     }
@@ -206,13 +208,24 @@ fn with_settings<E>(
 
 /// The narrowest type that fits all values of a swept setting.
 fn holds(study: &Study, index: usize) -> Holds {
-    let values = || study.conditions.iter().map(|one| &one.values[index]);
-    if values().all(Value::is_i64) {
+    let mut values = study
+        .conditions
+        .iter()
+        .map(|condition| &condition.values[index]);
+    if values.clone().all(Value::is_i64) {
         Holds::Whole
-    } else if values().all(Value::is_number) {
+    } else if values.all(Value::is_number) {
         Holds::Real
     } else {
         Holds::Text
+    }
+}
+
+/// A column that is the same in every study.
+fn fixed_column(name: &str) -> Column {
+    Column {
+        name: name.to_owned(),
+        holds: columns::holds(name),
     }
 }
 

@@ -129,21 +129,21 @@ impl FinishedRun<'_> {
     }
 
     pub(super) fn events<E>(&self, take: &mut Take<'_, E>) -> Result<(), E> {
-        let name = |account: Option<u32>| account.map(|account| self.plan.name_of(account));
         for event in &self.outcome.events {
-            let about = event.about.map(|about| about as usize);
-            let about = about.and_then(|about| match event.kind {
+            let account = event.account.map(|account| self.plan.name_of(account));
+            let other = event.other.map(|other| self.plan.name_of(other));
+            let about = event.about.and_then(|index| match event.kind {
                 CrowdEventKind::Intervention => {
-                    self.plan.interventions.get(about).map(|one| &one.name)
+                    Some(&self.plan.interventions.get(index as usize)?.name)
                 }
-                _ => self.plan.posts.get(about).map(|post| &post.name),
+                _ => Some(&self.plan.posts.get(index as usize)?.name),
             });
             take(&[
                 whole(self.number),
                 seconds(event.at_ms),
                 Cell::Text(event.kind.name()),
-                name_or_empty(name(event.account).as_ref()),
-                name_or_empty(name(event.other).as_ref()),
+                name_or_empty(account.as_ref()),
+                name_or_empty(other.as_ref()),
                 name_or_empty(about),
             ])?;
         }

@@ -25,16 +25,15 @@ pub(super) fn layout_of_numbers(sample: &[StringRecord]) -> Result<Option<RowLay
         return Ok(None);
     }
 
-    let has_only_binary = |skipped: usize| {
-        let cells = || body.iter().flat_map(|row| row.iter().skip(skipped));
-        width >= skipped + 3 && cells().all(is_binary) && !cells().all(is_missing)
-    };
     // A matrix may stand behind row names and a column of ids, or behind any number of columns if it is large.
     let labels = 1 + usize::from(first[0].is_empty() || first.len() < width);
     let before_square = width
         .checked_sub(body.len())
         .filter(|_| body.len() > LIST_COLUMNS_MAX);
-    if (0..=labels).chain(before_square).any(has_only_binary) {
+    let may_be_matrix = (0..=labels)
+        .chain(before_square)
+        .any(|skipped| width >= skipped + 3 && has_only_binary(body, skipped));
+    if may_be_matrix {
         return Err(
             "its cells are 0 and 1, but its rows and columns are not the same accounts: give a matrix one row and one \
              column for each account, and nothing else, or set 'columns' if two of its columns hold accounts"
@@ -65,6 +64,12 @@ pub(super) fn layout_of_numbers(sample: &[StringRecord]) -> Result<Option<RowLay
     Ok(Some(RowLayout::Pairs))
 }
 
+/// Whether the rows hold only 0 and 1 after their first `skipped` cells. Some cells may be missing, but not all.
+fn has_only_binary(body: &[&StringRecord], skipped: usize) -> bool {
+    let mut cells = body.iter().flat_map(|row| row.iter().skip(skipped));
+    cells.clone().all(is_binary) && !cells.all(is_missing)
+}
+
 /// Whether each row may stand for one account, which its first cell names. `skipped` is 1 if that cell has no heading.
 fn may_be_lists(body: &[&StringRecord], skipped: usize) -> bool {
     let firsts: HashSet<_> = body.iter().map(|row| &row[0]).collect();
@@ -85,8 +90,13 @@ pub(super) struct AllPairs {
 
 impl AllPairs {
     pub(super) fn of(graph: &GraphBuilder, non_ties: &[(u32, u32)]) -> Option<Self> {
-        let pairs = graph.follows.iter().chain(non_ties);
-        let mut pairs: Vec<_> = pairs.filter(|(one, other)| one != other).copied().collect();
+        let mut pairs: Vec<_> = graph
+            .follows
+            .iter()
+            .chain(non_ties)
+            .filter(|(one, other)| one != other)
+            .copied()
+            .collect();
         pairs.sort_unstable();
         pairs.dedup();
         let ordered = pairs.len();
@@ -99,8 +109,11 @@ impl AllPairs {
         // Two accounts that have only each other are no evidence.
         let sizes = group_sizes(graph.names.len(), &pairs);
         let couples = sizes.iter().filter(|size| **size == 2).count();
-        let groups = sizes.iter().filter(|size| **size > 2);
-        let possible: usize = groups.map(|size| size * (size - 1) / 2).sum();
+        let possible: usize = sizes
+            .iter()
+            .filter(|size| **size > 2)
+            .map(|size| size * (size - 1) / 2)
+            .sum();
         let is_complete = (pairs.len() - couples) * 100 >= possible * ALL_PAIRS_PERCENT;
         (possible > 0 && is_complete).then_some(Self {
             is_one_triangle: ordered == pairs.len(),
@@ -155,35 +168,54 @@ fn group_sizes(accounts: usize, pairs: &[(u32, u32)]) -> Vec<usize> {
 }
 
 /// The columns among which the user must choose if all pairs are listed. There are none unless an unused column may say
-/// which rows are ties. A single 0 among larger numbers begins a count or a time.
+/// which rows are ties.
 pub(super) fn tie_columns(layout: &ColumnLayout, body: &[&StringRecord]) -> Vec<usize> {
-    let may_hold_ties = |column: &usize| {
-        let cells = || body.iter().filter_map(|row| row.get(*column));
-        let numbers = cells().filter_map(weight).count();
-        let missing = cells().filter(|cell| is_missing(cell)).count();
-        let non_ties = missing + cells().filter(|cell| weight(cell) == Some(0.0)).count();
-        numbers > 0
-            && numbers + missing == cells().count()
-            && (non_ties > 1 || non_ties == 1 && cells().all(is_binary))
-    };
-    let is_plain = |column: &usize| {
-        let heading = layout.headings.as_ref().and_then(|all| all.get(*column));
-        heading.is_none_or(|heading| PLAIN_WEIGHTS.contains(&word(heading).as_str()))
-    };
-    if layout
-        .weight
-        .is_some_and(|column| is_plain(&column) && may_hold_ties(&column))
+    if let Some(column) = layout.weight
+        && is_plain_weight(layout, column)
+        && may_hold_ties(body, column)
     {
         return Vec::new();
     }
 
-    let is_unused = |column: &usize| !layout.reads(*column) && layout.weight != Some(*column);
-    let unused = (0..layout.width).filter(is_unused);
-    let mut columns: Vec<_> = unused.filter(may_hold_ties).collect();
+    let mut columns: Vec<_> = (0..layout.width)
+        .filter(|column| !layout.reads(*column) && layout.weight != Some(*column))
+        .filter(|column| may_hold_ties(body, *column))
+        .collect();
     if !columns.is_empty() {
         columns.extend(layout.weight);
     }
     columns
+}
+
+/// Whether a column's numbers may say which rows are ties. A single 0 among larger numbers begins a count or a time.
+fn may_hold_ties(body: &[&StringRecord], column: usize) -> bool {
+    let cells = column_cells(body, column);
+    let numbers = cells.clone().filter_map(weight).count();
+    let missing = cells.clone().filter(|cell| is_missing(cell)).count();
+    let zeros = cells
+        .clone()
+        .filter(|cell| weight(cell) == Some(0.0))
+        .count();
+    let non_ties = missing + zeros;
+
+    let has_only_numbers = numbers > 0 && numbers + missing == cells.clone().count();
+    has_only_numbers && (non_ties > 1 || non_ties == 1 && cells.clone().all(is_binary))
+}
+
+/// Whether a column has no heading, or one of [`PLAIN_WEIGHTS`].
+fn is_plain_weight(layout: &ColumnLayout, column: usize) -> bool {
+    layout
+        .headings
+        .as_ref()
+        .and_then(|headings| headings.get(column))
+        .is_none_or(|heading| PLAIN_WEIGHTS.contains(&word(heading).as_str()))
+}
+
+fn column_cells<'a>(
+    body: &[&'a StringRecord],
+    column: usize,
+) -> impl Iterator<Item = &'a str> + Clone {
+    body.iter().filter_map(move |row| row.get(column))
 }
 
 /// The refusal for a list of all pairs that has no weights, if an unused column has just two values, such as "tie" and
@@ -197,8 +229,7 @@ pub(super) fn refusal_of_two_values(
     }
     let mut unused = (0..layout.width).filter(|column| !layout.reads(*column));
     unused.find_map(|column| {
-        let cells = || body.iter().filter_map(|row| row.get(column));
-        let mut values: Vec<_> = cells().collect();
+let mut values: Vec<_> = column_cells(body, column).collect();
         values.sort_unstable();
         values.dedup();
         if values.len() > 2 {
@@ -209,8 +240,8 @@ pub(super) fn refusal_of_two_values(
         };
 
         // Any column of a very short list may have two values.
-        let is_repeated = |value: &str| cells().filter(|cell| *cell == value).count() > 1;
-        let is_long = body.len() > LIST_COLUMNS_MAX || is_repeated(one) && is_repeated(other);
+let are_repeated = [one, other].iter().all(|value| column_cells(body, column).filter(|cell| cell == value).count() > 1);
+let is_long = body.len() > LIST_COLUMNS_MAX || are_repeated;
         let is_direction = word(one).ends_with("directed") || word(other).ends_with("directed");
         let title = match layout.headings.as_ref().map(|all| &all[column]) {
             None | Some("") => (column + 1).to_string(),

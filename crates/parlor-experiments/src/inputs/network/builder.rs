@@ -205,19 +205,25 @@ impl Nodes {
         graph: &mut GraphBuilder,
     ) -> Result<(), String> {
         let places = self.places(graph)?;
-        let place = |id: &String| {
-            let place = places.get(id).copied();
-            place.ok_or_else(|| format!("an edge names '{id}', which is not a node"))
-        };
         for edge in edges {
-            let ends = (place(&edge.source)?, place(&edge.target)?);
-            let shown = || format!("the edge of '{}'", edge.source);
-            if graph.is_tie(edge.weight, shown) {
-                graph.follow(ends, edge.is_mutual, shown)?;
+            let ends = (
+                place_of_node(&places, &edge.source)?,
+                place_of_node(&places, &edge.target)?,
+            );
+            let describe = || format!("the edge of '{}'", edge.source);
+            if graph.is_tie(edge.weight, describe) {
+                graph.follow(ends, edge.is_mutual, describe)?;
             }
         }
         Ok(())
     }
+}
+
+fn place_of_node(places: &HashMap<String, u32>, id: &str) -> Result<u32, String> {
+    places
+        .get(id)
+        .copied()
+        .ok_or_else(|| format!("an edge names '{id}', which is not a node"))
 }
 
 /// An edge as written in the file: its ids, whether it goes both ways, and its weight.

@@ -79,10 +79,16 @@ pub(super) fn inside_list(cell: &str) -> Option<&str> {
     ) {
         return Some("");
     }
-    let between = |(open, close): (&str, char)| cell.strip_prefix(open)?.strip_suffix(close);
-    let tuple = || between(("(", ')')).filter(|inside| inside.contains(','));
+
     let brackets = [("[", ']'), ("{", '}'), ("c(", ')'), ("list(", ')')];
-    brackets.into_iter().find_map(between).or_else(tuple)
+    brackets
+        .into_iter()
+        .find_map(|(open, close)| between(cell, open, close))
+        .or_else(|| between(cell, "(", ')').filter(|inside| inside.contains(',')))
+}
+
+fn between<'a>(cell: &'a str, open: &str, close: char) -> Option<&'a str> {
+    cell.strip_prefix(open)?.strip_suffix(close)
 }
 
 /// Splits `a; b`, `a, b`, `a|b`, or a list or dictionary of JSON, Python or R into its entries.
@@ -128,8 +134,9 @@ pub(crate) fn entries(cell: &str) -> Vec<String> {
             _ => entry.push(c),
         }
     }
-    let entries = entries.iter().map(|entry| entry.trim());
     entries
+        .iter()
+        .map(|entry| entry.trim())
         .filter(|entry| !entry.is_empty())
         .map(str::to_owned)
         .collect()

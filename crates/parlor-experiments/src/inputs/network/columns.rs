@@ -111,13 +111,14 @@ impl ColumnLayout {
             .enumerate()
             .take(TITLE_ROWS_MAX)
             .find_map(|(number, row)| {
-                let differs = |columns: &[usize; 2]| {
-                    top.get(number + 1)
-                        .is_none_or(|below| !is_like(row, below, *columns))
-                };
                 let columns = match by_name {
                     Some(choice) => chosen(choice, row).ok(),
-                    None => columns_of(row).filter(differs).map(Vec::from),
+                    None => columns_of(row)
+                        .filter(|columns| {
+                            top.get(number + 1)
+                                .is_none_or(|below| !is_like(row, below, *columns))
+                        })
+                        .map(Vec::from),
                 };
                 Some((number, columns?))
             });
@@ -140,17 +141,18 @@ impl ColumnLayout {
 
     /// Returns the layout for `columns` below the headings in row `number`.
     pub(super) fn under(number: usize, headings: &StringRecord, columns: &[usize]) -> Self {
-        let title = |column: usize| match headings.get(column).unwrap_or_default() {
-            "" => format!("column {}", column + 1),
-            heading => heading.to_owned(),
-        };
         Self {
             first: number + 1,
             headings: Some(headings.clone()),
             kind: headings.iter().position(|heading| word(heading) == "type"),
             width: headings.len(),
             may_have_hashtags: true,
-            ..Self::of_columns(columns, title)
+            ..Self::of_columns(columns, |column| {
+                match headings.get(column).unwrap_or_default() {
+                    "" => format!("column {}", column + 1),
+                    heading => heading.to_owned(),
+                }
+            })
         }
     }
 
@@ -196,14 +198,17 @@ impl ColumnLayout {
 
     /// A note on the columns that are not used, if there are any.
     pub(super) fn unused_note(&self) -> Option<String> {
-        let is_unused = |column: &usize| {
-            !self.reads(*column) && ![self.weight, self.kind].contains(&Some(*column))
-        };
-        let title = |column: usize| match &self.headings {
-            Some(headings) if !headings[column].is_empty() => format!("'{}'", &headings[column]),
-            _ => format!("column {}", column + 1),
-        };
-        let unused: StringRecord = (0..self.width).filter(is_unused).map(title).collect();
+        let unused: StringRecord = (0..self.width)
+            .filter(|column| {
+                !self.reads(*column) && ![self.weight, self.kind].contains(&Some(*column))
+            })
+            .map(|column| match &self.headings {
+                Some(headings) if !headings[column].is_empty() => {
+                    format!("'{}'", &headings[column])
+                }
+                _ => format!("column {}", column + 1),
+            })
+            .collect();
         let help = match self.weight {
             None if !self.is_list() => ": name one in 'weights' if a 0 there means no tie",
             _ => "",
@@ -216,8 +221,7 @@ impl ColumnLayout {
 /// The columns that the user has named, in a table that begins with `row`.
 fn chosen(choice: &[ColumnChoice], row: &StringRecord) -> Result<Vec<usize>, String> {
     let columns: Option<Vec<usize>> = choice.iter().map(|one| one.among(row)).collect();
-    let columns = columns.filter(|all| all.len() > 1 && !all[1..].contains(&all[0]));
-    columns.ok_or_else(|| {
+    columns.filter(|all| all.len() > 1 && !all[1..].contains(&all[0])).ok_or_else(|| {
         format!(
             "its first row is {}: give 'columns' two or more of these headings, or numbers from 1 to {}",
             shown(row),
@@ -247,13 +251,14 @@ fn lacks_corner(rows: &[StringRecord]) -> bool {
     let Some((headings, body)) = rows.split_first() else {
         return false;
     };
-    let is_whole = |cell: &str| is_digits(&plain(cell.trim_start_matches('-')));
     let cells = Vec::from_iter(headings);
     let has_placeholders = placeholder_numbers(&cells).is_some() && series_stem(&cells).is_some();
     // Without row names, the last column would hold weights, and no name of the column before it.
     let names: HashSet<_> = body.iter().filter_map(|row| row.get(1)).collect();
-    let mut last = body.iter().filter_map(|row| row.get(2));
-    let repeats_names = last.any(|cell| !is_number(cell) && names.contains(cell));
+    let repeats_names = body
+        .iter()
+        .filter_map(|row| row.get(2))
+        .any(|cell| !is_number(cell) && names.contains(cell));
     let mut numbers = HashSet::new();
     let mut body = body.iter().filter(|row| !is_blank(row)).peekable();
     headings.len() > 1
@@ -261,24 +266,33 @@ fn lacks_corner(rows: &[StringRecord]) -> bool {
         && !headings.iter().any(is_number)
         && body.all(|row| {
             row.len() == headings.len() + 1
-                && (has_placeholders || is_whole(&row[0]))
+                && (has_placeholders || is_integer(&row[0]))
                 && numbers.insert(&row[0])
                 && !row[headings.len()].is_empty()
                 && (headings.len() > 2
                     || repeats_names
                     || is_missing(&row[1])
                     || is_missing(&row[2])
-                    || is_whole(&row[1]) == is_whole(&row[2]))
+                    || is_integer(&row[1]) == is_integer(&row[2]))
         })
+}
+
+fn is_integer(cell: &str) -> bool {
+    is_digits(&plain(cell.trim_start_matches('-')))
 }
 
 /// Picks the columns under unrecognized headings. There must be exactly two candidates.
 fn by_content(headings: &StringRecord, body: &[StringRecord]) -> Result<[usize; 2], String> {
-    let is_name = |column: &usize| !is_metadata(&word(&headings[*column]));
-    let mut names: Vec<usize> = (0..headings.len()).filter(is_name).collect();
+    let mut names: Vec<usize> = (0..headings.len())
+        .filter(|column| !is_metadata(&word(&headings[*column])))
+        .collect();
     if names.len() > 2 {
-        let is_word = |cell: &str| !is_number(cell) && !is_time(cell);
-        names.retain(|column| body.iter().any(|row| row.get(*column).is_some_and(is_word)));
+        names.retain(|column| {
+            body.iter().any(|row| {
+                row.get(*column)
+                    .is_some_and(|cell| !is_number(cell) && !is_time(cell))
+            })
+        });
     }
     names.try_into().map_err(|_| {
         // Lists have one row for each account.
@@ -295,27 +309,29 @@ fn by_content(headings: &StringRecord, body: &[StringRecord]) -> Result<[usize; 
 
 /// True if the next row has names of the same form: `user1,user2` above `user2,user3` is not a heading row.
 fn is_like(row: &StringRecord, below: &StringRecord, columns: [usize; 2]) -> bool {
-    let form = |row: &StringRecord, column: usize| {
-        let cell = row.get(column).unwrap_or_default();
-        cell.trim_matches(|c: char| c.is_ascii_digit()).to_owned()
-    };
     columns
         .iter()
-        .all(|column| form(row, *column) == form(below, *column))
+        .all(|column| without_digits(row, *column) == without_digits(below, *column))
+}
+
+/// A cell without the digits at its ends.
+fn without_digits(row: &StringRecord, column: usize) -> &str {
+    row.get(column)
+        .unwrap_or_default()
+        .trim_matches(|c: char| c.is_ascii_digit())
 }
 
 /// Whether a first row without a known pair is a heading row: words above numbers, or next to known headings.
 pub(super) fn is_heading(row: &StringRecord, body: &[StringRecord]) -> bool {
     let column = |place: usize| body.iter().filter_map(move |row| row.get(place));
-    let is_above_numbers = |place: &usize| {
-        // A column of friends may hold nothing but NA.
-        let has_cells = column(*place).any(|cell| !is_missing(cell));
-        has_cells && column(*place).all(is_number) && !is_number(&row[*place])
-    };
-    let above_numbers: Vec<usize> = (0..row.len()).filter(is_above_numbers).collect();
+    let above_numbers: Vec<usize> = (0..row.len())
+        .filter(|place| {
+            // A column of friends may hold nothing but NA.
+            let has_cells = column(*place).any(|cell| !is_missing(cell));
+            has_cells && column(*place).all(is_number) && !is_number(&row[*place])
+        })
+        .collect();
 
-    let is_known = |place: usize| is_metadata(&word(&row[place]));
-    let is_long = |place: usize| row[place].len() > 3;
     // pandas numbers the columns that have no names.
     let corner = usize::from(row.get(0) == Some(""));
     let is_numbered = row
@@ -338,8 +354,13 @@ pub(super) fn is_heading(row: &StringRecord, body: &[StringRecord]) -> bool {
             || is_beside_row_names
             || is_above_times
             || above_numbers.len() >= 2
-            || above_numbers.into_iter().any(is_known)
-            || row.len() > 2 && (0..row.len()).any(|place| is_known(place) && is_long(place)))
+            || above_numbers
+                .iter()
+                .any(|place| is_metadata(&word(&row[*place])))
+            || row.len() > 2
+                && row
+                    .iter()
+                    .any(|cell| is_metadata(&word(cell)) && cell.len() > 3))
 }
 
 /// Whether a cell can be part of a column of numbers, as a missing value can.
@@ -350,8 +371,8 @@ pub(super) fn is_number(cell: &str) -> bool {
 
 /// A date or a time of day.
 pub(super) fn is_time(cell: &str) -> bool {
-    let is_part = |c: char| c.is_ascii_digit() || "-/.:+ TZ".contains(c);
-    cell.chars().all(is_part)
+    cell.chars()
+        .all(|c| c.is_ascii_digit() || "-/.:+ TZ".contains(c))
         && (cell.contains(':') || cell.len() <= 10 && cell.matches(['-', '/', '.']).count() == 2)
 }
 
@@ -362,30 +383,37 @@ fn guess_columns(rows: &[&StringRecord]) -> [usize; 2] {
         return [0, 1];
     }
 
-    let column = |place: usize| rows.iter().map(move |row| &row[place]);
     let times = (0..width)
-        .take_while(|place| column(*place).all(is_time))
+        .take_while(|column| rows.iter().all(|row| is_time(&row[*column])))
         .count();
     if times > 0 && times + 2 <= width {
         return [times, times + 1];
     }
 
-    // Two columns of accounts have many of them in common.
-    let overlap = |place: usize| {
-        let [one, next] = [place, place + 1].map(|place| column(place).collect::<HashSet<_>>());
-        one.intersection(&next).count() as f64 / one.union(&next).count() as f64
-    };
-    let largest = |place: usize| {
-        column(place)
-            .filter_map(|cell| cell.parse().ok())
-            .fold(0.0, f64::max)
-    };
-    let is_first_metadata = match [0, 1, 2].map(|place| column(place).all(is_number)) {
+    let are_numbers = [0, 1, 2].map(|column| rows.iter().all(|row| is_number(&row[column])));
+    let is_first_metadata = match are_numbers {
         [true, false, false] => true,
-        [true, true, true] => overlap(1) > (2.0 * overlap(0)).max(0.2) && largest(0) > largest(1),
+        // Two columns of accounts have many of them in common.
+        [true, true, true] => {
+            overlap_with_next(rows, 1) > (2.0 * overlap_with_next(rows, 0)).max(0.2)
+                && largest_number(rows, 0) > largest_number(rows, 1)
+        }
         _ => false,
     };
     if is_first_metadata { [1, 2] } else { [0, 1] }
+}
+
+/// The share of the values in a column and the next one that occur in both.
+fn overlap_with_next(rows: &[&StringRecord], column: usize) -> f64 {
+    let own: HashSet<_> = rows.iter().map(|row| &row[column]).collect();
+    let next: HashSet<_> = rows.iter().map(|row| &row[column + 1]).collect();
+    own.intersection(&next).count() as f64 / own.union(&next).count() as f64
+}
+
+fn largest_number(rows: &[&StringRecord], column: usize) -> f64 {
+    rows.iter()
+        .filter_map(|row| row[column].parse().ok())
+        .fold(0.0, f64::max)
 }
 
 pub(super) fn is_blank(row: &StringRecord) -> bool {

@@ -23,19 +23,18 @@ impl Declared {
             comments += &line.to_lowercase();
         }
 
-        let words = || {
-            comments
-                .split(|c: char| !c.is_alphanumeric())
-                .filter(|word| !word.is_empty())
-        };
+        let words: Vec<&str> = comments
+            .split(|c: char| !c.is_alphanumeric())
+            .filter(|word| !word.is_empty())
+            .collect();
 
         let mut declared = Self {
             is_adjacency_list: comments.contains("# gmt "),
             ..Self::default()
         };
-        match words().next() {
+        match words.first().copied() {
             Some("matrixmarket") => {
-                let banner: Vec<_> = words().take(5).collect();
+                let banner = &words[..words.len().min(5)];
                 if banner.contains(&"array") {
                     return Err("Matrix Market's 'array' form is not read: save it as a sparse matrix, or as CSV".to_owned());
                 }
@@ -53,10 +52,11 @@ impl Declared {
             Some("bip") => declared.is_bipartite = true,
             Some("sym" | "symmetric") => declared.is_undirected = true,
             _ => {
-                let mut said =
-                    words().skip_while(|word| !matches!(*word, "directed" | "undirected"));
-                declared.is_undirected = said.next().is_some_and(|word| {
-                    let is_denied = matches!(said.next(), Some("false" | "no"));
+                let mut from_direction = words
+                    .into_iter()
+                    .skip_while(|word| !matches!(*word, "directed" | "undirected"));
+                declared.is_undirected = from_direction.next().is_some_and(|word| {
+                    let is_denied = matches!(from_direction.next(), Some("false" | "no"));
                     (word == "undirected") != is_denied
                 });
             }

@@ -9,8 +9,10 @@ const DEPTH_MAX: usize = 64;
 
 /// True if the text starts like GML: `graph [`, possibly after comments and a creator line.
 pub(super) fn is_gml(text: &str) -> bool {
-    let lines = text.split(['\n', '\r']).map(str::trim);
-    let mut lines = lines.filter(|line| !line.is_empty() && !line.starts_with('#'));
+    let mut lines = text
+        .split(['\n', '\r'])
+        .map(str::trim)
+        .filter(|line| !line.is_empty() && !line.starts_with('#'));
     let first = lines
         .find(|line| !starts_with_word(line, "creator ") && !starts_with_word(line, "version "));
     let Some(first) = first.filter(|first| starts_with_word(first, "graph")) else {
@@ -57,8 +59,11 @@ pub(super) fn read(mut text: &str, graph: &mut GraphBuilder) -> Result<(), Strin
                         nodes.add(&id, item.label.take());
                     }
                     Some("edge") if open.len() == 1 => {
-                        let ends = item.source.take().zip(item.target.take());
-                        let ends = ends.ok_or("an edge has no source or no target")?;
+                        let ends = item
+                            .source
+                            .take()
+                            .zip(item.target.take())
+                            .ok_or("an edge has no source or no target")?;
                         edges.push((ends, item.weight));
                     }
                     None => return Err("a ']' closes nothing".to_owned()),
@@ -123,8 +128,9 @@ fn next_token<'a>(text: &mut &'a str) -> Option<GmlToken<'a>> {
             (GmlToken::Text(inside), rest)
         }
         _ => {
-            let is_end = |c: char| c.is_whitespace() || c == '[' || c == ']';
-            let end = start.find(is_end).unwrap_or(start.len());
+            let end = start
+                .find(|c: char| c.is_whitespace() || c == '[' || c == ']')
+                .unwrap_or(start.len());
             (GmlToken::Word(&start[..end]), &start[end..])
         }
     };

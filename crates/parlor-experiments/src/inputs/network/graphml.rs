@@ -172,10 +172,9 @@ impl GraphDocument {
 }
 
 fn edge(element: &BytesStart<'_>, is_mutual: bool) -> Result<Edge, String> {
-    let end = |name: &str| attribute(element, name).ok_or_else(|| format!("an edge has no {name}"));
     Ok(Edge {
-        source: end("source")?,
-        target: end("target")?,
+        source: attribute(element, "source").ok_or("an edge has no source")?,
+        target: attribute(element, "target").ok_or("an edge has no target")?,
         weight: attribute(element, "weight").and_then(|text| weight(&text)),
         is_mutual: match attribute(element, "directed")
             .or_else(|| attribute(element, "type"))

@@ -71,8 +71,9 @@ const PLACEHOLDERS: [&str; 7] = ["", "v", "x", "id", "var", "col", "column"];
 pub(super) fn series_stem<'a>(headings: &[&'a str]) -> Option<&'a str> {
     let first = headings.first()?;
     let stem = first.strip_suffix(['0', '1'])?;
-    let mut numbered = (usize::from(first.ends_with('1'))..).zip(headings);
-    let is_series = numbered.all(|(number, heading)| *heading == format!("{stem}{number}"));
+    let is_series = (usize::from(first.ends_with('1'))..)
+        .zip(headings)
+        .all(|(number, heading)| *heading == format!("{stem}{number}"));
     is_series.then_some(stem)
 }
 
@@ -86,44 +87,54 @@ pub(super) fn placeholder_numbers(headings: &[&str]) -> Option<Vec<String>> {
         "" => series_stem(headings) == Some(""),
         _ => PLACEHOLDERS.contains(&word(stem).as_str()),
     };
-    let number = |heading: &&str| {
-        let number = heading.strip_prefix(stem)?;
-        (is_placeholder && is_digits(number)).then(|| number.to_owned())
-    };
-    headings.iter().map(number).collect()
+    headings
+        .iter()
+        .map(|heading| {
+            let number = heading.strip_prefix(stem)?;
+            (is_placeholder && is_digits(number)).then(|| number.to_owned())
+        })
+        .collect()
 }
 
 /// A heading in lower case, without separators.
 pub(super) fn word(heading: &str) -> String {
-    let letters = heading.chars().filter(|c| c.is_alphanumeric());
-    letters.flat_map(char::to_lowercase).collect()
+    heading
+        .chars()
+        .filter(|c| c.is_alphanumeric())
+        .flat_map(char::to_lowercase)
+        .collect()
 }
 
 /// Strips the words that only say that a column holds accounts, such as "user" and "id", from a heading.
 fn core(heading: &str) -> String {
     let mut core = word(heading);
-    let shorter = |core: &str| {
-        let strip = |around: &&str| {
-            core.strip_prefix(around)
-                .or_else(|| core.strip_suffix(around))
-        };
-        let mut rests = AROUND.iter().filter_map(strip);
-        rests.find(|rest| !rest.is_empty()).map(str::to_owned)
-    };
-    while let Some(rest) = shorter(&core) {
-        core = rest;
+    while let Some(rest) = strip_one_affix(&core) {
+        core = rest.to_owned();
     }
     core
+}
+
+/// Strips one of [`AROUND`] from either end, unless nothing would be left.
+fn strip_one_affix(heading: &str) -> Option<&str> {
+    AROUND
+        .iter()
+        .filter_map(|affix| {
+            heading
+                .strip_prefix(affix)
+                .or_else(|| heading.strip_suffix(affix))
+        })
+        .find(|rest| !rest.is_empty())
 }
 
 /// The follower and followed columns, identified by their headings.
 pub(super) fn columns_of(row: &StringRecord) -> Option<[usize; 2]> {
     let cores: Vec<String> = row.iter().map(core).collect();
     let column = |heading: &str| cores.iter().position(|core| core == heading);
-    let pair = |(one, other): &(&str, &str)| Some([column(one)?, column(other)?]);
     // "a,b" may be two people.
-    let is_sure = |columns: &[usize; 2]| columns.iter().all(|column| word(&row[*column]).len() > 1);
-    HEADINGS.iter().filter_map(pair).find(is_sure)
+    HEADINGS
+        .iter()
+        .filter_map(|(one, other)| Some([column(one)?, column(other)?]))
+        .find(|columns| columns.iter().all(|column| word(&row[*column]).len() > 1))
 }
 
 /// Whether a column with this heading names those who follow: `followers`, `follower_2`, `followed by`.

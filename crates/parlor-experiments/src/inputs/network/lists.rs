@@ -28,27 +28,29 @@ pub(super) fn find(sample: &[StringRecord], options: &NetworkOptions) -> Option<
 
     let headings = match options.headings {
         Some(false) => None,
-        said => heading_row(sample, first).or(said.map(|_| first)),
+        setting => heading_row(sample, first).or(setting.map(|_| first)),
     };
     let Some(number) = headings else {
         let is_list = is_sure || is_adjacency_list(&filled(sample));
         return is_list.then(|| adjacency_list(first));
     };
 
-    let (headings, body) = (&sample[number], filled(&sample[number + 1..]));
-    let by_values = || {
-        columns_of(headings)
-            .is_none()
-            .then(|| by_values(headings, &body))
-    };
-    let mut layout = match by_numbered_headings(headings, &body).or_else(|| by_values()?) {
+    let headings = &sample[number];
+    let body = filled(&sample[number + 1..]);
+    let mut columns = by_numbered_headings(headings, &body);
+    if columns.is_none() && columns_of(headings).is_none() {
+        columns = by_values(headings, &body);
+    }
+
+    let mut layout = match columns {
         Some(columns) => ColumnLayout::under(number, headings, &columns),
         None if is_sure => {
             // A column of row numbers is skipped, unless the numbered columns of the followed come right behind it.
-            let is_unnumbered = |heading: &str| !heading.ends_with(|c: char| c.is_ascii_digit());
             let has_index = headings[0].is_empty()
                 && is_all(&body, 0, is_digits)
-                && headings.get(1).is_some_and(is_unnumbered);
+                && headings
+                    .get(1)
+                    .is_some_and(|heading| !heading.ends_with(|c: char| c.is_ascii_digit()));
             let follower = usize::from(has_index);
             let mut layout = ColumnLayout::under(number, headings, &[follower, follower + 1]);
             "the rest of its row".clone_into(&mut layout.ends[1]);
@@ -84,8 +86,10 @@ pub(super) fn filled(rows: &[StringRecord]) -> Vec<&StringRecord> {
 
 /// The names in a column, with whole numbers in one spelling.
 fn names<'a>(body: &[&'a StringRecord], column: usize) -> impl Iterator<Item = Cow<'a, str>> {
-    let cells = body.iter().filter_map(move |row| row.get(column));
-    cells.filter(|cell| !is_nobody(cell)).map(plain)
+    body.iter()
+        .filter_map(move |row| row.get(column))
+        .filter(|cell| !is_nobody(cell))
+        .map(plain)
 }
 
 fn is_all(body: &[&StringRecord], column: usize, test: fn(&str) -> bool) -> bool {
@@ -105,21 +109,29 @@ fn heading_row(sample: &[StringRecord], first: usize) -> Option<usize> {
     for cell in sample.iter().flatten() {
         *counts.entry(cell).or_default() += 1;
     }
-    let is_new = |cell: &str| counts[cell] == 1 && !is_number(cell);
-    let is_all_new = |row: &StringRecord| row.iter().all(|cell| cell.is_empty() || is_new(cell));
-
-    let is_recognised = |row: &StringRecord| {
-        let is_nomination = |column: &usize| is_nomination(&row[*column]);
-        is_all_new(row)
-            && (columns_of(row).is_some() || (0..row.len()).filter(is_nomination).count() > 1)
+    let is_all_new = |row: &StringRecord| {
+        row.iter()
+            .all(|cell| cell.is_empty() || counts[cell] == 1 && !is_number(cell))
     };
-    let recognised = sample.iter().take(TITLE_ROWS_MAX).position(is_recognised);
 
-    let (row, body) = (&sample[first], &sample[first + 1..]);
-    let is_above_table = !body.is_empty() && filled(body).iter().all(|it| it.len() == row.len());
-    let is_above_numbers = || is_heading(row, body);
-    recognised
-        .or_else(|| (is_all_new(row) && is_above_table || is_above_numbers()).then_some(first))
+    let recognised = sample
+        .iter()
+        .take(TITLE_ROWS_MAX)
+        .position(|row| is_all_new(row) && has_known_headings(row));
+    if recognised.is_some() {
+        return recognised;
+    }
+
+    let row = &sample[first];
+    let body = &sample[first + 1..];
+    let is_above_table =
+        !body.is_empty() && filled(body).iter().all(|below| below.len() == row.len());
+    (is_all_new(row) && is_above_table || is_heading(row, body)).then_some(first)
+}
+
+/// Whether a row has a known pair of headings, or several columns of nominations.
+fn has_known_headings(row: &StringRecord) -> bool {
+    columns_of(row).is_some() || row.iter().filter(|cell| is_nomination(cell)).count() > 1
 }
 
 fn is_nomination(heading: &str) -> bool {
@@ -144,25 +156,30 @@ fn by_numbered_headings(headings: &StringRecord, body: &[&StringRecord]) -> Opti
         }
 
         // The follower's column is the one that shares the most names with the series.
-        let named: HashSet<_> = columns.iter().flat_map(|it| names(body, *it)).collect();
-        let shared = |column: usize| {
-            let own: HashSet<_> = names(body, column).collect();
-            own.intersection(&named).count()
-        };
-        let may_follow = |column: &usize| {
-            let word = word(&headings[*column]);
-            let is_only_candidate = columns[0] == 1 && columns.len() > 2;
-            word == "id" || word.is_empty() && is_only_candidate || !is_metadata(&word)
-        };
-        let before = (0..columns[0].min(FOLLOWER_COLUMNS_MAX)).filter(may_follow);
-        let follower = before.rev().max_by_key(|column| shared(*column))?;
+        let named: HashSet<_> = columns
+            .iter()
+            .flat_map(|column| names(body, *column))
+            .collect();
+        let is_only_candidate = columns[0] == 1 && columns.len() > 2;
+        let (follower, shared_names) = (0..columns[0].min(FOLLOWER_COLUMNS_MAX))
+.filter(|column| {
+let word = word(&headings[*column]);
+word == "id" || word.is_empty() && is_only_candidate || !is_metadata(&word)
+})
+.map(|column| {
+let own: HashSet<_> = names(body, column).collect();
+(column, own.intersection(&named).count())
+})
+// `max_by_key` returns the last of equals, and the leftmost column should win.
+.rev()
+.max_by_key(|(_, shared_names)| *shared_names)?;
 
         let has_words = !is_all(body, follower, is_number);
         let is_list = if is_nomination(stem) {
-            has_words || shared(follower) > 0
+            has_words || shared_names > 0
         } else {
             (has_words || columns.len() > 2)
-                && shared(follower) > 0
+                && shared_names > 0
                 && unique_names(body, follower).is_some()
         };
         is_list.then(|| [&[follower], &columns[..]].concat())
@@ -179,11 +196,10 @@ fn by_values(headings: &StringRecord, body: &[&StringRecord]) -> Option<Vec<usiz
             return None;
         }
 
-        let repeats_names = |column: &usize| {
+        let followed = (follower + 1..headings.len()).filter(|column| {
             let count = names(body, *column).filter(|it| known.contains(it)).count();
             count > 0 && count * 4 >= names(body, *column).count()
-        };
-        let followed = (follower + 1..headings.len()).filter(repeats_names);
+        });
         let columns: Vec<usize> = std::iter::once(follower).chain(followed).collect();
         (columns.len() > 2).then_some(columns)
     })
@@ -191,12 +207,19 @@ fn by_values(headings: &StringRecord, body: &[&StringRecord]) -> Option<Vec<usiz
 
 /// Whether a column's cells are made of those of a later one, as R makes the row names `Ann.1` and `Ann.2` of `Ann`.
 fn is_derived(body: &[&StringRecord], column: usize) -> bool {
-    let is_made_of = |row: &StringRecord, other: usize| {
-        let rest = row.get(column)?.strip_prefix(row.get(other)?)?;
-        (!row[other].is_empty() && !rest.starts_with(char::is_alphabetic)).then_some(())
-    };
     let width = body.first().map_or(0, |row| row.len());
-    (column + 1..width).any(|other| body.iter().all(|row| is_made_of(row, other).is_some()))
+    (column + 1..width).any(|other| body.iter().all(|row| is_made_of(row, column, other)))
+}
+
+/// Whether the cell in `column` begins with the cell in `other`, and no letter follows.
+fn is_made_of(row: &StringRecord, column: usize, other: usize) -> bool {
+    let (Some(cell), Some(stem)) = (row.get(column), row.get(other)) else {
+        return false;
+    };
+    !stem.is_empty()
+        && cell
+            .strip_prefix(stem)
+            .is_some_and(|rest| !rest.starts_with(char::is_alphabetic))
 }
 
 /// Whether rows without headings are lists: each account begins one row at most, and the cells behind the second
@@ -205,11 +228,17 @@ fn is_adjacency_list(rows: &[&StringRecord]) -> bool {
     let Some(mut known) = unique_names(rows, 0) else {
         return false;
     };
-    let further = rows.iter().flat_map(|row| row.iter().skip(2));
-    let further: Vec<_> = further.filter(|it| !is_nobody(it)).map(plain).collect();
-    let length = |row: &&StringRecord| row.iter().filter(|cell| !is_nobody(cell)).count();
-    let shortest = rows.iter().map(length).min().unwrap_or(0);
-    let longest = rows.iter().map(length).max().unwrap_or(0);
+    let further: Vec<_> = rows
+        .iter()
+        .flat_map(|row| row.iter().skip(2))
+        .filter(|cell| !is_nobody(cell))
+        .map(plain)
+        .collect();
+    let lengths = rows
+        .iter()
+        .map(|row| row.iter().filter(|cell| !is_nobody(cell)).count());
+    let shortest = lengths.clone().min().unwrap_or(0);
+    let longest = lengths.max().unwrap_or(0);
     let is_ragged = shortest < longest;
 
     let look_like_names = if known.iter().all(|name| is_digits(name)) {
@@ -249,22 +278,30 @@ fn name_separator(layout: &ColumnLayout, body: &[&StringRecord]) -> Option<NameS
     let followers: HashSet<_> = names(body, layout.columns[0]).collect();
     let cells: Vec<_> = names(body, layout.columns[1]).collect();
     let is_free = |mark: char| !followers.iter().any(|name| name.contains(mark));
-    let with = |mark: char| cells.iter().filter(move |cell| cell.contains(mark));
-    let is_known = |name: &str| followers.contains(name);
+    let cells_with = |mark: char| cells.iter().filter(move |cell| cell.contains(mark));
+    let separates_follower = |mark: char| {
+        cells_with(mark)
+            .flat_map(|cell| entries(cell))
+            .any(|name| followers.contains(name.as_str()))
+    };
 
-    let is_bracketed = |cell: &Cow<'_, str>| inside_list(cell).is_some();
-    let has_brackets =
-        is_free('[') && !followers.iter().any(is_bracketed) && cells.iter().any(is_bracketed);
-    let names_follower = |cell: &Cow<'_, str>| entries(cell).iter().any(|name| is_known(name));
+    let has_brackets = is_free('[')
+        && followers.iter().all(|name| inside_list(name).is_none())
+        && cells.iter().any(|cell| inside_list(cell).is_some());
     let has_marks = [';', '|', '\n'].into_iter().any(|mark| {
-        is_free(mark) && (with(mark).count() * 4 > cells.len() || with(mark).any(names_follower))
+        is_free(mark) && (cells_with(mark).count() * 4 > cells.len() || separates_follower(mark))
     });
-    let has_commas = is_free(',') && with(',').any(names_follower);
+    let has_commas = is_free(',') && separates_follower(',');
     if has_brackets || has_marks || has_commas {
         return Some(NameSeparator::Punctuation);
     }
 
-    let words: Vec<&str> = with(' ').flat_map(|cell| cell.split_whitespace()).collect();
-    let known = words.iter().filter(|word| is_known(word)).count();
+    let words: Vec<&str> = cells_with(' ')
+        .flat_map(|cell| cell.split_whitespace())
+        .collect();
+    let known = words
+        .iter()
+        .filter(|word| followers.contains(**word))
+        .count();
     (is_free(' ') && known * 2 > words.len()).then_some(NameSeparator::Space)
 }

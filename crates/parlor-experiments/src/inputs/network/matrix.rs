@@ -29,8 +29,9 @@ pub(super) fn tie(cell: &str) -> Option<bool> {
     if cell.eq_ignore_ascii_case("x") {
         return Some(true);
     }
-    let is_tie = weight(cell).map(|weight| weight != 0.0);
-    is_tie.or_else(|| is_missing(cell).then_some(false))
+    weight(cell)
+        .map(|weight| weight != 0.0)
+        .or_else(|| is_missing(cell).then_some(false))
 }
 
 /// Whether a cell says no more than that there is a tie or none.

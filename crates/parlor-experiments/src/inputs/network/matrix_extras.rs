@@ -16,12 +16,6 @@ pub(super) fn check(
     if !matrix.has_headings || !matrix.has_row_labels || matrix.is_ambiguous {
         return Ok(None);
     }
-    let refusal = |what: String| {
-        Err(format!(
-            "it is a matrix, but {what}: take out the rows and columns that are no accounts, or write \
-             layout = \"matrix\" if they all are"
-        ))
-    };
 
     let names = &matrix.names;
     let mut labels = HashSet::default();
@@ -47,14 +41,19 @@ pub(super) fn check(
 
     // A single tie in each row may equal another one by chance.
     if let Some(column) = total_columns.first().filter(|_| has_several_ties) {
-        return refusal(format!("its column '{}' holds totals", names[*column]));
+        return Err(refusal(&format!(
+            "its column '{}' holds totals",
+            names[*column]
+        )));
     }
     if matrix.is_in_order {
         return Ok(None);
     }
     let mut last_cells = last_row.iter().zip(&column_sums);
-    if last_row.iter().any(|cell| *cell > 1.0) && last_cells.all(|(it, sum)| is_total(*it, *sum)) {
-        return refusal(format!("its row '{last_label}' holds totals"));
+    if last_row.iter().any(|cell| *cell > 1.0)
+        && last_cells.all(|(cell, sum)| is_total(*cell, *sum))
+    {
+        return Err(refusal(&format!("its row '{last_label}' holds totals")));
     }
 
     let has_row = |name: &String| labels.contains(&*plain(name));
@@ -70,11 +69,18 @@ pub(super) fn check(
         || names.iter().all(|name| is_digits(&plain(name)));
     let what = format!("some columns have no row ({})", shown(&rowless));
     if has_square && !is_sorted {
-        return refusal(what);
+        return Err(refusal(&what));
     }
     Ok(Some(format!(
         "{what}, and are read as accounts: take them out if they are not"
     )))
+}
+
+fn refusal(reason: &str) -> String {
+    format!(
+        "it is a matrix, but {reason}: take out the rows and columns that are no accounts, or write \
+         layout = \"matrix\" if they all are"
+    )
 }
 
 /// Whether a cell is the total of the others, given the sum of them all.

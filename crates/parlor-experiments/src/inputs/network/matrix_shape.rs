@@ -32,11 +32,11 @@ fn r_heading(name: &str) -> String {
 fn without_row_names(top: &[StringRecord]) -> Option<Vec<StringRecord>> {
     let (first, body) = top.split_first()?;
     let corner = usize::from(first[0].is_empty());
-    let is_named = |row: &StringRecord| {
-        row.len() + corner == first.len() + 1 && (is_digits(&row[0]) || row.get(1) == Some(&row[0]))
-    };
     let has_title = weight(first.get(corner)?).is_none();
-    (has_title && body.iter().all(is_named)).then(|| {
+    let has_row_names = body.iter().all(|row| {
+        row.len() + corner == first.len() + 1 && (is_digits(&row[0]) || row.get(1) == Some(&row[0]))
+    });
+    (has_title && has_row_names).then(|| {
         let rest = body.iter().map(|row| row.iter().skip(1).collect());
         std::iter::once(first.iter().skip(corner).collect())
             .chain(rest)
@@ -70,16 +70,17 @@ impl MatrixCandidate<'_> {
 
     /// Whether all accounts follow themselves or none does, if `own_column` finds each row's own cell.
     fn has_even_diagonal(&self, own_column: impl Fn(usize) -> Option<usize>) -> bool {
-        let rows = self.top[1..].iter().enumerate();
-        let cells = rows.filter_map(|(number, row)| row.get(own_column(number)?));
+        let cells = self.top[1..]
+            .iter()
+            .enumerate()
+            .filter_map(|(number, row)| row.get(own_column(number)?));
         cells.map(tie).collect::<HashSet<_>>().len() < 2
     }
 
     /// Whether placeholders have been moved, and the diagonal does not show that the rows were moved with them.
     fn has_moved_columns(&self, headings: &[&str], labels: usize) -> bool {
-        let is_moved =
-            |numbers: Vec<String>| !numbers.is_sorted_by_key(|it| it.parse::<u64>().ok());
-        placeholder_numbers(headings).is_some_and(is_moved)
+        placeholder_numbers(headings)
+            .is_some_and(|numbers| !numbers.is_sorted_by_key(|it| it.parse::<u64>().ok()))
             && !self.has_even_diagonal(|row| Some(row + labels))
     }
 
@@ -116,12 +117,9 @@ impl MatrixCandidate<'_> {
 
     /// A square matrix in which only the headings name the accounts.
     fn under(&self, headings: &[&str], has_row_labels: bool) -> MatrixLayout {
-        // R also writes names that are numbers as X1, X2 and so on, so the profiles decide about those.
-        let is_by_number = |numbers: &Vec<String>| match headings[0] {
-            heading if heading == numbers[0] || (self.has_profile)(heading) => false,
-            heading => !heading.starts_with('X') || (self.has_profile)(&numbers[0]),
-        };
-        let Some(numbers) = placeholder_numbers(headings).filter(is_by_number) else {
+        let numbers = placeholder_numbers(headings)
+            .filter(|numbers| self.stands_for_number(headings[0], &numbers[0]));
+        let Some(numbers) = numbers else {
             let names = headings.iter().map(|heading| (*heading).to_owned());
             return MatrixLayout::in_order(names.collect(), has_row_labels);
         };
@@ -135,6 +133,15 @@ impl MatrixCandidate<'_> {
             note: Some(note),
             ..MatrixLayout::in_order(numbers, has_row_labels)
         }
+    }
+
+    /// Whether a heading is a placeholder for the account `number`, rather than a name.
+    fn stands_for_number(&self, heading: &str, number: &str) -> bool {
+        if heading == number || (self.has_profile)(heading) {
+            return false;
+        }
+        // R also writes names that are numbers as X1, X2 and so on, so the profiles decide about those.
+        !heading.starts_with('X') || (self.has_profile)(number)
     }
 
     /// `corner` is the number of cells above the rows' labels: R leaves that one out.
@@ -209,8 +216,13 @@ impl MatrixCandidate<'_> {
 
         let layout = match (by_names, by_position) {
             (Some(by_names), Some(by_position)) if by_names.names != labels => {
-                let column = |row: usize| by_names.names.iter().position(|it| *it == labels[row]);
-                let fits_names = self.has_even_diagonal(|row| Some(column(row)? + 1));
+                let fits_names = self.has_even_diagonal(|row| {
+                    let column = by_names
+                        .names
+                        .iter()
+                        .position(|name| *name == labels[row])?;
+                    Some(column + 1)
+                });
                 let fits_position = self.has_even_diagonal(|row| Some(row + 1));
                 (fits_names != fits_position).then_some(if fits_names {
                     by_names
@@ -235,12 +247,14 @@ impl MatrixCandidate<'_> {
         let rows: HashMap<_, _> = rewritten.chain(exact).collect();
         let are_numbers = labels.iter().all(|label| is_digits(label));
 
-        let numbers = placeholder_numbers(headings).filter(|_| are_numbers);
-        let names: Vec<String> = numbers.unwrap_or_else(|| {
-            let row = |heading: &str| rows.get(heading).map(|label| (*label).clone());
-            let name = |heading: &&str| row(heading).unwrap_or_else(|| (*heading).to_owned());
-            headings.iter().map(name).collect()
-        });
+        let names: Vec<String> = match placeholder_numbers(headings) {
+            Some(numbers) if are_numbers => numbers,
+            _ => headings
+                .iter()
+                .map(|&heading| rows.get(heading).map_or(heading, |label| label.as_str()))
+                .map(str::to_owned)
+                .collect(),
+        };
         // Any table may have numbered rows, and a few headings that are numbers too, as in `0, 1, weight`.
         if are_numbers && !names.iter().all(|name| is_digits(&plain(name))) {
             return None;
@@ -252,7 +266,10 @@ impl MatrixCandidate<'_> {
             labels.len()
         };
         let distinct: HashSet<_> = names.iter().collect();
-        let shared = labels.iter().filter(|it| distinct.contains(it)).count();
+        let shared = labels
+            .iter()
+            .filter(|label| distinct.contains(label))
+            .count();
         (shared >= shared_min).then(|| MatrixLayout {
             is_in_order: false,
             ..MatrixLayout::in_order(names, true)
@@ -297,28 +314,44 @@ impl MatrixLayout {
         is_sure: bool,
         has_profile: &dyn Fn(&str) -> bool,
     ) -> Option<Self> {
-        let filled = || table.trimmed().filter(|row| !is_blank(row));
-        let mut top: Vec<_> = filled().take(SAMPLE_ROWS).collect();
+        let mut top: Vec<_> = table
+            .trimmed()
+            .filter(|row| !is_blank(row))
+            .take(SAMPLE_ROWS)
+            .collect();
         if table.has_short_quoted_headings() {
             add_corner(&mut top, true);
         }
-        let labels = |column: usize, width: usize| -> Vec<String> {
-            let rows = filled().take(SAMPLE_ROWS.max(width + 2));
-            rows.map(|row| row.get(column).unwrap_or_default().to_owned())
-                .collect()
-        };
 
         let behind_row_names = without_row_names(&top).and_then(|rest| {
-            let layout = Self::among(&rest, |width| labels(1, width), is_sure, has_profile)?;
-            let is_square = || layout.names.len() + 1 == labels(1, rest[0].len()).len();
-            (layout.has_headings && layout.has_row_labels && (layout.is_ambiguous || is_square()))
-                .then_some(Self {
-                    skipped: 1,
-                    ..layout
-                })
+            let layout = Self::among(
+                &rest,
+                |width| row_labels(table, 1, width),
+                is_sure,
+                has_profile,
+            )?;
+            if !layout.has_headings || !layout.has_row_labels {
+                return None;
+            }
+            // The column of labels also has a cell in the row of headings.
+            if !layout.is_ambiguous
+                && layout.names.len() + 1 != row_labels(table, 1, rest[0].len()).len()
+            {
+                return None;
+            }
+            Some(Self {
+                skipped: 1,
+                ..layout
+            })
         });
-        behind_row_names
-            .or_else(|| Self::among(&top, |width| labels(0, width), is_sure, has_profile))
+        behind_row_names.or_else(|| {
+            Self::among(
+                &top,
+                |width| row_labels(table, 0, width),
+                is_sure,
+                has_profile,
+            )
+        })
     }
 
     /// `labels` returns the first cells of more rows than a square table of the given width has.
@@ -331,10 +364,10 @@ impl MatrixLayout {
         let top: Vec<_> = top.iter().collect();
         let (first, body) = top.split_first()?;
         let width = body.first()?.len();
-        let fits = |row: &&StringRecord| {
-            row.len() == width && row.iter().skip(1).all(|cell| tie(cell).is_some())
-        };
-        if width < 3 || body.len() < 2 || !body.iter().all(fits) {
+        let holds_ties = body
+            .iter()
+            .all(|row| row.len() == width && row.iter().skip(1).all(|cell| tie(cell).is_some()));
+        if width < 3 || body.len() < 2 || !holds_ties {
             return None;
         }
 
@@ -356,4 +389,14 @@ impl MatrixLayout {
             .or_else(|| candidate.with_row_labels(corner))
             .or_else(|| candidate.without_headings())
     }
+}
+
+/// The cells of `column`, from more rows than a square table of this `width` has.
+fn row_labels(table: &TableText<'_>, column: usize, width: usize) -> Vec<String> {
+    table
+        .trimmed()
+        .filter(|row| !is_blank(row))
+        .take(SAMPLE_ROWS.max(width + 2))
+        .map(|row| row.get(column).unwrap_or_default().to_owned())
+        .collect()
 }

@@ -227,8 +227,9 @@ pub(crate) fn is_space_or_invisible(c: char) -> bool {
 
 /// Normalizes a name to one line in NFC, so that decomposed letters, as macOS writes them, compare equal.
 pub(crate) fn composed(name: &str) -> String {
-    let is_not_in_xml = |c: char| c.is_control() || matches!(c, '\u{fffe}' | '\u{ffff}');
-    let line: String = if name.contains(is_not_in_xml) {
+    let is_invalid_in_xml =
+        name.contains(|c: char| c.is_control() || matches!(c, '\u{fffe}' | '\u{ffff}'));
+    let line: String = if is_invalid_in_xml {
         name.split(is_space_or_invisible)
             .filter(|part| !part.is_empty())
             .collect::<Vec<_>>()

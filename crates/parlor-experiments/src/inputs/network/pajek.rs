@@ -17,11 +17,12 @@ enum PajekSection {
 }
 
 pub(super) fn is_pajek(text: &str) -> bool {
-    let mut lines = text.split(['\n', '\r']).map(str::trim);
-    let first = lines.find(|line| !line.is_empty() && !line.starts_with('%'));
-    first.is_some_and(|line| {
-        starts_with_word(line, "*vertices") || starts_with_word(line, "*network")
-    })
+    text.split(['\n', '\r'])
+        .map(str::trim)
+        .find(|line| !line.is_empty() && !line.starts_with('%'))
+        .is_some_and(|line| {
+            starts_with_word(line, "*vertices") || starts_with_word(line, "*network")
+        })
 }
 
 pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
@@ -41,8 +42,11 @@ pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
         if line.starts_with('*') {
             part = part_of(line).map_err(wrong)?;
             if part == PajekSection::Vertices {
-                let written = line.split_whitespace().nth(1);
-                count = written.and_then(|count| count.parse().ok()).unwrap_or(0);
+                count = line
+                    .split_whitespace()
+                    .nth(1)
+                    .and_then(|count| count.parse().ok())
+                    .unwrap_or(0);
                 if count > ACCOUNTS_MAX as usize {
                     return Err(wrong(format!(
                         "has more than {ACCOUNTS_MAX} accounts, which is the limit"
@@ -62,13 +66,9 @@ pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
                 nodes.add(id, label);
             }
             (PajekSection::Ties { is_mutual, is_list }, _) => {
-                let place = |id: &str| {
-                    let unknown = || format!("names '{id}', which is not one of the vertices");
-                    places.get(id).copied().ok_or_else(|| wrong(unknown()))
-                };
                 let (follower, followed) =
                     line.split_once(char::is_whitespace).unwrap_or((line, ""));
-                let follower = place(follower)?;
+                let follower = place_of_vertex(&places, follower).map_err(wrong)?;
                 if followed.is_empty() && !is_list {
                     return Err(wrong("has one account, but two are needed".to_owned()));
                 }
@@ -77,10 +77,10 @@ pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
                 let most = if is_list { usize::MAX } else { 1 };
                 let weight = followed.split_whitespace().nth(most).and_then(weight);
                 for id in followed.split_whitespace().take(most) {
-                    let ends = (follower, place(id)?);
-                    let shown = || format!("line {number}");
-                    if graph.is_tie(weight, shown) {
-                        graph.follow(ends, is_mutual, shown).map_err(wrong)?;
+                    let ends = (follower, place_of_vertex(&places, id).map_err(wrong)?);
+                    let describe = || format!("line {number}");
+                    if graph.is_tie(weight, describe) {
+                        graph.follow(ends, is_mutual, describe).map_err(wrong)?;
                     }
                 }
             }
@@ -90,20 +90,37 @@ pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
     Ok(())
 }
 
+fn place_of_vertex(places: &HashMap<String, u32>, id: &str) -> Result<u32, String> {
+    places
+        .get(id)
+        .copied()
+        .ok_or_else(|| format!("names '{id}', which is not one of the vertices"))
+}
+
 fn part_of(line: &str) -> Result<PajekSection, String> {
-    let ties = |is_mutual, is_list| PajekSection::Ties { is_mutual, is_list };
-    let is = |word: &str| starts_with_word(line, word);
-    Ok(if is("*vertices") {
+    Ok(if starts_with_word(line, "*vertices") {
         PajekSection::Vertices
-    } else if is("*arcslist") {
-        ties(false, true)
-    } else if is("*edgeslist") {
-        ties(true, true)
-    } else if is("*arcs") {
-        ties(false, false)
-    } else if is("*edges") {
-        ties(true, false)
-    } else if is("*matrix") {
+    } else if starts_with_word(line, "*arcslist") {
+        PajekSection::Ties {
+            is_mutual: false,
+            is_list: true,
+        }
+    } else if starts_with_word(line, "*edgeslist") {
+        PajekSection::Ties {
+            is_mutual: true,
+            is_list: true,
+        }
+    } else if starts_with_word(line, "*arcs") {
+        PajekSection::Ties {
+            is_mutual: false,
+            is_list: false,
+        }
+    } else if starts_with_word(line, "*edges") {
+        PajekSection::Ties {
+            is_mutual: true,
+            is_list: false,
+        }
+    } else if starts_with_word(line, "*matrix") {
         return Err(
             "begins a matrix, which is not read: save the network with *Arcs or *Edges".to_owned(),
         );

@@ -35,9 +35,11 @@ impl<'a> TableText<'a> {
     /// Whether it is written as R's `write.table` writes row names: the headings are quoted, and the rows below them have
     /// one cell more. A quoted adjacency list differs in that it repeats its first names, and quotes all others too.
     pub(super) fn has_short_quoted_headings(&self) -> bool {
-        let lines = self.text.lines().map(str::trim);
-        let mut lines = lines.filter(|line| !is_remark(line));
-        let is_quoted = |line: &str| line.starts_with('"') && line.ends_with('"');
+        let mut lines = self
+            .text
+            .lines()
+            .map(str::trim)
+            .filter(|line| !is_remark(line));
         if !lines.next().is_some_and(is_quoted) {
             return false;
         }
@@ -47,12 +49,14 @@ impl<'a> TableText<'a> {
             return false;
         };
         let width = headings.len();
-        let is_repeated = |heading: &str| body.iter().flatten().any(|cell| cell == heading);
         width > 1
             && !headings[0].is_empty()
             && body.iter().all(|row| row.len() == width + 1)
             && body.iter().any(|row| !row[width].is_empty())
-            && !(headings.iter().any(is_repeated) && lines.take(SAMPLE_ROWS).all(is_quoted))
+            && !(headings
+                .iter()
+                .any(|heading| body.iter().flatten().any(|cell| cell == heading))
+                && lines.take(SAMPLE_ROWS).all(is_quoted))
     }
 
     /// Its rows with trimmed cells, as far as they can be read.
@@ -84,11 +88,10 @@ fn without_attributes(line: &str) -> &str {
     if !line.ends_with('}') {
         return line;
     }
-    let pair = line
-        .split_once("{'")
+    line.split_once("{'")
         .map(|(pair, _)| pair)
-        .or_else(|| line.strip_suffix("{}"));
-    pair.and_then(|pair| pair.strip_suffix(|c| c == ' ' || SEPARATORS.contains(&c)))
+        .or_else(|| line.strip_suffix("{}"))
+        .and_then(|pair| pair.strip_suffix(|c| c == ' ' || SEPARATORS.contains(&c)))
         .unwrap_or(line)
 }
 
@@ -101,52 +104,66 @@ fn weight_in(attributes: &str) -> Option<f64> {
 
 /// Skips a first line that is not part of the table: Excel's separator hint, or a code fence.
 fn without_preamble(text: &str) -> (&str, u64) {
-    let is_no_row = |line: &str| {
-        let line = line.trim().to_ascii_lowercase();
-        line.starts_with("sep=") || line.starts_with("\"sep=") || line.starts_with("```")
-    };
     let end = text.find(['\n', '\r']).unwrap_or(text.len());
+    let line = text[..end].trim().to_ascii_lowercase();
 
-    if is_no_row(&text[..end]) {
+    if line.starts_with("sep=") || line.starts_with("\"sep=") || line.starts_with("```") {
         (text[end..].trim_start_matches(['\n', '\r']), 1)
     } else {
         (text, 0)
     }
 }
 
+fn is_quoted(line: &str) -> bool {
+    line.starts_with('"') && line.ends_with('"')
+}
+
 /// Detects the column separator, which is the same in all lines. `None` means spaces.
 fn separator(text: &str) -> Option<char> {
-    let lines = text
+    let lines: Vec<&str> = text
         .split(['\n', '\r'])
         .map(|line| without_attributes(line.trim()))
-        .filter(|line| !is_remark(line));
-    let lines: Vec<&str> = lines.take(SAMPLE_ROWS).collect();
+        .filter(|line| !is_remark(line))
+        .take(SAMPLE_ROWS)
+        .collect();
 
-    let splits = |line: &&&str, separator: char| {
-        let mut is_quoted = false;
-        line.chars().any(|c| {
-            is_quoted ^= c == '"';
-            c == separator && !is_quoted
-        })
-    };
-    // A title above the table may have no separator.
-    let has = |separator: &char| {
-        let with = lines.iter().filter(|line| splits(line, *separator)).count();
-        with > 0 && with * 4 >= lines.len() * 3
-    };
+    // Three quarters of the lines are enough, because a title above the table may have no separator.
+    let common = SEPARATORS.into_iter().find(|separator| {
+        let count = lines
+            .iter()
+            .filter(|line| is_split_by(line, *separator))
+            .count();
+        count > 0 && count * 4 >= lines.len() * 3
+    });
 
-    let occurs = |separator: &char| lines.iter().any(|line| line.contains(*separator));
-    let is_pair = |line: &&str| line.split_whitespace().nth(1).is_some();
-    // Under the headings `name,friends`, the semicolons of `ann,bo;cy` are inside a cell.
-    let is_in_all = |separator: &char| lines.iter().all(|line| splits(&line, *separator));
-    let is_in_first = |separator: &char| lines.iter().take(1).any(|line| line.contains(*separator));
-    match SEPARATORS.into_iter().find(has) {
-        Some(found) if !is_in_first(&found) => {
-            SEPARATORS.into_iter().find(is_in_all).or(Some(found))
+    match common {
+        Some(common) if lines[0].contains(common) => Some(common),
+        // Under the headings `name,friends`, the semicolons of `ann,bo;cy` are inside a cell.
+        Some(common) => SEPARATORS
+            .into_iter()
+            .find(|separator| lines.iter().all(|line| is_split_by(line, *separator)))
+            .or(Some(common)),
+        None => {
+            let are_split_by_spaces = lines
+                .iter()
+                .all(|line| line.split_whitespace().nth(1).is_some());
+            if are_split_by_spaces {
+                return None;
+            }
+            SEPARATORS
+                .into_iter()
+                .find(|separator| lines.iter().any(|line| line.contains(*separator)))
         }
-        None if !lines.iter().all(is_pair) => SEPARATORS.into_iter().find(occurs),
-        found => found,
     }
+}
+
+/// Whether a line has `separator` outside quotes.
+fn is_split_by(line: &str, separator: char) -> bool {
+    let mut is_quoted = false;
+    line.chars().any(|c| {
+        is_quoted ^= c == '"';
+        c == separator && !is_quoted
+    })
 }
 
 fn is_remark(line: &str) -> bool {
@@ -183,8 +200,14 @@ pub(super) struct Rows<'a> {
     pub(super) hashtags_from: usize,
     /// The width that such a row must have.
     pub(super) width: usize,
-    /// The first line that may be a comment or begin with a hashtag, and whether it was taken as data.
-    pub(super) doubtful: Option<(u64, bool)>,
+    /// The first line that may be a comment or begin with a hashtag.
+    pub(super) doubtful: Option<DoubtfulLine>,
+}
+
+pub(super) struct DoubtfulLine {
+    pub(super) line: u64,
+    /// Whether it was taken as data, and not as a comment.
+    pub(super) is_data: bool,
 }
 
 enum RowReader<'a> {
@@ -199,8 +222,9 @@ enum RowReader<'a> {
 
 impl<'a> Rows<'a> {
     fn new(text: &'a str, separator: Option<char>) -> Self {
-        let byte = separator.and_then(|separator| u8::try_from(separator).ok());
-        let byte = byte.filter(|_| memchr::memchr(b'"', text.as_bytes()).is_some());
+        let byte = separator
+            .and_then(|separator| u8::try_from(separator).ok())
+            .filter(|_| memchr::memchr(b'"', text.as_bytes()).is_some());
         let source = match byte {
             Some(byte) => RowReader::Quoted(Box::new(csv_reader(text, byte))),
             None => RowReader::Lines {
@@ -236,7 +260,7 @@ impl<'a> Rows<'a> {
             return true;
         }
         let is_data = self.number >= self.hashtags_from;
-        self.doubtful.get_or_insert((line, is_data));
+        self.doubtful.get_or_insert(DoubtfulLine { line, is_data });
         !is_data
     }
 
@@ -249,8 +273,9 @@ impl<'a> Rows<'a> {
                     if !read.map_err(|error| format!("can't be read as a table: {error}"))? {
                         return Ok(None);
                     }
-                    let is_dictionary = |cell: &&str| *cell == "{}" || cell.starts_with("{'");
-                    if let Some(attributes) = self.row.get(2).filter(is_dictionary) {
+                    if let Some(attributes) = self.row.get(2)
+                        && (attributes == "{}" || attributes.starts_with("{'"))
+                    {
                         weight = weight_in(attributes);
                         self.row.truncate(2);
                     }
@@ -294,11 +319,12 @@ impl<'a> Rows<'a> {
 fn split(line: &str, separator: Option<char>, row: &mut StringRecord) {
     let Some(separator) = separator else {
         let mut is_quoted = false;
-        let names = line.split(|c: char| {
-            is_quoted ^= c == '"';
-            c.is_whitespace() && !is_quoted
-        });
-        let names = names.map(|name| name.trim_matches('"'));
+        let names = line
+            .split(|c: char| {
+                is_quoted ^= c == '"';
+                c.is_whitespace() && !is_quoted
+            })
+            .map(|name| name.trim_matches('"'));
         row.extend(names.filter(|name| !name.is_empty()));
         return;
     };

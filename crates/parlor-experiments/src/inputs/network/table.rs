@@ -30,13 +30,18 @@ pub(super) fn read(
     let read_as = |layout: &mut ColumnLayout| {
         inspect_cells(layout, &sample, &declared, options)?;
         let ties = TieReader::new(layout, &declared, options, has_profile).read(&table)?;
-        if !check_all_pairs(&ties, layout, &sample, options)? {
-            return Ok((ties.graph, ties.first_mentions));
+        let is_layout_changed = check_all_pairs(&ties, layout, &sample, options)?;
+        if is_layout_changed {
+            TieReader::new(layout, &declared, options, has_profile).read(&table)
+        } else {
+            Ok(ties)
         }
-        let ties = TieReader::new(layout, &declared, options, has_profile).read(&table)?;
-        Ok::<_, String>((ties.graph, ties.first_mentions))
     };
-    let (mut graph, first_mentions) = read_as(&mut layout)?;
+    let TableTies {
+        mut graph,
+        first_mentions,
+        ..
+    } = read_as(&mut layout)?;
 
     if let Some(size) = declared.size {
         // Accounts without ties appear in no row, so add them here.
@@ -58,7 +63,7 @@ pub(super) fn read(
         );
         if let Some(row) = sample.get(layout.first).filter(|_| is_heading) {
             let columns = [&layout.columns[..], &layout.more].concat();
-            (graph, _) = read_as(&mut ColumnLayout::under(layout.first, row, &columns))?;
+            graph = read_as(&mut ColumnLayout::under(layout.first, row, &columns))?.graph;
             graph.notes.push(format!(
                 "{names}, and are read as headings: write headings = false if they are accounts"
             ));
@@ -193,15 +198,16 @@ fn check_all_pairs(
         return Ok(false);
     }
 
-    let all_pairs = || AllPairs::of(&ties.graph, &ties.non_ties);
     if !matches!(options.weights, Some(WeightChoice::Column(_))) {
         let body = lists::filled(sample.get(layout.first..).unwrap_or_default());
         let columns = ambiguity::tie_columns(layout, &body);
-        if let Some(pairs) = (!columns.is_empty()).then(all_pairs).flatten() {
+        if !columns.is_empty()
+            && let Some(pairs) = AllPairs::of(&ties.graph, &ties.non_ties)
+        {
             return Err(pairs.refusal(layout, &columns));
         }
         if let Some(refusal) = ambiguity::refusal_of_two_values(layout, &body)
-            && all_pairs().is_some()
+            && AllPairs::of(&ties.graph, &ties.non_ties).is_some()
         {
             return Err(refusal);
         }
@@ -211,8 +217,10 @@ fn check_all_pairs(
     }
 
     let lacks_weights = !ties.graph.tally.missing_weights.is_empty();
-    let has_non_ties = lacks_weights || !ties.non_ties.is_empty();
-    let Some(pairs) = has_non_ties.then(all_pairs).flatten() else {
+    if !lacks_weights && ties.non_ties.is_empty() {
+        return Ok(false);
+    }
+    let Some(pairs) = AllPairs::of(&ties.graph, &ties.non_ties) else {
         return Ok(false);
     };
     let may_be_mutual = pairs.is_one_triangle && options.directed.is_none();
@@ -242,8 +250,10 @@ fn judge_first_row(graph: &GraphBuilder) -> Option<bool> {
         ties[*one as usize] += 1;
         ties[*other as usize] += 1;
     }
-    let is_lone =
-        |(one, other): &&(u32, u32)| ties[*one as usize] + ties[*other as usize] == 2 * own;
     let are_words = graph.names.iter().take(2).all(|name| !is_number(name));
-    Some(are_words && rest.iter().filter(is_lone).count() * 20 < rest.len())
+    let lone_pairs = rest
+        .iter()
+        .filter(|(one, other)| ties[*one as usize] + ties[*other as usize] == 2 * own)
+        .count();
+    Some(are_words && lone_pairs * 20 < rest.len())
 }

@@ -5,7 +5,7 @@ use super::builder::GraphBuilder;
 use super::cells::{entries, is_digits, is_nobody, is_rounded_id, weight, whole_number};
 use super::columns::{ColumnLayout, NameSeparator, is_blank, is_number};
 use super::comments::Declared;
-use super::rows::{TableRow, TableText};
+use super::rows::{DoubtfulLine, TableRow, TableText};
 use csv::StringRecord;
 
 /// Adds the rows of a table to a graph.
@@ -72,19 +72,17 @@ impl<'a> TieReader<'a> {
                 .map_err(|wrong| format!("{} {wrong}", place()))?;
         }
 
-        self.graph
-            .notes
-            .extend(rows.doubtful.map(|(line, is_data)| {
-                let how = if is_data {
-                    "ties: put a space after the # of a comment"
-                } else {
-                    "comments: put headings above them if they are ties"
-                };
-                format!(
-                    "rows like line {} begin with #, and are read as {how}",
-                    line + table.skipped
-                )
-            }));
+        if let Some(DoubtfulLine { line, is_data }) = rows.doubtful {
+            let reading = if is_data {
+                "ties: put a space after the # of a comment"
+            } else {
+                "comments: put headings above them if they are ties"
+            };
+            self.graph.notes.push(format!(
+                "rows like line {} begin with #, and are read as {reading}",
+                line + table.skipped
+            ));
+        }
         Ok(TableTies {
             graph: self.graph,
             non_ties: self.non_ties,
@@ -94,7 +92,8 @@ impl<'a> TieReader<'a> {
 
     /// Adds a row's accounts and follows. An error is the rest of a sentence that begins with the row's `place`.
     fn add_row(&mut self, row: &TableRow<'_>, place: &impl Fn() -> String) -> Result<(), String> {
-        let (layout, cells) = (self.layout, row.cells);
+        let layout = self.layout;
+        let cells = row.cells;
         if cells.len() < 2 && !layout.is_list() {
             return self.add_lone_name(cell(cells, 0), place);
         }
@@ -105,36 +104,17 @@ impl<'a> TieReader<'a> {
         let first = self.account(cell(cells, layout.columns[0]), "", place)?;
         let weight = layout
             .weight
-            .map_or(row.weight, |it| weight(cell(cells, it)));
-        let is_undirected = |column| cell(cells, column).eq_ignore_ascii_case("undirected");
+            .map_or(row.weight, |column| weight(cell(cells, column)));
         let is_mutual = self.declared.is_undirected
             || self.declared.is_bipartite
-            || layout.kind.is_some_and(is_undirected);
+            || layout
+                .kind
+                .is_some_and(|column| cell(cells, column).eq_ignore_ascii_case("undirected"));
         let prefix = if self.declared.is_bipartite { "b" } else { "" };
 
-        let mut follow = |name: &str| {
-            let Some((own, other)) = first.zip(self.account(name, prefix, place)?) else {
-                return Ok(());
-            };
-            let ends = if layout.is_reversed {
-                (other, own)
-            } else {
-                (own, other)
-            };
-            if layout.weight.is_some() && weight.is_none() {
-                let tally = &mut self.graph.tally;
-                if layout.needs_weight {
-                    tally.unknown_pairs.add(|| format!("in {}", place()));
-                    return Ok(());
-                }
-                tally.missing_weights.add(|| format!("in {}", place()));
-            }
-            if self.graph.is_tie(weight, place) {
-                self.graph.follow(ends, is_mutual, place)?;
-            } else {
-                self.non_ties.push(ends);
-            }
-            Ok::<_, String>(())
+        let mut follow = |name: &str| match first.zip(self.account(name, prefix, place)?) {
+            Some(pair) => self.add_pair(pair, weight, is_mutual, place),
+            None => Ok(()),
         };
 
         let last = if layout.reads_rest {
@@ -151,6 +131,38 @@ impl<'a> TieReader<'a> {
                     entries(names).iter().try_for_each(|name| follow(name))?;
                 }
             }
+        }
+        Ok(())
+    }
+
+    /// Adds the row's own account and one that it names, as a follow or as a pair that is no tie.
+    fn add_pair(
+        &mut self,
+        (own, other): (u32, u32),
+        weight: Option<f64>,
+        is_mutual: bool,
+        place: &impl Fn() -> String,
+    ) -> Result<(), String> {
+        let layout = self.layout;
+        let ends = if layout.is_reversed {
+            (other, own)
+        } else {
+            (own, other)
+        };
+
+        if layout.weight.is_some() && weight.is_none() {
+            let tally = &mut self.graph.tally;
+            if layout.needs_weight {
+                tally.unknown_pairs.add(|| format!("in {}", place()));
+                return Ok(());
+            }
+            tally.missing_weights.add(|| format!("in {}", place()));
+        }
+
+        if self.graph.is_tie(weight, place) {
+            self.graph.follow(ends, is_mutual, place)?;
+        } else {
+            self.non_ties.push(ends);
         }
         Ok(())
     }
@@ -238,6 +250,7 @@ fn unquoted(name: &str) -> Result<&str, String> {
     let Some(inside) = name.strip_prefix('"') else {
         return Ok(name);
     };
-    let inside = inside.strip_suffix('"');
-    inside.ok_or_else(|| "has quotes that are not closed: put no space in front of them".to_owned())
+    inside
+        .strip_suffix('"')
+        .ok_or_else(|| "has quotes that are not closed: put no space in front of them".to_owned())
 }

@@ -40,9 +40,12 @@ const FORMATS: [(FormatTest, &str, &str); 11] = [
 
 /// Fails with the name of the format and a remedy if the text is in one that is not read.
 pub(super) fn refuse(text: &str) -> Result<(), String> {
-    let lines = text.split(['\n', '\r']).map(str::trim);
-    let lines = lines.filter(|line| !line.is_empty());
-    let lines: Vec<&str> = lines.take(SAMPLE_ROWS).collect();
+    let lines: Vec<&str> = text
+        .split(['\n', '\r'])
+        .map(str::trim)
+        .filter(|line| !line.is_empty())
+        .take(SAMPLE_ROWS)
+        .collect();
     if body(&lines).next().is_none() {
         return Ok(());
     }
@@ -61,8 +64,10 @@ pub(super) fn refuse(text: &str) -> Result<(), String> {
 
 /// The lines that are not comments.
 fn body<'a>(lines: &[&'a str]) -> impl Iterator<Item = &'a str> {
-    let lines = lines.iter().copied();
-    lines.filter(|line| !line.starts_with(['#', '%']))
+    lines
+        .iter()
+        .copied()
+        .filter(|line| !line.starts_with(['#', '%']))
 }
 
 /// Whether a line has no separator of any kind.
@@ -84,45 +89,56 @@ fn is_ucinet(lines: &[&str]) -> bool {
 
 /// `# ann`, and below it one neighbour in each line, with or without a weight.
 fn is_lgl(lines: &[&str]) -> bool {
-    let is_head = |line: &&str| line.strip_prefix("# ").is_some_and(is_one_cell);
-    let is_weighted = |line: &str| {
-        line.split_once(' ')
-            .is_some_and(|(name, weight)| is_one_cell(name) && weight.parse::<f64>().is_ok())
-    };
-    let mut below_first_neighbour = lines.iter().skip_while(|line| is_head(line));
-    let heads = below_first_neighbour.by_ref().filter(|line| is_head(line));
+    let has_later_head = lines
+        .iter()
+        .skip_while(|line| is_lgl_head(line))
+        .any(|line| is_lgl_head(line));
     // An edge list may have a few one-word comments, too, but they are not numbers.
     let is_numbered = lines[0].strip_prefix("# ").is_some_and(is_digits);
     let has_words = body(lines).any(|line| !line.starts_with(|c: char| c.is_ascii_digit()));
 
-    is_head(&lines[0])
+    is_lgl_head(lines[0])
         && (body(lines).all(is_one_cell)
-            || heads.count() > 0 && (is_numbered || has_words) && body(lines).all(is_weighted))
+            || has_later_head
+                && (is_numbered || has_words)
+                && body(lines).all(|line| {
+                    line.split_once(' ').is_some_and(|(name, weight)| {
+                        is_one_cell(name) && weight.parse::<f64>().is_ok()
+                    })
+                }))
+}
+
+fn is_lgl_head(line: &str) -> bool {
+    line.strip_prefix("# ").is_some_and(is_one_cell)
 }
 
 fn is_graph6(lines: &[&str]) -> bool {
-    let is_encoded = |line: &str| {
-        let mut bytes = line.trim_start_matches([':', '&']).bytes();
-        bytes.all(|byte| (b'?'..=b'~').contains(&byte))
-    };
-    // A single pair of names may be separated by a bar.
-    let is_pair = |line: &str| line.split('|').count() == 2 && line.len() < 40;
     let headers = [">>graph6<<", ">>sparse6<<", ">>digraph6<<"];
-    headers.iter().any(|header| lines[0].starts_with(header))
-        || matches!(lines, [line] if is_encoded(line) && !is_pair(line))
+    if headers.iter().any(|header| lines[0].starts_with(header)) {
+        return true;
+    }
+    let [line] = lines else {
+        return false;
+    };
+
+    let is_encoded = line
+        .trim_start_matches([':', '&'])
+        .bytes()
+        .all(|byte| (b'?'..=b'~').contains(&byte));
+    // A single pair of names may be separated by a bar.
+    let is_pair = line.split('|').count() == 2 && line.len() < 40;
+    is_encoded && !is_pair
 }
 
 /// `ann 2`, and below it one neighbour in each line, with a dictionary.
 fn is_multiline(lines: &[&str]) -> bool {
-    let is_head = |line: &str| {
+    body(lines).take(1).all(|line| {
         let (_, count) = line.rsplit_once([' ', '\t', ',']).unwrap_or_default();
         is_digits(count)
-    };
-    let is_neighbour = |line: &str| {
+    }) && body(lines).any(|line| {
         let (name, _) = line.split_once('{').unwrap_or_default();
         line.ends_with('}') && is_one_cell(name.trim_end_matches([' ', '\t', ',']))
-    };
-    body(lines).take(1).all(is_head) && body(lines).any(is_neighbour)
+    })
 }
 
 fn is_dot(lines: &[&str]) -> bool {
@@ -135,8 +151,11 @@ fn is_dot(lines: &[&str]) -> bool {
 
 /// `p edge 5 7`, below comments that begin with `c`.
 fn is_dimacs(lines: &[&str]) -> bool {
-    let mut lines = body(lines).filter(|line| *line != "c" && !line.starts_with("c "));
-    let words: Vec<&str> = lines.next().unwrap_or_default().split(' ').collect();
+    let words: Vec<&str> = body(lines)
+        .find(|line| *line != "c" && !line.starts_with("c "))
+        .unwrap_or_default()
+        .split(' ')
+        .collect();
     matches!(words[..], ["p", kind, nodes, _] if !is_digits(kind) && is_digits(nodes))
 }
 

@@ -19,8 +19,10 @@ pub(super) fn find(
         (Some(WeightChoice::Used(false)), _) => None,
         (Some(WeightChoice::Column(choice)), headings) => {
             let empty = StringRecord::new();
-            let row = headings.as_ref().or(body.first().copied());
-            let row = row.unwrap_or(&empty);
+            let row = headings
+                .as_ref()
+                .or(body.first().copied())
+                .unwrap_or(&empty);
             let column = choice.among(row).filter(|column| !layout.reads(*column));
             Some(column.ok_or_else(|| {
                 format!(
@@ -47,9 +49,12 @@ fn guess(layout: &mut ColumnLayout, body: &[&StringRecord]) -> Option<usize> {
         return None;
     }
 
-    let cells = body.iter().filter_map(|row| row.get(column));
-    let numbers = cells.filter(|cell| !is_missing(cell)).map(weight);
-    let mut numbers: Vec<f64> = numbers.collect::<Option<_>>()?;
+    let mut numbers: Vec<f64> = body
+        .iter()
+        .filter_map(|row| row.get(column))
+        .filter(|cell| !is_missing(cell))
+        .map(weight)
+        .collect::<Option<_>>()?;
     numbers.dedup();
     let number = column + 1;
     if numbers.len() > 2 && numbers.is_sorted() || numbers.iter().any(|it| *it >= TIMESTAMP_MIN) {

@@ -72,10 +72,10 @@ impl<'a> FileText<'a> {
 
 fn unpack(packed: impl Read) -> Result<Vec<u8>, String> {
     let mut bytes = Vec::new();
-    let read = packed
+    packed
         .take(UNPACKED_BYTES_MAX as u64 + 1)
-        .read_to_end(&mut bytes);
-    read.map_err(damaged)?;
+        .read_to_end(&mut bytes)
+        .map_err(damaged)?;
     check_size(bytes.len())?;
     Ok(bytes)
 }

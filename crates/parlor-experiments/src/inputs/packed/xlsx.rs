@@ -11,14 +11,10 @@ const WORKBOOK: &str = "xl/workbook.xml";
 
 pub(super) fn first_sheet(bytes: &[u8]) -> Result<FileText<'static>, String> {
     let mut archive = ZipArchive::new(Cursor::new(bytes)).map_err(damaged)?;
-    let mut part = |path: &str| match archive.by_name(path) {
-        Ok(file) => String::from_utf8(unpack(file)?).map_err(damaged),
-        Err(zip::result::ZipError::FileNotFound) => Ok(String::new()),
-        Err(error) => Err(damaged(error)),
-    };
 
+    let workbook = read_part(&mut archive, WORKBOOK)?;
     let mut sheets = Vec::new();
-    for_each_element(&part(WORKBOOK)?, &["sheet"], |sheet, _| {
+    for_each_element(&workbook, &["sheet"], |sheet, _| {
         sheets.extend(attribute(sheet, "name").zip(attribute(sheet, "r:id")));
         Ok(())
     })?;
@@ -26,21 +22,19 @@ pub(super) fn first_sheet(bytes: &[u8]) -> Result<FileText<'static>, String> {
         .first()
         .ok_or("this is a zip archive, but no .xlsx: unpack it, or save the table as CSV")?;
 
+    let links = read_part(&mut archive, "xl/_rels/workbook.xml.rels")?;
     let mut path = String::new();
-    for_each_element(
-        &part("xl/_rels/workbook.xml.rels")?,
-        &["Relationship"],
-        |link, _| {
-            if attribute(link, "Id").as_ref() == Some(id) {
-                let target = attribute(link, "Target").unwrap_or_default();
-                path = format!("xl/{}", target.trim_start_matches("/xl/"));
-            }
-            Ok(())
-        },
-    )?;
+    for_each_element(&links, &["Relationship"], |link, _| {
+        if attribute(link, "Id").as_ref() == Some(id) {
+            let target = attribute(link, "Target").unwrap_or_default();
+            path = format!("xl/{}", target.trim_start_matches("/xl/"));
+        }
+        Ok(())
+    })?;
 
+    let shared_strings = read_part(&mut archive, "xl/sharedStrings.xml")?;
     let mut strings = Vec::new();
-    for_each_element(&part("xl/sharedStrings.xml")?, &["si"], |_, text| {
+    for_each_element(&shared_strings, &["si"], |_, text| {
         strings.push(text);
         Ok(())
     })?;
@@ -50,9 +44,18 @@ pub(super) fn first_sheet(bytes: &[u8]) -> Result<FileText<'static>, String> {
         sheets.len()
     );
     Ok(FileText {
-        text: as_csv(&part(&path)?, &strings)?.into(),
+        text: as_csv(&read_part(&mut archive, &path)?, &strings)?.into(),
         note: (sheets.len() > 1).then_some((note, "move another to the front if that is meant")),
     })
+}
+
+/// The text of a file in the archive. A missing file is read as empty.
+fn read_part(archive: &mut ZipArchive<Cursor<&[u8]>>, path: &str) -> Result<String, String> {
+    match archive.by_name(path) {
+        Ok(file) => String::from_utf8(unpack(file)?).map_err(damaged),
+        Err(zip::result::ZipError::FileNotFound) => Ok(String::new()),
+        Err(error) => Err(damaged(error)),
+    }
 }
 
 fn as_csv(sheet: &str, strings: &[String]) -> Result<String, String> {
@@ -88,10 +91,13 @@ fn as_csv(sheet: &str, strings: &[String]) -> Result<String, String> {
 /// Returns a cell's column number (28 for `AB7`), or 0 if the cell has no reference.
 fn column_of(cell: &BytesStart<'_>) -> usize {
     let place = attribute(cell, "r").unwrap_or_default();
-    let letters = place.bytes().take_while(u8::is_ascii_uppercase).take(3);
-    letters.fold(0, |column, letter| {
-        column * 26 + usize::from(letter - b'A') + 1
-    })
+    place
+        .bytes()
+        .take_while(u8::is_ascii_uppercase)
+        .take(3)
+        .fold(0, |column, letter| {
+            column * 26 + usize::from(letter - b'A') + 1
+        })
 }
 
 /// Calls `take` at the end of each element with one of these names, passing the values and texts that it contains.

@@ -142,20 +142,15 @@ impl ProfileLayout {
             !FIELDS[ProfileField::Interests as usize].contains(&words[*column].as_str())
         });
 
-        let is_index = |column: &usize| match words[*column].as_str() {
-            "" => *column == 0,
-            // R renames an empty heading to "X".
-            "x" => *column < 2 && !words.iter().any(|word| word == "y"),
-            word => word == "index" || word.starts_with("unnamed0"),
-        };
-        let role = |column: usize| match role_of(&headings[column]) {
-            _ if names.contains(&column) => ColumnRole::Id,
-            _ if is_index(&column) => ColumnRole::Index,
-            role => role,
-        };
-        let roles: Vec<ColumnRole> = (0..words.len()).map(role).collect();
-        let is_other_id = |it: &usize| roles[*it] == ColumnRole::Id && !names.contains(it);
-        let other_ids = (0..words.len()).filter(is_other_id);
+        let roles: Vec<ColumnRole> = (0..words.len())
+            .map(|column| match role_of(&headings[column]) {
+                _ if names.contains(&column) => ColumnRole::Id,
+                _ if is_index(&words, column) => ColumnRole::Index,
+                role => role,
+            })
+            .collect();
+        let other_ids = (0..words.len())
+            .filter(|other| roles[*other] == ColumnRole::Id && !names.contains(other));
 
         let mut layout = Self {
             name: names.first().copied(),
@@ -200,15 +195,14 @@ impl ProfileLayout {
     ) -> Result<(), &'n str> {
         let mut facts: Vec<(usize, String)> = Vec::new();
         for name in names {
-            let exact = headings
+            let column = headings
                 .iter()
-                .position(|heading| plain_name(heading) == plain_name(name));
-            let column = exact.or_else(|| {
-                headings
-                    .iter()
-                    .position(|heading| word(heading) == word(name))
-            });
-            let column = column
+                .position(|heading| plain_name(heading) == plain_name(name))
+                .or_else(|| {
+                    headings
+                        .iter()
+                        .position(|heading| word(heading) == word(name))
+                })
                 .filter(|_| !word(name).is_empty())
                 .ok_or(name.as_str())?;
             if facts.iter().all(|(other, _)| *other != column) {
@@ -245,13 +239,12 @@ impl ProfileLayout {
     /// Without a heading for names, calls the accounts by the `chosen` column, or else by the likeliest that differs
     /// for all of them. A table without any known heading may have no headings at all, and gets no names.
     pub(super) fn find_name(&mut self, records: &[ProfileRecord], chosen: Option<usize>) {
-        let is_candidate = |column: &usize| {
+        let candidates = (0..self.roles.len()).filter(|column| {
             self.known() > 0
                 && !self.has_use(*column)
                 && self.roles[*column] != ColumnRole::Measure
                 && is_unique(records, *column)
-        };
-        let candidates = (0..self.roles.len()).filter(is_candidate);
+        });
         self.name = chosen.or_else(|| candidates.min_by_key(|column| self.roles[*column]));
         self.used.extend(self.name);
         self.used.sort_unstable();
@@ -269,26 +262,17 @@ impl ProfileLayout {
     pub(super) fn drop_counts(&mut self, records: &[ProfileRecord]) -> Option<usize> {
         let column =
             self.fields[ProfileField::Following as usize].filter(|_| !self.follows_by_number)?;
-        let cells = || {
-            records
-                .iter()
-                .map(|record| record.cell(column))
-                .filter(|cell| !is_missing(cell))
-        };
-        let names_all = |ids: &usize| {
-            let ids: foldhash::HashSet<_> = records
-                .iter()
-                .map(|record| plain(record.cell(*ids)))
-                .collect();
-            cells()
-                .flat_map(|cell| cell.split(','))
-                .all(|cell| ids.contains(&plain(cell)))
-        };
+        let cells: Vec<&str> = records
+            .iter()
+            .map(|record| record.cell(column))
+            .filter(|cell| !is_missing(cell))
+            .collect();
+        if cells.is_empty() || !cells.iter().copied().all(values::is_count) {
+            return None;
+        }
 
-        cells().next()?;
-        if !cells().all(values::is_count)
-            || !self.has_followers && self.ids.iter().chain(&self.name).any(names_all)
-        {
+        let mut id_columns = self.ids.iter().chain(&self.name);
+        if !self.has_followers && id_columns.any(|ids| are_all_in_column(&cells, records, *ids)) {
             return None;
         }
 
@@ -303,25 +287,57 @@ impl ProfileLayout {
 
     /// The facts that the file has a column for, but this profile lacks.
     pub(super) fn missing_facts(&self, record: &ProfileRecord) -> impl Iterator<Item = &str> {
-        let facts = self.facts.iter();
-        facts.filter_map(|(column, fact)| is_missing(record.cell(*column)).then_some(fact.as_str()))
+        self.facts
+            .iter()
+            .filter_map(|(column, fact)| is_missing(record.cell(*column)).then_some(fact.as_str()))
     }
 
     /// A profile's most detailed persona, prefixed with its facts.
     pub(super) fn persona(&self, record: &ProfileRecord) -> String {
-        let filled = |column: usize| Some(record.cell(column)).filter(|cell| !is_missing(cell));
-        let persona = self.personas.iter().find_map(|column| filled(*column));
+        let persona = self
+            .personas
+            .iter()
+            .find_map(|column| filled_cell(record, *column));
         let facts = self
             .facts
             .iter()
-            .filter_map(|(column, fact)| Some(format!("{fact}: {}", plain(filled(*column)?))));
-        let facts = facts.collect::<Vec<_>>().join(", ");
+            .filter_map(|(column, fact)| {
+                Some(format!("{fact}: {}", plain(filled_cell(record, *column)?)))
+            })
+            .collect::<Vec<_>>()
+            .join(", ");
         match persona {
             Some(persona) if !facts.is_empty() => format!("({facts}) {persona}"),
             Some(persona) => persona.to_owned(),
             None if self.personas.is_empty() || self.has_chosen_facts => facts,
             None => String::new(),
         }
+    }
+}
+
+fn filled_cell(record: &ProfileRecord, column: usize) -> Option<&str> {
+    Some(record.cell(column)).filter(|cell| !is_missing(cell))
+}
+
+/// Whether every entry of the comma-separated `lists` occurs in `column`.
+fn are_all_in_column(lists: &[&str], records: &[ProfileRecord], column: usize) -> bool {
+    let known: foldhash::HashSet<_> = records
+        .iter()
+        .map(|record| plain(record.cell(column)))
+        .collect();
+    lists
+        .iter()
+        .flat_map(|list| list.split(','))
+        .all(|entry| known.contains(&plain(entry)))
+}
+
+/// Whether a column's heading is one that programs give to the rows' numbers.
+fn is_index(headings: &[String], column: usize) -> bool {
+    match headings[column].as_str() {
+        "" => column == 0,
+        // R renames an empty heading to "X".
+        "x" => column < 2 && !headings.iter().any(|heading| heading == "y"),
+        heading => heading == "index" || heading.starts_with("unnamed0"),
     }
 }
 
@@ -336,10 +352,11 @@ fn is_unique(records: &[ProfileRecord], column: usize) -> bool {
 fn role_of(heading: &str) -> ColumnRole {
     let lower = heading.to_lowercase();
     let words: Vec<&str> = lower.split(|c: char| !c.is_alphanumeric()).collect();
-    let has_any = |known: &[&str]| words.iter().any(|word| known.contains(word));
-    if has_any(&MEASURE_WORDS) {
+    let has_measure_word = words.iter().any(|word| MEASURE_WORDS.contains(word));
+    let has_id_word = words.iter().any(|word| ID_WORDS.contains(word));
+    if has_measure_word {
         ColumnRole::Measure
-    } else if has_any(&ID_WORDS) || heading.ends_with("Id") || heading.ends_with("ID") {
+    } else if has_id_word || heading.ends_with("Id") || heading.ends_with("ID") {
         ColumnRole::Id
     } else {
         ColumnRole::Unknown

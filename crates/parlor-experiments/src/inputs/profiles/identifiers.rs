@@ -25,8 +25,10 @@ pub(super) enum IdSource {
 impl IdSource {
     /// Resolves the setting `id_column`.
     pub(super) fn chosen(choice: &ColumnChoice, table: &ProfileTable) -> Result<Self, LineFinding> {
-        let is_chosen = |value: &&str| matches!(choice, ColumnChoice::Heading(it) if it == value);
-        let position = POSITIONS.iter().position(is_chosen).map(Self::Position);
+        let position = POSITIONS
+            .iter()
+            .position(|value| matches!(choice, ColumnChoice::Heading(it) if it == value))
+            .map(Self::Position);
         let column = choice.among(table.headings.iter().map(String::as_str));
         position.or(column.map(Self::Column)).ok_or_else(|| {
             let headings = shorten(&table.headings.join(", "), 200);
@@ -60,26 +62,27 @@ impl IdColumn {
         table: &ProfileTable,
         chosen: Option<IdSource>,
     ) -> Vec<Self> {
-        let is_candidate = |column: &usize| {
+        let others = (0..table.headings.len()).filter(|column| {
             let has_other_use = layout.has_use(*column) && Some(*column) != layout.name;
             !layout.names.contains(column)
                 && !has_other_use
                 && is_mostly_unique(&table.records, *column)
-        };
-        let others = (0..table.headings.len()).filter(is_candidate);
+        });
         let columns = match chosen {
             Some(IdSource::Column(column)) => vec![column],
             Some(IdSource::Position(_)) => Vec::new(),
             None => layout.names.iter().copied().chain(others).collect(),
         };
 
-        let column = |index: usize| Self {
-            index,
-            heading: table.headings[index].clone(),
-            role: layout.roles[index],
-            cells: Vec::new(),
-        };
-        columns.into_iter().map(column).collect()
+        columns
+            .into_iter()
+            .map(|index| Self {
+                index,
+                heading: table.headings[index].clone(),
+                role: layout.roles[index],
+                cells: Vec::new(),
+            })
+            .collect()
     }
 
     /// `the column 'id'`
@@ -100,8 +103,11 @@ impl IdColumn {
 }
 
 fn is_mostly_unique(records: &[ProfileRecord], column: usize) -> bool {
-    let cells = records.iter().map(|record| record.cell(column));
-    let cells = cells.filter(|cell| !is_missing(cell)).take(SAMPLE_ROWS);
-    let cells: Vec<&str> = cells.collect();
+    let cells: Vec<&str> = records
+        .iter()
+        .map(|record| record.cell(column))
+        .filter(|cell| !is_missing(cell))
+        .take(SAMPLE_ROWS)
+        .collect();
     HashSet::from_iter(&cells).len() * 2 > cells.len()
 }

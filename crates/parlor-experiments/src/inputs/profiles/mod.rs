@@ -158,8 +158,7 @@ impl Profiles {
 /// Lower-cases a name and joins its words with hyphens.
 pub fn plain_name(name: &str) -> String {
     let name = composed(name).to_lowercase();
-    let words = name.split(|c| is_space_or_invisible(c) || matches!(c, '-' | '_'));
-    words
+    name.split(|c| is_space_or_invisible(c) || matches!(c, '-' | '_'))
         .filter(|word| !word.is_empty())
         .collect::<Vec<_>>()
         .join("-")

@@ -48,28 +48,16 @@ pub(super) struct AccountNaming {
 impl AccountNaming {
     /// `cells` holds each account's name. One that is there twice identifies nobody.
     fn new(cells: &[&str], wanted: &[&str]) -> Self {
-        let index = |key: fn(&str) -> Option<String>| {
-            let mut accounts = HashMap::default();
-            for (key, account) in cells.iter().map(|cell| key(cell)).zip(0_u32..) {
-                let Some(key) = key else { continue };
-                let entry = accounts.entry(key);
-                entry.and_modify(|it| *it = None).or_insert(Some(account));
-            }
-            accounts
-        };
-        let by_name = index(|cell| Some(name_key(cell)));
-        let by_number = LazyCell::new(|| index(number_key));
-        let look_up = |name: &str| {
-            let exact = by_name.get(&name_key(name));
-            exact
-                .or_else(|| number_key(name).and_then(|key| by_number.get(&key)))
-                .copied()
-        };
+        let by_name = index_accounts(cells, |cell| Some(name_key(cell)));
+        let by_number = LazyCell::new(|| index_accounts(cells, number_key));
 
         let mut places = Vec::with_capacity(wanted.len());
         let mut ambiguous = BTreeSet::new();
         for name in wanted {
-            let found = look_up(name);
+            let found = by_name
+                .get(&name_key(name))
+                .or_else(|| number_key(name).and_then(|key| by_number.get(&key)))
+                .copied();
             if found == Some(None) {
                 ambiguous.insert((*name).to_owned());
             }
@@ -87,9 +75,25 @@ impl AccountNaming {
             doubt: None,
             numbers: cells
                 .iter()
-                .map(|it| number_key(it)?.parse().ok())
+                .map(|cell| number_key(cell)?.parse().ok())
                 .collect(),
         }
+    }
+
+    fn is_likelier_than(&self, other: &Self) -> bool {
+        match (self.role, other.role) {
+            (Some(ColumnRole::Id), Some(ColumnRole::Index | ColumnRole::Unknown))
+            | (Some(ColumnRole::Unknown), Some(ColumnRole::Index)) => !self.counts_from(1),
+            _ => false,
+        }
+    }
+
+    /// Whether this naming finds an account for some name, and `other` doesn't find the same one.
+    pub(super) fn disagrees_with(&self, other: &Self) -> bool {
+        self.places
+            .iter()
+            .zip(&other.places)
+            .any(|(own, theirs)| own.is_some() && own != theirs)
     }
 
     /// Says why a name of the network identifies no account.
@@ -158,6 +162,23 @@ impl AccountNaming {
     }
 }
 
+/// Maps each cell's key to its account, or to `None` if several accounts have that key.
+fn index_accounts(
+    cells: &[&str],
+    key_of: fn(&str) -> Option<String>,
+) -> HashMap<String, Option<u32>> {
+    let mut accounts = HashMap::default();
+    for (cell, account) in cells.iter().zip(0..) {
+        if let Some(key) = key_of(cell) {
+            accounts
+                .entry(key)
+                .and_modify(|earlier| *earlier = None)
+                .or_insert(Some(account));
+        }
+    }
+    accounts
+}
+
 /// A whole number in one spelling, so that `2`, `2.0` and `002` are equal.
 pub(super) fn number_key(name: &str) -> Option<String> {
     let digits = whole_number(name).or_else(|| is_digits(name).then(|| name.into()))?;
@@ -206,8 +227,10 @@ impl Profiles {
             Some(naming) => self.unless_contested(naming, &all)?,
             None => self.without_fit(&all, wanted, origin)?,
         };
-        let is_rival = |other: &&AccountNaming| other.misses == 0 && other.places != naming.places;
-        if let Some(rival) = all.iter().find(is_rival) {
+        let rival = all
+            .iter()
+            .find(|other| other.misses == 0 && other.places != naming.places);
+        if let Some(rival) = rival {
             naming.doubt.get_or_insert(format!(
                 "{} holds the same numbers in another order: write {} under [population] if they go by it",
                 rival.title, rival.setting
@@ -223,18 +246,10 @@ impl Profiles {
         fitting: &AccountNaming,
         all: &[AccountNaming],
     ) -> Result<AccountNaming, String> {
-        let is_likelier = |other: &AccountNaming| match (fitting.role, other.role) {
-            (Some(ColumnRole::Index | ColumnRole::Unknown), Some(ColumnRole::Id))
-            | (Some(ColumnRole::Index), Some(ColumnRole::Unknown)) => !other.counts_from(1),
-            _ => false,
-        };
-        let disagrees = |other: &AccountNaming| {
-            let mut both = other.places.iter().zip(&fitting.places);
-            both.any(|(one, other)| one.is_some() && one != other)
-        };
-
-        let mut others = all.iter();
-        match others.find(|it| is_likelier(it) && self.is_near(it) && disagrees(it)) {
+        let rival = all.iter().find(|other| {
+            other.is_likelier_than(fitting) && self.is_near(other) && other.disagrees_with(fitting)
+        });
+        match rival {
             Some(other) => Err(format!(
                 "{} of the profiles holds {} of the network's {} names, and {} holds all of them, perhaps by chance: under [population], write {} or {}",
                 other.title,
@@ -266,14 +281,16 @@ impl Profiles {
         wanted: &[&str],
         origin: NameOrigin,
     ) -> Result<AccountNaming, String> {
-        let is_near = |naming: &&AccountNaming| self.is_near(naming);
-        let near = all.iter().filter(is_near).min_by_key(|it| it.misses);
+        let near = all
+            .iter()
+            .filter(|naming| self.is_near(naming))
+            .min_by_key(|naming| naming.misses);
 
         // Ids that merely count the rows from 1 can't be meant by a network that counts from 0.
         let mut by_position = self.by_position(0, wanted);
         let has_index = all
             .iter()
-            .any(|it| it.has_role(ColumnRole::Index) && it.is_by_id());
+            .any(|naming| naming.has_role(ColumnRole::Index) && naming.is_by_id());
         let is_by_position = match near {
             _ if has_index => false,
             Some(near) => near.counts_from(1) && by_position.misses == 0,
@@ -285,14 +302,16 @@ impl Profiles {
         }
 
         // A few misspelled names are better reported one by one.
-        let has_words = |it: &&AccountNaming| it.numbers.is_none() && it.hits() > 0;
-        let by_words = || all.iter().filter(has_words).min_by_key(|it| it.misses);
-        let has_namesakes = wanted
+        let by_words = all
             .iter()
-            .any(|it| self.namesakes.contains_key(&name_key(it)));
+            .filter(|naming| naming.numbers.is_none() && naming.hits() > 0)
+            .min_by_key(|naming| naming.misses);
+        let has_namesakes = wanted.iter().any(|name| self.is_shared_name(name));
         let by_names = all.first().filter(|_| has_namesakes);
-        let best = near.or_else(by_words).or(by_names);
-        best.cloned().ok_or_else(|| self.refusal(all, wanted))
+        near.or(by_words)
+            .or(by_names)
+            .cloned()
+            .ok_or_else(|| self.refusal(all, wanted))
     }
 
     fn doubt_about_positions(&self, all: &[AccountNaming], wanted: &[&str]) -> String {
@@ -312,8 +331,10 @@ impl Profiles {
     fn refusal(&self, all: &[AccountNaming], wanted: &[&str]) -> String {
         let examples = shorten(&wanted[..wanted.len().min(3)].join(", "), 80);
         let by_position = self.by_position(1, wanted);
-        let fitting = all.iter().chain([&by_position]).filter(|it| it.misses == 0);
-        let mut remedies: Vec<String> = fitting
+        let mut remedies: Vec<String> = all
+            .iter()
+            .chain([&by_position])
+            .filter(|it| it.misses == 0)
             .map(|it| format!("{} to join by {}", it.setting, it.title))
             .collect();
         if remedies.is_empty() {
@@ -331,12 +352,10 @@ impl Profiles {
     fn by_column(&self, column: &IdColumn, wanted: &[&str]) -> AccountNaming {
         let cells: Vec<&str> = if column.cells.is_empty() {
             // A name that several accounts share identifies none of them.
-            let is_shared = |name: &str| {
-                !self.namesakes.is_empty() && self.namesakes.contains_key(&name_key(name))
-            };
-            let names = self.accounts.iter().map(|own| own.name.as_str());
-            names
-                .map(|it| if is_shared(it) { "" } else { it })
+            self.accounts
+                .iter()
+                .map(|own| own.name.as_str())
+                .map(|name| if self.is_shared_name(name) { "" } else { name })
                 .collect()
         } else {
             column.cells.iter().map(String::as_str).collect()
@@ -350,9 +369,15 @@ impl Profiles {
         }
     }
 
+    fn is_shared_name(&self, name: &str) -> bool {
+        !self.namesakes.is_empty() && self.namesakes.contains_key(&name_key(name))
+    }
+
     fn by_position(&self, start: usize, wanted: &[&str]) -> AccountNaming {
-        let rows = (start..).take(self.accounts.len());
-        let rows: Vec<String> = rows.map(|row| row.to_string()).collect();
+        let rows: Vec<String> = (start..)
+            .take(self.accounts.len())
+            .map(|row| row.to_string())
+            .collect();
         AccountNaming {
             title: format!("position (the first profile is {start})"),
             setting: format!("id_column = \"{}\"", POSITIONS[start]),
@@ -364,14 +389,9 @@ impl Profiles {
 /// The column that holds all names, if there is one. Columns of ids go before all others, and a measure such as a rank
 /// is never taken. Fails if the likeliest columns lead to different networks.
 fn fitting(all: &[AccountNaming]) -> Result<Option<&AccountNaming>, String> {
-    let with_roles = |roles: &[ColumnRole]| -> Vec<&AccountNaming> {
-        let fits =
-            |it: &&AccountNaming| it.misses == 0 && roles.iter().any(|role| it.has_role(*role));
-        all.iter().filter(fits).collect()
-    };
-    let mut likeliest = with_roles(&[ColumnRole::Id]);
+    let mut likeliest = complete_namings(all, &[ColumnRole::Id]);
     if likeliest.is_empty() {
-        likeliest = with_roles(&[ColumnRole::Index, ColumnRole::Unknown]);
+        likeliest = complete_namings(all, &[ColumnRole::Index, ColumnRole::Unknown]);
     }
 
     let Some(first) = likeliest.first() else {
@@ -386,11 +406,19 @@ fn fitting(all: &[AccountNaming]) -> Result<Option<&AccountNaming>, String> {
     }
 }
 
+/// The namings that miss no name and have one of `roles`.
+fn complete_namings<'a>(all: &'a [AccountNaming], roles: &[ColumnRole]) -> Vec<&'a AccountNaming> {
+    all.iter()
+        .filter(|naming| naming.misses == 0 && roles.iter().any(|role| naming.has_role(*role)))
+        .collect()
+}
+
 /// Removes the columns of row numbers, and returns the one that counts. pandas and R add one each time they save. The
 /// first is used, unless it merely numbers the remaining rows and an older one matches.
 fn take_index(all: &mut Vec<AccountNaming>) -> Option<AccountNaming> {
-    let is_index = |it: &mut AccountNaming| it.has_role(ColumnRole::Index) && it.is_by_id();
-    let indexes: Vec<_> = all.extract_if(.., is_index).collect();
+    let indexes: Vec<_> = all
+        .extract_if(.., |it| it.has_role(ColumnRole::Index) && it.is_by_id())
+        .collect();
     let mut indexes = indexes.into_iter();
     let mut chosen = indexes.next()?;
 

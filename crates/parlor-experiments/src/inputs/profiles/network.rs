@@ -43,8 +43,9 @@ impl Profiles {
         }
 
         let places = &naming.places;
-        let follows = list.follows.iter();
-        let follows: Vec<_> = follows
+        let follows: Vec<_> = list
+            .follows
+            .iter()
             .filter_map(|(from, to)| places[*from as usize].zip(places[*to as usize]))
             .collect();
         let lost = list.follows.len() - follows.len();
@@ -60,8 +61,12 @@ impl Profiles {
             )
         }));
 
-        let unknown = list.names.iter().zip(places).filter(|(_, it)| it.is_none());
-        let mut unknown = unknown.map(|(name, _)| name);
+        let mut unknown = list
+            .names
+            .iter()
+            .zip(places)
+            .filter(|(_, it)| it.is_none())
+            .map(|(name, _)| name);
         if self.chosen_id.is_none() {
             return Ok((graph, self.report_unknown(unknown, &naming, text, file)));
         }
@@ -77,20 +82,17 @@ impl Profiles {
 
     /// Joins by the graph's names or, if they are labels that don't all match, by its ids.
     fn naming_of_graph(&self, list: &EdgeList) -> Result<AccountNaming, String> {
-        let by = |names: &[String]| {
-            let names: Vec<&str> = names.iter().map(String::as_str).collect();
-            self.naming(&names, NameOrigin::NetworkFile)
-        };
-        let by_labels = by(&list.names);
+        let by_labels = self.naming_in_file(&list.names);
         let has_misses = by_labels.as_ref().map_or(true, |naming| naming.misses > 0);
 
         if has_misses && list.is_numbered {
-            let rows = list
+            let from_1: Vec<_> = list
                 .names
                 .iter()
-                .filter_map(|name| name.parse::<usize>().ok());
-            let from_1: Vec<_> = rows.map(|row| (row + 1).to_string()).collect();
-            if let Ok(naming) = by(&from_1) {
+                .filter_map(|name| name.parse::<usize>().ok())
+                .map(|row| (row + 1).to_string())
+                .collect();
+            if let Ok(naming) = self.naming_in_file(&from_1) {
                 return self.naming_of_rows(list, by_labels, naming);
             }
         }
@@ -99,16 +101,20 @@ impl Profiles {
             return by_labels;
         }
 
-        // Such ids are often arbitrary, so they must agree with the labels that do match.
-        let is_better = |by_ids: &AccountNaming| {
-            let agrees = |by_labels: &AccountNaming| {
-                let mut both = by_labels.places.iter().zip(&by_ids.places);
-                by_ids.misses < by_labels.misses
-                    && both.all(|(one, other)| one.is_none() || one == other)
-            };
-            by_ids.doubt.is_none() && by_labels.as_ref().map_or(true, agrees)
+        let Ok(by_ids) = self.naming_in_file(&list.ids) else {
+            return by_labels;
         };
-        by(&list.ids).ok().filter(is_better).map_or(by_labels, Ok)
+        // Such ids are often arbitrary, so they must agree with the labels that do match.
+        let is_better = by_ids.doubt.is_none()
+            && by_labels.as_ref().map_or(true, |by_labels| {
+                by_ids.misses < by_labels.misses && !by_labels.disagrees_with(&by_ids)
+            });
+        if is_better { Ok(by_ids) } else { by_labels }
+    }
+
+    fn naming_in_file(&self, names: &[String]) -> Result<AccountNaming, String> {
+        let names: Vec<&str> = names.iter().map(String::as_str).collect();
+        self.naming(&names, NameOrigin::NetworkFile)
     }
 
     /// Decides whether the rows of a matrix without names count from 0 or from 1.
@@ -153,14 +159,16 @@ impl Profiles {
         text: &str,
         file: &str,
     ) -> Vec<LineFinding> {
-        let finding = |(count, name): (usize, &String)| {
-            let message = format!("'{name}' has {} in '{file}'", naming.lack_of(name));
-            if count >= LOOKED_UP_MAX {
-                return LineFinding::new(usize::MAX, message, "");
-            }
-            LineFinding::new(line_of(name, text), message, self.remedy(name, naming))
-        };
-        names.enumerate().map(finding).collect()
+        names
+            .enumerate()
+            .map(|(count, name)| {
+                let message = format!("'{name}' has {} in '{file}'", naming.lack_of(name));
+                if count >= LOOKED_UP_MAX {
+                    return LineFinding::new(usize::MAX, message, "");
+                }
+                LineFinding::new(line_of(name, text), message, self.remedy(name, naming))
+            })
+            .collect()
     }
 
     /// Builds a graph from the profiles' own lists, unless all are empty, and reports names without a profile.
@@ -169,9 +177,12 @@ impl Profiles {
         following: &[Vec<String>],
         origin: NameOrigin,
     ) -> (Option<EdgeList>, Vec<LineFinding>) {
-        let is_somebody = |name: &&str| !is_nobody(name) || self.has_name(name);
-        let wanted = following.iter().flatten().map(String::as_str);
-        let wanted: IndexSet<&str> = wanted.filter(is_somebody).collect();
+        let wanted: IndexSet<&str> = following
+            .iter()
+            .flatten()
+            .map(String::as_str)
+            .filter(|name| !is_nobody(name) || self.has_name(name))
+            .collect();
         if wanted.is_empty() {
             return (None, Vec::new());
         }
@@ -252,14 +263,14 @@ impl Profiles {
             .iter()
             .take(10_000)
             .map(|own| own.name.as_str());
-        let like = suggest(name, "", names).filter(|like| like.starts_with("did you mean"));
-        let like = like.filter(|_| naming.is_by_name && !naming.is_by_id());
-        like.unwrap_or_else(|| {
-            format!(
-                "give it one profile, or write {} under [population] to leave such accounts out",
-                naming.setting
-            )
-        })
+        suggest(name, "", names)
+.filter(|help| help.starts_with("did you mean") && naming.is_by_name && !naming.is_by_id())
+.unwrap_or_else(|| {
+format!(
+"give it one profile, or write {} under [population] to leave such accounts out",
+naming.setting
+)
+})
     }
 
     fn graph(
@@ -301,11 +312,17 @@ impl Profiles {
 
 /// The first line that contains `name` as a whole token, in a graph file of any format.
 fn line_of(name: &str, text: &str) -> usize {
-    let is_border = |c: char| c.is_whitespace() || ",;|\"'<>".contains(c);
     let mut found = text.match_indices(name).map(|(at, _)| at).filter(|at| {
-        text[..*at].chars().next_back().is_none_or(is_border)
-            && text[at + name.len()..].chars().next().is_none_or(is_border)
+        text[..*at].chars().next_back().is_none_or(is_token_border)
+            && text[at + name.len()..]
+                .chars()
+                .next()
+                .is_none_or(is_token_border)
     });
     let end = if text.contains('\n') { '\n' } else { '\r' };
     1 + text[..found.next().unwrap_or(0)].matches(end).count()
+}
+
+fn is_token_border(c: char) -> bool {
+    c.is_whitespace() || ",;|\"'<>".contains(c)
 }

@@ -14,6 +14,7 @@ use foldhash::HashMap;
 use indexmap::IndexMap;
 use parlor_model::text::spelling::suggest;
 use parlor_model::text::{searchable, shorten};
+use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 const GROUPS_MAX: usize = 200;
@@ -61,11 +62,11 @@ impl ProfileReader {
         columns: &ProfileColumns,
     ) -> Result<(ProfileLayout, usize), LineFinding> {
         let mut layout = ProfileLayout::find(&table.headings);
-        let chosen = columns
+        self.profiles.chosen_id = columns
             .id
             .as_ref()
-            .map(|choice| IdSource::chosen(choice, table));
-        self.profiles.chosen_id = chosen.transpose()?;
+            .map(|choice| IdSource::chosen(choice, table))
+            .transpose()?;
         let chosen = match self.profiles.chosen_id {
             Some(IdSource::Column(column)) => Some(column),
             _ => None,
@@ -113,7 +114,6 @@ impl ProfileReader {
     }
 
     fn read(&mut self, mut layout: ProfileLayout, name: usize, table: ProfileTable) {
-        let heading = |column: &usize| table.headings[*column].clone();
         if table.has_row_names {
             let message =
                 "the headings are one cell short, so the first column is read as R's row names";
@@ -125,7 +125,7 @@ impl ProfileReader {
         if let Some(column) = layout.drop_counts(&table.records) {
             let message = format!(
                 "'{}' seems to hold counts, and is not used",
-                heading(&column)
+                table.headings[column]
             );
             let help = "write lists such as [2] if it says whom they follow";
             self.profiles
@@ -137,10 +137,14 @@ impl ProfileReader {
         self.profiles.id_columns = IdColumn::candidates(&layout, &table, self.profiles.chosen_id);
         self.profiles.may_lack_personas = layout.has_self_descriptions;
         self.profiles.facts = layout.fact_names().map(str::to_owned).collect();
-        self.profiles.used = layout.used.iter().map(heading).collect();
-        let unused = (0..table.headings.len()).filter(|column| !layout.used.contains(column));
-        self.profiles.unused = unused
-            .map(|column| heading(&column))
+        self.profiles.used = layout
+            .used
+            .iter()
+            .map(|column| table.headings[*column].clone())
+            .collect();
+        self.profiles.unused = (0..table.headings.len())
+            .filter(|column| !layout.used.contains(column))
+            .map(|column| table.headings[column].clone())
             .filter(|name| !name.is_empty())
             .collect();
 
@@ -241,12 +245,6 @@ impl ProfileReader {
         }
 
         let cell = |field| layout.cell(record, field);
-        let mut number = |field, what, range| {
-            values::number(cell(field), what, range).unwrap_or_else(|(message, help)| {
-                self.problem(line, message, help);
-                None
-            })
-        };
         let profile = AccountProfile {
             line,
             name,
@@ -255,15 +253,29 @@ impl ProfileReader {
                 .into_iter()
                 .map(Arc::from)
                 .collect(),
-            activity: number(ProfileField::Activity, "activity", 0.0..=100.0),
-            opinion: number(ProfileField::Opinion, "opinion", -1.0..=1.0),
-            threshold: number(ProfileField::Threshold, "threshold", 0.0..=1.0),
+            activity: self.number(cell(ProfileField::Activity), "activity", 0.0..=100.0, line),
+            opinion: self.number(cell(ProfileField::Opinion), "opinion", -1.0..=1.0, line),
+            threshold: self.number(cell(ProfileField::Threshold), "threshold", 0.0..=1.0, line),
             group: self.group(cell(ProfileField::Group), line),
             interests: self.interests(layout, record),
         };
 
         self.following.push(entries(cell(ProfileField::Following)));
         self.profiles.accounts.push(profile);
+    }
+
+    /// Parses a cell as a number in `range`, and reports it if it is none.
+    fn number(
+        &mut self,
+        cell: &str,
+        field: &str,
+        range: RangeInclusive<f64>,
+        line: usize,
+    ) -> Option<f64> {
+        values::number(cell, field, range).unwrap_or_else(|(message, help)| {
+            self.problem(line, message, help);
+            None
+        })
     }
 
     /// Validates and registers the name of a new account.
@@ -352,8 +364,10 @@ impl ProfileReader {
             ("threshold", |own| own.threshold.is_some()),
         ];
 
-        let facts = self.missing_facts.drain(..);
-        let facts = facts.map(|(_, (first, others))| first.and_others(others));
+        let facts = self
+            .missing_facts
+            .drain(..)
+            .map(|(_, (first, others))| first.and_others(others));
         self.profiles.notes.extend(facts);
 
         let accounts = &self.profiles.accounts;
@@ -365,26 +379,34 @@ impl ProfileReader {
             }
 
             let lacking = accounts.iter().filter(|own| !has(own));
-            let gap = |own: &AccountProfile, help: &str| {
-                LineFinding::new(own.line, format!("'{}' has no {field}", own.name), help)
-            };
             if field == "group" {
                 let help = format!("write one, such as '{}'", self.profiles.groups[0]);
-                self.problems.extend(lacking.map(|own| gap(own, &help)));
+                self.problems
+                    .extend(lacking.map(|own| missing_field(own, field, &help)));
                 continue;
             }
             let mut lacking = lacking.filter(|own| !wrong.contains(&own.line));
             if let Some(first) = lacking.next() {
-                let note = gap(first, "fill it in, or their group's value is used");
+                let note =
+                    missing_field(first, field, "fill it in, or their group's value is used");
                 self.profiles.notes.push(note.and_others(lacking.count()));
             }
         }
     }
 }
 
+fn missing_field(profile: &AccountProfile, field: &str, help: &str) -> LineFinding {
+    LineFinding::new(
+        profile.line,
+        format!("'{}' has no {field}", profile.name),
+        help,
+    )
+}
+
 /// Returns a name's index, adding the name if it is new and there is space.
 fn place_in(names: &mut IndexMap<String, String>, name: &str, max: usize) -> Option<usize> {
     let plain = plain_name(name);
-    let known = names.get_index_of(&plain);
-    known.or_else(|| (names.len() < max).then(|| names.insert_full(plain, composed(name)).0))
+    names
+        .get_index_of(&plain)
+        .or_else(|| (names.len() < max).then(|| names.insert_full(plain, composed(name)).0))
 }

@@ -27,12 +27,11 @@ pub(super) struct ProfileTable {
 /// Parses a text into rows, and reports those that are malformed.
 pub(super) fn read(text: &str) -> (ProfileTable, Vec<LineFinding>) {
     let text = text.replace("\r\n", "\n").replace('\r', "\n");
-    let is_fence = |line: &&str| line.starts_with("```");
-    let text = if text.lines().any(|line| is_fence(&line)) {
-        let lines = text
-            .lines()
-            .map(|line| if is_fence(&line) { "" } else { line });
-        lines.collect::<Vec<_>>().join("\n")
+    let text = if text.lines().any(is_code_fence) {
+        text.lines()
+            .map(|line| if is_code_fence(line) { "" } else { line })
+            .collect::<Vec<_>>()
+            .join("\n")
     } else {
         text
     };
@@ -51,6 +50,10 @@ pub(super) fn read(text: &str) -> (ProfileTable, Vec<LineFinding>) {
         from_table(&text, &mut problems)
     };
     (table, problems)
+}
+
+fn is_code_fence(line: &str) -> bool {
+    line.starts_with("```")
 }
 
 fn is_remark(line: &str) -> bool {
@@ -78,14 +81,15 @@ fn without_spaces_before_quotes(text: &str, separator: u8) -> String {
 
 /// The heading row and the separator that give the most recognised columns. `None` if the text has no row.
 fn find_headings(text: &str) -> Option<(ProfileRecord, u8)> {
-    let tried = SEPARATORS.into_iter().flat_map(|separator| {
-        rows(text, separator).take(TITLE_ROWS_MAX).map(move |row| {
-            let known = ProfileLayout::find(&row.cells).known();
-            (known, std::cmp::Reverse(row.line), separator, row)
+    let (known, _, separator, heading) = SEPARATORS
+        .into_iter()
+        .flat_map(|separator| {
+            rows(text, separator).take(TITLE_ROWS_MAX).map(move |row| {
+                let known = ProfileLayout::find(&row.cells).known();
+                (known, std::cmp::Reverse(row.line), separator, row)
+            })
         })
-    });
-    let (known, _, separator, heading) =
-        tried.max_by_key(|(known, line, _, row)| (*known, *line, row.cells.len()))?;
+        .max_by_key(|(known, line, _, row)| (*known, *line, row.cells.len()))?;
 
     let spaced = write_table::spaced_headings(text);
     match spaced.filter(|row| ProfileLayout::find(&row.cells).known() >= known) {
@@ -106,12 +110,13 @@ fn from_table(text: &str, problems: &mut Vec<LineFinding>) -> ProfileTable {
         b' ' => write_table::with_single_spaces(&text),
         _ => without_spaces_before_quotes(&text, separator),
     };
-    let is_profile = |row: &ProfileRecord| {
-        let is_note = row.cell(0).starts_with('#')
-            && (separator == b' ' || row.cells.iter().skip(1).all(String::is_empty));
-        row.line > heading.line && !is_note && row.cells != heading.cells
-    };
-    let records: Vec<_> = rows(&text, separator).filter(is_profile).collect();
+    let records: Vec<_> = rows(&text, separator)
+        .filter(|row| {
+            let is_note = row.cell(0).starts_with('#')
+                && (separator == b' ' || row.cells.iter().skip(1).all(String::is_empty));
+            row.line > heading.line && !is_note && row.cells != heading.cells
+        })
+        .collect();
     let has_row_names = write_table::has_row_names(&text, separator, &heading, &records);
     if has_row_names {
         heading.cells.insert(0, String::new());
@@ -148,9 +153,10 @@ fn from_table(text: &str, problems: &mut Vec<LineFinding>) -> ProfileTable {
 
 /// Whether an unclosed quote swallowed the lines below: the last cell has lines that look like rows.
 fn swallows_rows(row: &ProfileRecord, separator: u8, columns: usize) -> bool {
-    let is_row = |line: &str| line.bytes().filter(|byte| *byte == separator).count() + 1 >= columns;
     let last = row.cells.last().map_or("", String::as_str);
-    last.lines().skip(1).any(is_row)
+    last.lines()
+        .skip(1)
+        .any(|line| line.bytes().filter(|byte| *byte == separator).count() + 1 >= columns)
 }
 
 fn from_json(text: &str, problems: &mut Vec<LineFinding>) -> ProfileTable {
@@ -214,32 +220,36 @@ fn objects<'t>(text: &'t str, problems: &mut Vec<LineFinding>) -> Vec<(usize, &'
     {
         entries
     } else {
-        let lines = (1..).zip(text.lines().map(|line| {
-            line.trim_matches(is_space_or_invisible)
-                .trim_end_matches(',')
-        }));
-        return lines.filter(|(_, line)| !is_remark(line)).collect();
+        return (1..)
+            .zip(text.lines().map(|line| {
+                line.trim_matches(is_space_or_invisible)
+                    .trim_end_matches(',')
+            }))
+            .filter(|(_, line)| !is_remark(line))
+            .collect();
     };
 
     let mut line = 1;
     let mut counted = 0;
-    let placed = entries.into_iter().map(|entry| {
-        let start = entry.get().as_ptr().addr() - text.as_ptr().addr();
-        line += memchr::memchr_iter(b'\n', &text.as_bytes()[counted..start]).count();
-        counted = start;
-        (line, entry.get())
-    });
-    placed.collect()
+    entries
+        .into_iter()
+        .map(|entry| {
+            let start = entry.get().as_ptr().addr() - text.as_ptr().addr();
+            line += memchr::memchr_iter(b'\n', &text.as_bytes()[counted..start]).count();
+            counted = start;
+            (line, entry.get())
+        })
+        .collect()
 }
 
 /// The profiles of `{"profiles": [{..}, {..}]}`.
 fn wrapped_list(text: &str) -> Option<Vec<&RawValue>> {
     let object: indexmap::IndexMap<String, &RawValue> = serde_json::from_str(text).ok()?;
-    let mut lists = object
+    object
         .values()
-        .filter_map(|value| serde_json::from_str::<Vec<&RawValue>>(value.get()).ok());
-    lists.find(|list| {
-        list.first()
-            .is_some_and(|first| first.get().starts_with('{'))
-    })
+        .filter_map(|value| serde_json::from_str::<Vec<&RawValue>>(value.get()).ok())
+        .find(|list| {
+            list.first()
+                .is_some_and(|first| first.get().starts_with('{'))
+        })
 }

@@ -49,7 +49,6 @@ pub(super) fn interests(cell: &str) -> Vec<Result<(String, f64), CellProblem>> {
 
 /// Parses one entry of a list of interests. Outside a dictionary, a colon only counts if a number follows it.
 fn interest(entry: &str, is_dictionary: bool) -> Result<(String, f64), CellProblem> {
-    let is_number = |value: &str| value.trim().replace(',', ".").parse::<f64>().is_ok();
     let pair = entry.rsplit_once('=').or_else(|| {
         entry
             .rsplit_once(':')
@@ -70,6 +69,11 @@ fn interest(entry: &str, is_dictionary: bool) -> Result<(String, f64), CellProbl
     Ok((topic.to_owned(), value))
 }
 
+/// Whether a text is a number, with a decimal point or comma.
+fn is_number(text: &str) -> bool {
+    text.trim().replace(',', ".").parse::<f64>().is_ok()
+}
+
 /// `12`, `1,200`, `1.2K`.
 pub(super) fn is_count(cell: &str) -> bool {
     let number = cell.trim_end_matches(['k', 'K', 'M']);
@@ -82,10 +86,10 @@ pub(super) fn texts(cell: &str) -> Vec<String> {
     if is_missing(cell) {
         return Vec::new();
     }
-    let listed = serde_json::from_str(cell)
+    let mut texts: Vec<String> = serde_json::from_str(cell)
         .ok()
-        .or_else(|| python_texts(cell));
-    let mut texts: Vec<String> = listed.unwrap_or_else(|| vec![cell.to_owned()]);
+        .or_else(|| python_texts(cell))
+        .unwrap_or_else(|| vec![cell.to_owned()]);
     texts.retain(|text| !text.trim().is_empty());
     texts
 }

@@ -31,8 +31,10 @@ pub(super) fn spaced_headings(text: &str) -> Option<ProfileRecord> {
 
 fn cells_of(line: &str) -> Vec<String> {
     let line = with_single_spaces(&with_doubled_quotes(line, b' '));
-    let row = rows(&line, b' ').next();
-    row.map(|row| row.cells).unwrap_or_default()
+    rows(&line, b' ')
+        .next()
+        .map(|row| row.cells)
+        .unwrap_or_default()
 }
 
 /// Rewrites the quotes inside a text as CSV has them. Other programs separate by tabs too, and double their quotes.
@@ -87,13 +89,15 @@ pub(super) fn has_row_names(
         return false;
     }
 
-    let is_quoted = |line: usize| {
-        text.lines()
-            .nth(line - 1)
-            .is_some_and(|it| it.starts_with('"'))
-    };
-    is_quoted(heading.line) && is_quoted(records[0].line)
+    begins_with_quote(text, heading.line) && begins_with_quote(text, records[0].line)
         || separator.is_ascii_whitespace() && names.iter().all(|name| is_digits(&plain(name)))
+}
+
+/// `line` counts from 1.
+fn begins_with_quote(text: &str, line: usize) -> bool {
+    text.lines()
+        .nth(line - 1)
+        .is_some_and(|line| line.starts_with('"'))
 }
 
 #[cfg(test)]

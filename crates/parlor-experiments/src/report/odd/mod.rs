@@ -50,16 +50,18 @@ impl ModelDescription {
     }
 
     pub fn markdown(&self) -> String {
-        let plain = |c: char| match c {
-            '\\' | '<' | '[' | '*' | '`' => format!("\\{c}"),
-            _ if c.is_control() => " ".to_owned(),
-            _ => c.to_string(),
-        };
         let mut text = format!("# The model of {}, by the ODD protocol\n", self.name);
         for (title, statements) in &self.elements {
             text += &format!("\n## {title}\n\n");
             for statement in statements {
-                let statement: String = statement.chars().map(plain).collect();
+                let statement: String = statement
+                    .chars()
+                    .map(|c| match c {
+                        '\\' | '<' | '[' | '*' | '`' => format!("\\{c}"),
+                        _ if c.is_control() => " ".to_owned(),
+                        _ => c.to_string(),
+                    })
+                    .collect();
                 text += &format!("- {statement}\n");
             }
         }
@@ -67,14 +69,16 @@ impl ModelDescription {
     }
 
     pub(super) fn html(&self) -> String {
-        let element = |(title, statements): &(&str, Vec<String>)| {
-            let items: String = statements
-                .iter()
-                .map(|one| format!("<li>{}</li>\n", escape(one)))
-                .collect();
-            format!("<h3>{title}</h3>\n<ul>{items}</ul>\n")
-        };
-        self.elements.iter().map(element).collect()
+        self.elements
+            .iter()
+            .map(|(title, statements)| {
+                let items: String = statements
+                    .iter()
+                    .map(|one| format!("<li>{}</li>\n", escape(one)))
+                    .collect();
+                format!("<h3>{title}</h3>\n<ul>{items}</ul>\n")
+            })
+            .collect()
     }
 }
 
@@ -102,14 +106,20 @@ fn purpose(study: &Study) -> Vec<String> {
 
 /// A statement for each swept setting.
 pub(super) fn varied(study: &Study) -> Vec<String> {
-    let statement = |(index, path): (usize, &String)| {
-        let conditions = study.conditions.iter();
-        let values: indexmap::IndexSet<_> =
-            conditions.map(|one| text_of(&one.values[index])).collect();
-        let values = Vec::from_iter(values).join(", ");
-        format!("Varied: {path} over {values}.")
-    };
-    study.swept.iter().enumerate().map(statement).collect()
+    study
+        .swept
+        .iter()
+        .enumerate()
+        .map(|(index, path)| {
+            let values: indexmap::IndexSet<_> = study
+                .conditions
+                .iter()
+                .map(|one| text_of(&one.values[index]))
+                .collect();
+            let values = Vec::from_iter(values).join(", ");
+            format!("Varied: {path} over {values}.")
+        })
+        .collect()
 }
 
 fn entities(plan: &Experiment) -> Vec<String> {
@@ -308,8 +318,10 @@ fn initialisation(plan: &Experiment) -> Vec<String> {
         ),
     ];
     all.extend(plan.groups.iter().map(|group| {
-        let interests = plan.topics.iter().zip(&group.interests);
-        let mut figures: String = interests
+        let mut figures: String = plan
+            .topics
+            .iter()
+            .zip(&group.interests)
             .filter(|(_, interest)| **interest != 0.0)
             .map(|(topic, interest)| format!(", interest in {topic} {interest}"))
             .collect();

@@ -74,9 +74,9 @@ pub(super) fn when(plan: &Experiment, at_ms: u64, when: Option<&CrowdTrigger>) -
         .into_iter()
         .filter(|(count, _)| *count > 0)
         .map(|(count, what)| format!("{post} has {count} {what}"));
-    let opinions = [(when.opinion_above, "above"), (when.opinion_below, "below")].into_iter();
-    let opinions =
-        opinions.filter_map(|(limit, side)| Some(format!("the mean opinion is {side} {}", limit?)));
+    let opinions = [(when.opinion_above, "above"), (when.opinion_below, "below")]
+        .into_iter()
+        .filter_map(|(limit, side)| Some(format!("the mean opinion is {side} {}", limit?)));
     let all = counts.chain(opinions).collect::<Vec<_>>().join(" and ");
     let delay = time(when.delay_ms);
     let start = time(at_ms);
