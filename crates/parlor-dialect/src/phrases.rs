@@ -42,8 +42,7 @@ pub(crate) fn in_quotes(text: &str) -> Cow<'_, str> {
 /// that contain a quotation, or are part of one, don't count.
 pub(crate) fn quotable(text: &str) -> Option<&str> {
     let text = text.trim().trim_end_matches([',', ';', ':']);
-    let chars = |words: &str| words.chars().count();
-    if !text.contains(QUOTE_MARKS) && chars(text) <= QUOTE_CHARS_MAX {
+    if !text.contains(QUOTE_MARKS) && text.chars().count() <= QUOTE_CHARS_MAX {
         return Some(text);
     }
 
@@ -62,14 +61,16 @@ pub(crate) fn quotable(text: &str) -> Option<&str> {
             continue;
         }
 
-        let run_from = |start: usize| text[start..at + sentence.len()].trim();
-        starts.retain(|start| chars(run_from(*start)) <= QUOTE_CHARS_MAX);
+        let end = at + sentence.len();
+        starts.retain(|start| text[*start..end].trim().chars().count() <= QUOTE_CHARS_MAX);
         starts.push(at);
-        runs.push(run_from(starts[0]));
+        runs.push(text[starts[0]..end].trim());
     }
 
-    runs.retain(|run| chars(run) <= SENTENCE_CHARS_MAX && run.contains(char::is_alphanumeric));
-    runs.into_iter().max_by_key(|run| chars(run))
+    runs.retain(|run| {
+        run.chars().count() <= SENTENCE_CHARS_MAX && run.contains(char::is_alphanumeric)
+    });
+    runs.into_iter().max_by_key(|run| run.chars().count())
 }
 
 /// Prepares text for use inside a sentence: removes its trailing punctuation, and shortens it.

@@ -18,18 +18,31 @@ use std::sync::Arc;
 
 /// The kinds of dialect that a world file may name, each with the function that validates its rules.
 pub fn vocabulary() -> Vec<DialectEntry> {
-    let entry = |kind, check| DialectEntry { kind, check };
     vec![
-        entry(DialectKind::Gibberish, check_gibberish),
-        entry(DialectKind::Markov, |spec| problem(scripted::markov(spec))),
-        entry(DialectKind::Grammar, check_grammar),
-        entry(DialectKind::Template, |spec| {
-            problem(scripted::templates(spec))
-        }),
-        entry(DialectKind::Replay, |spec| {
-            problem(scripted::check_replay(spec))
-        }),
-        entry(DialectKind::Llm, check_llm),
+        DialectEntry {
+            kind: DialectKind::Gibberish,
+            check: check_gibberish,
+        },
+        DialectEntry {
+            kind: DialectKind::Markov,
+            check: |spec| problem(scripted::markov(spec)),
+        },
+        DialectEntry {
+            kind: DialectKind::Grammar,
+            check: check_grammar,
+        },
+        DialectEntry {
+            kind: DialectKind::Template,
+            check: |spec| problem(scripted::templates(spec)),
+        },
+        DialectEntry {
+            kind: DialectKind::Replay,
+            check: |spec| problem(scripted::check_replay(spec)),
+        },
+        DialectEntry {
+            kind: DialectKind::Llm,
+            check: check_llm,
+        },
     ]
 }
 
@@ -55,8 +68,12 @@ fn check_llm(spec: &DialectSpec) -> Vec<String> {
     let has_rules = spec.source.is_some() || spec.rules.is_some();
     let problem = "a language model takes no rules: put them into a dialect of kind \"grammar\" and name that as 'fallback'";
     let no_rules = has_rules.then(|| problem.to_owned());
-    let model = spec.model.as_deref().map(str::parse::<ModelSpec>);
-    let wrong = model.and_then(Result::err).map(|error| error.to_string());
+    let wrong = spec
+        .model
+        .as_deref()
+        .map(str::parse::<ModelSpec>)
+        .and_then(Result::err)
+        .map(|error| error.to_string());
     no_rules.into_iter().chain(wrong).collect()
 }
 
@@ -89,8 +106,8 @@ pub fn build(world: &World, models: Option<&Models>) -> Result<BuiltDialects, Bu
     let book = AnswerBook::of(world).map(Arc::new);
     let mut bare = BTreeMap::new();
     for (name, spec) in &world.dialects {
-        let dialect = build_one(world, name, spec, book.clone());
-        let dialect = dialect.map_err(|cause| unusable(name, cause))?;
+        let dialect =
+            build_one(world, name, spec, book.clone()).map_err(|cause| unusable(name, cause))?;
         bare.insert(name.as_str(), dialect);
     }
     let mut by_name = BuiltDialects::default();
@@ -134,11 +151,13 @@ pub fn mind(
     name: &str,
     models: Option<&Models>,
 ) -> Result<Option<Arc<dyn DecisionModel>>, BuildError> {
-    let spec = world.dialects.get(name);
-    let spec = spec.ok_or_else(|| BuildError::UnknownDialect {
-        user: "a mind".to_owned(),
-        name: name.to_owned(),
-    })?;
+    let spec = world
+        .dialects
+        .get(name)
+        .ok_or_else(|| BuildError::UnknownDialect {
+            user: "a mind".to_owned(),
+            name: name.to_owned(),
+        })?;
     let decider = llm(world, name, spec, models)?.decider(DECISION_TOKENS_MAX);
     Ok(decider.map(|decider| Arc::new(decider) as Arc<dyn DecisionModel>))
 }
@@ -188,8 +207,10 @@ fn build_one(
         DialectKind::Markov => Arc::new(scripted::markov(spec)?),
         DialectKind::Replay => Arc::new(scripted::replay(spec)?),
         DialectKind::Template => {
-            let topics = world.topics.iter();
-            let feelings = topics.map(|topic| (topic.text.clone(), topic.sentiment));
+            let feelings = world
+                .topics
+                .iter()
+                .map(|topic| (topic.text.clone(), topic.sentiment));
             Arc::new(scripted::templates(spec)?.with_topics(feelings))
         }
         DialectKind::Grammar => {
@@ -232,11 +253,12 @@ fn fallback_of(
     let Some(fallback) = &spec.fallback else {
         return Ok(last_resort());
     };
-    let unknown = || BuildError::UnknownDialect {
-        user: format!("the fallback of dialect '{name}'"),
-        name: fallback.clone(),
-    };
-    let dialect = bare.get(fallback.as_str()).ok_or_else(unknown)?;
+    let dialect = bare
+        .get(fallback.as_str())
+        .ok_or_else(|| BuildError::UnknownDialect {
+            user: format!("the fallback of dialect '{name}'"),
+            name: fallback.clone(),
+        })?;
     Ok(dialect.clone().or_else(last_resort))
 }
 

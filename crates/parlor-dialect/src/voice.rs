@@ -55,8 +55,12 @@ impl DialectWithFallback {
 
     /// The fallback's line. It is marked as a fallback if another dialect should have spoken and failed.
     async fn fall_back(&self, prompt: &Prompt, marked: bool) -> PortResult<Utterance> {
-        let consoles = |fallback: &Arc<dyn Dialect>| is_fit(&**fallback, prompt);
-        let gentle = gentle(prompt).filter(|_| !self.fallback.as_ref().is_some_and(consoles));
+        let gentle = gentle(prompt).filter(|_| {
+            !self
+                .fallback
+                .as_ref()
+                .is_some_and(|fallback| is_fit(&**fallback, prompt))
+        });
         let said = match (gentle.or_else(|| discreet_gossip(prompt)), &self.fallback) {
             (Some(said), _) => said,
             (None, Some(fallback)) => fallback.speak(prompt).await?,
@@ -64,9 +68,11 @@ impl DialectWithFallback {
         };
         let mut line = scripted_line(prompt, said);
         line.marks.fallback = marked;
-        let takes_turn = |fallback: &Arc<dyn Dialect>| fallback.takes_turn(prompt);
-        line.misses_turn =
-            prompt.quarrels.turn.is_some() && !self.fallback.as_ref().is_some_and(takes_turn);
+        line.misses_turn = prompt.quarrels.turn.is_some()
+            && !self
+                .fallback
+                .as_ref()
+                .is_some_and(|fallback| fallback.takes_turn(prompt));
         Ok(line)
     }
 
@@ -179,9 +185,11 @@ fn gentle(prompt: &Prompt) -> Option<Utterance> {
         return None;
     }
     let said: Vec<_> = prompt.memory.iter().map(|line| &*line.text).collect();
-    let in_crisis = prompt.crisis.answer(&said, &prompt.dice);
-    let answer = in_crisis.or_else(|| prompt.tact.answer(&said, &prompt.dice));
-    answer.map(Utterance::new)
+    prompt
+        .crisis
+        .answer(&said, &prompt.dice)
+        .or_else(|| prompt.tact.answer(&said, &prompt.dice))
+        .map(Utterance::new)
 }
 
 /// The line that replaces scripted gossip with nothing to quote: it mentions only with whom the speaker has talked. A
@@ -191,8 +199,8 @@ fn discreet_gossip(prompt: &Prompt) -> Option<Utterance> {
     let Purpose::Gossip(quote) = &prompt.purpose else {
         return None;
     };
-    let line = || Utterance::new(format!("I have just been talking with {}.", quote.who));
-    (prompt.is_gossip_about_person || quotable(&quote.text).is_none()).then(line)
+    (prompt.is_gossip_about_person || quotable(&quote.text).is_none())
+        .then(|| Utterance::new(format!("I have just been talking with {}.", quote.who)))
 }
 
 /// Awaits the line, with a timeout if the person is in crisis.
@@ -204,8 +212,9 @@ async fn in_time(
         return speaking.await;
     }
     // Boxed, or the timer would make the future of every line several times as large.
-    let said = Box::pin(timeout(CRISIS_PATIENCE, speaking)).await;
-    said.unwrap_or_else(|_| Err(too_slow_for_crisis()))
+    Box::pin(timeout(CRISIS_PATIENCE, speaking))
+        .await
+        .unwrap_or_else(|_| Err(too_slow_for_crisis()))
 }
 
 /// The same for a person in crisis who reads along: words that keep coming are not cut.
@@ -218,6 +227,7 @@ async fn in_time_by_pieces(
     let speaking = async move { Ok(dialect.speak_in_pieces(prompt, &sender).await) };
     let passing_on = async {
         while let Some(piece) = timeout(CRISIS_PATIENCE, written.recv()).await? {
+            // This fails only if the reader has gone, and the whole utterance is returned anyway.
             let _ = pieces.send(piece).await;
         }
         Ok::<_, Elapsed>(())
@@ -273,8 +283,11 @@ impl Dialect for DialectWithFallback {
     }
 
     fn understands(&self, prompt: &Prompt, person: &Name) -> bool {
-        let mut dialects = self.fallback.as_deref().into_iter().chain([self.dialect()]);
-        dialects.all(|dialect| dialect.understands(prompt, person))
+        self.fallback
+            .as_deref()
+            .into_iter()
+            .chain([self.dialect()])
+            .all(|dialect| dialect.understands(prompt, person))
     }
 
     fn matches_subject(&self, prompt: &Prompt) -> bool {
@@ -301,6 +314,7 @@ impl Dialect for DialectWithFallback {
         let is_scripted = matches!(self.first, FirstChoice::Scripted(_));
         if is_scripted || self.is_silent(prompt) {
             let said = self.speak(prompt).await?;
+            // This fails only if the reader has gone, and the whole utterance is returned anyway.
             let _ = pieces.send(said.text.clone()).await;
             return Ok(said);
         }

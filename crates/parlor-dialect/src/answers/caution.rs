@@ -24,10 +24,11 @@ pub(super) fn is_personal(clause: &TypedClause) -> bool {
 
 /// True if the words that a form leaves open are few, and speak neither of a plan nor of anything dark.
 pub(super) fn is_plain_rest(rest: &[TypedWord], words_max: usize) -> bool {
-    let is_plain = |word: &TypedWord| {
-        word.plain != "to" && !ENGLISH.plan_words.contains(&word.plain) && !is_dark(word)
-    };
-    rest.len() <= words_max && rest.iter().all(is_plain)
+    rest.len() <= words_max && rest.iter().all(is_plain_word)
+}
+
+fn is_plain_word(word: &TypedWord) -> bool {
+    word.plain != "to" && !ENGLISH.plan_words.contains(&word.plain) && !is_dark(word)
 }
 
 /// "I live in fear" names no home.

@@ -162,15 +162,12 @@ fn without_address(words: Vec<TypedWord>, own: &[TypedWord]) -> Vec<TypedWord> {
 
 /// Splits where a new clause begins without punctuation: "i am nora whats yours".
 fn split(words: Vec<TypedWord>) -> Vec<Vec<TypedWord>> {
-    let plain = |at: usize| words.get(at).map_or("", |word| word.plain.as_str());
-    let is_asking = |word: &str| QUESTION_WORDS.contains(&word) || HELPING_VERBS.contains(&word);
-
     let mut pieces = Vec::new();
     let mut piece: Vec<TypedWord> = Vec::new();
     for (at, word) in words.iter().enumerate() {
         let before = piece.last().map_or("", |word| word.plain.as_str());
-        let this = plain(at);
-        let next = plain(at + 1);
+        let this = word.plain.as_str();
+        let next = words.get(at + 1).map_or("", |word| word.plain.as_str());
         let is_linked = is_asking(before) || LINKS.contains(&before);
         let is_origin = this == "from" && is_introduction(&piece);
         let begins = match this {
@@ -200,6 +197,10 @@ fn split(words: Vec<TypedWord>) -> Vec<Vec<TypedWord>> {
 
     pieces.push(piece);
     pieces
+}
+
+fn is_asking(word: &str) -> bool {
+    QUESTION_WORDS.contains(&word) || HELPING_VERBS.contains(&word)
 }
 
 /// True for "I am Nora" and "my name is Nora".

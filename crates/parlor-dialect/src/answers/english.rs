@@ -45,8 +45,9 @@ impl English {
         if words.clone().any(|word| word == typed) {
             return None;
         }
-        let mut as_long = words.filter(|word| word.len().abs_diff(typed.len()) <= 1);
-        as_long.find(|word| is_slip(typed.as_bytes(), word.as_bytes()))
+        words
+            .filter(|word| word.len().abs_diff(typed.len()) <= 1)
+            .find(|word| is_slip(typed.as_bytes(), word.as_bytes()))
     }
 }
 

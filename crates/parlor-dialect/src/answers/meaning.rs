@@ -53,58 +53,71 @@ pub(super) fn meaning(
     clause: &TypedClause,
     wanted: impl Fn(&ClauseForm) -> bool,
 ) -> Option<ClauseMeaning> {
-    let forms = || ENGLISH.forms.iter().filter(|form| wanted(form));
-    let mut fitting = forms().filter(|form| form.when.is_none_or(|kind| kind == clause.kind));
-    let of_words = fitting.find_map(|form| {
-        let end = form.patterns.end_in(&clause.text)?;
-        let before = clause.text[..end].split_whitespace().count();
-        let after = clause.words.get(before..)?;
-        let is_stated = clause.kind == ClauseKind::Stated;
-        // "Will you miss me when I am gone?" asks more than "Will you miss me?"
-        let may_say_more =
-            is_stated || (is_about_person(clause) && !OPEN_ENDED.contains(&form.means.as_str()));
-        let rest_max = form.rest_max.or(may_say_more.then_some(REST_WORDS_MAX));
-        let says_more = rest_max.is_some_and(|most| !is_plain_rest(after, most));
-        if (says_more && (is_stated || is_personal(clause)))
-            || (is_stated && before > FORM_WORDS_MAX)
-        {
-            return None;
-        }
+    let forms = ENGLISH.forms.iter().filter(|form| wanted(form));
+    let by_words = forms
+        .clone()
+        .filter(|form| form.when.is_none_or(|kind| kind == clause.kind))
+        .find_map(|form| meaning_in_form(clause, form));
 
-        let mut meant = ClauseMeaning::of(form);
-        meant.form_words = before;
-        match form.means.as_str() {
-            "introduced" if form.is_unsure => {
-                let is_greeting = clause.follows_greeting && clause.text.starts_with("i am ");
-                meant.name = Some(likely_name(after, is_greeting)?);
-            }
-            "introduced" => meant.name = Some(name_in(after)?),
-            "taste" | "favourite" => meant.topic = Some(topic_in(after)?),
-            _ => {}
-        }
-        Some(meant)
-    });
     let is_passing = match clause.kind {
         ClauseKind::Asked => clause.words.is_empty(),
         ClauseKind::Stated => clause.words.len() <= PASSING_WORDS_MAX,
     };
-    let of_opener = || {
-        let openers = || clause.openers.iter().filter(|_| is_passing);
-        let may_fit = |form: &&ClauseForm| {
-            form.when != Some(ClauseKind::Asked) || clause.kind == ClauseKind::Asked
-        };
-        let mut forms = forms().filter(may_fit);
-        let form = forms.find(|form| openers().any(|it| form.patterns.is_match(it)))?;
-        Some(ClauseMeaning::of(form))
-    };
-    of_words.or_else(of_opener)
+    if by_words.is_some() || !is_passing {
+        return by_words;
+    }
+
+    forms
+        .filter(|form| form.when != Some(ClauseKind::Asked) || clause.kind == ClauseKind::Asked)
+        .find(|form| {
+            clause
+                .openers
+                .iter()
+                .any(|opener| form.patterns.is_match(opener))
+        })
+        .map(ClauseMeaning::of)
+}
+
+/// What a clause means if its words have this form, and say little more.
+fn meaning_in_form(clause: &TypedClause, form: &'static ClauseForm) -> Option<ClauseMeaning> {
+    let end = form.patterns.end_in(&clause.text)?;
+    let before = clause.text[..end].split_whitespace().count();
+    let after = clause.words.get(before..)?;
+
+    let is_stated = clause.kind == ClauseKind::Stated;
+    // "Will you miss me when I am gone?" asks more than "Will you miss me?"
+    let may_say_more =
+        is_stated || (is_about_person(clause) && !OPEN_ENDED.contains(&form.means.as_str()));
+    let says_more = form
+        .rest_max
+        .or(may_say_more.then_some(REST_WORDS_MAX))
+        .is_some_and(|most| !is_plain_rest(after, most));
+    if (says_more && (is_stated || is_personal(clause))) || (is_stated && before > FORM_WORDS_MAX) {
+        return None;
+    }
+
+    let mut meant = ClauseMeaning::of(form);
+    meant.form_words = before;
+    match form.means.as_str() {
+        "introduced" if form.is_unsure => {
+            let is_greeting = clause.follows_greeting && clause.text.starts_with("i am ");
+            meant.name = Some(likely_name(after, is_greeting)?);
+        }
+        "introduced" => meant.name = Some(name_in(after)?),
+        "taste" | "favourite" => meant.topic = Some(topic_in(after)?),
+        _ => {}
+    }
+    Some(meant)
 }
 
 /// The rest of a clause, if it is the name of a thing.
 fn topic_in(words: &[TypedWord]) -> Option<Vec<TypedWord>> {
-    let is_plain = |word: &TypedWord| !NOT_IN_TOPICS.contains(&word.plain.as_str());
     let is_short = (1..=TOPIC_WORDS_MAX).contains(&words.len());
-    (is_short && words.iter().all(is_plain)).then(|| words.to_vec())
+    (is_short
+        && words
+            .iter()
+            .all(|word| !NOT_IN_TOPICS.contains(&word.plain.as_str())))
+    .then(|| words.to_vec())
 }
 
 /// The name that `words` begin with, where one is expected.

@@ -87,39 +87,52 @@ pub(crate) struct AnswerBook {
 impl AnswerBook {
     /// `None` for a world without answers.
     pub(crate) fn of(world: &World) -> Option<Self> {
-        let answers = Some(&world.visiting.answers).filter(|it| !it.is_empty())?;
+        let answers = &world.visiting.answers;
+        if answers.is_empty() {
+            return None;
+        }
+
         let mut questions = CueIndex::default();
         for (id, phrases) in (0..).map(CueId).zip(answers.questions.values()) {
             for phrase in phrases {
                 questions.add(&searchable(phrase), id);
             }
         }
-        let cast = || world.cast.iter().filter(|it| it.origin == Origin::World);
-        let briefing = world.plot.mystery.as_ref().map_or("", |it| &it.briefing);
+
+        let cast = world
+            .cast
+            .iter()
+            .filter(|character| character.origin == Origin::World);
+        let briefing = world
+            .plot
+            .mystery
+            .as_ref()
+            .map_or("", |mystery| &mystery.briefing);
         let mut by_word = HashMap::default();
-        for character in cast() {
+        for character in cast.clone() {
             // A surname that the briefing gives to somebody else, who is usually the victim, names no suspect.
             let of_others = words_of(&briefing.replace(character.name.as_str(), ""));
-            let is_own = |word: &&str| !of_others.iter().any(|other| other.plain == *word);
-            for word in searchable(&character.name)
-                .split_whitespace()
-                .filter(is_own)
-            {
-                let entry = by_word.entry(word.replace('\'', ""));
-                entry
+            for word in searchable(&character.name).split_whitespace() {
+                if of_others.iter().any(|other| other.plain == word) {
+                    continue;
+                }
+                by_word
+                    .entry(word.replace('\'', ""))
                     .and_modify(|taken| *taken = None)
                     .or_insert_with(|| Some(character.clone()));
             }
         }
 
-        let liked = cast().flat_map(|it| {
-            it.likes
-                .iter()
-                .chain(answers.own("food", it))
-                .chain(answers.own("drink", it))
-                .chain(answers.own("music", it))
-        });
-        let liked: Vec<_> = liked
+        let liked: Vec<_> = cast
+            .clone()
+            .flat_map(|character| {
+                character
+                    .likes
+                    .iter()
+                    .chain(answers.own("food", character))
+                    .chain(answers.own("drink", character))
+                    .chain(answers.own("music", character))
+            })
             .flat_map(|text| words_of(text))
             .filter(|word| !caution::is_dark(word))
             .collect();
@@ -130,10 +143,12 @@ impl AnswerBook {
             questions,
             // A world that shows no help still must not say such a line back.
             crisis: world.crisis_phrases.clone(),
-            cast: cast().map(|it| (it.slug.clone(), it.clone())).collect(),
+            cast: cast
+                .map(|character| (character.slug.clone(), character.clone()))
+                .collect(),
             by_word,
             places: places
-                .map(|it| (it.slug.clone(), it.name.to_string()))
+                .map(|place| (place.slug.clone(), place.name.to_string()))
                 .collect(),
             liked: stems(&liked).map(str::to_owned).collect(),
             is_english: OnceLock::new(),
@@ -178,17 +193,23 @@ impl AnswerBook {
 
     /// The name of somebody else who has `word` in their name: in the cast, or at the table.
     fn name_with(&self, word: &str, prompt: &Prompt) -> Option<String> {
-        let of_cast = self.by_word.get(word).and_then(Option::as_ref);
-        let of_cast = of_cast.filter(|it| it.slug != prompt.speaker.slug);
+        let of_cast = self
+            .by_word
+            .get(word)
+            .and_then(Option::as_ref)
+            .filter(|it| it.slug != prompt.speaker.slug);
         let mut present = prompt.present.iter();
-        let here = || present.find(|it| it.eq_ignore_ascii_case(word) && !prompt.to.contains(it));
-        let name = of_cast.map(|it| &it.name).or_else(here)?;
+        let name = of_cast.map(|it| &it.name).or_else(|| {
+            present.find(|it| it.eq_ignore_ascii_case(word) && !prompt.to.contains(it))
+        })?;
         (*name != prompt.speaker.name).then(|| name.to_string())
     }
 
     fn slug_of(&self, name: &str) -> Option<&Slug> {
-        let found = self.cast.values().find(|it| it.name == name);
-        found.map(|it| &it.slug)
+        self.cast
+            .values()
+            .find(|it| it.name == name)
+            .map(|it| &it.slug)
     }
 
     /// The first of the world's own questions that a clause asks and the speaker can answer.
@@ -196,9 +217,12 @@ impl AnswerBook {
         let written = clause.words.iter().map(|word| searchable(&word.written));
         let written: Vec<_> = clause.openers.iter().cloned().chain(written).collect();
         let texts = [written.join(" "), text_of(&clause.words)];
-        let cues = texts.iter().flat_map(|text| self.questions.find(text).cues);
-        let mut names = cues.filter_map(|cue| self.answers.questions.keys().nth(cue.0.into()));
-        names.find(|name| self.has(name, me)).map(String::as_str)
+        texts
+            .iter()
+            .flat_map(|text| self.questions.find(text).cues)
+            .filter_map(|cue| self.answers.questions.keys().nth(cue.0.into()))
+            .find(|name| self.has(name, me))
+            .map(String::as_str)
     }
 
     fn has(&self, question: &str, me: &Character) -> bool {
@@ -213,24 +237,34 @@ impl AnswerBook {
     fn values(&self, prompt: &Prompt, name: Option<&str>) -> Vec<(&'static str, String)> {
         let me = &prompt.speaker;
         let home = me.place.as_ref().and_then(|slug| self.places.get(slug));
-        let friend = prompt.dice.roll("answers.friend").pick(&me.friends);
-        let friend = friend.and_then(|slug| self.cast.get(slug));
+        let friend = prompt
+            .dice
+            .roll("answers.friend")
+            .pick(&me.friends)
+            .and_then(|slug| self.cast.get(slug));
+        let own_name = prompt.to.first().filter(|name| !name.starts_with(NAMELESS));
         // Nobody is called by a name that is somebody else's here.
-        let is_taken = |name: &&str| {
-            let mut words = words_of(name).into_iter();
-            **name == *me.name || words.any(|word| self.name_with(&word.plain, prompt).is_some())
-        };
-        let own_name = prompt.to.first().filter(|it| !it.starts_with(NAMELESS));
-        let you = name.filter(|name| !is_taken(name));
-        let you = you.or(own_name.map(|it| it.as_str())).unwrap_or(NAMELESS);
+        let you = name
+            .filter(|name| !self.is_name_taken(name, prompt))
+            .or(own_name.map(|name| name.as_str()))
+            .unwrap_or(NAMELESS);
         let values = [
             ("you", Some(you.to_owned())),
             ("home", home.cloned()),
             ("here", prompt.place.clone()),
-            ("friend", friend.map(|it| it.name.to_string())),
+            ("friend", friend.map(|friend| friend.name.to_string())),
         ];
-        let known = values.into_iter();
-        known.filter_map(|(it, words)| Some((it, words?))).collect()
+        values
+            .into_iter()
+            .filter_map(|(symbol, words)| Some((symbol, words?)))
+            .collect()
+    }
+
+    fn is_name_taken(&self, name: &str, prompt: &Prompt) -> bool {
+        *name == *prompt.speaker.name
+            || words_of(name)
+                .iter()
+                .any(|word| self.name_with(&word.plain, prompt).is_some())
     }
 
     /// The answer to a point that was said least often. `None` if the speaker has none.
@@ -298,11 +332,10 @@ impl AnswerBook {
             return Some(defaults::NOT_SURE.to_owned());
         }
         if question == "take-care" {
-            let usual = || self.answer(&LinePoint::of("goodbye"), prompt, name);
             return self
                 .is_english()
                 .then(|| defaults::TAKE_CARE.to_owned())
-                .or_else(usual);
+                .or_else(|| self.answer(&LinePoint::of("goodbye"), prompt, name));
         }
 
         let noted = defaults::noted(question)
@@ -358,31 +391,34 @@ impl AnswerBook {
 /// False for an answer with a symbol that has no words here.
 fn is_whole(rule: &str, values: &[(&str, &str)], prompt: &Prompt) -> bool {
     let me = &prompt.speaker;
-    let has_words = |symbol: &str| match symbol {
-        "like" if !me.likes.is_empty() => true,
-        "catchphrase" => !me.catchphrases.is_empty(),
-        _ => values.iter().any(|(known, _)| *known == symbol),
-    };
     let symbols = ["home", "here", "friend", "told", "like", "catchphrase"];
-    let mut lacking = symbols.into_iter().filter(|symbol| !has_words(symbol));
-    !lacking.any(|symbol| rule.contains(&format!("#{symbol}")))
+    symbols.into_iter().all(|symbol| {
+        let has_words = match symbol {
+            "like" if !me.likes.is_empty() => true,
+            "catchphrase" => !me.catchphrases.is_empty(),
+            _ => values.iter().any(|(known, _)| *known == symbol),
+        };
+        has_words || !rule.contains(&format!("#{symbol}"))
+    })
 }
 
 /// How often the speaker has said `text`, or one of its sentences.
 fn times_said(text: &str, prompt: &Prompt) -> usize {
-    let lines = prompt.memory.iter();
-    let own = lines.filter(|line| line.from == prompt.speaker.name);
-    let times = |it: &str| own.clone().filter(|line| line.text.contains(it)).count();
+    let own = prompt
+        .memory
+        .iter()
+        .filter(|line| line.from == prompt.speaker.name);
     long_sentences(text)
         .chain([text])
-        .map(times)
+        .map(|it| own.clone().filter(|line| line.text.contains(it)).count())
         .max()
         .unwrap_or(0)
 }
 
 fn long_sentences(text: &str) -> impl Iterator<Item = &str> {
-    let sentences = text.split(ends_sentence).map(str::trim);
-    sentences.filter(|it| it.split(' ').count() >= SENTENCE_WORDS_MIN)
+    text.split(ends_sentence)
+        .map(str::trim)
+        .filter(|it| it.split(' ').count() >= SENTENCE_WORDS_MIN)
 }
 
 /// A scripted dialect that answers people from its world's book first.
@@ -413,8 +449,10 @@ impl AnsweringDialect {
             return None;
         }
         if *task == ChatTask::Welcome {
-            let hello = self.book.answer(&LinePoint::of("hello"), prompt, None);
-            return hello.map(Utterance::new);
+            return self
+                .book
+                .answer(&LinePoint::of("hello"), prompt, None)
+                .map(Utterance::new);
         }
         if prompt.purpose != Purpose::Reply {
             return None;
@@ -428,8 +466,10 @@ impl AnsweringDialect {
         let goes_on = *task != ChatTask::Answer || line.from == prompt.speaker.name;
         let is_further_line = goes_on || !prompt.to.contains(&line.from);
         if is_further_line && !prompt.to.iter().all(|to| self.understands(prompt, to)) {
-            let listening = self.book.answer(&LinePoint::of("listening"), prompt, None);
-            return listening.map(Utterance::new);
+            return self
+                .book
+                .answer(&LinePoint::of("listening"), prompt, None)
+                .map(Utterance::new);
         }
         if goes_on {
             return None;
@@ -448,8 +488,9 @@ impl AnsweringDialect {
         let is_open = points == [LinePoint::of("unknown")] && heard.is_about_speaker();
         if (points.is_empty() || is_open) && !heard.needs_caution() {
             let slug = prompt.speaker.slug.as_str();
-            let cued = grammar.filter(|grammar| grammar.has_reply_to(&line.text, slug));
-            let own = cued.and_then(|grammar| grammar.line(prompt));
+            let own = grammar
+                .filter(|grammar| grammar.has_reply_to(&line.text, slug))
+                .and_then(|grammar| grammar.line(prompt));
             if let Some(own) = own.filter(|own| times_said(own, prompt) == 0) {
                 return Some(Utterance::new(own));
             }
@@ -459,8 +500,10 @@ impl AnsweringDialect {
         }
 
         let name = heard.told.name.as_deref();
-        let answer = |point: &LinePoint| self.book.answer(point, prompt, name);
-        let mut said: Vec<_> = points.iter().filter_map(answer).collect();
+        let mut said: Vec<_> = points
+            .iter()
+            .filter_map(|point| self.book.answer(point, prompt, name))
+            .collect();
         said.dedup();
         if said.is_empty() {
             return None;
@@ -490,11 +533,10 @@ impl Dialect for AnsweringDialect {
             own: &speaker.name,
             other: &|_| None,
         };
-        let asks_back = |clause: &TypedClause| {
-            meaning::meaning(clause, |form| form.means == "remembered").is_some()
-        };
         self.book.asks_back.get_or((&speaker.name, line), || {
-            clauses::clauses(line, &names).iter().any(asks_back)
+            clauses::clauses(line, &names)
+                .iter()
+                .any(|clause| meaning::meaning(clause, |form| form.means == "remembered").is_some())
         })
     }
 

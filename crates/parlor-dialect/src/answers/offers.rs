@@ -34,45 +34,47 @@ pub(super) struct OfferList {
 impl OfferList {
     /// A phrase of the world's `[questions]` is offered if it ends with a question mark. It replaces the usual wording.
     pub(super) fn of(book: &AnswerBook) -> Self {
-        let offer = |text: &str, point| Offer {
-            text: text.trim().to_owned(),
-            point,
-        };
         let mut own: Vec<_> = book
             .answers
             .questions
             .iter()
             .filter_map(|(question, phrases)| {
-                let is_whole = |phrase: &&String| phrase.trim_end().ends_with(['?', '？', '؟']);
-                let text = phrases.iter().find(is_whole)?;
-                Some(offer(text, LinePoint::of(question)))
+                let text = phrases
+                    .iter()
+                    .find(|phrase| phrase.trim_end().ends_with(['?', '？', '؟']))?;
+                Some(Offer::new(text, LinePoint::of(question)))
             })
             .collect();
 
         let mut all = Vec::new();
         if book.is_english() {
-            let usual = ENGLISH.offers.iter().map(|it| (it, false));
-            let further = ENGLISH.further_offers.iter().map(|it| (it, true));
-            for ((question, text), is_further) in usual.chain(further) {
+            let usual = ENGLISH
+                .offers
+                .iter()
+                .map(|(question, text)| Offer::new(text, LinePoint::of(question)));
+            let further = ENGLISH.further_offers.iter().map(|(question, text)| {
                 let point = LinePoint {
-                    is_further,
+                    is_further: true,
                     ..LinePoint::of(question)
                 };
-                if own.iter().all(|other| other.point != point) {
-                    all.push(offer(text, point));
-                }
-            }
+                Offer::new(text, point)
+            });
+            all.extend(
+                usual
+                    .chain(further)
+                    .filter(|offer| own.iter().all(|other| other.point != offer.point)),
+            );
 
             let mut cast: Vec<_> = book.cast.values().collect();
             cast.sort_by_key(|other| &other.slug);
             all.extend(cast.iter().map(|other| {
                 let point = LinePoint::with(QUARREL_QUESTION, "other", other.name.to_string());
-                offer(&format!("Why are you cross with {}?", other.name), point)
+                Offer::new(&format!("Why are you cross with {}?", other.name), point)
             }));
             own.extend(cast.into_iter().map(|other| {
                 let question = format!("{ABOUT}{}", other.slug);
                 let point = LinePoint::with(&question, "other", other.name.to_string());
-                offer(&format!("What do you think of {}?", other.name), point)
+                Offer::new(&format!("What do you think of {}?", other.name), point)
             }));
         }
         let place = FOR_STRANGERS.min(all.len());
@@ -87,6 +89,13 @@ impl OfferList {
 }
 
 impl Offer {
+    fn new(text: &str, point: LinePoint) -> Self {
+        Self {
+            text: text.trim().to_owned(),
+            point,
+        }
+    }
+
     /// True if it names somebody with whom the speaker is cross.
     fn is_about_grudge(&self, prompt: &Prompt) -> bool {
         self.point.given.as_ref().is_some_and(|(_, other)| {
@@ -131,9 +140,10 @@ impl AnswerBook {
     /// Questions that the speaker can answer and has not been asked. A quarrel of theirs comes first, and
     /// then a question that takes up their latest answer. Answers that they share with others come last.
     pub(super) fn offers(&self, prompt: &Prompt) -> Vec<String> {
-        let is_persons = |from| prompt.to.contains(from);
-        let theirs = prompt.memory.iter().filter(|line| is_persons(&line.from));
-        let heard: Vec<_> = theirs
+        let heard: Vec<_> = prompt
+            .memory
+            .iter()
+            .filter(|line| prompt.to.contains(&line.from))
             .map(|line| HeardLine::alone(self, prompt, line))
             .collect();
         let asked: Vec<_> = heard.iter().map(HeardLine::own_points).collect();
@@ -144,26 +154,21 @@ impl AnswerBook {
         let may_joke =
             matches!(prompt.tact, Tact::Usual) && !heard.iter().any(HeardLine::is_guessed);
 
-        let is_open = |offer: &&Offer| {
-            let mut points = asked.iter().copied().flatten();
+        let mut open = Vec::new();
+        for offer in &self.offer_list().all {
             let is_due =
                 !offer.point.is_further || latest.contains(&LinePoint::of(&offer.point.question));
-            is_due
+            let mut asked_points = asked.iter().copied().flatten();
+            if is_due
                 && (may_joke || offer.point.question != "joke")
                 && self.can_answer(offer, prompt)
-                && !points.any(|point| offer.is_asked_by(point))
-        };
-        let has_news = |offer: &&Offer| {
-            let answer = self.answer(&offer.point, prompt, None);
-            answer.is_some_and(|text| times_said(&text, prompt) == 0)
-        };
-        let is_shared = |offer: &Offer| {
-            let question = &offer.point.question;
-            question != "talking-about" && self.own(question, &prompt.speaker).is_empty()
-        };
+                && !asked_points.any(|point| offer.is_asked_by(point))
+            {
+                open.push(offer);
+            }
+        }
+        open.sort_by_key(|offer| self.has_shared_answer(offer, prompt));
 
-        let mut open: Vec<_> = self.offer_list().all.iter().filter(is_open).collect();
-        open.sort_by_key(|offer| is_shared(offer));
         // While they have a quarrel with somebody, every question about that one gets the same answer.
         let quarrel = open
             .iter()
@@ -172,47 +177,66 @@ impl AnswerBook {
         open.retain(|offer| quarrel.is_none() || !offer.is_about_grudge(prompt));
         let follow_up = open
             .iter()
-            .position(|offer| self.takes_up(offer, &latest_answer) && has_news(offer))
+            .position(|offer| {
+                self.takes_up(offer, &latest_answer) && self.has_new_answer(offer, prompt)
+            })
             .map(|place| open.remove(place));
 
-        let choice = CHOICE_PER_LINE * (asked.len() + 1);
-        let choice = choice.min(open.len());
+        let choice = (CHOICE_PER_LINE * (asked.len() + 1)).min(open.len());
         let mut roll = prompt.dice.roll(&format!("offers/{}", prompt.speaker.slug));
-        open[..choice].sort_by_cached_key(|offer| (is_shared(offer), roll.bits()));
+        open[..choice]
+            .sort_by_cached_key(|offer| (self.has_shared_answer(offer, prompt), roll.bits()));
 
-        let offered = quarrel
+        quarrel
             .into_iter()
             .chain(follow_up)
-            .chain(open.into_iter().filter(has_news));
-        offered
+            .chain(
+                open.into_iter()
+                    .filter(|offer| self.has_new_answer(offer, prompt)),
+            )
             .take(OFFERED)
             .map(|offer| offer.text.clone())
             .collect()
     }
 
+    /// True if the speaker has an answer to the offer that they have not given yet.
+    fn has_new_answer(&self, offer: &Offer, prompt: &Prompt) -> bool {
+        self.answer(&offer.point, prompt, None)
+            .is_some_and(|text| times_said(&text, prompt) == 0)
+    }
+
+    /// True if the speaker has no answer of their own to the offer.
+    fn has_shared_answer(&self, offer: &Offer, prompt: &Prompt) -> bool {
+        let question = &offer.point.question;
+        question != "talking-about" && self.own(question, &prompt.speaker).is_empty()
+    }
+
     /// True if an offer goes on from the latest answer, or asks about somebody or something that it mentions.
     fn takes_up(&self, offer: &Offer, answer: &str) -> bool {
-        let words: Vec<_> = answer.split([' ', '\'']).collect();
-        let mentions = |phrase: &String| {
-            let phrase = searchable(phrase);
-            let phrase: Vec<_> = phrase.split(' ').collect();
-            words.windows(phrase.len()).any(|run| run == phrase)
-        };
-
-        let name = offer.point.given.iter().map(|(_, name)| name);
-        let phrases = self.answers.questions.get(&offer.point.question);
         let is_first_question = offer.point.question == "talking-about" && answer.is_empty();
-        offer.point.is_further
-            || is_first_question
-            || name.chain(phrases.into_iter().flatten()).any(mentions)
+        if offer.point.is_further || is_first_question {
+            return true;
+        }
+
+        let words: Vec<_> = answer.split([' ', '\'']).collect();
+        let names = offer.point.given.iter().map(|(_, name)| name);
+        let phrases = self.answers.questions.get(&offer.point.question);
+        names.chain(phrases.into_iter().flatten()).any(|phrase| {
+            let phrase = searchable(phrase);
+            let wanted: Vec<_> = phrase.split(' ').collect();
+            words.windows(wanted.len()).any(|run| run == wanted)
+        })
     }
 }
 
 /// What the speaker said first after the person's latest line.
 fn latest_answer(prompt: &Prompt) -> Option<&str> {
-    let mut lines = prompt.memory.iter();
-    let asked = lines.rposition(|line| prompt.to.contains(&line.from))?;
-    let mut later = prompt.memory[asked..].iter();
-    let answer = later.find(|line| line.from == prompt.speaker.name)?;
+    let asked = prompt
+        .memory
+        .iter()
+        .rposition(|line| prompt.to.contains(&line.from))?;
+    let answer = prompt.memory[asked..]
+        .iter()
+        .find(|line| line.from == prompt.speaker.name)?;
     Some(&answer.text)
 }

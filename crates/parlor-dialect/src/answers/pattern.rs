@@ -26,8 +26,8 @@ impl ClausePattern {
     /// Where the first match ends, in bytes.
     pub(super) fn end_in(&self, text: &str) -> Option<usize> {
         let automaton = self.automaton.get_or_init(|| compile(&self.source));
-        let mut cache = self.caches.get();
-        let cache = cache.get_or_insert_with(|| automaton.create_cache());
+        let mut pooled = self.caches.get();
+        let cache = pooled.get_or_insert_with(|| automaton.create_cache());
         let found = automaton.try_search_fwd(cache, &Input::new(text));
         Some(found.expect("it is not set to give up")?.offset())
     }

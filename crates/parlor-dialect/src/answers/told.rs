@@ -65,8 +65,9 @@ enum ToldByClause {
 impl ToldByClause {
     /// Nothing is learned from a painful line, but it can still put a detail in doubt.
     fn of(clause: &TypedClause, is_harmless: bool) -> Self {
-        let tells = |form: &ClauseForm| form.when == Some(ClauseKind::Stated);
-        if let Some(meant) = meaning(clause, tells).filter(|_| is_harmless) {
+        if is_harmless
+            && let Some(meant) = meaning(clause, |form| form.when == Some(ClauseKind::Stated))
+        {
             if let Some(name) = meant.name {
                 return Self::Name(name);
             }
@@ -77,8 +78,13 @@ impl ToldByClause {
             }
         }
 
-        let plain = clause.words.iter().map(|word| word.plain.as_str());
-        let mut words: Vec<_> = plain.chain(stems(&clause.words)).map(hash).collect();
+        let mut words: Vec<_> = clause
+            .words
+            .iter()
+            .map(|word| word.plain.as_str())
+            .chain(stems(&clause.words))
+            .map(hash)
+            .collect();
         words.sort_unstable();
         words.dedup();
         Self::Other {
@@ -183,31 +189,41 @@ impl ToldSoFar {
 
     /// What answers a question about the person.
     pub(super) fn recall(&self, form: &ClauseForm, question: &TypedClause) -> RememberedDetail {
-        let latest = || self.details.iter().rev();
         let wanted: Vec<_> = stems(&question.words).collect();
 
         let found = if !form.subjects.is_empty() {
-            let about = |subject: &String| latest().find(|it| it.subject == subject);
-            Vec::from_iter(form.subjects.iter().find_map(about))
+            Vec::from_iter(form.subjects.iter().find_map(|subject| {
+                self.details
+                    .iter()
+                    .rfind(|detail| detail.subject == subject)
+            }))
         } else if wanted.is_empty() {
-            self.details.iter().filter(|it| !it.is_in_doubt).collect()
+            self.details
+                .iter()
+                .filter(|detail| !detail.is_in_doubt)
+                .collect()
         } else {
-            let has = |it: &PersonDetail, stem: &str| {
-                it.stems.iter().any(|own| own == stem) || (stem == "pet" && it.subject == "pets")
-            };
-            Vec::from_iter(latest().find(|it| wanted.iter().all(|stem| has(it, stem))))
+            Vec::from_iter(
+                self.details
+                    .iter()
+                    .rfind(|detail| wanted.iter().all(|stem| is_about(detail, stem))),
+            )
         };
 
         // The answer for a missing name asks for it, and claims nothing.
         if found.is_empty() && (!self.may_have_missed || form.subjects == ["name"]) {
             RememberedDetail::NotTold
-        } else if found.is_empty() || found.iter().any(|it| it.is_in_doubt) {
+        } else if found.is_empty() || found.iter().any(|detail| detail.is_in_doubt) {
             RememberedDetail::InDoubt
         } else {
-            let wordings: Vec<_> = found.iter().map(|it| it.wording.as_str()).collect();
+            let wordings: Vec<_> = found.iter().map(|detail| detail.wording.as_str()).collect();
             RememberedDetail::Known(wordings.join(" and "))
         }
     }
+}
+
+fn is_about(detail: &PersonDetail, stem: &str) -> bool {
+    detail.stems.iter().any(|own| own == stem) || (stem == "pet" && detail.subject == "pets")
 }
 
 /// The subject of the detail that a clause tells, if it tells one that is remembered, and nothing else.
@@ -258,18 +274,20 @@ fn detail_in(
 
 /// The kind of pet that a word names, also in the possessive.
 pub(super) fn pet_kind(word: &str) -> Option<&'static str> {
-    let known = |word: &str| ENGLISH.pets.get(word).map(String::as_str);
-    known(word).or_else(|| known(word.strip_suffix('s')?))
+    let pets = &ENGLISH.pets;
+    pets.get(word)
+        .or_else(|| pets.get(word.strip_suffix('s')?))
+        .map(String::as_str)
 }
 
 fn is_proper_name(words: &[TypedWord]) -> bool {
-    let is_part = |word: &TypedWord| has_capital(word) && !is_dark(word);
-    let is_abbreviation = |word: &TypedWord| {
-        word.written.len() <= 3 && word.written.chars().all(|c| c.is_ascii_uppercase())
-    };
-    words
-        .iter()
-        .all(|word| word.plain == "the" || is_part(word) || is_abbreviation(word))
+    words.iter().all(|word| {
+        word.plain == "the" || (has_capital(word) && !is_dark(word)) || is_abbreviation(word)
+    })
+}
+
+fn is_abbreviation(word: &TypedWord) -> bool {
+    word.written.len() <= 3 && word.written.chars().all(|c| c.is_ascii_uppercase())
 }
 
 fn written(words: &[TypedWord]) -> String {
@@ -279,8 +297,9 @@ fn written(words: &[TypedWord]) -> String {
 
 /// The words that say what a clause is about, without a plural or possessive ending, and the same for synonyms.
 pub(super) fn stems(words: &[TypedWord]) -> impl Iterator<Item = &str> {
-    let plain = words.iter().map(|word| word.plain.as_str());
-    plain
+    words
+        .iter()
+        .map(|word| word.plain.as_str())
         .filter(|word| !is_stop_word(word) && !ASKING_WORDS.contains(word))
         .map(|word| word.strip_suffix('s').unwrap_or(word))
         .map(|word| ENGLISH.same.get(word).map_or(word, String::as_str))

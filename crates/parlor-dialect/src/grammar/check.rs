@@ -130,11 +130,14 @@ fn endless(grammar: &Grammar, pushed: &HashSet<SymbolId>) -> Vec<String> {
 }
 
 fn ends(grammar: &Grammar, rule: &Rule, ending: &HashSet<SymbolId>) -> bool {
-    // An unknown symbol or an empty list is reported separately, so treat it as terminating.
-    let is_ending = |id| ending.contains(&id) || grammar.symbol(id).rules.is_empty();
-    let mut all = true;
-    each_node(rule, &mut |node| all &= node.symbol().is_none_or(is_ending));
-    all
+    let mut all_end = true;
+    each_node(rule, &mut |node| {
+        if let Some(id) = node.symbol() {
+            // An unknown symbol or an empty list is reported separately, so treat it as terminating.
+            all_end &= ending.contains(&id) || grammar.symbol(id).rules.is_empty();
+        }
+    });
+    all_end
 }
 
 /// Visits every node of a rule, including those inside actions. The parser bounds the depth.

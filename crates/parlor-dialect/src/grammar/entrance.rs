@@ -33,18 +33,22 @@ pub(super) struct EntranceName<'a> {
 impl<'a> EntranceName<'a> {
     /// Parses a symbol name. `None` if it is not an entrance.
     pub(super) fn read(name: &'a str) -> Option<Self> {
-        let split = |text: &'a str, mark: char| match text.split_once(mark) {
-            Some((head, rest)) => (head, Some(rest)),
-            None => (text, None),
-        };
-        let (head, slug) = split(name, '@');
-        let (word, cue) = split(head, ':');
+        let (head, slug) = split_suffix(name, '@');
+        let (word, cue) = split_suffix(head, ':');
         let (_, occasion) = OCCASIONS.iter().find(|(known, _)| *known == word)?;
         Some(Self {
             occasion: *occasion,
             cue,
             slug,
         })
+    }
+}
+
+/// The text before the first `mark`, and the text after it if there is such a mark.
+fn split_suffix(text: &str, mark: char) -> (&str, Option<&str>) {
+    match text.split_once(mark) {
+        Some((head, rest)) => (head, Some(rest)),
+        None => (text, None),
     }
 }
 
@@ -81,12 +85,15 @@ impl Entrances {
 
     /// True if every speaker has an entrance for every occasion.
     pub(super) fn serves_everybody(&self) -> bool {
-        let has = |occasion| {
-            self.table
-                .get(&(occasion, None))
-                .is_some_and(|entrance| entrance.everybody.is_some())
-        };
-        self.origin.is_some() || (has(Occasion::Open) && has(Occasion::Reply))
+        self.origin.is_some()
+            || (self.has_default(Occasion::Open) && self.has_default(Occasion::Reply))
+    }
+
+    /// True if an occasion has an entrance that needs no cue and serves every speaker.
+    fn has_default(&self, occasion: Occasion) -> bool {
+        self.table
+            .get(&(occasion, None))
+            .is_some_and(|entrance| entrance.everybody.is_some())
     }
 
     /// The slugs that appear in entrance names.
@@ -106,18 +113,17 @@ impl Entrances {
         slug: &str,
         is_on: &dyn Fn(CueId) -> bool,
     ) -> Option<SymbolId> {
-        let lookup = |occasion, cue: Option<CueId>| {
-            let entrance = self.table.get(&(occasion, cue))?;
-            let symbol = entrance.by_slug.get(slug).copied().or(entrance.everybody)?;
-            cue.is_none_or(is_on).then_some(symbol)
-        };
-        occasions
-            .iter()
-            .find_map(|occasion| {
-                let mut cues = cues.iter().copied().map(Some).chain([None]);
-                cues.find_map(|cue| lookup(*occasion, cue))
-            })
-            .or(self.origin)
+        for &occasion in occasions {
+            for cue in cues.iter().copied().map(Some).chain([None]) {
+                if let Some(entrance) = self.table.get(&(occasion, cue))
+                    && let Some(symbol) = entrance.by_slug.get(slug).copied().or(entrance.everybody)
+                    && cue.is_none_or(is_on)
+                {
+                    return Some(symbol);
+                }
+            }
+        }
+        self.origin
     }
 
     /// The symbol for just this occasion and cue.

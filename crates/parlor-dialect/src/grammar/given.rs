@@ -84,13 +84,17 @@ impl<'a> Facts<'a> {
             PromptSymbol::Like => roll.pick(&speaker.likes).map(|words| in_a_sentence(words)),
             PromptSymbol::Other => self.other().map(Cow::Borrowed),
             PromptSymbol::Recalled => {
-                let cause = self.grudge().map(|grudge| &grudge.cause.text);
-                let text = cause.or_else(|| Some(&self.recalled()?.text))?;
+                let text = self
+                    .grudge()
+                    .map(|grudge| &grudge.cause.text)
+                    .or_else(|| Some(&self.recalled()?.text))?;
                 Some(in_quotes(text))
             }
             PromptSymbol::RecalledWho => {
-                let offender = self.grudge().map(|grudge| &grudge.offender);
-                let name = offender.or_else(|| Some(&self.recalled()?.from))?;
+                let name = self
+                    .grudge()
+                    .map(|grudge| &grudge.offender)
+                    .or_else(|| Some(&self.recalled()?.from))?;
                 Some(Cow::Borrowed(name.as_str()))
             }
         }
@@ -179,7 +183,9 @@ impl<'a> Facts<'a> {
         let here = prompt.to.iter().chain(&prompt.present);
         let spoke = prompt.memory.iter().map(|line| &line.from);
         let others = here.chain(&self.grammar.cast).chain(spoke);
-        let all = std::iter::once(&prompt.speaker.name).chain(others);
-        all.map(Name::as_str).collect()
+        std::iter::once(&prompt.speaker.name)
+            .chain(others)
+            .map(Name::as_str)
+            .collect()
     }
 }

@@ -28,8 +28,9 @@ impl Grammar {
 
     /// The cues in the line that is answered. A person whose phone "died" is not consoled.
     pub(super) fn cues_heard(&self, prompt: &Prompt) -> LineAnalysis {
-        let found = heard(prompt).map(|heard| self.cue_index.find(heard));
-        let mut found = found.unwrap_or_default();
+        let mut found = heard(prompt)
+            .map(|heard| self.cue_index.find(heard))
+            .unwrap_or_default();
         if prompt.chat.is_some() && matches!(prompt.tact, Tact::Usual) {
             let grief = self.cue(GRIEF);
             found.cues.retain(|cue| Some(*cue) != grief);
@@ -45,8 +46,8 @@ impl Grammar {
 
     /// True for a line of the prompt that is never brought up again.
     pub(super) fn is_about_grief(&self, prompt: &Prompt, line: &str) -> bool {
-        let is_painful = || CrisisHelp::bundled().pain(line).is_some();
-        self.has_words_of_grief(line) || (prompt.chat.is_some() && is_painful())
+        self.has_words_of_grief(line)
+            || (prompt.chat.is_some() && CrisisHelp::bundled().pain(line).is_some())
     }
 
     fn has_words_of_grief(&self, line: &str) -> bool {

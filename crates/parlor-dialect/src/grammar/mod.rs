@@ -169,8 +169,9 @@ impl Grammar {
             prompt,
             grammar: self,
         };
-        let consolation = self.consolation(prompt);
-        let origin = consolation.or_else(|| self.origin(prompt, &facts))?;
+        let origin = self
+            .consolation(prompt)
+            .or_else(|| self.origin(prompt, &facts))?;
         let mut roll = prompt.dice.roll("dialect.grammar");
         let mut draw = || tidy(Expansion::new(self, Some(facts), &mut roll).run(origin));
         let mut line = draw();
@@ -204,11 +205,14 @@ impl Grammar {
 
     /// True if the speaker has a reply for one of the cues whose words are in `line`.
     pub(crate) fn has_reply_to(&self, line: &str, slug: &str) -> bool {
-        let find = |cues: &[CueId]| {
-            self.entrances
-                .find(&[Occasion::Reply], cues, slug, &|_| true)
-        };
-        find(&self.cue_index.find(line).cues) != find(&[])
+        let cues = self.cue_index.find(line).cues;
+        let with_cues = self
+            .entrances
+            .find(&[Occasion::Reply], &cues, slug, &|_| true);
+        let without_cues = self
+            .entrances
+            .find(&[Occasion::Reply], &[], slug, &|_| true);
+        with_cues != without_cues
     }
 
     fn origin(&self, prompt: &Prompt, facts: &Facts<'_>) -> Option<SymbolId> {
@@ -218,13 +222,13 @@ impl Grammar {
         }
 
         let found = self.cues_heard(prompt);
-        let is_on = |cue: CueId| {
-            let built_in = BUILT_IN_CUES.get(usize::from(cue.0));
-            found.cues.contains(&cue) || built_in.is_some_and(|(_, it)| is_on(*it, prompt, facts))
-        };
         let slug = prompt.speaker.slug.as_str();
         self.entrances
-            .find(occasions, &with_built_in(&found), slug, &is_on)
+            .find(occasions, &with_built_in(&found), slug, &|cue| {
+                let built_in = BUILT_IN_CUES.get(usize::from(cue.0));
+                found.cues.contains(&cue)
+                    || built_in.is_some_and(|(_, built_in)| is_on(*built_in, prompt, facts))
+            })
     }
 
     fn compile(sheet: &[(String, Vec<String>)]) -> Result<Self, InvalidGrammar> {
@@ -391,8 +395,6 @@ fn is_on(built_in: BuiltInCue, prompt: &Prompt, facts: &Facts<'_>) -> bool {
         Purpose::Reply | Purpose::Aside => prompt.heard().map_or(0.0, |line| line.sentiment),
         Purpose::Open | Purpose::Gossip(_) => 0.0,
     };
-    let unquoted = || Some(heard(prompt)?.trim_end_matches([' ', '"', '”', '\'', ')']));
-    let ends_with = |mark| unquoted().is_some_and(|heard| heard.ends_with(mark));
     match built_in {
         BuiltInCue::Grudge => {
             facts.has_grudge(-STRONG_FEELING)
@@ -400,10 +402,18 @@ fn is_on(built_in: BuiltInCue, prompt: &Prompt, facts: &Facts<'_>) -> bool {
         }
         BuiltInCue::Angry => feeling <= -STRONG_FEELING,
         BuiltInCue::Kind => feeling >= STRONG_FEELING,
-        BuiltInCue::Question => ends_with('?'),
-        BuiltInCue::Shout => ends_with('!'),
+        BuiltInCue::Question => heard_ends_with(prompt, '?'),
+        BuiltInCue::Shout => heard_ends_with(prompt, '!'),
         BuiltInCue::Before => matches!(prompt.purpose, Purpose::Reply) && facts.before().is_some(),
     }
+}
+
+/// True if the line that was heard ends with `mark`, apart from closing quotes and brackets.
+fn heard_ends_with(prompt: &Prompt, mark: char) -> bool {
+    heard(prompt).is_some_and(|line| {
+        line.trim_end_matches([' ', '"', '”', '\'', ')'])
+            .ends_with(mark)
+    })
 }
 
 #[async_trait]

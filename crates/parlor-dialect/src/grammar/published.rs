@@ -22,13 +22,14 @@ pub(super) fn is_published(grammar: &Grammar) -> bool {
             return false;
         }
     }
+
     let used = used_symbols(grammar);
     let pushed = pushed_symbols(grammar);
-    let is_provided = |id: &SymbolId| {
+    let needs_prompt = used.iter().any(|id| {
         let symbol = grammar.symbol(*id);
         symbol.given.is_some() && !symbol.defined && !pushed.contains(id)
-    };
-    has_origin && occasions.iter().all(|id| used.contains(id)) && !used.iter().any(is_provided)
+    });
+    has_origin && occasions.iter().all(|id| used.contains(id)) && !needs_prompt
 }
 
 /// Symbols that are referenced by other symbols' rules.

@@ -29,7 +29,8 @@ impl Grammar {
         let (name, _) = QUARREL_CUES.iter().find(|(_, known)| *known == turn)?;
         let cue = self.cue(name)?;
         let slug = prompt.speaker.slug.as_str();
-        let mut occasions = occasions.iter();
-        occasions.find_map(|occasion| self.entrances.of_cue(*occasion, cue, slug))
+        occasions
+            .iter()
+            .find_map(|occasion| self.entrances.of_cue(*occasion, cue, slug))
     }
 }

@@ -88,7 +88,8 @@ impl CueIndex {
         let lower = tail(line, HEARD_BYTES_MAX).to_lowercase();
         let words: Vec<_> = words(&lower).collect();
         let last = words.last().map_or(0, |word| word.sentence);
-        let mut hits: Vec<(bool, usize, &CuePhrase)> = Vec::new();
+
+        let mut hits = Vec::new();
         for (at, word) in words.iter().enumerate() {
             for phrase in self.starting_with(word.text) {
                 let rest = &words[at + 1..];
@@ -96,29 +97,41 @@ impl CueIndex {
                 if rest.len() >= phrase.rest.len()
                     && pairs.all(|(own, said)| is_word(own, said.text))
                 {
-                    hits.push((word.sentence != last, usize::MAX - phrase.chars, phrase));
+                    hits.push(CueHit {
+                        phrase,
+                        is_in_last_sentence: word.sentence == last,
+                    });
                 }
             }
         }
+
         // The sort is stable, so ties stay in order of position.
-        hits.sort_by_key(|(elsewhere, shortness, _)| (*elsewhere, *shortness));
+        hits.sort_by_key(|hit| std::cmp::Reverse((hit.is_in_last_sentence, hit.phrase.chars)));
         let mut cues = Vec::with_capacity(hits.len());
-        for (_, _, phrase) in &hits {
-            if !cues.contains(&phrase.cue) {
-                cues.push(phrase.cue);
+        for hit in &hits {
+            if !cues.contains(&hit.phrase.cue) {
+                cues.push(hit.phrase.cue);
             }
         }
-        let first = hits.first();
-        let phrase_last =
-            first.is_some_and(|(elsewhere, _, phrase)| !elsewhere && !phrase.rest.is_empty());
+        let phrase_last = hits
+            .first()
+            .is_some_and(|hit| hit.is_in_last_sentence && !hit.phrase.rest.is_empty());
         LineAnalysis { cues, phrase_last }
     }
 
     fn starting_with(&self, word: &str) -> &[CuePhrase] {
         let stem = Some(bare(word)).filter(|stem| stem.len() < word.len());
-        let found = self.by_first.get(word).or_else(|| self.by_first.get(stem?));
-        found.map_or(&[], Vec::as_slice)
+        self.by_first
+            .get(word)
+            .or_else(|| self.by_first.get(stem?))
+            .map_or(&[], Vec::as_slice)
     }
+}
+
+/// A phrase that was found in a line.
+struct CueHit<'a> {
+    phrase: &'a CuePhrase,
+    is_in_last_sentence: bool,
 }
 
 fn is_word(mine: &str, theirs: &str) -> bool {
@@ -141,21 +154,30 @@ pub(super) fn keyword_of(line: &str, names: &[&str]) -> Option<String> {
 /// Like [`keyword_of`], among the words that look like nouns: names, and words between a determiner and a stop word
 /// or the end of the sentence. "Tell me more about live" is no answer to "Where do you live?".
 pub(super) fn noun_of(line: &str, names: &[&str]) -> Option<String> {
-    const DETERMINERS: [&str; 8] = ["a", "an", "the", "my", "your", "his", "our", "their"];
     let all: Vec<_> = words(tail(line, HEARD_BYTES_MAX)).collect();
-    let is_noun = |at: usize, word: &LineWord<'_>| {
-        let is_name =
-            word.text.starts_with(char::is_uppercase) && word.text.contains(char::is_lowercase);
-        let is_determiner = |text: &str| DETERMINERS.contains(&text.to_lowercase().as_str());
-        let ends = |next: &LineWord<'_>| next.first || is_stop_word(&next.text.to_lowercase());
-        !word.first
-            && (is_name || (is_determiner(all[at - 1].text) && all.get(at + 1).is_none_or(ends)))
-    };
-    let nouns = all
-        .iter()
-        .enumerate()
-        .filter(|(at, word)| is_noun(*at, word));
-    most_distinctive(nouns.map(|(_, word)| *word), names)
+    let nouns = (0..all.len())
+        .filter(|at| looks_like_noun(&all, *at))
+        .map(|at| all[at]);
+    most_distinctive(nouns, names)
+}
+
+fn looks_like_noun(words: &[LineWord<'_>], at: usize) -> bool {
+    const DETERMINERS: [&str; 8] = ["a", "an", "the", "my", "your", "his", "our", "their"];
+    let word = &words[at];
+    if word.first {
+        return false;
+    }
+
+    let is_name =
+        word.text.starts_with(char::is_uppercase) && word.text.contains(char::is_lowercase);
+    if is_name {
+        return true;
+    }
+    let follows_determiner = DETERMINERS.contains(&words[at - 1].text.to_lowercase().as_str());
+    follows_determiner
+        && words
+            .get(at + 1)
+            .is_none_or(|next| next.first || is_stop_word(&next.text.to_lowercase()))
 }
 
 /// True for a word, in lower case, that says nothing about a line's subject.

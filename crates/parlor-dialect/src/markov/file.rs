@@ -66,10 +66,7 @@ pub(super) fn write_trie(bytes: &mut Vec<u8>, grams: &[(NGram, u32)], order: u8)
 
 /// Writes the nodes at `depth`, grouped by parent.
 fn write_level(bytes: &mut Vec<u8>, grams: &[(NGram, u32)], depth: u32) {
-    let same = |places: u32| {
-        move |a: &(NGram, u32), b: &(NGram, u32)| (0..places).all(|p| a.0.token(p) == b.0.token(p))
-    };
-    for siblings in grams.chunk_by(same(depth)) {
+    for siblings in group_by_prefix(grams, depth) {
         // Nothing follows the end of a sentence.
         let ended = (1..depth).find(|place| siblings[0].0.token(*place) == EDGE);
         if let Some(place) = ended {
@@ -78,10 +75,10 @@ fn write_level(bytes: &mut Vec<u8>, grams: &[(NGram, u32)], depth: u32) {
             }
             continue;
         }
-        let children = || siblings.chunk_by(same(depth + 1));
-        write(bytes, children().count() as u64);
+
+        write(bytes, group_by_prefix(siblings, depth + 1).count() as u64);
         let mut previous = 0;
-        for child in children() {
+        for child in group_by_prefix(siblings, depth + 1) {
             let token = child[0].0.token(depth);
             let count = child
                 .iter()
@@ -97,6 +94,11 @@ fn write_level(bytes: &mut Vec<u8>, grams: &[(NGram, u32)], depth: u32) {
             previous = token;
         }
     }
+}
+
+/// The runs of n-grams whose first `length` tokens are the same.
+fn group_by_prefix(grams: &[(NGram, u32)], length: u32) -> impl Iterator<Item = &[(NGram, u32)]> {
+    grams.chunk_by(move |(a, _), (b, _)| (0..length).all(|place| a.token(place) == b.token(place)))
 }
 
 fn write(bytes: &mut Vec<u8>, mut number: u64) {
@@ -204,8 +206,9 @@ impl<'a> ModelFileReader<'a> {
 
     /// The next `length` bytes, without moving past them.
     fn peek(&self, length: usize) -> Result<&'a [u8], InvalidModel> {
-        let bytes = self.bytes.get(self.at..self.at.saturating_add(length));
-        bytes.ok_or(InvalidModel::CutShort(self.bytes.len()))
+        self.bytes
+            .get(self.at..self.at.saturating_add(length))
+            .ok_or(InvalidModel::CutShort(self.bytes.len()))
     }
 
     fn number(&mut self) -> Result<u32, InvalidModel> {

@@ -112,9 +112,12 @@ impl Markov {
             // After two draws, give up on the seed word.
             let is_seeded = !seeds.is_empty() && draw < 2 && roll.chance(ANSWERS);
             let start = is_seeded.then(|| roll.pick(&seeds).copied()).flatten();
-            let (tokens, ended) = self.sentence(start, &mut roll);
-            line = self.written(&tokens, ended);
-            if ended && !prompt.memory.iter().any(|said| said.text == line) {
+            let MarkovSentence {
+                tokens,
+                is_complete,
+            } = self.sentence(start, &mut roll);
+            line = self.written(&tokens, is_complete);
+            if is_complete && !prompt.memory.iter().any(|said| said.text == line) {
                 break;
             }
         }
@@ -136,8 +139,7 @@ impl Markov {
         found.into_iter().map(|(_, id)| id).collect()
     }
 
-    /// Generates a sentence's tokens. Also returns whether it reached a sentence end.
-    fn sentence(&self, start: Option<u32>, roll: &mut Roll) -> (Vec<u32>, bool) {
+    fn sentence(&self, start: Option<u32>, roll: &mut Roll) -> MarkovSentence {
         let mut tokens = Vec::with_capacity(TOKENS_MAX);
         if let Some(start) = start {
             let mut node = self.backward.advance(ROOT, start);
@@ -159,12 +161,18 @@ impl Markov {
         while tokens.len() < TOKENS_MAX {
             let (token, next) = self.forward.step(node, roll);
             if token == EDGE {
-                return (tokens, true);
+                return MarkovSentence {
+                    tokens,
+                    is_complete: true,
+                };
             }
             tokens.push(token);
             node = next;
         }
-        (tokens, false)
+        MarkovSentence {
+            tokens,
+            is_complete: false,
+        }
     }
 
     fn written(&self, tokens: &[u32], ended: bool) -> String {
@@ -177,6 +185,12 @@ impl Markov {
         }
         tidy(balance(line.trim_start()))
     }
+}
+
+struct MarkovSentence {
+    tokens: Vec<u32>,
+    /// False if it was cut off at [`TOKENS_MAX`].
+    is_complete: bool,
 }
 
 #[async_trait]

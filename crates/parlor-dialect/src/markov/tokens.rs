@@ -84,12 +84,14 @@ pub(super) fn balance(line: &str) -> String {
         return line.to_owned();
     }
     let mut last = ' ';
-    let kept = line.chars().filter(|c| {
-        let is_face = matches!(last, ':' | ';' | '=' | '-' | '(' | ')');
-        last = *c;
-        is_face || !unmatched.contains(c)
-    });
-    let kept: String = kept.collect();
+    let kept: String = line
+        .chars()
+        .filter(|c| {
+            let is_face = matches!(last, ':' | ';' | '=' | '-' | '(' | ')');
+            last = *c;
+            is_face || !unmatched.contains(c)
+        })
+        .collect();
     kept.split(' ')
         .filter(|word| !word.is_empty())
         .collect::<Vec<_>>()

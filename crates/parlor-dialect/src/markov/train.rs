@@ -87,9 +87,9 @@ impl Trainer {
             self.count(ids, order);
             return;
         }
-        let letters = || sentence.chars().filter(|c| c.is_alphabetic());
-        self.lettered += letters().count() as u64;
-        self.unspaced += letters().filter(|c| is_unspaced(*c)).count() as u64;
+        let letters = sentence.chars().filter(|c| c.is_alphabetic());
+        self.lettered += letters.clone().count() as u64;
+        self.unspaced += letters.filter(|c| is_unspaced(*c)).count() as u64;
         self.waiting.push(EDGE);
         self.waiting.extend(ids);
         if self.waiting.len() > WAITING_MAX {
@@ -113,11 +113,11 @@ impl Trainer {
     }
 
     fn count(&mut self, ids: &[u32], order: MarkovOrder) {
-        let edges = || std::iter::once(EDGE);
-        let read = edges().chain(ids.iter().copied()).collect::<Vec<_>>();
-        self.forward.add(&read, order.get());
-        let against = edges().chain(ids.iter().rev().copied()).collect::<Vec<_>>();
-        self.backward.add(&against, order.backward());
+        let mut tokens = [&[EDGE], ids].concat();
+        self.forward.add(&tokens, order.get());
+        // Read backwards, a sentence also begins at an edge.
+        tokens[1..].reverse();
+        self.backward.add(&tokens, order.backward());
     }
 
     /// Returns the model's bytes. [`super::pack`] compresses them for a file.
@@ -233,8 +233,12 @@ impl Grams {
                 counts.push(count);
             }
         };
-        let old = self.keys.iter().copied().zip(self.counts.iter().copied());
-        let mut old = old.peekable();
+        let mut old = self
+            .keys
+            .iter()
+            .copied()
+            .zip(self.counts.iter().copied())
+            .peekable();
         for key in self.chunk.drain(..) {
             while let Some((before, count)) = old.next_if(|(before, _)| *before <= key) {
                 push(before, count);
@@ -255,14 +259,11 @@ impl Grams {
             self.thinned = true;
             let excess = (self.keys.len() - target) as u64;
             let candidates = self.counts.iter().filter(|count| **count == rare).count() as u64;
-            let keeps = |key: NGram, count: u32| {
-                count != rare || key.sampling_hash() % candidates.max(1) >= excess
-            };
             let mut kept = 0;
             for at in 0..self.keys.len() {
                 let key = self.keys[at];
                 let count = self.counts[at];
-                if keeps(key, count) {
+                if count != rare || key.sampling_hash() % candidates.max(1) >= excess {
                     (self.keys[kept], self.counts[kept]) = (key, count);
                     kept += 1;
                 }
@@ -275,9 +276,12 @@ impl Grams {
 
     fn finish(mut self, new_ids: &[u32]) -> (Vec<(NGram, u32)>, bool) {
         self.count_chunk();
-        let grams = self.keys.into_iter().zip(self.counts);
-        let grams = grams.map(|(key, count)| (key.renumbered(new_ids), count));
-        let mut grams: Vec<(NGram, u32)> = grams.collect();
+        let mut grams: Vec<(NGram, u32)> = self
+            .keys
+            .into_iter()
+            .zip(self.counts)
+            .map(|(key, count)| (key.renumbered(new_ids), count))
+            .collect();
         grams.sort_unstable();
         (grams, self.thinned)
     }

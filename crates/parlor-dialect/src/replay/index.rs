@@ -103,13 +103,17 @@ impl ReplayIndex {
         lists.sort_by_key(|lines| lines.len());
         lists.truncate(RAREST);
         let weights: Vec<f32> = lists.iter().map(|lines| self.rarity(lines.len())).collect();
-        let likeness = |line: u32| {
-            let shared = lists.iter().zip(&weights);
-            let shared = shared.filter(|(lines, _)| lines.binary_search(&line).is_ok());
-            shared.map(|(_, weight)| weight).sum::<f32>() * self.saturation(line)
-        };
-        let candidates = candidates(&lists, roll);
-        best(candidates.into_iter().map(|line| (likeness(line), line)))
+
+        let scored = candidates(&lists, roll).into_iter().map(|line| {
+            let shared_weight: f32 = lists
+                .iter()
+                .zip(&weights)
+                .filter(|(lines, _)| lines.binary_search(&line).is_ok())
+                .map(|(_, weight)| weight)
+                .sum();
+            (shared_weight * self.saturation(line), line)
+        });
+        best(scored)
     }
 
     /// For each known term in `heard`, the lines that contain it.
@@ -151,8 +155,10 @@ fn candidates(lists: &[&[u32]], roll: &mut Roll) -> Vec<u32> {
         if free_slots == 0 {
             break;
         }
-        let spare = lines.len().checked_sub(free_slots);
-        let start = spare.map_or(0, |spare| roll.below(spare + 1));
+        let start = lines
+            .len()
+            .checked_sub(free_slots)
+            .map_or(0, |spare| roll.below(spare + 1));
         candidates.extend(lines[start..].iter().take(free_slots));
     }
     candidates.sort_unstable();
@@ -162,14 +168,17 @@ fn candidates(lists: &[&[u32]], roll: &mut Roll) -> Vec<u32> {
 
 /// The best matches, in a deterministic order.
 fn best(likeness: impl Iterator<Item = (f32, u32)>) -> Vec<(f32, u32)> {
-    let order = |a: &(f32, u32), b: &(f32, u32)| b.0.total_cmp(&a.0).then(a.1.cmp(&b.1));
     let mut found: Vec<(f32, u32)> = likeness.collect();
     if found.len() > FOUND_MAX {
-        found.select_nth_unstable_by(FOUND_MAX, order);
+        found.select_nth_unstable_by(FOUND_MAX, best_first);
         found.truncate(FOUND_MAX);
     }
-    found.sort_unstable_by(order);
+    found.sort_unstable_by(best_first);
     found
+}
+
+fn best_first(a: &(f32, u32), b: &(f32, u32)) -> std::cmp::Ordering {
+    b.0.total_cmp(&a.0).then(a.1.cmp(&b.1))
 }
 
 /// Calls `see` with the first [`TERMS_MAX`] terms of a text.

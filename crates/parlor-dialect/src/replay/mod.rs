@@ -99,8 +99,7 @@ impl ReplayLines {
         if is_in_order {
             lines.lines.sort_by_key(|line| line.thread);
         } else {
-            let moments = moments.into_iter().skip(surplus);
-            let mut timed: Vec<_> = moments.zip(lines.lines).collect();
+            let mut timed: Vec<_> = moments.into_iter().skip(surplus).zip(lines.lines).collect();
             timed.sort_by_key(|(at, line)| (line.thread, *at));
             lines.lines = timed.into_iter().map(|(_, line)| line).collect();
         }
@@ -124,17 +123,23 @@ impl ReplayLines {
 
     /// Looks up the person named `who`.
     pub fn find(&self, who: &str) -> Result<u32, InvalidReplay> {
-        let id = self.by_name.get(&who.to_lowercase()).copied();
-        id.ok_or_else(|| {
-            let listed = self.people.iter().take(NAMES_LISTED);
-            let mut people = listed.map(String::as_str).collect::<Vec<_>>().join(", ");
-            if self.people.len() > NAMES_LISTED {
-                people.push_str(", ..");
-            }
-            InvalidReplay::Nobody {
-                who: shorten(who, 60),
-                people,
-            }
+        if let Some(person) = self.by_name.get(&who.to_lowercase()) {
+            return Ok(*person);
+        }
+
+        let mut people = self
+            .people
+            .iter()
+            .take(NAMES_LISTED)
+            .map(String::as_str)
+            .collect::<Vec<_>>()
+            .join(", ");
+        if self.people.len() > NAMES_LISTED {
+            people.push_str(", ..");
+        }
+        Err(InvalidReplay::Nobody {
+            who: shorten(who, 60),
+            people,
         })
     }
 
@@ -172,8 +177,9 @@ impl Replay {
         let mut parts = Vec::with_capacity(lines.people.len());
         let mut start = 0;
         for person in 0..lines.people.len() as u32 {
-            let from = |line: &u32| lines.lines[*line as usize].from <= person;
-            let end = start + by_person[start..].partition_point(from);
+            let end = start
+                + by_person[start..]
+                    .partition_point(|line| lines.lines[*line as usize].from <= person);
             parts.push(start..end);
             start = end;
         }
@@ -226,8 +232,9 @@ impl Replay {
             |line: &u32| who.is_none_or(|who| self.lines.lines[*line as usize].from == who);
         let mut fitting: Vec<(f32, u32)> = Vec::new();
         for (likeness, like) in self.index.find(heard(prompt)?, roll) {
-            let said = Some(like).filter(|line| is_opening && is_theirs(line));
-            let said = said.or_else(|| self.lines.answer(like).filter(is_theirs));
+            let said = Some(like)
+                .filter(|line| is_opening && is_theirs(line))
+                .or_else(|| self.lines.answer(like).filter(is_theirs));
             let Some(said) = said.filter(|line| is_new(*line)) else {
                 continue;
             };
@@ -245,10 +252,11 @@ impl Replay {
         let part = who.and_then(|who| self.parts.get(who as usize)).cloned();
         let theirs = &self.by_person[part.unwrap_or(0..self.by_person.len())];
         let start = roll.below(theirs.len());
-        let order = || theirs[start..].iter().chain(&theirs[..start]).copied();
-        let mut few = order().take(TRIES_MAX);
-        few.find(|line| is_new(*line))
-            .or_else(|| order().next())
+        let from_start = theirs[start..].iter().chain(&theirs[..start]).copied();
+        from_start
+            .take(TRIES_MAX)
+            .find(|line| is_new(*line))
+            .or_else(|| theirs.get(start).copied())
             .unwrap_or_default()
     }
 }

@@ -101,8 +101,10 @@ impl LineTemplate {
             match piece {
                 TemplatePiece::Text(piece) => text.push_str(piece),
                 TemplatePiece::Variable(variable) => {
-                    let default = VARIABLES.iter().find(|(_, known, _)| known == variable);
-                    let default = default.map_or("", |(.., words)| words);
+                    let default = VARIABLES
+                        .iter()
+                        .find(|(_, known, _)| known == variable)
+                        .map_or("", |(.., words)| words);
                     let words = words.get(*variable).unwrap_or(default);
                     if starts_sentence(&text) {
                         push_capital(&mut text, words);

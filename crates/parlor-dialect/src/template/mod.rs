@@ -84,18 +84,22 @@ impl Templates {
     /// A line for a prompt. The same prompt gives the same line.
     pub fn line(&self, prompt: &Prompt) -> String {
         let mut roll = prompt.dice.roll("dialect.template");
-        let topic = prompt.topic.as_ref();
-        let feeling = topic.and_then(|topic| self.feelings.get(topic)).copied();
+        let feeling = prompt
+            .topic
+            .as_ref()
+            .and_then(|topic| self.feelings.get(topic))
+            .copied();
         let special = match prompt.purpose {
             Purpose::Gossip(_) => Some(Stance::Gossip),
             Purpose::Reply if prompt.chat.is_some() => Some(Stance::Person),
             _ => None,
         };
         let own = self.sheet.own.get(prompt.speaker.slug.as_str());
-        let special = special.filter(|stance| {
-            self.sheet.shared.has(*stance) || own.is_some_and(|own| own.has(*stance))
-        });
-        let stance = special.unwrap_or_else(|| stance::of(prompt, feeling, &mut roll));
+        let stance = special
+            .filter(|stance| {
+                self.sheet.shared.has(*stance) || own.is_some_and(|own| own.has(*stance))
+            })
+            .unwrap_or_else(|| stance::of(prompt, feeling, &mut roll));
 
         let occasion = stance::occasion(prompt, stance, feeling);
         let own = own.map_or_else(Vec::new, |own| own.suitable(stance, occasion));
@@ -106,8 +110,8 @@ impl Templates {
         };
 
         let words = VariableValues::of(prompt, &mut roll);
-        let order = in_order(&own, &shared, &mut roll);
-        let lines = order.map(|number| &self.sheet.lines[number as usize]);
+        let lines =
+            in_order(&own, &shared, &mut roll).map(|number| &self.sheet.lines[number as usize]);
         pick_line(&lines, &words, prompt)
     }
 
@@ -141,8 +145,9 @@ fn pick_line<'a>(
     words: &VariableValues<'_>,
     prompt: &Prompt,
 ) -> String {
-    let whole = lines.clone().filter(|line| line.is_whole(words));
-    whole
+    lines
+        .clone()
+        .filter(|line| line.is_whole(words))
         .chain(lines.clone())
         .map(|line| line.fill(words))
         .find(|text| !was_just_said(text, prompt))
@@ -152,8 +157,10 @@ fn pick_line<'a>(
 
 fn was_just_said(text: &str, prompt: &Prompt) -> bool {
     let speaker: &str = &prompt.speaker.name;
-    let mut memory = prompt.memory.iter();
-    memory.any(|line| line.from.as_str() == speaker && line.text == text)
+    prompt
+        .memory
+        .iter()
+        .any(|line| line.from.as_str() == speaker && line.text == text)
 }
 
 #[async_trait]

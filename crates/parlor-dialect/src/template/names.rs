@@ -8,8 +8,10 @@ pub(super) fn look_up<T: Copy>(what: &str, name: &str, table: &[(&str, T)]) -> R
         return Ok(*value);
     }
     let known: Vec<&str> = table.iter().map(|(known, _)| *known).collect();
-    let is_near = |known: &&&str| strsim::damerau_levenshtein(known, name) <= 2;
-    let help = match known.iter().find(is_near) {
+    let help = match known
+        .iter()
+        .find(|known| strsim::damerau_levenshtein(known, name) <= 2)
+    {
         Some(near) => format!("is it '{near}'?"),
         None => format!("there are {}", known.join(", ")),
     };

@@ -52,8 +52,10 @@ impl Phrasing for Phrasebook {
     /// longest ago.
     fn say(&self, phrase: &PhraseRequest<'_>, used: &[u32], roll: &mut Roll) -> (u32, String) {
         let at = position(phrase);
-        let own = self.own.get(phrase.character);
-        let own: &[u32] = own.map_or(&[], |index| &index[at]);
+        let own: &[u32] = self
+            .own
+            .get(phrase.character)
+            .map_or(&[], |index| &index[at]);
         let shared = if own.is_empty() {
             &self.closest[at]
         } else {
@@ -111,8 +113,9 @@ fn instead(repertoires: &[&Repertoire], stance: Stance) -> Stance {
         Stance::Act(SpeechAct::Again) => &[SpeechAct::Answer, SpeechAct::Agree],
         _ => &[],
     };
-    let mut all = std::iter::once(stance).chain(others.iter().copied().map(Stance::Act));
-    all.find(|stance| repertoires.iter().any(|lines| lines.has(*stance)))
+    std::iter::once(stance)
+        .chain(others.iter().copied().map(Stance::Act))
+        .find(|stance| repertoires.iter().any(|lines| lines.has(*stance)))
         .unwrap_or(stance)
 }
 

@@ -83,8 +83,11 @@ impl Repertoire {
     }
 
     fn select(&self, is_wanted: impl Fn(&TemplateGroup) -> bool) -> Vec<u32> {
-        let groups = self.0.iter().filter(|group| is_wanted(group));
-        groups.flat_map(|group| group.numbers.clone()).collect()
+        self.0
+            .iter()
+            .filter(|group| is_wanted(group))
+            .flat_map(|group| group.numbers.clone())
+            .collect()
     }
 }
 
@@ -111,8 +114,10 @@ pub fn looks_like_templates(text: &str) -> bool {
 
 /// Formats a TOML error as one line, with its line number.
 fn toml_fault(text: &str, error: &toml::de::Error) -> String {
-    let before = error.span().and_then(|span| text.get(..span.start));
-    let line = before.map_or(1, |before| before.matches('\n').count() + 1);
+    let line = error
+        .span()
+        .and_then(|span| text.get(..span.start))
+        .map_or(1, |before| before.matches('\n').count() + 1);
     format!("line {line}: {}", error.message().replace('\n', ", "))
 }
 

@@ -114,27 +114,31 @@ fn trait_of(prompt: &Prompt, name: &str) -> f64 {
 
 /// True if a word from one of `likes` occurs in the topic, ignoring case.
 fn likes(likes: &[String], topic: &str) -> bool {
-    let words = |text: &str| -> Vec<String> {
-        text.split(|c: char| !c.is_alphanumeric())
-            .filter(|word| word.chars().count() > 3)
-            .map(str::to_lowercase)
-            .collect()
-    };
     if likes.is_empty() || topic.is_empty() {
         return false;
     }
-    let topic = words(topic);
+    let topic = long_words(topic);
     likes
         .iter()
-        .any(|like| words(like).iter().any(|word| topic.contains(word)))
+        .any(|like| long_words(like).iter().any(|word| topic.contains(word)))
+}
+
+fn long_words(text: &str) -> Vec<String> {
+    text.split(|c: char| !c.is_alphanumeric())
+        .filter(|word| word.chars().count() > 3)
+        .map(str::to_lowercase)
+        .collect()
 }
 
 /// -1 to 1, the same for the same speaker and topic in every conversation: FNV-1a.
 fn whim(speaker: &str, topic: &str) -> f64 {
-    let bytes = speaker.bytes().chain([0]).chain(topic.bytes());
-    let hash = bytes.fold(0xcbf2_9ce4_8422_2325_u64, |hash, byte| {
-        (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3)
-    });
+    let hash = speaker
+        .bytes()
+        .chain([0])
+        .chain(topic.bytes())
+        .fold(0xcbf2_9ce4_8422_2325_u64, |hash, byte| {
+            (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3)
+        });
     // The high bits are the well mixed ones.
     let mixed = (hash ^ (hash >> 32)).wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 32;
     f64::from(mixed as u32) / f64::from(u32::MAX) * 2.0 - 1.0

@@ -21,8 +21,10 @@ pub(super) fn of(sheet: &TemplateSheet, world: &World) -> Vec<String> {
 
     let mut topics = world.topics.iter().map(|topic| topic.text.as_str());
     if let Some(topic) = topics.find(|topic| topic.split(' ').next().is_some_and(is_determiner)) {
-        let lines = sheet.lines.iter();
-        let broken = lines.filter(|line| line.texts_before_topic().any(ends_inside_noun_phrase));
+        let broken = sheet
+            .lines
+            .iter()
+            .filter(|line| line.texts_before_topic().any(ends_inside_noun_phrase));
         warnings.extend(broken.map(|line| {
             let text = shorten(&line.about(topic), 160);
             format!(
@@ -37,8 +39,9 @@ pub(super) fn of(sheet: &TemplateSheet, world: &World) -> Vec<String> {
 
 /// Warns about lines that are never said, because their speaker is not in the cast.
 fn strangers(sheet: &TemplateSheet, world: &World) -> Vec<String> {
-    let slugs = sheet.own.keys();
-    let mut warnings: Vec<String> = slugs
+    let mut warnings: Vec<String> = sheet
+        .own
+        .keys()
         .filter(|slug| world.cast.iter().all(|one| one.slug.as_str() != *slug))
         .map(|slug| {
             format!(

@@ -12,35 +12,41 @@ impl HeardLine<'_> {
     /// The points of a greeting that is followed only by short, harmless questions that have no answer of their own:
     /// "Hi, mind if I sit here?" A question that needs more than a yes is also asked again.
     pub(super) fn greeting_before_question(&self) -> Option<Vec<LinePoint>> {
-        let is_greeting = |clause: &&TypedClause| means(clause, "hello");
         let first = self.clauses.first()?;
-        let is_greeted = first.follows_greeting || is_greeting(&first);
+        let is_greeted = first.follows_greeting || means(first, "hello");
         let is_usual = matches!(self.prompt.tact, Tact::Usual);
         if !is_greeted || !is_usual || !self.has("hello") || self.has_dark_word() {
             return None;
         }
 
-        let rest: Vec<_> = self.clauses.iter().filter(|it| !is_greeting(it)).collect();
+        let rest: Vec<_> = self
+            .clauses
+            .iter()
+            .filter(|clause| !means(clause, "hello"))
+            .collect();
         if rest.is_empty() || !rest.iter().all(|clause| self.is_polite_question(clause)) {
             return None;
         }
 
-        let is_open = |clause: &&TypedClause| {
-            let mut words = clause.words.iter();
-            words.any(|word| QUESTION_WORDS.contains(&word.plain.as_str()))
-        };
-        let unknown = rest.iter().any(is_open).then_some("unknown");
-        let questions = std::iter::once("hello").chain(unknown);
-        Some(questions.map(LinePoint::of).collect())
+        let has_question_word = rest
+            .iter()
+            .flat_map(|clause| &clause.words)
+            .any(|word| QUESTION_WORDS.contains(&word.plain.as_str()));
+        let mut points = vec![LinePoint::of("hello")];
+        if has_question_word {
+            points.push(LinePoint::of("unknown"));
+        }
+        Some(points)
     }
 
     fn is_polite_question(&self, clause: &TypedClause) -> bool {
         let has_own_answer = self
             .point(clause)
             .is_some_and(|point| point.question != "offer" && self.has(&point.question));
-        let mut words = clause.words.iter();
-        let may_be_plea =
-            words.any(|word| word.plain == "my" || ENGLISH.plan_words.contains(&word.plain));
+        let may_be_plea = clause
+            .words
+            .iter()
+            .any(|word| word.plain == "my" || ENGLISH.plan_words.contains(&word.plain));
         clause.kind == ClauseKind::Asked
             && clause.words.len() <= PLAIN_QUESTION_WORDS_MAX
             && !has_own_answer
@@ -49,10 +55,10 @@ impl HeardLine<'_> {
 
     /// The point of laughter with no more than a comment on what the speaker has said: "Haha, that's terrible."
     pub(super) fn laughter(&self) -> Option<Vec<LinePoint>> {
-        let is_comment = |clause: &TypedClause| {
+        let has_only_comments = self.clauses.iter().all(|clause| {
             !is_personal(clause) && (clause.words.is_empty() || means(clause, "okay"))
-        };
-        if self.clauses.is_empty() || !self.clauses.iter().all(is_comment) || !self.has("laugh") {
+        });
+        if self.clauses.is_empty() || !has_only_comments || !self.has("laugh") {
             return None;
         }
 

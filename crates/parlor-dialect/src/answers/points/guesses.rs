@@ -49,24 +49,21 @@ impl HeardLine<'_> {
 
     /// True if the person's latest line that said more than "ok" or "thanks" was not understood.
     fn follows_guess(&self) -> bool {
-        let says_more = |line: &Self| {
-            let points = line.own_points();
-            !is_follow_up(points) && points != [LinePoint::of("thanks")]
-        };
         self.earlier()
-            .find(says_more)
+            .find(|line| {
+                let points = line.own_points();
+                !is_follow_up(points) && points != [LinePoint::of("thanks")]
+            })
             .is_some_and(|line| line.is_guessed())
     }
 
     /// The person's lines before this one, newest first.
     fn earlier(&self) -> impl Iterator<Item = Self> {
-        let theirs = self
-            .prompt
+        self.prompt
             .memory
             .iter()
             .rev()
-            .filter(|line| line.from == self.line.from);
-        theirs
+            .filter(|line| line.from == self.line.from)
             .skip(1)
             .take(EARLIER_LINES_MAX)
             .map(|line| Self::alone(self.book, self.prompt, line))

@@ -100,13 +100,15 @@ impl<'a> HeardLine<'a> {
             other: &|word| book.name_with(word, prompt),
         };
         let mut heard = Self::alone(book, prompt, line);
-        let is_named = |name: &str| !name.starts_with(NAMELESS);
-        if is_named(person) {
+        if !person.starts_with(NAMELESS) {
             heard.told.set_name(person.to_string());
         }
 
-        let memories = prompt.chat.iter().flat_map(|chat| chat.memories.lines());
-        let mut memories: Vec<_> = memories.collect();
+        let mut memories: Vec<_> = prompt
+            .chat
+            .iter()
+            .flat_map(|chat| chat.memories.lines())
+            .collect();
         memories.sort_by_key(|recalled| recalled.at);
         let recalled = memories.into_iter().map(|recalled| match &recalled.source {
             MemorySource::Own => (&me.name, &recalled.text),
@@ -214,24 +216,22 @@ impl<'a> HeardLine<'a> {
         }
 
         // "I don't know" would be a cold answer to somebody who has told something and then asks.
-        let is_told =
-            |clause: &&TypedClause| clause.kind == ClauseKind::Stated && self.is_unclear(clause);
         if !is_question_met
-            && !left.iter().any(is_told)
-            && left.iter().any(|it| it.kind == ClauseKind::Asked)
+            && !left.iter().any(|clause| self.tells_something(clause))
+            && left.iter().any(|clause| clause.kind == ClauseKind::Asked)
         {
             points.push(LinePoint::of(self.for_unknown_question(&left, is_unclear)));
         }
 
-        let is_passing = |point: &LinePoint| PASSING.contains(&point.question.as_str());
-        let says_more = left.iter().any(|it| it.words.len() > PASSING_WORDS_MAX)
+        let says_more = left
+            .iter()
+            .any(|clause| clause.words.len() > PASSING_WORDS_MAX)
             || (points == [LinePoint::of("hello")] && self.has_dark_word());
         if says_more || !points.iter().all(is_passing) {
             points.retain(|point| !is_passing(point));
         } else {
             points.truncate(1);
         }
-        let is_noted = |point: &LinePoint| point.question.starts_with("noted");
         if points.iter().all(is_noted) {
             points.truncate(1);
         } else {
@@ -259,41 +259,38 @@ impl<'a> HeardLine<'a> {
             return "listening";
         }
 
-        let is_plain =
-            |clause: &&TypedClause| is_plain_rest(&clause.words, PLAIN_QUESTION_WORDS_MAX);
-        let is_harmless = !may_be_plea && !is_unclear && left.iter().all(is_plain);
+        let is_harmless = !may_be_plea
+            && !is_unclear
+            && left
+                .iter()
+                .all(|clause| is_plain_rest(&clause.words, PLAIN_QUESTION_WORDS_MAX));
         match is_harmless && self.is_about_speaker() && self.has("unwritten") {
             true => "unwritten",
             false => "unknown",
         }
     }
 
+    fn tells_something(&self, clause: &TypedClause) -> bool {
+        clause.kind == ClauseKind::Stated && self.is_unclear(clause)
+    }
+
     /// True if a joke on one of the line's words could fall on the person's plans or their pain.
     pub(super) fn needs_caution(&self) -> bool {
-        let says_more = |clause: &TypedClause| {
-            let words_max = match clause.kind {
-                ClauseKind::Stated => PASSING_WORDS_MAX,
-                ClauseKind::Asked => CUED_WORDS_MAX,
-            };
-            let words_max = if says_you(clause) {
-                PLAIN_QUESTION_WORDS_MAX
-            } else {
-                words_max
-            };
-            is_personal(clause) || clause.words.len() > words_max
-        };
         // In a story, a line that would be painful in real life gets no comfort, but no joke either.
         !matches!(self.prompt.tact, Tact::Usual)
             || !self.book.is_harmless(&self.line.text)
-            || self.clauses.iter().any(says_more)
+            || self.clauses.iter().any(|clause| {
+                let words_max = match clause.kind {
+                    _ if says_you(clause) => PLAIN_QUESTION_WORDS_MAX,
+                    ClauseKind::Stated => PASSING_WORDS_MAX,
+                    ClauseKind::Asked => CUED_WORDS_MAX,
+                };
+                is_personal(clause) || clause.words.len() > words_max
+            })
     }
 
     /// True if the line speaks of its listener, and neither of the person nor of what the listener thinks of a thing.
     pub(super) fn is_about_speaker(&self) -> bool {
-        let asks_for_view = |clause: &TypedClause| {
-            let mut words = clause.words.iter();
-            words.any(|word| matches!(&*word.plain, "think" | "know" | "reckon" | "tell" | "feel"))
-        };
         self.clauses
             .iter()
             .any(|clause| says_you(clause) && !is_personal(clause) && !asks_for_view(clause))
@@ -378,14 +375,16 @@ impl<'a> HeardLine<'a> {
     /// The point of a statement that is not remembered, if the `value` after its form is of a known kind.
     fn with_known_value(&self, form: &ClauseForm, value: &[TypedWord]) -> Option<LinePoint> {
         let subject = form.subjects.first()?.as_str();
-        let is_liked =
-            |stem: &str| self.book.liked.contains(stem) || ENGLISH.pastimes.contains(stem);
         let is_known = match subject {
             "pets" => value
                 .first()
                 .is_some_and(|word| pet_kind(&word.plain).is_some()),
             "likes" => {
-                stems(value).next().is_some() && stems(value).all(is_liked) && !self.is_hinted()
+                stems(value).next().is_some()
+                    && stems(value).all(|stem| {
+                        self.book.liked.contains(stem) || ENGLISH.pastimes.contains(stem)
+                    })
+                    && !self.is_hinted()
             }
             _ => value.is_empty(),
         };
@@ -419,11 +418,14 @@ impl<'a> HeardLine<'a> {
         clause: &TypedClause,
         topic: &[TypedWord],
     ) -> Option<LinePoint> {
-        let thing = stems(topic).last();
-        let mentioning = || self.answer_with(&ABOUT_TASTES, |stem| Some(stem) == thing);
-        let known = || mentioning().or_else(|| self.liked(clause));
-        if let Some(known) = (form.means == "taste").then(known).flatten() {
-            return Some(known);
+        if form.means == "taste" {
+            let thing = stems(topic).last();
+            let known = self
+                .answer_with(&ABOUT_TASTES, |stem| Some(stem) == thing)
+                .or_else(|| self.liked(clause));
+            if known.is_some() {
+                return known;
+            }
         }
         if !self.has(&form.means) {
             return self.answerable(form).or_else(|| self.by_words(clause));
@@ -439,10 +441,15 @@ impl<'a> HeardLine<'a> {
         questions: &[&str],
         is_wanted: impl Fn(&str) -> bool,
     ) -> Option<LinePoint> {
-        let has_word = |answer: &String| stems(&words_of(answer)).any(&is_wanted);
-        let first = |question: &str| self.book.own(question, &self.prompt.speaker).first();
-        let found = questions.iter().find(|it| first(it).is_some_and(has_word));
-        found.map(|question| LinePoint::of(question))
+        questions
+            .iter()
+            .find(|question| {
+                let answers = self.book.own(question, &self.prompt.speaker);
+                answers
+                    .first()
+                    .is_some_and(|answer| stems(&words_of(answer)).any(&is_wanted))
+            })
+            .map(|question| LinePoint::of(question))
     }
 
     fn not_told(&self, form: &ClauseForm) -> LinePoint {
@@ -455,9 +462,11 @@ impl<'a> HeardLine<'a> {
             return LinePoint::with(QUARREL_QUESTION, "other", other);
         }
 
-        let slug = self.book.slug_of(&other);
-        let own = slug.map(|slug| format!("{ABOUT}{slug}"));
-        let own = own.filter(|question| self.has(question));
+        let own = self
+            .book
+            .slug_of(&other)
+            .map(|slug| format!("{ABOUT}{slug}"))
+            .filter(|question| self.has(question));
         LinePoint::with(own.as_deref().unwrap_or("opinion"), "other", other)
     }
 
@@ -478,19 +487,19 @@ impl<'a> HeardLine<'a> {
         if wanted.len() > SEARCHED_WORDS_MAX || clause.words.iter().any(|word| word.plain == "i") {
             return None;
         }
-        let is_wanted = |stem: &str| stem.len() >= TELLING_BYTES_MIN && wanted.contains(&stem);
-        let found = self.answer_with(&ABOUT_THE_SPEAKER, is_wanted);
-        found.or_else(|| self.liked(clause))
+        self.answer_with(&ABOUT_THE_SPEAKER, |stem| {
+            stem.len() >= TELLING_BYTES_MIN && wanted.contains(&stem)
+        })
+        .or_else(|| self.liked(clause))
     }
 
     /// A question that names something the speaker likes.
     fn liked(&self, clause: &TypedClause) -> Option<LinePoint> {
-        let is_named = |like: &&String| {
+        let like = self.prompt.speaker.likes.iter().find(|like| {
             let words = words_of(like);
             let last = stems(&words).last();
             stems(&clause.words).any(|stem| Some(stem) == last)
-        };
-        let like = self.prompt.speaker.likes.iter().find(is_named)?;
+        })?;
         Some(LinePoint::with("liked", "like", like.clone()))
     }
 
@@ -501,11 +510,9 @@ impl<'a> HeardLine<'a> {
 
     /// The question that "And you?" stands for: that which the person has just answered.
     fn handed_back(&self) -> &'static str {
-        let tells = |form: &ClauseForm| form.when == Some(ClauseKind::Stated);
         let before = self.clauses_before();
-        let mut latest = before.iter().chain(&self.clauses).rev();
-        let question = latest.find_map(|clause| {
-            let form = meaning(clause, tells)?.form;
+        let question = before.iter().chain(&self.clauses).rev().find_map(|clause| {
+            let form = meaning(clause, |form| form.when == Some(ClauseKind::Stated))?.form;
             match (
                 form.means.as_str(),
                 form.subjects.first().map(String::as_str),
@@ -520,6 +527,21 @@ impl<'a> HeardLine<'a> {
     }
 }
 
+fn is_passing(point: &LinePoint) -> bool {
+    PASSING.contains(&point.question.as_str())
+}
+
+fn is_noted(point: &LinePoint) -> bool {
+    point.question.starts_with("noted")
+}
+
+fn asks_for_view(clause: &TypedClause) -> bool {
+    clause
+        .words
+        .iter()
+        .any(|word| matches!(&*word.plain, "think" | "know" | "reckon" | "tell" | "feel"))
+}
+
 /// The point of a statement about the person that was understood.
 fn noted(subject: &str) -> LinePoint {
     LinePoint::of(match subject {
@@ -532,8 +554,10 @@ fn noted(subject: &str) -> LinePoint {
 }
 
 fn says_you(clause: &TypedClause) -> bool {
-    let mut words = clause.words.iter();
-    words.any(|word| matches!(&*word.plain, "you" | "your"))
+    clause
+        .words
+        .iter()
+        .any(|word| matches!(&*word.plain, "you" | "your"))
 }
 
 /// Adds a point. Several details that are asked for are given in one answer.
