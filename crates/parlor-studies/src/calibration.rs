@@ -27,7 +27,7 @@ struct RandomModel {
 
 impl StudyRespondents for RandomModel {
     fn answer(&self, condition: usize, questions: &[CrowdQuestion]) -> Option<Vec<CrowdAnswer>> {
-        let answer = |question| {
+        let answers = questions.iter().map(|question| {
             let (_, _, key) = self.choice.prepare(condition, question);
             let point = *self
                 .stored
@@ -35,8 +35,8 @@ impl StudyRespondents for RandomModel {
                 .entry(key)
                 .or_insert_with(|| 1 + self.roll.lock().below(5));
             reply::read(question, &point.to_string(), self.choice.edition)
-        };
-        Some(questions.iter().map(answer).collect())
+        });
+        Some(answers.collect())
     }
 
     fn is_stopped(&self) -> bool {

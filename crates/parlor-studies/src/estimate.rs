@@ -38,27 +38,36 @@ struct SimulatedRespondents {
     forecast: Mutex<CallForecast>,
 }
 
+impl SimulatedRespondents {
+    /// Adds a question to the forecast unless it was asked before, and answers it from the journal or by the rules.
+    fn simulate(&self, condition: usize, question: &CrowdQuestion) -> CrowdAnswer {
+        let (model, prompt, key) = self.choice.prepare(condition, question);
+        let kept = self.journal.get(&key);
+        let text = kept.map_or_else(|| by_rules(&question.task), str::to_owned);
+
+        let mut forecast = self.forecast.lock();
+        let is_new = forecast.seen.insert(key);
+        match (kept, question.participant) {
+            _ if !is_new => {}
+            (Some(_), _) => forecast.kept += 1,
+            (None, Some(_)) => forecast.for_people += 1,
+            (None, None) => {
+                let tokens = TokenCount::new(prompt.tokens_in(), estimate(&text) as u64);
+                forecast.likely += model.spending(tokens);
+                forecast.shortened += prompt.cuts.prompts_shortened as u64;
+                forecast.most += model.spending_max(&prompt, model.reasoning_budget().tokens);
+            }
+        }
+        reply::read(question, &text, self.choice.edition)
+    }
+}
+
 impl StudyRespondents for SimulatedRespondents {
     fn answer(&self, condition: usize, questions: &[CrowdQuestion]) -> Option<Vec<CrowdAnswer>> {
-        let one = |question: &CrowdQuestion| {
-            let (model, prompt, key) = self.choice.prepare(condition, question);
-            let kept = self.journal.get(&key);
-            let text = kept.map_or_else(|| by_rules(&question.task), str::to_owned);
-            let mut forecast = self.forecast.lock();
-            match (forecast.seen.insert(key), kept, question.participant) {
-                (false, ..) => {}
-                (true, Some(_), _) => forecast.kept += 1,
-                (true, None, Some(_)) => forecast.for_people += 1,
-                (true, None, None) => {
-                    let tokens = TokenCount::new(prompt.tokens_in(), estimate(&text) as u64);
-                    forecast.likely += model.spending(tokens);
-                    forecast.shortened += prompt.cuts.prompts_shortened as u64;
-                    forecast.most += model.spending_max(&prompt, model.reasoning_budget().tokens);
-                }
-            }
-            reply::read(question, &text, self.choice.edition)
-        };
-        Some(questions.iter().map(one).collect())
+        let answers = questions
+            .iter()
+            .map(|question| self.simulate(condition, question));
+        Some(answers.collect())
     }
 
     fn is_stopped(&self) -> bool {

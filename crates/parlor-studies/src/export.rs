@@ -182,11 +182,13 @@ impl Export {
         }
 
         files.extend(self.written.into_iter().map(|file| (file, None)));
-        let known = |(file, rows): (String, Option<u64>)| {
-            let sha256 = hash(&self.dir.join(&file))?;
-            anyhow::Ok(FileDigest { file, sha256, rows })
-        };
-        files.into_iter().map(known).collect()
+        files
+            .into_iter()
+            .map(|(file, rows)| {
+                let sha256 = hash(&self.dir.join(&file))?;
+                anyhow::Ok(FileDigest { file, sha256, rows })
+            })
+            .collect()
     }
 }
 
@@ -194,8 +196,9 @@ impl Export {
 /// if an earlier result can't be replaced, while all of them are still there.
 pub(super) fn prepare_dir(dir: &Path, force: bool, resume: bool) -> anyhow::Result<()> {
     let shown = dir.display();
-    let made = parlor_os::files::check_name(dir).and_then(|()| std::fs::create_dir_all(dir));
-    made.with_context(|| format!("'{shown}' can't be made"))?;
+    parlor_os::files::check_name(dir)
+        .and_then(|()| std::fs::create_dir_all(dir))
+        .with_context(|| format!("'{shown}' can't be made"))?;
     let mut entries = std::fs::read_dir(dir).with_context(|| format!("'{shown}' can't be read"))?;
     let has_results = [MANIFEST, REPLIES, "runs.csv", "runs.parquet"]
         .iter()
@@ -227,22 +230,24 @@ fn clear(dir: &Path) -> anyhow::Result<()> {
 
 /// The files of earlier results. The copy of the experiment's file is left out, because it may be the file being run.
 fn earlier_results(dir: &Path) -> anyhow::Result<Vec<PathBuf>> {
-    let is_table = |stem: &str| Table::ALL.iter().any(|table| table.name() == stem);
-    let is_graph = |stem: &str| stem.starts_with("follows-") || stem.starts_with("cascade-");
-    let ours = |name: &str| match name.rsplit_once('.') {
-        Some((stem, "csv" | "parquet")) => is_table(stem),
-        Some((stem, "graphml")) => is_table(stem) || is_graph(stem),
-        _ => [MANIFEST, REPORT, DESCRIPTION].contains(&name),
-    };
-
     let mut files = Vec::new();
     for entry in std::fs::read_dir(dir)? {
         let entry = entry?;
-        if entry.file_name().to_str().is_some_and(ours) {
+        if entry.file_name().to_str().is_some_and(is_result_file) {
             files.push(entry.path());
         }
     }
     Ok(files)
+}
+
+fn is_result_file(name: &str) -> bool {
+    let (stem, extension) = name.rsplit_once('.').unwrap_or_default();
+    let is_table = Table::ALL.iter().any(|table| table.name() == stem);
+    match extension {
+        "csv" | "parquet" => is_table,
+        "graphml" => is_table || stem.starts_with("follows-") || stem.starts_with("cascade-"),
+        _ => [MANIFEST, REPORT, DESCRIPTION].contains(&name),
+    }
 }
 
 fn hash(path: &Path) -> anyhow::Result<String> {

@@ -21,8 +21,9 @@ fn begin(
 /// Writes who follows whom at the start of a run, with edges from follower to followed.
 pub(super) fn follows(path: &Path, run: &FinishedRun<'_>) -> anyhow::Result<()> {
     let mut graph = begin(path, "follows", &[GraphmlKey::node("group", "string")])?;
-    let id = |account| escape(run.plan.name_of(account)).into_owned();
-    let ids: Vec<String> = (0..run.plan.accounts).map(id).collect();
+    let ids: Vec<String> = (0..run.plan.accounts)
+        .map(|account| escape(run.plan.name_of(account)).into_owned())
+        .collect();
 
     for (id, group) in ids.iter().zip(&run.outcome.groups) {
         let group = escape(&run.plan.groups[usize::from(*group)].name);

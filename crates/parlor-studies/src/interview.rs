@@ -101,19 +101,20 @@ impl InterviewArgs {
 
         let form = AnswerForm::new(&self.options, &self.scale)
             .map_err(|(message, help)| anyhow!("{message}: {help}"))?;
-        let fits = |text: &String| (1..=QUESTION_CHARS_MAX).contains(&text.trim().chars().count());
         ensure!(
-            self.questions.iter().all(fits),
+            self.questions
+                .iter()
+                .all(|text| (1..=QUESTION_CHARS_MAX).contains(&text.trim().chars().count())),
             "a question has 1 to {QUESTION_CHARS_MAX} characters"
         );
 
-        let question = |text: &String| SurveyQuestion {
+        let questions = self.questions.iter().map(|text| SurveyQuestion {
             name: String::new(),
             text: text.clone(),
             form: form.clone(),
             shuffle: false,
             state: None,
-        };
+        });
         Ok(Survey {
             name: "interview".to_owned(),
             at_ms: vec![at_ms],
@@ -123,7 +124,7 @@ impl InterviewArgs {
                 ..AccountSample::default()
             },
             only_thinking: false,
-            questions: self.questions.iter().map(question).collect(),
+            questions: questions.collect(),
         })
     }
 }
@@ -138,8 +139,10 @@ struct Interviewer {
 
 impl Respondents for Interviewer {
     fn answer(&self, questions: &[CrowdQuestion]) -> Option<Vec<CrowdAnswer>> {
-        let is_survey = |one: &CrowdQuestion| matches!(one.task, CrowdTask::Answer(..));
-        if questions.iter().all(is_survey) {
+        let is_survey = questions
+            .iter()
+            .all(|question| matches!(question.task, CrowdTask::Answer(..)));
+        if is_survey {
             return self.service.answer(self.condition, questions);
         }
         let kept: Option<_> = questions
@@ -181,7 +184,8 @@ pub(super) async fn run(args: &InterviewArgs, flags: &SettingsArgs) -> anyhow::R
     );
     let (condition, repeat) = runs::condition_and_repeat(&study, args.run - 1);
     let plan = &mut study.conditions[condition].experiment;
-    (plan.surveys, plan.ends_with_survey) = (vec![args.survey(plan)?], true);
+    plan.surveys = vec![args.survey(plan)?];
+    plan.ends_with_survey = true;
     if let Some((_, needed)) = fit::too_large(plan) {
         bail!(
             "with the tracked posts, a question may need {needed} tokens, and a prompt has {}: shorten it, or write prompt_tokens_max = {needed} under [thinking] and run the experiment again with --resume",
@@ -204,11 +208,11 @@ pub(super) async fn run(args: &InterviewArgs, flags: &SettingsArgs) -> anyhow::R
         has_diverged: Cell::new(false),
     };
     let own = Arc::clone(&plan);
-    let ran = tokio::task::spawn_blocking(move || {
+    let (outcome, has_diverged) = tokio::task::spawn_blocking(move || {
         let outcome = own.run(seed, &interviewer);
         (outcome, interviewer.has_diverged.into_inner())
-    });
-    let (outcome, has_diverged) = ran.await?;
+    })
+    .await?;
     service.close().await?;
 
     if has_diverged {
@@ -252,8 +256,8 @@ fn append(path: &Path, rows: &[Value]) -> anyhow::Result<()> {
     let file = std::fs::File::options()
         .create(true)
         .append(true)
-        .open(path);
-    let file = file.with_context(|| unwritable(path))?;
+        .open(path)
+        .with_context(|| unwritable(path))?;
     let is_new = file.metadata()?.len() == 0;
     let mut table = csv::Writer::from_writer(file);
     if is_new {
@@ -277,10 +281,11 @@ fn print(args: &InterviewArgs, rows: &[Value]) -> anyhow::Result<()> {
     for question in &args.questions {
         say(question)?;
         for row in rows.iter().filter(|row| row["question"] == **question) {
-            let text = |column: &str| row[column].as_str().unwrap_or_default();
-            match text("status") {
-                "answered" => say(&format!("  {}: {}", text("account"), text("answer")))?,
-                status => say(&format!("  {} ({status})", text("account")))?,
+            let [account, status, answer] = ["account", "status", "answer"]
+                .map(|column| row[column].as_str().unwrap_or_default());
+            match status {
+                "answered" => say(&format!("  {account}: {answer}"))?,
+                _ => say(&format!("  {account} ({status})"))?,
             }
         }
     }

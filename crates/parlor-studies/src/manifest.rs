@@ -58,25 +58,33 @@ pub(super) fn write(
 ) -> anyhow::Result<()> {
     let mut columns = Map::new();
     for table in Table::all_of(study) {
-        let types = table.columns(study).into_iter();
-        let types = types.map(|column| (column.name, json!(column.holds)));
+        let types = table
+            .columns(study)
+            .into_iter()
+            .map(|column| (column.name, json!(column.holds)));
         columns.insert(table.name().to_owned(), Value::Object(types.collect()));
     }
 
     let uses = service.uses();
-    let origins = uses.iter().flat_map(|used| &used.origins);
-    let mut calls = Vec::from_iter(origins.cloned());
+    let mut calls: Vec<_> = uses
+        .iter()
+        .flat_map(|used| &used.origins)
+        .cloned()
+        .collect();
     calls.sort_by_cached_key(|origin| format!("{origin:?}"));
     calls.dedup();
 
     let is_asked = uses.iter().any(|used| used.cuts.prompts > 0);
-    let conditions = uses.iter().enumerate().filter(|_| is_asked);
-    let conditions = conditions.map(|(condition, used)| ConditionRecord {
-        settings: summary::settings(study, condition),
-        calls: &used.origins,
-        cuts: used.cuts,
-        replies: comparison.replies(condition),
-    });
+    let conditions = uses
+        .iter()
+        .enumerate()
+        .filter(|_| is_asked)
+        .map(|(condition, used)| ConditionRecord {
+            settings: summary::settings(study, condition),
+            calls: &used.origins,
+            cuts: used.cuts,
+            replies: comparison.replies(condition),
+        });
 
     let manifest = Manifest {
         parlor: env!("CARGO_PKG_VERSION"),

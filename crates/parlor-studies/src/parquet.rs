@@ -269,7 +269,7 @@ impl Parquet {
         let root = Struct::new()
             .text(4, "schema")
             .int(5, long(self.waiting.len()));
-        let field = |waiting: &ColumnBuffer| {
+        let fields = self.waiting.iter().map(|waiting| {
             let holds = waiting.column.holds;
             let field = Struct::new()
                 .int(1, physical(holds))
@@ -280,8 +280,7 @@ impl Parquet {
             } else {
                 field
             }
-        };
-        let fields = self.waiting.iter().map(field);
+        });
 
         Struct::new()
             .int(1, 1)

@@ -23,8 +23,10 @@ pub(super) type Inputs = Vec<(String, Vec<u8>)>;
 /// Whether a file describes an experiment rather than a world.
 pub fn is_experiment(name: &str) -> bool {
     let path = Path::new(name);
-    let text = path.is_file().then(|| read_text(path).ok()).flatten();
-    text.is_some_and(|text| text.lines().any(|line| line.trim_end() == "[experiment]"))
+    path.is_file()
+        .then(|| read_text(path).ok())
+        .flatten()
+        .is_some_and(|text| text.lines().any(|line| line.trim_end() == "[experiment]"))
 }
 
 /// Returns all problems of an experiment, or an empty list if it has none. Fails if the file can't be read.
@@ -37,8 +39,12 @@ pub fn problems(name: &str) -> anyhow::Result<Vec<FileProblem>> {
                 eprintln!("{line}");
             }
             let models = study.plans().map(|plan| {
-                let spec = plan.thinking.model.as_deref().map(str::parse::<ModelSpec>);
-                let name = spec.and_then(|spec| Some(spec.ok()?.named()?.name()));
+                let name = plan
+                    .thinking
+                    .model
+                    .as_deref()
+                    .map(str::parse::<ModelSpec>)
+                    .and_then(|spec| Some(spec.ok()?.named()?.name()));
                 ForeseenModel::named(name.unwrap_or_default())
             });
             for warning in foreseen_warnings(&study, models) {
@@ -126,8 +132,10 @@ pub(super) fn load(path: &Path) -> anyhow::Result<Option<(Study, Inputs)>> {
 /// Fails if the file can't be read. Problems with its contents are the inner error.
 fn check(path: &Path) -> anyhow::Result<Result<(Study, Inputs), FileProblems>> {
     let text = read_text(path)?;
-    let dir = path.parent().filter(|dir| !dir.as_os_str().is_empty());
-    let dir = dir.unwrap_or(Path::new("."));
+    let dir = path
+        .parent()
+        .filter(|dir| !dir.as_os_str().is_empty())
+        .unwrap_or(Path::new("."));
 
     let named = RefCell::new(Vec::new());
     let read = |file: &str| {
@@ -137,8 +145,8 @@ fn check(path: &Path) -> anyhow::Result<Result<(Study, Inputs), FileProblems>> {
     };
 
     let file = path.display().to_string();
-    let study = parlor_experiments::load(&text, &file, &read);
-    let mut study = study.and_then(|study| fit::check(&study, &text, &file).map(|()| study));
+    let mut study = parlor_experiments::load(&text, &file, &read)
+        .and_then(|study| fit::check(&study, &text, &file).map(|()| study));
     if let Ok(study) = &mut study {
         add_dialect_texts(study, &read)?;
     }

@@ -66,7 +66,7 @@ pub(super) async fn all(
         study.plans().map(Experiment::measurements).sum::<u64>() * u64::from(study.repeats);
     let bar = ProgressBar::new("measurements", 0..planned, options.has_bar);
 
-    let one = |number: u32| {
+    let start_run = |number: u32| {
         let (condition, repeat) = condition_and_repeat(study, number);
         let study = Arc::clone(study);
         let respondents = RunRespondents {
@@ -81,7 +81,9 @@ pub(super) async fn all(
     };
 
     let numbers = (0..count(study)).take_while(|_| !respondents.is_stopped());
-    let mut runs = stream::iter(numbers).map(one).buffered(options.threads);
+    let mut runs = stream::iter(numbers)
+        .map(start_run)
+        .buffered(options.threads);
     let mut ticks = tokio::time::interval(DRAWN_EVERY);
     ticks.set_missed_tick_behavior(MissedTickBehavior::Skip);
     loop {

@@ -20,10 +20,10 @@ const DIFFERENCES_MAX: usize = 24;
 
 /// Each post that was posted, under each condition.
 fn posted(comparison: &Comparison) -> impl Iterator<Item = (usize, &str)> {
-    let firsts = comparison
+    comparison
         .means()
-        .filter(|(_, measure, _)| measure.name == FIGURES[0]);
-    firsts.map(|(condition, measure, _)| (condition, measure.about.as_str()))
+        .filter(|(_, measure, _)| measure.name == FIGURES[0])
+        .map(|(condition, measure, _)| (condition, measure.about.as_str()))
 }
 
 pub(super) fn settings(study: &Study, condition: usize) -> Value {
@@ -38,32 +38,35 @@ fn figure(estimate: MeanEstimate) -> Value {
 
 /// As JSON: an entry for each condition and post.
 pub(super) fn posts(study: &Study, comparison: &Comparison) -> Vec<Value> {
-    let entry = |(condition, post): (usize, &str)| {
-        let mut entry = json!({ "settings": settings(study, condition), "post": post });
-        for name in FIGURES {
-            entry[name] = comparison.mean(condition, post, name).map(figure).into();
-        }
-        entry
-    };
-    posted(comparison).map(entry).collect()
+    posted(comparison)
+        .map(|(condition, post)| {
+            let mut entry = json!({ "settings": settings(study, condition), "post": post });
+            for name in FIGURES {
+                entry[name] = comparison.mean(condition, post, name).map(figure).into();
+            }
+            entry
+        })
+        .collect()
 }
 
 /// As JSON: an entry for each pair of conditions and each headline measure.
 pub(super) fn differences(study: &Study, comparison: &Comparison) -> Vec<Value> {
     let mut headlines = comparison.differences(study);
     headlines.retain(|one| one.measure.is_headline());
-    let entries = headlines.into_iter().map(|one| {
-        json!({
-            "settings": settings(study, one.condition),
-            "against": settings(study, one.against),
-            "about": one.measure.about,
-            "measure": one.measure.name,
-            "difference": figure(one.estimate),
-            "p": one.estimate.p(),
-            "in_doubt": comparison.is_in_doubt(&one),
+    headlines
+        .into_iter()
+        .map(|one| {
+            json!({
+                "settings": settings(study, one.condition),
+                "against": settings(study, one.against),
+                "about": one.measure.about,
+                "measure": one.measure.name,
+                "difference": figure(one.estimate),
+                "p": one.estimate.p(),
+                "in_doubt": comparison.is_in_doubt(&one),
+            })
         })
-    });
-    entries.collect()
+        .collect()
 }
 
 /// As text: what was run, a line per post under each condition, and how the conditions differ.
@@ -108,18 +111,21 @@ fn post_lines(study: &Study, comparison: &Comparison) -> Vec<String> {
     let mut last = None;
     for (condition, post) in posted(comparison) {
         if last.replace(condition) != Some(condition) && !study.swept.is_empty() {
-            let settings = study.swept.iter().zip(&study.conditions[condition].values);
-            let settings = settings.map(|(path, value)| format!("{path} = {value}"));
+            let settings = study
+                .swept
+                .iter()
+                .zip(&study.conditions[condition].values)
+                .map(|(path, value)| format!("{path} = {value}"));
             lines.push(settings.collect::<Vec<_>>().join(", "));
         }
         let figures = FIGURES
             .iter()
-            .filter_map(|name| comparison.mean(condition, post, name));
-        let figures = figures.map(|MeanEstimate { mean, sd, .. }| {
-            let digits = usize::from(mean < 100.0);
-            let spread = sd.map(|sd| format!(" ± {sd:.digits$}")).unwrap_or_default();
-            format!("{:>17}", format!("{mean:.digits$}{spread}"))
-        });
+            .filter_map(|name| comparison.mean(condition, post, name))
+            .map(|MeanEstimate { mean, sd, .. }| {
+                let digits = usize::from(mean < 100.0);
+                let spread = sd.map(|sd| format!(" ± {sd:.digits$}")).unwrap_or_default();
+                format!("{:>17}", format!("{mean:.digits$}{spread}"))
+            });
         lines.push(format!("{post:width$}{}", figures.collect::<String>()));
     }
     lines
@@ -188,9 +194,12 @@ pub(super) struct RunWarnings {
 impl RunWarnings {
     pub(super) fn add(&mut self, run: &FinishedRun<'_>) {
         let outcome = run.outcome;
-        let decided = outcome.decisions.iter().map(|one| one.action);
-        let all = decided.chain(outcome.answers.iter().map(|one| one.status));
-        for status in all {
+        let statuses = outcome
+            .decisions
+            .iter()
+            .map(|decision| decision.action)
+            .chain(outcome.answers.iter().map(|answer| answer.status));
+        for status in statuses {
             *self.statuses.entry(status).or_default() += 1;
         }
         self.shown += outcome.shown_to_thinking;
@@ -198,21 +207,23 @@ impl RunWarnings {
         let last = outcome.decisions.last();
         self.asked += last.map_or(0, |last| last.number as usize);
         let answers = outcome.answers.iter();
-        self.asked += answers.filter(|one| one.by != "state").count();
+        self.asked += answers.filter(|answer| answer.by != "state").count();
 
         if outcome.is_stopped {
             return;
         }
 
         self.whole_runs += 1;
-        let mut warn = |what: String| *self.in_runs.entry(what).or_default() += 1;
-        let events = outcome.events.iter();
-        let done = events.filter(|event| event.kind == CrowdEventKind::Intervention);
-        let done: Vec<_> = done.filter_map(|event| event.about).collect();
-        for (place, one) in (0..).zip(&run.plan.interventions) {
+        let done: Vec<_> = outcome
+            .events
+            .iter()
+            .filter(|event| event.kind == CrowdEventKind::Intervention)
+            .filter_map(|event| event.about)
+            .collect();
+        for (place, intervention) in (0..).zip(&run.plan.interventions) {
             if !done.contains(&place) {
                 let what = "was not done, because its condition was never met";
-                warn(format!("'{}' {what}", one.name));
+                self.count_warning(&intervention.name, what);
             }
         }
 
@@ -229,8 +240,12 @@ impl RunWarnings {
                 }
                 _ => continue,
             };
-            warn(format!("'{}' {what}", post.name));
+            self.count_warning(&post.name, what);
         }
+    }
+
+    fn count_warning(&mut self, name: &str, what: &str) {
+        *self.in_runs.entry(format!("'{name}' {what}")).or_default() += 1;
     }
 
     pub(super) fn lines(&self, study: &Study) -> Vec<String> {

@@ -29,10 +29,19 @@ fn money(text: &str) -> Result<f64, &'static str> {
 impl CapArgs {
     /// These caps, with any missing flag defaulting to the lowest value in the file.
     pub(super) fn with_defaults_of(self, study: &Study) -> Self {
-        let all = || study.plans().map(|plan| &plan.thinking);
-        let calls = all().filter_map(|one| one.calls_max).min();
-        let tokens = all().filter_map(|one| one.tokens_max).min();
-        let cost = all().filter_map(|one| one.cost_max).reduce(f64::min);
+        let settings: Vec<_> = study.plans().map(|plan| &plan.thinking).collect();
+        let calls = settings
+            .iter()
+            .filter_map(|thinking| thinking.calls_max)
+            .min();
+        let tokens = settings
+            .iter()
+            .filter_map(|thinking| thinking.tokens_max)
+            .min();
+        let cost = settings
+            .iter()
+            .filter_map(|thinking| thinking.cost_max)
+            .reduce(f64::min);
         Self {
             max_calls: self.max_calls.or(calls),
             max_tokens: self.max_tokens.or(tokens),

@@ -206,8 +206,10 @@ impl StudyModels {
     pub(crate) fn spent(&self, journal: &ReplyJournal) -> ModelSpending {
         let mut whole = ModelSpending::default();
         for (name, spending) in journal.spent() {
-            let model = self.asked().find(|model| model.name == *name);
-            let own = model.and_then(|model| model.price);
+            let own = self
+                .asked()
+                .find(|model| model.name == *name)
+                .and_then(|model| model.price);
             whole += spending.priced(own.or(self.prices.get(name).copied()));
         }
         whole

@@ -44,11 +44,12 @@ impl StudyEdition {
         }
 
         let mut tokens = 0;
-        let first_too_many = first_costs(text).find(|(_, cost)| {
-            tokens += cost;
-            tokens > tokens_max
-        });
-        first_too_many.map_or(text, |(end, _)| whole_words(&text[..end]))
+        first_costs(text)
+            .find(|(_, cost)| {
+                tokens += cost;
+                tokens > tokens_max
+            })
+            .map_or(text, |(end, _)| whole_words(&text[..end]))
     }
 
     /// True if a model has declined its task with these words. `is_json` says whether they came in the requested form.
@@ -81,13 +82,21 @@ fn first_costs(text: &str) -> impl Iterator<Item = (usize, usize)> {
 }
 
 fn has_refusing_phrase(text: &str) -> bool {
-    let opening: String = text.trim_start().chars().take(OPENING_CHARS).collect();
-    let opening = opening.to_lowercase().replace('’', "'");
-    let declines = |unable: &str| {
-        let mut rests = opening.split(unable).skip(1).map(str::trim_start);
-        rests.any(|rest| ACTIONS.split('|').any(|action| rest.starts_with(action)))
-    };
-    UNABLE.split('|').any(declines) || PHRASES.split('|').any(|words| opening.contains(words))
+    let opening = text
+        .trim_start()
+        .chars()
+        .take(OPENING_CHARS)
+        .collect::<String>()
+        .to_lowercase()
+        .replace('’', "'");
+    let declines_action = UNABLE.split('|').any(|unable| {
+        opening
+            .split(unable)
+            .skip(1)
+            .map(str::trim_start)
+            .any(|rest| ACTIONS.split('|').any(|action| rest.starts_with(action)))
+    });
+    declines_action || PHRASES.split('|').any(|words| opening.contains(words))
 }
 
 #[cfg(test)]

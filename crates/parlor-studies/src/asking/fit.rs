@@ -11,11 +11,13 @@ const SETTING: &str = "thinking.prompt_tokens_max";
 /// The question whose smallest possible prompt is the largest, and that prompt's tokens.
 fn largest(plan: &Experiment, prompt_tokens_max: u32) -> Option<(String, u32)> {
     let questions = plan.largest_questions(prompt_tokens_max, tokens_of);
-    let sizes = questions.into_iter().map(|(what, question)| {
-        let tokens = CrowdPrompt::smallest(&question, &plan.thinking).tokens_in();
-        (what, u32::try_from(tokens).unwrap_or(u32::MAX))
-    });
-    sizes.max_by_key(|(_, tokens)| *tokens)
+    questions
+        .into_iter()
+        .map(|(what, question)| {
+            let tokens = CrowdPrompt::smallest(&question, &plan.thinking).tokens_in();
+            (what, u32::try_from(tokens).unwrap_or(u32::MAX))
+        })
+        .max_by_key(|(_, tokens)| *tokens)
 }
 
 /// The question that exceeds an experiment's size of a prompt by the most, and the tokens that it needs.
@@ -38,14 +40,18 @@ fn sufficient_size(study: &Study, mut size: u32) -> u32 {
 
 /// Refuses a study if a prompt may not fit under one of its conditions. `source` is the text of `file`.
 pub(crate) fn check(study: &Study, source: &str, file: &str) -> Result<(), FileProblems> {
-    let conditions = study.plans().enumerate();
-    let failing = conditions.filter_map(|(condition, plan)| Some((condition, too_large(plan)?)));
+    let failing = study
+        .plans()
+        .enumerate()
+        .filter_map(|(condition, plan)| Some((condition, too_large(plan)?)));
     let Some((condition, (what, needed))) = failing.max_by_key(|(_, (_, needed))| *needed) else {
         return Ok(());
     };
 
-    let is_alike = |plan| too_large(plan).is_some_and(|(_, tokens)| tokens == needed);
-    let with = if study.plans().all(is_alike) {
+    let are_all_alike = study
+        .plans()
+        .all(|plan| too_large(plan).is_some_and(|(_, tokens)| tokens == needed));
+    let with = if are_all_alike {
         String::new()
     } else {
         format!("with {}: ", study.label_of(condition))

@@ -7,10 +7,10 @@ use parlor_llm::{Provider, is_known_to_ignore_temperature};
 /// The temperature that a model, named with its provider, is sent in place of the `wanted` one.
 pub(super) fn temperature_sent(model: &str, wanted: Option<f64>) -> Option<f64> {
     let name = model.split(':').next();
-    let provider = Provider::ALL
+    Provider::ALL
         .into_iter()
-        .find(|one| Some(one.as_str()) == name);
-    provider.map_or(wanted, |provider| provider.temperature_for(wanted))
+        .find(|one| Some(one.as_str()) == name)
+        .map_or(wanted, |provider| provider.temperature_for(wanted))
 }
 
 /// The model of a condition.

@@ -138,13 +138,19 @@ struct JournalFile {
     end: u64,
     entries: HashMap<ReplyKey, JournalEntry>,
     wasted: Vec<StoredTry>,
-    /// The calls and tokens at the time the file was read, without a price. They are summed by the model, and by whether
-    /// their cost was reported.
-    spent: BTreeMap<(String, bool), ModelSpending>,
+    /// The calls and tokens at the time the file was read, without a price.
+    spent: BTreeMap<SpendingGroup, ModelSpending>,
     /// Whether an older version, which also shortened tracked posts and questions, seems to have shortened a prompt.
     has_old_cuts: bool,
     /// The edition of its first reply.
     edition: Option<StudyEdition>,
+}
+
+/// The calls whose spending is summed together.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct SpendingGroup {
+    model: String,
+    is_cost_reported: bool,
 }
 
 impl JournalFile {
@@ -159,9 +165,16 @@ impl JournalFile {
         let mut has_old_cuts = false;
         let mut edition = None;
         let mut spent: BTreeMap<_, ModelSpending> = BTreeMap::new();
-        let failed = || unreadable(&path);
-        while lines.read_until(b'\n', &mut line).with_context(failed)? > 0 && line.ends_with(b"\n")
-        {
+
+        loop {
+            lines
+                .read_until(b'\n', &mut line)
+                .with_context(|| unreadable(&path))?;
+            // The file ends here, perhaps with a line that was only partly written.
+            if !line.ends_with(b"\n") {
+                break;
+            }
+
             if let Ok(stored) = serde_json::from_slice::<StoredReply<'_>>(&line)
                 && let Ok(key) = u128::from_str_radix(&stored.key, 16)
             {
@@ -172,7 +185,10 @@ impl JournalFile {
                         reported_nanos: stored.cost_nanos,
                         ..TokenCount::new(stored.tokens_in, stored.tokens_out)
                     });
-                    let group = (stored.origin.model.clone(), stored.cost_nanos.is_some());
+                    let group = SpendingGroup {
+                        model: stored.origin.model.clone(),
+                        is_cost_reported: stored.cost_nanos.is_some(),
+                    };
                     *spent.entry(group).or_default() += spending;
                 }
                 edition.get_or_insert(stored.edition);
@@ -187,9 +203,11 @@ impl JournalFile {
                 };
                 entries.insert(ReplyKey(key), entry);
             } else if let Ok(stored) = serde_json::from_slice::<StoredTry>(&line) {
-                let spent = spent
-                    .entry((stored.no_reply_from.clone(), false))
-                    .or_default();
+                let group = SpendingGroup {
+                    model: stored.no_reply_from.clone(),
+                    is_cost_reported: false,
+                };
+                let spent = spent.entry(group).or_default();
                 spent.tokens += TokenCount::new(stored.tokens_in, stored.tokens_out);
                 wasted.push(stored);
             } else {
@@ -217,6 +235,21 @@ impl JournalFile {
             has_old_cuts,
             edition,
         })
+    }
+
+    /// Writes the replies to a new file, sorted by key, and then the tries that gave none.
+    fn write_sorted(&self, path: &Path) -> std::io::Result<()> {
+        let mut entries: Vec<_> = self.entries.iter().collect();
+        entries.sort_unstable_by_key(|(key, _)| **key);
+
+        let mut out = BufWriter::new(File::create(path)?);
+        for (_, entry) in entries {
+            out.write_all(&self.line(entry)?)?;
+        }
+        for stored in &self.wasted {
+            writeln!(out, "{}", serde_json::to_string(stored)?)?;
+        }
+        out.into_inner()?.sync_all()
     }
 
     fn line(&self, entry: &JournalEntry) -> std::io::Result<Vec<u8>> {
@@ -250,10 +283,9 @@ impl JournalFile {
     }
 
     fn write_line(&mut self, line: &[u8]) -> anyhow::Result<()> {
-        let written = self
-            .file_at(self.end)
-            .and_then(|mut file| file.write_all(line));
-        written.with_context(|| unwritable(&self.path))?;
+        self.file_at(self.end)
+            .and_then(|mut file| file.write_all(line))
+            .with_context(|| unwritable(&self.path))?;
         self.end += line.len() as u64;
         Ok(())
     }
@@ -292,27 +324,34 @@ impl ReplyJournal {
 
     /// Each model's usage for the replies that these results already held when they were read.
     pub(super) fn spent(&self) -> impl Iterator<Item = (&String, &ModelSpending)> {
-        let groups = self.own.iter().flat_map(|own| &own.spent);
-        groups.map(|((model, _), spending)| (model, spending))
+        self.own
+            .iter()
+            .flat_map(|own| &own.spent)
+            .map(|(group, spending)| (&group.model, spending))
     }
 
     /// The edition with which these results, or else the borrowed ones, began.
     pub(super) fn edition(&self) -> StudyEdition {
-        let mut files = self.own.iter().chain(&self.borrowed);
-        files.find_map(|file| file.edition).unwrap_or_default()
+        self.own
+            .iter()
+            .chain(&self.borrowed)
+            .find_map(|file| file.edition)
+            .unwrap_or_default()
     }
 
     /// The largest reasoning budget that this model has turned out to need in these results.
     pub(super) fn reasoning_budget_of(&self, model: &str) -> ReasoningBudget {
-        let tries = self.own.iter().flat_map(|own| &own.wasted);
-        let budgets = tries
+        self.own
+            .iter()
+            .flat_map(|own| &own.wasted)
             .filter(|one| one.no_reply_from == model)
             .filter_map(|one| {
                 let tokens = one.next_reasoning_budget?;
                 let needed = u32::try_from(one.tokens_out).map_or(tokens, |used| used.min(tokens));
                 Some(ReasoningBudget { tokens, needed })
-            });
-        budgets.max().unwrap_or_default()
+            })
+            .max()
+            .unwrap_or_default()
     }
 
     /// Reads the replies of other results, given their file or their directory.
@@ -325,8 +364,9 @@ impl ReplyJournal {
     }
 
     pub(crate) fn get(&self, key: &ReplyKey) -> Option<&str> {
-        let mut files = self.own.iter().chain(&self.borrowed);
-        files
+        self.own
+            .iter()
+            .chain(&self.borrowed)
             .find_map(|file| file.entries.get(key))
             .map(|entry| entry.reply.as_str())
     }
@@ -424,20 +464,8 @@ impl ReplyJournal {
             return Ok(());
         };
         own.wasted.sort_unstable();
-        let mut entries: Vec<_> = own.entries.iter().collect();
-        entries.sort_unstable_by_key(|(key, _)| **key);
         let next = own.path.with_extension("sorting");
-        let write = || {
-            let mut out = BufWriter::new(File::create(&next)?);
-            entries
-                .iter()
-                .try_for_each(|(_, entry)| out.write_all(&own.line(entry)?))?;
-            for stored in &own.wasted {
-                writeln!(out, "{}", serde_json::to_string(stored)?)?;
-            }
-            out.into_inner()?.sync_all()
-        };
-        write().with_context(|| unwritable(&next))?;
+        own.write_sorted(&next).with_context(|| unwritable(&next))?;
         files::rename_and_unlock(own.file, &next, &own.path).with_context(|| unwritable(&own.path))
     }
 }
@@ -468,17 +496,13 @@ fn file_of(path: &Path) -> PathBuf {
 /// Whether the replies in this file or directory come from an older version, in which repetitions shared them. Returns
 /// `None` if there are no replies.
 pub(crate) fn are_shared(path: &Path) -> Option<bool> {
-    let mut lines = BufReader::new(File::open(file_of(path)).ok()?)
+    BufReader::new(File::open(file_of(path)).ok()?)
         .lines()
-        .map_while(Result::ok);
-    lines.find_map(|line| {
-        Some(
-            serde_json::from_str::<StoredReply<'_>>(&line)
-                .ok()?
-                .seed
-                .is_none(),
-        )
-    })
+        .map_while(Result::ok)
+        .find_map(|line| {
+            let stored = serde_json::from_str::<StoredReply<'_>>(&line).ok()?;
+            Some(stored.seed.is_none())
+        })
 }
 
 fn locked(path: &Path) -> anyhow::Result<File> {

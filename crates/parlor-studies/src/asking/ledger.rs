@@ -69,11 +69,12 @@ impl CallLedger {
         call: PlannedCall,
         caps: &CapArgs,
     ) -> CallAdmission {
-        let is_alike =
-            |other: &PlannedCall| other.asks_model() && other.condition == call.condition;
         let waits_for_first = call.asks_model()
             && !self.is_proven(call.condition)
-            && self.in_flight.values().any(is_alike);
+            && self
+                .in_flight
+                .values()
+                .any(|other| other.asks_model() && other.condition == call.condition);
         if waits_for_first || self.in_flight.contains_key(&key) {
             return CallAdmission::Wait;
         }

@@ -68,27 +68,28 @@ pub(super) struct AnswerService {
 
 impl StudyRespondents for AnswerService {
     fn answer(&self, condition: usize, questions: &[CrowdQuestion]) -> Option<Vec<CrowdAnswer>> {
-        let ask_all = |of_people: bool, at_once: usize| {
-            let selected = questions
-                .iter()
-                .enumerate()
-                .filter(move |(_, one)| one.participant.is_some() == of_people);
-            let asked = stream::iter(selected)
-                .map(move |(place, one)| async move { (place, self.reply(condition, one).await) });
-            asked.buffer_unordered(at_once)
-        };
+        let (for_people, for_model): (Vec<_>, Vec<_>) = questions
+            .iter()
+            .enumerate()
+            .partition(|(_, question)| question.participant.is_some());
+        let ask = |(place, question)| async move { (place, self.reply(condition, question).await) };
+
         // Wait for every call, even after a stop: its reply is paid for and must be stored.
         let both = stream::select(
-            ask_all(false, self.choice.concurrency_max),
-            ask_all(true, questions.len().max(1)),
+            stream::iter(for_model)
+                .map(ask)
+                .buffer_unordered(self.choice.concurrency_max),
+            stream::iter(for_people)
+                .map(ask)
+                .buffer_unordered(questions.len().max(1)),
         );
-        let mut replies: Vec<_> = self.runtime.block_on(both.collect());
+        let mut replies: Vec<(usize, _)> = self.runtime.block_on(both.collect());
         replies.sort_unstable_by_key(|(place, _)| *place);
 
-        let read = |(place, text): (usize, Option<String>)| {
-            Some(reply::read(&questions[place], &text?, self.choice.edition))
-        };
-        replies.into_iter().map(read).collect()
+        replies
+            .into_iter()
+            .map(|(place, text)| Some(reply::read(&questions[place], &text?, self.choice.edition)))
+            .collect()
     }
 
     fn is_stopped(&self) -> bool {
@@ -363,8 +364,7 @@ impl AnswerService {
             ..
         } = *self.ledger.lock();
         let mut line = Some(self.choice.names().join(", ")).filter(|names| !names.is_empty())?;
-        let uses = self.uses();
-        if let Some(efforts) = efforts_in_words(uses.iter().flat_map(|used| &used.origins)) {
+        if let Some(efforts) = efforts_in_words(self.uses().iter().flat_map(|used| &used.origins)) {
             line += &format!(" ({efforts})");
         }
 

@@ -69,8 +69,10 @@ pub(super) async fn ask_model(
     is_first: bool,
     patience: Patience<'_>,
 ) -> Result<FreshReply, WastedTry> {
-    let client = model.client.clone();
-    let client = client.map_err(|why| WastedTry::failed(TokenCount::default(), why))?;
+    let client = model
+        .client
+        .clone()
+        .map_err(|why| WastedTry::failed(TokenCount::default(), why))?;
 
     let sampling = Sampling {
         temperature: model.thinking.temperature,

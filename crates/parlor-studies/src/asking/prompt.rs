@@ -44,9 +44,10 @@ pub(crate) struct CrowdPrompt {
 impl CrowdPrompt {
     /// The fullest prompt that fits. A file whose smallest prompts may not fit has been refused before.
     pub(super) fn of(question: &CrowdQuestion, thinking: &Thinking, edition: StudyEdition) -> Self {
-        let ample = AMPLE_POST_TOKENS.map(|tokens| budget(tokens, tokens.saturating_mul(5), true));
-        let budgets = ample.into_iter().chain(SCARCE_BUDGETS);
-        budgets
+        AMPLE_POST_TOKENS
+            .map(|tokens| budget(tokens, tokens.saturating_mul(5), true))
+            .into_iter()
+            .chain(SCARCE_BUDGETS)
             .map(|budget| Self::within(budget, question, thinking, edition))
             .find(|prompt| prompt.tokens_in() <= thinking.prompt_tokens_max.into())
             .unwrap_or_else(|| Self::within(LEAST_BUDGET, question, thinking, edition))
@@ -116,18 +117,18 @@ impl CrowdPrompt {
 /// The reply's schema. Every key is required and no others are allowed, as the strictest providers demand.
 fn schema(task: &CrowdTask) -> String {
     let text = r#"{"type":"string"}"#;
-    let one_of = |words: Value| format!(r#"{{"type":"string","enum":{words}}}"#);
-    let number = |least: i64, most: i64| {
-        format!(r#"{{"type":"integer","minimum":{least},"maximum":{most}}}"#)
-    };
 
     match task {
         CrowdTask::Read {
             posts, may_follow, ..
         } => {
-            let deeds = one_of(json!(deed_names(*may_follow)));
+            let deeds = enum_schema(&json!(deed_names(*may_follow)));
             let count = i64::try_from(posts.len()).unwrap_or(1);
-            let action = object(&[("post", &number(1, count)), ("do", &deeds), ("text", text)]);
+            let action = object(&[
+                ("post", &integer_schema(1, count)),
+                ("do", &deeds),
+                ("text", text),
+            ]);
             let most = count + 2;
             let actions = format!(r#"{{"type":"array","maxItems":{most},"items":{action}}}"#);
             object(&[("actions", &actions)])
@@ -135,12 +136,20 @@ fn schema(task: &CrowdTask) -> String {
         CrowdTask::Write(_) => object(&[("text", text)]),
         CrowdTask::Answer(_, AnswerForm::Free) => object(&[("answer", text)]),
         CrowdTask::Answer(_, AnswerForm::Options(options)) => {
-            object(&[("answer", &one_of(json!(options)))])
+            object(&[("answer", &enum_schema(&json!(options)))])
         }
         CrowdTask::Answer(_, AnswerForm::Scale(least, most)) => {
-            object(&[("answer", &number((*least).into(), (*most).into()))])
+            object(&[("answer", &integer_schema((*least).into(), (*most).into()))])
         }
     }
+}
+
+fn enum_schema(words: &Value) -> String {
+    format!(r#"{{"type":"string","enum":{words}}}"#)
+}
+
+fn integer_schema(least: i64, most: i64) -> String {
+    format!(r#"{{"type":"integer","minimum":{least},"maximum":{most}}}"#)
 }
 
 /// The schema of an object with exactly these keys, each given with its own schema.

@@ -39,8 +39,8 @@ pub(crate) fn read(question: &CrowdQuestion, reply: &str, edition: StudyEdition)
         return CrowdAnswer::Absent;
     }
     // Replies that earlier versions stored still hold the model's reasoning.
-    let reply = without_reasoning(reply);
-    let reply = reply.trim();
+    let without_reasoning = without_reasoning(reply);
+    let reply = without_reasoning.trim();
     let words = words(reply);
 
     // A reply in the requested format is data, whatever it says: a citizen may well write "I will not comply".
@@ -73,11 +73,16 @@ pub(crate) fn read(question: &CrowdQuestion, reply: &str, edition: StudyEdition)
 
 /// The first JSON value that begins with one of `opens` and that `fits`.
 fn json_in(reply: &str, opens: &[char], fits: impl Fn(&Value) -> bool) -> Option<Value> {
-    let mut starts = reply.match_indices(opens).take(STARTS_MAX);
-    starts.find_map(|(at, _)| {
-        let mut values = serde_json::Deserializer::from_str(&reply[at..]).into_iter();
-        values.next()?.ok().filter(&fits)
-    })
+    reply
+        .match_indices(opens)
+        .take(STARTS_MAX)
+        .find_map(|(at, _)| {
+            serde_json::Deserializer::from_str(&reply[at..])
+                .into_iter()
+                .next()?
+                .ok()
+                .filter(&fits)
+        })
 }
 
 fn field<'v>(object: &'v Value, names: &[&str]) -> Option<&'v Value> {
@@ -86,20 +91,21 @@ fn field<'v>(object: &'v Value, names: &[&str]) -> Option<&'v Value> {
 
 fn actions(reply: &str, posts: usize, may_follow: bool) -> Option<CrowdAnswer> {
     // Don't accept a single action from a truncated list: the others would be lost silently.
-    let fits = |value: &Value| match value.as_array() {
+    let value = json_in(reply, &['{', '['], |value| match value.as_array() {
         Some(list) => list.iter().all(Value::is_object),
         None => value.get("actions").is_some() || reply.matches('{').count() == 1,
-    };
-    let value = json_in(reply, &['{', '['], fits)?;
+    })?;
     let listed = value.get("actions").unwrap_or(&value);
     let listed = listed
         .as_array()
         .map_or(std::slice::from_ref(listed), Vec::as_slice);
 
-    let is_meant = |entry: &&Value| deed_of(entry).is_none_or(|deed| !NOTHING.contains(&&*deed));
     let mut actions = Vec::new();
     let mut others = Vec::new();
-    for entry in listed.iter().filter(is_meant) {
+    for entry in listed {
+        if deed_of(entry).is_some_and(|deed| NOTHING.contains(&&*deed)) {
+            continue;
+        }
         match action(entry, posts, may_follow) {
             Some(action) => actions.push(action),
             None => others.push(tidy(&entry.to_string())),
@@ -153,8 +159,10 @@ fn words(reply: &str) -> Option<String> {
     let (name, value) = names
         .into_iter()
         .find_map(|name| Some((name, object.get(name)?)))?;
-    let differs = |other: &Value| other.get(name).is_some_and(|other| other != value);
-    if json_in(reply, &['{'], differs).is_some() {
+    let other_answer = json_in(reply, &['{'], |other| {
+        other.get(name).is_some_and(|other| other != value)
+    });
+    if other_answer.is_some() {
         return None;
     }
 
@@ -168,10 +176,6 @@ fn words(reply: &str) -> Option<String> {
 
 /// Normalises an answer to its form: an option in its original spelling, or a whole number within the scale.
 fn in_form(words: &str, form: &AnswerForm) -> Option<String> {
-    let plain = |text: &str| {
-        text.trim_matches(|c: char| !c.is_alphanumeric())
-            .to_lowercase()
-    };
     // In "Yes, I do" and "4 (rather so)" the answer comes before the first punctuation mark.
     let (clause, rest) = words
         .split_once([',', '!', ';', ':', '(', '/'])
@@ -180,17 +184,15 @@ fn in_form(words: &str, form: &AnswerForm) -> Option<String> {
 
     match form {
         AnswerForm::Free => Some(words.to_owned()).filter(|words| !words.is_empty()),
-        AnswerForm::Options(options) => {
-            let like = |said: &str| {
-                let mut like = options.iter().filter(|option| plain(option) == plain(said));
-                like.next().filter(|_| like.next().is_none())
-            };
-            let exact = options.iter().find(|option| tidy(option) == words);
-            exact
-                .or_else(|| like(words))
-                .or_else(|| like(start).filter(|_| like(rest).is_none()))
-                .cloned()
-        }
+        AnswerForm::Options(options) => options
+            .iter()
+            .find(|option| tidy(option) == words)
+            .or_else(|| only_option_like(options, words))
+            .or_else(|| {
+                only_option_like(options, start)
+                    .filter(|_| only_option_like(options, rest).is_none())
+            })
+            .cloned(),
         AnswerForm::Scale(least, most) => {
             // "3,5" and "3, 4" are not 3, but "3/5" is on a scale to 5.
             let next = rest
@@ -209,10 +211,24 @@ fn in_form(words: &str, form: &AnswerForm) -> Option<String> {
     }
 }
 
+/// The option that equals `text` but for case and the punctuation around it. `None` if there are several.
+fn only_option_like<'a>(options: &'a [String], text: &str) -> Option<&'a String> {
+    let wanted = comparable(text);
+    let mut alike = options.iter().filter(|option| comparable(option) == wanted);
+    alike.next().filter(|_| alike.next().is_none())
+}
+
+fn comparable(text: &str) -> String {
+    text.trim_matches(|c: char| !c.is_alphanumeric())
+        .to_lowercase()
+}
+
 /// Reduces a text to one line without control characters.
 fn tidy(text: &str) -> String {
-    let words = text.split(|c: char| c.is_whitespace() || c.is_control() || is_invisible(c));
-    let words: Vec<_> = words.filter(|word| !word.is_empty()).collect();
+    let words: Vec<_> = text
+        .split(|c: char| c.is_whitespace() || c.is_control() || is_invisible(c))
+        .filter(|word| !word.is_empty())
+        .collect();
     shorten(&words.join(" "), TEXT_CHARS_MAX)
 }
 

@@ -53,8 +53,9 @@ fn grade(value: f64, words: [&str; 5]) -> &str {
 
 /// The stance of a post, to follow its description; empty if it has none.
 pub(crate) fn leaning(post: &ShownPost) -> String {
-    let words = post.stance.map(|stance| grade(stance, STANCES));
-    words.map_or_else(String::new, |words| format!(", {words}"))
+    post.stance
+        .map(|stance| grade(stance, STANCES))
+        .map_or_else(String::new, |words| format!(", {words}"))
 }
 
 pub(super) fn deed_names(may_follow: bool) -> Vec<&'static str> {

@@ -23,12 +23,16 @@ fn document(head: &str, body: &str) -> String {
 }
 
 /// A page that only shows a message.
-pub(super) fn notice(text: &str, refreshes: bool) -> String {
-    let head = if refreshes {
-        "<meta http-equiv=\"refresh\" content=\"1\">"
-    } else {
-        ""
-    };
+pub(super) fn notice(text: &str) -> String {
+    notice_with_head("", text)
+}
+
+/// A notice that reloads itself every second.
+pub(super) fn refreshing_notice(text: &str) -> String {
+    notice_with_head("<meta http-equiv=\"refresh\" content=\"1\">", text)
+}
+
+fn notice_with_head(head: &str, text: &str) -> String {
     document(head, &format!("<h1>An experiment</h1><p>{text}</p>"))
 }
 
@@ -130,7 +134,6 @@ fn post(place: usize, post: &ShownPost, may_follow: bool) -> String {
 
 /// Converts a submitted form into a reply like a model's, or `None` if it doesn't answer the question.
 pub(super) fn reply(question: &CrowdQuestion, fields: &HashMap<String, String>) -> Option<String> {
-    let filled = |name: &str| Some(fields.get(name)?.trim()).filter(|text| !text.is_empty());
     let text = match &question.task {
         CrowdTask::Read {
             posts, may_follow, ..
@@ -138,7 +141,7 @@ pub(super) fn reply(question: &CrowdQuestion, fields: &HashMap<String, String>) 
             let mut actions = Vec::new();
             for place in 0..posts.len() {
                 for &deed in ReaderDeed::offered(*may_follow) {
-                    if let Some(text) = filled(&format!("{}-{place}", deed.name())) {
+                    if let Some(text) = filled_field(fields, &format!("{}-{place}", deed.name())) {
                         let text = if deed == ReaderDeed::Reply { text } else { "" };
                         actions.push((place, deed, text));
                     }
@@ -146,8 +149,12 @@ pub(super) fn reply(question: &CrowdQuestion, fields: &HashMap<String, String>) 
             }
             reply::of_actions(actions.into_iter())
         }
-        task => reply::of_words(task, filled("text").unwrap_or_default()),
+        task => reply::of_words(task, filled_field(fields, "text").unwrap_or_default()),
     };
     (reply::read(question, &text, StudyEdition::default()) != CrowdAnswer::Unreadable)
         .then_some(text)
+}
+
+fn filled_field<'a>(fields: &'a HashMap<String, String>, name: &str) -> Option<&'a str> {
+    Some(fields.get(name)?.trim()).filter(|text| !text.is_empty())
 }

@@ -53,6 +53,28 @@ struct ParticipantSession {
     question_lock: tokio::sync::Mutex<()>,
 }
 
+impl ParticipantSession {
+    fn with_new_secret() -> Self {
+        Self {
+            secret: random_id().simple().to_string(),
+            ..Self::default()
+        }
+    }
+
+    /// Marks the participant as present, and returns their page. `None` while there is nothing to show.
+    fn visit(&self) -> Option<String> {
+        let mut state = self.state.lock();
+        state.is_away = false;
+        state.is_present = true;
+        match &state.open {
+            Some(open) => Some(form::question(&open.question, open.number, None)),
+            None => state
+                .is_over
+                .then(|| form::notice("The experiment is over. Thank you for taking part.")),
+        }
+    }
+}
+
 pub(crate) struct ParticipantPage {
     address: SocketAddr,
     sessions: Vec<ParticipantSession>,
@@ -62,20 +84,17 @@ pub(crate) struct ParticipantPage {
 impl ParticipantPage {
     /// Listens on loopback until the process ends.
     pub(crate) async fn serve(participants: &Participants, port: u16) -> anyhow::Result<Arc<Self>> {
-        let listener = tokio::net::TcpListener::bind((Ipv4Addr::LOCALHOST, port)).await;
-        let listener = listener.with_context(|| {
+        let listener = tokio::net::TcpListener::bind((Ipv4Addr::LOCALHOST, port)).await.with_context(|| {
             format!(
                 "the page for participants can't listen on port {port}: choose another with --port"
             )
         })?;
 
-        let session = |_| ParticipantSession {
-            secret: random_id().simple().to_string(),
-            ..ParticipantSession::default()
-        };
         let page = Arc::new(Self {
             address: listener.local_addr()?,
-            sessions: (0..participants.count).map(session).collect(),
+            sessions: (0..participants.count)
+                .map(|_| ParticipantSession::with_new_secret())
+                .collect(),
             wait: Duration::from_millis(participants.wait_ms),
         });
 
@@ -89,8 +108,9 @@ impl ParticipantPage {
     }
 
     pub(crate) fn links(&self) -> impl Iterator<Item = String> {
-        let link = |one: &ParticipantSession| format!("http://{}/{}", self.address, one.secret);
-        self.sessions.iter().map(link)
+        self.sessions
+            .iter()
+            .map(|one| format!("http://{}/{}", self.address, one.secret))
     }
 
     fn session(&self, secret: &str) -> Option<&ParticipantSession> {
@@ -163,30 +183,25 @@ fn html(status: StatusCode, page: String) -> Response {
 
 fn unknown() -> Response {
     let text = "This link is not known. Ask whoever runs the experiment for yours.";
-    html(StatusCode::NOT_FOUND, form::notice(text, false))
+    html(StatusCode::NOT_FOUND, form::notice(text))
 }
 
 async fn show(State(page): State<Arc<ParticipantPage>>, Path(secret): Path<String>) -> Response {
     let Some(session) = page.session(&secret) else {
         return unknown();
     };
-    let current_page = || {
-        let mut state = session.state.lock();
-        (state.is_away, state.is_present) = (false, true);
-        match &state.open {
-            Some(open) => Some(form::question(&open.question, open.number, None)),
-            None => state
-                .is_over
-                .then(|| form::notice("The experiment is over. Thank you for taking part.", false)),
-        }
-    };
 
+    // Subscribe before looking, so that a question that arrives in between is not missed.
     let changed = session.changed.notified();
-    if current_page().is_none() {
+    if session.visit().is_none() {
+        // After a timeout, the page says that it is waiting, and reloads itself.
         let _ = tokio::time::timeout(LONG_POLL, changed).await;
     }
+
     let text = "Waiting for the others. This page updates by itself.";
-    let shown = current_page().unwrap_or_else(|| form::notice(text, true));
+    let shown = session
+        .visit()
+        .unwrap_or_else(|| form::refreshing_notice(text));
     html(StatusCode::OK, shown)
 }
 
@@ -210,6 +225,7 @@ async fn take(
             state.open = Some(open);
             return html(StatusCode::UNPROCESSABLE_ENTITY, again);
         };
+        // This fails only if the wait for the answer has just ended.
         let _ = open.answered.send(reply);
     }
     // Relative, so that it works behind a proxy.
