@@ -24,9 +24,12 @@ pub fn has_more_files_than(zip: &[u8], max: usize) -> bool {
 
 /// The number of files that a ZIP64 end record declares; `None` if its signature is there only by chance.
 fn claimed_files(record: &[u8]) -> Option<u64> {
-    let number_at = |at: usize| Some(u64::from_le_bytes(*record.get(at..)?.first_chunk()?));
-    let record_bytes = number_at(4)?;
-    number_at(32).filter(|_| record_bytes <= record.len() as u64)
+    let record_bytes = u64_at(record, 4)?;
+    u64_at(record, 32).filter(|_| record_bytes <= record.len() as u64)
+}
+
+fn u64_at(bytes: &[u8], offset: usize) -> Option<u64> {
+    Some(u64::from_le_bytes(*bytes.get(offset..)?.first_chunk()?))
 }
 
 /// Reads a zip's file into a buffer of its `declared` size, which the caller has checked. Fails if it is longer.

@@ -7,9 +7,9 @@ use std::sync::LazyLock;
 
 /// The code points of HTML 4's entities.
 static NAMED: LazyLock<HashMap<&str, u32>> = LazyLock::new(|| {
-    let pairs = include_str!("entities.txt").split_whitespace();
-    let pairs = pairs.filter_map(|pair| pair.split_once('='));
-    pairs
+    include_str!("entities.txt")
+        .split_whitespace()
+        .filter_map(|pair| pair.split_once('='))
         .filter_map(|(name, code)| Some((name, code.parse().ok()?)))
         .collect()
 });
@@ -27,10 +27,9 @@ pub fn without_tags(text: &str) -> String {
             .split([' ', '\n', '\t', '/'])
             .next()
             .unwrap_or_default();
-        let is_among = |tags: &str| tags.split(' ').any(|one| one.eq_ignore_ascii_case(name));
-        if is_among(INLINE_TAGS) {
+        if is_among(name, INLINE_TAGS) {
             plain += rest;
-        } else if is_among(BLOCK_TAGS) {
+        } else if is_among(name, BLOCK_TAGS) {
             plain.extend([" ", rest]);
         } else {
             plain.extend(["<", part]);
@@ -39,10 +38,16 @@ pub fn without_tags(text: &str) -> String {
     plain
 }
 
+fn is_among(name: &str, tags: &str) -> bool {
+    tags.split(' ').any(|tag| tag.eq_ignore_ascii_case(name))
+}
+
 /// The decoded value of an element's attribute.
 pub fn attribute(element: &BytesStart<'_>, name: &str) -> Option<String> {
-    let mut attributes = element.attributes().filter_map(Result::ok);
-    let found = attributes.find(|attribute| attribute.key.as_ref() == name)?;
+    let found = element
+        .attributes()
+        .filter_map(Result::ok)
+        .find(|attribute| attribute.key.as_ref() == name)?;
     Some(unescaped(&found.value).into_owned())
 }
 

@@ -58,11 +58,14 @@ pub(super) fn read_appended(
 
 /// True if the bytes contain EXIF data and a card's JSON, whether as plain text, decimal bytes or base64.
 fn has_card_in_exif(bytes: &[u8]) -> bool {
-    let has = |part: &str| memchr::memmem::find(bytes, part.as_bytes()).is_some();
-    (has("EXIF") || has("Exif"))
-        && ["name\":", "123,34,", "eyJuYW1l", "eyJzcGVj"]
-            .into_iter()
-            .any(has)
+    contains_any(bytes, &["EXIF", "Exif"])
+        && contains_any(bytes, &["name\":", "123,34,", "eyJuYW1l", "eyJzcGVj"])
+}
+
+fn contains_any(bytes: &[u8], parts: &[&str]) -> bool {
+    parts
+        .iter()
+        .any(|part| memchr::memmem::find(bytes, part.as_bytes()).is_some())
 }
 
 pub(super) fn read(bytes: &[u8], unpacked_max: usize) -> Result<Card, CardError> {
@@ -75,12 +78,10 @@ pub(super) fn read(bytes: &[u8], unpacked_max: usize) -> Result<Card, CardError>
         ));
     }
 
-    let has = |start: &str| {
-        archive
-            .file_names_raw()
-            .any(|name| name.starts_with(start.as_bytes()))
-    };
-    if !has(CARD_FILE) && has("manifest.json") && has("characters/") {
+    if !has_path(&archive, CARD_FILE)
+        && has_path(&archive, "manifest.json")
+        && has_path(&archive, "characters/")
+    {
         let what = "an archive of Backyard AI (.byaf), which is not read: export the character as PNG or JSON";
         return Err(CardError::NoCharacter(what.to_owned()));
     }
@@ -110,6 +111,13 @@ pub(super) fn read(bytes: &[u8], unpacked_max: usize) -> Result<Card, CardError>
         ));
     }
     Ok(card)
+}
+
+/// True if the name of any file in the archive begins with `prefix`.
+fn has_path(archive: &Charx<'_>, prefix: &str) -> bool {
+    archive
+        .file_names_raw()
+        .any(|name| name.starts_with(prefix.as_bytes()))
 }
 
 fn check_count(bytes: &[u8]) -> Result<(), CardError> {

@@ -34,9 +34,9 @@ fn archive(card: &Card, picture: &Picture) -> Result<Vec<u8>, CardError> {
     let ending = picture.media().as_str().trim_start_matches("image/");
     let path = format!("assets/icon/images/main.{ending}");
 
-    let json = card.clone().into_v3_without_picture().to_raw();
     let mut json: Value =
-        serde_json::from_str(json.get()).map_err(|error| CardError::Json(error.to_string()))?;
+        serde_json::from_str(card.clone().into_v3_without_picture().to_raw().get())
+            .map_err(|error| CardError::Json(error.to_string()))?;
     let mut assets = json["data"]["assets"]
         .as_array()
         .cloned()

@@ -179,9 +179,10 @@ pub(super) fn read(file: &Members) -> Result<Option<Card>, CardError> {
     }
 
     let texts = TEXTS_V1.iter().filter(|key| file.has(key)).count();
-    let is_other = |marks: &[&str]| marks.iter().all(|key| file.has(key));
     if texts < 2
-        && let Some((_, what)) = OTHER_FILE_KINDS.iter().find(|(marks, _)| is_other(marks))
+        && let Some((_, what)) = OTHER_FILE_KINDS
+            .iter()
+            .find(|(marks, _)| marks.iter().all(|key| file.has(key)))
     {
         return Err(CardError::NoCharacter((*what).to_owned()));
     }
@@ -265,12 +266,13 @@ impl ForeignFormat {
 
 /// Replaces the speaker "You" in examples with the card format's `{{user}}` macro.
 fn with_macros(examples: &str) -> String {
-    let lines = examples.split_inclusive('\n');
-    let lines = lines.map(|line| match line.strip_prefix("You:") {
-        Some(words) => format!("{{{{user}}}}:{words}"),
-        None => line.to_owned(),
-    });
-    lines.collect()
+    examples
+        .split_inclusive('\n')
+        .map(|line| match line.strip_prefix("You:") {
+            Some(words) => format!("{{{{user}}}}:{words}"),
+            None => line.to_owned(),
+        })
+        .collect()
 }
 
 /// Removes and returns the name; lists of profiles use several different keys for it.

@@ -47,8 +47,13 @@ pub(super) fn is_lorebook(file: &Members) -> bool {
 
 /// True for an entry of a lorebook.
 pub(super) fn is_entry(object: &Members) -> bool {
-    let has_any = |names: &[&str]| names.iter().any(|name| object.has(name));
-    has_any(&["keys", "key", "keywords"]) && has_any(&["content", "entry", "text"])
+    let has_keys = ["keys", "key", "keywords"]
+        .iter()
+        .any(|name| object.has(name));
+    let has_content = ["content", "entry", "text"]
+        .iter()
+        .any(|name| object.has(name));
+    has_keys && has_content
 }
 
 /// Extracts the book from the object of a file that is not a card.

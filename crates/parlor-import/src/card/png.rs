@@ -85,16 +85,16 @@ fn warn_of_assets(chunks: &[Chunk<'_>], card: &mut Card) {
 
 /// The text of a chunk, unpacked.
 fn text_of(chunk: &Chunk<'_>, unpacked_max: usize) -> Result<Vec<u8>, CardError> {
-    let damaged = || CardError::Png("a text chunk ends too early".to_owned());
-    let (_, rest) = split_nul(chunk.data).ok_or_else(damaged)?;
+    let (_, rest) = split_nul(chunk.data).ok_or_else(truncated_text)?;
     match &chunk.kind {
         b"tEXt" => Ok(rest.to_vec()),
-        b"zTXt" => inflate(rest.get(1..).ok_or_else(damaged)?, unpacked_max),
+        b"zTXt" => inflate(rest.get(1..).ok_or_else(truncated_text)?, unpacked_max),
         _ => {
-            let packed = *rest.first().ok_or_else(damaged)? == 1;
-            let rest = rest.get(2..).ok_or_else(damaged)?;
-            let (_, rest) = split_nul(rest).ok_or_else(damaged)?;
-            let (_, text) = split_nul(rest).ok_or_else(damaged)?;
+            // In iTXt, a compression flag, a method, a language and a translated keyword come before the text.
+            let packed = *rest.first().ok_or_else(truncated_text)? == 1;
+            let rest = rest.get(2..).ok_or_else(truncated_text)?;
+            let (_, rest) = split_nul(rest).ok_or_else(truncated_text)?;
+            let (_, text) = split_nul(rest).ok_or_else(truncated_text)?;
             if packed {
                 inflate(text, unpacked_max)
             } else {
@@ -102,4 +102,8 @@ fn text_of(chunk: &Chunk<'_>, unpacked_max: usize) -> Result<Vec<u8>, CardError>
             }
         }
     }
+}
+
+fn truncated_text() -> CardError {
+    CardError::Png("a text chunk ends too early".to_owned())
 }

@@ -80,11 +80,15 @@ fn is_costly(byte: u8) -> bool {
 }
 
 fn is_character(text: &str) -> bool {
-    let has = |keys: &[&str]| {
-        let mut fields = text
-            .split(['\n', '\r'])
-            .filter_map(|line| line.split_once(':'));
-        fields.any(|(key, _)| keys.contains(&key))
-    };
-    has(&["name", "char_name"]) && has(&["context", "greeting", "char_persona", "char_greeting"])
+    has_any_key(text, &["name", "char_name"])
+        && has_any_key(
+            text,
+            &["context", "greeting", "char_persona", "char_greeting"],
+        )
+}
+
+fn has_any_key(text: &str, keys: &[&str]) -> bool {
+    text.split(['\n', '\r'])
+        .filter_map(|line| line.split_once(':'))
+        .any(|(key, _)| keys.contains(&key))
 }

@@ -89,8 +89,11 @@ impl Collection {
     }
 
     fn store(&mut self, text: &str) -> (u32, u32) {
-        let fits = |page: &String| page.len() + text.len() <= PAGE_BYTES;
-        if !self.pages.last().is_some_and(fits) {
+        let fits_last_page = self
+            .pages
+            .last()
+            .is_some_and(|page| page.len() + text.len() <= PAGE_BYTES);
+        if !fits_last_page {
             self.pages
                 .push(String::with_capacity(PAGE_BYTES.max(text.len())));
         }
@@ -145,8 +148,8 @@ impl Collection {
 
     /// The earliest and the latest timestamp.
     pub fn dates(&self) -> Option<(NaiveDateTime, NaiveDateTime)> {
-        let dates = || self.entries.iter().filter_map(|entry| entry.at);
-        Some((dates().min()?, dates().max()?))
+        let dates = self.entries.iter().filter_map(|entry| entry.at);
+        Some((dates.clone().min()?, dates.max()?))
     }
 
     /// Groups the messages by conversation, each sorted by time.
@@ -164,11 +167,14 @@ impl Collection {
         pseudonyms: Option<&Pseudonyms>,
         redacted: bool,
     ) -> Result<Self, Full> {
-        let names = self.people.keys().map(|name| match pseudonyms {
-            Some(pseudonyms) => pseudonyms.name(name),
-            None => name.clone(),
-        });
-        let names: Vec<String> = names.collect();
+        let names: Vec<String> = self
+            .people
+            .keys()
+            .map(|name| match pseudonyms {
+                Some(pseudonyms) => pseudonyms.name(name),
+                None => name.clone(),
+            })
+            .collect();
 
         let mut out = Self {
             skips: self.skips,
@@ -208,11 +214,16 @@ impl Collection {
     pub fn keep_only(&mut self, who: &str) {
         let who = self.people.get_index_of(who);
         let is_theirs = |entry: &CollectedMessage| Some(entry.from as usize) == who;
-        let keeps = self.entries.iter().enumerate().map(|(at, entry)| {
-            let answers = |next: &CollectedMessage| is_theirs(next) && next.thread == entry.thread;
-            is_theirs(entry) || self.entries.get(at + 1).is_some_and(answers)
-        });
-        let mut keeps = keeps.collect::<Vec<_>>().into_iter();
+
+        let mut keeps = Vec::with_capacity(self.entries.len());
+        for (at, entry) in self.entries.iter().enumerate() {
+            let next = self.entries.get(at + 1);
+            let is_answered_by_them =
+                next.is_some_and(|next| is_theirs(next) && next.thread == entry.thread);
+            keeps.push(is_theirs(entry) || is_answered_by_them);
+        }
+
+        let mut keeps = keeps.into_iter();
         self.entries.retain(|_| keeps.next().unwrap_or(false));
     }
 
@@ -229,8 +240,9 @@ impl Collection {
     }
 
     fn name(&self, entry: &CollectedMessage) -> &str {
-        let found = self.people.get_index(entry.from as usize);
-        found.map_or("", |(name, _)| name)
+        self.people
+            .get_index(entry.from as usize)
+            .map_or("", |(name, _)| name)
     }
 
     /// Writes them in the form [`super::ChatFormat::Plain`], one conversation after the other, at most

@@ -21,10 +21,10 @@ const ZEROS: [char; 17] = [
 
 /// Words for parts of the day, each with the hour at which its twelve-hour range starts.
 static DAY_PERIODS: LazyLock<HashMap<&'static str, u32>> = LazyLock::new(|| {
-    let lines = include_str!("day_periods.txt").lines();
-    let parts = lines.filter_map(|line| line.split_once('\t'));
-    let parts = parts.filter_map(|(hour, words)| Some((hour.parse().ok()?, words)));
-    parts
+    include_str!("day_periods.txt")
+        .lines()
+        .filter_map(|line| line.split_once('\t'))
+        .filter_map(|(hour, words)| Some((hour.parse().ok()?, words)))
         .flat_map(|(hour, words)| words.split(' ').map(move |word| (word, hour)))
         .collect()
 });
@@ -81,8 +81,10 @@ impl Stamp {
             return None;
         }
         // The UTF-8 lead bytes of other scripts' digits.
-        let may_begin_digit = |byte: u8| matches!(byte, 0xd9 | 0xdb | 0xe0 | 0xe1 | 0xef);
-        let text: Cow<'_, str> = if text.bytes().any(may_begin_digit) {
+        let may_have_other_digits = text
+            .bytes()
+            .any(|byte| matches!(byte, 0xd9 | 0xdb | 0xe0 | 0xe1 | 0xef));
+        let text: Cow<'_, str> = if may_have_other_digits {
             text.chars().map(|c| digit(c).unwrap_or(c)).collect()
         } else {
             text.into()
@@ -93,16 +95,21 @@ impl Stamp {
         let mut count = 0;
         let mut end = 0;
         let bytes = text.as_bytes();
-        let add_digit = |number: u32, digit: &u8| 10 * number + u32::from(digit - b'0');
         while let Some(gap) = bytes[end..].iter().position(u8::is_ascii_digit) {
             let start = end + gap;
-            let digits = bytes[start..].iter().take_while(|b| b.is_ascii_digit());
-            let width = digits.count();
+            let width = bytes[start..]
+                .iter()
+                .take_while(|b| b.is_ascii_digit())
+                .count();
             if count == numbers.len() || width > 4 {
                 return None;
             }
             gaps[count] = bare(&text[end..start]);
-            numbers[count] = bytes[start..start + width].iter().fold(0, add_digit);
+            numbers[count] = bytes[start..start + width]
+                .iter()
+                .fold(0, |number: u32, digit: &u8| {
+                    10 * number + u32::from(digit - b'0')
+                });
             count += 1;
             end = start + width;
         }
@@ -156,9 +163,10 @@ pub(super) fn digit(c: char) -> Option<char> {
     if c.is_ascii() {
         return c.is_ascii_digit().then_some(c);
     }
-    let value = |zero: &char| u32::from(c).checked_sub(u32::from(*zero));
-    let mut values = ZEROS.iter().filter_map(value);
-    values.find_map(|value| char::from_digit(value, 10))
+    ZEROS
+        .iter()
+        .filter_map(|zero| u32::from(c).checked_sub(u32::from(*zero)))
+        .find_map(|value| char::from_digit(value, 10))
 }
 
 fn bare(gap: &str) -> &str {
@@ -221,8 +229,10 @@ fn day_period(words: &str) -> Option<u32> {
     if words.eq_ignore_ascii_case("pm") {
         return Some(12);
     }
-    let is_letter = |c: &char| !is_space_or_mark(*c) && !".,'’".contains(*c);
-    let word: String = words.chars().filter(is_letter).collect();
+    let word: String = words
+        .chars()
+        .filter(|c| !is_space_or_mark(*c) && !".,'’".contains(*c))
+        .collect();
     DAY_PERIODS.get(word.to_lowercase().as_str()).copied()
 }
 
@@ -304,16 +314,23 @@ impl DateOrderGuess {
     }
 
     pub(super) fn likeliest(&self) -> DateOrder {
-        let weigh = |place: usize| {
-            let is_unusual = match ORDERS[place] {
-                DateOrder::DayMonthYear => self.is_american,
-                DateOrder::MonthDayYear => !self.is_american,
-                DateOrder::YearMonthDay => true,
-            };
-            (self.evidence[place].weight(), is_unusual, place)
-        };
-        let best = (0..ORDERS.len()).min_by_key(|place| weigh(*place));
-        best.map_or(DateOrder::DayMonthYear, |place| ORDERS[place])
+        (0..ORDERS.len())
+            .min_by_key(|&place| {
+                (
+                    self.evidence[place].weight(),
+                    self.is_unusual(ORDERS[place]),
+                    place,
+                )
+            })
+            .map_or(DateOrder::DayMonthYear, |place| ORDERS[place])
+    }
+
+    fn is_unusual(&self, order: DateOrder) -> bool {
+        match order {
+            DateOrder::DayMonthYear => self.is_american,
+            DateOrder::MonthDayYear => !self.is_american,
+            DateOrder::YearMonthDay => true,
+        }
     }
 
     /// Notes for the user about ambiguous dates and times.

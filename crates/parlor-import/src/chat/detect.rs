@@ -68,19 +68,24 @@ pub(super) fn format_of(head: &str) -> Result<ChatFormat, ImportError> {
 }
 
 fn markup(head: &str) -> Option<Result<ChatFormat, &'static str>> {
-    let has = |part: &str| head.contains(part);
-    if has("<smses") {
+    if head.contains("<smses") {
         Some(Ok(ChatFormat::Sms))
-    } else if has("chatlog__") || has("DiscordChatExporter") {
+    } else if head.contains("chatlog__") || head.contains("DiscordChatExporter") {
         Some(Ok(ChatFormat::Discord))
-    } else if has("page_wrap") || has("class=\"history\"") || has("<title>Exported Data</title>") {
+    } else if head.contains("page_wrap")
+        || head.contains("class=\"history\"")
+        || head.contains("<title>Exported Data</title>")
+    {
         Some(Ok(ChatFormat::Telegram))
-    } else if has("<html") || has("<!DOCTYPE html") || has("<!doctype html") {
+    } else if head.contains("<html")
+        || head.contains("<!DOCTYPE html")
+        || head.contains("<!doctype html")
+    {
         Some(Err(
             "this page is not from a known program: export the chat again as JSON instead of HTML",
         ))
     } else {
-        has("<?xml").then_some(Ok(ChatFormat::Sms))
+        head.contains("<?xml").then_some(Ok(ChatFormat::Sms))
     }
 }
 
@@ -127,13 +132,17 @@ fn json(head: &str) -> Option<ChatFormat> {
         (&["messages"], ChatFormat::Telegram),
         (&["chats"], ChatFormat::Telegram),
     ];
-    let has = |key: &&str| head.contains(&format!("\"{key}\""));
-    if head.starts_with('[') && ["ts", "type"].iter().all(has) {
+    if head.starts_with('[') && has_quoted(head, &["ts", "type"]) {
         return Some(ChatFormat::Slack);
     }
-    if let Some((_, format)) = KEYS.iter().find(|(keys, _)| keys.iter().all(has)) {
+    if let Some((_, format)) = KEYS.iter().find(|(keys, _)| has_quoted(head, keys)) {
         return Some(*format);
     }
     // A full Telegram account export starts with contacts, which may be longer than the part examined.
-    (has(&"about") && head.contains("Telegram")).then_some(ChatFormat::Telegram)
+    (has_quoted(head, &["about"]) && head.contains("Telegram")).then_some(ChatFormat::Telegram)
+}
+
+/// True if each of `keys` occurs in double quotes.
+fn has_quoted(head: &str, keys: &[&str]) -> bool {
+    keys.iter().all(|key| head.contains(&format!("\"{key}\"")))
 }

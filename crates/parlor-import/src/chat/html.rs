@@ -162,15 +162,9 @@ impl<R: Read> HtmlReader<R> {
     }
 
     fn begin(&mut self, element: &BytesStart<'_>, tag: &str, skips: &mut Skips) {
-        let attribute = |name: &str| {
-            let mut attributes = element.html_attributes();
-            let mut all = attributes.with_checks(false).filter_map(Result::ok);
-            let found = all.find(|one| one.key.as_ref() == name);
-            found.map_or_else(String::new, |one| unescaped(&one.value).into_owned())
-        };
-        let classes = attribute("class");
-        let has = |class: &str| classes.split_whitespace().any(|one| one == class);
-        if has(self.layout.message) {
+        let classes = html_attribute(element, "class");
+        let has_class = |wanted: &str| classes.split_whitespace().any(|class| class == wanted);
+        if has_class(self.layout.message) {
             self.finish(skips);
             self.open.clear();
             self.draft = Some(PartialMessage::default());
@@ -179,10 +173,10 @@ impl<R: Read> HtmlReader<R> {
         let Some(draft) = &mut self.draft else {
             return;
         };
-        draft.is_notice |= has(self.layout.notice);
-        draft.is_forwarded |= has(self.layout.forwarded);
-        if has(self.layout.date) && draft.at.is_none() {
-            draft.at = moment(&attribute("title"));
+        draft.is_notice |= has_class(self.layout.notice);
+        draft.is_forwarded |= has_class(self.layout.forwarded);
+        if has_class(self.layout.date) && draft.at.is_none() {
+            draft.at = moment(&html_attribute(element, "title"));
         }
 
         let part = match self.open.last_mut() {
@@ -190,18 +184,18 @@ impl<R: Read> HtmlReader<R> {
                 open.depth += usize::from(open.tag == tag);
                 match tag {
                     "br" | "p" | "li" => self.add(" "),
-                    "img" => self.add(&attribute("alt")),
+                    "img" => self.add(&html_attribute(element, "alt")),
                     _ => {}
                 }
-                has(self.layout.aside).then_some(MessagePart::Aside)
+                has_class(self.layout.aside).then_some(MessagePart::Aside)
             }
-            None if has(self.layout.name) && !draft.is_forwarded => {
-                let user_name = attribute("title");
+            None if has_class(self.layout.name) && !draft.is_forwarded => {
+                let user_name = html_attribute(element, "title");
                 self.people.note_names([user_name.as_str()]);
-                draft.author = attribute("data-user-id") + &user_name;
+                draft.author = html_attribute(element, "data-user-id") + &user_name;
                 Some(MessagePart::Name)
             }
-            None if has(self.layout.text) => Some(MessagePart::Text),
+            None if has_class(self.layout.text) => Some(MessagePart::Text),
             None => None,
         };
 
@@ -272,6 +266,18 @@ impl<R: Read> HtmlReader<R> {
             at: draft.at,
         });
     }
+}
+
+/// An attribute's value, which is empty if the element lacks it.
+fn html_attribute(element: &BytesStart<'_>, name: &str) -> String {
+    element
+        .html_attributes()
+        .with_checks(false)
+        .filter_map(Result::ok)
+        .find(|attribute| attribute.key.as_ref() == name)
+        .map_or_else(String::new, |attribute| {
+            unescaped(&attribute.value).into_owned()
+        })
 }
 
 /// `31.12.2023 23:59:58 UTC+01:00`

@@ -200,8 +200,9 @@ trait FormatReader {
 /// Notes on how a text was decoded.
 fn notes_of<R: Read>(input: &Utf8Reader<R>) -> Vec<String> {
     let encoding = input.encoding().map(crate::encoding_note);
-    let damage = input.has_replaced();
-    let damage = damage.then(|| "some of its letters are damaged: they became \u{fffd}".to_owned());
+    let damage = input
+        .has_replaced()
+        .then(|| "some of its letters are damaged: they became \u{fffd}".to_owned());
     encoding.into_iter().chain(damage).collect()
 }
 

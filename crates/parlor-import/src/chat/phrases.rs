@@ -87,16 +87,20 @@ pub(super) fn is_notice(name: &str) -> bool {
 }
 
 fn has_notice(text: &str) -> bool {
-    let notices = PHRASES.notices.as_ref();
-    notices.is_some_and(|notices| notices.is_match(text))
+    PHRASES
+        .notices
+        .as_ref()
+        .is_some_and(|notices| notices.is_match(text))
 }
 
 /// True for the sentence that opens every chat; some phones attribute it to the group itself.
 pub(super) fn is_opening(text: &str) -> bool {
     let end = text.floor_char_boundary(text.len().min(PHRASE_BYTES_MAX));
     let text = plain(&text[..end]);
-    let mut openings = PHRASES.openings.iter();
-    openings.any(|opening| text.starts_with(opening.as_str()))
+    PHRASES
+        .openings
+        .iter()
+        .any(|opening| text.starts_with(opening.as_str()))
 }
 
 /// True for a group notice that is attributed to the group itself.
@@ -205,8 +209,8 @@ fn is_placeholder(text: &str) -> bool {
 fn beginning(text: &str) -> usize {
     match text.as_bytes() {
         [first, second, ..] if first.is_ascii() && second.is_ascii() => {
-            let small = |byte: &u8| usize::from(byte.to_ascii_lowercase());
-            (small(first) << 7) | small(second)
+            (usize::from(first.to_ascii_lowercase()) << 7)
+                | usize::from(second.to_ascii_lowercase())
         }
         _ => 0,
     }

@@ -106,30 +106,29 @@ impl<R: Read> FormatReader for PlainReader<R> {
 /// Formats a name for a replay file: unchanged if it parses back the same, otherwise without the characters that
 /// make it look like a sentence.
 pub fn written_name(name: &str) -> String {
-    let is_read = |name: &str| {
-        let line = format!("{name}: x");
-        split(&line, &HashSet::new()).is_some_and(|(read, _)| clean_name(read) == name)
-    };
     let name = clean_name(name);
-    if is_read(&name) {
+    if parses_back(&name) {
         return name;
     }
-    let is_dropped = |c: char| NOT_IN_NAMES.contains(&c) || ".#<{[：".contains(c);
-    let kept = clean_name(&name.replace(is_dropped, " "));
-    if is_read(&kept) {
+    let kept =
+        clean_name(&name.replace(|c| NOT_IN_NAMES.contains(&c) || ".#<{[：".contains(c), " "));
+    if parses_back(&kept) {
         kept
     } else {
         "somebody".to_owned()
     }
 }
 
+fn parses_back(name: &str) -> bool {
+    let line = format!("{name}: x");
+    split(&line, &HashSet::new()).is_some_and(|(read, _)| clean_name(read) == name)
+}
+
 /// Splits a line at the first colon that is full-width or followed by a space.
 fn halves(line: &str) -> Option<(&str, &str)> {
-    let is_colon = |(at, c): &(usize, char)| {
-        let after = line[at + c.len_utf8()..].chars().next();
-        *c == '：' || *c == ':' && after.is_some_and(char::is_whitespace)
-    };
-    let (at, c) = line.char_indices().find(is_colon)?;
+    let (at, c) = line.char_indices().find(|&(at, c)| {
+        c == '：' || c == ':' && line[at + 1..].starts_with(char::is_whitespace)
+    })?;
     Some((line[..at].trim(), &line[at + c.len_utf8()..]))
 }
 
@@ -167,13 +166,14 @@ fn has_good_dots(word: &str) -> bool {
     let Some((before, after)) = word.split_once('.') else {
         return true;
     };
-    let is_short = |part: &str| {
-        let letters = part.chars().filter(|c| c.is_alphanumeric()).count();
-        letters == 1 || is_title(part)
-    };
     // "Dr.Okoro": the last part is the name itself.
     let mut between = after.rsplit('.').skip(1);
-    is_short(before) && between.all(|part| part.is_empty() || is_short(part))
+    is_initial_or_title(before) && between.all(|part| part.is_empty() || is_initial_or_title(part))
+}
+
+fn is_initial_or_title(word: &str) -> bool {
+    let letters = word.chars().filter(|c| c.is_alphanumeric()).count();
+    letters == 1 || is_title(word)
 }
 
 /// Names that look like a sentence but repeatedly appear before a colon.
@@ -184,23 +184,25 @@ fn unusual_names(head: &str) -> HashSet<String> {
             *often.entry(name).or_default() += 1;
         }
     }
-    let often = often
+    often
         .into_iter()
-        .filter(|(_, count)| *count >= NAME_OCCURRENCES_MIN);
-    often.map(|(name, _)| name.to_owned()).collect()
+        .filter(|(_, count)| *count >= NAME_OCCURRENCES_MIN)
+        .map(|(name, _)| name.to_owned())
+        .collect()
 }
 
 /// True if most lines match the format and there are few distinct speakers.
 pub(super) fn looks_plain(head: &str) -> bool {
     let unusual = unusual_names(head);
-    let lines = || {
-        head.split(['\n', '\r'])
-            .filter(|line| !line.trim().is_empty())
-            .take(SAMPLE_LINES)
-    };
-    let all = lines().count();
-    let messages = lines().filter_map(|line| split(line, &unusual));
-    let names: Vec<&str> = messages.map(|(name, _)| name).collect();
+    let lines = head
+        .split(['\n', '\r'])
+        .filter(|line| !line.trim().is_empty())
+        .take(SAMPLE_LINES);
+    let all = lines.clone().count();
+    let names: Vec<&str> = lines
+        .filter_map(|line| split(line, &unusual))
+        .map(|(name, _)| name)
+        .collect();
     let fitting = names.len();
     let people = HashSet::<&str>::from_iter(names).len();
     fitting > 0 && fitting * 3 >= all * 2 && (people < 5 || people * 2 <= fitting)

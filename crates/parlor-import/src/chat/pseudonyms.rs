@@ -86,8 +86,11 @@ impl Pseudonyms {
         if name == self.me {
             return name.to_owned();
         }
-        let known = parts(name).filter_map(|part| self.by_part.get(&part.to_lowercase()));
-        let name = known.map(String::as_str).collect::<Vec<_>>().join(" ");
+        let name = parts(name)
+            .filter_map(|part| self.by_part.get(&part.to_lowercase()))
+            .map(String::as_str)
+            .collect::<Vec<_>>()
+            .join(" ");
         if name.is_empty() {
             "Somebody".to_owned()
         } else {
@@ -106,8 +109,9 @@ impl Pseudonyms {
             let word = &text[found.range()];
             let before = text[..found.start()].chars().next_back();
             let after = text[found.end()..].chars().next();
-            let inside = |c: Option<char>| c.is_some_and(char::is_alphanumeric);
-            if !word.contains(is_wide) && (inside(before) || inside(after)) {
+            let is_inside_word = before.is_some_and(char::is_alphanumeric)
+                || after.is_some_and(char::is_alphanumeric);
+            if !word.contains(is_wide) && is_inside_word {
                 continue;
             }
             out.push_str(&text[from..found.start()]);
@@ -142,12 +146,11 @@ fn made_up(n: usize) -> String {
     let all = ONSETS.len() * VOWELS.len() * MIDDLES.len() * ENDS.len();
     // 1,009 is coprime to the number of names, so every name occurs once.
     let mut at = n.wrapping_mul(1_009) % all;
-    let mut draw = |parts: &[&'static str]| {
-        let part = parts[at % parts.len()];
+    let mut name = String::new();
+    for parts in [&ONSETS[..], &VOWELS, &MIDDLES, &ENDS] {
+        name += parts[at % parts.len()];
         at /= parts.len();
-        part
-    };
-    let mut name = [draw(&ONSETS), draw(&VOWELS), draw(&MIDDLES), draw(&ENDS)].concat();
+    }
     name[..1].make_ascii_uppercase();
     match n / all {
         0 => name,

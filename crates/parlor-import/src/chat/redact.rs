@@ -63,13 +63,14 @@ pub fn redact(text: &str) -> String {
             drop_street(&words, at, &mut drops);
         }
     }
-    let kept = words
+    words
         .iter()
         .zip(&drops)
         .filter(|(_, drop)| !**drop)
         .map(|(word, _)| without_numbers(word))
-        .filter(|word| !word.is_empty());
-    kept.collect::<Vec<_>>().join(" ")
+        .filter(|word| !word.is_empty())
+        .collect::<Vec<_>>()
+        .join(" ")
 }
 
 /// A link, an e-mail address, or the name of an account.

@@ -28,17 +28,15 @@ struct SillyTavernMessage {
 impl SillyTavern {
     /// Looks ahead in `head` for the names, since a greeting names the user before they have written.
     pub(super) fn new(head: &str) -> Self {
-        let first = |is_user: bool, otherwise: &str| {
-            let mut messages = head
-                .lines()
-                .filter_map(|line| serde_json::from_str::<SillyTavernMessage>(line).ok());
-            let found =
-                messages.find(|one| one.mes.is_some() && !one.is_system && one.is_user == is_user);
-            name_or(&found.unwrap_or_default().name.0, otherwise)
-        };
+        let messages = head
+            .lines()
+            .filter_map(|line| serde_json::from_str::<SillyTavernMessage>(line).ok())
+            .filter(|message| message.mes.is_some() && !message.is_system);
+        let of_user = messages.clone().find(|message| message.is_user);
+        let of_character = messages.clone().find(|message| !message.is_user);
         Self {
-            user: first(true, "User"),
-            character: first(false, "Character"),
+            user: name_or(&of_user.unwrap_or_default().name.0, "User"),
+            character: name_or(&of_character.unwrap_or_default().name.0, "Character"),
         }
     }
 }
@@ -82,11 +80,10 @@ impl JsonFormat for SillyTavern {
 
 /// SillyTavern has used four date formats.
 pub(crate) fn sent(text: &str) -> Option<NaiveDateTime> {
-    let by = |form: &str| NaiveDateTime::parse_from_str(text, form).ok();
     moment(text)
         .or_else(|| from_milliseconds(text))
-        .or_else(|| by("%B %d, %Y %I:%M%P"))
-        .or_else(|| by("%Y-%m-%d@%Hh%Mm%Ss"))
+        .or_else(|| NaiveDateTime::parse_from_str(text, "%B %d, %Y %I:%M%P").ok())
+        .or_else(|| NaiveDateTime::parse_from_str(text, "%Y-%m-%d@%Hh%Mm%Ss").ok())
         .or_else(|| {
             let (date, _) = text.rsplit_once("s ")?;
             NaiveDateTime::parse_from_str(date, "%Y-%m-%d @%Hh %Mm %S").ok()

@@ -74,15 +74,15 @@ impl Contacts {
             (address.trim().to_lowercase(), 0)
         };
         let same = self.by_digits.entry(number[key..].to_owned()).or_default();
-        let is_same = |index: &&u32| {
+
+        let found = same.iter().find(|index| {
             let known = &self.known[**index as usize];
             let is_spelling = is_same_number(&known.number, &number);
             // The name distinguishes two contacts whose trailing digits match.
             let is_named = !name.is_empty() && name == known.name;
             is_named || is_spelling && (name.is_empty() || known.name.is_empty())
-        };
-
-        if let Some(index) = same.iter().find(is_same) {
+        });
+        if let Some(index) = found {
             let known = &mut self.known[*index as usize];
             if known.name.is_empty() {
                 known.name = name;
@@ -112,8 +112,12 @@ impl Contacts {
 
 /// True if one number is a suffix of the other, or they differ only in the dialling prefix.
 fn is_same_number(one: &str, other: &str) -> bool {
-    let same = one.bytes().rev().zip(other.bytes().rev());
-    let same = same.take_while(|(one, other)| one == other).count();
+    let same = one
+        .bytes()
+        .rev()
+        .zip(other.bytes().rev())
+        .take_while(|(one, other)| one == other)
+        .count();
     same >= one.len().min(other.len()).min(HOME_DIGITS)
 }
 
@@ -188,13 +192,19 @@ impl<R: Read> Sms<R> {
 
     fn close_mms(&mut self, skips: &mut Skips) -> Option<ExportMessage> {
         let mms = self.open.take()?;
-        let get = |name| mms.attributes.get(name);
-        let sent = is_sent(get("msg_box"), skips)?;
+        let sent = is_sent(mms.attributes.get("msg_box"), skips)?;
         // A group's address lists several numbers; the sender is one of them.
-        let is_group = get("address").contains('~');
-        let name = if is_group { "" } else { get("contact_name") };
-        let addresses = get("address").split('~');
-        let mut people: Vec<u32> = addresses.map(|one| self.contacts.find(one, name)).collect();
+        let address = mms.attributes.get("address");
+        let is_group = address.contains('~');
+        let name = if is_group {
+            ""
+        } else {
+            mms.attributes.get("contact_name")
+        };
+        let mut people: Vec<u32> = address
+            .split('~')
+            .map(|number| self.contacts.find(number, name))
+            .collect();
 
         let from = match &mms.sender {
             _ if sent => self.me.clone(),
@@ -319,8 +329,10 @@ fn is_sent(message_box: &str, skips: &mut Skips) -> Option<bool> {
 
 fn name_of(name: &str, address: &str) -> String {
     let names = [known_name(name), known_name(address)];
-    let named = names.into_iter().find(|name| !name.is_empty());
-    named.unwrap_or_else(|| NOBODY.to_owned())
+    names
+        .into_iter()
+        .find(|name| !name.is_empty())
+        .unwrap_or_else(|| NOBODY.to_owned())
 }
 
 /// The relevant attributes of an element.
@@ -350,7 +362,9 @@ impl Attributes {
 
     /// The value, or an empty string if it is missing.
     fn get(&self, name: &str) -> &str {
-        let found = self.0.iter().find(|(known, _)| *known == name);
-        found.map_or("", |(_, value)| value)
+        self.0
+            .iter()
+            .find(|(known, _)| *known == name)
+            .map_or("", |(_, value)| value)
     }
 }

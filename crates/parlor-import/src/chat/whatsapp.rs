@@ -108,8 +108,10 @@ impl<'a> MessageHead<'a> {
     /// The sender and the text; `None` for a system message.
     fn message(&self) -> Option<(&'a str, &'a str)> {
         let (at, _) = self.rest.match_indices(':').find(|(at, _)| {
-            let after = self.rest[at + 1..].chars().next();
-            after.is_none_or(is_space_or_mark)
+            self.rest[at + 1..]
+                .chars()
+                .next()
+                .is_none_or(is_space_or_mark)
         })?;
         let name = &self.rest[..at];
         let is_name = name.chars().nth(NAME_CHARS_MAX + 10).is_none();

@@ -116,16 +116,12 @@ pub struct ReadTranscript {
 /// Reads a chat in either format and in any encoding. `partner` is the name of the character for whom it is imported,
 /// which helps to tell the speakers apart where the file doesn't.
 pub fn read_transcript(bytes: &[u8], partner: &str) -> Result<ReadTranscript, TranscriptError> {
-    let refusal = || match crate::card::read_uploaded_card(bytes) {
-        Ok(_) => TranscriptError::Card,
-        Err(_) => TranscriptError::Unknown,
-    };
     let decoded = match decode(bytes) {
-        Err(UnreadableText::NoText) => return Err(refusal()),
+        Err(UnreadableText::NoText) => return Err(refusal(bytes)),
         decoded => decoded?,
     };
     if !decoded.text.trim_start().starts_with(['{', '[']) {
-        return Err(refusal());
+        return Err(refusal(bytes));
     }
     // A character of a code page may take three bytes when it is decoded.
     if decoded.text.len() > FILE_BYTES_MAX + TEXTS_BYTES_MAX {
@@ -148,7 +144,15 @@ pub fn read_transcript(bytes: &[u8], partner: &str) -> Result<ReadTranscript, Tr
     } else if first.has("account") && first.has("sessions") {
         Err(TranscriptError::Account)
     } else {
-        Err(refusal())
+        Err(refusal(bytes))
+    }
+}
+
+/// The error for a file that is not a chat.
+fn refusal(bytes: &[u8]) -> TranscriptError {
+    match crate::card::read_uploaded_card(bytes) {
+        Ok(_) => TranscriptError::Card,
+        Err(_) => TranscriptError::Unknown,
     }
 }
 

@@ -148,8 +148,10 @@ fn speaker_of(
         "user" => TranscriptSpeaker::Person,
         "ai" if chat.is_table => {
             let name = name_in(message, "name");
-            let index = chat.characters.iter().position(|one| *one == name);
-            index.map_or(TranscriptSpeaker::Other, TranscriptSpeaker::Character)
+            chat.characters
+                .iter()
+                .position(|one| *one == name)
+                .map_or(TranscriptSpeaker::Other, TranscriptSpeaker::Character)
         }
         "ai" => TranscriptSpeaker::Character(0),
         "other" => TranscriptSpeaker::Other,

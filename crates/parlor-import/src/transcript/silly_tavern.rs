@@ -50,8 +50,13 @@ pub(super) fn write(chat: &ChatTranscript, place: PiecePlace) -> String {
         header["chat_metadata"][OWN_FIELDS] = json!({ "characters": chat.characters });
     }
     let messages = chat.lines.iter().map(|line| message(chat, line));
-    let rows = place.is_first.then_some(header).into_iter().chain(messages);
-    rows.map(|row| row.to_string() + "\n").collect()
+    place
+        .is_first
+        .then_some(header)
+        .into_iter()
+        .chain(messages)
+        .map(|row| row.to_string() + "\n")
+        .collect()
 }
 
 fn message(chat: &ChatTranscript, line: &TranscriptLine) -> Value {
@@ -281,10 +286,10 @@ fn avatar_of(message: &Members) -> Option<String> {
 
 /// Reads the date forms that don't depend on the zone of the computer that wrote them.
 fn exact_time(text: &str) -> Option<DateTime<Utc>> {
-    let zoned = DateTime::parse_from_rfc3339(text)
+    DateTime::parse_from_rfc3339(text)
         .ok()
-        .map(|at| at.to_utc());
-    zoned.or_else(|| DateTime::from_timestamp_millis(text.parse().ok()?))
+        .map(|at| at.to_utc())
+        .or_else(|| DateTime::from_timestamp_millis(text.parse().ok()?))
 }
 
 fn name_in_header(header: &Members, key: &str) -> String {

@@ -102,8 +102,11 @@ impl SpeakerTally {
 
     pub(super) fn cast(&self, hints: CastHints<'_>) -> TranscriptCast {
         let found = self.characters(hints);
-        let latest = found.iter().filter_map(|aliases| aliases.last());
-        let mut characters: Vec<_> = latest.map(|one| one.name.clone()).collect();
+        let mut characters: Vec<_> = found
+            .iter()
+            .filter_map(|aliases| aliases.last())
+            .map(|one| one.name.clone())
+            .collect();
         if characters.is_empty() {
             characters.push(hints.in_header.to_owned());
         }
