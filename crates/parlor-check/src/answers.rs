@@ -84,14 +84,20 @@ impl AnswersCheck<'_> {
         for (name, phrases) in &self.file.questions {
             let at = format!("/questions/{}", escape(name));
             let short = shorten(name);
-            let has_word = |phrase: &String| phrase.contains(char::is_alphanumeric);
-            if phrases.is_empty() || !phrases.iter().all(has_word) {
+            let have_words = phrases
+                .iter()
+                .all(|phrase| phrase.contains(char::is_alphanumeric));
+            if phrases.is_empty() || !have_words {
                 let message = format!("the question '{short}' needs words in each of its phrases");
                 let help = "list what people say when they ask it: [\"bus\", \"how long\"]";
                 self.context.report_with_help(&at, message, help);
             }
-            let of_cast = self.file.characters.iter().map(|table| &table.answers);
-            let mut tables = of_cast.chain([&self.file.answers]);
+            let mut tables = self
+                .file
+                .characters
+                .iter()
+                .map(|table| &table.answers)
+                .chain([&self.file.answers]);
             if !tables.any(|table| table.0.contains_key(name)) {
                 let message = format!("nobody answers the question '{short}'");
                 let help = format!("add {short} = [\"..\"] to [answers] or [characters.answers]");
@@ -156,11 +162,17 @@ impl AnswersCheck<'_> {
         };
 
         for sentence in (entry.check)(&spec) {
-            // Strip the location and the remedy, which refer to a grammar's file.
-            let problem = sentence.split_once(": ").map_or(&*sentence, |(_, it)| it);
-            let problem = problem.split_once(" (").map_or(problem, |(it, _)| it);
+            let problem = bare_problem(&sentence);
             let message = format!("in an answer to '{}': {problem}", shorten(question));
             self.context.report_with_help(at, message, SYMBOLS_HELP);
         }
     }
+}
+
+/// Strips the location and the remedy from a grammar's problem, because they refer to a grammar's file.
+fn bare_problem(sentence: &str) -> &str {
+    let with_remedy = sentence.split_once(": ").map_or(sentence, |(_, rest)| rest);
+    with_remedy
+        .split_once(" (")
+        .map_or(with_remedy, |(problem, _)| problem)
 }

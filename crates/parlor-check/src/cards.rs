@@ -30,7 +30,8 @@ impl CheckContext<'_> {
             self.card_bytes.set(total);
             parse(&bytes).map_err(|error| error.to_string())
         });
-        let report = |why| self.report(at, format!("'{}' can't be read: {why}", shorten(path)));
-        parsed.map_err(report).ok()
+        parsed
+            .map_err(|why| self.report(at, format!("'{}' can't be read: {why}", shorten(path))))
+            .ok()
     }
 }

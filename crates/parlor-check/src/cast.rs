@@ -56,27 +56,29 @@ pub(super) fn check(
             world_dialect: dialect,
         };
         let written = (table.name.as_str(), table.slug.as_deref());
-        let at = |key: &str| entry.at(key);
-        let Some(slug) = checked_slug(context, "a character", written, derived, at) else {
+        let Some(slug) = checked_slug(context, "a character", written, derived, |key| {
+            entry.at(key)
+        }) else {
             cast.complete = false;
             continue;
         };
 
         if !names.insert(&table.name) {
             let message = format!("there are two characters '{}'", shorten(&table.name));
-            context.report_with_help(&at("name"), message, "give one of them another name");
+            context.report_with_help(&entry.at("name"), message, "give one of them another name");
             continue;
         }
         if let Some(taken) = cast.slugs.get(&slug) {
             let other = tables.get(*taken).map_or("", |table| &table.name);
-            let is_free = |slug: &Slug| !cast.slugs.contains_key(slug);
-            context.report_lazily(&at("slug"), || entry.same_slug(&slug, other, is_free));
+            context.report_lazily(&entry.at("slug"), || {
+                entry.same_slug(&slug, other, |slug| !cast.slugs.contains_key(slug))
+            });
             continue;
         }
 
         cast.slugs.insert(slug.clone(), index);
         let dialect = entry.dialect();
-        context.model(table.model.as_deref(), &at("model"));
+        context.model(table.model.as_deref(), &entry.at("model"));
         let card = entry.with_lorebooks(entry.with_greeting(entry.card()));
         cast.characters.push(entry.character(slug, dialect, card));
     }
@@ -137,8 +139,9 @@ fn example(text: &str) -> Option<String> {
 /// Advice for two characters with the same slug. The file doesn't say which had it first, so neither is given a new
 /// one automatically, which would lose their conversations.
 pub(super) fn another_slug(name: &str, is_free: impl Fn(&Slug) -> bool) -> String {
-    let free = Slug::candidates(name).find(is_free);
-    let free = free.map_or_else(|| "..".to_owned(), |slug| slug.to_string());
+    let free = Slug::candidates(name)
+        .find(is_free)
+        .map_or_else(|| "..".to_owned(), |slug| slug.to_string());
     format!("keep it for whoever had it, and give the other one slug = \"{free}\"")
 }
 

@@ -46,12 +46,11 @@ fn quotations(file: &WorldFile) -> Quotations {
 }
 
 fn read(context: &CheckContext<'_>, path: &str, help: &mut CrisisHelp) -> Result<(), Vec<String>> {
-    let one = |sentence: String| vec![sentence];
-    let bytes = (context.read)(path).map_err(one)?;
+    let bytes = (context.read)(path).map_err(|problem| vec![problem])?;
     if bytes.len() > BYTES_MAX {
-        return Err(one("it is too large: the limit is 1 MiB".to_owned()));
+        return Err(vec!["it is too large: the limit is 1 MiB".to_owned()]);
     }
-    let text = String::from_utf8(bytes);
-    let text = text.map_err(|_| one("it is not UTF-8 text: save it as UTF-8".to_owned()))?;
+    let text = String::from_utf8(bytes)
+        .map_err(|_| vec!["it is not UTF-8 text: save it as UTF-8".to_owned()])?;
     help.add(&text)
 }

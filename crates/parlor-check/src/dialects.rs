@@ -128,7 +128,6 @@ impl DialectCheck<'_> {
             return;
         };
 
-        let is_model = |table: &DialectTable| table.kind == Some(DialectKind::Llm);
         let wrong = if fallback == self.name {
             "is the dialect itself"
         } else if self.context.dialects.binary_search(fallback).is_err() {
@@ -140,9 +139,12 @@ impl DialectCheck<'_> {
         };
 
         self.context.report_lazily(&self.at("fallback"), || {
-            let scripted = self.tables.iter().filter(|(_, table)| !is_model(table));
-            let names = scripted.map(|(name, _)| name.as_str());
-            let others = names.filter(|name| *name != self.name);
+            let others = self
+                .tables
+                .iter()
+                .filter(|(_, table)| !is_model(table))
+                .map(|(name, _)| name.as_str())
+                .filter(|name| *name != self.name);
             let message = format!("the fallback '{}' {wrong}", shorten(fallback));
             let help = suggest(fallback, "possible fallbacks", others);
             (message, help)
@@ -177,6 +179,10 @@ impl DialectCheck<'_> {
         self.report("file", format!("'{}' {problem}", shorten(path)));
         None
     }
+}
+
+fn is_model(table: &DialectTable) -> bool {
+    table.kind == Some(DialectKind::Llm)
 }
 
 fn kind_name(kind: DialectKind) -> &'static str {

@@ -209,6 +209,7 @@ fn check_contents(source: &str, tokens: &[Token], errors: &mut FirstErrors) {
     let source = Source::new(source);
     let mut decode = |event: Event| match (event.kind(), source.get(event)) {
         (EventKind::SimpleKey, Some(raw)) => raw.decode_key(&mut (), errors),
+        // Only the errors matter here, and not which kind of scalar it is.
         (EventKind::Scalar, Some(raw)) => _ = raw.decode_scalar(&mut (), errors),
         (EventKind::Comment, Some(raw)) => raw.decode_comment(errors),
         (EventKind::Newline, Some(raw)) => raw.decode_newline(errors),

@@ -77,16 +77,17 @@ impl Findings {
     /// Drops later findings that are on the same line as one of the first `count`: on a line that can't be parsed,
     /// further errors are meaningless.
     pub(super) fn drop_echoes(&mut self, source: &str, count: usize) {
-        let line_start = |at: usize| {
-            source[..source.floor_char_boundary(at)]
-                .rfind('\n')
-                .map_or(0, |newline| newline + 1)
-        };
         let later = self.list.split_off(count);
-        let broken: Vec<usize> = self.list.iter().map(|(at, _)| line_start(*at)).collect();
-        let is_echo = |at: usize| broken.contains(&line_start(at));
-        self.list
-            .extend(later.into_iter().filter(|(at, _)| !is_echo(*at)));
+        let broken: Vec<usize> = self
+            .list
+            .iter()
+            .map(|(at, _)| line_start(source, *at))
+            .collect();
+        self.list.extend(
+            later
+                .into_iter()
+                .filter(|(at, _)| !broken.contains(&line_start(source, *at))),
+        );
     }
 
     /// The problems in the order of the file, each once.
@@ -129,4 +130,10 @@ impl Findings {
         problems.dedup();
         problems
     }
+}
+
+fn line_start(source: &str, at: usize) -> usize {
+    source[..source.floor_char_boundary(at)]
+        .rfind('\n')
+        .map_or(0, |newline| newline + 1)
 }

@@ -44,12 +44,10 @@ pub fn load(
     vocabulary: &Vocabulary,
     read: &dyn Fn(&str) -> Result<Vec<u8>, String>,
 ) -> Result<World, FileProblems> {
-    let problems = |findings: Findings| FileProblems(findings.into_problems(source, file));
-
     // Syntax, then shape, then meaning: each stage continues with what the previous one left intact.
     let mut findings = Findings::default();
     let Some(document) = Document::parse(source, &mut findings) else {
-        return Err(problems(findings));
+        return Err(FileProblems(findings.into_problems(source, file)));
     };
 
     let syntax_errors = findings.len();
@@ -62,7 +60,7 @@ pub fn load(
     if extent == Extent::Fragment {
         // What a name refers to may be in the part that could not be read.
         findings.drop_echoes(source, syntax_errors);
-        return Err(problems(findings));
+        return Err(FileProblems(findings.into_problems(source, file)));
     }
 
     let context = CheckContext {
@@ -85,6 +83,6 @@ pub fn load(
     let findings = context.findings.into_inner();
     match world {
         Some(world) if findings.is_empty() => Ok(world),
-        _ => Err(problems(findings)),
+        _ => Err(FileProblems(findings.into_problems(source, file))),
     }
 }

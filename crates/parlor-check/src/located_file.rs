@@ -5,7 +5,7 @@ use super::document::Document;
 use super::findings::{Diagnosis, Findings};
 use super::schema;
 use super::shape::{self, Extent};
-use parlor_model::files::file_problem::{FileProblem, FileProblems};
+use parlor_model::files::file_problem::FileProblems;
 use schemars::{JsonSchema, schema_for};
 use serde_json::Value;
 
@@ -53,8 +53,10 @@ impl<'s> LocatedFile<'s> {
 
     /// Reports a problem at the value that a JSON pointer names, or at the innermost table around it.
     pub fn blame(&mut self, pointer: &str, message: impl Into<String>, help: Option<String>) {
-        let at = self.document.as_ref();
-        let at = at.map_or(0, |document| document.value_at(pointer));
+        let at = self
+            .document
+            .as_ref()
+            .map_or(0, |document| document.value_at(pointer));
         self.findings.add(at, || Diagnosis::new(message, help));
     }
 
@@ -66,8 +68,10 @@ impl<'s> LocatedFile<'s> {
         let mut findings = Findings::default();
         shape::check(document, &mut json, schema, Extent::Whole, &mut findings);
         let problems = findings.into_problems(self.source, "");
-        let said = |problem: FileProblem| (problem.message, problem.help);
-        problems.into_iter().map(said).collect()
+        problems
+            .into_iter()
+            .map(|problem| (problem.message, problem.help))
+            .collect()
     }
 
     /// Everything that is wrong. `file` is the file's name for messages.

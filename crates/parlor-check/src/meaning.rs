@@ -132,22 +132,26 @@ impl CheckContext<'_> {
     }
 
     fn pace(&self, pace: Option<&str>) -> Option<Pace> {
-        let report = |invalid: InvalidPace| self.report("/world/pace", invalid.to_string());
-        pace?.parse().map_err(report).ok()
+        pace?
+            .parse()
+            .map_err(|invalid: InvalidPace| self.report("/world/pace", invalid.to_string()))
+            .ok()
     }
 
     pub(super) fn uid(&self, text: Option<&str>, at: &str) -> Option<Uuid> {
-        let report = |_| {
+        text?.parse().map_err(|_| {
             let help = "write 32 hexadecimal digits, as in 5b0c7f0e-3d0a-4c57-9d55-0a6f4f0c2e11: its earlier ones, or any others to make it a new one";
             self.report_with_help(at, "'uid' is not a UUID", help);
-        };
-        text?.parse().map_err(report).ok()
+        }).ok()
     }
 
     fn retention(&self, text: Option<&str>) -> Option<Retention> {
-        let report =
-            |invalid: InvalidRetention| self.report("/world/retention", invalid.to_string());
-        text?.parse().map_err(report).ok()
+        text?
+            .parse()
+            .map_err(|invalid: InvalidRetention| {
+                self.report("/world/retention", invalid.to_string())
+            })
+            .ok()
     }
 
     fn mechanics(
@@ -161,18 +165,15 @@ impl CheckContext<'_> {
             let Some(entry) = entries.find(|entry| entry.name == name) else {
                 continue;
             };
-            let at = |key: &str| {
-                let path = key.split('.').map(|part| format!("/{}", escape(part)));
-                let path: String = path.collect();
-                format!("/mechanics/{}{path}", escape(name))
-            };
 
             for (key, dialect, needs) in (entry.dialects)(settings) {
-                places::dialect(self, kinds, &dialect, needs, &at(key));
+                places::dialect(self, kinds, &dialect, needs, &pointer_to_setting(name, key));
             }
             for (key, slug) in (entry.characters)(settings) {
                 if cast.complete && !cast.has(&slug) {
-                    self.report_lazily(&at(key), || unknown_character(name, key, &slug, cast));
+                    self.report_lazily(&pointer_to_setting(name, key), || {
+                        unknown_character(name, key, &slug, cast)
+                    });
                 }
             }
         }
@@ -197,9 +198,11 @@ impl CheckContext<'_> {
 
     /// Mechanics that create personal data must not be used in a world that is open to everybody.
     fn sessions(&self, mechanics: &BTreeMap<String, Value>, access: Access) {
-        let mut entries = self.vocabulary.mechanics.iter();
-        let personal =
-            entries.find(|entry| entry.needs_sessions && mechanics.contains_key(entry.name));
+        let personal = self
+            .vocabulary
+            .mechanics
+            .iter()
+            .find(|entry| entry.needs_sessions && mechanics.contains_key(entry.name));
         let Some(entry) = personal.filter(|_| access == Access::Open) else {
             return;
         };
@@ -273,6 +276,15 @@ impl CheckContext<'_> {
             other => other.ok(),
         }
     }
+}
+
+/// The JSON pointer to a mechanic's setting, whose `key` may be dotted.
+fn pointer_to_setting(mechanic: &str, key: &str) -> String {
+    let path: String = key
+        .split('.')
+        .map(|part| format!("/{}", escape(part)))
+        .collect();
+    format!("/mechanics/{}{path}", escape(mechanic))
 }
 
 fn unknown_character(mechanic: &str, key: &str, slug: &str, cast: &CheckedCast) -> Diagnosis {

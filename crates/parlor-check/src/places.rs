@@ -63,9 +63,13 @@ pub(super) fn check(
         }
         if places.by_word.contains_key(slug.as_str()) {
             context.report_lazily(&at("slug"), || {
-                let is_free = |slug: &Slug| !places.by_word.contains_key(slug.as_str());
                 let message = format!("there are two places with the slug '{slug}'");
-                (message, cast::another_slug(&table.name, is_free))
+                (
+                    message,
+                    cast::another_slug(&table.name, |slug| {
+                        !places.by_word.contains_key(slug.as_str())
+                    }),
+                )
             });
             continue;
         }
@@ -114,8 +118,10 @@ fn route_via(context: &CheckContext<'_>, places: &mut Places, number: usize, via
             context.report_with_help(at, message, help);
             return;
         }
-        let passed = places.by_word.get(passed.as_str());
-        before = passed.and_then(|number| places.list[*number].via.as_ref());
+        before = places
+            .by_word
+            .get(passed.as_str())
+            .and_then(|number| places.list[*number].via.as_ref());
     }
 
     if let Some(passage) = places.by_word.get(slug.as_str()) {
@@ -180,21 +186,30 @@ pub(super) fn assign(
             .iter()
             .flat_map(|c| [(c.name.as_str(), &c.slug), (c.slug.as_str(), &c.slug)])
             .collect();
-        let tables = file.characters.iter().enumerate();
-        tables
+        file.characters
+            .iter()
+            .enumerate()
             .map(|(index, table)| friends(context, index, table, cast, &known))
             .collect()
     };
 
-    let names = cast.characters.iter().map(|who| who.name.clone());
-    let by_name: HashMap<Name, usize> = names.zip(0..).collect();
+    let by_name: HashMap<Name, usize> = cast
+        .characters
+        .iter()
+        .map(|who| who.name.clone())
+        .zip(0..)
+        .collect();
     for ((index, table), friends) in file.characters.iter().enumerate().zip(friends) {
         let home = home(context, index, table, places, needed);
-        let haunts = table.haunts.iter().enumerate().filter_map(|(n, word)| {
-            let at = &format!("/characters/{index}/haunts/{n}");
-            place(context, word, places, at)
-        });
-        let haunts = haunts.collect();
+        let haunts = table
+            .haunts
+            .iter()
+            .enumerate()
+            .filter_map(|(n, word)| {
+                let at = &format!("/characters/{index}/haunts/{n}");
+                place(context, word, places, at)
+            })
+            .collect();
         if let Some(n) = by_name.get(table.name.as_str()) {
             let character = &mut cast.characters[*n];
             character.place = home;
@@ -225,12 +240,12 @@ fn check_capacity(context: &CheckContext<'_>, places: &Places, cast: usize) {
 
 /// A mechanic that is switched on and needs to know where everybody is.
 fn mechanic_needing_places<'f>(context: &CheckContext<'_>, file: &'f WorldFile) -> Option<&'f str> {
-    let mut names = file.mechanics.keys();
-    let needs = |name: &&String| {
-        let mut entries = context.vocabulary.mechanics.iter();
-        entries.any(|entry| entry.name == **name && entry.needs_places)
-    };
-    names.find(needs).map(String::as_str)
+    let entries = &context.vocabulary.mechanics;
+    file.mechanics.keys().map(String::as_str).find(|name| {
+        entries
+            .iter()
+            .any(|entry| entry.name == *name && entry.needs_places)
+    })
 }
 
 fn home(

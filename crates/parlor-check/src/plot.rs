@@ -28,9 +28,14 @@ pub(super) fn check(
     places: &[Place],
     phrases: &CrisisHelp,
 ) -> WorldPlot {
-    let date = file.world.date.as_deref().map(StoryDate::parse).transpose();
-    let date = date.inspect_err(|error| context.report("/world/date", error.to_string()));
-    let date = date.ok().flatten().unwrap_or_default();
+    let date = match file.world.date.as_deref().map(StoryDate::parse) {
+        Some(Ok(date)) => date,
+        Some(Err(error)) => {
+            context.report("/world/date", error.to_string());
+            StoryDate::default()
+        }
+        None => StoryDate::default(),
+    };
     if file.facts.is_empty()
         && file.values.is_empty()
         && file.actions.is_empty()
@@ -137,8 +142,11 @@ impl PlotCheck<'_> {
     fn id_of(&self, index: usize) -> FactId {
         let table = &self.file.facts[index];
         let name = table.id.as_ref().unwrap_or(&table.text);
-        let uid = table.uid.as_ref().and_then(|uid| uid.parse().ok());
-        uid.unwrap_or_else(|| id_of_fact(&self.file.world.name, name))
+        table
+            .uid
+            .as_ref()
+            .and_then(|uid| uid.parse().ok())
+            .unwrap_or_else(|| id_of_fact(&self.file.world.name, name))
     }
 
     /// Returns the index of the fact with this id, and reports an unknown id.
@@ -147,8 +155,8 @@ impl PlotCheck<'_> {
         if found.is_none() {
             self.context.report_lazily(at, || {
                 let short = shorten(name);
-                let help = suggest(name, "the ids", self.named_facts.keys().copied());
-                let help = help.unwrap_or_else(|| format!("give a fact id = \"{short}\""));
+                let help = suggest(name, "the ids", self.named_facts.keys().copied())
+                    .unwrap_or_else(|| format!("give a fact id = \"{short}\""));
                 (format!("no fact has the id '{short}'"), help)
             });
         }

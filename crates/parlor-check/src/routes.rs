@@ -153,27 +153,27 @@ fn template(
         context.report(at, format!("'{key}' {wrong}"));
     }
 
-    let same_for = |whom: &str, help| {
+    let report_same_for = |whom: &str, help| {
         context.report_with_help(at, format!("'{key}' is the same for {whom}"), help);
     };
     let (owner, own): (_, &[&str]) = match inbox {
         InboxKind::Character => {
             if !template.uses("Name") && !template.uses("slug") {
                 let help = "use {Name} or {slug} in it, or set inbox to something other than \"character\"";
-                same_for("every character", help);
+                report_same_for("every character", help);
             }
             ("a character", &["Name", "slug"])
         }
         InboxKind::Conversation => {
             if !template.uses("a") || !template.uses("b") {
                 let help = "use {a} and {b} in it: who opened the conversation, and with whom";
-                same_for("several pairs", help);
+                report_same_for("several pairs", help);
             }
             ("a conversation", &["a", "b"])
         }
         InboxKind::Place => {
             if !template.uses("place") {
-                same_for("every place", "use {place} in it");
+                report_same_for("every place", "use {place} in it");
             }
             ("a place", &["place"])
         }
@@ -273,8 +273,10 @@ fn wrong_alias(alias: &str) -> Option<String> {
     let Some(path) = alias.strip_prefix('/') else {
         return Some("does not begin with a slash".to_owned());
     };
-    let good = |c: char| c.is_ascii_alphanumeric() || "-._~/".contains(c);
-    if let Some(odd) = path.chars().find(|c| !good(*c)) {
+    let odd = path
+        .chars()
+        .find(|c| !c.is_ascii_alphanumeric() && !"-._~/".contains(*c));
+    if let Some(odd) = odd {
         let odd = odd.escape_default();
         return Some(format!(
             "has '{odd}': only letters, digits and - . _ ~ / are allowed"

@@ -11,7 +11,7 @@ pub(super) fn for_file(vocabulary: &Vocabulary, file: &Value) -> Value {
     let mut schema = strict(vocabulary);
     let mut with_own_cast = mechanics_with_own_cast(vocabulary);
     if with_own_cast.any(|name| !file["mechanics"][name].is_null()) {
-        let _ = relax(&mut schema);
+        relax(&mut schema);
     }
     schema
 }
@@ -35,8 +35,9 @@ pub fn schema(vocabulary: &Vocabulary) -> Value {
 }
 
 fn mechanics_with_own_cast(vocabulary: &Vocabulary) -> impl Iterator<Item = &'static str> {
-    let mechanics = vocabulary.mechanics.iter();
-    mechanics
+    vocabulary
+        .mechanics
+        .iter()
         .filter(|entry| entry.brings_cast)
         .map(|entry| entry.name)
 }
@@ -46,10 +47,10 @@ fn relax(schema: &mut Value) -> Value {
     if let Some(required) = schema["required"].as_array_mut() {
         required.retain(|name| name != "characters");
     }
-    let cast = schema
+    schema
         .pointer_mut("/properties/characters")
-        .and_then(Value::as_object_mut);
-    cast.and_then(|cast| cast.shift_remove("minItems"))
+        .and_then(Value::as_object_mut)
+        .and_then(|cast| cast.shift_remove("minItems"))
         .unwrap_or_default()
 }
 
@@ -100,10 +101,17 @@ fn point_to_root(schema: &mut Value, mechanic: &str) {
     {
         *target = format!("#/$defs/{mechanic}.{name}");
     }
-    let point = |value: &mut Value| point_to_root(value, mechanic);
     match schema {
-        Value::Object(object) => object.values_mut().for_each(point),
-        Value::Array(list) => list.iter_mut().for_each(point),
+        Value::Object(object) => {
+            for value in object.values_mut() {
+                point_to_root(value, mechanic);
+            }
+        }
+        Value::Array(list) => {
+            for value in list {
+                point_to_root(value, mechanic);
+            }
+        }
         _ => {}
     }
 }

@@ -121,20 +121,25 @@ impl Difference<'_> {
     }
 
     fn report(&self, extent: Extent, findings: &mut Findings) {
-        let value_at = || self.document.value_at(self.pointer());
         match &self.violation.detail {
             _ if self.is_about_missing_value() && extent == Extent::Fragment => {}
             ViolationDetail::Unknown(key) => {
                 let key_at = self.document.key_at(&self.pointer_to(key));
                 findings.add(key_at, || self.unknown_key(key));
             }
-            ViolationDetail::Missing(key) => findings.add(value_at(), || self.missing_key(key)),
+            ViolationDetail::Missing(key) => {
+                let value_at = self.document.value_at(self.pointer());
+                findings.add(value_at, || self.missing_key(key));
+            }
             ViolationDetail::Alternatives(all) if !closest(all).is_empty() => {
                 for violation in closest(all) {
                     Difference { violation, ..*self }.report(extent, findings);
                 }
             }
-            _ => findings.add(value_at(), || self.wrong_value()),
+            _ => {
+                let value_at = self.document.value_at(self.pointer());
+                findings.add(value_at, || self.wrong_value());
+            }
         }
     }
 
@@ -218,22 +223,26 @@ impl Difference<'_> {
         let label = label(self.pointer());
         let value = self.violation.value;
         let limit = self.given();
-        let entries = || match items(value).len() {
-            1 => format!("there is only 1 {}", entries_of(self.pointer())),
-            count => format!("there are {count} {}", entries_of(self.pointer())),
-        };
         let message = match self.violation.keyword {
             "minLength" => format!("{label} is empty"),
             "maxLength" => {
                 let chars = value.as_str().map_or(0, |text| text.chars().count());
                 format!("{label} has {chars} characters, but at most {limit} fit")
             }
-            "minItems" => format!("{}, but at least {limit} are needed", entries()),
-            "maxItems" => format!("{}, but at most {limit} fit", entries()),
+            "minItems" => format!("{}, but at least {limit} are needed", self.entry_count()),
+            "maxItems" => format!("{}, but at most {limit} fit", self.entry_count()),
             "maxProperties" => format!("{} has more than {limit} keys", table(self.pointer())),
             _ => return None,
         };
         Some(message.into())
+    }
+
+    /// A clause that says how many entries the list has.
+    fn entry_count(&self) -> String {
+        match items(self.violation.value).len() {
+            1 => format!("there is only 1 {}", entries_of(self.pointer())),
+            count => format!("there are {count} {}", entries_of(self.pointer())),
+        }
     }
 
     fn description(&self) -> Option<String> {
@@ -243,13 +252,10 @@ impl Difference<'_> {
     }
 
     fn range(&self) -> String {
-        let bound = |keyword| self.limit(keyword).map(plain);
-        match (
-            bound("minimum"),
-            bound("maximum"),
-            bound("exclusiveMinimum"),
-            bound("exclusiveMaximum"),
-        ) {
+        let [minimum, maximum, above, below] =
+            ["minimum", "maximum", "exclusiveMinimum", "exclusiveMaximum"]
+                .map(|keyword| self.limit(keyword).map(plain));
+        match (minimum, maximum, above, below) {
             (Some(min), Some(max), ..) => format!("from {min} to {max}"),
             (Some(min), _, _, Some(max)) => format!("at least {min} and below {max}"),
             (_, Some(max), Some(min), _) => format!("above {min} and at most {max}"),
@@ -265,16 +271,18 @@ impl Difference<'_> {
 
 /// The alternative that the author most likely meant: the non-null one with the fewest errors.
 fn closest<'c, 'a>(branches: &'c [Vec<Violation<'a>>]) -> &'c [Violation<'a>] {
-    let expects_null = |errors: &[Violation<'_>]| {
-        let mut errors = errors.iter();
-        errors.any(|error| error.keyword == "type" && error.rule["type"] == "null")
-    };
     branches
         .iter()
         .filter(|errors| !expects_null(errors))
         .min_by_key(|errors| errors.len())
         .map(Vec::as_slice)
         .unwrap_or_default()
+}
+
+fn expects_null(errors: &[Violation<'_>]) -> bool {
+    errors
+        .iter()
+        .any(|error| error.keyword == "type" && error.rule["type"] == "null")
 }
 
 /// The strings that the alternatives of a documented enum allow.

@@ -39,31 +39,41 @@ pub(super) fn of<'a>(
         claim.is_contested |= claim.name.to_lowercase() != name.to_lowercase();
     }
 
-    let is_contested = |slug: &Slug| claims.get(slug).is_some_and(|claim| claim.is_contested);
-    if !claims.values().any(|claim| claim.is_contested) {
+    let contested: HashSet<&Slug> = claims
+        .iter()
+        .filter(|(_, claim)| claim.is_contested)
+        .map(|(slug, _)| slug)
+        .collect();
+    if contested.is_empty() {
         return derived;
     }
 
     let written = named.clone().filter_map(|(_, slug)| Slug::new(slug?).ok());
-    let uncontested = derived.iter().flatten().filter(|slug| !is_contested(slug));
+    let uncontested = derived
+        .iter()
+        .flatten()
+        .filter(|slug| !contested.contains(slug));
     let mut taken: HashSet<Slug> = written.chain(uncontested.cloned()).collect();
-    let named = named.map(|(name, _)| name);
-    let distinct = named.zip(derived).map(|(name, derived)| {
-        let derived = derived?;
-        if !is_contested(&derived) {
-            return Some(derived);
-        }
-        let own = Slug::of_this_name_alone(name).find(|slug| taken.insert(slug.clone()));
-        Some(own.unwrap_or(derived))
-    });
-    distinct.collect()
+    named
+        .map(|(name, _)| name)
+        .zip(derived)
+        .map(|(name, derived)| {
+            let derived = derived?;
+            if !contested.contains(&derived) {
+                return Some(derived);
+            }
+            let own = Slug::of_this_name_alone(name).find(|slug| taken.insert(slug.clone()));
+            Some(own.unwrap_or(derived))
+        })
+        .collect()
 }
 
 /// The slug that a name yields when there is no conflict.
 fn bare(name: &str) -> Slug {
     Slug::of_name(name).unwrap_or_else(|| {
-        let mut own = Slug::of_this_name_alone(name);
-        own.next().expect("every name has some")
+        Slug::of_this_name_alone(name)
+            .next()
+            .expect("every name has some")
     })
 }
 

@@ -102,7 +102,6 @@ pub(super) fn entries_of(pointer: &str) -> String {
 /// The header of the table that a pointer names: `[mechanics.gossip]`, `[[characters]]`.
 pub(super) fn table(pointer: &str) -> String {
     let segments: Vec<String> = pointer.split('/').skip(1).map(unescape).collect();
-    let is_index = |segment: &String| segment.bytes().all(|byte| byte.is_ascii_digit());
     let names: Vec<String> = segments
         .iter()
         .filter(|segment| !is_index(segment))
@@ -113,6 +112,10 @@ pub(super) fn table(pointer: &str) -> String {
         Some(last) if is_index(last) => format!("[[{}]]", names.join(".")),
         Some(_) => format!("[{}]", names.join(".")),
     }
+}
+
+fn is_index(segment: &str) -> bool {
+    segment.bytes().all(|byte| byte.is_ascii_digit())
 }
 
 /// A label for the value that a pointer names: its key, or "an entry of" its list.

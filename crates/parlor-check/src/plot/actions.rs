@@ -40,8 +40,10 @@ impl PlotCheck<'_> {
             json!({})
         });
 
-        let only_if = table.only_if.as_ref();
-        let only_if = only_if.map(|condition| self.condition(condition, &format!("{at}/only_if")));
+        let only_if = table
+            .only_if
+            .as_ref()
+            .map(|condition| self.condition(condition, &format!("{at}/only_if")));
         let change = self.action_change(table, &parameters, &format!("{at}/change"));
         let mut action = WorldAction {
             name: table.name.clone(),

@@ -10,8 +10,11 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 
 impl PlotCheck<'_> {
     pub(super) fn facts(&self) -> Vec<Fact> {
-        let numbered = self.file.facts.iter().enumerate();
-        let facts: Vec<_> = numbered
+        let facts: Vec<_> = self
+            .file
+            .facts
+            .iter()
+            .enumerate()
             .map(|(index, table)| self.fact(index, table))
             .collect();
 
@@ -130,12 +133,13 @@ impl PlotCheck<'_> {
 
     fn question(&self, table: &FactTable, at: &str) -> FactQuestion {
         let authored = table.question.as_deref().map(str::trim);
-        let derived = || {
-            let mystery = self.file.mystery.as_ref();
-            mystery.and_then(|_| derived_question(&table.text, &table.asked_by))
-        };
         FactQuestion {
-            text: authored.map(str::to_owned).or_else(derived),
+            text: authored.map(str::to_owned).or_else(|| {
+                self.file
+                    .mystery
+                    .as_ref()
+                    .and_then(|_| derived_question(&table.text, &table.asked_by))
+            }),
             is_authored: authored.is_some(),
             after: self.fact_ids(&table.question_after, at),
         }
