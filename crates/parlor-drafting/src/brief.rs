@@ -156,9 +156,9 @@ fn cast_sizes(is_mystery: bool) -> RangeInclusive<usize> {
 }
 
 fn derived_size(source: &str, language: &str, is_mystery: bool) -> usize {
-    let counted =
-        counted_in(source, language).filter(|count| cast_sizes(is_mystery).contains(count));
-    counted.unwrap_or(if is_mystery { 5 } else { 4 })
+    counted_in(source, language)
+        .filter(|count| cast_sizes(is_mystery).contains(count))
+        .unwrap_or(if is_mystery { 5 } else { 4 })
 }
 
 fn too_long(story: &str, fitting: Option<usize>) -> String {
@@ -190,11 +190,14 @@ fn counted_in(source: &str, language: &str) -> Option<usize> {
 
 /// A name from the words before the first comma or full stop, without the filler words.
 fn name_of(source: &str) -> Slug {
-    let mut clauses = source.split([',', '.', ';', ':', '，', '。', '、']);
-    let clause = clauses.find(|clause| clause.contains(char::is_alphabetic));
-    let all = clause.unwrap_or(source).split_whitespace();
-    let telling = all.filter(|word| !words::is_filler(&word.to_lowercase()));
-    let telling: Vec<_> = telling.take(SLUG_WORDS_MAX).collect();
+    let telling: Vec<_> = source
+        .split([',', '.', ';', ':', '，', '。', '、'])
+        .find(|clause| clause.contains(char::is_alphabetic))
+        .unwrap_or(source)
+        .split_whitespace()
+        .filter(|word| !words::is_filler(&word.to_lowercase()))
+        .take(SLUG_WORDS_MAX)
+        .collect();
 
     let whole = Slug::candidates(&telling.join(" "))
         .next()

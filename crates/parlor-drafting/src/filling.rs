@@ -69,8 +69,8 @@ impl DraftFiller {
 
             let before = accepted.len();
             for field in &open.fields {
-                let words = value_in(&reply, &field.key);
-                let value = words.and_then(|words| draft.accept(part, field, &words, &accepted));
+                let value = value_in(&reply, &field.key)
+                    .and_then(|words| draft.accept(part, field, &words, &accepted));
                 accepted.extend(value.map(|value| (field.key.clone(), value)));
             }
             if accepted.len() == before && !reply.is_empty() {
@@ -117,16 +117,18 @@ impl DraftFiller {
             ..PromptLimits::default()
         };
         // People who are talking on the same server go first.
-        let call = Call::new(&*self.model, None).ranked(CallRank::Upkeep);
-        let call = call.within(limits).with_patience(patience);
-        let prompt = |limits: &PromptLimits| ModelRequest {
+        let call = Call::new(&*self.model, None)
+            .ranked(CallRank::Upkeep)
+            .within(limits)
+            .with_patience(patience);
+        let build_request = |limits: &PromptLimits| ModelRequest {
             // Otherwise the client would repeat a request whose reply is empty.
             attempts_max: Some(1),
             tokens_out_max: limits.reply_tokens_max,
             ..form.request(limits.context_tokens_max as usize)
         };
 
-        let asking = call.text(prompt, |reply| Ok(reply.to_owned()));
+        let asking = call.text(build_request, |reply| Ok(reply.to_owned()));
         let answer = stop.run_until_cancelled(asking).await;
         let (calls, tokens) = match &answer {
             Some(Ok(answer)) => (answer.requests, answer.spent),
@@ -170,11 +172,10 @@ fn still_open(form: &PartForm, accepted: &FieldValues) -> Option<PartForm> {
         .retain(|field| !accepted.contains_key(&field.key));
 
     // A list must not get the same entry twice.
-    let listed = form
+    let listed: Vec<_> = form
         .fields
         .iter()
-        .filter(|field| field.tokens() <= LISTED_TOKENS_MAX && !field.may_repeat);
-    let listed: Vec<_> = listed
+        .filter(|field| field.tokens() <= LISTED_TOKENS_MAX && !field.may_repeat)
         .filter_map(|field| accepted.get(&field.key))
         .cloned()
         .collect();

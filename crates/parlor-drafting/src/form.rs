@@ -72,13 +72,10 @@ impl PartForm {
     }
 
     fn schema(&self) -> Schema {
-        let property = |field: &FormField| match field.kind {
-            FieldKind::Choice(choices) => json!({ "type": "string", "enum": choices }),
-            _ => json!({ "type": "string" }),
-        };
-        let fields = self.fields.iter();
-        let properties: Map<_, _> = fields
-            .map(|field| (field.key.clone(), property(field)))
+        let properties: Map<_, _> = self
+            .fields
+            .iter()
+            .map(|field| (field.key.clone(), field_schema(field)))
             .collect();
         let required: Vec<_> = properties.keys().cloned().collect();
         Schema {
@@ -87,6 +84,13 @@ impl PartForm {
                 "type": "object", "properties": properties, "required": required, "additionalProperties": false
             }),
         }
+    }
+}
+
+fn field_schema(field: &FormField) -> serde_json::Value {
+    match field.kind {
+        FieldKind::Choice(choices) => json!({ "type": "string", "enum": choices }),
+        _ => json!({ "type": "string" }),
     }
 }
 

@@ -35,8 +35,10 @@ const NUMBERS: [(&str, &str); 10] = [
 
 /// The small number that a word stands for. Without spaces between words, that is the number with which it begins.
 pub(crate) fn number_in(word: &str, language: &str) -> Option<usize> {
-    let numbers = NUMBERS.iter().filter(|(name, _)| *name == language);
-    let mut numbers = numbers.flat_map(|(_, words)| words.split(' '));
+    let mut numbers = NUMBERS
+        .iter()
+        .filter(|(name, _)| *name == language)
+        .flat_map(|(_, words)| words.split(' '));
     let is_it =
         |number: &str| word == number || number.starts_with(is_dense) && word.starts_with(number);
     numbers
@@ -67,23 +69,28 @@ pub(crate) fn named(name: &str) -> Result<&'static str, String> {
     let tag = wanted.split(['-', '_']).next().unwrap_or_default();
     let tagged = RECOGNISED.iter().find(|(known, _)| *known == tag);
 
-    let has_name = |language: &&Lang| {
-        let names = [
-            language.code(),
-            language.name(),
-            language.eng_name(),
-            english_name(**language),
-        ];
-        names.iter().any(|name| name.to_lowercase() == wanted)
-    };
-    let language = tagged.map(|(_, language)| language);
-    let language = language.or_else(|| Lang::all().iter().find(has_name));
+    let language = tagged.map(|(_, language)| language).or_else(|| {
+        Lang::all()
+            .iter()
+            .find(|language| has_name(**language, &wanted))
+    });
     language.map(|language| english_name(*language)).ok_or_else(|| {
         format!(
             "Parlor knows no language '{}': write its English name, such as German, or a tag such as de",
             shorten(name)
         )
     })
+}
+
+/// `wanted` is in lower case.
+fn has_name(language: Lang, wanted: &str) -> bool {
+    let names = [
+        language.code(),
+        language.name(),
+        language.eng_name(),
+        english_name(language),
+    ];
+    names.iter().any(|name| name.to_lowercase() == wanted)
 }
 
 fn english_name(language: Lang) -> &'static str {

@@ -38,27 +38,28 @@ pub enum DraftPart {
 impl DraftPart {
     /// The parts of a draft. Each comes after those that it builds on.
     pub(crate) fn all(brief: &DraftBrief, pattern: DraftPattern, translations: usize) -> Vec<Self> {
-        let cast = || 0..brief.cast_size;
+        let cast = 0..brief.cast_size;
         let mut parts = Vec::from_iter(brief.asks_language.then_some(Self::Language));
         parts.extend((0..story::passages(&brief.source).len()).map(Self::Story));
         parts.push(Self::Setting);
         parts.extend(brief.is_mystery.then_some(Self::Crime));
         parts.push(Self::Cast);
-        parts.extend(cast().map(Self::Person));
+        parts.extend(cast.clone().map(Self::Person));
 
         match pattern {
             DraftPattern::World => {
                 parts.push(Self::Topics);
-                parts.extend(cast().map(Self::Talk).chain(cast().map(Self::Secret)));
+                parts.extend(cast.clone().map(Self::Talk));
+                parts.extend(cast.map(Self::Secret));
             }
             DraftPattern::Devices => {
                 parts.extend([Self::Scene, Self::Places, Self::Motives]);
-                parts.extend(cast().map(Self::Suspect));
+                parts.extend(cast.map(Self::Suspect));
                 parts.extend((0..GuiltElement::ALL.len()).map(Self::Clues));
             }
             DraftPattern::Rings => {
                 parts.extend([Self::Places, Self::Things, Self::Motives]);
-                parts.extend(cast().map(Self::Secret));
+                parts.extend(cast.map(Self::Secret));
             }
         }
         parts.extend(brief.is_mystery.then_some(Self::Truth));

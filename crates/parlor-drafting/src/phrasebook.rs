@@ -47,8 +47,10 @@ pub(crate) struct DraftPhrases {
 impl DraftPhrases {
     /// `None` if the language has no phrases of its own.
     pub(crate) fn of(language: &str) -> Option<&'static Self> {
-        let found = BOOKS.iter().find(|(name, _)| *name == language);
-        found.map(|(_, book)| book)
+        BOOKS
+            .iter()
+            .find(|(name, _)| *name == language)
+            .map(|(_, book)| book)
     }
 
     pub(crate) fn english() -> &'static Self {
@@ -85,8 +87,7 @@ impl DraftPhrases {
 
     /// A thing as it stands in a sentence, where its article has no capital.
     pub(crate) fn within_sentence(&self, thing: &str) -> String {
-        let split = split_first_of(thing, &self.articles);
-        split.map_or_else(
+        split_first_of(thing, &self.articles).map_or_else(
             || thing.to_owned(),
             |(article, rest)| format!("{article} {rest}"),
         )
@@ -94,10 +95,11 @@ impl DraftPhrases {
 
     /// A place or a thing without its preposition and its article.
     pub(crate) fn bare<'a>(&self, phrase: &'a str) -> &'a str {
-        let lists = [&self.prepositions, &self.articles].into_iter();
-        lists.fold(phrase, |phrase, list| {
-            split_first_of(phrase, list).map_or(phrase, |(_, rest)| rest)
-        })
+        [&self.prepositions, &self.articles]
+            .into_iter()
+            .fold(phrase, |phrase, list| {
+                split_first_of(phrase, list).map_or(phrase, |(_, rest)| rest)
+            })
     }
 }
 
@@ -111,15 +113,16 @@ fn split_first_of<'a, 'b>(phrase: &'a str, words: &'b [String]) -> Option<(&'b s
 
 /// Replaces the `{placeholders}` of a phrase. No value has braces of its own.
 pub(crate) fn fill(phrase: &str, values: &[(&str, &str)]) -> String {
-    let replace =
-        |text: String, (key, value): &(&str, &str)| text.replace(&format!("{{{key}}}"), value);
-    values.iter().fold(phrase.to_owned(), replace)
+    values.iter().fold(phrase.to_owned(), |text, (key, value)| {
+        text.replace(&format!("{{{key}}}"), value)
+    })
 }
 
 /// The placeholders of a phrase with their braces, in alphabetical order.
 pub(crate) fn placeholders(phrase: &str) -> Vec<&str> {
-    let starts = phrase.match_indices('{').map(|(at, _)| &phrase[at..]);
-    let mut found: Vec<_> = starts
+    let mut found: Vec<_> = phrase
+        .match_indices('{')
+        .map(|(at, _)| &phrase[at..])
         .filter_map(|rest| Some(&rest[..=rest.find('}')?]))
         .collect();
     found.sort_unstable();
@@ -129,8 +132,12 @@ pub(crate) fn placeholders(phrase: &str) -> Vec<&str> {
 
 pub(crate) fn capitalised(text: &str) -> String {
     let mut letters = text.chars();
-    let first = letters.next().into_iter().flat_map(char::to_uppercase);
-    first.chain(letters).collect()
+    letters
+        .next()
+        .into_iter()
+        .flat_map(char::to_uppercase)
+        .chain(letters)
+        .collect()
 }
 
 #[cfg(test)]

@@ -104,15 +104,12 @@ fn cast(size: usize, roll: &mut Roll) -> Vec<CharacterPlan> {
     let themes = shuffled(SECRET_THEMES.len(), roll);
     let ends = shuffled(2 * TRAITS.len(), roll);
     let circle = shuffled(size, roll);
-    let trait_at = |end: usize| {
-        let (name, words) = TRAITS[end / 2 % TRAITS.len()];
-        (name, [0.15, 0.85][end % 2], words[end % 2])
-    };
 
-    let plan = |number: usize| {
+    let mut cast = Vec::with_capacity(size);
+    for number in 0..size {
         let position = circle
             .iter()
-            .position(|one| *one == number)
+            .position(|member| *member == number)
             .unwrap_or_default();
         let mut friends = vec![
             circle[(position + 1) % size],
@@ -120,16 +117,22 @@ fn cast(size: usize, roll: &mut Roll) -> Vec<CharacterPlan> {
         ];
         friends.dedup();
         let other_trait = ends[number] / 2 + 1 + roll.below(TRAITS.len() - 1);
-        CharacterPlan {
+        cast.push(CharacterPlan {
             traits: [
                 trait_at(ends[number]),
                 trait_at(2 * other_trait + roll.below(2)),
             ],
             friends,
             secret_theme: SECRET_THEMES[themes[number]],
-        }
-    };
-    (0..size).map(plan).collect()
+        });
+    }
+    cast
+}
+
+/// A trait's name, value and word at one end of its scale. Even numbers are the low ends, and odd ones the high ends.
+fn trait_at(end: usize) -> (&'static str, f64, &'static str) {
+    let (name, words) = TRAITS[end / 2 % TRAITS.len()];
+    (name, [0.15, 0.85][end % 2], words[end % 2])
 }
 
 /// Divides the innocents into rings of two or three.

@@ -55,10 +55,12 @@ impl DraftedWorld {
         };
 
         let is_hidden = self.brief.hides_solution && !part.is_public();
-        let shown = saved
+        let mut fields: Vec<_> = saved
             .filter(|_| !is_hidden)
-            .map(|saved| saved.fields.clone());
-        let mut fields: Vec<_> = shown.into_iter().flatten().collect();
+            .map(|saved| saved.fields.clone())
+            .into_iter()
+            .flatten()
+            .collect();
         // The fields of one character stand together: "job1" and "name1" come before "job2".
         fields.sort_by_key(|(key, _)| {
             (

@@ -18,10 +18,9 @@ pub(crate) fn passages(text: &str) -> Vec<&str> {
     };
     while !rest.is_empty() {
         let fitting = head(rest, PASSAGE_TOKENS_MAX);
-        let whole = Some(whole_sentences(fitting));
-        let whole =
-            whole.filter(|whole| fitting.len() < rest.len() && whole.len() > fitting.len() * 3 / 4);
-        let passage = whole.unwrap_or(fitting);
+        let passage = Some(whole_sentences(fitting))
+            .filter(|whole| fitting.len() < rest.len() && whole.len() > fitting.len() * 3 / 4)
+            .unwrap_or(fitting);
         passages.push(passage);
         rest = rest[passage.len()..].trim_start();
     }
@@ -35,12 +34,13 @@ pub(crate) fn whole_sentences(text: &str) -> &str {
 
 /// The sentences of a story that contain any of these words.
 pub(crate) fn sentences_with(story: &str, words: &[String]) -> String {
-    let sentences = story.split_inclusive(ends_sentence);
-    let mentioning = sentences.filter(|sentence| {
-        let sentence = sentence.to_lowercase();
-        words.iter().any(|word| sentence.contains(word))
-    });
-    mentioning.collect()
+    story
+        .split_inclusive(ends_sentence)
+        .filter(|sentence| {
+            let sentence = sentence.to_lowercase();
+            words.iter().any(|word| sentence.contains(word))
+        })
+        .collect()
 }
 
 #[cfg(test)]

@@ -30,11 +30,11 @@ impl DraftedWorld {
     }
 
     fn repeats_of(&self, earlier: &[Self]) -> usize {
-        let met = earlier
+        earlier
             .iter()
             .flat_map(|draft| &draft.devices)
-            .filter(|one| one.device().twist().is_some());
-        met.filter(|one| self.devices.iter().any(|own| own.name == one.name))
+            .filter(|one| one.device().twist().is_some())
+            .filter(|one| self.devices.iter().any(|own| own.name == one.name))
             .count()
     }
 
@@ -92,11 +92,9 @@ impl DraftedWorld {
 
     /// The values of the placeholders that a device may use besides its own fields.
     pub(crate) fn names_in(&self, cast: &CastDevice) -> Vec<(&'static str, &str)> {
-        let roles = cast
-            .roles
+        cast.roles
             .iter()
-            .map(|(role, number)| (role.placeholder(), self.name(*number)));
-        roles
+            .map(|(role, number)| (role.placeholder(), self.name(*number)))
             .chain([
                 ("victim", self.value(DraftPart::Crime, "victim")),
                 ("store", self.value(DraftPart::Scene, "store")),

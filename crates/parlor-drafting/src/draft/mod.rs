@@ -128,8 +128,9 @@ impl DraftedWorld {
 
     /// The value of a field. It is empty if its part is not done.
     pub(crate) fn value(&self, part: DraftPart, key: &str) -> &str {
-        let value = self.done(part).and_then(|saved| saved.fields.get(key));
-        value.map_or("", String::as_str)
+        self.done(part)
+            .and_then(|saved| saved.fields.get(key))
+            .map_or("", String::as_str)
     }
 
     /// A draft of format 1 has only the place.
@@ -167,8 +168,9 @@ impl DraftedWorld {
 
         let mut slugs = Vec::new();
         for number in 0..self.brief.cast_size {
-            let mut candidates = Slug::candidates(self.name(number)).map(String::from);
-            let free = candidates.find(|slug| !slugs.contains(slug));
+            let free = Slug::candidates(self.name(number))
+                .map(String::from)
+                .find(|slug| !slugs.contains(slug));
             slugs.push(free.unwrap_or_default());
         }
         slugs
@@ -198,14 +200,17 @@ impl DraftedWorld {
     }
 
     fn taken(&self, part: DraftPart, accepted: &FieldValues) -> HashSet<String> {
-        let others = self.parts().into_iter();
-        let others = others.filter(|other| *other != part && !matches!(other, DraftPart::Story(_)));
+        let others = self
+            .parts()
+            .into_iter()
+            .filter(|other| *other != part && !matches!(other, DraftPart::Story(_)));
         let mut values: Vec<_> = accepted.values().collect();
         for (other, saved) in others.filter_map(|other| Some((other, self.done(other)?))) {
             // A world may be named after one of its people or places.
-            let fields = saved.fields.iter();
-            let fields =
-                fields.filter(|(key, _)| (other, key.as_str()) != (DraftPart::Setting, "title"));
+            let fields = saved
+                .fields
+                .iter()
+                .filter(|(key, _)| (other, key.as_str()) != (DraftPart::Setting, "title"));
             values.extend(fields.map(|(_, value)| value));
         }
 
@@ -242,24 +247,23 @@ impl DraftedWorld {
             }
 
             let taken = self.taken(part, &fields);
-            let is_free = |value: &&String| {
-                field.may_repeat || !taken.contains(&likeness_key(value, self.brief.phrasebook()))
-            };
             let value = field
                 .fallbacks
                 .iter()
-                .find(is_free)
+                .find(|value| {
+                    field.may_repeat
+                        || !taken.contains(&likeness_key(value, self.brief.phrasebook()))
+                })
                 .or(field.fallbacks.first());
             fields.insert(field.key.clone(), value.cloned().unwrap_or_default());
             fallbacks.push(field.key.clone());
         }
 
         if fields != earlier.fields {
-            let dependent = self
-                .parts()
+            self.parts()
                 .into_iter()
-                .filter(|other| other.builds_on(part));
-            dependent.for_each(|other| self.forget(other));
+                .filter(|other| other.builds_on(part))
+                .for_each(|other| self.forget(other));
         }
         let saved = SavedPart {
             fields,
@@ -299,13 +303,12 @@ impl DraftedWorld {
                 .parts()
                 .into_iter()
                 .filter(|part| self.keeper_of(*part).is_none());
-            let has_fallback = |part: &DraftPart| {
-                self.done(*part)
-                    .is_some_and(|saved| !saved.fallbacks.is_empty())
-            };
             match name.as_str() {
                 "all" => wanted.extend(free),
-                "fallbacks" => wanted.extend(free.filter(has_fallback)),
+                "fallbacks" => wanted.extend(free.filter(|part| {
+                    self.done(*part)
+                        .is_some_and(|saved| !saved.fallbacks.is_empty())
+                })),
                 name => wanted.push(self.redoable(name)?),
             }
         }
@@ -346,8 +349,9 @@ impl DraftedWorld {
             .parts()
             .into_iter()
             .filter(|other| other.builds_on(part));
-        let mut keepers = std::iter::once(part).chain(dependent);
-        keepers.find(|keeper| self.done(*keeper).is_some_and(|saved| saved.is_locked))
+        std::iter::once(part)
+            .chain(dependent)
+            .find(|keeper| self.done(*keeper).is_some_and(|saved| saved.is_locked))
     }
 
     /// # Errors
@@ -357,8 +361,7 @@ impl DraftedWorld {
         let saved = self
             .parts
             .get_mut(&part.to_string())
-            .filter(|saved| !saved.is_due);
-        let saved = saved
+            .filter(|saved| !saved.is_due)
             .ok_or_else(|| format!("'{part}' is not done yet: let the draft continue first"))?;
         saved.is_locked = is_locked;
         Ok(())

@@ -139,8 +139,8 @@ impl FormField {
     /// The value that a model's words give, if they can be used. `book` is `None` for a language without a phrasebook.
     pub(crate) fn accept(&self, words: &str, book: Option<&DraftPhrases>) -> Option<String> {
         let visible: String = words.chars().filter(|c| !is_hidden(*c)).collect();
-        let parts = visible.split(|c: char| c.is_whitespace() || c.is_control());
-        let text = parts
+        let text = visible
+            .split(|c: char| c.is_whitespace() || c.is_control())
             .filter(|part| !part.is_empty())
             .collect::<Vec<_>>()
             .join(" ");
@@ -193,21 +193,17 @@ impl FormField {
 
     fn has_right_words(&self, value: &str) -> bool {
         let own_words = words::query(value);
-        let has = |word: &String| own_words.iter().any(|own| is_form_of(own, word));
-        (self.required.is_empty() || self.required.iter().any(has))
+        (self.required.is_empty()
+            || self
+                .required
+                .iter()
+                .any(|word| own_words.iter().any(|own| is_form_of(own, word))))
             && !self.forbidden.iter().any(|word| own_words.contains(word))
             && !self.avoided.is_within(&TermSet::of(value))
             && 3 * self.retained.count_in(&TermSet::of(value)) >= 2 * self.retained.term_count()
     }
 
     fn shaped(&self, text: &str, book: Option<&DraftPhrases>) -> Option<String> {
-        let phrase = || {
-            let phrase = text
-                .trim_end_matches(ends_sentence)
-                .trim_end_matches(DANGLING_MARKS);
-            Some(phrase).filter(|phrase| has_length_of_words(phrase, PHRASE_CHARS_MAX))
-        };
-
         match &self.kind {
             FieldKind::Name => name(text),
             FieldKind::Names => {
@@ -218,11 +214,11 @@ impl FormField {
                     .collect();
                 Some(names.join(", "))
             }
-            FieldKind::Phrase => phrase().map(str::to_owned),
+            FieldKind::Phrase => phrase(text).map(str::to_owned),
             FieldKind::Place => {
-                phrase().map(|place| book.map_or(place.to_owned(), |book| book.located(place)))
+                phrase(text).map(|place| book.map_or(place.to_owned(), |book| book.located(place)))
             }
-            FieldKind::Thing => phrase()
+            FieldKind::Thing => phrase(text)
                 .map(|thing| book.map_or(thing.to_owned(), |book| book.within_sentence(thing))),
             FieldKind::Sentence | FieldKind::Speech => sentence(text, SENTENCE_CHARS_MAX),
             FieldKind::Paragraph => sentence(text, PARAGRAPH_CHARS_MAX),
@@ -240,8 +236,10 @@ impl FormField {
             }
             FieldKind::Choice(choices) => {
                 let text = text.to_lowercase();
-                let chosen = choices.iter().find(|choice| text.starts_with(**choice));
-                chosen.map(|choice| (*choice).to_owned())
+                choices
+                    .iter()
+                    .find(|choice| text.starts_with(**choice))
+                    .map(|choice| (*choice).to_owned())
             }
             FieldKind::Translation(_) => None,
         }
@@ -270,8 +268,10 @@ fn quotation_in(text: &str) -> Option<&str> {
     ];
     marks.into_iter().find_map(|(opening, closing)| {
         // An apostrophe stands within a word, and a quotation mark before one.
-        let mut starts = text.match_indices(opening).map(|(at, _)| at);
-        let start = starts.find(|at| *at == 0 || text[..*at].ends_with(' '))?;
+        let start = text
+            .match_indices(opening)
+            .map(|(at, _)| at)
+            .find(|at| *at == 0 || text[..*at].ends_with(' '))?;
         let (quoted, _) = text[start + opening.len()..].rsplit_once(closing)?;
         let quoted = quoted.trim();
         (quoted.starts_with(|c: char| !c.is_lowercase()) && quoted.contains(' ')).then_some(quoted)
@@ -336,19 +336,29 @@ fn translation(phrase: &str, text: String) -> Option<String> {
 }
 
 fn is_prose(text: &str) -> bool {
-    let is_technical = |word: &str| {
-        let word = word.trim_start_matches(['(', '\'']);
-        let is_variable = word
-            .split('$')
-            .skip(1)
-            .any(|rest| rest.starts_with(|c: char| c.is_alphabetic() || c == '('));
-        let is_path =
-            word.len() > 1 && word.starts_with('/') || word.contains("./") || word.contains("~/");
-        is_variable || is_path || word.contains(":/") || word.starts_with("www.")
-    };
     text.contains(char::is_alphabetic)
         && !text.contains(MARKUP)
         && !text.split(' ').any(is_technical)
+}
+
+/// True for a variable, a path or an address.
+fn is_technical(word: &str) -> bool {
+    let word = word.trim_start_matches(['(', '\'']);
+    let is_variable = word
+        .split('$')
+        .skip(1)
+        .any(|rest| rest.starts_with(|c: char| c.is_alphabetic() || c == '('));
+    let is_path =
+        word.len() > 1 && word.starts_with('/') || word.contains("./") || word.contains("~/");
+    is_variable || is_path || word.contains(":/") || word.starts_with("www.")
+}
+
+/// The text without its closing punctuation, if it has the length of a phrase.
+fn phrase(text: &str) -> Option<&str> {
+    let phrase = text
+        .trim_end_matches(ends_sentence)
+        .trim_end_matches(DANGLING_MARKS);
+    has_length_of_words(phrase, PHRASE_CHARS_MAX).then_some(phrase)
 }
 
 /// What two values have in common if they mean the same, whatever their case, their punctuation and their articles.

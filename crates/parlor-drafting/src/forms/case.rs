@@ -61,7 +61,8 @@ impl FormWriter<'_> {
             .brief
             .phrasebook()
             .bare(self.draft.value(DraftPart::Crime, "scene"));
-        let place = |number| {
+        let task = "Name small back rooms where people there could hide from their work.";
+        let fields = (0..self.plan.rings.len()).map(|number| {
             FormField::new(
                 numbered("room", number),
                 FieldKind::Place,
@@ -70,40 +71,28 @@ impl FormWriter<'_> {
             .not_only_from(&format!("{} {scene}", self.place()))
             .unlike(scene)
             .or(self.fallbacks("place", number, &[]))
-        };
-        let task = "Name small back rooms where people there could hide from their work.";
-        self.form(
-            &self.premise(),
-            task,
-            (0..self.plan.rings.len()).map(place).collect(),
-        )
+        });
+        self.form(&self.premise(), task, fields.collect())
     }
 
     pub(super) fn things(&self) -> PartForm {
-        let thing = |number| {
+        let task = format!(
+            "List {} different small personal things that somebody there could drop from a pocket.",
+            self.draft.brief.cast_size
+        );
+        let fields = self.numbers().map(|number| {
             FormField::new(
                 numbered("thing", number),
                 FieldKind::Thing,
                 self.example("a thing in two to four words", "a"),
             )
             .or(self.fallbacks("thing", number, &[]))
-        };
-        let task = format!(
-            "List {} different small personal things that somebody there could drop from a pocket.",
-            self.draft.brief.cast_size
-        );
-        self.form(&self.premise(), &task, self.numbers().map(thing).collect())
+        });
+        self.form(&self.premise(), &task, fields.collect())
     }
 
     pub(super) fn motives(&self) -> PartForm {
         let victim = self.victim();
-        let motive = |number| {
-            let name = self.draft.name(number);
-            let ask = format!("one short sentence: what {victim} had done to {name}");
-            FormField::new(numbered("grudge", number), FieldKind::Sentence, ask)
-                .naming(self.name_words(number), Vec::new())
-                .or(self.fallbacks("motive", number, &[("name", name), ("victim", victim)]))
-        };
 
         let people = self
             .numbers()
@@ -114,35 +103,44 @@ impl FormWriter<'_> {
                  months old, and known to others.",
             people.collect::<Vec<_>>().join(", ")
         );
-        self.form(&self.premise(), &task, self.numbers().map(motive).collect())
+
+        let fields = self.numbers().map(|number| {
+            let name = self.draft.name(number);
+            let ask = format!("one short sentence: what {victim} had done to {name}");
+            FormField::new(numbered("grudge", number), FieldKind::Sentence, ask)
+                .naming(self.name_words(number), Vec::new())
+                .or(self.fallbacks("motive", number, &[("name", name), ("victim", victim)]))
+        });
+        self.form(&self.premise(), &task, fields.collect())
     }
 
     pub(super) fn truth(&self) -> PartForm {
         let culprit = self.plan.culprit;
         let name = self.draft.name(culprit);
-        let crime = |key| self.draft.value(DraftPart::Crime, key);
+        let grudge = self
+            .draft
+            .value(DraftPart::Motives, &numbered("grudge", culprit));
+        let crime = self.draft.value(DraftPart::Crime, "crime");
+        let scene = self.draft.value(DraftPart::Crime, "scene");
+        let object = self.draft.value(DraftPart::Crime, "object");
         let mut task = format!(
-            "{} So last night {name} committed a {} {}. The victim was {}, and \
-                 it involved {}. Players read your sentence when the case is closed.",
-            self.draft
-                .value(DraftPart::Motives, &numbered("grudge", culprit)),
-            crime("crime"),
-            crime("scene"),
-            self.victim(),
-            crime("object")
+            "{grudge} So last night {name} committed a {crime} {scene}. The victim was {}, and \
+             it involved {object}. Players read your sentence when the case is closed.",
+            self.victim()
         );
 
         let tool = self.draft.value(DraftPart::Scene, "tool");
         if !tool.is_empty() {
             task += &format!(" The tool was {tool}.");
         }
-        let object = self.draft.brief.phrasebook().bare(crime("object"));
-        let ask = format!(
-            "one short sentence in the past tense: what {name} did with {}",
-            crime("object")
-        );
+
+        let bare_object = self.draft.brief.phrasebook().bare(object);
+        let ask = format!("one short sentence in the past tense: what {name} did with {object}");
         let field = FormField::new("how", FieldKind::Sentence, ask)
-            .naming(words::query(object), self.name_words_of_others(culprit))
+            .naming(
+                words::query(bare_object),
+                self.name_words_of_others(culprit),
+            )
             .or(self.fallbacks("how", 0, &[("name", name)]));
         let mut fields = vec![field];
         if !self.draft.devices.is_empty() {

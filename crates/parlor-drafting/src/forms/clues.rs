@@ -209,8 +209,10 @@ impl FormWriter<'_> {
 
     /// What precedes a field in the phrase of a device that uses it.
     fn words_before(&self, cast: &CastDevice, field: &str) -> String {
-        let mut phrases = cast.device().phrases(&self.draft.brief.language).values();
-        let (before, _) = phrases
+        let (before, _) = cast
+            .device()
+            .phrases(&self.draft.brief.language)
+            .values()
             .find_map(|phrase| phrase.split_once(&format!("{{{field}}}")))
             .unwrap_or_default();
         let mut values = self.draft.names_in(cast);

@@ -171,23 +171,10 @@ impl FormWriter<'_> {
     fn talk(&self, number: usize) -> PartForm {
         let name = self.draft.name(number);
         let friend = self.draft.name(self.plan.cast[number].friends[0]);
-        let answer = |question: usize| {
-            let key = numbered("question", question);
-            // The plain answers fit only the plain questions, and the last of them fits any.
-            let fitting = if self.draft.has_fallback(DraftPart::Topics, &key) {
-                question
-            } else {
-                QUESTIONS - 1
-            };
-            let ask = format!(
-                "the answer to \"{}\"",
-                self.draft.value(DraftPart::Topics, &key)
-            );
-            FormField::new(numbered("answer", question), FieldKind::Speech, ask)
-                .or(self.aligned_fallback("answer", fitting))
-        };
 
-        let mut fields: Vec<_> = (0..QUESTIONS).map(answer).collect();
+        let mut fields: Vec<_> = (0..QUESTIONS)
+            .map(|question| self.answer_field(question))
+            .collect();
         let opinion = FormField::new(
             "opinion",
             FieldKind::Speech,
@@ -199,6 +186,22 @@ impl FormWriter<'_> {
             self.introduced(number)
         );
         self.form(&self.idea_and_place_for(number), &task, fields)
+    }
+
+    fn answer_field(&self, question: usize) -> FormField {
+        let key = numbered("question", question);
+        // The plain answers fit only the plain questions, and the last of them fits any.
+        let fitting = if self.draft.has_fallback(DraftPart::Topics, &key) {
+            question
+        } else {
+            QUESTIONS - 1
+        };
+        let ask = format!(
+            "the answer to \"{}\"",
+            self.draft.value(DraftPart::Topics, &key)
+        );
+        FormField::new(numbered("answer", question), FieldKind::Speech, ask)
+            .or(self.aligned_fallback("answer", fitting))
     }
 
     /// The culprit's secret is asked for like any other, and serves as an excuse.
@@ -270,11 +273,9 @@ impl FormWriter<'_> {
     /// The plain values for a field, beginning with one that depends on the seed and on `number`.
     fn fallbacks(&self, key: &str, number: usize, values: &[(&str, &str)]) -> Vec<String> {
         let all = self.draft.brief.phrasebook().fallbacks(key);
-        let rotated = all
-            .iter()
+        all.iter()
             .cycle()
-            .skip((self.plan.variant + number) % all.len().max(1));
-        rotated
+            .skip((self.plan.variant + number) % all.len().max(1))
             .take(all.len())
             .map(|phrase| fill(phrase, values))
             .collect()
@@ -294,9 +295,8 @@ impl FormWriter<'_> {
         if self.passages.is_empty() {
             return self.draft.brief.source.clone();
         }
-        let summaries = (0..self.passages.len())
-            .map(|number| self.draft.value(DraftPart::Story(number), "summary"));
-        let summaries: Vec<_> = summaries
+        let summaries: Vec<_> = (0..self.passages.len())
+            .map(|number| self.draft.value(DraftPart::Story(number), "summary"))
             .map(|summary| head(summary, SUMMARY_TOKENS_MAX))
             .collect();
         summaries.join(" ")

@@ -11,50 +11,54 @@ const NAME_WORD_CHARS_MIN: usize = 3;
 impl FormWriter<'_> {
     /// The words of a character's name that nobody else's name has, or else all of them.
     pub(super) fn name_words(&self, number: usize) -> Vec<String> {
-        let others = self.numbers().filter(|other| *other != number);
-        let others = others
+        let shared: Vec<_> = self
+            .numbers()
+            .filter(|other| *other != number)
             .map(|other| self.draft.name(other))
-            .chain([self.victim()]);
-        let shared: Vec<_> = others.flat_map(words::query).collect();
+            .chain([self.victim()])
+            .flat_map(words::query)
+            .collect();
 
         let all = words::query(self.draft.name(number));
-        let is_own = |word: &&String| {
-            !shared.contains(word)
-                && (word.chars().count() >= NAME_WORD_CHARS_MIN || !word.is_ascii())
-        };
-        let own: Vec<_> = all.iter().filter(is_own).cloned().collect();
+        let own: Vec<_> = all
+            .iter()
+            .filter(|word| !shared.contains(word))
+            .filter(|word| word.chars().count() >= NAME_WORD_CHARS_MIN || !word.is_ascii())
+            .cloned()
+            .collect();
         if own.is_empty() { all } else { own }
     }
 
     pub(super) fn name_words_of_others(&self, number: usize) -> Vec<String> {
         let own = words::query(&format!("{} {}", self.draft.name(number), self.victim()));
-        let others = self.numbers().filter(|other| *other != number);
-        let words = others.flat_map(|other| self.name_words(other));
-        words.filter(|word| !own.contains(word)).collect()
+        self.numbers()
+            .filter(|other| *other != number)
+            .flat_map(|other| self.name_words(other))
+            .filter(|word| !own.contains(word))
+            .collect()
     }
 
     /// The names that the model has found in a long story, and that really stand there, the most frequent first.
     pub(super) fn people_of_story(&self) -> Vec<String> {
         let story = &self.draft.brief.source;
-        let lists = (0..self.passages.len())
-            .map(|number| self.draft.value(DraftPart::Story(number), "people"));
-        let mut names: Vec<_> = lists.flat_map(|list| list.split(", ")).collect();
+        let mut names: Vec<_> = (0..self.passages.len())
+            .map(|number| self.draft.value(DraftPart::Story(number), "people"))
+            .flat_map(|list| list.split(", "))
+            .collect();
         names.retain(|name| {
             !name.is_empty() && !name.starts_with(char::is_lowercase) && story.contains(name)
         });
         names.sort_by_key(|name| Reverse(name.len()));
 
-        // "Ann" and "Ann Miller" are one person.
+        // The victim is listed while names are merged, so that no form of that name becomes a character.
         let mut people: Vec<(&str, usize)> = vec![(self.victim(), 0)];
         for name in names {
             let own = words::query(name);
-            let is_same = |other: &str| {
-                let theirs = words::query(other);
-                own.iter().all(|word| theirs.contains(word))
-                    || !theirs.is_empty() && theirs.iter().all(|word| own.contains(word))
-            };
             let count = story.matches(name).count();
-            match people.iter_mut().find(|(other, _)| is_same(other)) {
+            let known = people
+                .iter_mut()
+                .find(|(other, _)| is_same_person(&own, &words::query(other)));
+            match known {
                 Some((_, mentions)) => *mentions = count.max(*mentions),
                 None => people.push((name, count)),
             }
@@ -67,4 +71,10 @@ impl FormWriter<'_> {
             .map(|(name, _)| name.to_owned())
             .collect()
     }
+}
+
+/// Compares two names by their words: "Ann" and "Ann Miller" are one person.
+fn is_same_person(name: &[String], other: &[String]) -> bool {
+    name.iter().all(|word| other.contains(word))
+        || !other.is_empty() && other.iter().all(|word| name.contains(word))
 }

@@ -76,9 +76,11 @@ pub(super) fn character(
 ) {
     let name = wording.name(number);
     let plan = &wording.plan.cast[number];
-    let own = |key| wording.field(DraftPart::Person(number), key);
+    let [looks, wants, greeting, saying, like, work] =
+        ["looks", "wants", "greeting", "saying", "like", "work"]
+            .map(|key| wording.field(DraftPart::Person(number), key));
     let job = wording.entry(DraftPart::Cast, "job", number);
-    let about = format!("{}. {}", capitalised(job.text), own("looks").text);
+    let about = format!("{}. {}", capitalised(job.text), looks.text);
     let premise = wording.draft.premise_and_place();
     let persona: Vec<_> = [about.as_str(), &premise]
         .into_iter()
@@ -90,16 +92,14 @@ pub(super) fn character(
         .mark(wording.entry(DraftPart::Cast, "name", number).is_fallback);
     out.set("slug", &wording.slugs[number]);
     out.set("about", &about)
-        .mark(job.is_fallback || own("looks").is_fallback);
+        .mark(job.is_fallback || looks.is_fallback);
     out.set("persona", persona.join(" "));
-    out.set("wants", own("wants").text)
-        .mark(own("wants").is_fallback);
-    out.set("greeting", own("greeting").text)
-        .mark(own("greeting").is_fallback);
-    out.list("catchphrases", [own("saying").text])
-        .mark(own("saying").is_fallback);
-    out.list("likes", [own("like").text])
-        .mark(own("like").is_fallback);
+    out.set("wants", wants.text).mark(wants.is_fallback);
+    out.set("greeting", greeting.text)
+        .mark(greeting.is_fallback);
+    out.list("catchphrases", [saying.text])
+        .mark(saying.is_fallback);
+    out.list("likes", [like.text]).mark(like.is_fallback);
     out.set(
         "traits",
         inline(plan.traits.map(|(name, value, _)| (name, value))),
@@ -113,9 +113,8 @@ pub(super) fn character(
     out.table("[characters.answers]");
     let who = wording.phrase("who", &[("name", name)]);
     out.list("who", [format!("{who} {}.", capitalised(job.text))]);
-    out.list("work", [own("work").text])
-        .mark(own("work").is_fallback);
-    out.list("likes", [format!("{}.", capitalised(own("like").text))]);
+    out.list("work", [work.text]).mark(work.is_fallback);
+    out.list("likes", [format!("{}.", capitalised(like.text))]);
 }
 
 /// The header of `[questions]`, and its entries for another language than English.

@@ -79,14 +79,16 @@ impl DraftedWorld {
             DraftPattern::Rings => rings::text(&wording),
         };
 
-        let no_files = |_: &str| Err("a draft has no files".to_owned());
         let file = format!("{}.toml", self.brief.name);
-        let world = parlor_check::load(&text, &file, vocabulary, &no_files)
-            .map_err(|problems| problems.to_string())?;
+        let world = parlor_check::load(&text, &file, vocabulary, &|_| {
+            Err("a draft has no files".to_owned())
+        })
+        .map_err(|problems| problems.to_string())?;
         let flaws = CaseProof::of(&world).unwrap_or_default().flaws;
-        let mut problems = leaked_secrets(&world)
+        leaked_secrets(&world)
             .into_iter()
-            .chain(flaws.into_iter().map(|flaw| flaw.message));
-        problems.next().map_or(Ok(text), Err)
+            .chain(flaws.into_iter().map(|flaw| flaw.message))
+            .next()
+            .map_or(Ok(text), Err)
     }
 }

@@ -216,9 +216,9 @@ impl<'a> CaseWriter<'a> {
         ];
 
         let book = wording.draft.brief.phrasebook();
-        let subjects = [place.text, self.thing_of(number).text]
-            .map(|subject| words::query(book.bare(subject)));
-        let mut subjects = subjects.concat();
+        let mut subjects = [place.text, self.thing_of(number).text]
+            .map(|subject| words::query(book.bare(subject)))
+            .concat();
         subjects.retain(|word| !is_filler(word) && (word.len() >= SUBJECT_BYTES_MIN));
         DraftedFact {
             id: id_of("admission", number),
@@ -234,8 +234,14 @@ impl<'a> CaseWriter<'a> {
     fn evidence(&mut self) {
         let wording = self.wording;
         let (culprit, decoy) = (wording.plan.culprit, self.decoy());
-        let members = wording.plan.rings.iter().flat_map(|ring| &ring.members);
-        let last_witness = members.last().copied().unwrap_or_default();
+        let last_witness = wording
+            .plan
+            .rings
+            .iter()
+            .flat_map(|ring| &ring.members)
+            .last()
+            .copied()
+            .unwrap_or_default();
         self.out.comment(
             "The things at the scene. One is a false lead, and the other breaks the culprit's lie.",
         );
@@ -356,19 +362,22 @@ impl<'a> CaseWriter<'a> {
     }
 
     fn crime(&self) -> String {
-        let field = |key| self.wording.field(DraftPart::Crime, key).text;
+        let [crime, victim, scene, object] = ["crime", "victim", "scene", "object"]
+            .map(|key| self.wording.field(DraftPart::Crime, key).text);
         let values = [
-            ("victim", field("victim")),
-            ("place", field("scene")),
+            ("victim", victim),
+            ("place", scene),
             ("time", &self.time),
-            ("thing", field("object")),
+            ("thing", object),
         ];
-        self.wording.phrase(field("crime"), &values)
+        self.wording.phrase(crime, &values)
     }
 
     fn has_plain_crime(&self) -> bool {
-        let saved = self.wording.draft.done(DraftPart::Crime);
-        saved.is_some_and(|saved| !saved.fallbacks.is_empty())
+        self.wording
+            .draft
+            .done(DraftPart::Crime)
+            .is_some_and(|saved| !saved.fallbacks.is_empty())
     }
 
     /// The innocent whose lost thing lay at the scene. The first of each ring has dropped theirs elsewhere.

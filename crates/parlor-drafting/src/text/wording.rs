@@ -27,11 +27,18 @@ pub(super) struct FieldText<'a> {
     pub(super) is_fallback: bool,
 }
 
+pub(super) struct DevicePhrase {
+    pub(super) text: String,
+    /// Whether any of the fields in it has a plain fallback.
+    pub(super) has_fallback: bool,
+}
+
 impl<'a> DraftWording<'a> {
     pub(super) fn of(draft: &'a DraftedWorld) -> Self {
         let brief = &draft.brief;
-        let own = brief.phrasebook().phrases(draft.pattern());
-        let mut phrases: BTreeMap<_, _> = own
+        let mut phrases: BTreeMap<_, _> = brief
+            .phrasebook()
+            .phrases(draft.pattern())
             .map(|(key, variants)| (key.clone(), variants.iter().map(String::as_str).collect()))
             .collect();
         phrases.extend(
@@ -39,11 +46,10 @@ impl<'a> DraftWording<'a> {
                 .device_phrases()
                 .map(|(key, phrase)| (key, vec![phrase])),
         );
-        let translations = draft
+        let translated = draft
             .parts()
             .into_iter()
-            .filter(|part| matches!(part, DraftPart::Phrases(_)));
-        let translated = translations
+            .filter(|part| matches!(part, DraftPart::Phrases(_)))
             .filter_map(|part| draft.done(part))
             .flat_map(|saved| &saved.fields);
         phrases.extend(translated.map(|(key, phrase)| (key.clone(), vec![phrase.as_str()])));
@@ -94,8 +100,10 @@ impl<'a> DraftWording<'a> {
 
     /// All variants of a phrase.
     pub(super) fn variants(&self, key: &str, values: &[(&str, &str)]) -> Vec<String> {
-        let variants = self.phrases.get(key).into_iter().flatten();
-        variants
+        self.phrases
+            .get(key)
+            .into_iter()
+            .flatten()
             .map(|phrase| fill(&fill(phrase, values), &[("you", YOU)]))
             .collect()
     }
@@ -103,16 +111,18 @@ impl<'a> DraftWording<'a> {
     /// One variant of a phrase. Characters with neighbouring numbers get different ones.
     pub(super) fn variant(&self, key: &str, number: usize, values: &[(&str, &str)]) -> String {
         let variants = self.variants(key, values);
-        let chosen = variants.get((self.plan.variant + number) % variants.len().max(1));
-        chosen.cloned().unwrap_or_default()
+        variants
+            .get((self.plan.variant + number) % variants.len().max(1))
+            .cloned()
+            .unwrap_or_default()
     }
 
     pub(super) fn phrase(&self, key: &str, values: &[(&str, &str)]) -> String {
         self.variant(key, 0, values)
     }
 
-    /// A phrase of a device with its names and fields, and whether any of those fields has a plain fallback.
-    pub(super) fn of_device(&self, cast: &CastDevice, id: &str) -> (String, bool) {
+    /// A phrase of a device, with its names and fields filled in.
+    pub(super) fn of_device(&self, cast: &CastDevice, id: &str) -> DevicePhrase {
         let mut phrase = self.phrase(&cast.key_of(id), &self.draft.names_in(cast));
         let mut has_fallback = false;
         for name in cast.device().fields.keys() {
@@ -122,14 +132,17 @@ impl<'a> DraftWording<'a> {
             has_fallback |= field.is_fallback && filled != phrase;
             phrase = filled;
         }
-        (phrase, has_fallback)
+        DevicePhrase {
+            text: phrase,
+            has_fallback,
+        }
     }
 
     /// The words with which people ask for something.
     pub(super) fn asking_words(&self, key: &str) -> Vec<String> {
         let list = self.phrase(&format!("ask-{key}"), &[]);
-        let entries = list.split([',', '，', '、', '،']).map(str::trim);
-        entries
+        list.split([',', '，', '、', '،'])
+            .map(str::trim)
             .filter(|entry| entry.contains(char::is_alphanumeric))
             .map(str::to_owned)
             .collect()

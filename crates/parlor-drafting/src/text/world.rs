@@ -56,13 +56,12 @@ pub(super) fn text(wording: &DraftWording<'_>) -> String {
 
 /// Each line answers the question that it hears, and asks the next.
 fn script(out: &mut TomlLines, wording: &DraftWording<'_>) {
-    let ask = |number: usize| format!("#{}#", numbered("question", number % QUESTIONS));
     out.list("greeting", wording.variants("hello", &[]));
     out.list("parting", wording.variants("parting", &[]));
     for occasion in ["open", "reply"] {
         out.list(
             occasion,
-            (0..QUESTIONS).map(|number| format!("#greeting# {}", ask(number))),
+            (0..QUESTIONS).map(|number| format!("#greeting# {}", question_symbol(number))),
         );
     }
     out.list("last", ["#parting#"]);
@@ -76,14 +75,22 @@ fn script(out: &mut TomlLines, wording: &DraftWording<'_>) {
         out.list(&format!("cue:{key}"), [question.text]);
         for (speaker, slug) in wording.slugs.iter().enumerate() {
             let answer = wording.entry(DraftPart::Talk(speaker), "answer", number);
-            for (occasion, ending) in [("reply", ask(number + 1)), ("last", "#parting#".to_owned())]
-            {
+            let endings = [
+                ("reply", question_symbol(number + 1)),
+                ("last", "#parting#".to_owned()),
+            ];
+            for (occasion, ending) in endings {
                 let line = format!("{} {ending}", answer.text);
                 out.list(&format!("{occasion}:{key}@{slug}"), [line])
                     .mark(answer.is_fallback);
             }
         }
     }
+}
+
+/// The grammar's symbol for a question. After the last question comes the first again.
+fn question_symbol(number: usize) -> String {
+    format!("#{}#", numbered("question", number % QUESTIONS))
 }
 
 fn character(out: &mut TomlLines, wording: &DraftWording<'_>, number: usize) {

@@ -188,7 +188,7 @@ fn mystery(out: &mut TomlLines, wording: &DraftWording<'_>, notes: &CaseNotes<'_
         draft
             .devices
             .iter()
-            .map(|cast| wording.of_device(cast, "solution").0),
+            .map(|cast| wording.of_device(cast, "solution").text),
     );
     out.set("culprit", &wording.slugs[culprit]);
     out.set("truth", truth.join("\n\n")).mark(how.is_fallback);

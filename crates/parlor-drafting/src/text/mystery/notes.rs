@@ -120,7 +120,7 @@ impl<'a> CaseNotes<'a> {
         };
         let twist = cast.device().twist();
         let shielded = cast.roles.get(&DeviceRole::Shielded).copied();
-        let (words, is_fallback) = wording.of_device(cast, &note.id);
+        let phrase = wording.of_device(cast, &note.id);
 
         // The halves of a contradiction name nobody, not even their teller.
         let is_impersonal =
@@ -128,13 +128,13 @@ impl<'a> CaseNotes<'a> {
         let is_twist = twist.is_some_and(|twist| twist.id == note.id);
         let mut worded = if is_impersonal {
             CaseNote {
-                text: words,
+                text: phrase.text,
                 ..CaseNote::default()
             }
         } else if note.opened_by.is_empty() {
-            self.quoted("statement", teller, words)
+            self.quoted("statement", teller, phrase.text)
         } else {
-            self.quoted("admission", teller, words)
+            self.quoted("admission", teller, phrase.text)
         };
         if is_twist {
             let cornered = wording.field(DraftPart::Suspect(teller), "cornered").text;
@@ -147,12 +147,12 @@ impl<'a> CaseNotes<'a> {
 
         self.notes.push(CaseNote {
             key: cast.key_of(&note.id),
-            is_fallback,
+            is_fallback: phrase.has_fallback,
             teller: (note.topic != Some(NoteTopic::When)).then_some(teller),
             topic: note.topic.or_else(|| self.topic_of_aside(cast, note)),
             is_aside: !note.aside_on.is_empty(),
             device: Some(cast.name.clone()),
-            question: Some(wording.of_device(cast, "question").0)
+            question: Some(wording.of_device(cast, "question").text)
                 .filter(|question| note.topic == Some(NoteTopic::More) && !question.is_empty()),
             after: note.after.as_ref().map(|id| cast.key_of(id)),
             covers: note.covers.as_ref().map(|id| cast.key_of(id)),
@@ -303,15 +303,15 @@ impl<'a> CaseNotes<'a> {
 
     /// The suspect with the least to tell who is not involved. If all are, it is the last of those.
     fn bystander(&mut self, involved: &[usize]) -> usize {
-        let others = shuffled(self.wording.slugs.len(), &mut self.roll)
+        let quietest = shuffled(self.wording.slugs.len(), &mut self.roll)
             .into_iter()
-            .filter(|one| !involved.contains(one));
-        let quietest = others.min_by_key(|one| {
-            self.notes
-                .iter()
-                .filter(|note| note.teller == Some(*one) && note.topic.is_some())
-                .count()
-        });
+            .filter(|one| !involved.contains(one))
+            .min_by_key(|one| {
+                self.notes
+                    .iter()
+                    .filter(|note| note.teller == Some(*one) && note.topic.is_some())
+                    .count()
+            });
         quietest.or(involved.last().copied()).unwrap_or_default()
     }
 
@@ -341,11 +341,13 @@ impl<'a> CaseNotes<'a> {
     }
 
     fn id_of(&self, key: &str) -> String {
-        let position = self.notes.iter().position(|note| note.key == key);
-        position.map_or_else(
-            || key.to_owned(),
-            |position| numbered("note-", self.numbers[position]),
-        )
+        self.notes
+            .iter()
+            .position(|note| note.key == key)
+            .map_or_else(
+                || key.to_owned(),
+                |position| numbered("note-", self.numbers[position]),
+            )
     }
 
     pub(super) fn write(&self, out: &mut TomlLines) {
