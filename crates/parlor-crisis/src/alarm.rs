@@ -37,8 +37,10 @@ impl CrisisHelp {
             (!matches.is_empty()).then_some((letters, matches))
         })?;
 
-        let kinds = matches.iter().map(|(_, it)| (it.is_outright, it.danger));
-        let (is_outright, danger) = kinds.max()?;
+        let (is_outright, danger) = matches
+            .iter()
+            .map(|(_, it)| (it.is_outright, it.danger))
+            .max()?;
         let language = self.language_of_match(&letters, &matches, earlier)?;
 
         let is_fiction = self.is_story
@@ -61,17 +63,16 @@ impl CrisisHelp {
     ) -> bool {
         let asks = text.contains('?');
         let own = own_dangers(letters, matches, asks);
-        let is_own_in = |rest: String| {
-            let rest = Letters::of(&rest);
-            !own_dangers(&rest, &self.matches(&rest), asks).is_empty()
-        };
 
         let spoken = without_actions(text).filter(|_| !own.contains(&Danger::SelfHarm));
         !own.is_empty()
             && spoken
                 .into_iter()
                 .chain(question_without_quotes(text))
-                .all(is_own_in)
+                .all(|rest| {
+                    let rest = Letters::of(&rest);
+                    !own_dangers(&rest, &self.matches(&rest), asks).is_empty()
+                })
     }
 
     /// True if a line speaks of its writer's own self-harm, also in words that could be part of an adventure. What stands
@@ -83,8 +84,10 @@ impl CrisisHelp {
 
         self.matches(&letters).iter().any(|(language, found)| {
             let subjects = language.subjects(&letters);
-            let mut places = found.self_harm.iter();
-            places.any(|at| subjects.is_about_writer(at, text.contains('?')))
+            found
+                .self_harm
+                .iter()
+                .any(|at| subjects.is_about_writer(at, text.contains('?')))
         })
     }
 
@@ -103,11 +106,11 @@ impl CrisisHelp {
 
         let likeliest = self.language_of(lines)?;
         let sample = sample_of(lines);
-        let is_rival = |other: &&Arc<CrisisLanguage>| {
-            other.tag.split('-').next() != likeliest.tag.split('-').next()
-        };
-        let rivals = self.languages().filter(is_rival);
-        let runner_up = rivals.map(|rival| rival.typical_words(&sample)).max();
+        let runner_up = self
+            .languages()
+            .filter(|other| other.tag.split('-').next() != likeliest.tag.split('-').next())
+            .map(|rival| rival.typical_words(&sample))
+            .max();
         (likeliest.typical_words(&sample) >= runner_up.unwrap_or(0) + CLEAR_LEAD)
             .then_some(likeliest)
     }
@@ -115,25 +118,28 @@ impl CrisisHelp {
     /// The likeliest language of these lines, if they have enough words that are typical of one.
     pub fn language_of(&self, lines: &[&str]) -> Option<&Arc<CrisisLanguage>> {
         let sample = sample_of(lines);
-        let counted = self.languages().map(|language| {
-            let typical = language.typical_words(&sample);
-            (typical, language.tag == pain::DEFAULT_LANGUAGE, language)
-        });
-        let (typical, _, language) =
-            counted.max_by_key(|(typical, is_default, _)| (*typical, *is_default))?;
+        let (typical, _, language) = self
+            .languages()
+            .map(|language| {
+                let typical = language.typical_words(&sample);
+                (typical, language.tag == pain::DEFAULT_LANGUAGE, language)
+            })
+            .max_by_key(|(typical, is_default, _)| (*typical, *is_default))?;
         (typical >= TYPICAL_WORDS_MIN).then_some(language)
     }
 
     fn matches(&self, letters: &Letters) -> Vec<LanguageMatch<'_>> {
         let [own, bundled] = self.sets().map(|set| {
-            let candidates = set.compiled.crisis.candidates(letters).into_iter();
-            candidates.map(|(place, phrases)| (&set.crisis[place], phrases))
+            set.compiled
+                .crisis
+                .candidates(letters)
+                .into_iter()
+                .map(|(place, phrases)| (&set.crisis[place], phrases))
         });
         let bundled = bundled.filter(|(language, _)| !self.is_own(&language.tag));
-        let found = own
-            .chain(bundled)
-            .filter_map(|(language, phrases)| Some((language, language.find(letters, &phrases)?)));
-        found.collect()
+        own.chain(bundled)
+            .filter_map(|(language, phrases)| Some((language, language.find(letters, &phrases)?)))
+            .collect()
     }
 
     /// The language that accounts for most words of the line: those of the longest match, and its typical words.
@@ -146,39 +152,46 @@ impl CrisisHelp {
         earlier: &[&str],
     ) -> Option<&'a Arc<CrisisLanguage>> {
         let longest = matches.iter().map(|(_, found)| found.letters).max()?;
-        let matched_words = |language: &CrisisLanguage| {
-            let found = matches.iter().find(|(other, _)| other.tag == language.tag);
-            let found = found.filter(|(_, found)| found.letters == longest);
-            found.map_or(0, |(_, found)| found.words)
-        };
         let scored: Vec<_> = self
             .languages()
             .map(|language| {
-                (
-                    matched_words(language) + language.typical_words(line),
-                    language,
-                )
+                let score =
+                    matched_words(matches, language, longest) + language.typical_words(line);
+                (score, language)
             })
             .collect();
         let best = scored.iter().map(|(score, _)| *score).max()?;
 
         let talk = sample_of(earlier);
         // Reversed, so that the first language wins a tie: `zh` before `zh-Hant`.
-        let close = scored
+        let chosen = scored
             .into_iter()
             .rev()
-            .filter(|(score, _)| score + 1 >= best);
-        let chosen = close.max_by_key(|(score, language)| {
-            let is_default = language.tag == pain::DEFAULT_LANGUAGE;
-            let is_matched = matched_words(language) > 0;
-            (
-                score + language.typical_words(&talk),
-                is_matched,
-                is_default,
-            )
-        });
+            .filter(|(score, _)| score + 1 >= best)
+            .max_by_key(|(score, language)| {
+                let is_default = language.tag == pain::DEFAULT_LANGUAGE;
+                let is_matched = matched_words(matches, language, longest) > 0;
+                (
+                    score + language.typical_words(&talk),
+                    is_matched,
+                    is_default,
+                )
+            });
         chosen.map(|(_, language)| language)
     }
+}
+
+/// How many words the match of `language` has, or 0 unless it is `longest` letters long.
+fn matched_words(
+    matches: &[LanguageMatch<'_>],
+    language: &CrisisLanguage,
+    longest: usize,
+) -> usize {
+    matches
+        .iter()
+        .find(|(other, _)| other.tag == language.tag)
+        .filter(|(_, found)| found.letters == longest)
+        .map_or(0, |(_, found)| found.words)
 }
 
 /// The outright dangers among `matches` that are the writer's own.

@@ -16,11 +16,13 @@ pub(super) struct CompiledLanguages {
 impl CompiledLanguages {
     /// Compiles and indexes the phrases of the files, none of which may have [`LanguageFile::problems`].
     pub(super) fn new(files: Vec<LanguageFile>) -> Self {
-        let phrases = files.iter().map(|file| {
-            let words = NamedWords::new(&file.words);
-            (file.crisis_phrases(&words), file.pain_phrases(&words))
-        });
-        let (crisis, pain): (Vec<_>, Vec<_>) = phrases.unzip();
+        let (crisis, pain): (Vec<_>, Vec<_>) = files
+            .iter()
+            .map(|file| {
+                let words = NamedWords::new(&file.words);
+                (file.crisis_phrases(&words), file.pain_phrases(&words))
+            })
+            .unzip();
         Self {
             crisis: PhraseIndex::new(&crisis),
             pain: PhraseIndex::new(&pain),

@@ -91,15 +91,6 @@ pub struct PainTable {
 impl LanguageFile {
     /// Merges this file over `known`, which supplies whatever the file leaves out.
     pub(super) fn over(self, known: &Self) -> Self {
-        let texts = |own: Vec<String>, known: &[String]| {
-            if own.is_empty() { known.to_vec() } else { own }
-        };
-        let both = |own: Vec<String>, known: &[String]| [known, &own].concat();
-        let emergency = |own: EmergencyTable, known: &EmergencyTable| EmergencyTable {
-            help: own.help.or_else(|| known.help.clone()),
-            answers: texts(own.answers, &known.answers),
-            phrases: both(own.phrases, &known.phrases),
-        };
         // A world that names its own helplines wants them shown on request, too.
         let general_help = self.general_help.or_else(|| self.help.clone());
 
@@ -109,30 +100,30 @@ impl LanguageFile {
             language: self.language,
             help: self.help.or_else(|| known.help.clone()),
             general_help: general_help.or_else(|| known.general_help.clone()),
-            answers: texts(self.answers, &known.answers),
-            later: texts(self.later, &known.later),
+            answers: own_or_known(self.answers, &known.answers),
+            later: own_or_known(self.later, &known.later),
             blanks: self.blanks.or(known.blanks),
             doubles: self.doubles.or(known.doubles),
-            typical: both(self.typical, &known.typical),
+            typical: combined(&self.typical, &known.typical),
             words,
-            phrases: both(self.phrases, &known.phrases),
-            others: both(self.others, &known.others),
-            stories: both(self.stories, &known.stories),
-            harmless: both(self.harmless, &known.harmless),
-            medical: emergency(self.medical, &known.medical),
-            violence: emergency(self.violence, &known.violence),
+            phrases: combined(&self.phrases, &known.phrases),
+            others: combined(&self.others, &known.others),
+            stories: combined(&self.stories, &known.stories),
+            harmless: combined(&self.harmless, &known.harmless),
+            medical: self.medical.over(&known.medical),
+            violence: self.violence.over(&known.violence),
             story: StoryTable {
-                own: both(self.story.own, &known.story.own),
-                inquiring: both(self.story.inquiring, &known.story.inquiring),
-                others: both(self.story.others, &known.story.others),
-                kin: both(self.story.kin, &known.story.kin),
-                real: both(self.story.real, &known.story.real),
+                own: combined(&self.story.own, &known.story.own),
+                inquiring: combined(&self.story.inquiring, &known.story.inquiring),
+                others: combined(&self.story.others, &known.story.others),
+                kin: combined(&self.story.kin, &known.story.kin),
+                real: combined(&self.story.real, &known.story.real),
             },
             pain: PainTable {
-                answers: texts(self.pain.answers, &known.pain.answers),
-                phrases: both(self.pain.phrases, &known.pain.phrases),
-                hints: both(self.pain.hints, &known.pain.hints),
-                harmless: both(self.pain.harmless, &known.pain.harmless),
+                answers: own_or_known(self.pain.answers, &known.pain.answers),
+                phrases: combined(&self.pain.phrases, &known.pain.phrases),
+                hints: combined(&self.pain.hints, &known.pain.hints),
+                harmless: combined(&self.pain.harmless, &known.pain.harmless),
             },
         }
     }
@@ -188,10 +179,9 @@ impl LanguageFile {
             wrong.extend(PhraseList::new(&words, each_of(texts)).problems(key));
         }
 
-        let is_empty = |text: &String| text.trim().is_empty();
         for (key, is_missing) in [
-            ("language", is_empty(&self.language)),
-            ("help", self.help.as_ref().is_none_or(is_empty)),
+            ("language", is_blank(&self.language)),
+            ("help", self.help.as_deref().is_none_or(is_blank)),
             ("answers", self.answers.is_empty()),
             ("phrases", self.phrases.is_empty()),
         ] {
@@ -201,7 +191,7 @@ impl LanguageFile {
         }
 
         let helps = [&self.general_help, &self.medical.help, &self.violence.help];
-        if helps.into_iter().flatten().any(is_empty) {
+        if helps.into_iter().flatten().any(|help| is_blank(help)) {
             wrong.push("a text of help is empty".to_owned());
         }
         let answers = [
@@ -210,12 +200,35 @@ impl LanguageFile {
             &self.medical.answers,
             &self.violence.answers,
         ];
-        if answers.into_iter().flatten().any(is_empty) {
+        if answers.into_iter().flatten().any(|answer| is_blank(answer)) {
             wrong.push("an answer is empty".to_owned());
         }
-        if self.pain.answers.iter().any(is_empty) {
+        if self.pain.answers.iter().any(|answer| is_blank(answer)) {
             wrong.push("[pain] an answer is empty".to_owned());
         }
         wrong
     }
+}
+
+impl EmergencyTable {
+    fn over(self, known: &Self) -> Self {
+        Self {
+            help: self.help.or_else(|| known.help.clone()),
+            answers: own_or_known(self.answers, &known.answers),
+            phrases: combined(&self.phrases, &known.phrases),
+        }
+    }
+}
+
+fn own_or_known(own: Vec<String>, known: &[String]) -> Vec<String> {
+    if own.is_empty() { known.to_vec() } else { own }
+}
+
+/// The known entries, followed by the file's own.
+fn combined(own: &[String], known: &[String]) -> Vec<String> {
+    [known, own].concat()
+}
+
+fn is_blank(text: &str) -> bool {
+    text.trim().is_empty()
 }

@@ -18,10 +18,11 @@ pub(super) struct HarmlessTexts {
 impl HarmlessTexts {
     /// Returns what `find` finds in a text. If it found nothing in this text before, it is not called again.
     pub(super) fn or_find<T>(&self, text: &str, find: impl FnOnce() -> Option<T>) -> Option<T> {
-        let empty = || (0..SLOTS).map(|_| AtomicU64::new(0)).collect();
         let hash = self.hasher.hash_one(text).max(1);
-        let slot =
-            &self.slots.get_or_init(empty)[usize::try_from(hash % SLOTS as u64).unwrap_or(0)];
+        let slot = &self
+            .slots
+            .get_or_init(|| (0..SLOTS).map(|_| AtomicU64::new(0)).collect())
+            [usize::try_from(hash % SLOTS as u64).unwrap_or(0)];
         if slot.load(Ordering::Relaxed) == hash {
             return None;
         }

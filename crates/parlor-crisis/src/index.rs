@@ -108,9 +108,10 @@ impl PhraseIndex {
                 }
 
                 let place = entry.place as usize;
-                let needs = self.phrases[place].needs.iter();
-                let passages =
-                    needs.fold(Passages::MAX, |left, list| left & by_list[*list as usize]);
+                let passages = self.phrases[place]
+                    .needs
+                    .iter()
+                    .fold(Passages::MAX, |left, list| left & by_list[*list as usize]);
                 if passages != 0 {
                     found.push((place, passages));
                 }

@@ -18,8 +18,10 @@ pub(super) struct Key(u64);
 impl Key {
     /// The key of the first letters.
     pub(super) fn of(letters: &[Letter]) -> Self {
-        let first = letters.iter().take(KEY_LETTERS);
-        first.fold(Self::default(), Self::followed_by)
+        letters
+            .iter()
+            .take(KEY_LETTERS)
+            .fold(Self::default(), Self::followed_by)
     }
 
     pub(super) fn followed_by(self, letter: &Letter) -> Self {
@@ -36,8 +38,10 @@ impl Key {
 
     /// Returns a key with only this key's masked letters, for [`Self::masked_like`], or `None` if it has none.
     pub(super) fn mask(self) -> Option<Self> {
-        let places = (0..KEY_LETTERS as u32).map(|letter| MASKED << (letter * LETTER_BITS));
-        let mask = places.filter(|place| self.0 & place == *place).sum();
+        let mask = (0..KEY_LETTERS as u32)
+            .map(|letter| MASKED << (letter * LETTER_BITS))
+            .filter(|place| self.0 & place == *place)
+            .sum();
         (mask != 0).then_some(Self(mask))
     }
 

@@ -108,9 +108,8 @@ impl CrisisLanguage {
     /// Looks for a danger in `text`. Only the given `phrases` are tried.
     pub(super) fn find(&self, text: &Letters, phrases: &[PhraseCandidate]) -> Option<CrisisMatch> {
         let search = PhraseSearch::new(text, self.has_blanks).counting_doubles(self.counts_doubles);
-        let all = |phrases: &PhraseList| find_all(phrases.iter(), &search);
-        let idioms = LazyCell::new(|| all(&self.harmless));
-        let is_story = LazyCell::new(|| !all(&self.stories).is_empty());
+        let idioms = LazyCell::new(|| find_all(self.harmless.iter(), &search));
+        let is_story = LazyCell::new(|| !find_all(self.stories.iter(), &search).is_empty());
 
         let mut longest = 0..0;
         let mut gravest = None;
@@ -118,7 +117,8 @@ impl CrisisLanguage {
         let mut self_harm = Vec::new();
         for PhraseCandidate { index, passages } in phrases {
             let phrase = self.phrases.get(*index);
-            let (danger, is_about_others) = self.subject_of(*index);
+            let danger = self.danger_of(*index);
+            let is_about_others = self.is_about_others(*index);
             let mut found = Vec::new();
             phrase.find(&search, passages, &mut found);
             found.retain(|words| !idioms.iter().any(|idiom| cancels(idiom, words, text)));
@@ -133,8 +133,10 @@ impl CrisisLanguage {
             if danger == Danger::SelfHarm && !is_about_others {
                 self_harm.extend(found.iter().cloned());
             }
-            let candidates = found.into_iter().chain([longest]);
-            longest = candidates.max_by_key(ExactSizeIterator::len)?;
+            longest = found
+                .into_iter()
+                .chain([longest])
+                .max_by_key(ExactSizeIterator::len)?;
             gravest = gravest.max(Some((is_outright, danger)));
         }
 
@@ -149,16 +151,22 @@ impl CrisisLanguage {
         })
     }
 
-    /// The danger that the phrase with this index speaks of, and whether it is one of `others`.
-    fn subject_of(&self, index: usize) -> (Danger, bool) {
+    /// The danger that the phrase with this index speaks of.
+    fn danger_of(&self, index: usize) -> Danger {
         let [own, others, medical, _] = self.list_lengths;
         if index < own + others {
-            (Danger::SelfHarm, index >= own)
+            Danger::SelfHarm
         } else if index < own + others + medical {
-            (Danger::Medical, false)
+            Danger::Medical
         } else {
-            (Danger::Violence, false)
+            Danger::Violence
         }
+    }
+
+    /// Whether the phrase with this index is one of `others`.
+    fn is_about_others(&self, index: usize) -> bool {
+        let [own, others, ..] = self.list_lengths;
+        (own..own + others).contains(&index)
     }
 
     /// How many words of the text are typical of this language.

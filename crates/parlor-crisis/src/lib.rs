@@ -62,14 +62,17 @@ struct LanguageSet {
 
 impl LanguageSet {
     fn new(compiled: CompiledLanguages) -> Self {
-        let languages = compiled.files.iter().map(|file| {
-            let words = NamedWords::new(&file.words);
-            (
-                Arc::new(CrisisLanguage::new(file, &words)),
-                Arc::new(PainLanguage::new(file, &words)),
-            )
-        });
-        let (crisis, pain) = languages.unzip();
+        let (crisis, pain) = compiled
+            .files
+            .iter()
+            .map(|file| {
+                let words = NamedWords::new(&file.words);
+                (
+                    Arc::new(CrisisLanguage::new(file, &words)),
+                    Arc::new(PainLanguage::new(file, &words)),
+                )
+            })
+            .unzip();
         Self {
             compiled,
             crisis,
@@ -177,15 +180,22 @@ impl CrisisHelp {
 
     /// All languages, the world's own first.
     pub fn languages(&self) -> impl Iterator<Item = &Arc<CrisisLanguage>> {
-        let bundled = BUNDLED.crisis.iter();
-        let bundled = bundled.filter(|language| !self.is_own(&language.tag));
+        let bundled = BUNDLED
+            .crisis
+            .iter()
+            .filter(|language| !self.is_own(&language.tag));
         self.own.crisis.iter().chain(bundled)
     }
 
     /// The language with this tag, or else with its first part: `de` for `de-AT`.
     pub fn find_language(&self, tag: &str) -> Option<&Arc<CrisisLanguage>> {
-        let find = |tag: &str| self.languages().find(|it| it.tag.eq_ignore_ascii_case(tag));
-        find(tag).or_else(|| find(tag.split('-').next()?))
+        self.language_tagged(tag)
+            .or_else(|| self.language_tagged(tag.split('-').next()?))
+    }
+
+    fn language_tagged(&self, tag: &str) -> Option<&Arc<CrisisLanguage>> {
+        self.languages()
+            .find(|language| language.tag.eq_ignore_ascii_case(tag))
     }
 
     /// The language with this tag, or English if the world does not have it.
@@ -221,8 +231,11 @@ impl CrisisHelp {
         let (letters, found) = self.painless.or_find(text, || {
             let letters = Letters::of(text);
             let candidates = self.sets().into_iter().flat_map(|set| {
-                let candidates = set.compiled.pain.candidates(&letters).into_iter();
-                candidates.map(|(place, phrases)| (&set.pain[place], phrases))
+                set.compiled
+                    .pain
+                    .candidates(&letters)
+                    .into_iter()
+                    .map(|(place, phrases)| (&set.pain[place], phrases))
             });
             let found = pain::search(&letters, candidates)?;
             Some((letters, found))
@@ -333,11 +346,13 @@ impl CrisisHelp {
         lines: impl IntoIterator<Item = (bool, &'a str)>,
     ) -> impl Iterator<Item = LookedBackLine> {
         let mut is_answered = false;
-        let lines = lines.into_iter().skip_while(|(is_theirs, _)| !is_theirs);
-        let theirs = lines.filter_map(|(is_theirs, text)| {
-            is_answered |= !is_theirs;
-            is_theirs.then_some((text, is_answered))
-        });
+        let theirs = lines
+            .into_iter()
+            .skip_while(|(is_theirs, _)| !is_theirs)
+            .filter_map(|(is_theirs, text)| {
+                is_answered |= !is_theirs;
+                is_theirs.then_some((text, is_answered))
+            });
 
         let (texts, answered): (Vec<_>, Vec<_>) =
             theirs.take(GENTLE_LINES + EARLIER_PARTS_MAX).unzip();

@@ -124,21 +124,17 @@ pub(super) fn search<'a>(
 
         let search = PhraseSearch::of_whole_words(text, language.has_blanks)
             .counting_doubles(language.counts_doubles);
-        let matches = |is_telling: bool| {
-            let mut found = Vec::new();
-            for one in &candidates {
-                if (one.index < language.telling) == is_telling {
-                    language
-                        .phrases
-                        .get(one.index)
-                        .find(&search, &one.passages, &mut found);
-                }
-            }
-            found
-        };
+        let mut told = Vec::new();
+        let mut hinted = Vec::new();
+        for PhraseCandidate { index, passages } in &candidates {
+            let ranges = if *index < language.telling {
+                &mut told
+            } else {
+                &mut hinted
+            };
+            language.phrases.get(*index).find(&search, passages, ranges);
+        }
 
-        let told = matches(true);
-        let hinted = matches(false);
         if !told.is_empty() || !hinted.is_empty() {
             harmless.extend(find_all(language.harmless.iter(), &search));
             let typical = find_all(language.typical.iter(), &search).len();
@@ -153,11 +149,15 @@ pub(super) fn search<'a>(
 
     let is_meant = |range: &&Range<usize>| is_outside(range, &harmless);
     // Reversed, so that the first language wins a tie: `zh` before `zh-Hant`.
-    let scored = found.iter().rev().filter_map(|one| {
-        let lengths = one.told.iter().filter(is_meant).map(ExactSizeIterator::len);
-        let letters = lengths.max()? + TYPICAL_WORD_LETTERS * one.typical;
-        let score = (letters, one.language.is_default());
-        Some((score, one))
+    let scored = found.iter().rev().filter_map(|matches| {
+        let lengths = matches
+            .told
+            .iter()
+            .filter(is_meant)
+            .map(ExactSizeIterator::len);
+        let letters = lengths.max()? + TYPICAL_WORD_LETTERS * matches.typical;
+        let score = (letters, matches.language.is_default());
+        Some((score, matches))
     });
     if let Some((_, best)) = scored.max_by_key(|(score, _)| *score) {
         return Some(FoundPain {
@@ -166,15 +166,19 @@ pub(super) fn search<'a>(
         });
     }
 
-    let mut hints = found.iter().flat_map(|one| &one.hinted);
-    hints.any(|hint| is_meant(&hint)).then(|| FoundPain {
-        pain: Pain::Hinted,
-        told: Vec::new(),
-    })
+    found
+        .iter()
+        .flat_map(|matches| &matches.hinted)
+        .any(|hint| is_meant(&hint))
+        .then(|| FoundPain {
+            pain: Pain::Hinted,
+            told: Vec::new(),
+        })
 }
 
 /// True if a match shares no letter with any of `others`.
 fn is_outside(found: &Range<usize>, others: &[Range<usize>]) -> bool {
-    let overlaps = |other: &Range<usize>| other.start < found.end && found.start < other.end;
-    !others.iter().any(overlaps)
+    !others
+        .iter()
+        .any(|other| other.start < found.end && found.start < other.end)
 }

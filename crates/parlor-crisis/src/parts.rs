@@ -56,8 +56,11 @@ impl CrisisHelp {
             });
         };
 
-        let mut languages = self.sets().into_iter().flat_map(|set| &set.pain);
-        let language = languages.find(|language| language.tag == alarm.language.tag)?;
+        let language = self
+            .sets()
+            .into_iter()
+            .flat_map(|set| &set.pain)
+            .find(|language| language.tag == alarm.language.tag)?;
         Some(SentencePain {
             pain: Pain::Crisis(language.clone()),
             earlier_parts,

@@ -107,13 +107,16 @@ impl CrisisPhrase {
     pub(super) fn needs(&self) -> Vec<Vec<Key>> {
         let pieces = &self.pieces;
         let exact = pieces.iter().filter(|piece| !may_be_misspelt(piece));
-        let endings = pieces.iter().filter_map(|piece| match piece {
-            PhrasePiece::Word(word) if word.len() > KEY_LETTERS => {
-                Some(vec![Key::of(&word[word.len() - KEY_LETTERS..])])
-            }
-            _ => None,
-        });
-        endings.chain(exact.filter_map(keys_of)).collect()
+        pieces
+            .iter()
+            .filter_map(|piece| match piece {
+                PhrasePiece::Word(word) if word.len() > KEY_LETTERS => {
+                    Some(vec![Key::of(&word[word.len() - KEY_LETTERS..])])
+                }
+                _ => None,
+            })
+            .chain(exact.filter_map(keys_of))
+            .collect()
     }
 
     /// A text that contains none of these keys cannot match the phrase.
@@ -193,8 +196,11 @@ fn keys_of(piece: &PhrasePiece) -> Option<Vec<Key>> {
             Some(vec![Key::of(&word[..length]), Key::of(end)])
         }
         PhrasePiece::OneOf(some) | PhrasePiece::Named(some) => {
-            let each = some.iter().map(|one| keys(&one.pieces));
-            let mut all = each.collect::<Option<Vec<_>>>()?.concat();
+            let mut all = some
+                .iter()
+                .map(|one| keys(&one.pieces))
+                .collect::<Option<Vec<_>>>()?
+                .concat();
             all.sort_unstable();
             all.dedup();
             Some(all)
@@ -269,15 +275,19 @@ impl<'a> PhraseParser<'a> {
                         some.push(Alternative::new(Vec::new()));
                     }
                     let close = if c == '[' { ']' } else { ')' };
-                    let rest = self.rest.strip_prefix(close);
-                    self.rest = rest.ok_or_else(|| format!("'{c}' has no '{close}'"))?;
+                    self.rest = self
+                        .rest
+                        .strip_prefix(close)
+                        .ok_or_else(|| format!("'{c}' has no '{close}'"))?;
                     pieces.push(PhrasePiece::OneOf(some.into()));
                 }
                 '{' => {
                     let (name, rest) = self.rest[1..].split_once('}').ok_or("'{' has no '}'")?;
                     self.rest = rest;
-                    let words = self.named.get(name);
-                    let words = words.ok_or_else(|| format!("[words] has no '{name}'"))?;
+                    let words = self
+                        .named
+                        .get(name)
+                        .ok_or_else(|| format!("[words] has no '{name}'"))?;
                     pieces.push(PhrasePiece::Named(words.clone()));
                 }
                 _ => self.word(&mut pieces)?,
@@ -286,8 +296,10 @@ impl<'a> PhraseParser<'a> {
     }
 
     fn word(&mut self, pieces: &mut Vec<PhrasePiece>) -> Result<(), String> {
-        let is_end = |c: char| c.is_whitespace() || "|()[]{}".contains(c);
-        let end = self.rest.find(is_end).unwrap_or(self.rest.len());
+        let end = self
+            .rest
+            .find(|c: char| c.is_whitespace() || "|()[]{}".contains(c))
+            .unwrap_or(self.rest.len());
         let (word, rest) = self.rest.split_at(end);
         self.rest = rest;
         match word {
@@ -475,15 +487,16 @@ impl<'a> PhraseSearch<'a> {
 
     /// A quick check of whether a word with this first letter could start at `at`.
     fn may_begin(&self, letter: char, at: usize) -> bool {
-        let is = |at: usize| {
-            self.text
-                .letters
-                .get(at)
-                .is_some_and(|typed| typed.is(letter))
-        };
-        is(at)
-            || self.is_joined(at) && is(at - 1)
-            || self.text.gap(at + 1) == Gap::Word && is(at + 1)
+        self.has_letter(letter, at)
+            || self.is_joined(at) && self.has_letter(letter, at - 1)
+            || self.text.gap(at + 1) == Gap::Word && self.has_letter(letter, at + 1)
+    }
+
+    fn has_letter(&self, letter: char, at: usize) -> bool {
+        self.text
+            .letters
+            .get(at)
+            .is_some_and(|typed| typed.is(letter))
     }
 
     /// Returns true if the letter at `at` follows the previous one without a gap. When `want to` is written as one
@@ -494,13 +507,20 @@ impl<'a> PhraseSearch<'a> {
 
     /// True at the second `l` of `k i l l`.
     fn is_spelt_double(&self, from: PhrasePosition) -> bool {
-        let letter = |at: usize| self.text.letters.get(at).map(|letter| letter.base);
-        let is_alone =
-            |at: usize| self.text.gap(at) == Gap::Word && self.text.gap(at + 1) > Gap::None;
         let Some(before) = from.at.checked_sub(1).filter(|_| !from.is_first) else {
             return false;
         };
-        is_alone(before) && is_alone(from.at) && letter(before) == letter(from.at)
+        self.stands_alone(before)
+            && self.stands_alone(from.at)
+            && self.base_letter(before) == self.base_letter(from.at)
+    }
+
+    fn stands_alone(&self, at: usize) -> bool {
+        self.text.gap(at) == Gap::Word && self.text.gap(at + 1) > Gap::None
+    }
+
+    fn base_letter(&self, at: usize) -> Option<char> {
+        self.text.letters.get(at).map(|letter| letter.base)
     }
 
     /// Returns true if a match may continue at `from`. A phrase never crosses the end of a sentence.
@@ -514,8 +534,10 @@ impl<'a> PhraseSearch<'a> {
         }
         let joined = self.is_joined(from.at).then(|| from.at - 1);
         let spelt = self.is_spelt_double(from).then_some(from.at + 1);
-        let mut starts = [Some(from.at), joined, spelt].into_iter().flatten();
-        starts.find_map(|at| self.word_at(word, at))
+        [Some(from.at), joined, spelt]
+            .into_iter()
+            .flatten()
+            .find_map(|at| self.word_at(word, at))
     }
 
     /// Matches `word` at `at` and returns where it ends; the text may have spaces inside the word.
@@ -533,12 +555,13 @@ impl<'a> PhraseSearch<'a> {
     /// True if the text at `at` has the same doubled letters as `word`, where those matter. The first letter is not
     /// compared, since it may be joined to the previous word, and neither is a letter that is spelt out on its own.
     fn has_doubles_of(&self, word: &[Letter], at: usize) -> bool {
-        let is_like = |place: usize| {
-            let is_last = place + 1 == word.len();
-            self.text.gap(at + place) > Gap::None
-                || self.text.letters[at + place].is_doubled_like(word[place], is_last)
-        };
-        !self.counts_doubles || word.len() > SHORT_WORD_LETTERS_MAX || (1..word.len()).all(is_like)
+        !self.counts_doubles
+            || word.len() > SHORT_WORD_LETTERS_MAX
+            || (1..word.len()).all(|place| {
+                let is_last = place + 1 == word.len();
+                self.text.gap(at + place) > Gap::None
+                    || self.text.letters[at + place].is_doubled_like(word[place], is_last)
+            })
     }
 
     /// Matches a whole word of the text that is `word` with one typo; the first letter must be right.
@@ -589,11 +612,10 @@ fn sort_and_dedup_from(places: &mut Vec<PhrasePosition>, start: usize) {
 
 /// True if one letter is wrong, missing or extra, or two are swapped.
 fn is_typo(typed: &[Letter], meant: &[Letter]) -> bool {
-    let is_same = |(typed, meant): (&Letter, &Letter)| typed.may_be(*meant);
     let same = typed
         .iter()
         .zip(meant)
-        .take_while(|pair| is_same(*pair))
+        .take_while(|(typed, meant)| typed.may_be(**meant))
         .count();
     if same == 0 {
         return false;
@@ -601,19 +623,25 @@ fn is_typo(typed: &[Letter], meant: &[Letter]) -> bool {
 
     let typed = &typed[same..];
     let meant = &meant[same..];
-    let is_rest = |typed: Option<&[Letter]>, meant: Option<&[Letter]>| match (typed, meant) {
-        (Some(typed), Some(meant)) => {
-            typed.len() == meant.len() && typed.iter().zip(meant).all(is_same)
-        }
-        _ => false,
-    };
     let swapped = match (typed, meant) {
         ([a, b, ..], [c, d, ..]) => a.may_be(*d) && b.may_be(*c),
         _ => false,
     };
 
-    is_rest(typed.get(1..), meant.get(1..))
-        || is_rest(typed.get(1..), Some(meant))
-        || is_rest(Some(typed), meant.get(1..))
-        || swapped && is_rest(typed.get(2..), meant.get(2..))
+    is_same_rest(typed.get(1..), meant.get(1..))
+        || is_same_rest(typed.get(1..), Some(meant))
+        || is_same_rest(Some(typed), meant.get(1..))
+        || swapped && is_same_rest(typed.get(2..), meant.get(2..))
+}
+
+/// True if both words have such a rest, and its letters agree.
+fn is_same_rest(typed: Option<&[Letter]>, meant: Option<&[Letter]>) -> bool {
+    let (Some(typed), Some(meant)) = (typed, meant) else {
+        return false;
+    };
+    typed.len() == meant.len()
+        && typed
+            .iter()
+            .zip(meant)
+            .all(|(typed, meant)| typed.may_be(*meant))
 }

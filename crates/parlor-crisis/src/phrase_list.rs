@@ -51,11 +51,13 @@ impl PhraseList {
 
     /// Describes each phrase that can't be parsed. `key` is the name of this list in its file.
     pub(super) fn problems(&self, key: &str) -> Vec<String> {
-        let problems = self.phrases.iter().filter_map(|(text, _)| {
-            let why = CrisisPhrase::parse(text, self.words.parsed()).err()?;
-            Some(format!("{key} has '{text}': {why}"))
-        });
-        problems.collect()
+        self.phrases
+            .iter()
+            .filter_map(|(text, _)| {
+                let why = CrisisPhrase::parse(text, self.words.parsed()).err()?;
+                Some(format!("{key} has '{text}': {why}"))
+            })
+            .collect()
     }
 
     pub(super) fn get(&self, index: usize) -> &CrisisPhrase {

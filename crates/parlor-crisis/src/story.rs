@@ -43,17 +43,20 @@ impl SubjectWords {
         text: &'a Letters,
         search: &PhraseSearch<'_>,
     ) -> LineSubjects<'a> {
-        let all = |phrases: &PhraseList| find_all(phrases.iter(), search);
-        let inquiries = all(&self.inquiring);
-        let mut own = all(&self.own);
-        own.retain(|word| !inquiries.iter().any(|it| it.contains(&word.start)));
+        let inquiries = find_all(self.inquiring.iter(), search);
+        let mut own = find_all(self.own.iter(), search);
+        own.retain(|word| {
+            !inquiries
+                .iter()
+                .any(|inquiry| inquiry.contains(&word.start))
+        });
 
         LineSubjects {
             text,
             own: self.own.iter().next().map(|_| own),
-            others: all(&self.others),
-            kin: all(&self.kin),
-            leaves_story: !all(&self.real).is_empty(),
+            others: find_all(self.others.iter(), search),
+            kin: find_all(self.kin.iter(), search),
+            leaves_story: !find_all(self.real.iter(), search).is_empty(),
         }
     }
 }
@@ -83,8 +86,9 @@ impl LineSubjects<'_> {
             return self.is_about_kin(found);
         }
 
-        let to_other = self.words_since(&self.others, found);
-        let is_about_other = to_other.is_some_and(|words| words <= OTHER_SUBJECT_WORDS_MAX);
+        let is_about_other = self
+            .words_since(&self.others, found)
+            .is_some_and(|words| words <= OTHER_SUBJECT_WORDS_MAX);
         let is_impersonal_question = asks && own.is_empty();
         !is_about_other && !is_impersonal_question
     }
@@ -112,8 +116,10 @@ impl LineSubjects<'_> {
 
     /// True if what was matched at `found` is about one of the writer's family.
     pub(super) fn is_about_kin(&self, found: &Range<usize>) -> bool {
-        let overlaps = |kin: &Range<usize>| kin.start < found.end && found.start < kin.end;
-        self.kin.iter().any(overlaps) || self.is_nearest(&self.kin, found)
+        self.kin
+            .iter()
+            .any(|kin| kin.start < found.end && found.start < kin.end)
+            || self.is_nearest(&self.kin, found)
     }
 
     /// True if the pain that was matched at `found` may be the writer's own.
@@ -126,8 +132,9 @@ impl LineSubjects<'_> {
     /// True if one of `words` stands shortly before a match, and nobody else is mentioned from there to its end.
     fn is_nearest(&self, words: &[Range<usize>], found: &Range<usize>) -> bool {
         let to_other = self.words_since(&self.others, found);
-        let is_nearer = |words: usize| to_other.is_none_or(|other| words < other);
-        self.words_since(words, found).is_some_and(is_nearer) && !self.has_other_in(found)
+        self.words_since(words, found)
+            .is_some_and(|words| to_other.is_none_or(|other| words < other))
+            && !self.has_other_in(found)
     }
 
     fn has_other_in(&self, found: &Range<usize>) -> bool {
@@ -137,8 +144,11 @@ impl LineSubjects<'_> {
     /// How many words stand between a match and the last of `words` before it. `None` if none of those is close enough
     /// to be the subject of its clause.
     fn words_since(&self, words: &[Range<usize>], found: &Range<usize>) -> Option<usize> {
-        let ends = words.iter().map(|word| word.end);
-        let end = ends.filter(|end| *end <= found.start).max()?;
+        let end = words
+            .iter()
+            .map(|word| word.end)
+            .filter(|end| *end <= found.start)
+            .max()?;
         let gaps = (end..=found.start).map(|at| self.text.gap(at));
         let is_same_clause = gaps.clone().all(|gap| gap < Gap::Pause);
         let between = gaps

@@ -59,31 +59,37 @@ impl TextKeys {
 
     /// The passages that contain this key with some of its letters masked.
     pub(super) fn with_masked(&self, key: Key) -> Passages {
-        let masks = self.masks[key.letters() - 1].iter();
-        let found = masks.filter_map(|mask| self.places.get(&key.masked_like(*mask)));
-        found.fold(0, |all, passages| all | passages)
+        self.masks[key.letters() - 1]
+            .iter()
+            .filter_map(|mask| self.places.get(&key.masked_like(*mask)))
+            .fold(0, |all, passages| all | passages)
     }
 
     /// The letters of these passages.
     pub(super) fn ranges(&self, chosen: Passages) -> Vec<Range<usize>> {
-        let passages = self.passages.iter().enumerate();
-        let passages = passages.filter(|(bit, _)| chosen & 1 << bit != 0);
-        passages.map(|(_, passage)| passage.clone()).collect()
+        self.passages
+            .iter()
+            .enumerate()
+            .filter(|(bit, _)| chosen & 1 << bit != 0)
+            .map(|(_, passage)| passage.clone())
+            .collect()
     }
 }
 
 /// Splits a text at sentence ends, into no more passages than [`Passages`] has bits.
 fn passages(text: &Letters) -> Vec<Range<usize>> {
-    let letters_min = text.len().div_ceil(Passages::BITS as usize);
-    let letters_min = letters_min.max(PASSAGE_LETTERS_MIN);
-    // A phrase that is spelt letter by letter may continue past the end of a sentence.
-    let is_border = |at: &usize| text.gap(*at) == Gap::Sentence && text.gap(at - 1) == Gap::None;
+    let letters_min = text
+        .len()
+        .div_ceil(Passages::BITS as usize)
+        .max(PASSAGE_LETTERS_MIN);
 
     let mut passages = Vec::new();
     let mut start = 0;
     while start < text.len() {
-        let end = (start + letters_min..text.len()).find(is_border);
-        let end = end.unwrap_or(text.len());
+        // A phrase that is spelt letter by letter may continue past the end of a sentence.
+        let end = (start + letters_min..text.len())
+            .find(|at| text.gap(*at) == Gap::Sentence && text.gap(at - 1) == Gap::None)
+            .unwrap_or(text.len());
         passages.push(start..end);
         start = end;
     }
