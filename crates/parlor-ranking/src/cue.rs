@@ -25,8 +25,10 @@ impl RecallCue {
     pub fn new(said: &str, present: &[Name]) -> Self {
         let names: Vec<_> = present.iter().flat_map(|name| words::query(name)).collect();
         let words: Vec<_> = passages(said).flat_map(words::query).collect();
-        let last_first = words.iter().rev();
-        let informative = last_first.filter(|word| !is_filler(word) && !names.contains(word));
+        let informative = words
+            .iter()
+            .rev()
+            .filter(|word| !is_filler(word) && !names.contains(word));
 
         let mut terms: Vec<_> = informative
             .take(TERMS_MAX)
@@ -44,8 +46,9 @@ impl RecallCue {
 
     /// Returns true if `text` contains one of the cue's words, in any inflection.
     pub fn is_in(&self, text: &str) -> bool {
-        let is_asked = |term: &Term| self.terms.iter().any(|asked| asked.root == term.root);
-        distinct_terms(text).iter().any(is_asked)
+        distinct_terms(text)
+            .iter()
+            .any(|term| self.terms.iter().any(|asked| asked.root == term.root))
     }
 
     /// Returns the positions of the texts that have one of the cue's words, best first. A rare word counts for more, and the
@@ -80,7 +83,8 @@ impl RecallCue {
 
     /// Returns true if the cue contains any part of `name`.
     pub fn mentions(&self, name: &str) -> bool {
-        let mut parts = words::query(name).into_iter();
-        parts.any(|part| !is_filler(&part) && self.words.contains(&part))
+        words::query(name)
+            .into_iter()
+            .any(|part| !is_filler(&part) && self.words.contains(&part))
     }
 }

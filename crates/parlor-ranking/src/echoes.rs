@@ -165,24 +165,24 @@ impl<'a> EchoSearch<'a> {
             .collect();
 
         let may_repeat = self.may_repeat_one_of(&introduced);
-        let later_answers = self.lines().filter(|(talk, one)| {
+        let later_answers = self.lines().filter(|(talk, indexed)| {
             // Narration is written by a game, and shares words with a line without drawing on it.
-            let is_answer = one.line.role == SpeakerRole::Ai && !one.line.is_narration();
+            let is_answer = indexed.line.role == SpeakerRole::Ai && !indexed.line.is_narration();
             // An answer that is withheld already counts too, since its mark may be deleted with somebody's account.
-            is_answer && one.line.at >= earliest && self.remains(*talk, one)
+            is_answer && indexed.line.at >= earliest && self.remains(*talk, indexed)
         });
         later_answers
-            .filter_map(|(talk, one)| {
-                let is_reply = one
+            .filter_map(|(talk, answer)| {
+                let is_reply = answer
                     .origin
                     .is_some_and(|origin| deleted.contains(&origin.key));
-                let repeated = if may_repeat(one) {
-                    repeated_in(one)
+                let repeated = if may_repeat(answer) {
+                    repeated_in(answer)
                 } else {
                     Vec::new()
                 };
                 (is_reply || !repeated.is_empty()).then(|| EchoingAnswer {
-                    line: one.line.clone(),
+                    line: answer.line.clone(),
                     talk,
                     shares_talk: talks_with_source.contains(&talk),
                     is_reply,
@@ -199,8 +199,10 @@ impl<'a> EchoSearch<'a> {
     ) -> impl Fn(&IndexedLine) -> bool + use<> {
         let mut with_root = HashSet::default();
         for index in self.indexes {
-            let postings = words.iter().flat_map(|word| index.postings(word.term));
-            let lines = postings.filter_map(|posting| index.line(posting.slot));
+            let lines = words
+                .iter()
+                .flat_map(|word| index.postings(word.term))
+                .filter_map(|posting| index.line(posting.slot));
             with_root.extend(lines.map(|one| one.key));
         }
 
@@ -226,8 +228,11 @@ impl<'a> EchoSearch<'a> {
 
     fn lines(&self) -> impl Iterator<Item = (ConversationId, &'a IndexedLine)> + use<'a> {
         self.indexes.iter().flat_map(|index| {
-            let talks = index.talks().iter().map(|talk| talk.id);
-            talks.flat_map(|talk| index.lines_of(talk).map(move |one| (talk, one)))
+            index
+                .talks()
+                .iter()
+                .map(|talk| talk.id)
+                .flat_map(|talk| index.lines_of(talk).map(move |one| (talk, one)))
         })
     }
 
@@ -323,10 +328,12 @@ impl<'a> EchoSearch<'a> {
         term: Term,
     ) -> impl Iterator<Item = (ConversationId, &'a IndexedLine)> + use<'a> {
         self.indexes.iter().flat_map(move |index| {
-            let postings = index.postings(term).iter();
-            let same = postings.filter(move |posting| posting.stem == term.stem);
-            let lines = same.filter_map(|posting| index.line(posting.slot));
-            lines.map(|one| (index.talks[one.talk].id, one))
+            index
+                .postings(term)
+                .iter()
+                .filter(move |posting| posting.stem == term.stem)
+                .filter_map(|posting| index.line(posting.slot))
+                .map(|one| (index.talks[one.talk].id, one))
         })
     }
 }

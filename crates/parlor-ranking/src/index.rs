@@ -80,8 +80,9 @@ impl IndexedLine {
     pub(super) fn terms(&self) -> &LineTerms {
         self.terms.get_or_init(|| {
             let mut known = TermCache::default();
-            let each = passages(&self.line.text).map(|passage| known.distinct_terms(passage));
-            let mut by_passage: Vec<_> = each.collect();
+            let mut by_passage: Vec<_> = passages(&self.line.text)
+                .map(|passage| known.distinct_terms(passage))
+                .collect();
 
             let mut all = by_passage.concat();
             all.sort_unstable();
@@ -143,9 +144,13 @@ impl LineIndex {
     /// Estimates the memory that a line with this text adds to an index, without splitting it into words.
     pub fn bytes_for_line(text: &str) -> usize {
         // In the scripts whose letters take three bytes, each may be a term.
-        let ends_word =
-            |byte: &u8| *byte >= 0xe0 || byte.is_ascii() && !byte.is_ascii_alphanumeric();
-        LINE_BYTES + text.len() + text.bytes().filter(ends_word).count() * size_of::<Posting>()
+        LINE_BYTES
+            + text.len()
+            + text
+                .bytes()
+                .filter(|byte| *byte >= 0xe0 || byte.is_ascii() && !byte.is_ascii_alphanumeric())
+                .count()
+                * size_of::<Posting>()
     }
 
     /// Returns the number of lines ever added, including those that were removed.
@@ -159,8 +164,10 @@ impl LineIndex {
 
     /// Returns the lines of a talk, oldest first, including those that may not be recalled.
     pub fn lines_of(&self, talk: ConversationId) -> impl Iterator<Item = &IndexedLine> {
-        let slots = self.talk(talk).into_iter().flat_map(|talk| &talk.slots);
-        slots.filter_map(|slot| self.line(*slot))
+        self.talk(talk)
+            .into_iter()
+            .flat_map(|talk| &talk.slots)
+            .filter_map(|slot| self.line(*slot))
     }
 
     fn talk(&self, id: ConversationId) -> Option<&IndexedTalk> {
@@ -229,14 +236,14 @@ impl LineIndex {
     ) {
         let slot = self.lines.len() as Slot;
         let place = self.talks[talk].slots.len() as u32;
-        let last = self.talks[talk]
+        let sitting = self.talks[talk]
             .slots
             .last()
-            .and_then(|last| self.line(*last));
-        let same_sitting = last.filter(|last| {
-            line.at - last.line.at < SITTING_PAUSE && place - last.sitting < SITTING_LINES_MAX
-        });
-        let sitting = same_sitting.map_or(place, |last| last.sitting);
+            .and_then(|last| self.line(*last))
+            .filter(|last| {
+                line.at - last.line.at < SITTING_PAUSE && place - last.sitting < SITTING_LINES_MAX
+            })
+            .map_or(place, |last| last.sitting);
 
         let is_painful = tells_of_crisis(phrases, &line);
         self.withhold_earlier_parts(talk, &line);
@@ -309,13 +316,13 @@ impl LineIndex {
     /// Returns `None` if the gossip derives from a line that is deleted or painful, which the
     /// gossip's own words may not reveal.
     fn origin_of_gossip(&self, talk: usize, passed_on: MessageId) -> Option<LineOrigin> {
-        let mut earlier = self.talks[talk]
+        let heard = self.talks[talk]
             .slots
             .iter()
             .rev()
-            .filter_map(|slot| self.line(*slot));
-        let heard = earlier.find(|one| one.line.id == passed_on);
-        let heard = heard.filter(|one| !one.is_painful && !one.line.changes.deleted)?;
+            .filter_map(|slot| self.line(*slot))
+            .find(|one| one.line.id == passed_on)
+            .filter(|one| !one.is_painful && !one.line.changes.deleted)?;
         match heard.line.passes_on {
             Some(_) => heard.origin,
             None => Some(LineOrigin::of(&heard.line)),
@@ -352,8 +359,9 @@ impl LineIndex {
         }
 
         earlier.sort_unstable();
-        let rarest = earlier.into_iter().take(RAREST_WORDS);
-        rarest
+        earlier
+            .into_iter()
+            .take(RAREST_WORDS)
             .map(|lines| (1.0 + lines as f32).sqrt().recip())
             .sum()
     }
@@ -365,8 +373,9 @@ impl LineIndex {
         let Some(&number) = self.talk_numbers.get(&talk) else {
             return;
         };
-        let pairs = self.lines_of(talk).zip(lines.iter());
-        let kept = pairs
+        let kept = self
+            .lines_of(talk)
+            .zip(lines.iter())
             .take_while(|(known, line)| known.line == **line)
             .count();
         lines.drain(..kept);
@@ -385,11 +394,11 @@ impl LineIndex {
         let talk = &mut self.talks[number];
         talk.so_far = TalkSoFar::default();
         talk.first_said = talk.first_said.filter(|_| kept > 0);
-        for known in talk
+        let remaining = talk
             .slots
             .iter()
-            .flat_map(|slot| &self.lines[*slot as usize])
-        {
+            .flat_map(|slot| &self.lines[*slot as usize]);
+        for known in remaining {
             talk.so_far.note(&known.line, known.is_painful);
         }
     }
@@ -418,10 +427,12 @@ impl LineIndex {
     /// Returns the talk and order of each line without embeddings, among the latest `lines_max`
     /// recallable lines.
     pub fn without_embeddings(&self, lines_max: usize) -> Vec<(ConversationId, u32)> {
-        let latest = self.by_time.iter().rev().take(lines_max);
-        let lacking = latest.filter(|(_, slot)| self.embeddings[*slot as usize].is_none());
-        let lines = lacking.filter_map(|(_, slot)| self.line(*slot));
-        lines
+        self.by_time
+            .iter()
+            .rev()
+            .take(lines_max)
+            .filter(|(_, slot)| self.embeddings[*slot as usize].is_none())
+            .filter_map(|(_, slot)| self.line(*slot))
             .map(|one| (self.talks[one.talk].id, one.line.order))
             .collect()
     }
@@ -429,8 +440,10 @@ impl LineIndex {
     /// Stores the embeddings of a line's passages.
     pub fn set_embeddings(&mut self, talk: ConversationId, order: u32, embeddings: Vec<Embedding>) {
         let slots = self.talk(talk).map_or(&[][..], |talk| &talk.slots);
-        let order_at = |slot: &Slot| self.line(*slot).map(|one| one.line.order);
-        if let Ok(place) = slots.binary_search_by_key(&Some(order), order_at) {
+        let found = slots.binary_search_by_key(&Some(order), |slot| {
+            self.line(*slot).map(|indexed| indexed.line.order)
+        });
+        if let Ok(place) = found {
             let slot = slots[place] as usize;
             let bytes: usize = embeddings.iter().map(Embedding::dimensions).sum();
             if self.embeddings[slot].replace(embeddings.into()).is_none() {

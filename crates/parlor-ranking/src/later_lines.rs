@@ -80,22 +80,12 @@ impl<'a> Past<'a> {
         source: usize,
         slots: impl DoubleEndedIterator<Item = Slot> + 's,
     ) -> impl Iterator<Item = FoundLine<'a>> + 's {
-        let said = &found.indexed.line;
-        let is_later = move |other: &FoundLine<'_>| {
-            let line = &other.indexed.line;
-            let is_same_speaker = match said.role {
-                SpeakerRole::User => line.account == said.account,
-                SpeakerRole::Ai => source == found.source && line.seat == said.seat,
-            };
-            let is_statement = !other.indexed.traits.is_request;
-            line.role == said.role && is_same_speaker && line.at > said.at && is_statement
-        };
-
-        let latest = slots.rev().take(LOOKED_AT_MAX);
-        let later = latest
+        slots
+            .rev()
+            .take(LOOKED_AT_MAX)
             .filter_map(move |slot| self.line(source, slot))
-            .filter(is_later);
-        later.filter_map(move |other| self.recallable(source, other.slot))
+            .filter(move |other| is_later_statement(*other, found))
+            .filter_map(move |other| self.recallable(source, other.slot))
     }
 
     /// Returns the later lines of one index that may report a change to a subject, newest first.
@@ -186,20 +176,33 @@ impl<'a> Past<'a> {
         let embeddings =
             |one: FoundLine<'_>| self.indexes[one.source].embeddings[one.slot as usize].as_deref();
         let meaning = embeddings(found)?.first()?;
-        let sources = self.indexes.iter().enumerate();
-        let later = sources
-            .flat_map(|(source, index)| self.later(found, source, index.changes.iter().copied()));
+        let later =
+            self.indexes.iter().enumerate().flat_map(|(source, index)| {
+                self.later(found, source, index.changes.iter().copied())
+            });
         strongest(later.filter_map(|later| Some((closest(embeddings(later)?, meaning).1, later))))
     }
 }
 
 /// Returns the line with the highest score. The latest line wins a tie.
 fn strongest<'a>(links: impl Iterator<Item = (f32, FoundLine<'a>)>) -> Option<FoundLine<'a>> {
-    let age = |found: &FoundLine<'_>| (found.indexed.line.at, found.source, found.slot);
-    let best = links.max_by(|one, other| {
-        one.0
-            .total_cmp(&other.0)
-            .then(age(&one.1).cmp(&age(&other.1)))
-    });
-    best.map(|(_, found)| found)
+    links
+        .max_by(|(score, found), (other_score, other)| {
+            score
+                .total_cmp(other_score)
+                .then(found.recency().cmp(&other.recency()))
+        })
+        .map(|(_, found)| found)
+}
+
+/// True if `other` is a statement that the speaker of `found` made after it.
+fn is_later_statement(other: FoundLine<'_>, found: FoundLine<'_>) -> bool {
+    let said = &found.indexed.line;
+    let line = &other.indexed.line;
+    let is_same_speaker = match said.role {
+        SpeakerRole::User => line.account == said.account,
+        SpeakerRole::Ai => other.source == found.source && line.seat == said.seat,
+    };
+    let is_statement = !other.indexed.traits.is_request;
+    line.role == said.role && is_same_speaker && line.at > said.at && is_statement
 }

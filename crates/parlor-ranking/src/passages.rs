@@ -24,11 +24,16 @@ fn end_of_passage(text: &str) -> usize {
     }
 
     let most = &text[..text.floor_char_boundary(PASSAGE_BYTES_MAX)];
-    let is_late = |end: &usize| *end > PASSAGE_BYTES_MAX / 3;
-    let last_sentence = most.split_sentence_bound_indices().last();
-    let sentence_end = last_sentence.map(|(start, _)| start).filter(is_late);
-    let word_end = || most.rfind(' ').map(|space| space + 1).filter(is_late);
-    sentence_end.or_else(word_end).unwrap_or(most.len())
+    let last_sentence = most
+        .split_sentence_bound_indices()
+        .last()
+        .map(|(start, _)| start);
+    let last_word = most.rfind(' ').map(|space| space + 1);
+    [last_sentence, last_word]
+        .into_iter()
+        .flatten()
+        .find(|end| *end > PASSAGE_BYTES_MAX / 3)
+        .unwrap_or(most.len())
 }
 
 /// The passages with these numbers, in order, with an ellipsis for each gap.
@@ -58,15 +63,16 @@ pub(super) fn excerpt(text: &str, numbers: &[usize]) -> String {
 /// that address somebody by name as similar.
 pub fn text_to_embed(passage: &str, names: &[Name]) -> String {
     let names: Vec<_> = names.iter().flat_map(|name| words::query(name)).collect();
-    let is_name = |word: &words::Word| {
-        names.contains(&word.text) && passage[word.start..].starts_with(char::is_uppercase)
-    };
 
     let mut text = String::new();
     let mut from = 0;
-    for word in words::words(passage).into_iter().filter(is_name) {
-        text.push_str(&passage[from.min(word.start)..word.start]);
-        from = word.end;
+    for word in words::words(passage) {
+        let is_name =
+            names.contains(&word.text) && passage[word.start..].starts_with(char::is_uppercase);
+        if is_name {
+            text.push_str(&passage[from.min(word.start)..word.start]);
+            from = word.end;
+        }
     }
     text.push_str(&passage[from..]);
 

@@ -50,6 +50,11 @@ impl FoundLine<'_> {
         line.role == SpeakerRole::User && line.account == Some(person)
     }
 
+    /// Orders lines by time, and those of the same time by their index and slot.
+    pub(super) fn recency(&self) -> (DateTime<Utc>, usize, Slot) {
+        (self.indexed.line.at, self.source, self.slot)
+    }
+
     /// Scores how much the line reveals about its speaker.
     fn disclosure(&self) -> f32 {
         let IndexedLine {
@@ -131,36 +136,47 @@ impl<'a> Past<'a> {
     /// Returns the line unless the scope or a crisis rules it out.
     fn allowed(&self, source: usize, slot: Slot) -> Option<FoundLine<'a>> {
         let found = self.line(source, slot)?;
-        let line = &found.indexed.line;
-        let quotes_pain = || {
-            let mut quotes = self.indexes.iter().map(|index| &index.quotes);
-            line.role == SpeakerRole::Ai
-                && quotes.any(|quotes| quotes.are_in(&line.text, &found.indexed.word_runs))
-        };
         let is_recallable = found.indexed.is_recallable && self.scope.may_recall(found);
-        (is_recallable && !quotes_pain()).then_some(found)
+        (is_recallable && !self.quotes_pain(found.indexed)).then_some(found)
+    }
+
+    fn quotes_pain(&self, indexed: &IndexedLine) -> bool {
+        indexed.line.role == SpeakerRole::Ai
+            && self
+                .indexes
+                .iter()
+                .any(|index| index.quotes.are_in(&indexed.line.text, &indexed.word_runs))
     }
 
     /// Returns all recallable lines, newest first. A line that has copies is returned once.
     pub fn latest(&self) -> impl Iterator<Item = FoundLine<'a>> + use<'a, '_> {
-        let before = |source: usize, end: usize| {
-            let place = end.checked_sub(1)?;
-            let (at, slot) = self.indexes[source].by_time[place];
-            Some((at, source, place, slot))
-        };
-
-        let sources = self.indexes.iter().enumerate();
-        let lasts = sources.filter_map(|(source, index)| before(source, index.by_time.len()));
-        let mut heads: BinaryHeap<_> = lasts.collect();
+        let mut heads: BinaryHeap<_> = self
+            .indexes
+            .iter()
+            .enumerate()
+            .filter_map(|(source, index)| self.entry_before(source, index.by_time.len()))
+            .collect();
         let merged = std::iter::from_fn(move || {
             let (_, source, place, slot) = heads.pop()?;
-            heads.extend(before(source, place));
+            heads.extend(self.entry_before(source, place));
             Some((source, slot))
         });
 
         let mut seen = foldhash::HashSet::default();
-        let found = merged.filter_map(|(source, slot)| self.recallable(source, slot));
-        found.filter(move |found| seen.insert(found.indexed.key))
+        merged
+            .filter_map(|(source, slot)| self.recallable(source, slot))
+            .filter(move |found| seen.insert(found.indexed.key))
+    }
+
+    /// Returns the entry before `end` in an index's lines by time, as its time, source, place and slot.
+    fn entry_before(
+        &self,
+        source: usize,
+        end: usize,
+    ) -> Option<(DateTime<Utc>, usize, usize, Slot)> {
+        let place = end.checked_sub(1)?;
+        let (at, slot) = self.indexes[source].by_time[place];
+        Some((at, source, place, slot))
     }
 
     /// Finds the line with this key, which was said at this time.
@@ -171,10 +187,11 @@ impl<'a> Past<'a> {
     /// The lines with these keys, in that order.
     pub fn find(&self, keys: &[LineKey]) -> Vec<FoundLine<'a>> {
         let wanted: foldhash::HashSet<_> = keys.iter().collect();
-        let found = self
+        let mut found: Vec<_> = self
             .latest()
-            .filter(|found| wanted.contains(&found.indexed.key));
-        let mut found: Vec<_> = found.take(wanted.len()).collect();
+            .filter(|found| wanted.contains(&found.indexed.key))
+            .take(wanted.len())
+            .collect();
         found.sort_by_key(|found| keys.iter().position(|key| *key == found.indexed.key));
         found
     }
@@ -185,15 +202,16 @@ impl<'a> Past<'a> {
         person: Uuid,
         count: usize,
     ) -> Vec<FoundLine<'a>> {
-        let theirs = lines
+        let mut theirs: Vec<_> = lines
             .into_iter()
-            .filter(|found| found.is_by(person) && found.disclosure() > 0.0);
-        let mut theirs: Vec<_> = theirs.collect();
+            .filter(|found| found.is_by(person) && found.disclosure() > 0.0)
+            .collect();
         theirs.sort_by(|one, other| other.disclosure().total_cmp(&one.disclosure()));
         let mut texts = HashSet::new();
-        let distinct = theirs
+        theirs
             .into_iter()
-            .filter(|found| texts.insert(&found.indexed.line.text));
-        distinct.take(count).collect()
+            .filter(|found| texts.insert(&found.indexed.line.text))
+            .take(count)
+            .collect()
     }
 }

@@ -58,10 +58,11 @@ impl<'a> Past<'a> {
         let places = 0..by_words.len().max(by_meaning.len());
         let interleaved = places.flat_map(|place| [by_words.get(place), by_meaning.get(place)]);
         let mut texts = HashSet::default();
-        let distinct = interleaved
+        interleaved
             .flatten()
-            .filter(|found| texts.insert(&found.indexed.line.text));
-        distinct.copied().collect()
+            .filter(|found| texts.insert(&found.indexed.line.text))
+            .copied()
+            .collect()
     }
 
     /// Returns the inverse document frequency of a word that occurs in `with` lines.
@@ -83,8 +84,12 @@ impl<'a> Past<'a> {
     fn word_scores(&self, cue: &RecallCue) -> Vec<ScoredSlot> {
         let length: usize = self.indexes.iter().map(|index| index.length).sum();
         let average = (length as f32 / self.line_count().max(1) as f32).max(1.0);
-        let sizes = self.indexes.iter().map(|index| index.slots_used());
-        let mut scores: Vec<_> = sizes.map(|slots| vec![0.0_f32; slots]).collect();
+        let mut scores: Vec<_> = self
+            .indexes
+            .iter()
+            .map(|index| index.slots_used())
+            .map(|slots| vec![0.0_f32; slots])
+            .collect();
 
         for term in &cue.terms {
             let postings = self.indexes.iter().flat_map(|index| index.postings(*term));
@@ -107,8 +112,9 @@ impl<'a> Past<'a> {
             }
         }
 
-        let sources = scores.into_iter().enumerate();
-        sources
+        scores
+            .into_iter()
+            .enumerate()
             .flat_map(|(source, scores)| positive(source, scores.into_iter()))
             .collect()
     }
@@ -117,15 +123,17 @@ impl<'a> Past<'a> {
         let Some(meaning) = &cue.meaning else {
             return Vec::new();
         };
-        let sources = self.indexes.iter().enumerate();
-        let scored = sources.flat_map(|(source, index)| {
-            let lines = index
-                .embeddings
-                .iter()
-                .map(|line| line.as_deref().unwrap_or_default());
-            positive(source, lines.map(|passages| closest(passages, meaning).1))
-        });
-        scored.collect()
+        self.indexes
+            .iter()
+            .enumerate()
+            .flat_map(|(source, index)| {
+                let lines = index
+                    .embeddings
+                    .iter()
+                    .map(|line| line.as_deref().unwrap_or_default());
+                positive(source, lines.map(|passages| closest(passages, meaning).1))
+            })
+            .collect()
     }
 
     /// Returns the best lines that may be recalled. A repeated text is returned once.
@@ -133,21 +141,24 @@ impl<'a> Past<'a> {
         scored.retain(|one| self.scope.is_candidate(one.source, one.slot as usize));
         let mut heap = BinaryHeap::from(scored);
         let mut texts = HashSet::default();
-        let found = std::iter::from_fn(|| heap.pop()).filter_map(|one| {
-            let found = self.recallable(one.source, one.slot)?;
-            let is_new = texts.insert(&found.indexed.line.text);
-            is_new.then_some((f32::from_bits(one.score_bits), found))
-        });
-        found.take(MATCHES_MAX).collect()
+        std::iter::from_fn(|| heap.pop())
+            .filter_map(|one| {
+                let found = self.recallable(one.source, one.slot)?;
+                let is_new = texts.insert(&found.indexed.line.text);
+                is_new.then_some((f32::from_bits(one.score_bits), found))
+            })
+            .take(MATCHES_MAX)
+            .collect()
     }
 
     /// Returns the matches and their neighbours, best first. The later line wins a tie.
     fn in_context(&self, matches: &[(f32, FoundLine<'a>)]) -> Vec<FoundLine<'a>> {
-        let sitting = |found: &FoundLine<'_>| (found.talk.id, found.indexed.sitting);
         let mut scores: HashMap<(usize, Slot), f32> = HashMap::default();
         let mut sittings = HashMap::default();
         for (score, found) in matches {
-            sittings.entry(sitting(found)).or_insert(*score);
+            sittings
+                .entry((found.talk.id, found.indexed.sitting))
+                .or_insert(*score);
             let own = if found.indexed.traits.is_request {
                 REQUEST
             } else {
@@ -169,7 +180,7 @@ impl<'a> Past<'a> {
         let weighed = scores.into_iter().filter_map(|((source, slot), score)| {
             let found = self.recallable(source, slot)?;
             let around = sittings
-                .get(&sitting(&found))
+                .get(&(found.talk.id, found.indexed.sitting))
                 .map_or(0.0, |best| SAME_SITTING * best);
             let weight = if self.scope.is_by_somebody_named(found) {
                 NAMED_SPEAKER
@@ -180,10 +191,10 @@ impl<'a> Past<'a> {
         });
 
         let mut weighed: Vec<_> = weighed.collect();
-        let age = |found: &FoundLine<'_>| (found.indexed.line.at, found.source, found.slot);
-        weighed.sort_by(|one, other| {
-            let by_age = || age(&other.1).cmp(&age(&one.1));
-            other.0.total_cmp(&one.0).then_with(by_age)
+        weighed.sort_by(|(score, found), (other_score, other)| {
+            other_score
+                .total_cmp(score)
+                .then_with(|| other.recency().cmp(&found.recency()))
         });
         weighed.into_iter().map(|(_, found)| found).collect()
     }
@@ -195,25 +206,31 @@ impl<'a> Past<'a> {
             return text.clone();
         }
 
-        let score = |terms: &Vec<Term>| {
-            let is_there = |asked: &&Term| terms.iter().any(|term| term.root == asked.root);
-            let shared = cue.terms.iter().filter(is_there);
-            shared
-                .map(|term| self.rarity(self.lines_with_root(*term)))
-                .sum::<f32>()
-        };
-        let passages = found.indexed.terms().by_passage.iter();
-        let mut scored: Vec<_> = passages.map(score).enumerate().collect();
+        let mut scored: Vec<_> = found
+            .indexed
+            .terms()
+            .by_passage
+            .iter()
+            .map(|terms| {
+                cue.terms
+                    .iter()
+                    .filter(|asked| terms.iter().any(|term| term.root == asked.root))
+                    .map(|term| self.rarity(self.lines_with_root(*term)))
+                    .sum::<f32>()
+            })
+            .enumerate()
+            .collect();
         scored.sort_by(|one, other| other.1.total_cmp(&one.1));
         let by_words = scored.into_iter().filter(|(_, score)| *score > 0.0);
 
         let embeddings = &self.indexes[found.source].embeddings[found.slot as usize];
-        let by_meaning = embeddings.as_deref().zip(cue.meaning.as_ref());
-        let by_meaning = by_meaning.map(|(passages, meaning)| closest(passages, meaning).0);
-        let numbers = by_meaning
+        let mut numbers: Vec<_> = embeddings
+            .as_deref()
+            .zip(cue.meaning.as_ref())
+            .map(|(passages, meaning)| closest(passages, meaning).0)
             .into_iter()
-            .chain(by_words.map(|(number, _)| number));
-        let mut numbers: Vec<_> = numbers.collect();
+            .chain(by_words.map(|(number, _)| number))
+            .collect();
         numbers.dedup();
         numbers.truncate(QUOTED_PASSAGES);
 
@@ -226,20 +243,22 @@ impl<'a> Past<'a> {
 }
 
 fn positive(source: usize, scores: impl Iterator<Item = f32>) -> impl Iterator<Item = ScoredSlot> {
-    let scored = (0..).zip(scores).filter(|(_, score)| *score > 0.0);
-    scored.map(move |(slot, score)| ScoredSlot {
-        score_bits: score.to_bits(),
-        source,
-        slot,
-    })
+    (0..)
+        .zip(scores)
+        .filter(|(_, score)| *score > 0.0)
+        .map(move |(slot, score)| ScoredSlot {
+            score_bits: score.to_bits(),
+            source,
+            slot,
+        })
 }
 
 /// Returns the number of the passage that is most similar to `meaning`, and its similarity.
 pub(super) fn closest(passages: &[Embedding], meaning: &Embedding) -> (usize, f32) {
-    let each = passages
+    passages
         .iter()
         .map(|passage| passage.similarity(meaning))
-        .enumerate();
-    each.max_by(|one, other| one.1.total_cmp(&other.1))
+        .enumerate()
+        .max_by(|one, other| one.1.total_cmp(&other.1))
         .unwrap_or_default()
 }

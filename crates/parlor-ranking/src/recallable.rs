@@ -67,8 +67,9 @@ impl TalkSoFar {
             return !is_marked && !self.is_protected && is_plain_answer;
         }
 
-        let doubted = person.filter(|_| line.awaits_verdict());
-        self.doubted = doubted.map(|person| (person, self.protected_for.saturating_sub(1)));
+        self.doubted = person
+            .filter(|_| line.awaits_verdict())
+            .map(|person| (person, self.protected_for.saturating_sub(1)));
         self.is_protected = is_marked || self.protected_for > 0;
         self.protected_for = if line.changes.false_alarm {
             0
@@ -89,8 +90,10 @@ impl TalkSoFar {
     /// The line that a character's next line answers, if that one may be recalled.
     pub(crate) fn answered_by(&self, line: &TalkLine) -> Option<LineOrigin> {
         let person = person_of(line).filter(|_| line.role == SpeakerRole::Ai)?;
-        let latest = self.plain.iter().find(|(other, _)| *other == person);
-        latest.map(|(_, line)| *line)
+        self.plain
+            .iter()
+            .find(|(other, _)| *other == person)
+            .map(|(_, line)| *line)
     }
 }
 
@@ -124,7 +127,8 @@ fn word_runs(text: &str) -> Vec<u64> {
         .into_iter()
         .map(|word| word.text)
         .collect();
-    let runs = words.windows(QUOTED_WORDS);
-    runs.map(|run| FixedState::default().hash_one(run))
+    words
+        .windows(QUOTED_WORDS)
+        .map(|run| FixedState::default().hash_one(run))
         .collect()
 }

@@ -35,12 +35,18 @@ pub(super) fn respelt_words(before: &str, after: &str) -> HashSet<String> {
 /// True if two texts have the same words in the same order, apart from slips. A common word is taken to have been meant,
 /// since one letter also turns "now" into "not".
 pub(super) fn is_respelling(before: &str, after: &str) -> bool {
-    let (before, after) = (folded_words(before), folded_words(after));
-    let is_same = |(old, new): (&String, &String)| {
-        old == new || !is_common(old, Commonness::Everyday) && is_slip(old, new)
-    };
+    let before = folded_words(before);
+    let after = folded_words(after);
     before.concat() == after.concat()
-        || before.len() == after.len() && before.iter().zip(&after).all(is_same)
+        || before.len() == after.len()
+            && before
+                .iter()
+                .zip(&after)
+                .all(|(old, new)| is_same_word(old, new))
+}
+
+fn is_same_word(old: &str, new: &str) -> bool {
+    old == new || !is_common(old, Commonness::Everyday) && is_slip(old, new)
 }
 
 /// The words that occur more often in `words` than in `others`.

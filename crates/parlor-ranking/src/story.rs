@@ -15,27 +15,26 @@ impl LineIndex {
     /// A talk's lines, oldest first, without those around a crisis. In role-play, words of danger that may belong to the
     /// adventure don't count as one, unless a model has found the danger real.
     pub fn story_lines(&self, talk: ConversationId, is_roleplay: bool) -> Vec<&IndexedLine> {
-        let is_crisis = |one: &&IndexedLine| match one.line.crisis_care() {
-            Some(care) => care.level == CareLevel::Crisis || !is_roleplay,
-            None => {
-                one.is_painful
-                    && one.line.role == SpeakerRole::User
-                    && !one.line.changes.false_alarm
-            }
-        };
-
         let lines: Vec<_> = self.lines_of(talk).collect();
-        let has_crisis = lines.iter().any(is_crisis);
+        let has_crisis = lines.iter().any(|indexed| is_crisis(indexed, is_roleplay));
         lines
-            .chunk_by(|one, next| one.is_recallable == next.is_recallable)
-            .filter(|run| !run.iter().any(is_crisis))
+            .chunk_by(|indexed, next| indexed.is_recallable == next.is_recallable)
+            .filter(|run| !run.iter().any(|indexed| is_crisis(indexed, is_roleplay)))
             .flatten()
-            .filter(|one| {
-                let may_quote = has_crisis && one.line.role == SpeakerRole::Ai;
-                !(may_quote && self.quotes.are_in(&one.line.text, &one.word_runs))
+            .filter(|indexed| {
+                let may_quote = has_crisis && indexed.line.role == SpeakerRole::Ai;
+                !(may_quote && self.quotes.are_in(&indexed.line.text, &indexed.word_runs))
             })
             .copied()
             .collect()
+    }
+}
+
+fn is_crisis(indexed: &IndexedLine, is_roleplay: bool) -> bool {
+    let line = &indexed.line;
+    match line.crisis_care() {
+        Some(care) => care.level == CareLevel::Crisis || !is_roleplay,
+        None => indexed.is_painful && line.role == SpeakerRole::User && !line.changes.false_alarm,
     }
 }
 

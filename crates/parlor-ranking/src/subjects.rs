@@ -37,21 +37,22 @@ enum PhraseKind {
 
 impl PhraseKind {
     fn of(heading: &str) -> Option<Self> {
-        let bit = |name| {
-            SUBJECTS
-                .iter()
-                .position(|one| *one == name)
-                .map(|at| 1 << at)
-        };
         match heading.split_once(' ') {
             Some(("first", "person")) => Some(Self::FirstPerson),
-            Some(("about", subject)) => bit(subject).map(Self::About),
-            Some(("change", subject)) => bit(subject).map(Self::ChangeOf),
+            Some(("about", subject)) => subject_bit(subject).map(Self::About),
+            Some(("change", subject)) => subject_bit(subject).map(Self::ChangeOf),
             None if heading == "request" => Some(Self::Request),
             None if heading == "change" => Some(Self::Change),
             _ => None,
         }
     }
+}
+
+fn subject_bit(name: &str) -> Option<u16> {
+    SUBJECTS
+        .iter()
+        .position(|subject| *subject == name)
+        .map(|at| 1 << at)
 }
 
 struct SubjectPhrases {
@@ -97,7 +98,6 @@ impl LineTraits {
 
     /// `words` are the folded words of `text`.
     pub(super) fn of(text: &str, words: &[String]) -> Self {
-        let is_stop = |c| TextTokenKind::of_sign(c) == TextTokenKind::Stop && c != '\n';
         let has_one_sentence = !text
             .trim_end_matches(|c| is_stop(c) || c == ' ')
             .contains(is_stop);
@@ -121,4 +121,9 @@ impl LineTraits {
         }
         traits
     }
+}
+
+/// True for a mark that ends a sentence. A line break is none.
+fn is_stop(c: char) -> bool {
+    TextTokenKind::of_sign(c) == TextTokenKind::Stop && c != '\n'
 }

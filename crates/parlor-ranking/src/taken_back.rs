@@ -93,10 +93,9 @@ impl TakenBackLine {
 
     /// Each sentence of a persona's description, as if it had been said at `at`. The persona's name is not taken back.
     pub fn of_persona(persona: &Persona, at: DateTime<Utc>, replacement: &str) -> Vec<Self> {
-        let sentences = persona
+        persona
             .description
-            .split(|c| ends_sentence_or_row(c) || c == ';');
-        sentences
+            .split(|c| ends_sentence_or_row(c) || c == ';')
             .filter(|sentence| !replacement.contains(sentence))
             .map(|sentence| Self {
                 key: LineKey(persona.id),

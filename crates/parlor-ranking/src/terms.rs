@@ -28,8 +28,10 @@ impl Term {
             Some(algorithm) => Stemmer::create(algorithm).stem(word),
             None => word.into(),
         };
-        let end = stem.char_indices().nth(ROOT_CHARS);
-        let root = end.map_or(&*stem, |(end, _)| &stem[..end]);
+        let root = stem
+            .char_indices()
+            .nth(ROOT_CHARS)
+            .map_or(&*stem, |(end, _)| &stem[..end]);
         Self {
             root: hash(root),
             stem: hash(&stem) as u16,
@@ -54,8 +56,10 @@ pub(super) fn hash(text: &str) -> u64 {
 
 /// All folded words of a text, however long it is.
 pub(super) fn folded_words(text: &str) -> Vec<String> {
-    let words = passages(text).flat_map(words::words);
-    words.map(|word| word.text).collect()
+    passages(text)
+        .flat_map(words::words)
+        .map(|word| word.text)
+        .collect()
 }
 
 /// Caches the term of each word, since stemming is the slowest step in indexing a line.
@@ -68,9 +72,11 @@ impl TermCache {
         if self.0.len() > CACHED_WORDS_MAX {
             self.0.clear();
         }
-        let informative = words.iter().filter(|word| !is_filler(word));
-        let term = |word: &String| *self.0.entry(hash(word)).or_insert_with(|| Term::of(word));
-        let mut terms: Vec<_> = informative.map(term).collect();
+        let mut terms: Vec<_> = words
+            .iter()
+            .filter(|word| !is_filler(word))
+            .map(|word| *self.0.entry(hash(word)).or_insert_with(|| Term::of(word)))
+            .collect();
         terms.sort_unstable();
         terms
     }

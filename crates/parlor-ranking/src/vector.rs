@@ -16,8 +16,14 @@ impl Embedding {
     pub fn of(values: &[f32]) -> Option<Self> {
         let largest = values.iter().fold(0.0, |most, value| value.abs().max(most));
         let is_usable = values.len() <= Self::DIMENSIONS_MAX && largest.is_normal();
-        let scaled = |value: &f32| (value / largest * f32::from(i8::MAX)).round() as i8;
-        is_usable.then(|| Self::of_values(values.iter().map(scaled).collect()))
+        is_usable.then(|| {
+            Self::of_values(
+                values
+                    .iter()
+                    .map(|value| (value / largest * f32::from(i8::MAX)).round() as i8)
+                    .collect(),
+            )
+        })
     }
 
     fn of_values(values: Box<[i8]>) -> Self {
@@ -32,8 +38,11 @@ impl Embedding {
     /// Encodes the embeddings of a line's passages for storage: two bytes for the number of
     /// dimensions, then the values of each embedding.
     pub fn pack(embeddings: &[Self]) -> Vec<u8> {
-        let dimensions = embeddings.first().map(|first| first.dimensions() as u16);
-        let head = dimensions.into_iter().flat_map(u16::to_le_bytes);
+        let head = embeddings
+            .first()
+            .map(|first| first.dimensions() as u16)
+            .into_iter()
+            .flat_map(u16::to_le_bytes);
         let values = embeddings.iter().flat_map(|one| &one.values);
         head.chain(values.map(|value| value.cast_unsigned()))
             .collect()
@@ -43,9 +52,11 @@ impl Embedding {
         let Some((dimensions, values)) = bytes.split_first_chunk() else {
             return Vec::new();
         };
-        let signed = |bytes: &[u8]| bytes.iter().map(|byte| byte.cast_signed()).collect();
-        let each = values.chunks_exact(usize::from(u16::from_le_bytes(*dimensions)).max(1));
-        each.map(signed).map(Self::of_values).collect()
+        values
+            .chunks_exact(usize::from(u16::from_le_bytes(*dimensions)).max(1))
+            .map(|bytes| bytes.iter().map(|byte| byte.cast_signed()).collect())
+            .map(Self::of_values)
+            .collect()
     }
 
     /// The cosine of the angle between the two.
@@ -56,6 +67,8 @@ impl Embedding {
 }
 
 fn dot(one: &[i8], other: &[i8]) -> i32 {
-    let products = one.iter().zip(other);
-    products.map(|(a, b)| i32::from(*a) * i32::from(*b)).sum()
+    one.iter()
+        .zip(other)
+        .map(|(a, b)| i32::from(*a) * i32::from(*b))
+        .sum()
 }

@@ -91,19 +91,21 @@ impl TermRun {
     /// Removes the longest of `phrases` that the text begins with. Returns `None` if it begins with
     /// none of them.
     pub fn strip_one_of(&self, phrases: &[Self]) -> Option<Self> {
-        let leading = phrases
+        let words = phrases
             .iter()
-            .filter(|phrase| self.0.starts_with(&phrase.0));
-        let words = leading.map(Self::word_count).max()?;
+            .filter(|phrase| self.0.starts_with(&phrase.0))
+            .map(Self::word_count)
+            .max()?;
         Some(self.split_at(words).1)
     }
 
     /// Returns the number of words in the longest of `phrases` that the text contains.
     pub fn longest_of(&self, phrases: &[Self]) -> Option<usize> {
-        let found = phrases
+        phrases
             .iter()
-            .filter(|phrase| self.position(phrase).is_some());
-        found.map(Self::word_count).max()
+            .filter(|phrase| self.position(phrase).is_some())
+            .map(Self::word_count)
+            .max()
     }
 }
 
