@@ -19,14 +19,17 @@ pub fn background_of(
     prompt: &Prompt,
     witnessed: &[Message],
 ) -> PromptBackground {
-    let others = prompt.to.iter().filter_map(|name| world.named(name));
-    let company = others.map(|other| {
-        let macros = other.macros(std::slice::from_ref(&scene.me.name), None, prompt.dice);
-        PromptPersona {
-            name: other.name.clone(),
-            description: other.introduction(&macros),
-        }
-    });
+    let company = prompt
+        .to
+        .iter()
+        .filter_map(|name| world.named(name))
+        .map(|other| {
+            let macros = other.macros(std::slice::from_ref(&scene.me.name), None, prompt.dice);
+            PromptPersona {
+                name: other.name.clone(),
+                description: other.introduction(&macros),
+            }
+        });
 
     let (here, elsewhere): (Vec<_>, Vec<_>) = witnessed
         .iter()

@@ -143,8 +143,10 @@ fn edges_of(
         });
         edge.total.add(line, affinity);
         if let Some(start) = every.map(|period| period.start(line.at)) {
-            let last = edge.periods.pop_if(|period| period.start == start);
-            let mut period = last.unwrap_or_else(|| BondFigures::new(start));
+            let mut period = edge
+                .periods
+                .pop_if(|period| period.start == start)
+                .unwrap_or_else(|| BondFigures::new(start));
             period.add(line, affinity);
             edge.periods.push(period);
         }

@@ -85,8 +85,9 @@ impl Engine {
 
     /// True if somebody outside may hear a line of this conversation and remark on it.
     pub fn may_be_overheard(&self, conversation: &Conversation) -> bool {
-        let mut mechanics = self.mechanics.iter();
-        mechanics.any(|mechanic| mechanic.may_overhear(&self.world, conversation))
+        self.mechanics
+            .iter()
+            .any(|mechanic| mechanic.may_overhear(&self.world, conversation))
     }
 
     pub fn decide(&self, scene: &Scene) -> Decision {
@@ -213,8 +214,10 @@ impl Engine {
         if line.conversation.kind == ConversationKind::Session {
             return None;
         }
-        let mut names = line.to.iter().map(Name::as_str);
-        names.find(|name| self.world.named(name).is_none())
+        line.to
+            .iter()
+            .map(Name::as_str)
+            .find(|name| self.world.named(name).is_none())
     }
 
     fn dice(&self, scene: &Scene) -> Dice {
@@ -223,18 +226,20 @@ impl Engine {
 
     /// The line that the event itself calls for, before the mechanics add theirs.
     fn first_line(&self, scene: &Scene) -> Result<Option<PlannedLine>, Decision> {
-        let refuse = |why: &str| Err(Decision::Refuse(why.to_owned()));
-        match &scene.envelope.body {
-            EventBody::Opening(opening) => self.open_line(scene, opening.text.as_deref()).map(Some),
-            EventBody::Said(_) => self.answer_line(scene).map(Some),
-            // A mechanic may still add a remark by the character who overheard.
-            EventBody::Overheard(_) => heard(scene).map(|_| None),
-            EventBody::Wrote(_) | EventBody::Answered(_) => {
-                refuse("a chat event is for the role 'mind', not for a step")
+        let refusal = match &scene.envelope.body {
+            EventBody::Opening(opening) => {
+                return self.open_line(scene, opening.text.as_deref()).map(Some);
             }
-            EventBody::Arrival(_) => refuse("an arrival is for a place, not for a character"),
-            EventBody::Again(_) => refuse("a redelivery must be decided as its original event"),
-        }
+            EventBody::Said(_) => return self.answer_line(scene).map(Some),
+            // A mechanic may still add a remark by the character who overheard.
+            EventBody::Overheard(_) => return heard(scene).map(|_| None),
+            EventBody::Wrote(_) | EventBody::Answered(_) => {
+                "a chat event is for the role 'mind', not for a step"
+            }
+            EventBody::Arrival(_) => "an arrival is for a place, not for a character",
+            EventBody::Again(_) => "a redelivery must be decided as its original event",
+        };
+        Err(Decision::Refuse(refusal.to_owned()))
     }
 
     fn open_line(&self, scene: &Scene, text: Option<&str>) -> Result<PlannedLine, Decision> {
@@ -249,9 +254,11 @@ impl Engine {
             return Err(Decision::Nothing);
         }
 
-        let greeting = || cards::greeting(scene, self.dice(scene));
         let to = conversation.others(&scene.me.name);
-        let words = match text.map(str::to_owned).or_else(greeting) {
+        let given_text = text
+            .map(str::to_owned)
+            .or_else(|| cards::greeting(scene, self.dice(scene)));
+        let words = match given_text {
             Some(text) => WordSource::Given(text),
             None => WordSource::Prompt(Box::new(self.prompt(scene, Purpose::Open, to.clone()))),
         };

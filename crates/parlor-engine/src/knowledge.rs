@@ -78,11 +78,11 @@ pub fn put_in_order(lines: &mut [WitnessedLine]) {
         .collect();
     lines.sort_by_cached_key(|line| {
         let first = line.passes_on.and_then(|id| causes.get(&id));
-        let before =
-            std::iter::successors(first, |(cause, _)| causes.get(&(*cause)?)).take(causes.len());
-        let (at, depth) = before.fold((line.at, 0), |(at, depth), (_, then)| {
-            (at.max(*then), depth + 1)
-        });
+        let (at, depth) = std::iter::successors(first, |(cause, _)| causes.get(&(*cause)?))
+            .take(causes.len())
+            .fold((line.at, 0), |(at, depth), (_, then)| {
+                (at.max(*then), depth + 1)
+            });
         (at, depth, line.conversation, line.order)
     });
 }
@@ -95,10 +95,12 @@ pub fn witnesses(lines: &[WitnessedLine]) -> Vec<Witness<'_>> {
     for line in lines {
         for name in line.speaker().into_iter().chain(&line.audience) {
             if seen.insert(name) {
-                let chain =
-                    std::iter::successors(Some(line), |line| by_id.get(&line.passes_on?).copied());
-                let tellers = chain.take(lines.len()).filter_map(WitnessedLine::speaker);
-                let heard_from = tellers.skip(usize::from(*name == line.from)).collect();
+                let heard_from =
+                    std::iter::successors(Some(line), |line| by_id.get(&line.passes_on?).copied())
+                        .take(lines.len())
+                        .filter_map(WitnessedLine::speaker)
+                        .skip(usize::from(*name == line.from))
+                        .collect();
                 found.push(Witness {
                     name,
                     line,

@@ -29,8 +29,9 @@ pub const BOND_HALF_LIFE: TimeDelta = TimeDelta::days(14);
 
 /// The mood of `one` after the lines that they said or that were said to them. `None` if there are none.
 pub fn mood<'a>(one: &str, lines: impl IntoIterator<Item = &'a Message>) -> Option<f64> {
-    let is_own = |line: &&Message| line.from == one || line.to.iter().any(|name| name == one);
-    let own = lines.into_iter().filter(is_own);
+    let own = lines
+        .into_iter()
+        .filter(|line| line.from == one || line.to.iter().any(|name| name == one));
     feeling_from(own.collect(), LEFT_OF_MOOD, MOOD_HALF_LIFE)
 }
 
@@ -70,15 +71,17 @@ pub fn bonds(one: &str, lines: &[Message]) -> Vec<Bond> {
             between.entry(other).or_default().push(line);
         }
     }
-    let bonds = between.into_iter().filter_map(|(with, lines)| {
-        Some(Bond {
-            with: with.to_owned(),
-            lines: u32::try_from(lines.len()).unwrap_or(u32::MAX),
-            last_at: lines.iter().map(|line| line.created_at).max()?,
-            affinity: affinity_from(lines)?,
+    let mut bonds: Vec<_> = between
+        .into_iter()
+        .filter_map(|(with, lines)| {
+            Some(Bond {
+                with: with.to_owned(),
+                lines: u32::try_from(lines.len()).unwrap_or(u32::MAX),
+                last_at: lines.iter().map(|line| line.created_at).max()?,
+                affinity: affinity_from(lines)?,
+            })
         })
-    });
-    let mut bonds: Vec<_> = bonds.collect();
+        .collect();
     bonds.sort_by(|a, b| b.last_at.cmp(&a.last_at).then_with(|| a.with.cmp(&b.with)));
     bonds
 }
@@ -183,8 +186,11 @@ fn next(feeling: f64, line: Option<Treatment>, warmed: impl Fn(f64) -> f64) -> f
 
 /// Whether one of the two said the line to the other.
 fn is_between(line: &Message, one: &str, other: &str) -> bool {
-    let said = |from: &str, to: &str| line.from == from && line.to.iter().any(|name| name == to);
-    one != other && (said(one, other) || said(other, one))
+    one != other && (is_said_to(line, one, other) || is_said_to(line, other, one))
+}
+
+fn is_said_to(line: &Message, from: &str, to: &str) -> bool {
+    line.from == from && line.to.iter().any(|name| name == to)
 }
 
 #[cfg(test)]

@@ -5,7 +5,7 @@ use chrono::{DateTime, Utc};
 use parlor_model::text::printable;
 use parlor_model::{
     Conversation, ConversationId, ConversationKind, ConversationStatus, Dice, Effects, Envelope,
-    Guard, OutboxRow,
+    Guard, OutboxRow, Roll,
 };
 use parlor_world::Character;
 use std::sync::Arc;
@@ -119,25 +119,34 @@ impl Engine {
         dice: Dice,
     ) -> Result<(Arc<Character>, Arc<Character>), OpeningError> {
         let mut roll = dice.roll("pair");
-        let mut other_than = |taken: Option<&Arc<Character>>| {
-            let cast = self.world().public_cast();
-            let free = Vec::from_iter(cast.filter(|c| taken.is_none_or(|t| t.slug != c.slug)));
-            let picked = roll.pick(&free).ok_or(OpeningError::CastTooSmall);
-            picked.map(|c| Arc::clone(c))
-        };
-
         let from = match &request.from {
             Some(from) => from.clone(),
-            None => other_than(request.to.as_ref())?,
+            None => self.draw_character(request.to.as_ref(), &mut roll)?,
         };
         let to = match &request.to {
             Some(to) if to.slug == from.slug => {
                 return Err(OpeningError::Alone(from.slug.to_string()));
             }
             Some(to) => to.clone(),
-            None => other_than(Some(&from))?,
+            None => self.draw_character(Some(&from), &mut roll)?,
         };
         Ok((from, to))
+    }
+
+    /// Draws a member of the public cast other than `taken`.
+    fn draw_character(
+        &self,
+        taken: Option<&Arc<Character>>,
+        roll: &mut Roll,
+    ) -> Result<Arc<Character>, OpeningError> {
+        let free: Vec<_> = self
+            .world()
+            .public_cast()
+            .filter(|character| taken.is_none_or(|taken| taken.slug != character.slug))
+            .collect();
+        roll.pick(&free)
+            .map(|character| Arc::clone(character))
+            .ok_or(OpeningError::CastTooSmall)
     }
 
     /// A first line that is given says what the conversation is about, so no topic is drawn for it.

@@ -106,8 +106,10 @@ impl QuarrelBook {
     pub fn record(&mut self, line: QuarrelLine) {
         let speaker = &line.message.from;
         let found = self.0.iter().position(|quarrel| {
-            let mut grudges = quarrel.grudges.iter();
-            grudges.any(|grudge| grudge.involves(speaker) && grudge.involves(&line.addressee))
+            quarrel
+                .grudges
+                .iter()
+                .any(|grudge| grudge.involves(speaker) && grudge.involves(&line.addressee))
         });
         let known = found.map(|at| &self.0[at]);
         let is_open = known.is_some_and(|quarrel| quarrel.apology.is_none());
@@ -117,8 +119,11 @@ impl QuarrelBook {
             return;
         }
 
-        let before = found.map(|at| self.0.remove(at)).filter(|_| is_open);
-        let mut grudges = before.map(|quarrel| quarrel.grudges).unwrap_or_default();
+        let mut grudges = found
+            .map(|at| self.0.remove(at))
+            .filter(|_| is_open)
+            .map(|quarrel| quarrel.grudges)
+            .unwrap_or_default();
         let mut apology = None;
         if is_apology {
             apology = Some(line.message);
@@ -151,9 +156,10 @@ impl QuarrelBook {
     pub fn of(&self, name: &str, here: ConversationId, since: DateTime<Utc>) -> SceneQuarrels {
         let mut own = SceneQuarrels::default();
         for quarrel in self.0.iter().rev() {
-            let grudges = quarrel.grudges.iter();
-            let mut grudges =
-                grudges.filter(|grudge| grudge.involves(name) && grudge.latest.created_at >= since);
+            let mut grudges = quarrel
+                .grudges
+                .iter()
+                .filter(|grudge| grudge.involves(name) && grudge.latest.created_at >= since);
             match &quarrel.apology {
                 None => own.grudges.extend(grudges.cloned()),
                 Some(apology) if apology.conversation_id == here && grudges.next().is_some() => {
@@ -168,7 +174,10 @@ impl QuarrelBook {
 
 /// True if a line was said after all the lines of a quarrel. Within a conversation, lines can have the same time.
 fn is_after(line: &Message, quarrel: &Quarrel) -> bool {
-    let latest = quarrel.grudges.iter().map(|grudge| &grudge.latest);
-    let mut lines = latest.chain(&quarrel.apology);
-    lines.all(|known| (known.created_at, known.order) < (line.created_at, line.order))
+    quarrel
+        .grudges
+        .iter()
+        .map(|grudge| &grudge.latest)
+        .chain(&quarrel.apology)
+        .all(|known| (known.created_at, known.order) < (line.created_at, line.order))
 }

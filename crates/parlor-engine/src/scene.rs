@@ -39,10 +39,6 @@ pub struct Scene {
 impl Scene {
     /// The part of the scene that a dialect may see. The addressees are left empty.
     pub fn prompt(&self, world: &World, purpose: Purpose, dice: Dice) -> Prompt {
-        let recollection = |message: &Message| Recollection {
-            line: self.line(message),
-            at: message.created_at,
-        };
         Prompt {
             setting: world.setting(),
             conversation: Some(self.conversation.id),
@@ -50,7 +46,14 @@ impl Scene {
             topic: self.conversation.topic.clone(),
             mood: self.mood(),
             memory: self.memory.iter().map(|said| self.line(said)).collect(),
-            recalled: self.recalled.iter().map(recollection).collect(),
+            recalled: self
+                .recalled
+                .iter()
+                .map(|message| Recollection {
+                    line: self.line(message),
+                    at: message.created_at,
+                })
+                .collect(),
             at: Some(self.envelope.time),
             ..Prompt::new(self.me.clone(), purpose, dice)
         }

@@ -26,8 +26,10 @@ struct Category {
 
 impl Category {
     fn new(generator: &Generator, name: Option<&str>) -> Self {
-        let cast = generator.cast.iter();
-        let liked = cast.map(|member| Taste::of(&member.character, name) == Taste::Liked);
+        let liked = generator
+            .cast
+            .iter()
+            .map(|member| Taste::of(&member.character, name) == Taste::Liked);
         Self {
             name: name.map(str::to_owned),
             liked: liked.collect(),
@@ -46,11 +48,13 @@ impl Agenda {
             if weight <= 0.0 {
                 continue;
             }
-            let known = categories.iter().position(|one| one.name == topic.category);
-            let index = known.unwrap_or_else(|| {
-                categories.push(Category::new(generator, topic.category.as_deref()));
-                categories.len() - 1
-            });
+            let index = categories
+                .iter()
+                .position(|one| one.name == topic.category)
+                .unwrap_or_else(|| {
+                    categories.push(Category::new(generator, topic.category.as_deref()));
+                    categories.len() - 1
+                });
             let category = &mut categories[index];
             category.total += weight;
             category.topics.push((topic.clone(), category.total));
@@ -66,16 +70,21 @@ impl Agenda {
         roll: &mut Roll,
     ) -> Option<&Topic> {
         let weights = self.categories.iter().map(|category| {
-            let likes = |companion: &&Companion| {
-                let member = generator.by_slug.get(&companion.character);
-                member.is_some_and(|at| category.liked[*at])
-            };
-            let tastes = generator.rules.tastes.as_ref();
-            let pull = tastes.map(|tastes| tastes.pull(participants.clone().filter(likes).count()));
+            let fans = participants.clone().filter(|companion| {
+                generator
+                    .by_slug
+                    .get(&companion.character)
+                    .is_some_and(|at| category.liked[*at])
+            });
+            let pull = generator
+                .rules
+                .tastes
+                .as_ref()
+                .map(|tastes| tastes.pull(fans.count()));
             category.total * pull.unwrap_or(1.0)
         });
-        let drawn = weighted_index(roll.unit() * weights.clone().sum::<f64>(), weights);
-        let chosen = drawn.map_or(self.categories.last(), |index| self.categories.get(index))?;
+        let chosen = weighted_index(roll.unit() * weights.clone().sum::<f64>(), weights)
+            .map_or(self.categories.last(), |index| self.categories.get(index))?;
 
         let at = roll.unit() * chosen.total;
         let index = chosen.topics.partition_point(|(_, up_to)| *up_to <= at);
@@ -86,8 +95,10 @@ impl Agenda {
 
 /// A topic's relative frequency; 0 if it has expired or is out of season.
 fn weight(generator: &Generator, topic: &Topic, day: NaiveDate) -> f64 {
-    let until = topic.until.as_deref();
-    let until = until.and_then(|until| NaiveDate::parse_from_str(until, "%Y-%m-%d").ok());
+    let until = topic
+        .until
+        .as_deref()
+        .and_then(|until| NaiveDate::parse_from_str(until, "%Y-%m-%d").ok());
     if until.is_some_and(|until| until < day) {
         return 0.0;
     }

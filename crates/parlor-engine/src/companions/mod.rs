@@ -106,14 +106,17 @@ impl Generator {
         let Some(rules) = CompanionRules::of(world)? else {
             return Ok(None);
         };
-        let member = |character: &Arc<Character>| CastMember {
-            traits: TRAITS.map(|name| character.traits.get(name).copied().unwrap_or(0.5)),
-            character: Arc::clone(character),
-        };
         let indexed = world.cast.iter().enumerate();
         Ok(Some(Self {
             rules,
-            cast: world.cast.iter().map(member).collect(),
+            cast: world
+                .cast
+                .iter()
+                .map(|character| CastMember {
+                    traits: TRAITS.map(|name| character.traits.get(name).copied().unwrap_or(0.5)),
+                    character: Arc::clone(character),
+                })
+                .collect(),
             by_slug: indexed.map(|(at, c)| (c.slug.clone(), at)).collect(),
         }))
     }

@@ -20,8 +20,11 @@ pub fn draw_companions(
 
 /// The characters that people can start with: the world file's cast, excluding anyone's own characters.
 pub fn candidates(world: &World) -> impl Iterator<Item = &Character> {
-    let cast = world.cast.iter().map(AsRef::as_ref);
-    cast.filter(|character: &&Character| character.origin == Origin::World)
+    world
+        .cast
+        .iter()
+        .map(AsRef::as_ref)
+        .filter(|character: &&Character| character.origin == Origin::World)
 }
 
 /// The companions of a person who has chosen their first: a copy of that character, plus copies of others. No
@@ -51,7 +54,8 @@ fn new_companions<'a>(
 ) -> Vec<NewCompanion> {
     let mut roll = dice.roll("newcomers");
     let mut copies_by_name: BTreeMap<&str, u32> = BTreeMap::new();
-    let newcomer = |(index, character): (u8, &'a Character)| {
+    let mut companions = Vec::new();
+    for (index, character) in (0_u8..).zip(cast) {
         let copies = copies_by_name.entry(&character.name).or_default();
         *copies += 1;
         let (mood, unhappy_count) = if index == 0 {
@@ -59,7 +63,7 @@ fn new_companions<'a>(
         } else {
             rules.newcomers().state(&mut roll)
         };
-        NewCompanion {
+        companions.push(NewCompanion {
             character: character.slug.clone(),
             name: match copies {
                 1 => character.name.to_string(),
@@ -68,9 +72,9 @@ fn new_companions<'a>(
             mood,
             unhappy_count,
             team_slot: (index < rules.team_places()).then_some(index + 1),
-        }
-    };
-    (0..).zip(cast).map(newcomer).collect()
+        });
+    }
+    companions
 }
 
 impl CompanionRules {

@@ -125,8 +125,10 @@ impl ConversationScript<'_> {
 
 /// True if the participant has stated their own view, so that asking for it would sound as if nobody had listened.
 fn has_explained(speaker: usize, earlier: &[Cue]) -> bool {
-    let mut own = earlier.iter().filter(|cue| cue.speaker == speaker);
-    own.any(|cue| matches!(cue.act, SpeechAct::Opening | SpeechAct::Answer))
+    earlier
+        .iter()
+        .filter(|cue| cue.speaker == speaker)
+        .any(|cue| matches!(cue.act, SpeechAct::Opening | SpeechAct::Answer))
 }
 
 /// False if the last line has no opinion to react to, or the conversation would only go on saying yes or no. The

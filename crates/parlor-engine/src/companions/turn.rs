@@ -135,8 +135,9 @@ impl Generator {
         now: DateTime<Utc>,
     ) -> HouseholdTurn {
         let companions = &household.companions;
-        let is_free = |index: &usize| !self.is_meditating(&companions[*index]);
-        let free: Vec<usize> = (0..companions.len()).filter(is_free).collect();
+        let free: Vec<usize> = (0..companions.len())
+            .filter(|index| !self.is_meditating(&companions[*index]))
+            .collect();
         let before = |index: usize| CompanionUpdate::of(index, &companions[index]);
         let mut after: Vec<_> = (0..companions.len()).map(before).collect();
 
@@ -197,12 +198,14 @@ impl Generator {
             return Vec::new();
         };
         let mut roll = dice.roll("runaway");
-        let runs = |index: &usize| {
-            let changed = &after[*index];
-            now - companions[*index].added_at >= runaway.grace()
-                && runaway.runs(changed.mood, changed.unhappy_count, &mut roll)
-        };
-        free.iter().copied().filter(runs).collect()
+        free.iter()
+            .copied()
+            .filter(|index| {
+                let changed = &after[*index];
+                now - companions[*index].added_at >= runaway.grace()
+                    && runaway.runs(changed.mood, changed.unhappy_count, &mut roll)
+            })
+            .collect()
     }
 
     fn plan_conversation(
@@ -221,8 +224,10 @@ impl Generator {
 
         let traits: Vec<Traits> = taking_part.iter().map(|c| self.traits(c)).collect();
         let opinions = self.opinions(household, &taking_part, &traits, &subject, dice);
-        let side = |opinion: &f64| self.rules.opinion.side(*opinion);
-        let sides: Vec<Side> = opinions.iter().map(side).collect();
+        let sides: Vec<Side> = opinions
+            .iter()
+            .map(|opinion| self.rules.opinion.side(*opinion))
+            .collect();
 
         let mut feelings: Vec<ParticipantMood> = (0..size)
             .map(|at| ParticipantMood {
@@ -246,10 +251,14 @@ impl Generator {
         let affinity =
             |a: usize, b: usize| household.affinity(taking_part[a].number, taking_part[b].number);
         let is_remembered = self.rules.friendship.is_some();
-        let again = |a: usize, b: usize| {
-            let one = taking_part[a].number;
-            let other = taking_part[b].number;
-            is_remembered && household.talked_about(subject.text, one, other, now)
+        let has_discussed_topic = |a: usize, b: usize| {
+            is_remembered
+                && household.talked_about(
+                    subject.text,
+                    taking_part[a].number,
+                    taking_part[b].number,
+                    now,
+                )
         };
         let cues = ConversationScript {
             voices: &voices,
@@ -258,7 +267,7 @@ impl Generator {
             conflict,
             friendship: self.rules.friendship.as_ref(),
             affinity: &affinity,
-            again: &again,
+            again: &has_discussed_topic,
         }
         .cues(&mut roll);
 
@@ -297,13 +306,19 @@ impl Generator {
             });
         };
 
-        let in_team = |index: usize| household.companions[index].team_slot.is_some();
         let candidates = match &self.rules.synergy {
-            Some(synergy) => synergy.candidates(free, size, in_team, dice),
+            Some(synergy) => synergy.candidates(
+                free,
+                size,
+                |index| household.companions[index].team_slot.is_some(),
+                dice,
+            ),
             None => free.to_vec(),
         };
-        let drawn = Group::draw(candidates.len(), size, &mut roll);
-        let mut drawn: Vec<usize> = drawn.into_iter().map(|at| candidates[at]).collect();
+        let mut drawn: Vec<usize> = Group::draw(candidates.len(), size, &mut roll)
+            .into_iter()
+            .map(|at| candidates[at])
+            .collect();
 
         if let Some(debutant) = household.debutant().filter(|one| free.contains(one)) {
             match drawn.iter().position(|one| *one == debutant) {
@@ -400,16 +415,17 @@ impl Generator {
             return own.to_vec();
         };
         let others = (own.len() - 1) as f64;
-        let swayed = |one: usize| {
-            let moves = (0..own.len()).filter(|other| *other != one).map(|other| {
-                let me = taking_part[one].number;
-                let you = taking_part[other].number;
-                let affinity = household.affinity(me, you);
-                friendship.swayed(own[one], own[other], affinity) - own[one]
-            });
-            own[one] + moves.sum::<f64>() / others
-        };
-        (0..own.len()).map(swayed).collect()
+        (0..own.len())
+            .map(|one| {
+                let moves = (0..own.len()).filter(|other| *other != one).map(|other| {
+                    let me = taking_part[one].number;
+                    let you = taking_part[other].number;
+                    let affinity = household.affinity(me, you);
+                    friendship.swayed(own[one], own[other], affinity) - own[one]
+                });
+                own[one] + moves.sum::<f64>() / others
+            })
+            .collect()
     }
 
     fn ties_after(
@@ -421,9 +437,8 @@ impl Generator {
         let mut ties = household.ties.clone();
         for (at, one) in conversation.participants.iter().enumerate() {
             for other in &conversation.participants[at + 1..] {
-                let number = |p: &Participant| household.companions[p.companion].number;
-                let me = number(one);
-                let you = number(other);
+                let me = household.companions[one.companion].number;
+                let you = household.companions[other.companion].number;
                 let agreed = match (one.side, other.side) {
                     (Side::Neutral, _) | (_, Side::Neutral) => None,
                     (own, other) => Some(own == other),
@@ -442,8 +457,10 @@ fn past_conversations_after(
     conversation: &PlannedConversation,
     now: DateTime<Utc>,
 ) -> Vec<PastConversation> {
-    let people = conversation.participants.iter();
-    let numbers = people.map(|one| household.companions[one.companion].number);
+    let numbers = conversation
+        .participants
+        .iter()
+        .map(|one| household.companions[one.companion].number);
     household.remember(PastConversation {
         topic: PastConversation::topic_number(&conversation.topic),
         day: PastConversation::day_of(now),

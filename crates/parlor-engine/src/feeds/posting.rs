@@ -127,8 +127,7 @@ impl Engine {
 
 /// The display name of a post's author. For a repost, that is the original's author.
 fn said_by(post: &Post) -> &Name {
-    let original = post.message.heard_from.last();
-    original.unwrap_or(&post.message.from)
+    post.message.heard_from.last().unwrap_or(&post.message.from)
 }
 
 fn heard(post: &Post) -> PromptLine {

@@ -62,11 +62,12 @@ impl Mechanic for Aside {
         }
 
         let is_exempt = said.closes || message.parent_id.is_some();
-        let chance = || {
-            let roll = format!("{}/{}", Self::NAME, said.part);
-            said.dice.chance(&roll, self.probability)
-        };
-        if !self.all && (is_exempt || !chance()) {
+        let overhears = self.all
+            || (!is_exempt
+                && said
+                    .dice
+                    .chance(&format!("{}/{}", Self::NAME, said.part), self.probability));
+        if !overhears {
             return;
         }
 

@@ -168,8 +168,9 @@ impl Names {
     pub fn draw(self, roll: &mut Roll) -> Slug {
         let name = match self {
             Self::Short => {
-                let letter = |_| char::from(b"abcdefghijklmnopqrstuvwxyz"[roll.below(26)]);
-                let name: String = (0..3).map(letter).collect();
+                let name: String = (0..3)
+                    .map(|_| char::from(b"abcdefghijklmnopqrstuvwxyz"[roll.below(26)]))
+                    .collect();
                 format!("{name}{:03}", roll.below(1_000))
             }
             Self::Readable => {
@@ -191,7 +192,8 @@ impl Bots {
         busy: &HashMap<Name, u32>,
         roll: &mut Roll,
     ) -> Option<&'a Arc<Character>> {
-        let conversations_of = |one: &Arc<Character>| busy.get(&one.name).copied().unwrap_or(0);
+        let conversations_of =
+            |character: &Arc<Character>| busy.get(&character.name).copied().unwrap_or(0);
         match self.choose {
             Choose::Anybody => roll.pick(others),
             Choose::Free => {

@@ -77,9 +77,10 @@ impl Mechanic for Grudges {
 }
 
 /// Orders grudges: those between the speaker and the addressee first, and the speaker's own before the other's.
-fn relevance(grudge: &Grudge, prompt: &Prompt) -> (bool, bool) {
+fn relevance(grudge: &Grudge, prompt: &Prompt) -> impl Ord + use<> {
     let is_with_addressee = prompt.to.iter().any(|name| grudge.involves(name));
-    (!is_with_addressee, grudge.holder != prompt.speaker.name)
+    let is_own = grudge.holder == prompt.speaker.name;
+    std::cmp::Reverse((is_with_addressee, is_own))
 }
 
 impl Grudges {
@@ -148,9 +149,12 @@ impl Grudges {
         }
 
         let here = scene.conversation.id;
-        let latest = grudges.iter().map(|grudge| &grudge.latest);
-        let said_here = latest.filter(|line| line.conversation_id == here);
-        let flared_at = said_here.map(|line| line.order).max();
+        let flared_at = grudges
+            .iter()
+            .map(|grudge| &grudge.latest)
+            .filter(|line| line.conversation_id == here)
+            .map(|line| line.order)
+            .max();
         let is_old = flared_at.is_none();
         let is_at_its_height = prompt.order <= flared_at.unwrap_or(0) + CONFRONTATION_LINES;
 

@@ -25,8 +25,9 @@ impl PlayerCase {
             return Err(AccusationRefusal::TooFewNotes { notes, notes_min });
         }
 
-        let suspect = accused.filter(|one| world.plot.is_suspect(one));
-        let suspect = suspect.ok_or(AccusationRefusal::NoSuspect)?;
+        let suspect = accused
+            .filter(|one| world.plot.is_suspect(one))
+            .ok_or(AccusationRefusal::NoSuspect)?;
 
         if evidence.len() != mystery.evidence.len() {
             let questions: Vec<_> = mystery

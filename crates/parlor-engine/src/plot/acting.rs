@@ -75,8 +75,10 @@ impl ActionOffer {
     /// has rules of its own, for which a mention is always enough.
     pub(super) fn outcome_of(&self, line: &str, is_event: bool) -> Option<RuleOutcome<'_>> {
         let taking = self.open.iter().flat_map(|action| {
-            let rules = action.rules.iter();
-            rules.map(move |rule| (rule, self.outcome_of_open(action, rule)))
+            action
+                .rules
+                .iter()
+                .map(move |rule| (rule, self.outcome_of_open(action, rule)))
         });
         // A request for what the player can't afford must not buy something else with a shorter name.
         let barred = self.barred.iter().flat_map(|(action, _)| &action.rules);
@@ -85,16 +87,20 @@ impl ActionOffer {
             .chain(unearned.filter(|rule| rule.refuses.is_some()))
             .map(|rule| (rule, rule.refuses.as_deref().map(RuleOutcome::Refuses)));
 
-        let rules = taking.chain(refusing);
-        let rules = rules.filter(|(rule, _)| rule.on_event == is_event);
-        let matching = rules.filter_map(|(rule, outcome)| {
-            let is_meant = |phrase: &&TermRun| match rule.on_mention || is_event {
-                true => is_mentioned(phrase, line),
-                false => is_requested(phrase, line),
-            };
-            let meant = rule.when.iter().filter(is_meant);
-            Some((meant.map(TermRun::word_count).max()?, outcome))
-        });
-        matching.min_by_key(|(words, _)| Reverse(*words))?.1
+        taking
+            .chain(refusing)
+            .filter(|(rule, _)| rule.on_event == is_event)
+            .filter_map(|(rule, outcome)| {
+                let meant = rule
+                    .when
+                    .iter()
+                    .filter(|phrase| match rule.on_mention || is_event {
+                        true => is_mentioned(phrase, line),
+                        false => is_requested(phrase, line),
+                    });
+                Some((meant.map(TermRun::word_count).max()?, outcome))
+            })
+            .min_by_key(|(words, _)| Reverse(*words))?
+            .1
     }
 }

@@ -60,14 +60,18 @@ pub fn retold_in<'a>(
     let is_only_asking = text.trim_end().ends_with('?') && !text.contains(['.', '!', ',', ':']);
     let share_min = if is_only_asking { 1.0 } else { RETOLD_SHARE };
 
-    // A fact's exact text means that fact, even if it has all the words of another.
-    let share_of = |fact: &Fact| match Quotations::is_quoted(&fact.text, text) {
-        true => f32::MAX,
-        false => fact.terms.share_in(&terms),
-    };
-    let shares = known.map(|fact| (share_of(fact), fact));
-    let told = shares.filter(|(share, _)| *share >= share_min);
-    let (_, fact) = told.max_by(|one, other| one.0.total_cmp(&other.0))?;
+    let (_, fact) = known
+        .map(|fact| {
+            // A fact's exact text means that fact, even if it has all the words of another.
+            let share = if Quotations::is_quoted(&fact.text, text) {
+                f32::MAX
+            } else {
+                fact.terms.share_in(&terms)
+            };
+            (share, fact)
+        })
+        .filter(|(share, _)| *share >= share_min)
+        .max_by(|one, other| one.0.total_cmp(&other.0))?;
     Some(fact)
 }
 
@@ -89,26 +93,26 @@ impl Inquiry {
     pub(super) fn of(text: &str, mind: FactMind<'_>) -> Self {
         let all_terms = TermSet::of_subjects(text);
         let run = TermRun::of(text);
-        let has = |phrases: &[TermRun]| run.longest_of(phrases).is_some();
+        let has_phrase = |phrases: &[TermRun]| run.longest_of(phrases).is_some();
         let terms = all_terms
             .without(&TermSet::of(&mind.me.name))
             .without(&ASKING_WORDS);
         // Requests are recognised only in English, so in other languages any line with a verb and a subject counts as one.
         let may_request = terms.term_count() <= REQUEST_TERMS_MAX && is_foreign(text);
         let requests = may_request || asks_something(text);
-        let asks = requests || has(&QUESTION_WORDS);
+        let asks = requests || has_phrase(&QUESTION_WORDS);
         // A question word in a later clause leaves it a statement: "I have a rope, and I know where I'll do it."
         let opening = text.split([',', '.', ';']).next().unwrap_or(text);
         let opening = TermRun::of(opening.split(" and ").next().unwrap_or(opening));
         let opens_with_question = opening.longest_of(&QUESTION_WORDS).is_some();
         let is_statement =
-            mind.is_in_mystery() && !requests && !opens_with_question && !has(&PERSONAL);
+            mind.is_in_mystery() && !requests && !opens_with_question && !has_phrase(&PERSONAL);
 
         Self {
             own_statement: is_statement
                 .then(|| OwnStatement::of(text, &terms, mind.world))
                 .flatten(),
-            shared_min: if asks && (!has(&PERSONAL) || has(&INQUIRING)) {
+            shared_min: if asks && (!has_phrase(&PERSONAL) || has_phrase(&INQUIRING)) {
                 1
             } else {
                 2
@@ -143,9 +147,11 @@ impl Inquiry {
 
     /// False if the line is about the player, and has some words of this fact only by chance.
     pub(super) fn may_refer_to(&self, fact: &Fact) -> bool {
-        let phrase_words = || self.run.longest_of(&fact.asked_by).unwrap_or(0);
-        let statement = self.own_statement.as_ref();
-        self.retold.is_some() || statement.is_none_or(|it| it.is_about(fact, phrase_words()))
+        self.retold.is_some()
+            || self.own_statement.as_ref().is_none_or(|statement| {
+                let phrase_words = self.run.longest_of(&fact.asked_by).unwrap_or(0);
+                statement.is_about(fact, phrase_words)
+            })
     }
 
     pub(super) fn asks_for_any_news(&self) -> bool {
@@ -172,11 +178,13 @@ impl Inquiry {
             .iter()
             .filter_map(|known| Some((self.way_by_words(known, mind)?, known.clone())));
 
-        let tellable = by_author.chain(by_words).filter(|(_, known)| {
-            !matches!(known.kind, PromptFactKind::Kept | PromptFactKind::OwnDeed)
-                && self.may_refer_to(&known.fact)
-        });
-        let mut candidates: Vec<_> = tellable.collect();
+        let mut candidates: Vec<_> = by_author
+            .chain(by_words)
+            .filter(|(_, known)| {
+                !matches!(known.kind, PromptFactKind::Kept | PromptFactKind::OwnDeed)
+                    && self.may_refer_to(&known.fact)
+            })
+            .collect();
         candidates.sort_by_cached_key(|(way, known)| {
             let is_news = !mind.is_known_to_all(known.fact.id);
             Reverse((

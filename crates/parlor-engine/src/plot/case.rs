@@ -123,8 +123,8 @@ impl PlayerCase {
 
     /// The hearing by which a character got to know a fact.
     pub fn source_for(&self, character: &Slug, fact: FactId) -> Option<&FactHearing> {
-        let mut hearings = self.hearings(fact).iter();
-        hearings
+        self.hearings(fact)
+            .iter()
             .find(|one| one.before.contains(character) || one.gossip_to.as_ref() == Some(character))
     }
 

@@ -34,11 +34,17 @@ impl OwnStatement {
     /// True if a fact accounts for half of the statement's terms, or for all of its topic. `phrase_words` is the length
     /// of the phrase that asks for the fact, if the statement has one. That phrase counts as a single term.
     pub(super) fn is_about(&self, fact: &Fact, phrase_words: usize) -> bool {
-        let others = |terms: &TermSet| {
-            let matching = fact.terms.count_in(terms).max(phrase_words);
-            terms.term_count().saturating_sub(matching)
-        };
         let matching = fact.terms.count_in(&self.terms).max(1);
-        others(&self.terms) <= matching || self.topic.as_ref().is_some_and(|it| others(it) == 0)
+        unrelated_terms(&self.terms, fact, phrase_words) <= matching
+            || self
+                .topic
+                .as_ref()
+                .is_some_and(|topic| unrelated_terms(topic, fact, phrase_words) == 0)
     }
+}
+
+/// How many of the terms belong neither to the fact nor to the phrase that asks for it.
+fn unrelated_terms(terms: &TermSet, fact: &Fact, phrase_words: usize) -> usize {
+    let matching = fact.terms.count_in(terms).max(phrase_words);
+    terms.term_count().saturating_sub(matching)
 }

@@ -83,12 +83,11 @@ impl KnownFact {
 
     /// The speaker's own words for it, if its author has written any.
     pub(super) fn words(&self) -> &str {
-        let own = self
-            .fact
+        self.fact
             .says
             .as_deref()
-            .filter(|_| self.kind != PromptFactKind::Hearsay);
-        own.unwrap_or(&self.fact.text)
+            .filter(|_| self.kind != PromptFactKind::Hearsay)
+            .unwrap_or(&self.fact.text)
     }
 }
 
@@ -114,8 +113,11 @@ impl<'a> FactMind<'a> {
             me: &prompt.speaker,
             listeners: &[],
         };
-        let heard = prompt.heard().map(|line| line.text.as_str());
-        let said = heard.or(prompt.topic.as_deref()).unwrap_or_default();
+        let said = prompt
+            .heard()
+            .map(|line| line.text.as_str())
+            .or(prompt.topic.as_deref())
+            .unwrap_or_default();
         let known = mind.in_mind(&mind.witnessed(), &RecallCue::new(said, &[]), Vec::new());
         let facts = known.iter().map(|known| known.in_prompt(false)).collect();
         prompt.plot = Some(Box::new(PromptPlot {
@@ -197,13 +199,16 @@ impl<'a> FactMind<'a> {
 
     /// The facts that the asking person has learned, latest first.
     pub(super) fn known_to_asker(self) -> impl Iterator<Item = &'a Arc<Fact>> {
-        let learned = self.learned_by_asker().iter();
-        learned.rev().filter_map(move |id| self.fact(*id))
+        self.learned_by_asker()
+            .iter()
+            .rev()
+            .filter_map(move |id| self.fact(*id))
     }
 
     fn learned_by_asker(self) -> &'a [FactId] {
-        let asker = self.listeners.first();
-        asker.map_or(&[], |asker| asker.case.learned())
+        self.listeners
+            .first()
+            .map_or(&[], |asker| asker.case.learned())
     }
 
     /// The facts that the character has witnessed, whether or not it may tell them: the events, latest first, and then
@@ -232,32 +237,35 @@ impl<'a> FactMind<'a> {
         fresh: Vec<KnownFact>,
     ) -> Vec<KnownFact> {
         let books: Vec<_> = self.books().collect();
-        let is_known = |fact: &Fact| self.kind_of(fact).is_some();
-        let recalled = FactBook::relevant(&books, self.me, self.learned_by_asker(), cue, &is_known);
+        let recalled = FactBook::relevant(&books, self.me, self.learned_by_asker(), cue, &|fact| {
+            self.kind_of(fact).is_some()
+        });
         let (recalled_authored, recalled_events) = authored_and_events(&recalled);
         let (authored, events) = authored_and_events(witnessed);
 
         let mut seen = HashSet::new();
-        let mut select = |facts: &mut dyn Iterator<Item = &'a Arc<Fact>>, count: usize| {
-            let known = facts.filter_map(|fact| self.known(fact));
-            let new = known.filter(|known| seen.insert(known.fact.id));
-            new.take(count).collect::<Vec<_>>()
-        };
-
-        let guarded = authored.iter().chain(&events).copied();
-        let guarded = guarded.filter(|fact| fact.is_guarded());
-        let mut foremost = recalled_authored
+        let guarded = authored
+            .iter()
+            .chain(&events)
+            .copied()
+            .filter(|fact| fact.is_guarded());
+        let mut selected: Vec<_> = recalled_authored
             .into_iter()
             .take(RECALLED_MAX)
-            .chain(guarded);
-        let mut selected = select(&mut foremost, IN_MIND_MAX);
+            .chain(guarded)
+            .filter_map(|fact| self.known(fact))
+            .filter(|known| seen.insert(known.fact.id))
+            .take(IN_MIND_MAX)
+            .collect();
 
-        let mut others = recalled_events
+        let others = recalled_events
             .into_iter()
             .take(RECALLED_MAX)
             .chain(alternating(&events, &authored))
-            .chain(self.known_to_asker());
-        let others = select(&mut others, OTHERS_MIN.max(IN_MIND_MAX - selected.len()));
+            .chain(self.known_to_asker())
+            .filter_map(|fact| self.known(fact))
+            .filter(|known| seen.insert(known.fact.id))
+            .take(OTHERS_MIN.max(IN_MIND_MAX - selected.len()));
         selected.extend(fresh.into_iter().chain(others));
         selected
     }

@@ -22,13 +22,18 @@ impl SuspectNames {
             .public_cast()
             .filter(|other| other.slug != me.slug)
             .collect();
-        let mystery = world.plot.mystery.as_ref();
-        let briefing = mystery.map_or("", |mystery| &mystery.briefing);
+        let briefing = world
+            .plot
+            .mystery
+            .as_ref()
+            .map_or("", |mystery| &mystery.briefing);
 
         let mut names = vec![me.name.to_string()];
         for part in parts.iter().filter(|part| is_proper(part)) {
-            let mut of_others = others.iter().map(|other| plain_words(&other.name));
-            let is_in_cast = of_others.any(|name| name.contains(part));
+            let is_in_cast = others
+                .iter()
+                .map(|other| plain_words(&other.name))
+                .any(|name| name.contains(part));
             if !is_in_cast && !names_another(briefing, part, &parts) {
                 names.push(part.clone());
                 names.extend(TITLES.map(|title| format!("{title} {part}")));
@@ -38,8 +43,9 @@ impl SuspectNames {
         }
 
         let of_others: Vec<_> = others.iter().flat_map(|other| roles(other)).collect();
-        let own_roles = roles(me).into_iter();
-        let own_roles = own_roles.filter(|role| !of_others.contains(role));
+        let own_roles = roles(me)
+            .into_iter()
+            .filter(|role| !of_others.contains(role));
         names.extend(own_roles.map(|role| format!("the {role}")));
         Self(names.iter().map(|name| TermRun::of(name)).collect())
     }
@@ -56,8 +62,10 @@ pub(super) fn name_terms(world: &World) -> TermSet {
 }
 
 fn plain_words(text: &str) -> Vec<String> {
-    let words = words::words(text).into_iter();
-    words.map(|word| word.text).collect()
+    words::words(text)
+        .into_iter()
+        .map(|word| word.text)
+        .collect()
 }
 
 fn is_title(word: &str) -> bool {
@@ -89,8 +97,9 @@ fn titled_in_facts(world: &World, briefing: &str, surname: &str) -> Vec<String> 
         .all()
         .map(|it| it.text.to_lowercase())
         .collect();
-    let forms = TITLES.map(|title| format!("{title} {surname}")).into_iter();
-    forms
+    TITLES
+        .map(|title| format!("{title} {surname}"))
+        .into_iter()
         .filter(|form| !briefing.contains(form) && texts.iter().any(|text| text.contains(form)))
         .collect()
 }
@@ -110,7 +119,9 @@ fn roles(me: &Character) -> Vec<String> {
             (!is_filler(&role) && !name.contains(&role)).then_some(role)
         });
 
-    let titles = name.iter().filter(|word| is_title(word));
-    let titles = titles.map(|title| title.replace("dr", "doctor"));
+    let titles = name
+        .iter()
+        .filter(|word| is_title(word))
+        .map(|title| title.replace("dr", "doctor"));
     described.chain(titles).collect()
 }

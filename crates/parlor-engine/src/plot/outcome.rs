@@ -53,13 +53,13 @@ pub struct TellingScene {
 impl PlotOutlook {
     /// An answer that draws on facts that only these people may hear is hidden from people who join later.
     pub fn privacy(&self) -> Privacy {
-        let is_earned = |known: &KnownFact| {
+        let has_earned_facts = self.known.iter().any(|known| {
             matches!(
                 known.kind,
                 PromptFactKind::Admissible | PromptFactKind::Hearsay
             )
-        };
-        if self.has_own_facts || self.known.iter().any(is_earned) {
+        });
+        if self.has_own_facts || has_earned_facts {
             Privacy::Confided
         } else {
             Privacy::Open
@@ -73,8 +73,10 @@ impl PlotOutlook {
             .iter()
             .filter(|fact| scene.is_news(fact))
             .map(|fact| scene.telling(fact, None));
-        let told = told.iter().filter(|fact| scene.is_news(fact));
-        let by_speaker = told.map(|fact| scene.telling(fact, Some(&scene.me)));
+        let by_speaker = told
+            .iter()
+            .filter(|fact| scene.is_news(fact))
+            .map(|fact| scene.telling(fact, Some(&scene.me)));
         // A remark is recorded so that it is made once. It tells the others at the table nothing.
         let remark = self.remarked.iter().map(|fact| Telling {
             before: Vec::new(),
@@ -109,10 +111,10 @@ impl PlotOutlook {
 
     /// The facts that a script has recited.
     pub fn recited(&self, answer: &str) -> Vec<Arc<Fact>> {
-        let recited = self
-            .tellable()
-            .filter(|known| answer.contains(known.words()) || answer.contains(&known.fact.text));
-        recited.map(|known| known.fact.clone()).collect()
+        self.tellable()
+            .filter(|known| answer.contains(known.words()) || answer.contains(&known.fact.text))
+            .map(|known| known.fact.clone())
+            .collect()
     }
 
     /// The facts that a model's reply may have told, and that would be news, likeliest first. The fact that it must
@@ -137,10 +139,13 @@ impl PlotOutlook {
                 || share >= SHARE_MIN
                 || terms.count_in(&shared) >= SHARED_WORDS_MIN;
             // A reply in another language shares no words with the fact that it tells.
-            let may_be_translated = || {
-                reply_language.is_some_and(|tag| fact.language(phrases).is_some_and(|it| it != tag))
-            };
-            if is_suggested || (candidates.len() < CANDIDATES_MAX && may_be_translated()) {
+            let may_be_translated = !is_suggested
+                && candidates.len() < CANDIDATES_MAX
+                && reply_language.is_some_and(|tag| {
+                    fact.language(phrases)
+                        .is_some_and(|language| language != tag)
+                });
+            if is_suggested || may_be_translated {
                 candidates.push((is_suggested, share, fact.clone()));
             }
         }
@@ -159,8 +164,7 @@ impl PlotOutlook {
     }
 
     fn tellable(&self) -> impl Iterator<Item = &KnownFact> {
-        let known = self.known.iter();
-        known.filter(|known| {
+        self.known.iter().filter(|known| {
             !matches!(
                 known.kind,
                 PromptFactKind::HappenedHere | PromptFactKind::OwnDeed
@@ -223,15 +227,18 @@ impl TellingScene {
         if fact.is_secret() || !roll.chance(self.gossip_chance) {
             return None;
         }
-        let is_fit = |one: &&Arc<Character>| {
-            (self.me.friends.is_empty() || self.me.friends.contains(&one.slug))
-                && self
-                    .characters
+        let friends = &self.me.friends;
+        let candidates: Vec<_> = self
+            .world
+            .public_cast()
+            .filter(|candidate| friends.is_empty() || friends.contains(&candidate.slug))
+            .filter(|candidate| {
+                self.characters
                     .iter()
-                    .all(|(_, here)| here.slug != one.slug)
-                && !self.knows(one, fact)
-        };
-        let candidates: Vec<_> = self.world.public_cast().filter(is_fit).collect();
+                    .all(|(_, present)| present.slug != candidate.slug)
+            })
+            .filter(|candidate| !self.knows(candidate, fact))
+            .collect();
         roll.pick(&candidates).copied()
     }
 }

@@ -40,13 +40,15 @@ static DETERMINERS: Phrases =
 
 /// True if the line has the phrase, with no negation before it in its clause.
 pub(super) fn is_mentioned(phrase: &TermRun, line: &str) -> bool {
-    let sentences = line.split(ends_sentence_or_row);
-    let mut clauses = sentences.flat_map(|sentence| sentence.split(CLAUSE_ENDS));
-    clauses.any(|clause| {
-        let clause = TermRun::of(clause);
-        let before = clause.position(phrase).map(|at| clause.split_at(at).0);
-        before.is_some_and(|before| before.longest_of(&NEGATIONS).is_none())
-    })
+    line.split(ends_sentence_or_row)
+        .flat_map(|sentence| sentence.split(CLAUSE_ENDS))
+        .any(|clause| {
+            let clause = TermRun::of(clause);
+            clause
+                .position(phrase)
+                .map(|at| clause.split_at(at).0)
+                .is_some_and(|before| before.longest_of(&NEGATIONS).is_none())
+        })
 }
 
 /// True if a clause of the line is a command or a wish for the phrase: "Open the door", "I'll take a pie", "One pie,
@@ -61,8 +63,11 @@ pub(super) fn is_requested(phrase: &TermRun, line: &str) -> bool {
     }
 
     line.split_inclusive(ends_sentence_or_row).any(|sentence| {
-        let clauses = sentence.split(CLAUSE_ENDS).map(TermRun::of);
-        let clauses: Vec<_> = clauses.filter(|it| !is_courtesy(it)).collect();
+        let clauses: Vec<_> = sentence
+            .split(CLAUSE_ENDS)
+            .map(TermRun::of)
+            .filter(|it| !is_courtesy(it))
+            .collect();
         let is_question = sentence.ends_with('?');
         let is_polite = sentence.to_lowercase().contains("please");
 

@@ -46,15 +46,19 @@ impl PlotTurn<'_> {
         let mut known = self.in_mind(&witnessed, heard);
 
         // Somebody in pain is answered with care, and not with a clue.
-        let inquiry = self.said.filter(|_| !prompt.is_gentle());
-        let inquiry = inquiry.map(|said| Inquiry::of(said, mind));
+        let inquiry = self
+            .said
+            .filter(|_| !prompt.is_gentle())
+            .map(|said| Inquiry::of(said, mind));
         let interview = Interview {
             mind,
             witnessed: &witnessed,
             in_mind: &known,
         };
-        let answer = self.said.zip(inquiry.as_ref());
-        let answer = answer.and_then(|(said, inquiry)| answer_to(said, inquiry, interview, prompt));
+        let answer = self
+            .said
+            .zip(inquiry.as_ref())
+            .and_then(|(said, inquiry)| answer_to(said, inquiry, interview, prompt));
         // A model needs no instruction for this, because its prompt describes the cast.
         let introduction = match &answer {
             Some(SuspectAnswer::Introduces(other)) => {
@@ -127,14 +131,14 @@ impl PlotTurn<'_> {
             event: self.event.map(str::to_owned),
         }));
 
-        let is_own = |one: &KnownFact| {
-            one.fact.starts_off
+        let has_own_facts = known.iter().any(|known| {
+            known.fact.starts_off
                 || mind
                     .own_book()
-                    .is_some_and(|own| own.get(one.fact.id).is_some())
-        };
+                    .is_some_and(|own| own.get(known.fact.id).is_some())
+        });
         PlotOutlook {
-            has_own_facts: known.iter().any(is_own),
+            has_own_facts,
             known,
             asked: asked_id,
             owed: asked.filter(|_| owes_fact),
@@ -156,8 +160,10 @@ impl PlotTurn<'_> {
     }
 
     fn in_mind(self, witnessed: &[&Arc<Fact>], heard: &str) -> Vec<KnownFact> {
-        let narration = self.narration.iter().rev();
-        let mut happened = narration
+        let mut happened = self
+            .narration
+            .iter()
+            .rev()
             .map(|line| fact_of_line(line, line.text.clone(), PromptFactKind::HappenedHere));
         let mut done = self.deeds.iter().rev().filter_map(|line| {
             let deeds = line.changes.plot.deeds()?;
@@ -182,13 +188,17 @@ impl PlotTurn<'_> {
             return None;
         };
         let me = Some(&self.mind.me.slug);
-        let is_fresh = |fact: &&Arc<Fact>| {
-            let hearings = || asker.case.hearings(fact.id).iter();
-            fact.gossip.is_some()
-                && hearings().any(|one| one.gossip_to.as_ref() == me)
-                && hearings().all(|one| one.by.as_ref() != me)
-        };
-        self.mind.known_to_asker().find(is_fresh).cloned()
+        self.mind
+            .known_to_asker()
+            .find(|fact| {
+                let hearings = asker.case.hearings(fact.id);
+                fact.gossip.is_some()
+                    && hearings
+                        .iter()
+                        .any(|hearing| hearing.gossip_to.as_ref() == me)
+                    && hearings.iter().all(|hearing| hearing.by.as_ref() != me)
+            })
+            .cloned()
     }
 }
 
@@ -201,9 +211,10 @@ fn answer_to<'a>(
 ) -> Option<SuspectAnswer<'a>> {
     let mind = interview.mind;
     // A world's own question has its own answer, unless the author has given the same words to a fact.
-    let is_meant_for_fact =
-        || mind.world.own_words(said) != said || inquiry.is_phrase_of(interview.witnessed);
-    if mind.world.own_question(said, mind.me).is_some() && !is_meant_for_fact() {
+    if mind.world.own_question(said, mind.me).is_some()
+        && mind.world.own_words(said) == said
+        && !inquiry.is_phrase_of(interview.witnessed)
+    {
         return None;
     }
 
@@ -216,14 +227,8 @@ fn answer_to<'a>(
         });
     }
 
-    // Narration never becomes a note, so only the talk shows whether it has been recited.
-    let is_recited = |known: &KnownFact| {
-        let mut lines = prompt.memory.iter();
-        known.kind == PromptFactKind::HappenedHere
-            && lines.any(|line| line.text.contains(known.words()))
-    };
     match interview.answer(said, inquiry)? {
-        SuspectAnswer::Tells { known, .. } if is_recited(&known) => {
+        SuspectAnswer::Tells { known, .. } if is_recited(&known, prompt) => {
             Some(ReactionKind::NothingNew.into())
         }
         // At a table, several witnesses would recite the same words one after the other.
@@ -232,6 +237,15 @@ fn answer_to<'a>(
         }
         answer => Some(answer),
     }
+}
+
+/// True for narration that somebody has already recited. It never becomes a note, so only the talk's lines show that.
+fn is_recited(known: &KnownFact, prompt: &Prompt) -> bool {
+    known.kind == PromptFactKind::HappenedHere
+        && prompt
+            .memory
+            .iter()
+            .any(|line| line.text.contains(known.words()))
 }
 
 fn fact_of_line(line: &TalkLine, text: String, kind: PromptFactKind) -> KnownFact {

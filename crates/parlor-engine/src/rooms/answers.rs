@@ -24,17 +24,25 @@ impl RoomRules {
     ) -> LineAnswers {
         let mut said = Vec::new();
         for next in later {
-            let is_cause = |cause: &TalkLine| follows_from(&next, cause);
-            if expected.contains(&next.id) || is_cause(line) || said.iter().any(is_cause) {
+            let is_answer = expected.contains(&next.id)
+                || follows_from(&next, line)
+                || said.iter().any(|cause| follows_from(&next, cause));
+            if is_answer {
                 said.push(next);
             }
         }
-        let is_pending = |turn: &&RoomTurn| {
-            let mut causes = said.iter().chain([line]);
-            causes.any(|cause| leads_on_from(turn, cause))
-        };
-        let pending = room.state.turns.iter().filter(is_pending);
-        let pending = pending.map(|turn| turn.id).collect();
+
+        let pending = room
+            .state
+            .turns
+            .iter()
+            .filter(|turn| {
+                said.iter()
+                    .chain([line])
+                    .any(|cause| leads_on_from(turn, cause))
+            })
+            .map(|turn| turn.id)
+            .collect();
         said.retain(|answer| !answer.changes.deleted);
         LineAnswers { said, pending }
     }
@@ -42,11 +50,11 @@ impl RoomRules {
     /// True if `turn` is one of several answers to `cause`, and another among `lines` has already shown that a script
     /// did not understand it. An answer that somebody has asked for by a command is not one of those.
     pub fn follows_unmatched_answer(turn: &RoomTurn, cause: &TalkLine, lines: &[TalkLine]) -> bool {
-        let is_unmatched =
-            |line: &TalkLine| line.changes.is_unmatched() && follows_from(line, cause);
         turn.id == turn_id(cause, RoomTurnKind::Answer, turn.speaker)
             && turn.rewrites.is_none()
-            && lines.iter().any(is_unmatched)
+            && lines
+                .iter()
+                .any(|line| line.changes.is_unmatched() && follows_from(line, cause))
     }
 }
 

@@ -53,12 +53,10 @@ fn follow_names(room: &mut Talk, world: &World) {
 
     // Characters who have swapped their names free them for each other in the first round.
     for (seat, me, wanted) in renamed.iter().chain(&renamed) {
-        let keeps_name =
-            |other: &&TalkMember| other.seat != *seat && !(other.is_person() && me.is_public());
         let taken = room
             .members
             .iter()
-            .filter(keeps_name)
+            .filter(|other| other.seat != *seat && !(other.is_person() && me.is_public()))
             .map(|other| other.name.as_str());
         let name = NamesInTalk::of(taken).take(wanted);
         room.rename(*seat, name);

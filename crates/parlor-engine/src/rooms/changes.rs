@@ -41,28 +41,23 @@ impl RoomRules {
         let mut edited = line.edited(edit)?;
         edited.text = printable(edited.text);
         edited.changes.plot.drop_copied_actions(room.id);
-        let reads_on = |seat: &SeatNumber| *seat == line.seat || !room.is_unseated_person(*seat);
-        edited.audience.retain(reads_on);
+        edited
+            .audience
+            .retain(|seat| *seat == line.seat || !room.is_unseated_person(*seat));
 
         if *edit == LineEdit::FalseAlarm {
             room.state.gentle_until = 0;
-            for turn in room
-                .state
-                .turns
-                .iter_mut()
-                .filter(|turn| turn.cause == line.id)
-            {
-                turn.care = None;
+            for turn in &mut room.state.turns {
+                if turn.cause == line.id {
+                    turn.care = None;
+                }
             }
         } else if let Some(care) = &line.care {
             withhold_gossip(room, line.seat);
-            for turn in room
-                .state
-                .turns
-                .iter_mut()
-                .filter(|turn| answers(turn, line))
-            {
-                turn.care = Some(care.followed());
+            for turn in &mut room.state.turns {
+                if answers(turn, line) {
+                    turn.care = Some(care.followed());
+                }
             }
         }
 
@@ -72,9 +67,11 @@ impl RoomRules {
 
         let author = line.account.and_then(|account| room.seat_of(account));
         // A speaker who missed the line may have heard another character repeat it.
-        let is_character =
-            |seat: &SeatNumber| room.member(*seat).is_some_and(|one| !one.is_person());
-        let concerns_all = edit.takes_back() && line.audience.iter().any(is_character);
+        let concerns_all = edit.takes_back()
+            && line
+                .audience
+                .iter()
+                .any(|seat| room.member(*seat).is_some_and(|one| !one.is_person()));
 
         let state = &mut room.state;
         state.stopped = None;
@@ -91,15 +88,14 @@ impl RoomRules {
         state.changed.drain(..surplus);
 
         // A continuation fits only the words that it was asked for.
-        let is_stale =
-            |turn: &RoomTurn| turn.rewrites == Some(line.id) && turn.task == ChatTask::Continue;
-        state.turns.retain(|turn| !is_stale(turn));
+        state
+            .turns
+            .retain(|turn| turn.rewrites != Some(line.id) || turn.task != ChatTask::Continue);
         if edit.takes_back() {
-            let is_void = |turn: &RoomTurn| {
-                let is_answer = turn.kind != RoomTurnKind::Gossip && !edited.changes.deleted;
-                turn.rewrites == Some(line.id) || (turn.cause == line.id && !is_answer)
-            };
-            state.turns.retain(|turn| !is_void(turn));
+            state.turns.retain(|turn| {
+                let still_answers = turn.kind != RoomTurnKind::Gossip && !edited.changes.deleted;
+                turn.rewrites != Some(line.id) && (turn.cause != line.id || still_answers)
+            });
         }
         Some(edited)
     }
@@ -143,9 +139,11 @@ impl RoomRules {
         if room.state.turns.iter().any(|turn| turn.id == id) {
             return;
         }
+
         // It takes the place of what the characters would have said among themselves.
-        let is_chatter = |turn: &RoomTurn| turn.kind == RoomTurnKind::GoOn && turn.cause == last.id;
-        room.state.turns.retain(|turn| !is_chatter(turn));
+        room.state
+            .turns
+            .retain(|turn| turn.kind != RoomTurnKind::GoOn || turn.cause != last.id);
         let turn = RoomTurn {
             id,
             to: request.asker,

@@ -6,8 +6,6 @@ use parlor_model::Roll;
 use parlor_model::talks::talk::{
     MemberStanding, RoomCharacter, RoomTurn, RoomTurnKind, SeatNumber, Talk, TalkLine,
 };
-use parlor_world::Character;
-use std::sync::Arc;
 use uuid::Uuid;
 
 /// Maximum number of outside characters who hear gossip from one room.
@@ -50,35 +48,45 @@ impl RoomRules {
 
     /// The chance that a character who has heard a line goes and tells somebody.
     pub fn gossip_chance(&self, line: &TalkLine, listener: &str) -> f64 {
-        let of_world = || {
+        self.settings.gossip.unwrap_or_else(|| {
             let is_angry = Treatment::of(&line.text, listener) == Some(Treatment::Hostile);
             self.gossip
                 .as_ref()
                 .map_or(0.0, |gossip| gossip.chance(f64::from(is_angry)))
-        };
-        self.settings.gossip.unwrap_or_else(of_world)
+        })
     }
 
     /// Picks a character without a seat who has not heard the line. Companions only tell their owner's other
     /// companions, who are members from the start.
     fn confidant(&self, room: &mut Talk, line: &TalkLine, roll: &mut Roll) -> Option<SeatNumber> {
-        let members = || room.members.iter();
-        let characters = || members().filter_map(|member| member.character.as_ref());
-        let outside = members().filter(|member| !member.has_seat() && !member.is_person());
-        let mut known: Vec<_> = outside.map(|member| member.seat).collect();
-        let is_closed =
-            known.len() >= CONFIDANTS_MAX || characters().any(|one| one.companion.is_some());
+        let characters: Vec<_> = room
+            .members
+            .iter()
+            .filter_map(|member| member.character.as_ref())
+            .collect();
+        let mut known: Vec<_> = room
+            .members
+            .iter()
+            .filter(|member| !member.has_seat() && !member.is_person())
+            .map(|member| member.seat)
+            .collect();
+        let is_closed = known.len() >= CONFIDANTS_MAX
+            || characters.iter().any(|member| member.companion.is_some());
         known.retain(|seat| !line.audience.contains(seat));
-        let stranger =
-            |me: &&Arc<Character>| !is_closed && characters().all(|one| one.slug != me.slug);
-        let strangers: Vec<_> = self.world.public_cast().filter(stranger).collect();
+        let strangers: Vec<_> = self
+            .world
+            .public_cast()
+            .filter(|me| !is_closed && characters.iter().all(|member| member.slug != me.slug))
+            .collect();
         if known.is_empty() && strangers.is_empty() {
             return None;
         }
+
         let drawn = roll.below(known.len() + strangers.len());
         if let Some(seat) = known.get(drawn) {
             return Some(*seat);
         }
+
         let me = strangers[drawn - known.len()];
         let character = RoomCharacter {
             slug: me.slug.clone(),

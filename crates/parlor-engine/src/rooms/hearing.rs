@@ -18,8 +18,11 @@ impl Hearers<'_> {
     /// Returns every seat that a turn's line can reach, including members who are away or whose connection has lapsed.
     /// This ensures that somebody who returns during an answer hears nothing that was written without them in mind.
     pub fn seats_of(room: &Talk, turn: &RoomTurn) -> Vec<SeatNumber> {
-        let lapses = room.state.lapses.iter();
-        let lapsed = lapses.filter(|lapse| lapse.turns.contains(&turn.id));
+        let lapsed = room
+            .state
+            .lapses
+            .iter()
+            .filter(|lapse| lapse.turns.contains(&turn.id));
         let mut seats = turn.audience.clone();
         seats.extend(lapsed.map(|lapse| lapse.seat));
         seats.sort_unstable();

@@ -91,17 +91,19 @@ impl RoomRules {
 
 /// True if `next` answers the same person's next line, before the same people.
 fn covers(next: &RoomTurn, turn: &RoomTurn) -> bool {
-    let is_plain = |one: &RoomTurn| {
-        one.kind == RoomTurnKind::Answer && one.rewrites.is_none() && one.task.is_answer()
-    };
-    let parties = |one: &RoomTurn| (one.speaker, one.asker, one.whisper);
-    is_plain(turn)
-        && is_plain(next)
+    is_plain_answer(turn)
+        && is_plain_answer(next)
         && next.cause != turn.cause
         && next.due_at >= turn.due_at
-        && parties(next) == parties(turn)
+        && next.speaker == turn.speaker
+        && next.asker == turn.asker
+        && next.whisper == turn.whisper
         && next.audience == turn.audience
         && (next.is_owed || !turn.is_owed)
+}
+
+fn is_plain_answer(turn: &RoomTurn) -> bool {
+    turn.kind == RoomTurnKind::Answer && turn.rewrites.is_none() && turn.task.is_answer()
 }
 
 fn broken_off(shown: &str) -> Option<String> {

@@ -76,15 +76,21 @@ impl RoomRules {
     /// Forgets what a person missed at this host. Returns false if nothing was noted.
     pub fn end_lapse(room: &mut Talk, seat: SeatNumber, host: Uuid) -> bool {
         let had_one = room.lapse(seat, host).is_some();
-        let is_other = |lapse: &RoomLapse| lapse.seat != seat || lapse.host != host;
-        room.state.lapses.retain(is_other);
+        room.state
+            .lapses
+            .retain(|lapse| lapse.seat != seat || lapse.host != host);
         had_one
     }
 
     /// Gives up on the hosts that have not come back.
     pub fn end_old_lapses(room: &mut Talk, now: DateTime<Utc>) {
-        let is_old = |lapse: &&RoomLapse| now - lapse.since > LAPSE_KEPT_FOR;
-        let old: Vec<_> = room.state.lapses.iter().filter(is_old).cloned().collect();
+        let old: Vec<_> = room
+            .state
+            .lapses
+            .iter()
+            .filter(|lapse| now - lapse.since > LAPSE_KEPT_FOR)
+            .cloned()
+            .collect();
         for lapse in old {
             Self::end_lapse(room, lapse.seat, lapse.host);
             if !has_lapse(room, lapse.seat) {
@@ -95,8 +101,10 @@ impl RoomRules {
 
     /// Lets a person hear the pending answers to the lines that they missed at this host.
     pub fn rejoin_turns(room: &mut Talk, seat: SeatNumber, host: Uuid) {
-        let owed = room.lapse(seat, host).map(|lapse| lapse.turns.clone());
-        let owed = owed.unwrap_or_default();
+        let owed = room
+            .lapse(seat, host)
+            .map(|lapse| lapse.turns.clone())
+            .unwrap_or_default();
         for turn in &mut room.state.turns {
             if owed.contains(&turn.id) && !turn.audience.contains(&seat) {
                 turn.audience.push(seat);
@@ -166,7 +174,10 @@ fn note_missed(lapse: &mut RoomLapse, room: &Talk, line: &TalkLine) {
         Some(run) if *run.end() + 1 == line.order => *run = *run.start()..=line.order,
         _ => lapse.lines.push(line.order..=line.order),
     }
-    let turns = room.state.turns.iter();
-    let answers = turns.filter(|turn| turn.cause == line.id && turn.kind != RoomTurnKind::Gossip);
+    let answers = room
+        .state
+        .turns
+        .iter()
+        .filter(|turn| turn.cause == line.id && turn.kind != RoomTurnKind::Gossip);
     lapse.turns.extend(answers.map(|turn| turn.id));
 }

@@ -90,8 +90,9 @@ impl RoomRules {
     /// A member's character. `None` if the member is a person, has left the world, or is now private to someone
     /// else.
     pub fn character(&self, room: &Talk, member: &TalkMember) -> Option<&Arc<Character>> {
-        let found = self.world.character(&member.character.as_ref()?.slug);
-        found.filter(|character| character.is_for(Some(room.owner)))
+        self.world
+            .character(&member.character.as_ref()?.slug)
+            .filter(|character| character.is_for(Some(room.owner)))
     }
 
     /// Whom a person's line is for, if they have chosen nobody. If the list is empty, whoever is keenest answers.
@@ -109,10 +110,11 @@ impl RoomRules {
 
     /// Adds a person's line, and the turns that it leads to.
     pub fn say(&self, room: &mut Talk, said: PersonLine, now: DateTime<Utc>) -> TalkLine {
-        let hears =
-            |seat: &SeatNumber| !said.whisper || *seat == said.seat || said.to.contains(seat);
-        let present = room.present().map(|member| member.seat);
-        let audience = present.filter(hears).collect();
+        let audience = room
+            .present()
+            .map(|member| member.seat)
+            .filter(|seat| !said.whisper || *seat == said.seat || said.to.contains(seat))
+            .collect();
         let is_inferred = said.to.is_empty();
         let to = if is_inferred {
             self.addressees(room, said.seat, &said.text)
@@ -148,10 +150,9 @@ impl RoomRules {
         let is_painful = self.note_pain(room, &line);
 
         // Characters stop talking when a person speaks, unless it is a whisper that they don't hear.
-        let is_interrupted = |turn: &RoomTurn| {
-            turn.kind == RoomTurnKind::GoOn && line.audience.contains(&turn.speaker)
-        };
-        room.state.turns.retain(|turn| !is_interrupted(turn));
+        room.state.turns.retain(|turn| {
+            turn.kind != RoomTurnKind::GoOn || !line.audience.contains(&turn.speaker)
+        });
 
         self.plan_answers(room, &line, is_painful, said.host);
         self.plan_gossip(room, &line, (line.seat, GOSSIP_LINES_MAX), said.host);
@@ -176,13 +177,12 @@ impl RoomRules {
     /// Returns the care that a line calls for. Lines from a store of an earlier format have no mark, so the text of an
     /// unmarked line is assessed, unless it was called a false alarm.
     fn care_of(&self, line: &TalkLine) -> Option<LineCare> {
-        let of_text = || {
+        line.care.clone().or_else(|| {
             self.world
                 .crisis_phrases
                 .care_for(line)
                 .filter(|_| !line.changes.false_alarm)
-        };
-        line.care.clone().or_else(of_text)
+        })
     }
 
     /// True for a doubtful line in a story with a card. Only its answer shows whether it was meant.
@@ -200,41 +200,43 @@ impl RoomRules {
         to: &[SeatNumber],
         text: &str,
     ) -> Option<SeatNumber> {
-        let is_character = |seat: &SeatNumber| {
-            let member = room.member(*seat);
-            member.is_some_and(|member| !member.is_person())
-        };
         let called = Addressing::of(room, text, person).called;
-        let partner = room.state.partners.get(&person).copied();
-        let at_table =
-            partner.filter(|seat| room.member(*seat).is_some_and(TalkMember::is_present));
+        let at_table = room
+            .state
+            .partners
+            .get(&person)
+            .copied()
+            .filter(|seat| room.member(*seat).is_some_and(TalkMember::is_present));
         let others = room
             .present()
             .chain(room.seated())
             .map(|member| member.seat);
-        let addressed = to.iter().copied().chain(called);
-        addressed.chain(at_table).chain(others).find(is_character)
+        to.iter()
+            .copied()
+            .chain(called)
+            .chain(at_table)
+            .chain(others)
+            .find(|seat| room.member(*seat).is_some_and(|member| !member.is_person()))
     }
 
     /// The next turn. An answer waits until a person who may hear it is present, and gossip waits until the table is
     /// quiet.
     pub fn next_turn(room: &Talk) -> Option<&RoomTurn> {
-        let is_gossip = |turn: &&RoomTurn| turn.kind == RoomTurnKind::Gossip;
-        let mut turns = room.state.turns.iter();
-        let at_table = turns
-            .clone()
-            .find(|turn| !is_gossip(turn) && is_awaited(room, turn));
-        at_table.or_else(|| turns.find(is_gossip))
+        let turns = &room.state.turns;
+        turns
+            .iter()
+            .find(|turn| turn.kind != RoomTurnKind::Gossip && is_awaited(room, turn))
+            .or_else(|| turns.iter().find(|turn| turn.kind == RoomTurnKind::Gossip))
     }
 
     /// Who would hear a turn's line now. A new version of a line goes to everyone who heard the original.
     pub fn audience(room: &Talk, turn: &RoomTurn) -> Vec<SeatNumber> {
-        let is_there = |seat: &SeatNumber| {
-            turn.kind == RoomTurnKind::Gossip
-                || turn.rewrites.is_some()
-                || attends(room, turn, *seat)
-        };
-        turn.audience.iter().copied().filter(is_there).collect()
+        let reaches_absent = turn.kind == RoomTurnKind::Gossip || turn.rewrites.is_some();
+        turn.audience
+            .iter()
+            .copied()
+            .filter(|seat| reaches_absent || attends(room, turn, *seat))
+            .collect()
     }
 
     /// Gives a pending turn, and the other answers to the same line, the mark that a model's verdict calls for. After a
@@ -287,6 +289,7 @@ impl RoomRules {
         if !is_gossip && !is_awaited(room, &room.state.turns[index]) {
             return None;
         }
+
         let turn = room.state.turns.remove(index);
         let line = TalkLine {
             id: turn.id,
@@ -306,18 +309,19 @@ impl RoomRules {
             drawn_from: Privacy::default(),
         };
         record_line(room, &line);
+
         if is_gossip {
             self.plan_gossip(room, &line, (turn.asker, turn.lines_left), turn.host);
         } else {
             room.state.spoke.insert(turn.speaker, line.order);
             if !partners::note_line(room, &line) {
                 self.plan_going_on(room, &line, &turn);
-                if room
+                let is_last_word = room
                     .state
                     .turns
                     .iter()
-                    .all(|next| next.kind == RoomTurnKind::Gossip)
-                {
+                    .all(|next| next.kind == RoomTurnKind::Gossip);
+                if is_last_word {
                     partners::note_last_word(room, &line, turn.asker);
                 }
             }
@@ -329,8 +333,12 @@ impl RoomRules {
         let care = self.care_of(line);
         let is_painful = care.is_some() || self.world.pain(line).is_some();
         let listeners = self.listeners(room, line);
-        let listens = |seat: &SeatNumber| listeners.iter().any(|(other, _)| other == seat);
-        let mut speakers: Vec<_> = line.to.iter().copied().filter(listens).collect();
+        let mut speakers: Vec<_> = line
+            .to
+            .iter()
+            .copied()
+            .filter(|seat| listeners.iter().any(|(other, _)| other == seat))
+            .collect();
         // A crisis is not left to a person who may not answer, or to a character who is not there.
         let may_be_confided = self.may_be_confided(room, line);
         let is_crisis =
@@ -385,8 +393,11 @@ impl RoomRules {
     }
 
     fn plan_going_on(&self, room: &mut Talk, line: &TalkLine, before: &RoomTurn) {
-        let mut turns = room.state.turns.iter();
-        let is_busy = turns.any(|turn| turn.kind != RoomTurnKind::Gossip && is_awaited(room, turn));
+        let is_busy = room
+            .state
+            .turns
+            .iter()
+            .any(|turn| turn.kind != RoomTurnKind::Gossip && is_awaited(room, turn));
         let has_company = room
             .present()
             .any(|member| !line.audience.contains(&member.seat));
@@ -394,11 +405,14 @@ impl RoomRules {
         if before.lines_left == 0 || is_busy || is_gentle(room) || (has_company && !line.whisper) {
             return;
         }
+
         let listeners = self.listeners(room, line);
         let called = Addressing::of(room, &line.text, line.seat).called;
-        let listens = |seat: &&SeatNumber| listeners.iter().any(|(other, _)| other == *seat);
+        let called_listener = called
+            .iter()
+            .find(|seat| listeners.iter().any(|(listener, _)| listener == *seat));
         let dice = self.dice(room, line);
-        let speaker = match called.iter().find(listens) {
+        let speaker = match called_listener {
             Some(called) => Some(*called),
             None => stake::keenest(room, line, &listeners, stake::TO_GO_ON, dice),
         };
@@ -416,10 +430,11 @@ impl RoomRules {
 
     /// The characters who heard a line, other than its speaker.
     fn listeners(&self, room: &Talk, line: &TalkLine) -> Vec<(SeatNumber, &Character)> {
-        let others = line.audience.iter().filter(|seat| **seat != line.seat);
-        let character =
-            |seat: &SeatNumber| Some((*seat, &**self.character(room, room.member(*seat)?)?));
-        others.filter_map(character).collect()
+        line.audience
+            .iter()
+            .filter(|seat| **seat != line.seat)
+            .filter_map(|seat| Some((*seat, &**self.character(room, room.member(*seat)?)?)))
+            .collect()
     }
 
     fn dice(&self, room: &Talk, line: &TalkLine) -> Dice {
@@ -478,9 +493,9 @@ fn queue(room: &mut Talk, turn: RoomTurn) {
 }
 
 fn is_awaited(room: &Talk, turn: &RoomTurn) -> bool {
-    let is_person = |seat| room.member(seat).is_some_and(TalkMember::is_person);
-    let mut audience = turn.audience.iter();
-    audience.any(|seat| is_person(*seat) && attends(room, turn, *seat))
+    turn.audience.iter().any(|seat| {
+        room.member(*seat).is_some_and(TalkMember::is_person) && attends(room, turn, *seat)
+    })
 }
 
 /// Cancels the pending gossip about a person. What they said just before a painful line may have been its beginning.

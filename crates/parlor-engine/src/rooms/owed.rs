@@ -5,8 +5,7 @@ use super::answers::leads_on_from;
 use super::{RoomRules, queue, turn_after};
 use chrono::{DateTime, Utc};
 use parlor_model::talks::talk::{
-    CHARACTER_SEAT, MemberStanding, PERSON_SEAT, RoomTurn, RoomTurnKind, SeatNumber, Talk,
-    TalkLine, TalkMember,
+    CHARACTER_SEAT, MemberStanding, PERSON_SEAT, RoomTurn, RoomTurnKind, SeatNumber, Talk, TalkLine,
 };
 use parlor_model::{ChatTask, MessageId, Slug, SpeakerRole};
 use uuid::Uuid;
@@ -61,13 +60,15 @@ impl RoomRules {
         character: &Slug,
         account: Uuid,
     ) -> Option<(SeatNumber, SeatNumber)> {
-        let is_seated = |member: &&TalkMember| member.standing == MemberStanding::Seated;
-        let is_meant = |member: &&TalkMember| {
-            let me = member.character.as_ref();
-            me.is_some_and(|me| me.slug == *character)
-        };
-        let speaker = room.present().find(is_meant)?;
-        let person = room.person(account).filter(is_seated)?;
+        let speaker = room.present().find(|member| {
+            member
+                .character
+                .as_ref()
+                .is_some_and(|me| me.slug == *character)
+        })?;
+        let person = room
+            .person(account)
+            .filter(|member| member.standing == MemberStanding::Seated)?;
         Some((speaker.seat, person.seat))
     }
 
@@ -153,12 +154,16 @@ pub(super) fn attends(room: &Talk, turn: &RoomTurn, seat: SeatNumber) -> bool {
 
 /// The person's latest line, if nothing follows it but answers to earlier ones.
 fn unanswered(lines: &[TalkLine]) -> Option<&TalkLine> {
-    let is_theirs = |line: &TalkLine| line.role == SpeakerRole::User;
-    let (earlier, rest) = lines.split_at(lines.iter().rposition(is_theirs)?);
+    let (earlier, rest) = lines.split_at(
+        lines
+            .iter()
+            .rposition(|line| line.role == SpeakerRole::User)?,
+    );
     let (line, later) = rest.split_first()?;
-    let is_late_answer = |answer: &TalkLine| {
-        let mut earlier = earlier.iter();
-        answer.is_narration() || earlier.any(|asked| asked.id.answer_id() == answer.id)
-    };
-    (!line.changes.deleted && later.iter().all(is_late_answer)).then_some(line)
+    (!line.changes.deleted
+        && later.iter().all(|answer| {
+            let mut earlier = earlier.iter();
+            answer.is_narration() || earlier.any(|asked| asked.id.answer_id() == answer.id)
+        }))
+    .then_some(line)
 }

@@ -33,8 +33,14 @@ pub(super) fn note_line(room: &mut Talk, line: &TalkLine) -> bool {
         asked.iter().any(is_listening_person)
     });
 
-    let addressed = line.to.iter().chain(&addressing.called).copied();
-    for person in Vec::from_iter(addressed.filter(is_listening_person)) {
+    let addressed: Vec<_> = line
+        .to
+        .iter()
+        .chain(&addressing.called)
+        .copied()
+        .filter(is_listening_person)
+        .collect();
+    for person in addressed {
         room.state.partners.insert(person, line.seat);
     }
     asks_person

@@ -28,9 +28,12 @@ impl RoomRules {
     pub fn is_deserted(&self, room: &Talk) -> bool {
         let (people, characters): (Vec<_>, Vec<_>) =
             room.seated().partition(|member| member.is_person());
-        let is_gone = |member: &&TalkMember| self.character(room, member).is_none();
         let had_characters = !characters.is_empty() || !room.state.missing.is_empty();
-        people.len() == 1 && had_characters && characters.iter().all(is_gone)
+        people.len() == 1
+            && had_characters
+            && characters
+                .iter()
+                .all(|member| self.character(room, member).is_none())
     }
 
     /// The room as characters see it. If its only person chose no name, their placeholder needs no number, so they
@@ -65,10 +68,11 @@ impl RoomRules {
     pub fn name_as_in(other: &mut Talk, room: &Talk) {
         let mut taken = NamesInTalk::of(room.members.iter().map(|member| member.name.as_str()));
         for member in &mut other.members {
-            let is_same = |one: &&TalkMember| {
-                one.account == member.account && one.character == member.character
-            };
-            member.name = match room.members.iter().find(is_same) {
+            let same = room
+                .members
+                .iter()
+                .find(|same| same.account == member.account && same.character == member.character);
+            member.name = match same {
                 Some(same) => same.name.clone(),
                 None => taken.take(&member.name),
             };
@@ -91,12 +95,16 @@ impl RoomRules {
             Some(member) => member.seat,
             None => add(room, Some(account), None, MemberStanding::Seated),
         };
-        let members = room.members.iter();
-        let before = members.filter(|member| member.is_person() && member.seat <= seat);
+        let before = room
+            .members
+            .iter()
+            .filter(|member| member.is_person() && member.seat <= seat);
         let guest = format!("{NAMELESS} {}", before.count());
         // A person must not be mistaken for one of the world's characters, who may join or be mentioned later.
-        let cast = self.world.public_cast();
-        let cast = cast.flat_map(|me| [me.name.as_str(), me.address().as_str()]);
+        let cast = self
+            .world
+            .public_cast()
+            .flat_map(|me| [me.name.as_str(), me.address().as_str()]);
         let reserved = RESERVED_NAMES
             .into_iter()
             .chain(cast)
@@ -156,17 +164,23 @@ impl RoomRules {
             member.hosts.clear();
         }
         if standing != MemberStanding::Seated {
-            let turns = &mut room.state.turns;
-            turns.retain(|turn| turn.speaker != seat || turn.kind == RoomTurnKind::Gossip);
+            room.state
+                .turns
+                .retain(|turn| turn.speaker != seat || turn.kind == RoomTurnKind::Gossip);
         }
     }
 
     /// Stops characters talking among themselves if someone has come to the table since `before`.
     pub fn yield_to_newcomers(room: &mut Talk, before: &Talk) {
-        let was_there = |seat| before.member(seat).is_some_and(TalkMember::is_present);
-        if room.present().any(|member| !was_there(member.seat)) {
-            let turns = &mut room.state.turns;
-            turns.retain(|turn| turn.kind != RoomTurnKind::GoOn || turn.whisper);
+        let has_newcomer = room.present().any(|member| {
+            !before
+                .member(member.seat)
+                .is_some_and(TalkMember::is_present)
+        });
+        if has_newcomer {
+            room.state
+                .turns
+                .retain(|turn| turn.kind != RoomTurnKind::GoOn || turn.whisper);
         }
     }
 
@@ -176,22 +190,27 @@ impl RoomRules {
         if let Ok(seat) = text.trim().parse() {
             return Vec::from_iter(room.member(seat).filter(|member| member.has_seat()));
         }
+
         let wanted = NameLook::of(text);
         let is_wanted = |name: &str| wanted.is_like(&NameLook::of(name));
         let is_called = |member: &&TalkMember| {
-            let character = self.character(room, member).into_iter();
-            let slugs = character.flat_map(|me| [&me.slug, me.address()]);
+            let slugs = self
+                .character(room, member)
+                .into_iter()
+                .flat_map(|me| [&me.slug, me.address()]);
             is_wanted(&member.name) || slugs.map(Slug::as_str).any(is_wanted)
         };
-        let has_word = |member: &TalkMember| member.name.split_whitespace().any(is_wanted);
-        let fits = |member: &&TalkMember| is_called(member) || has_word(member);
-        let mut found: Vec<_> = room.seated().filter(fits).collect();
+        let mut found: Vec<_> = room
+            .seated()
+            .filter(|member| is_called(member) || member.name.split_whitespace().any(is_wanted))
+            .collect();
+
         // The world's own characters intercept nothing, and companions may be copies of one: "Biscuit", "Biscuit 2".
-        let is_of_world = |member: &&TalkMember| {
-            let character = self.character(room, member);
-            character.is_some_and(|me| me.owner.is_none())
-        };
-        if found.iter().all(is_of_world) {
+        let are_all_of_world = found.iter().all(|member| {
+            self.character(room, member)
+                .is_some_and(|me| me.owner.is_none())
+        });
+        if are_all_of_world {
             if found.iter().any(|member| is_wanted(&member.name)) {
                 found.retain(|member| is_wanted(&member.name));
             } else if found.iter().any(is_called) {
@@ -229,8 +248,11 @@ fn add(
 
 /// The wanted name, with a number appended if it can pass for another member's or a reserved one.
 fn free_name(room: &Talk, seat: SeatNumber, wanted: &str, reserved: Vec<&str>) -> Name {
-    let others = room.members.iter().filter(|member| member.seat != seat);
-    let others = others.map(|member| member.name.as_str());
+    let others = room
+        .members
+        .iter()
+        .filter(|member| member.seat != seat)
+        .map(|member| member.name.as_str());
     NamesInTalk::of(others.chain(reserved)).take(wanted)
 }
 
@@ -245,8 +267,10 @@ fn earlier_names(room: &Talk, seat: SeatNumber) -> impl Iterator<Item = &str> {
 
 /// The first names of those characters in the room whose names have several words.
 fn first_names(room: &Talk) -> impl Iterator<Item = &str> {
-    let characters = room.members.iter().filter(|member| !member.is_person());
-    characters.filter_map(|member| Some(member.name.split_once(' ')?.0))
+    room.members
+        .iter()
+        .filter(|member| !member.is_person())
+        .filter_map(|member| Some(member.name.split_once(' ')?.0))
 }
 
 /// Returns the members whose names look like another's, each with a numbered name.
@@ -263,6 +287,9 @@ fn namesakes(room: &Talk) -> Vec<(SeatNumber, Name)> {
     let of_characters = names.iter().map(|(_, name)| name.as_str());
     let mut taken = NamesInTalk::of(of_characters.chain(first_names(room)));
     names.extend(people.into_iter().map(|one| (one, taken.take(&one.name))));
-    let changed = names.into_iter().filter(|(one, name)| one.name != *name);
-    changed.map(|(one, name)| (one.seat, name)).collect()
+    names
+        .into_iter()
+        .filter(|(one, name)| one.name != *name)
+        .map(|(one, name)| (one.seat, name))
+        .collect()
 }

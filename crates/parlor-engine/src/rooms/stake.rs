@@ -39,12 +39,17 @@ pub(super) fn keenest(
     let state = &room.state;
     let mut roll = dice.roll("stake");
     let stakes = listeners.iter().map(|(seat, me)| {
-        let interests = me.likes.iter().chain(&me.dislikes);
-        let mut interests = interests.flat_map(|text| stems(text));
+        let mut interests = me
+            .likes
+            .iter()
+            .chain(&me.dislikes)
+            .flat_map(|text| stems(text));
         let is_touched = named.contains(seat) || interests.any(|stem| said.contains(&stem));
         let bond = state.bonds.get(seat).and_then(|with| with.get(&line.seat));
-        let spoke = state.spoke.get(seat);
-        let silent = spoke.map_or(LONG_SILENCE, |last| line.order.saturating_sub(*last));
+        let silent = state
+            .spoke
+            .get(seat)
+            .map_or(LONG_SILENCE, |last| line.order.saturating_sub(*last));
         let is_partner = line.to.contains(seat);
         let stake = TOPIC * f64::from(is_touched)
             + BOND * bond.map_or(0.0, |bond| bond.abs())
@@ -55,15 +60,18 @@ pub(super) fn keenest(
             + WHIM * roll.unit();
         (*seat, stake)
     });
-    let best = stakes.max_by(|a, b| a.1.total_cmp(&b.1));
-    best.filter(|(_, stake)| *stake >= bar)
+    stakes
+        .max_by(|a, b| a.1.total_cmp(&b.1))
+        .filter(|(_, stake)| *stake >= bar)
         .map(|(seat, _)| seat)
 }
 
 fn stems(text: &str) -> impl Iterator<Item = String> {
-    let words = words::query(text).into_iter();
-    words.filter(|word| !is_filler(word)).map(|word| {
-        let singular = word.trim_end_matches('s');
-        singular.chars().take(STEM_CHARS).collect()
-    })
+    words::query(text)
+        .into_iter()
+        .filter(|word| !is_filler(word))
+        .map(|word| {
+            let singular = word.trim_end_matches('s');
+            singular.chars().take(STEM_CHARS).collect()
+        })
 }

@@ -41,8 +41,10 @@ enum Day {
 impl Days {
     /// Parses days. `None` if the text is invalid.
     pub fn parse(text: &str) -> Option<Self> {
-        let periods = text.split(',').map(Period::parse);
-        periods.collect::<Option<_>>().map(Self)
+        text.split(',')
+            .map(Period::parse)
+            .collect::<Option<_>>()
+            .map(Self)
     }
 
     /// The length in days of the period that includes `day`, or `None` if there is no such period.
@@ -62,8 +64,10 @@ impl Period {
 
     fn length_around(self, day: NaiveDate) -> Option<i64> {
         let years = [day.year() - 1, day.year()];
-        let mut periods = years.into_iter().filter_map(|year| self.begun_in(year));
-        let (from, to) = periods.find(|(from, to)| (*from..=*to).contains(&day))?;
+        let (from, to) = years
+            .into_iter()
+            .filter_map(|year| self.begun_in(year))
+            .find(|(from, to)| (*from..=*to).contains(&day))?;
         Some((to - from).num_days() + 1)
     }
 
@@ -100,10 +104,9 @@ impl Day {
     /// month's last day.
     fn of_year(self, year: i32) -> Option<NaiveDate> {
         match self {
-            Self::Yearly(month, day) => {
-                let mut days = (1..=day).rev();
-                days.find_map(|day| NaiveDate::from_ymd_opt(year, month, day))
-            }
+            Self::Yearly(month, day) => (1..=day)
+                .rev()
+                .find_map(|day| NaiveDate::from_ymd_opt(year, month, day)),
             Self::Easter(offset) => easter(year)?.checked_add_signed(TimeDelta::try_days(offset)?),
             Self::Dated(date) => (date.year() == year).then_some(date),
         }

@@ -163,11 +163,14 @@ impl Feed {
     /// [`Self::score`] first by interest. Ties keep their input order. Ordering by time ignores whom the reader
     /// follows, so the caller passes only the posts of followed authors.
     pub fn timeline(&self, posts: &[CandidatePost], by: By) -> Vec<usize> {
-        let rank = |post: &CandidatePost| match by {
-            By::Time => -post.age_seconds,
-            By::Interest => self.score(post),
-        };
-        let mut ranked: Vec<_> = posts.iter().map(rank).enumerate().collect();
+        let mut ranked: Vec<_> = posts
+            .iter()
+            .map(|post| match by {
+                By::Time => -post.age_seconds,
+                By::Interest => self.score(post),
+            })
+            .enumerate()
+            .collect();
         ranked.sort_by(|one, other| other.1.total_cmp(&one.1));
         ranked.into_iter().map(|(index, _)| index).collect()
     }

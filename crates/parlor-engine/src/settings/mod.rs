@@ -68,9 +68,13 @@ pub(crate) fn read<T>(
     name: &'static str,
     parse: fn(&serde_json::Value) -> serde_json::Result<T>,
 ) -> Result<Option<T>, EngineError> {
-    let parsed = world.mechanics.get(name).map(parse).transpose();
-    parsed.map_err(|error| EngineError::MechanicSettings {
-        name,
-        reason: error.to_string(),
-    })
+    world
+        .mechanics
+        .get(name)
+        .map(parse)
+        .transpose()
+        .map_err(|error| EngineError::MechanicSettings {
+            name,
+            reason: error.to_string(),
+        })
 }

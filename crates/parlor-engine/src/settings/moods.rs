@@ -113,8 +113,10 @@ impl Moods {
             return;
         }
 
-        let spared = feelings.iter_mut().filter(|feeling| loses(feeling.side));
-        let anxious = spared.max_by(|a, b| a.neuroticism.total_cmp(&b.neuroticism));
+        let anxious = feelings
+            .iter_mut()
+            .filter(|feeling| loses(feeling.side))
+            .max_by(|a, b| a.neuroticism.total_cmp(&b.neuroticism));
         if let Some(feeling) = anxious {
             feeling.mood = feeling.mood.down(self.fall);
         }

@@ -75,8 +75,9 @@ impl TraitWeights {
             self.agreeableness,
             self.neuroticism,
         ];
-        let terms = weights.iter().zip(traits);
-        terms
+        weights
+            .iter()
+            .zip(traits)
             .map(|(weight, value)| weight * (2.0 * value - 1.0))
             .sum()
     }
@@ -157,8 +158,10 @@ impl Opinion {
     }
 
     fn interest(&self, category: &str) -> TraitWeights {
-        let own = self.categories.get(category).copied();
-        own.unwrap_or_else(|| default_interest(category))
+        self.categories
+            .get(category)
+            .copied()
+            .unwrap_or_else(|| default_interest(category))
     }
 }
 

@@ -59,8 +59,11 @@ impl MechanicSettings for Pool {
 
 impl Pool {
     pub fn weight(&self, category: Option<&str>) -> f64 {
-        let listed = category.and_then(|category| self.weights.get(category));
-        listed.copied().unwrap_or(1.0).max(0.0)
+        category
+            .and_then(|category| self.weights.get(category))
+            .copied()
+            .unwrap_or(1.0)
+            .max(0.0)
     }
 
     /// The subset of a source's topics to use when it is fetched at `now`.

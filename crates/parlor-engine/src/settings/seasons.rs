@@ -73,9 +73,12 @@ impl Seasons {
     }
 
     fn days_of(&self, season: &str) -> Option<Days> {
-        let named = self.days.get(season).map(String::as_str);
-        let known = || KNOWN.iter().find(|(name, _)| *name == season);
-        let days = named.or_else(|| known().map(|(_, days)| *days));
+        let days = self.days.get(season).map(String::as_str).or_else(|| {
+            KNOWN
+                .iter()
+                .find(|(name, _)| *name == season)
+                .map(|(_, days)| *days)
+        });
         Days::parse(days.unwrap_or(season))
     }
 }

@@ -59,7 +59,9 @@ impl Synergy {
 
     /// Adjusts the opinions of the team members, whose indexes `in_team` identifies.
     pub fn settle(&self, opinions: &mut [f64], in_team: impl Fn(usize) -> bool) {
-        let members = Vec::from_iter((0..opinions.len()).filter(|index| in_team(*index)));
+        let members: Vec<_> = (0..opinions.len())
+            .filter(|index| in_team(*index))
+            .collect();
         if members.len() < 2 {
             return;
         }

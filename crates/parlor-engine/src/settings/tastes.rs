@@ -50,10 +50,13 @@ impl Taste {
         let Some(category) = category else {
             return Self::Indifferent;
         };
-        let is_in = |list: &[String]| list.iter().any(|one| one.eq_ignore_ascii_case(category));
-        if is_in(&character.dislikes) {
+        let is_listed = |list: &[String]| {
+            list.iter()
+                .any(|listed| listed.eq_ignore_ascii_case(category))
+        };
+        if is_listed(&character.dislikes) {
             Self::Disliked
-        } else if is_in(&character.likes) {
+        } else if is_listed(&character.likes) {
             Self::Liked
         } else {
             Self::Indifferent

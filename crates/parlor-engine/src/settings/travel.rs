@@ -85,10 +85,11 @@ impl MechanicSettings for Travel {
     const NEEDS_PLACES: bool = true;
 
     fn dialects(&self) -> Vec<NamedDialect> {
-        let scenes = self.scenes.clone();
-        let scenes = scenes.map(|name| ("scenes", name, Needs::Script));
-        let mind = self.mind.clone();
-        let mind = mind.map(|name| ("mind", name, Needs::Model));
+        let scenes = self
+            .scenes
+            .clone()
+            .map(|name| ("scenes", name, Needs::Script));
+        let mind = self.mind.clone().map(|name| ("mind", name, Needs::Model));
         scenes.into_iter().chain(mind).collect()
     }
 

@@ -7,7 +7,7 @@ use parlor_model::process::dice::Roll;
 use parlor_model::{
     ConversationId, Dice, EventId, Incident, Move, MoveState, MovedBy, NewTravelRun, RunId, Slug,
 };
-use parlor_world::{Character, Place, World};
+use parlor_world::{Place, World};
 use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
@@ -73,16 +73,20 @@ fn starting_places<'w>(
     for (_, place) in &run.cast {
         *people.entry(place).or_default() += 1;
     }
-    let space = |place: &Place| {
-        let people = people.get(&place.slug).copied().unwrap_or(0);
-        (people / travel.group_max.max(1)).max(people.min(1))
+    let groups_at = |place: &Place| {
+        let residents = people.get(&place.slug).copied().unwrap_or(0);
+        // A place with fewer residents than a full group still starts one, unless it is empty.
+        (residents / travel.group_max.max(1)).max(residents.min(1))
     };
 
     let groups = usize::try_from(travel.groups).unwrap_or(usize::MAX);
     let mut starting_places = Vec::new();
     for round in 0.. {
-        let places = world.places.iter();
-        let mut open: Vec<_> = places.filter(|place| space(place) > round).collect();
+        let mut open: Vec<_> = world
+            .places
+            .iter()
+            .filter(|place| groups_at(place) > round)
+            .collect();
         if open.is_empty() {
             break;
         }
@@ -95,12 +99,14 @@ fn starting_places<'w>(
 
 /// A run in which everybody stays at home.
 pub fn at_home(world: &World, id: RunId, now: DateTime<Utc>) -> NewTravelRun {
-    let at_home = |c: &Arc<Character>| Some((c.slug.clone(), world.home_of(c)?.slug.clone()));
     NewTravelRun {
         id,
         world: world.name.clone(),
         at: now,
-        cast: world.public_cast().filter_map(at_home).collect(),
+        cast: world
+            .public_cast()
+            .filter_map(|c| Some((c.slug.clone(), world.home_of(c)?.slug.clone())))
+            .collect(),
         starts: Vec::new(),
         sends: Vec::new(),
     }

@@ -18,8 +18,12 @@ pub(super) fn cast_roles<'p>(
 ) -> Option<Vec<&'p Arc<Character>>> {
     let mut candidates = Vec::with_capacity(roles.len());
     for words in roles.values() {
-        let able = people.iter().copied().filter(|who| can_play(who, words));
-        let able: Vec<_> = able.take(AUDITIONS_MAX).collect();
+        let able: Vec<_> = people
+            .iter()
+            .copied()
+            .filter(|who| can_play(who, words))
+            .take(AUDITIONS_MAX)
+            .collect();
         if able.is_empty() {
             return None;
         }

@@ -24,10 +24,10 @@ const STRANGER: f64 = 8.0;
 pub(super) fn choose(stop: &Stop<'_>, travel: &Travel) -> Option<Departure> {
     let people = stop.people();
     let mut roll = stop.dice.roll("travel");
-    let weight = |(here, who): &(&Occupant, &Arc<Character>)| {
-        1.0 + WEARY * f64::from(wants_home(stop, travel, here, who))
-    };
-    let weights: Vec<f64> = people.iter().map(weight).collect();
+    let weights: Vec<f64> = people
+        .iter()
+        .map(|(here, who)| 1.0 + WEARY * f64::from(wants_home(stop, travel, here, who)))
+        .collect();
     let first = pick(&mut roll, &weights)?;
     let (here, leader) = *people.get(first)?;
     let aim = destination(stop, travel, here, leader, &mut roll)?;
@@ -70,8 +70,10 @@ pub(super) fn wants_home(
     here: &Occupant,
     who: &Character,
 ) -> bool {
-    let home = stop.world.home_of(who);
-    let is_away = home.is_some_and(|home| home.slug != stop.place.slug);
+    let is_away = stop
+        .world
+        .home_of(who)
+        .is_some_and(|home| home.slug != stop.place.slug);
     is_away && here.tired >= travel.tired_after
 }
 
@@ -90,11 +92,15 @@ fn destination(
         return Some(home.clone());
     }
 
-    let places = world.places.iter();
-    let open: Vec<&Arc<Place>> = places
+    let open: Vec<&Arc<Place>> = world
+        .places
+        .iter()
         .filter(|place| place.slug != stop.place.slug && is_open(place))
         .collect();
-    let weights = Vec::from_iter(open.iter().map(|place| liking(world, leader, place)));
+    let weights: Vec<_> = open
+        .iter()
+        .map(|place| liking(world, leader, place))
+        .collect();
     open.get(pick(roll, &weights)?).copied().cloned()
 }
 
@@ -107,9 +113,12 @@ fn liking(world: &World, who: &Character, place: &Place) -> f64 {
     if is_home(world, who, &place.slug) {
         liking += HOME;
     }
-    let is_liked = |draw: &&String| who.likes.iter().any(|like| like.eq_ignore_ascii_case(draw));
-    let drawn = place.draws.iter().filter(is_liked).take(DRAWN_MAX);
-    drawn.fold(liking, |sum, _| sum + DRAWN)
+    place
+        .draws
+        .iter()
+        .filter(|draw| who.likes.iter().any(|like| like.eq_ignore_ascii_case(draw)))
+        .take(DRAWN_MAX)
+        .fold(liking, |sum, _| sum + DRAWN)
 }
 
 /// Picks an index with probability proportional to its weight.

@@ -27,16 +27,22 @@ pub(super) fn dealt(travel: &Travel, share: u32, shares: u32) -> Option<GroupDec
 
 /// The number of the first card of an incident's table. Its lines follow in order.
 pub(super) fn first_of_incident(travel: &Travel, index: usize) -> usize {
-    let earlier = travel.incidents.iter().take(index);
-    earlier.map(|table| table.lines.len()).sum()
+    travel
+        .incidents
+        .iter()
+        .take(index)
+        .map(|table| table.lines.len())
+        .sum()
 }
 
 /// The number of the first card of a storyline. Its things come first, and then the lines of its scenes.
 pub(super) fn first_of_storyline(travel: &Travel, index: usize) -> usize {
     let earlier = travel.storylines.iter().take(index);
     let things: usize = earlier.clone().map(|table| table.things.len()).sum();
-    let scenes = earlier.flat_map(|table| &table.scenes);
-    let lines: usize = scenes.map(|scene| scene.lines.len()).sum();
+    let lines: usize = earlier
+        .flat_map(|table| &table.scenes)
+        .map(|scene| scene.lines.len())
+        .sum();
     first_of_incident(travel, usize::MAX) + things + lines
 }
 
@@ -59,23 +65,26 @@ impl DeckInHand {
 
     /// True if the card, or the storyline with this index, was dealt to this group.
     pub(super) fn owns(&self, number: usize) -> bool {
-        let deck = self.0.as_ref();
-        deck.is_none_or(|deck| number % deck.shares.max(1) as usize == deck.share as usize)
+        self.0
+            .as_ref()
+            .is_none_or(|deck| number % deck.shares.max(1) as usize == deck.share as usize)
     }
 
     pub(super) fn is_unused(&self, card: usize) -> bool {
-        let deck = self.0.as_ref();
-        deck.is_none_or(|deck| digit_of(&deck.used, card / CARDS_PER_DIGIT) & bit_of(card) == 0)
+        self.0
+            .as_ref()
+            .is_none_or(|deck| digit_of(&deck.used, card / CARDS_PER_DIGIT) & bit_of(card) == 0)
     }
 
     pub(super) fn mark_used(&mut self, card: usize) {
         let Some(deck) = &mut self.0 else { return };
         let at = card / CARDS_PER_DIGIT;
-        let digits = (0..deck.used.len().max(at + 1)).map(|n| {
-            let digit = digit_of(&deck.used, n) | if n == at { bit_of(card) } else { 0 };
-            char::from_digit(digit, 16).unwrap_or('0')
-        });
-        deck.used = digits.collect();
+        deck.used = (0..deck.used.len().max(at + 1))
+            .map(|n| {
+                let digit = digit_of(&deck.used, n) | if n == at { bit_of(card) } else { 0 };
+                char::from_digit(digit, 16).unwrap_or('0')
+            })
+            .collect();
     }
 
     pub(super) fn into_carried(self) -> Option<GroupDeck> {
@@ -84,8 +93,9 @@ impl DeckInHand {
 }
 
 fn digit_of(used: &str, at: usize) -> u32 {
-    let byte = used.as_bytes().get(at);
-    byte.and_then(|byte| char::from(*byte).to_digit(16))
+    used.as_bytes()
+        .get(at)
+        .and_then(|byte| char::from(*byte).to_digit(16))
         .unwrap_or(0)
 }
 

@@ -35,9 +35,11 @@ pub fn prompt_of(
 /// Builds the incident from its narration, or from a plain default sentence if there is none. The text after the
 /// last semicolon is the consequence.
 pub fn incident_of(place: &Place, departure: &Departure, words: Option<String>) -> Incident {
-    let plain = || plain(place, departure);
-    let text = words.map(one_line).filter(|text| !text.is_empty());
-    let text = fit(text.unwrap_or_else(plain)).unwrap_or_else(plain);
+    let narration = words
+        .map(one_line)
+        .filter(|text| !text.is_empty())
+        .unwrap_or_else(|| plain(place, departure));
+    let text = fit(narration).unwrap_or_else(|| plain(place, departure));
     let (event, consequence) = match text.rsplit_once("; ") {
         Some((event, consequence)) => (event, consequence.trim_end_matches('.').to_owned()),
         None => (text.as_str(), format!("off to {}", departure.to.name)),
@@ -72,8 +74,10 @@ fn plain(place: &Place, departure: &Departure) -> String {
     let verb = if count == 1 { "leaves" } else { "leave" };
     let text = format!("{who} {verb} {} for {}.", place.name, departure.to.name);
     let all = format!("{count} of them leave for {}.", departure.to.name);
-    let fitting = [text, all].into_iter().find(|text| fits(text));
-    fitting.unwrap_or_else(|| format!("{count} of them leave."))
+    [text, all]
+        .into_iter()
+        .find(|text| fits(text))
+        .unwrap_or_else(|| format!("{count} of them leave."))
 }
 
 pub(super) fn names(characters: &[Arc<Character>]) -> Vec<Name> {
@@ -89,14 +93,16 @@ pub(super) fn list(names: &[Name]) -> String {
 }
 
 fn mentions(text: &str, name: &str) -> bool {
-    let is_edge = |c: Option<char>| c.is_none_or(|c| !c.is_alphanumeric());
     text.match_indices(name).any(|(at, found)| {
-        is_edge(text[..at].chars().next_back()) && is_edge(text[at + found.len()..].chars().next())
+        !text[..at].ends_with(char::is_alphanumeric)
+            && !text[at + found.len()..].starts_with(char::is_alphanumeric)
     })
 }
 
 /// Folds text into one line, without control characters that no terminal or store can use.
 pub(super) fn one_line(text: String) -> String {
-    let text = printable(text);
-    text.split_whitespace().collect::<Vec<_>>().join(" ")
+    printable(text)
+        .split_whitespace()
+        .collect::<Vec<_>>()
+        .join(" ")
 }

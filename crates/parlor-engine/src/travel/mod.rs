@@ -106,8 +106,9 @@ impl Stop<'_> {
             return ArrivalOutcome::Stay;
         }
 
-        let departure = self.pass_through().or_else(|| choose::choose(self, travel));
-        departure.map_or(ArrivalOutcome::Wait, ArrivalOutcome::Send)
+        self.pass_through()
+            .or_else(|| choose::choose(self, travel))
+            .map_or(ArrivalOutcome::Wait, ArrivalOutcome::Send)
     }
 
     /// Sends arrivals who are bound for another place onward, if there is a route.
@@ -118,8 +119,7 @@ impl Stop<'_> {
             return None;
         }
         let to = self.way_to(aim)?;
-        let people = self.people().into_iter();
-        let arriving = people.filter(|(here, _)| here.arriving);
+        let arriving = self.people().into_iter().filter(|(here, _)| here.arriving);
         let space = self.space_at(&to).unwrap_or(usize::MAX);
         let go: Vec<_> = arriving.map(|(_, who)| who.clone()).take(space).collect();
         (!go.is_empty()).then(|| self.departure(go, to, aim))
@@ -127,8 +127,10 @@ impl Stop<'_> {
 
     /// The characters here, in the record's order, excluding any who have left the cast.
     pub(crate) fn people(&self) -> Vec<(&Occupant, &Arc<Character>)> {
-        let here = self.record.here.iter();
-        here.filter_map(|here| Some((here, self.world.character(&here.slug)?)))
+        self.record
+            .here
+            .iter()
+            .filter_map(|here| Some((here, self.world.character(&here.slug)?)))
             .collect()
     }
 
@@ -149,8 +151,11 @@ impl Stop<'_> {
         to: Arc<Place>,
         aim: &Arc<Place>,
     ) -> Departure {
-        let here = self.people().into_iter().map(|(_, who)| who);
-        let stay = here.filter(|who| !go.iter().any(|leaver| leaver.slug == who.slug));
+        let stay = self
+            .people()
+            .into_iter()
+            .map(|(_, who)| who)
+            .filter(|who| !go.iter().any(|leaver| leaver.slug == who.slug));
         Departure {
             stay: stay.cloned().collect(),
             bound_for: (aim.slug != to.slug).then(|| aim.clone()),
@@ -170,16 +175,20 @@ impl Stop<'_> {
             return Some(0);
         }
         let capacity = place.capacity?;
-        let mut places = self.world.places.iter();
-        let n = places.position(|p| p.slug == place.slug)?;
+        let n = self
+            .world
+            .places
+            .iter()
+            .position(|p| p.slug == place.slug)?;
         let crowd = self.record.crowds.get(n).copied().unwrap_or(0);
         Some(usize::try_from(capacity.saturating_sub(crowd)).unwrap_or(usize::MAX))
     }
 
     /// How many may leave together for `to`.
     pub(crate) fn group_max(&self, travel: &Travel, to: &Place) -> usize {
-        let space = self.space_at(to).unwrap_or(usize::MAX);
-        space.min(travel.group_max as usize)
+        self.space_at(to)
+            .unwrap_or(usize::MAX)
+            .min(travel.group_max as usize)
     }
 
     /// The effects of the arrival and, if there is one, of the departure that follows.
@@ -202,12 +211,19 @@ impl Stop<'_> {
         };
         incident.deck = incident.deck.or_else(|| arrival.incident.deck.clone());
 
-        let on_the_way = |who: &Arc<Character>| {
-            let here = self.record.here.iter().find(|here| here.slug == who.slug);
-            let tired = here.map_or(0, |here| here.tired);
-            traveller(self.world, who, tired, &departure.to.slug)
-        };
-        let travellers: Vec<_> = departure.go.iter().map(on_the_way).collect();
+        let travellers: Vec<_> = departure
+            .go
+            .iter()
+            .map(|who| {
+                let tired = self
+                    .record
+                    .here
+                    .iter()
+                    .find(|here| here.slug == who.slug)
+                    .map_or(0, |here| here.tired);
+                traveller(self.world, who, tired, &departure.to.slug)
+            })
+            .collect();
         let made = Move {
             id: Move::onward_id(arrival.id),
             world: self.world.name.clone(),

@@ -29,12 +29,14 @@ pub fn past(arrival: &Move, recent: &[Move], window: u32) -> String {
         );
     }
 
-    let others = recent.iter().filter(|made| made.id != arrival.id);
-    let is_here = |made: &&Move| {
-        let from = made.from.as_ref();
-        from.is_some_and(|from| from.slug == arrival.to.slug)
-    };
-    let (here, elsewhere): (Vec<&Move>, Vec<&Move>) = others.partition(is_here);
+    let (here, elsewhere): (Vec<&Move>, Vec<&Move>) = recent
+        .iter()
+        .filter(|made| made.id != arrival.id)
+        .partition(|made| {
+            made.from
+                .as_ref()
+                .is_some_and(|from| from.slug == arrival.to.slug)
+        });
 
     let here = latest(&here, window.min(SCENES_MAX));
     if !here.is_empty() {
@@ -102,7 +104,10 @@ fn latest<'a, 'm>(moves: &'a [&'m Move], count: usize) -> &'a [&'m Move] {
 }
 
 fn travellers(made: &Move) -> String {
-    let names = made.characters.iter();
-    let names: Vec<Name> = names.map(|who| who.name.as_str().into()).collect();
+    let names: Vec<Name> = made
+        .characters
+        .iter()
+        .map(|who| who.name.as_str().into())
+        .collect();
     list(&names)
 }

@@ -62,14 +62,19 @@ pub fn question_of(
     travel: &Travel,
     storyline: Option<&(Departure, Incident)>,
 ) -> TravelQuestion {
-    let settled = storyline.map(|(departure, _)| departure.clone());
-    let settled = settled.or_else(|| stop.pass_through());
+    let settled = storyline
+        .map(|(departure, _)| departure.clone())
+        .or_else(|| stop.pass_through());
     let aim = settled.as_ref().map(Departure::aim);
-    let open = |place: &&Arc<Place>| match aim {
-        Some(aim) => aim.slug == place.slug,
-        None => place.slug != stop.place.slug && stop.way_to(place).is_some(),
-    };
-    let open: Vec<_> = stop.world.places.iter().filter(open).collect();
+    let open: Vec<_> = stop
+        .world
+        .places
+        .iter()
+        .filter(|place| match aim {
+            Some(aim) => aim.slug == place.slug,
+            None => place.slug != stop.place.slug && stop.way_to(place).is_some(),
+        })
+        .collect();
 
     let people = stop.people();
     let mut here = format!("You are the mind of {}. Here are:\n", stop.place.name);
@@ -134,20 +139,19 @@ fn task(
     if stop.people().iter().any(|(_, who)| !who.groups.is_empty()) {
         task.push_str("Let everybody do only what somebody of their kind can do. ");
     }
-    let _ = match settled {
-        Some(settled) => write!(
-            task,
+    let departure = match settled {
+        Some(settled) => format!(
             "It is settled who goes on: {}, to {}.",
             list(&names(&settled.go)),
             settled.aim().name
         ),
-        None => write!(
-            task,
+        None => format!(
             "Choose who goes on together (1 to {}), and to which place. Friends travel together; \
              who is tired goes home.",
             travel.group_max
         ),
     };
+    task.push_str(&departure);
     task
 }
 
@@ -186,8 +190,10 @@ fn describe(
     here: &Occupant,
     character: &Character,
 ) {
-    let home = stop.world.home_of(character);
-    let home = home.map_or("nowhere", |home| home.name.as_str());
+    let home = stop
+        .world
+        .home_of(character)
+        .map_or("nowhere", |home| home.name.as_str());
     let news = if here.arriving { ", just arrived" } else { "" };
     let is_tired = here.tired >= travel.tired_after;
     let tired = if is_tired { ", tired" } else { "" };
@@ -196,9 +202,13 @@ fn describe(
     if !character.groups.is_empty() {
         let _ = write!(text, "; is: {}", character.groups.join(", "));
     }
-    let friends = character.friends.iter().take(FRIENDS_MAX);
-    let friends = friends.filter_map(|friend| stop.world.character(friend));
-    let friends: Vec<&str> = friends.map(|friend| friend.name.as_str()).collect();
+    let friends: Vec<&str> = character
+        .friends
+        .iter()
+        .take(FRIENDS_MAX)
+        .filter_map(|friend| stop.world.character(friend))
+        .map(|friend| friend.name.as_str())
+        .collect();
     if !friends.is_empty() {
         let _ = write!(text, "; friends: {}", friends.join(", "));
     }
@@ -217,15 +227,14 @@ fn way(stop: &Stop<'_>, place: &Place) -> String {
 
 fn schema(travel: &Travel, people: &[Name], places: &[&Arc<Place>]) -> Value {
     let places: Vec<_> = places.iter().map(|place| &place.name).collect();
-    let line = |max: usize| json!({"type": "string", "minLength": 1, "maxLength": max});
     json!({
         "type": "object",
         "properties": {
             "go": {"type": "array", "items": {"type": "string", "enum": people}, "minItems": 1,
                 "maxItems": travel.group_max, "uniqueItems": true},
             "to": {"type": "string", "enum": places},
-            "scene": line(SCENE_CHARS_MAX),
-            "consequence": line(120),
+            "scene": {"type": "string", "minLength": 1, "maxLength": SCENE_CHARS_MAX},
+            "consequence": {"type": "string", "minLength": 1, "maxLength": 120},
         },
         "required": ["go", "to", "scene", "consequence"],
         "additionalProperties": false,
@@ -253,9 +262,12 @@ impl TravelChoice {
         (departure, written): &(Departure, Incident),
     ) -> Option<(Departure, Incident)> {
         let people = stop.people();
-        let is_here = |who: &Arc<Character>| people.iter().any(|(here, _)| here.slug == who.slug);
+        let are_all_here = departure
+            .go
+            .iter()
+            .all(|who| people.iter().any(|(here, _)| here.slug == who.slug));
         let has_space = stop.group_max(travel, &departure.to) >= departure.go.len();
-        if !has_space || !departure.go.iter().all(is_here) {
+        if !has_space || !are_all_here {
             return None;
         }
 
@@ -270,8 +282,11 @@ impl TravelChoice {
     /// Applies the choice to the place's current state: those who are still there leave, up to the space at the next
     /// stop. `None` if nobody is left or the choice is invalid.
     pub fn at(&self, stop: &Stop<'_>, travel: &Travel) -> Option<(Departure, Incident)> {
-        let mut places = stop.world.places.iter();
-        let aim = places.find(|place| place.name == self.to && place.slug != stop.place.slug)?;
+        let aim = stop
+            .world
+            .places
+            .iter()
+            .find(|place| place.name == self.to && place.slug != stop.place.slug)?;
         let to = stop.way_to(aim)?;
 
         let people = stop.people();

@@ -18,8 +18,10 @@ pub fn relief(
     group_max: u32,
     now: DateTime<Utc>,
 ) -> Option<Move> {
-    let crowds = crowds.iter_mut().filter(|(_, people)| *people > 0);
-    let (place, people) = crowds.max_by_key(|(_, people)| *people)?;
+    let (place, people) = crowds
+        .iter_mut()
+        .filter(|(_, people)| *people > 0)
+        .max_by_key(|(_, people)| *people)?;
     // Keep at least one, so that a group with no better place can still start here.
     *people = people.saturating_sub(group_max.into()).max(1);
     let place = world.place(place)?;

@@ -52,9 +52,12 @@ impl Stop<'_> {
         let deck = DeckInHand::of(travel, arrival);
 
         // A storyline belongs to one group, so that it is not under way twice at once.
-        let all = travel.storylines.iter().enumerate();
-        let drawn = all.filter(|(index, table)| deck.owns(*index) && roll.chance(table.chance));
-        let drawn = drawn.collect();
+        let drawn = travel
+            .storylines
+            .iter()
+            .enumerate()
+            .filter(|(index, table)| deck.owns(*index) && roll.chance(table.chance))
+            .collect();
         in_random_order(drawn, &mut roll)
             .find_map(|(index, _)| OpenStoryline::begin(self, travel, index)?.tell_part())
     }
@@ -89,15 +92,19 @@ impl<'a> OpenStoryline<'a> {
             return None;
         }
 
-        let mut openings = story.lines_at(1, stop.place);
-        let is_rerun = openings.any(|(card, ..)| !story.deck.is_unused(card));
+        let is_rerun = story
+            .lines_at(1, stop.place)
+            .any(|(card, ..)| !story.deck.is_unused(card));
         if is_rerun && !story.roll.chance(RERUN_CHANCE) {
             return None;
         }
 
-        let people = stop.people().into_iter();
-        let rested = people.filter(|(here, who)| !choose::wants_home(stop, travel, here, who));
-        let rested = rested.map(|(_, who)| who).collect();
+        let rested = stop
+            .people()
+            .into_iter()
+            .filter(|(here, who)| !choose::wants_home(stop, travel, here, who))
+            .map(|(_, who)| who)
+            .collect();
         let rested: Vec<_> = in_random_order(rested, &mut story.roll).collect();
         story.cast = cast_roles(&table.who, &rested, &|cast| has_sides(table, cast))?;
         story.draw_thing();
@@ -107,15 +114,24 @@ impl<'a> OpenStoryline<'a> {
     /// The storyline of the arrival, unless the world has changed so that it no longer fits.
     fn resume(stop: &'a Stop<'a>, travel: &'a Travel) -> Option<Self> {
         let progress = stop.arrival.incident.storyline.as_ref()?;
-        let mut tables = travel.storylines.iter().enumerate();
-        let (index, table) = tables.find(|(_, table)| table.title == progress.storyline)?;
+        let (index, table) = travel
+            .storylines
+            .iter()
+            .enumerate()
+            .find(|(_, table)| table.title == progress.storyline)?;
 
         let people = stop.people();
-        let cast = stop.arrival.characters.iter().map(|traveller| {
-            let found = people.iter().find(|(here, _)| here.slug == traveller.slug);
-            found.map(|(_, who)| *who)
-        });
-        let cast: Vec<_> = cast.collect::<Option<_>>()?;
+        let cast: Vec<_> = stop
+            .arrival
+            .characters
+            .iter()
+            .map(|traveller| {
+                people
+                    .iter()
+                    .find(|(here, _)| here.slug == traveller.slug)
+                    .map(|(_, who)| *who)
+            })
+            .collect::<Option<_>>()?;
 
         let mut roles = cast.iter().zip(table.who.values());
         let mut things = table.things.iter();
@@ -164,12 +180,15 @@ impl<'a> OpenStoryline<'a> {
         part: u32,
         place: &'a Place,
     ) -> impl Iterator<Item = (usize, &'a PartTable, &'a String)> + use<'a> {
-        let scenes = self.table.scenes.iter();
-        let numbered = scenes.scan(self.first_card, |next, scene| {
-            let first = *next;
-            *next += scene.lines.len();
-            Some((first, scene))
-        });
+        let numbered = self
+            .table
+            .scenes
+            .iter()
+            .scan(self.first_card, |next, scene| {
+                let first = *next;
+                *next += scene.lines.len();
+                Some((first, scene))
+            });
         numbered
             .filter(move |(_, scene)| scene.part == part && happens_at(&scene.at, place))
             .flat_map(|(first, scene)| {
@@ -248,10 +267,13 @@ impl<'a> OpenStoryline<'a> {
     /// then a near one. After the last part, they go to the home of the first. `None` if no place has space for them all.
     fn departure(&mut self) -> Option<Departure> {
         let stop = self.stop;
-        let others = stop.world.places.iter();
-        let open = others.filter(|aim| aim.slug != stop.place.slug && stop.has_space(aim));
-        let ways = open.filter_map(|aim| Some((aim, stop.way_to(aim)?)));
-        let ways = ways.filter(|(_, to)| stop.group_max(self.travel, to) >= self.cast.len());
+        let ways = stop
+            .world
+            .places
+            .iter()
+            .filter(|aim| aim.slug != stop.place.slug && stop.has_space(aim))
+            .filter_map(|aim| Some((aim, stop.way_to(aim)?)))
+            .filter(|(_, to)| stop.group_max(self.travel, to) >= self.cast.len());
         let ways: Vec<_> = in_random_order(ways.collect(), &mut self.roll).collect();
 
         let next = self.progress.part + 1;

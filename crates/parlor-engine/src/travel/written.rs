@@ -73,8 +73,10 @@ impl Stop<'_> {
                 to: &departure.to,
             };
 
-            let lines = (first_of_incident(travel, index)..).zip(&table.lines);
-            let wanted = lines.filter(|(card, _)| is_wanted(*card)).collect();
+            let wanted = (first_of_incident(travel, index)..)
+                .zip(&table.lines)
+                .filter(|(card, _)| is_wanted(*card))
+                .collect();
             in_random_order(wanted, &mut line_roll).find_map(|(card, line)| {
                 Some((card, sentence_of(line, |name| names.value_of(name))?))
             })
@@ -83,6 +85,8 @@ impl Stop<'_> {
 }
 
 fn has_traveller(cast: &[&Arc<Character>], departure: &Departure) -> bool {
-    let mut travellers = departure.go.iter();
-    travellers.any(|traveller| cast.iter().any(|who| who.slug == traveller.slug))
+    departure
+        .go
+        .iter()
+        .any(|traveller| cast.iter().any(|who| who.slug == traveller.slug))
 }

@@ -121,9 +121,11 @@ impl Languages {
         let mut endings = beginnings.clone();
         beginnings[LISTENER as usize] = u32::MAX;
         for (number, language) in languages.iter().enumerate() {
-            let around = [&language.around, &language.unless];
-            let around = around.into_iter().flat_map(PhraseSet::first_words);
-            for word in around.chain(language.by_first_word.keys().copied()) {
+            let first_words = [&language.around, &language.unless]
+                .into_iter()
+                .flat_map(PhraseSet::first_words)
+                .chain(language.by_first_word.keys().copied());
+            for word in first_words {
                 beginnings[word as usize] |= 1 << number;
             }
             for &word in &language.endings {
@@ -147,20 +149,22 @@ impl Languages {
 
     /// The subset of the bit set `languages` in which the words are reported speech.
     pub(super) fn that_report(&self, words: &[WordId], languages: u32) -> u32 {
-        let reporting = self.numbered(languages);
-        let reporting = reporting.filter(|(_, language)| language.reports(words));
-        reporting.fold(0, |bits, (number, _)| bits | 1 << number)
+        self.numbered(languages)
+            .filter(|(_, language)| language.reports(words))
+            .fold(0, |bits, (number, _)| bits | 1 << number)
     }
 
     /// True if the words contain a "but" in one of the bit set `languages`.
     pub(super) fn have_excuse(&self, words: &[WordId], languages: u32) -> bool {
-        let mut languages = self.numbered(languages);
-        languages.any(|(_, language)| language.excuses.are_in(words))
+        self.numbered(languages)
+            .any(|(_, language)| language.excuses.are_in(words))
     }
 
     fn numbered(&self, bits: u32) -> impl Iterator<Item = (usize, &Language)> {
-        let languages = self.languages.iter().enumerate();
-        languages.filter(move |(number, _)| bits >> number & 1 == 1)
+        self.languages
+            .iter()
+            .enumerate()
+            .filter(move |(number, _)| bits >> number & 1 == 1)
     }
 }
 
@@ -199,8 +203,10 @@ impl Language {
 
         let mut phrases =
             |list: &[String]| PhraseSet::new(list.iter().map(String::as_str), vocabulary);
-        let endings = rules.iter().filter(|rule| rule.pattern.is_open_before);
-        let endings = endings.flat_map(|rule| rule.pattern.first_words());
+        let endings = rules
+            .iter()
+            .filter(|rule| rule.pattern.is_open_before)
+            .flat_map(|rule| rule.pattern.first_words());
         Ok(Self {
             endings: endings.collect(),
             rules,
@@ -233,10 +239,12 @@ impl Language {
 
     /// The rule with the longest match at the start of `words`, and the number of words it covers.
     fn longest(&self, words: &[WordId]) -> Option<(&TreatmentRule, usize)> {
-        let rules = self.by_first_word.get(words.first()?)?;
-        let rules = rules.iter().map(|rule| &self.rules[*rule]);
-        let fitting = rules.filter_map(|rule| Some((rule, rule.pattern.length(words)?)));
-        let (rule, length) = fitting
+        let (rule, length) = self
+            .by_first_word
+            .get(words.first()?)?
+            .iter()
+            .map(|rule| &self.rules[*rule])
+            .filter_map(|rule| Some((rule, rule.pattern.length(words)?)))
             .filter(|(rule, length)| {
                 !rule.pattern.is_open_behind || !self.unless.are_in(&words[*length..])
             })
@@ -254,15 +262,16 @@ impl Language {
 
     /// The rule that matches the end of a clause, whatever precedes it.
     fn at_the_end(&self, words: &[WordId]) -> Option<&TreatmentRule> {
-        let mut starts = (1..words.len()).filter(|at| self.endings.contains(&words[*at]));
-        starts.find_map(|at| {
-            let (rule, length) = self.longest(&words[at..])?;
-            let mut end = at + length;
-            while let Some(more) = words.get(end..).and_then(|rest| self.around(rest)) {
-                end += more;
-            }
-            (rule.pattern.is_open_before && end == words.len()).then_some(rule)
-        })
+        (1..words.len())
+            .filter(|at| self.endings.contains(&words[*at]))
+            .find_map(|at| {
+                let (rule, length) = self.longest(&words[at..])?;
+                let mut end = at + length;
+                while let Some(more) = words.get(end..).and_then(|rest| self.around(rest)) {
+                    end += more;
+                }
+                (rule.pattern.is_open_before && end == words.len()).then_some(rule)
+            })
     }
 
     /// True if a clause is conditional: "if you trust them, you are a fool" could mean anybody.

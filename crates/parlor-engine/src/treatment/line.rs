@@ -104,8 +104,10 @@ impl Tokenizer<'_> {
             TextTokenKind::Joiner => {}
             TextTokenKind::Dense => {
                 let run = token.text;
-                let mut names = self.names.iter();
-                let after_name = names.find_map(|name| run.strip_prefix(name.as_str()));
+                let after_name = self
+                    .names
+                    .iter()
+                    .find_map(|name| run.strip_prefix(name.as_str()));
                 self.line.words.extend(after_name.map(|_| LISTENER));
                 let rest = after_name.unwrap_or(run);
                 self.line.words.extend(self.vocabulary.split(rest));
@@ -175,11 +177,9 @@ fn unquoted(text: &str) -> Cow<'_, str> {
 /// A quick check that rules out most texts, whose only quote marks are apostrophes inside words.
 fn may_quote(text: &str) -> bool {
     let bytes = text.as_bytes();
-    let is_within = |at: usize| at > 0 && bytes[at - 1].is_ascii_alphanumeric();
-    let mut indexed = bytes.iter().enumerate();
-    indexed.any(|(at, byte)| match byte {
+    bytes.iter().enumerate().any(|(at, byte)| match byte {
         b'"' | b'>' => true,
-        b'\'' => !is_within(at),
+        b'\'' => at == 0 || !bytes[at - 1].is_ascii_alphanumeric(),
         // Any non-ASCII byte could be another script's quotation mark.
         _ => !byte.is_ascii(),
     })
@@ -197,16 +197,17 @@ fn quotation(text: &str, open: char) -> Option<usize> {
         _ => return None,
     };
     let inside = &text[open.len_utf8()..];
-    let end = inside.char_indices().find(|(_, c)| ends.contains(c));
-    let length = end.map_or(inside.len(), |(at, c)| at + c.len_utf8());
+    let length = inside
+        .char_indices()
+        .find(|(_, c)| ends.contains(c))
+        .map_or(inside.len(), |(at, c)| at + c.len_utf8());
     Some(open.len_utf8() + length)
 }
 
 /// Like [`quotation`], for marks that double as apostrophes: inside a word they don't close the quote.
 fn single_quotation(text: &str, open: char) -> Option<usize> {
     let inside = &text[open.len_utf8()..];
-    let mut ends = inside.match_indices(['\'', '’', '‘']);
-    let (at, mark) = ends.find(|(at, mark)| {
+    let (at, mark) = inside.match_indices(['\'', '’', '‘']).find(|(at, mark)| {
         let after = inside[at + mark.len()..].chars().next();
         *at > 0 && !after.is_some_and(char::is_alphanumeric)
     })?;

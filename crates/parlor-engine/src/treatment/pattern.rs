@@ -35,11 +35,17 @@ impl Lexicon {
         let mut words = Vec::new();
         let mut rest = run;
         while !rest.is_empty() {
-            let ends = rest.char_indices().map(|(at, c)| at + c.len_utf8());
-            let ends: Vec<usize> = ends.take(self.dense_max.max(1)).collect();
-            let longest = ends.iter().rev();
-            let mut known = longest.filter_map(|end| Some((*end, self.word(&rest[..*end])?)));
-            let (end, word) = known.next().unwrap_or((ends[0], 0));
+            let ends: Vec<usize> = rest
+                .char_indices()
+                .map(|(at, c)| at + c.len_utf8())
+                .take(self.dense_max.max(1))
+                .collect();
+            let (end, word) = ends
+                .iter()
+                .rev()
+                .filter_map(|end| Some((*end, self.word(&rest[..*end])?)))
+                .next()
+                .unwrap_or((ends[0], 0));
             words.push(word);
             rest = &rest[end..];
         }
@@ -161,8 +167,9 @@ impl Pattern {
             for choice in position.split('|') {
                 match choice.strip_prefix('$') {
                     Some(name) => {
-                        let list = lists.get(name);
-                        let list = list.ok_or_else(|| format!("'{text}': no list '{name}'"))?;
+                        let list = lists
+                            .get(name)
+                            .ok_or_else(|| format!("'{text}': no list '{name}'"))?;
                         phrases.extend(list.iter().map(String::as_str));
                     }
                     None => phrases.push(choice),
@@ -206,14 +213,18 @@ fn furthest(elements: &[Element], words: &[WordId]) -> Option<usize> {
     let Some((element, rest)) = elements.split_first() else {
         return Some(0);
     };
-    let missing = element.may_be_missing.then(|| furthest(rest, words));
-    let after = |length, rest| Some(furthest(rest, &words[length..])? + length);
-    let there = if element.may_repeat {
-        let longest = element.phrases.longest(words);
-        longest.and_then(|length| after(length, elements))
+    let without_element = element.may_be_missing.then(|| furthest(rest, words));
+    let with_element = if element.may_repeat {
+        element
+            .phrases
+            .longest(words)
+            .and_then(|length| Some(length + furthest(elements, &words[length..])?))
     } else {
-        let lengths = element.phrases.lengths(words);
-        lengths.filter_map(|length| after(length, rest)).max()
+        element
+            .phrases
+            .lengths(words)
+            .filter_map(|length| Some(length + furthest(rest, &words[length..])?))
+            .max()
     };
-    missing.flatten().max(there)
+    without_element.flatten().max(with_element)
 }

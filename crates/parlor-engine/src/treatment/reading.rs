@@ -91,12 +91,14 @@ impl LineReading {
     pub(super) fn treatment(&self) -> Option<Treatment> {
         use Treatment::{Hostile, Kind, Polite};
         let is_whole = self.sentences.iter().all(|sentence| sentence.is_understood);
-        let findings = self.findings.iter();
-        let counting = findings.filter_map(|found| match found.meaning {
-            PatternMeaning::Treatment(Polite) | PatternMeaning::Apology => Some(Polite),
-            PatternMeaning::Treatment(other) => self.is_aimed(found, is_whole).then_some(other),
-            PatternMeaning::Elsewhere => None,
-        });
+        let counting = self
+            .findings
+            .iter()
+            .filter_map(|found| match found.meaning {
+                PatternMeaning::Treatment(Polite) | PatternMeaning::Apology => Some(Polite),
+                PatternMeaning::Treatment(other) => self.is_aimed(found, is_whole).then_some(other),
+                PatternMeaning::Elsewhere => None,
+            });
         counting.fold(None, |before, next| match (before, next) {
             (Some(Hostile), Kind) | (Some(Kind), Hostile) => None,
             (Some(Kind), Polite) => before,
@@ -107,14 +109,19 @@ impl LineReading {
     /// True if the line has an apology whose sentence is no question ("Sorry, what?"), has no excuse ("Sorry, but no"),
     /// and goes on with nothing unknown ("Sorry, I didn't know that you were the Queen").
     pub(super) fn has_apology(&self, line: &TokenizedLine, languages: &Languages) -> bool {
-        let findings = self.findings.iter();
-        let mut apologies = findings.filter(|found| found.meaning == PatternMeaning::Apology);
+        let mut apologies = self
+            .findings
+            .iter()
+            .filter(|found| found.meaning == PatternMeaning::Apology);
         apologies.any(|found| {
             let sentence = self.sentences[found.sentence];
             let first = &line.clauses[found.clause];
-            let mut backwards = line.clauses.iter().rev();
-            let last = backwards.find(|clause| clause.sentence == found.sentence);
-            let last = last.unwrap_or(first);
+            let last = line
+                .clauses
+                .iter()
+                .rev()
+                .find(|clause| clause.sentence == found.sentence)
+                .unwrap_or(first);
 
             let words = &line.words[first.words.start..last.words.end];
             !last.ends_question

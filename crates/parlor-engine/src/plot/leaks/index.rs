@@ -50,8 +50,12 @@ pub(super) struct SecretIndex {
 
 impl SecretIndex {
     pub(super) fn of(world: &World, secrets: &[&Fact]) -> Self {
-        let names = world.cast.iter().flat_map(|one| words::query(&one.name));
-        let names: HashSet<_> = names.chain(TITLES.map(str::to_owned)).collect();
+        let names: HashSet<_> = world
+            .cast
+            .iter()
+            .flat_map(|one| words::query(&one.name))
+            .chain(TITLES.map(str::to_owned))
+            .collect();
         let mut passages = Vec::new();
         for (secret, fact) in secrets.iter().enumerate() {
             // Single sentences of what a character says are often turns of phrase, which others use too.
@@ -121,8 +125,8 @@ impl SecretIndex {
 
 /// The sets of words that give a secret away: those of its whole text, and those of each longer sentence.
 fn telling_words(text: &str, names: &HashSet<String>) -> Vec<Vec<String>> {
-    let parts = sentences(text).map(|sentence| nameless_words(sentence, names));
-    let mut sets: Vec<_> = parts
+    let mut sets: Vec<_> = sentences(text)
+        .map(|sentence| nameless_words(sentence, names))
         .filter(|words| words.len() >= SENTENCE_WORDS_MIN)
         .collect();
     sets.extend(words_of_whole(text, names));
@@ -131,9 +135,9 @@ fn telling_words(text: &str, names: &HashSet<String>) -> Vec<Vec<String>> {
 }
 
 fn words_of_whole(text: &str, names: &HashSet<String>) -> Option<Vec<String>> {
-    let nameless =
-        Some(nameless_words(text, names)).filter(|words| words.len() >= NAMELESS_WORDS_MIN);
-    nameless.or_else(|| Some(content_words(text)).filter(|words| words.len() > 1))
+    Some(nameless_words(text, names))
+        .filter(|words| words.len() >= NAMELESS_WORDS_MIN)
+        .or_else(|| Some(content_words(text)).filter(|words| words.len() > 1))
 }
 
 fn nameless_words(text: &str, names: &HashSet<String>) -> Vec<String> {
@@ -144,8 +148,8 @@ fn nameless_words(text: &str, names: &HashSet<String>) -> Vec<String> {
 
 /// The sentences of a text. A quotation counts as one of its own.
 fn sentences(text: &str) -> impl Iterator<Item = &str> {
-    let parts = text.split(|c| ends_sentence(c) || matches!(c, '“' | '„' | '«' | '「'));
-    parts.filter(|part| part.contains(char::is_alphanumeric))
+    text.split(|c| ends_sentence(c) || matches!(c, '“' | '„' | '«' | '「'))
+        .filter(|part| part.contains(char::is_alphanumeric))
 }
 
 fn content_words(text: &str) -> Vec<String> {

@@ -20,8 +20,11 @@ const TRUTH: FactId = FactId(Uuid::nil());
 pub fn leaked_secrets(world: &World) -> Vec<String> {
     let truth = (world.plot.mystery.as_ref())
         .map(|it| Fact::new(TRUTH, unknown_part(&it.truth, world), CastCircle::default()));
-    let facts = world.plot.facts.all().map(|fact| &**fact);
-    let secrets: Vec<_> = facts
+    let secrets: Vec<_> = world
+        .plot
+        .facts
+        .all()
+        .map(|fact| &**fact)
         .filter(|fact| fact.is_secret())
         .chain(&truth)
         .collect();
@@ -120,8 +123,11 @@ impl LeakSearch<'_> {
         }
 
         for action in &world.plot.actions {
-            let lines = action.rules.iter().filter_map(|rule| rule.says.as_ref());
-            let texts = lines.chain([&action.description]);
+            let texts = action
+                .rules
+                .iter()
+                .filter_map(|rule| rule.says.as_ref())
+                .chain([&action.description]);
             self.look(
                 &format!("the action '{}'", action.name),
                 Anybody,
@@ -198,8 +204,12 @@ impl LeakSearch<'_> {
         texts: impl IntoIterator<Item = impl AsRef<str>>,
         allowed: &[FactId],
     ) {
-        let found = self.index.found_in(owner, texts).into_iter();
-        let mut found: Vec<_> = found.map(|secret| self.secrets[secret]).collect();
+        let mut found: Vec<_> = self
+            .index
+            .found_in(owner, texts)
+            .into_iter()
+            .map(|secret| self.secrets[secret])
+            .collect();
         found.retain(|secret| !allowed.contains(&secret.id));
         if found.len() > 1 {
             found.retain(|secret| secret.id != TRUTH);

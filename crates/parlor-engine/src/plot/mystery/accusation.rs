@@ -76,12 +76,12 @@ impl<'a> LineAccusation<'a> {
         let mystery = world.plot.mystery.as_ref()?;
         let line = without_stops_after_titles(world.own_words(line)).replace('’', "'");
         let line = TAGS.iter().fold(line, |line, tag| line.replace(tag, "."));
-        let sentences = line.split_inclusive(ends_sentence_or_row);
-        let stated = sentences.filter(|sentence| {
-            !sentence.ends_with('?') && TermRun::of(sentence).longest_of(&DOUBTS).is_none()
-        });
-        let clauses = stated.flat_map(|sentence| sentence.split([',', ';', ':', '—']));
-        let clauses: Vec<_> = clauses
+        let clauses: Vec<_> = line
+            .split_inclusive(ends_sentence_or_row)
+            .filter(|sentence| {
+                !sentence.ends_with('?') && TermRun::of(sentence).longest_of(&DOUBTS).is_none()
+            })
+            .flat_map(|sentence| sentence.split([',', ';', ':', '—']))
             .map(|clause| without(TermRun::of(clause), &OPENINGS))
             .filter(may_accuse)
             .collect();
@@ -89,22 +89,24 @@ impl<'a> LineAccusation<'a> {
             return None;
         }
 
-        let named = world
+        let found = world
             .public_cast()
-            .map(|one| (Self::Named(one), SuspectNames::of(world, one).0));
-        let mut candidates = named.chain([(Self::Addressee, YOU.to_vec())]);
-        let found = candidates.find(|(_, names)| {
-            let mut clauses = clauses.iter();
-            clauses.any(|clause| accuses(clause, names, &mystery.briefing))
-        });
+            .map(|one| (Self::Named(one), SuspectNames::of(world, one).0))
+            .chain([(Self::Addressee, YOU.to_vec())])
+            .find(|(_, names)| {
+                clauses
+                    .iter()
+                    .any(|clause| accuses(clause, names, &mystery.briefing))
+            });
         found.map(|(accusation, _)| accusation)
     }
 }
 
 /// A quick test that spares most lines the work of collecting the suspects' names.
 fn may_accuse(clause: &TermRun) -> bool {
-    let mut lists = [&CHARGES, &VERDICTS, &DEEDS].into_iter();
-    lists.any(|list| clause.longest_of(list).is_some())
+    [&CHARGES, &VERDICTS, &DEEDS]
+        .into_iter()
+        .any(|list| clause.longest_of(list).is_some())
 }
 
 fn accuses(clause: &TermRun, names: &[TermRun], briefing: &str) -> bool {
@@ -112,8 +114,7 @@ fn accuses(clause: &TermRun, names: &[TermRun], briefing: &str) -> bool {
     let is_about_crime =
         |rest: &TermRun| rest.word_count() == 0 || rest.longest_of(&CRIMES).is_some();
     if let Some(charged) = clause.strip_one_of(&CHARGES) {
-        let rest = after_name(&charged, names);
-        return rest.is_some_and(|rest| is_about_crime(&rest));
+        return after_name(&charged, names).is_some_and(|rest| is_about_crime(&rest));
     }
 
     let Some(rest) = after_name(clause, names).map(|rest| without(rest, &LINKS)) else {
@@ -132,10 +133,13 @@ fn after_name(text: &TermRun, names: &[TermRun]) -> Option<TermRun> {
 
 /// True if the words begin with somebody or something that the case could be about.
 fn is_victim(words: &TermRun, briefing: &str) -> bool {
-    let briefed = words::query(briefing);
-    let briefed = briefed.iter().filter(|word| !is_filler(word));
-    let known = briefed.map(String::as_str).chain(TITLES);
-    let known: Vec<_> = known.map(TermRun::of).collect();
+    let known: Vec<_> = words::query(briefing)
+        .iter()
+        .filter(|word| !is_filler(word))
+        .map(String::as_str)
+        .chain(TITLES)
+        .map(TermRun::of)
+        .collect();
     words.strip_one_of(&VICTIMS).is_some() || words.strip_one_of(&known).is_some()
 }
 
@@ -148,8 +152,9 @@ fn without(mut words: TermRun, leading: &[TermRun]) -> TermRun {
 
 /// The stop in "Dr. Quill" ends no sentence.
 fn without_stops_after_titles(line: &str) -> String {
-    let titles = ["dr", "mr", "mrs", "ms"].into_iter();
-    titles.fold(line.to_lowercase(), |line, title| {
-        line.replace(&format!("{title}. "), &format!("{title} "))
-    })
+    ["dr", "mr", "mrs", "ms"]
+        .into_iter()
+        .fold(line.to_lowercase(), |line, title| {
+            line.replace(&format!("{title}. "), &format!("{title} "))
+        })
 }

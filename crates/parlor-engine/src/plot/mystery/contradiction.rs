@@ -1,6 +1,6 @@
 //! Two notes that a player puts to a suspect in one line.
 
-use super::{ALLUDING_WORDS_MIN, Interview, SuspectAnswer};
+use super::{ALLUDING_WORDS_MIN, Interview, NoteReference, SuspectAnswer};
 use crate::plot::asking::Inquiry;
 use crate::plot::mind::KnownFact;
 use parlor_model::FactId;
@@ -30,7 +30,7 @@ impl<'a> Interview<'a, '_> {
         // A note that opens a secret by itself does so beside another one too.
         let answer = self.explanation_of(pair).or_else(|| {
             pair.into_iter()
-                .map(|note| self.confronted(note, true))
+                .map(|note| self.confronted(note, NoteReference::Quoted))
                 .find(|answer| matches!(answer, SuspectAnswer::Tells { .. }))
         });
         Some(answer.unwrap_or_else(|| self.reaction_to(pair).into()))

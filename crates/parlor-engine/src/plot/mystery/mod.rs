@@ -53,6 +53,15 @@ pub(super) struct SuspectReaction<'a> {
     other: Option<&'a Character>,
 }
 
+/// How a player's line refers to one of their notes.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum NoteReference {
+    /// The line has the note's exact text.
+    Quoted,
+    /// The line only shares words with the note.
+    Alluded,
+}
+
 impl From<ReactionKind> for SuspectAnswer<'_> {
     fn from(kind: ReactionKind) -> Self {
         Self::Reacts(SuspectReaction {
@@ -76,7 +85,7 @@ impl<'a> Interview<'a, '_> {
     pub(super) fn answer(self, line: &str, inquiry: &Inquiry) -> Option<SuspectAnswer<'a>> {
         let mut notes = self.mind.known_to_asker();
         if let Some(note) = notes.find(|note| Quotations::is_quoted(&note.text, line)) {
-            return Some(self.confronted(note, true));
+            return Some(self.confronted(note, NoteReference::Quoted));
         }
         if let Some(answer) = self.to_quoted_pair(line) {
             return Some(answer);
@@ -123,16 +132,15 @@ impl<'a> Interview<'a, '_> {
         }
         let best = firsthand.first();
         let note = self.alluded(inquiry);
-        let shared = |fact: &Fact| fact.terms.count_in(&inquiry.subjects);
-        let of_note = note.map_or(0, |note| shared(note));
+        let words_shared_with_note = note.map_or(0, |note| note.terms.count_in(&inquiry.subjects));
 
         let news = firsthand.iter().find(|(way, known)| {
             // A question whose subject is used up gets no unrelated news instead.
             let is_specific = matches!(way, AskingWay::Words(words) if *words > 1);
             let is_as_clear = best.is_some_and(|(clearest, _)| way == clearest);
             // "Cora says that you owed him four hundred pounds" doesn't ask about Cora.
-            let is_beside_note = of_note > ALLUDING_WORDS_MIN
-                && of_note > shared(&known.fact)
+            let is_beside_note = words_shared_with_note > ALLUDING_WORDS_MIN
+                && words_shared_with_note > known.fact.terms.count_in(&inquiry.subjects)
                 && !known.fact.is_secret();
             self.is_news(known) && (is_as_clear || is_specific) && !is_beside_note
         });
@@ -149,7 +157,7 @@ impl<'a> Interview<'a, '_> {
         }
         // One of the mystery's questions may share words with a note, but is never about it.
         if let Some(note) = note.filter(|_| !self.is_general_question(line)) {
-            let answer = self.confronted(note, false);
+            let answer = self.confronted(note, NoteReference::Alluded);
             let has_more = match &answer {
                 SuspectAnswer::Tells { .. } => true,
                 SuspectAnswer::Reacts(reaction) => reaction.reply.is_some(),
@@ -184,9 +192,13 @@ impl<'a> Interview<'a, '_> {
     }
 
     fn is_general_question(self, line: &str) -> bool {
-        let mystery = self.mind.world.plot.mystery.iter();
-        let mut questions = mystery.flat_map(|mystery| &mystery.questions);
-        questions.any(|question| Quotations::is_quoted(question, line))
+        self.mind
+            .world
+            .plot
+            .mystery
+            .iter()
+            .flat_map(|mystery| &mystery.questions)
+            .any(|question| Quotations::is_quoted(question, line))
     }
 
     /// The answer to a question that has nothing new left. `asked` is the fact that it asks for most clearly.
@@ -201,26 +213,28 @@ impl<'a> Interview<'a, '_> {
     }
 
     /// The answer to a note that is put to the suspect.
-    fn confronted(self, note: &'a Arc<Fact>, is_exact: bool) -> SuspectAnswer<'a> {
-        let needing = self.witnessed.iter();
-        let needing: Vec<_> = needing
+    fn confronted(self, note: &'a Arc<Fact>, reference: NoteReference) -> SuspectAnswer<'a> {
+        let needing: Vec<_> = self
+            .witnessed
+            .iter()
             .filter(|secret| secret.needs().contains(&note.id))
             .collect();
         let mut opened = needing.iter().filter_map(|secret| self.tellable(secret));
         if let Some(known) = opened.find(|known| self.is_news(known)) {
             return SuspectAnswer::Tells {
                 known,
-                is_owed: is_exact,
+                is_owed: reference == NoteReference::Quoted,
             };
         }
 
         let me = self.mind.me;
         let is_witness = note.is_witnessed_by(me);
         let covered = note.covers.filter(|_| is_witness);
-        let is_closed = |secret: &&&Arc<Fact>| self.tellable(secret).is_none();
         let kind = match covered {
             Some(secret) if self.mind.is_known_to_all(secret) => ReactionKind::ExposedLie,
-            _ if needing.iter().any(is_closed) => ReactionKind::NotEnough,
+            _ if needing.iter().any(|secret| self.tellable(secret).is_none()) => {
+                ReactionKind::NotEnough
+            }
             _ if !needing.is_empty() => ReactionKind::NothingNew,
             Some(_) if self.has_told(note) => ReactionKind::StandingLie,
             _ if self.has_told(note) => ReactionKind::OwnNote,
@@ -259,8 +273,9 @@ impl<'a> Interview<'a, '_> {
 
     /// The note that a line refers to in the player's own words.
     fn alluded(self, inquiry: &Inquiry) -> Option<&'a Arc<Fact>> {
-        let retold = inquiry.retold.as_ref();
-        retold
+        inquiry
+            .retold
+            .as_ref()
             .and_then(|note| self.mind.fact(note.id))
             .or_else(|| self.closest_note(&inquiry.subjects))
             .filter(|note| inquiry.may_refer_to(note))
@@ -268,8 +283,9 @@ impl<'a> Interview<'a, '_> {
 
     /// The fact as the suspect has it in mind, if they may tell it to these listeners.
     fn tellable(self, fact: &Arc<Fact>) -> Option<KnownFact> {
-        let known = self.mind.known(fact);
-        known.filter(|known| known.kind != PromptFactKind::Kept)
+        self.mind
+            .known(fact)
+            .filter(|known| known.kind != PromptFactKind::Kept)
     }
 
     fn is_news(self, known: &KnownFact) -> bool {
@@ -279,8 +295,12 @@ impl<'a> Interview<'a, '_> {
     /// True if the suspect has told the player this fact.
     fn has_told(self, fact: &Fact) -> bool {
         let me = self.mind.me;
-        let asker = self.mind.listeners.first().into_iter();
-        let mut hearings = asker.flat_map(|asker| asker.case.hearings(fact.id));
+        let mut hearings = self
+            .mind
+            .listeners
+            .first()
+            .into_iter()
+            .flat_map(|asker| asker.case.hearings(fact.id));
         fact.is_witnessed_by(me) && hearings.any(|one| one.by.as_ref() == Some(&me.slug))
     }
 }

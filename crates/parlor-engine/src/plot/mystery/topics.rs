@@ -37,12 +37,12 @@ impl OpenTopics<'_> {
 
     /// The highest trust that any secret of the world needs.
     pub fn trust_needed(world: &World) -> Option<f64> {
-        let needed = world
+        world
             .plot
             .facts
             .all()
-            .filter_map(|fact| fact.trust_needed());
-        needed.max_by(f64::total_cmp)
+            .filter_map(|fact| fact.trust_needed())
+            .max_by(f64::total_cmp)
     }
 
     /// The lines that would get something new now. `lines_said` is how many the player has said to the suspect.
@@ -64,8 +64,10 @@ impl OpenTopics<'_> {
 
         let general: Vec<_> = topics.iter().map(|text| TermRun::of(text)).collect();
         let is_reached = |fact: &Fact| {
-            let asks = |question: &TermRun| question.longest_of(&fact.asked_by).is_some();
-            reached.contains(&fact.id) || general.iter().any(asks)
+            reached.contains(&fact.id)
+                || general
+                    .iter()
+                    .any(|question| question.longest_of(&fact.asked_by).is_some())
         };
         let interview = Interview {
             mind,
@@ -118,10 +120,11 @@ impl OpenTopics<'_> {
 impl<'a> Interview<'a, '_> {
     /// The facts for which this line is the offered question. Those that are due come first.
     pub(super) fn offered(self, line: &str) -> Vec<KnownFact> {
-        let asked = self
+        let mut facts: Vec<_> = self
             .with_questions()
-            .filter(|(_, question)| Quotations::is_quoted(question, line));
-        let mut facts: Vec<_> = asked.map(|(known, _)| known).collect();
+            .filter(|(_, question)| Quotations::is_quoted(question, line))
+            .map(|(known, _)| known)
+            .collect();
         facts.sort_by_key(|known| !self.is_due(&known.fact));
         facts
     }
@@ -142,8 +145,10 @@ impl<'a> Interview<'a, '_> {
     }
 
     fn is_due(self, fact: &Fact) -> bool {
-        let mut after = fact.question.after.iter();
-        after.all(|note| self.mind.is_known_to_all(*note))
+        fact.question
+            .after
+            .iter()
+            .all(|note| self.mind.is_known_to_all(*note))
     }
 }
 

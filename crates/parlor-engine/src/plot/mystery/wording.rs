@@ -14,11 +14,7 @@ impl SuspectReaction<'_> {
         mind: FactMind<'_>,
         prompt: &Prompt,
     ) -> (PromptReaction, Option<String>) {
-        let times_said = |words: &str| {
-            let lines = prompt.memory.iter();
-            lines.filter(|line| line.text.contains(words)).count()
-        };
-        let reply = self.reply.filter(|reply| times_said(reply) == 0);
+        let reply = self.reply.filter(|reply| times_said(reply, prompt) == 0);
         let kind = match self.reply {
             Some(_) if reply.is_none() => ReactionKind::NothingNew,
             _ => self.kind,
@@ -27,12 +23,18 @@ impl SuspectReaction<'_> {
 
         // Each suspect starts at another place in the list, so that they don't all say the same at one table.
         let defaults = kind.defaults();
-        let mut cast = mind.world.public_cast();
-        let start = cast.position(|one| one.slug == mind.me.slug).unwrap_or(0);
-        let rotated = defaults.iter().copied().cycle().skip(start);
-        let default = rotated
+        let start = mind
+            .world
+            .public_cast()
+            .position(|one| one.slug == mind.me.slug)
+            .unwrap_or(0);
+        let default = defaults
+            .iter()
+            .copied()
+            .cycle()
+            .skip(start)
             .take(defaults.len())
-            .min_by_key(|words| times_said(words));
+            .min_by_key(|words| times_said(words, prompt));
 
         let words = reply.or(default.filter(|_| answers.is_none()));
         let reaction = PromptReaction {
@@ -45,15 +47,28 @@ impl SuspectReaction<'_> {
     }
 }
 
+/// How many of the prompt's lines contain these words.
+fn times_said(words: &str, prompt: &Prompt) -> usize {
+    prompt
+        .memory
+        .iter()
+        .filter(|line| line.text.contains(words))
+        .count()
+}
+
 /// The key under which the world has answers of the suspect for this reaction.
 fn answers_for(kind: ReactionKind, mind: FactMind<'_>) -> Option<&'static str> {
     let answers = &mind.world.visiting.answers;
-    let has = |key: &&str| {
-        let own = answers.by_character.get(&mind.me.slug).into_iter();
-        let mut tables = own.chain([&answers.everybody]);
-        tables.any(|table| !table.to(key).is_empty())
-    };
     let fallback = (kind == ReactionKind::StandingLie).then_some(ReactionKind::OwnNote);
-    let kinds = std::iter::once(kind).chain(fallback);
-    kinds.map(ReactionKind::key).find(has)
+    std::iter::once(kind)
+        .chain(fallback)
+        .map(ReactionKind::key)
+        .find(|key| {
+            answers
+                .by_character
+                .get(&mind.me.slug)
+                .into_iter()
+                .chain([&answers.everybody])
+                .any(|table| !table.to(key).is_empty())
+        })
 }

@@ -50,16 +50,7 @@ pub(super) fn of_chain(sleuth: &Sleuth<'_>, mystery: &Mystery) -> Vec<CaseFlaw> 
     let book = &sleuth.world.plot.facts;
     let needed: HashSet<_> = book.all().flat_map(|fact| fact.needs()).collect();
 
-    let matters = |fact: &Fact| {
-        needed.contains(&fact.id)
-            || fact.is_secret()
-            || (fact.covers.is_none()
-                && mystery
-                    .evidence
-                    .iter()
-                    .any(|it| it.notes.contains(&fact.id)))
-            || (fact.names_suspects() && fact.covers.is_none())
-    };
+    let matters = |fact: &Fact| needed.contains(&fact.id) || bears_on_case(fact, mystery);
 
     let mut flaws = Vec::new();
     for (index, fact) in book.all().enumerate() {
@@ -80,6 +71,16 @@ pub(super) fn of_chain(sleuth: &Sleuth<'_>, mystery: &Mystery) -> Vec<CaseFlaw> 
         flaws.extend(missing_evidence(sleuth, mystery));
     }
     flaws
+}
+
+/// True for a secret, and for a truth that is evidence or names suspects.
+fn bears_on_case(fact: &Fact, mystery: &Mystery) -> bool {
+    let is_truth = fact.covers.is_none();
+    let is_evidence = mystery
+        .evidence
+        .iter()
+        .any(|evidence| evidence.notes.contains(&fact.id));
+    fact.is_secret() || (is_truth && (is_evidence || fact.names_suspects()))
 }
 
 /// The flaws of questions to which a player may never get an answer.
@@ -132,24 +133,26 @@ fn too_few_notes(sleuth: &Sleuth<'_>, mystery: &Mystery) -> Option<CaseFlaw> {
 fn missable_questions(thorough: &Sleuth<'_>, matters: &dyn Fn(&Fact) -> bool) -> Vec<CaseFlaw> {
     let book = &thorough.world.plot.facts;
     let awaited: HashSet<_> = book.all().flat_map(|fact| &fact.question.after).collect();
-    let lies = book
-        .all()
+    book.all()
         .enumerate()
-        .filter(|(_, fact)| awaited.contains(&fact.id));
-
-    let is_dead_end = |lie: &Fact| {
-        exposed_early(book, lie).is_some_and(|truth| {
-            let mut hasty = Sleuth::new(thorough.world);
-            hasty.assume(prerequisites(book, truth).into_iter().chain([truth.id]));
-            hasty.ask_everything();
-            book.all()
-                .any(|fact| matters(fact) && !hasty.knows(fact.id))
-        })
-    };
-    let dead_ends = lies.filter(|(_, lie)| is_dead_end(lie));
-    dead_ends
+        .filter(|(_, fact)| awaited.contains(&fact.id))
+        .filter(|(_, lie)| is_dead_end(thorough.world, lie, matters))
         .filter_map(|(index, lie)| missable_lie(book, index, lie))
         .collect()
+}
+
+/// True if a player who exposes this lie before hearing it can no longer learn all the facts that matter.
+fn is_dead_end(world: &World, lie: &Fact, matters: &dyn Fn(&Fact) -> bool) -> bool {
+    let book = &world.plot.facts;
+    let Some(truth) = exposed_early(book, lie) else {
+        return false;
+    };
+
+    let mut hasty = Sleuth::new(world);
+    hasty.assume(prerequisites(book, truth).into_iter().chain([truth.id]));
+    hasty.ask_everything();
+    book.all()
+        .any(|fact| matters(fact) && !hasty.knows(fact.id))
 }
 
 /// For a lie, the secret that it covers, if a player can hear that secret first. The lie is never told after that.
@@ -164,10 +167,10 @@ fn broken_link(sleuth: &Sleuth<'_>, index: usize, fact: &Fact) -> CaseFlaw {
     let (key, reason, help) = cause_of_silence(sleuth, fact);
     let mut message = format!("no player can hear {}: {reason}", fact.label());
 
-    let waiting = book
+    let waiting: Vec<_> = book
         .all()
-        .filter(|other| prerequisites(book, other).contains(&fact.id));
-    let waiting: Vec<_> = waiting.collect();
+        .filter(|other| prerequisites(book, other).contains(&fact.id))
+        .collect();
     if !waiting.is_empty() {
         message += &format!(". The chain breaks there, before {}", labels(&waiting));
     }
@@ -198,8 +201,13 @@ fn cause_of_silence(sleuth: &Sleuth<'_>, fact: &Fact) -> (&'static str, String, 
         return ("/tell_if/trust", reason.to_owned(), help);
     }
 
-    let unheard = fact.question.after.iter().filter(|id| !sleuth.knows(**id));
-    let unheard: Vec<_> = unheard.filter_map(|id| world.plot.facts.get(*id)).collect();
+    let unheard: Vec<_> = fact
+        .question
+        .after
+        .iter()
+        .filter(|id| !sleuth.knows(**id))
+        .filter_map(|id| world.plot.facts.get(*id))
+        .collect();
     if !unheard.is_empty() {
         let reason = format!(
             "its question waits for {}, which no player can hear",
@@ -247,9 +255,12 @@ fn prerequisites(book: &FactBook, fact: &Fact) -> HashSet<FactId> {
 /// The reasons why the facts that a player can hear don't leave exactly the culprit.
 pub(super) fn of_verdict(sleuth: &Sleuth<'_>, culprit: &Character) -> Vec<CaseFlaw> {
     let world = sleuth.world;
-    let facts = world.plot.facts.all().enumerate();
-    let alibis = facts.filter(|(_, fact)| fact.covers.is_none() && culprit.is_in(&fact.clears));
-    let mut flaws: Vec<_> = alibis
+    let mut flaws: Vec<_> = world
+        .plot
+        .facts
+        .all()
+        .enumerate()
+        .filter(|(_, fact)| fact.covers.is_none() && culprit.is_in(&fact.clears))
         .map(|(index, fact)| {
             let message = format!("{} is true, and clears the culprit", fact.label());
             let help = "a false alibi is a lie: let it cover a secret";
@@ -257,18 +268,21 @@ pub(super) fn of_verdict(sleuth: &Sleuth<'_>, culprit: &Character) -> Vec<CaseFl
         })
         .collect();
 
-    let others = world
+    let left = world
         .public_cast()
-        .filter(|one| one.slug != culprit.slug && world.plot.is_suspect(one));
-    let left = others.filter(|one| !sleuth.truths().any(|fact| one.is_in(&fact.clears)));
+        .filter(|one| one.slug != culprit.slug && world.plot.is_suspect(one))
+        .filter(|one| !sleuth.truths().any(|fact| one.is_in(&fact.clears)));
     flaws.extend(left.map(|suspect| still_suspected(world, suspect)));
     flaws
 }
 
 fn still_suspected(world: &World, suspect: &Character) -> CaseFlaw {
-    let clearing = world.plot.facts.all();
-    let clearing = clearing.filter(|fact| suspect.is_in(&fact.clears));
-    let (lies, unheard): (Vec<_>, Vec<_>) = clearing.partition(|fact| fact.covers.is_some());
+    let (lies, unheard): (Vec<_>, Vec<_>) = world
+        .plot
+        .facts
+        .all()
+        .filter(|fact| suspect.is_in(&fact.clears))
+        .partition(|fact| fact.covers.is_some());
 
     let add = format!(
         "add clears = [\"{}\"] to a fact that rules them out, or list them under not_suspects",
@@ -291,8 +305,12 @@ fn still_suspected(world: &World, suspect: &Character) -> CaseFlaw {
 }
 
 pub(super) fn labels(facts: &[&Arc<Fact>]) -> String {
-    let named = facts.iter().take(NAMED_MAX).map(|fact| fact.label());
-    let named = named.collect::<Vec<_>>().join(", ");
+    let named = facts
+        .iter()
+        .take(NAMED_MAX)
+        .map(|fact| fact.label())
+        .collect::<Vec<_>>()
+        .join(", ");
     match facts.len().saturating_sub(NAMED_MAX) {
         0 => named,
         more => format!("{named} and {more} more"),

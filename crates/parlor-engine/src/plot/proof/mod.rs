@@ -37,10 +37,12 @@ impl CaseProof {
     pub fn of(world: &World) -> Option<Self> {
         let mystery = world.plot.mystery.as_ref()?;
         let culprit = world.character(&mystery.culprit)?;
-        let facts = || world.plot.facts.all();
+        let facts = &world.plot.facts;
         let mut proof = Self::default();
 
-        if facts().count() > PLAYED_FACTS_MAX || world.public_cast().count() > PLAYED_SUSPECTS_MAX {
+        if facts.all().count() > PLAYED_FACTS_MAX
+            || world.public_cast().count() > PLAYED_SUSPECTS_MAX
+        {
             proof.notes.push(format!(
                 "the mystery is not proved to be solvable, because only one with at most {PLAYED_FACTS_MAX} facts \
                  and {PLAYED_SUSPECTS_MAX} suspects is played"
@@ -48,7 +50,7 @@ impl CaseProof {
             return Some(proof);
         }
 
-        let behind_values: Vec<_> = facts().filter(|fact| fact.needs_values()).collect();
+        let behind_values: Vec<_> = facts.all().filter(|fact| fact.needs_values()).collect();
         if !behind_values.is_empty() {
             proof.flaws.extend(flaws::of_setting(world));
             proof.notes.push(format!(
@@ -62,7 +64,7 @@ impl CaseProof {
         sleuth.ask_everything();
         proof.flaws.extend(flaws::of_setting(world));
         proof.flaws.extend(flaws::of_chain(&sleuth, mystery));
-        proof.is_attempted = facts().any(|fact| fact.names_suspects());
+        proof.is_attempted = facts.all().any(|fact| fact.names_suspects());
         if !proof.is_attempted {
             let note = "the mystery is not proved to be solvable: say whom its facts rule out and point to, with \
                         clears = [..] and accuses = [..]";
@@ -70,7 +72,8 @@ impl CaseProof {
             return Some(proof);
         }
 
-        let supplied: Vec<_> = facts()
+        let supplied: Vec<_> = facts
+            .all()
             .filter(|fact| fact.is_found_by_game || fact.starts_off)
             .collect();
         if !supplied.is_empty() {

@@ -2,7 +2,6 @@
 
 use super::sleuth::{Sleuth, SleuthMove, SolutionStep};
 use parlor_model::FactId;
-use parlor_model::talks::plot::CastCircle;
 use parlor_world::plot::{Fact, Mystery};
 use parlor_world::{Character, World};
 use std::sync::Arc;
@@ -122,36 +121,37 @@ fn bearing_of(fact: &Fact, world: &World) -> String {
         return " (a lie)".to_owned();
     }
 
-    let names = |verb: &str, circle: &CastCircle| {
-        let members = world.public_cast().filter(|one| one.is_in(circle));
-        let names: Vec<_> = members.map(|one| one.name.as_str()).collect();
-        (!names.is_empty()).then(|| format!(" ({verb} {})", names.join(", ")))
-    };
-    let bearings = [
-        names("clears", &fact.clears),
-        names("accuses", &fact.accuses),
-    ];
-    bearings.into_iter().flatten().collect()
+    let mut bearing = String::new();
+    for (verb, circle) in [("clears", &fact.clears), ("accuses", &fact.accuses)] {
+        let names: Vec<_> = world
+            .public_cast()
+            .filter(|character| character.is_in(circle))
+            .map(|character| character.name.as_str())
+            .collect();
+        if !names.is_empty() {
+            bearing += &format!(" ({verb} {})", names.join(", "));
+        }
+    }
+    bearing
 }
 
 /// What a solution must show, each as the facts of which any one shows it: that an innocent is cleared, that the culprit
 /// is accused, that a false alibi of theirs is exposed, and what the accusation asks for.
 fn goals(thorough: &Sleuth<'_>, culprit: &Character) -> Vec<Vec<FactId>> {
-    let truths_that = |shows: &dyn Fn(&Fact) -> bool| {
-        let showing = thorough.truths().filter(|fact| shows(fact));
-        showing.map(|fact| fact.id).collect::<Vec<_>>()
-    };
-
-    let innocents = thorough.world.public_cast();
-    let innocents =
-        innocents.filter(|one| one.slug != culprit.slug && thorough.world.plot.is_suspect(one));
-    let mut goals: Vec<_> = innocents
-        .map(|one| truths_that(&|fact| one.is_in(&fact.clears)))
+    let mut goals: Vec<_> = thorough
+        .world
+        .public_cast()
+        .filter(|other| other.slug != culprit.slug && thorough.world.plot.is_suspect(other))
+        .map(|innocent| truths_where(thorough, |fact| innocent.is_in(&fact.clears)))
         .collect();
-    goals.push(truths_that(&|fact| culprit.is_in(&fact.accuses)));
+    goals.push(truths_where(thorough, |fact| culprit.is_in(&fact.accuses)));
 
-    let alibis = thorough.world.plot.facts.all();
-    let alibis = alibis.filter(|fact| culprit.is_in(&fact.clears));
+    let alibis = thorough
+        .world
+        .plot
+        .facts
+        .all()
+        .filter(|fact| culprit.is_in(&fact.clears));
     goals.extend(alibis.map(|lie| Vec::from_iter(lie.covers)));
 
     let evidence = thorough
@@ -166,6 +166,14 @@ fn goals(thorough: &Sleuth<'_>, culprit: &Character) -> Vec<Vec<FactId>> {
     goals
 }
 
+fn truths_where(sleuth: &Sleuth<'_>, condition: impl Fn(&Fact) -> bool) -> Vec<FactId> {
+    sleuth
+        .truths()
+        .filter(|fact| condition(fact))
+        .map(|fact| fact.id)
+        .collect()
+}
+
 /// A branch-and-bound search, which plays each choice of clues for the goals.
 struct MoveSearch<'a, 'b> {
     thorough: &'b Sleuth<'a>,
@@ -178,8 +186,11 @@ struct MoveSearch<'a, 'b> {
 
 impl<'a> MoveSearch<'a, '_> {
     fn extend(&mut self, sleuth: Sleuth<'a>) {
-        let is_open = |facts: &&Vec<FactId>| !facts.iter().any(|fact| sleuth.knows(*fact));
-        let Some(goal) = self.goals.iter().find(is_open) else {
+        let Some(goal) = self
+            .goals
+            .iter()
+            .find(|facts| !facts.iter().any(|fact| sleuth.knows(*fact)))
+        else {
             return self.finish(sleuth);
         };
 

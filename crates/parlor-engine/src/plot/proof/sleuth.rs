@@ -66,9 +66,13 @@ impl<'a> Sleuth<'a> {
         let found = world.plot.facts.all().filter(|fact| fact.is_found_by_game);
         sleuth.assume(found.map(|fact| fact.id));
 
-        let later = world.plot.facts.all().filter(|fact| fact.starts_off);
-        Arc::make_mut(&mut sleuth.listeners[0].playthrough).switched =
-            later.map(|fact| (fact.id, true)).collect();
+        Arc::make_mut(&mut sleuth.listeners[0].playthrough).switched = world
+            .plot
+            .facts
+            .all()
+            .filter(|fact| fact.starts_off)
+            .map(|fact| (fact.id, true))
+            .collect();
         sleuth
     }
 
@@ -83,8 +87,11 @@ impl<'a> Sleuth<'a> {
 
     /// The notes, in the order in which they were heard.
     pub(super) fn notes(&self) -> impl Iterator<Item = &'a Arc<Fact>> {
-        let learned = self.listeners[0].case.learned().iter();
-        learned.filter_map(|id| self.world.plot.facts.get(*id))
+        self.listeners[0]
+            .case
+            .learned()
+            .iter()
+            .filter_map(|id| self.world.plot.facts.get(*id))
     }
 
     /// The notes that are not lies.
@@ -152,11 +159,11 @@ impl<'a> Sleuth<'a> {
 
     /// True if the game would take an accusation of this suspect, with evidence that holds.
     pub(super) fn may_accuse(&self, suspect: &Character, mystery: &Mystery) -> bool {
-        let answers = mystery
+        let evidence: Vec<_> = mystery
             .evidence
             .iter()
-            .filter_map(|asked| asked.notes.iter().copied().find(|note| self.knows(*note)));
-        let evidence: Vec<_> = answers.collect();
+            .filter_map(|asked| asked.notes.iter().copied().find(|note| self.knows(*note)))
+            .collect();
         let case = &self.listeners[0].case;
         case.check_accusation(self.world, Some(suspect), &evidence)
             .is_ok()
@@ -188,8 +195,10 @@ impl<'a> Sleuth<'a> {
 
     /// Hears a fact in the fewest moves. Returns false if no move gets it now.
     pub(super) fn hear(&mut self, fact: &Fact) -> bool {
-        let witnesses = self.world.public_cast();
-        let witnesses = witnesses.filter(|suspect| fact.is_witnessed_by(suspect));
+        let witnesses = self
+            .world
+            .public_cast()
+            .filter(|suspect| fact.is_witnessed_by(suspect));
 
         let mut best: Option<Self> = None;
         for way in witnesses.flat_map(|suspect| self.ways_with(suspect, fact)) {
@@ -217,8 +226,10 @@ impl<'a> Sleuth<'a> {
         if is_open && let Some([Some(one), Some(other)]) = pair {
             moves.push(SleuthMove::Contrast(one, other));
         } else if is_open {
-            let notes = fact.needs().iter();
-            let notes = notes.filter_map(|id| self.world.plot.facts.get(*id));
+            let notes = fact
+                .needs()
+                .iter()
+                .filter_map(|id| self.world.plot.facts.get(*id));
             moves.extend(notes.cloned().map(SleuthMove::Confront));
 
             let mut questions = trusted.questions(suspect);
@@ -258,8 +269,10 @@ impl<'a> Sleuth<'a> {
 
     /// The treatments that still count when the next line is answered.
     fn treatments_of(&self, suspect: &Character) -> &[Option<Treatment>] {
-        let all = self.treatments.get(&suspect.slug);
-        let all = all.map_or(&[][..], Vec::as_slice);
+        let all = self
+            .treatments
+            .get(&suspect.slug)
+            .map_or(&[][..], Vec::as_slice);
         &all[all.len().saturating_sub(TREATED_LINES_MAX - 1)..]
     }
 
@@ -273,8 +286,10 @@ impl<'a> Sleuth<'a> {
             listeners: &self.listeners,
         };
         let topics = OpenTopics { mind }.list(0).into_iter();
-        let questions = topics.filter(|topic| !COMPLIMENTS.contains(&topic.as_str()));
-        questions.map(SleuthMove::Ask).collect()
+        topics
+            .filter(|topic| !COMPLIMENTS.contains(&topic.as_str()))
+            .map(SleuthMove::Ask)
+            .collect()
     }
 
     /// Makes a move. Returns true if it got a new note. A question or a note that got none counts as never said.
@@ -321,7 +336,9 @@ impl<'a> Sleuth<'a> {
         };
 
         let outlook = turn.add_to(&mut prompt);
-        let words = prompt.plot.and_then(|plot| plot.scripted_words);
-        words.map_or_else(Vec::new, |words| outlook.recited(&words))
+        prompt
+            .plot
+            .and_then(|plot| plot.scripted_words)
+            .map_or_else(Vec::new, |words| outlook.recited(&words))
     }
 }

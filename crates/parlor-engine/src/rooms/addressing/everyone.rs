@@ -62,23 +62,24 @@ impl ToEveryone {
         is_question: bool,
         is_name: impl Fn(&str) -> bool,
     ) -> Option<Self> {
-        let is_call = |(start, end): (usize, usize)| {
-            clause[..said[start].start].ends_with('@')
-                || (end == said.len() && only_greets(&said[..start], &is_name))
-        };
-        let mut calls = find_phrases(said, &EVERYONE).chain(find_phrases(said, &CALLS));
-        if calls.any(is_call) || is_dense_call(clause) {
+        let is_call = find_phrases(said, &EVERYONE)
+            .chain(find_phrases(said, &CALLS))
+            .any(|(start, end)| {
+                let is_tagged = clause[..said[start].start].ends_with('@');
+                is_tagged || (end == said.len() && only_greets(&said[..start], &is_name))
+            });
+        if is_call || is_dense_call(clause) {
             return Some(Self::Called);
         }
-        let is_asked = |(_, end): (usize, usize)| {
-            let next = said.get(end);
+
+        let is_asked = find_phrases(said, &EVERYONE).any(|(_, end)| {
             is_question
-                || next.is_some_and(|word| is_among(IMPERATIVES, word))
+                || said
+                    .get(end)
+                    .is_some_and(|next| is_among(IMPERATIVES, next))
                 || said.iter().any(|word| is_among(REQUESTS, word))
-        };
-        find_phrases(said, &EVERYONE)
-            .any(is_asked)
-            .then_some(Self::Asked)
+        });
+        is_asked.then_some(Self::Asked)
     }
 }
 
@@ -86,16 +87,16 @@ impl ToEveryone {
 fn find_phrases<'a>(said: &'a [Word], phrases: &'a [&str]) -> impl Iterator<Item = (usize, usize)> {
     phrases.iter().flat_map(move |phrase| {
         let length = phrase.split(' ').count();
-        let windows = said.windows(length).enumerate();
-        windows
+        said.windows(length)
+            .enumerate()
             .filter(move |(_, words)| words.iter().map(|word| &*word.text).eq(phrase.split(' ')))
             .map(move |(start, _)| (start, start + length))
     })
 }
 
 fn is_dense_call(clause: &str) -> bool {
-    let mut rests = DENSE_CALLS
+    DENSE_CALLS
         .iter()
-        .filter_map(|call| clause.trim().strip_prefix(call));
-    rests.any(|rest| rest.chars().count() <= AFTER_DENSE_CHARS_MAX)
+        .filter_map(|call| clause.trim().strip_prefix(call))
+        .any(|rest| rest.chars().count() <= AFTER_DENSE_CHARS_MAX)
 }

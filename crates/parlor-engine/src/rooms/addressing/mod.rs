@@ -128,23 +128,23 @@ impl Addressing {
     /// The members who are called in order to answer. Among several sentences with a call, these are the last and the
     /// questions: "Thanks, Tony. Ines, you go."
     fn called_to_answer(&self) -> Vec<SeatNumber> {
-        let has_call = |one: &AddressedSentence| one.seats(NameUse::Called).next().is_some();
-        let closing = self
-            .sentences
-            .iter()
-            .rposition(|one| has_call(one) && one.has_content);
+        let last_call = self.sentences.iter().rposition(|sentence| {
+            sentence.has_content && sentence.seats(NameUse::Called).next().is_some()
+        });
 
         let mut seats = Vec::new();
-        for (place, one) in self.sentences.iter().enumerate() {
-            let counts = one.is_question
-                || !one.has_other_words
-                || closing.is_none_or(|closing| closing == place);
-            let least = if counts {
+        for (index, sentence) in self.sentences.iter().enumerate() {
+            let calls_count = sentence.is_question
+                || !sentence.has_other_words
+                || last_call.is_none_or(|last| last == index);
+            let weakest_use = if calls_count {
                 NameUse::Called
             } else {
                 NameUse::Tagged
             };
-            one.seats(least).for_each(|seat| add_once(&mut seats, seat));
+            for seat in sentence.seats(weakest_use) {
+                add_once(&mut seats, seat);
+            }
         }
         seats
     }
@@ -152,16 +152,18 @@ impl Addressing {
     /// The character whom a line is meant for, if it calls nobody: the one that it turns to, or else the speaker's partner.
     /// A mere mention counts only for somebody who has no partner.
     fn implied(&self, room: &Talk, partner: Option<SeatNumber>) -> Option<SeatNumber> {
-        let latest_first = |least| {
-            self.sentences
-                .iter()
-                .flat_map(move |one| one.seats(least))
-                .rev()
-        };
-        latest_first(NameUse::TurnedTo)
+        self.latest_first(NameUse::TurnedTo)
             .chain(partner)
-            .chain(latest_first(NameUse::Mentioned))
+            .chain(self.latest_first(NameUse::Mentioned))
             .find(|seat| can_answer(room, *seat))
+    }
+
+    /// The members whose names are used in at least this way, from the end of the line to its start.
+    fn latest_first(&self, weakest_use: NameUse) -> impl Iterator<Item = SeatNumber> {
+        self.sentences
+            .iter()
+            .flat_map(move |sentence| sentence.seats(weakest_use))
+            .rev()
     }
 
     /// Whom the line's last question is put to: those whom it calls, or else those who were called last before it. The
@@ -260,18 +262,20 @@ fn add_once(seats: &mut Vec<SeatNumber>, seat: SeatNumber) {
 
 fn name_uses(clause: &str, said: &[Word], mentions: &[Mention]) -> Vec<(SeatNumber, NameUse)> {
     let only_calls = only_calls(clause, said, mentions);
-    let uses = mentions.iter().map(|&(seat, start, end)| {
-        if clause[..start].ends_with('@') {
-            return (seat, NameUse::Tagged);
-        }
-        if only_calls {
-            return (seat, NameUse::Called);
-        }
-        let before = &said[..said.partition_point(|word| word.start < start)];
-        let after = &said[said.partition_point(|word| word.start < end)..];
-        (seat, NameUse::between(before, after))
-    });
-    uses.collect()
+    mentions
+        .iter()
+        .map(|&(seat, start, end)| {
+            if clause[..start].ends_with('@') {
+                return (seat, NameUse::Tagged);
+            }
+            if only_calls {
+                return (seat, NameUse::Called);
+            }
+            let before = &said[..said.partition_point(|word| word.start < start)];
+            let after = &said[said.partition_point(|word| word.start < end)..];
+            (seat, NameUse::between(before, after))
+        })
+        .collect()
 }
 
 /// The words of a clause that are parts of names, and meant as such.
@@ -281,25 +285,36 @@ fn name_words<'a>(
     said: &'a [Word],
     has_capitals: bool,
 ) -> Vec<&'a Word> {
-    let is_name = |word: &str| names.iter().any(|name| name.has(word));
-    let is_meant = |at: usize, name: &SeatName| {
-        let namesake = Namesake {
-            clause,
-            before: &said[..at],
-            word: &said[at],
-            next: said.get(at + 1),
-            expects_capital: has_capitals && name.has_capital,
-        };
-        // Two words of one name in a row are no accident.
-        let mut beside = namesake.before.last().into_iter().chain(namesake.next);
-        beside.any(|word| word.text != said[at].text && name.has(&word.text))
-            || !namesake.is_plain(is_name)
-    };
-    let meant = said.iter().enumerate().filter(|(at, word)| {
-        let mut bearers = names.iter().filter(|name| name.has(&word.text));
-        bearers.any(|name| is_meant(*at, name))
-    });
-    meant.map(|(_, word)| word).collect()
+    said.iter()
+        .enumerate()
+        .filter(|&(at, word)| {
+            names
+                .iter()
+                .filter(|name| name.has(&word.text))
+                .any(|name| {
+                    let namesake = Namesake {
+                        clause,
+                        before: &said[..at],
+                        word,
+                        next: said.get(at + 1),
+                        expects_capital: has_capitals && name.has_capital,
+                    };
+                    is_meant_as_name(&namesake, name, names)
+                })
+        })
+        .map(|(_, word)| word)
+        .collect()
+}
+
+fn is_meant_as_name(namesake: &Namesake<'_>, name: &SeatName, names: &[SeatName]) -> bool {
+    // Two words of one name in a row are no accident.
+    let is_beside_another_part = namesake
+        .before
+        .last()
+        .into_iter()
+        .chain(namesake.next)
+        .any(|word| word.text != namesake.word.text && name.has(&word.text));
+    is_beside_another_part || !namesake.is_plain(|word| names.iter().any(|name| name.has(word)))
 }
 
 /// The members whom these words name, by all the words of their name or by one that no other name has.
@@ -313,20 +328,17 @@ fn mentions(names: &[SeatName], said: &[&Word]) -> Vec<Mention> {
             .iter()
             .filter_map(|part| said.iter().find(|word| word.text == *part))
             .collect();
-        let is_own = |part: &str| {
-            let mut others = names.iter().filter(|other| other.seat != *seat);
-            // "Will" names Will Turner, but "The" does not name The Doctor.
-            let is_distinctive = (!is_filler(part) || plain_words::is_also_name(part))
-                && part.chars().count() > 1
-                && !part.chars().all(char::is_numeric);
-            is_distinctive && others.all(|other| !other.has(part))
-        };
-        if parts.len() == name.len() || parts.iter().any(|word| is_own(&word.text)) {
+        if parts.len() == name.len()
+            || parts
+                .iter()
+                .any(|word| identifies(&word.text, *seat, names))
+        {
             let start = parts.iter().map(|word| word.start).min();
             let end = parts.iter().map(|word| word.end).max();
             found.extend(start.zip(end).map(|(start, end)| (*seat, start, end)));
         }
     }
+
     // "Biscuit 2" does not name "Biscuit".
     let all = found.clone();
     found.retain(|(_, start, end)| {
@@ -335,6 +347,18 @@ fn mentions(names: &[SeatName], said: &[&Word]) -> Vec<Mention> {
     });
     found.sort_by_key(|(_, start, _)| *start);
     found
+}
+
+/// True if this part of a member's name is enough to name them. "Will" names Will Turner, but "The" does not name
+/// The Doctor.
+fn identifies(part: &str, seat: SeatNumber, names: &[SeatName]) -> bool {
+    let is_distinctive = (!is_filler(part) || plain_words::is_also_name(part))
+        && part.chars().count() > 1
+        && !part.chars().all(char::is_numeric);
+    is_distinctive
+        && names
+            .iter()
+            .all(|other| other.seat == seat || !other.has(part))
 }
 
 /// True if a clause consists of names, with at most a greeting before each.

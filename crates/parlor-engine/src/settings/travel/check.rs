@@ -139,8 +139,12 @@ impl ScriptCheck<'_> {
         }
 
         let cast = self.world.cast.iter();
-        let groups = cast.clone().flat_map(|who| &who.groups).map(String::as_str);
-        let known: BTreeSet<_> = groups.chain(cast.map(|who| who.slug.as_str())).collect();
+        let known: BTreeSet<_> = cast
+            .clone()
+            .flat_map(|who| &who.groups)
+            .map(String::as_str)
+            .chain(cast.map(|who| who.slug.as_str()))
+            .collect();
         let message = format!(
             "'{}' is neither a group nor a character's slug",
             shorten(word)

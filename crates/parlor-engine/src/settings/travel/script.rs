@@ -101,22 +101,27 @@ impl StorylineTable {
 
     /// The first of its sides to which a character belongs.
     pub(crate) fn side_of(&self, character: &Character) -> Option<&str> {
-        let mut sides = self.sides.iter().map(String::as_str);
-        sides.find(|side| is_in_group(character, side))
+        self.sides
+            .iter()
+            .map(String::as_str)
+            .find(|side| is_in_group(character, side))
     }
 }
 
 /// True if one of `words` is the character's slug or one of its groups.
 pub(crate) fn can_play(character: &Character, words: &[String]) -> bool {
-    let mut words = words.iter();
-    words.any(|word| character.slug.as_str() == word || is_in_group(character, word))
+    words
+        .iter()
+        .any(|word| character.slug.as_str() == word || is_in_group(character, word))
 }
 
 pub(crate) fn is_in_group(character: &Character, group: &str) -> bool {
     // A character's groups are in lower case. This runs often, so it allocates only for names that are not ASCII.
     if group.is_ascii() {
-        let mut own = character.groups.iter();
-        own.any(|own| own.eq_ignore_ascii_case(group))
+        character
+            .groups
+            .iter()
+            .any(|own| own.eq_ignore_ascii_case(group))
     } else {
         character.groups.contains(&group.to_lowercase())
     }
