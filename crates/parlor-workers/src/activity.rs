@@ -91,6 +91,7 @@ impl ActivityLog {
         let what = what();
         match self.shown.get() {
             Some(shown) => {
+                // A stalled terminal misses events rather than holding up the step.
                 let _ = shown.try_send(what);
             }
             None => log(&what),

@@ -106,13 +106,16 @@ impl WorldDirector {
             major: 0,
             minor: i64::try_from(before).unwrap_or(i64::MAX),
         };
-        let journey = store.journey(world, who, RunFilter::Latest, Some(after), RECENT_MOVES);
-        Ok(journey.await?.items.into_iter().find(|made| made.id == id))
+        let journey = store
+            .journey(world, who, RunFilter::Latest, Some(after), RECENT_MOVES)
+            .await?;
+        Ok(journey.items.into_iter().find(|made| made.id == id))
     }
 
     fn runtime(&self, world: &Slug) -> Result<Arc<WorldRuntime>, DirectorError> {
-        let unknown = || DirectorError::UnknownWorld(world.to_string());
-        self.runner.runtime(world).ok_or_else(unknown)
+        self.runner
+            .runtime(world)
+            .ok_or_else(|| DirectorError::UnknownWorld(world.to_string()))
     }
 }
 
@@ -141,12 +144,15 @@ impl TravelParty {
             }
         }
 
-        let unknown = || DirectorError::UnknownPlace {
-            name: request.to.chars().take(80).collect(),
-            world: world.name.clone(),
-            places: list_choices(world.places.iter().map(|place| &place.slug)),
-        };
-        let to = world.find_place(&request.to).cloned().ok_or_else(unknown)?;
+        let to =
+            world
+                .find_place(&request.to)
+                .cloned()
+                .ok_or_else(|| DirectorError::UnknownPlace {
+                    name: request.to.chars().take(80).collect(),
+                    world: world.name.clone(),
+                    places: list_choices(world.places.iter().map(|place| &place.slug)),
+                })?;
         if go.is_empty() {
             let reason = "name at least one character to send";
             return Err(DirectorError::Refused(reason.to_owned()));
@@ -169,10 +175,14 @@ impl TravelParty {
             bound_for: None,
             stay: Vec::new(),
         };
-        let travellers = self.go.iter().zip(whereabouts).map(|(character, found)| {
-            travel::traveller(world, character, found.tired, &self.to.slug)
-        });
-        let travellers: Vec<_> = travellers.collect();
+        let travellers: Vec<_> = self
+            .go
+            .iter()
+            .zip(whereabouts)
+            .map(|(character, found)| {
+                travel::traveller(world, character, found.tired, &self.to.slug)
+            })
+            .collect();
 
         Ok(NewMove {
             capacity: self.to.capacity,
@@ -209,8 +219,9 @@ impl TravelParty {
         let first = whereabouts.first().map(|found| &found.place);
         for (character, found) in self.go.iter().zip(whereabouts).rev() {
             let name = &character.name;
-            let place = world.place(&found.place);
-            let place = place.map_or(found.place.as_str(), |place| &place.name);
+            let place = world
+                .place(&found.place)
+                .map_or(found.place.as_str(), |place| &place.name);
             let refusal = if found.state == MoveState::Sent {
                 format!("{name} is on the way to {place}: wait until they arrive")
             } else if Some(&found.place) != first {
@@ -239,13 +250,15 @@ fn travels(engine: &Engine) -> Result<&Travel, DirectorError> {
 }
 
 fn character(world: &World, name: &str) -> Result<Arc<Character>, DirectorError> {
-    let found = world.find(name).filter(|character| character.is_public());
-    let unknown = || DirectorError::UnknownCharacter {
-        name: name.chars().take(80).collect(),
-        world: world.name.clone(),
-        cast: list_choices(world.public_cast().map(|character| &character.slug)),
-    };
-    found.cloned().ok_or_else(unknown)
+    world
+        .find(name)
+        .filter(|character| character.is_public())
+        .cloned()
+        .ok_or_else(|| DirectorError::UnknownCharacter {
+            name: name.chars().take(80).collect(),
+            world: world.name.clone(),
+            cast: list_choices(world.public_cast().map(|character| &character.slug)),
+        })
 }
 
 /// The first few slugs, for an error that lists the choices.
@@ -264,17 +277,22 @@ impl Director for WorldDirector {
     ) -> Result<StartResult, DirectorError> {
         let runtime = self.runtime(world)?;
         let engine = &runtime.engine;
-        let named = |name: String| character(engine.world(), &name);
         let opening = OpeningRequest {
-            from: request.from.map(named).transpose()?,
-            to: request.to.map(named).transpose()?,
+            from: request
+                .from
+                .map(|name| character(engine.world(), &name))
+                .transpose()?,
+            to: request
+                .to
+                .map(|name| character(engine.world(), &name))
+                .transpose()?,
             topic: request.topic,
             message: request.message,
             scripted: request.scripted
                 || runtime
                     .dialects
                     .values()
-                    .any(|one| one.keeps_own_life_scripted()),
+                    .any(|dialect| dialect.keeps_own_life_scripted()),
         };
         let opened = engine
             .open(opening, request.key, self.runner.clock().now())
@@ -282,8 +300,10 @@ impl Director for WorldDirector {
 
         if let Some(account) = request.payer {
             // The payer must be stored before the commit, which triggers the first line.
-            let store = self.runner.store();
-            store.set_payer(opened.conversation.id, account).await?;
+            self.runner
+                .store()
+                .set_payer(opened.conversation.id, account)
+                .await?;
         }
 
         let sends = opened.effects.sends.clone();
@@ -295,15 +315,18 @@ impl Director for WorldDirector {
             self.runner.activity.opened(&opened.conversation);
             opened.conversation
         } else {
-            let stored = self.runner.store().conversation(opened.conversation.id);
-            stored.await?.unwrap_or(opened.conversation)
+            // A request with the same key has started it before.
+            self.runner
+                .store()
+                .conversation(opened.conversation.id)
+                .await?
+                .unwrap_or(opened.conversation)
         };
 
-        let names = &conversation.participants;
-        let name = |i: usize| names.get(i).map(Name::to_string).unwrap_or_default();
+        let mut names = conversation.participants.iter().map(Name::to_string);
         Ok(StartResult {
-            from: name(0),
-            with: name(1),
+            from: names.next().unwrap_or_default(),
+            with: names.next().unwrap_or_default(),
             conversation,
         })
     }

@@ -59,14 +59,19 @@ impl FirstLines {
     fn allows(&self, prompt: &Prompt, text: &str) -> bool {
         let topic = prompt.topic.as_deref();
         let words = own_words(text, topic);
-        let is_repeat = |(speaker, said): &(Name, String)| {
-            let earlier = own_words(said, topic);
-            let is_said = |run| earlier.windows(REPEATED_WORDS).any(|known| known == run);
+        let is_repeat = self.0.lock().iter().any(|(speaker, said)| {
             said == text
-                || (*speaker == prompt.speaker.name && words.windows(REPEATED_WORDS).any(is_said))
-        };
-        !self.0.lock().iter().any(is_repeat)
+                || (*speaker == prompt.speaker.name
+                    && shares_a_phrase(&words, &own_words(said, topic)))
+        });
+        !is_repeat
     }
+}
+
+fn shares_a_phrase<T: PartialEq>(words: &[T], earlier: &[T]) -> bool {
+    words
+        .windows(REPEATED_WORDS)
+        .any(|phrase| earlier.windows(REPEATED_WORDS).any(|known| known == phrase))
 }
 
 /// The words of a line, without the topic and without quotations, which anybody may say twice.
@@ -75,9 +80,8 @@ fn own_words(text: &str, topic: Option<&str>) -> Vec<String> {
     if let Some(topic) = topic.filter(|topic| !topic.is_empty()) {
         own = own.replace(&topic.to_lowercase(), " ");
     }
-    let words = own.split_whitespace();
-    let words = words.map(|word| word.trim_matches(|c: char| !c.is_alphanumeric()));
-    words
+    own.split_whitespace()
+        .map(|word| word.trim_matches(|c: char| !c.is_alphanumeric()))
         .filter(|word| !word.is_empty())
         .map(str::to_owned)
         .collect()

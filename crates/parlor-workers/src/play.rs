@@ -46,8 +46,9 @@ pub async fn play(
     key: Uuid,
     show: impl FnMut(&Change),
 ) -> Result<(), PlayError> {
-    let unknown = || PlayError::UnknownWorld(world.clone());
-    let runtime = runner.runtime(world).ok_or_else(unknown)?;
+    let runtime = runner
+        .runtime(world)
+        .ok_or_else(|| PlayError::UnknownWorld(world.clone()))?;
     let opened = runtime.engine.open(opening, key, runner.clock().now())?;
 
     let mut queue = DueQueue::default();
@@ -68,8 +69,9 @@ pub async fn play_travel(
     key: Uuid,
     show: impl FnMut(&Change),
 ) -> Result<(), PlayError> {
-    let unknown = || PlayError::UnknownWorld(world.clone());
-    let runtime = runner.runtime(world).ok_or_else(unknown)?;
+    let runtime = runner
+        .runtime(world)
+        .ok_or_else(|| PlayError::UnknownWorld(world.clone()))?;
     let engine = &runtime.engine;
     let Some(own) = engine.travel() else {
         return Ok(());
@@ -173,8 +175,10 @@ impl DueQueue {
     /// Takes out the events that are due at `now`, in order.
     pub(crate) fn take_due(&mut self, now: DateTime<Utc>) -> Vec<Arc<Envelope>> {
         let later = self.rows.split_off(&(now.timestamp_micros(), usize::MAX));
-        let due = std::mem::replace(&mut self.rows, later);
-        due.into_values().map(|row| row.envelope).collect()
+        std::mem::replace(&mut self.rows, later)
+            .into_values()
+            .map(|row| row.envelope)
+            .collect()
     }
 
     /// Removes and returns the first matching row.

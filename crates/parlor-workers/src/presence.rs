@@ -51,19 +51,19 @@ async fn keep_reporting(
             .as_ref()
             .is_none_or(|known| !Arc::ptr_eq(known, &worlds))
         {
-            let models = worlds
+            report.models = worlds
                 .iter()
-                .filter_map(|world| Some((world.name.clone(), models_of(world)?)));
-            report.models = models.collect();
+                .filter_map(|world| Some((world.name.clone(), models_of(world)?)))
+                .collect();
 
-            let files = worlds
+            report.world_files = worlds
                 .iter()
-                .filter_map(|world| Some((world.name.clone(), world.edition.file.clone()?)));
-            report.world_files = files.collect();
-            let routings = worlds
+                .filter_map(|world| Some((world.name.clone(), world.edition.file.clone()?)))
+                .collect();
+            report.routings = worlds
                 .iter()
-                .map(|world| (world.name.clone(), world.routing.by_key()));
-            report.routings = routings.collect();
+                .map(|world| (world.name.clone(), world.routing.by_key()))
+                .collect();
             described = Some(worlds);
         }
         report.worlds = runner.worlds().names();

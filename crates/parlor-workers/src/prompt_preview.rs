@@ -67,8 +67,10 @@ pub async fn rehearse(
     wanted: LineChoice,
 ) -> Result<PromptPreview, PreviewError> {
     let id = wanted.conversation;
-    let conversation = store.conversation(id).await?;
-    let conversation = conversation.ok_or(PreviewError::UnknownConversation(id))?;
+    let conversation = store
+        .conversation(id)
+        .await?
+        .ok_or(PreviewError::UnknownConversation(id))?;
     if conversation.world != engine.world().name {
         let world = conversation.world.to_string();
         return Err(PreviewError::OtherWorld(id, world));
@@ -120,8 +122,10 @@ async fn line_before(
         _ => MessageCursor::Order(order - 2),
     };
     let page = store.messages(conversation, after, SEARCHED_MAX).await?;
-    let is_it = |m: &Message| m.kind == MessageKind::Line && m.order == order - 1;
-    Ok(page.items.into_iter().find(is_it))
+    Ok(page
+        .items
+        .into_iter()
+        .find(|m| m.kind == MessageKind::Line && m.order == order - 1))
 }
 
 /// The event that leads to the line, as it was or will be sent.
@@ -131,15 +135,14 @@ fn event_of(
     heard: Option<Message>,
     speaker: Option<Arc<Character>>,
 ) -> Result<Envelope, PreviewError> {
-    let named = |name: Option<&Name>| {
-        let name = name.map_or("", Name::as_str);
-        let unknown = || PreviewError::NotInCast(name.to_owned());
-        engine.world().named(name).cloned().ok_or_else(unknown)
-    };
     let Some(heard) = heard.map(Arc::new) else {
-        let first = speaker.map_or_else(|| named(conversation.participants.first()), Ok)?;
+        let first = match speaker {
+            Some(speaker) => speaker,
+            None => first_named(engine, &conversation.participants)?,
+        };
         return Ok(Envelope::opening(conversation, &first.slug, None));
     };
+
     let world = &conversation.world;
     let trace = conversation.id.0;
     Ok(match speaker {
@@ -147,8 +150,18 @@ fn event_of(
             Envelope::overheard(world, &heard, &speaker.slug, trace)
         }
         Some(speaker) => Envelope::said(world, &heard, &speaker.slug, trace),
-        None => Envelope::said(world, &heard, &named(heard.to.first())?.slug, trace),
+        None => Envelope::said(world, &heard, &first_named(engine, &heard.to)?.slug, trace),
     })
+}
+
+/// The member of the cast who has the first of these names.
+fn first_named(engine: &Engine, names: &[Name]) -> Result<Arc<Character>, PreviewError> {
+    let name = names.first().map_or("", Name::as_str);
+    engine
+        .world()
+        .named(name)
+        .cloned()
+        .ok_or_else(|| PreviewError::NotInCast(name.to_owned()))
 }
 
 /// Loads the event's scene as it was before the line.
@@ -159,9 +172,10 @@ async fn scene(
     order: u32,
 ) -> Result<Scene, PreviewError> {
     let world = engine.world();
-    let unknown = || PreviewError::NotInCast(event.recipient.to_string());
-    let me = world.character(&event.recipient);
-    let me = me.cloned().ok_or_else(unknown)?;
+    let me = world
+        .character(&event.recipient)
+        .cloned()
+        .ok_or_else(|| PreviewError::NotInCast(event.recipient.to_string()))?;
 
     let message = event.body.message().map(|message| message.id);
     let request = SceneRequest {
@@ -171,8 +185,13 @@ async fn scene(
         window: world.memory.window,
         recall: world.memory.recall,
     };
-    let record = store.scenes(&[request]).await?.into_iter().next().flatten();
-    let mut record = record.ok_or(PreviewError::UnknownConversation(event.conversation))?;
+    let mut record = store
+        .scenes(&[request])
+        .await?
+        .into_iter()
+        .next()
+        .flatten()
+        .ok_or(PreviewError::UnknownConversation(event.conversation))?;
     record.recalled.retain(|line| world.may_remember(&me, line));
 
     let is_first = message.is_none();
@@ -198,15 +217,15 @@ async fn scene(
 }
 
 fn prompt(engine: &Engine, scene: &Scene) -> Result<Box<Prompt>, PreviewError> {
-    let no = |why: &str| Err(PreviewError::NoPrompt(why.to_owned()));
-    let plan = match engine.decide(scene) {
-        Decision::Speak(plan) => plan,
-        Decision::Nothing | Decision::Unheard => return no("nobody would speak here"),
-        Decision::Refuse(why) => return no(&why),
+    let first_words = match engine.decide(scene) {
+        Decision::Speak(plan) => plan.lines.into_iter().next().map(|line| line.words),
+        Decision::Nothing | Decision::Unheard => None,
+        Decision::Refuse(why) => return Err(PreviewError::NoPrompt(why)),
     };
-    match plan.lines.into_iter().next().map(|line| line.words) {
-        Some(WordSource::Prompt(prompt)) => Ok(prompt),
-        Some(WordSource::Given(_)) => no("the words are given (a greeting, or the caller's own)"),
-        None => no("nobody would speak here"),
-    }
+    let why = match first_words {
+        Some(WordSource::Prompt(prompt)) => return Ok(prompt),
+        Some(WordSource::Given(_)) => "the words are given (a greeting, or the caller's own)",
+        None => "nobody would speak here",
+    };
+    Err(PreviewError::NoPrompt(why.to_owned()))
 }

@@ -198,15 +198,14 @@ impl Relay {
     /// Sends rows that a sweep has taken, except for those that have to wait until their world is open again.
     async fn send_swept(&mut self, mut rows: Vec<OutboxRow>) {
         let worlds = self.shared.runner.worlds();
-        let has_to_wait = |row: &mut OutboxRow| {
+        let waiting = rows.extract_if(.., |row| {
             let event = &row.envelope;
             worlds.get(&event.world).is_some_and(|world| {
                 let is_for_chat = event.body.in_session().is_some()
                     && world.character(&event.recipient).is_some();
                 world.is_closed() && !is_for_chat
             })
-        };
-        let waiting = rows.extract_if(.., has_to_wait);
+        });
         self.set_aside
             .extend(waiting.map(|row| (row.envelope.id, row)));
 
@@ -225,8 +224,9 @@ impl Relay {
             SEARCH_EVERY
         };
 
-        let since = (now - self.searched).to_std();
-        let due = since.is_ok_and(|since| since >= pause);
+        let due = (now - self.searched)
+            .to_std()
+            .is_ok_and(|since| since >= pause);
         if due {
             self.searched = now;
         }
@@ -291,15 +291,15 @@ impl RelayHandle {
         write: impl Future<Output = PortResult<bool>> + Send + 'static,
     ) -> PortResult<bool> {
         let relay = self.clone();
-        let work = tokio::spawn(async move {
+        tokio::spawn(async move {
             let is_written = write.await?;
             if is_written {
                 tokio::spawn(async move { relay.send(rows).await });
             }
             Ok(is_written)
-        });
-        work.await
-            .unwrap_or_else(|error| Err(PortError::terminal("a write to the store failed", error)))
+        })
+        .await
+        .unwrap_or_else(|error| Err(PortError::terminal("a write to the store failed", error)))
     }
 
     /// Sends rows that are not in the outbox and returns a result for each, in order. Only for a durable bus: rows
@@ -310,11 +310,12 @@ impl RelayHandle {
 }
 
 fn outgoing(rows: Vec<OutboxRow>) -> Vec<OutgoingEnvelope> {
-    let outgoing = |row: OutboxRow| OutgoingEnvelope {
-        inbox: row.inbox,
-        envelope: row.envelope,
-    };
-    rows.into_iter().map(outgoing).collect()
+    rows.into_iter()
+        .map(|row| OutgoingEnvelope {
+            inbox: row.inbox,
+            envelope: row.envelope,
+        })
+        .collect()
 }
 
 impl RelayState {
@@ -390,8 +391,11 @@ impl RelayState {
             self.record_send_spans(tracer, batch, &results, began, took);
         }
 
-        let accepted = batch.iter().zip(&results).filter(|(_, sent)| sent.is_ok());
-        let inboxes = accepted.map(|(outgoing, _)| outgoing.inbox.as_str());
+        let inboxes = batch
+            .iter()
+            .zip(&results)
+            .filter(|(_, sent)| sent.is_ok())
+            .map(|(outgoing, _)| outgoing.inbox.as_str());
         self.runner.traffic.published(inboxes);
         self.count(&results);
         results
@@ -413,9 +417,10 @@ impl RelayState {
             return self.send(batch).await;
         }
 
-        let is_apart = |at: &usize| apart.iter().any(|(other, _)| other == at);
-        let together = (0..batch.len()).filter(|at| !is_apart(at));
-        let together: Vec<_> = together.map(|at| batch[at].clone()).collect();
+        let together: Vec<_> = (0..batch.len())
+            .filter(|at| apart.iter().all(|(other, _)| other != at))
+            .map(|at| batch[at].clone())
+            .collect();
         let mut results = self.send(&together).await;
         for (at, world) in apart {
             results.insert(at, self.send_to_conversation(&world, &batch[at]).await);
@@ -449,16 +454,21 @@ impl RelayState {
     }
 
     fn recipient_has_left(&self, envelope: &Envelope) -> bool {
-        let world = self.runner.worlds().get(&envelope.world);
-        world.is_some_and(|world| world.may_have_left(&envelope.recipient))
+        self.runner
+            .worlds()
+            .get(&envelope.world)
+            .is_some_and(|world| world.may_have_left(&envelope.recipient))
     }
 
     fn is_for_bot(&self, envelope: &Envelope) -> bool {
-        let world = self.runner.worlds().get(&envelope.world);
-        world.is_some_and(|world| {
-            let recipient = world.character(&envelope.recipient);
-            recipient.is_some_and(|who| who.origin == Origin::Registered)
-        })
+        self.runner
+            .worlds()
+            .get(&envelope.world)
+            .is_some_and(|world| {
+                world
+                    .character(&envelope.recipient)
+                    .is_some_and(|who| who.origin == Origin::Registered)
+            })
     }
 
     fn count(&self, results: &[PortResult<()>]) {

@@ -26,8 +26,11 @@ impl ServedInboxes {
         let served = self.0.lock().await;
         bus.declare(topology).await?;
         let sent = send.await;
-        let inboxes = topology.inboxes.iter().map(|binding| &binding.inbox);
-        let foreign = inboxes.filter(|inbox| !served.contains(*inbox));
+        let foreign = topology
+            .inboxes
+            .iter()
+            .map(|binding| &binding.inbox)
+            .filter(|inbox| !served.contains(*inbox));
         bus.forget(&topology.world, &foreign.cloned().collect::<Vec<_>>());
         Ok(sent)
     }

@@ -116,8 +116,9 @@ pub async fn time_lapse(
         tokio::task::consume_budget().await;
     }
 
-    let ended = feeds.await;
-    ended.map_err(|error| PortError::terminal("the feeds have stopped", error))??;
+    feeds
+        .await
+        .map_err(|error| PortError::terminal("the feeds have stopped", error))??;
     Ok(lapse.totals)
 }
 
@@ -139,8 +140,7 @@ async fn run_feeds(
     let mut changes = Vec::new();
     while !bots.is_empty() && clock.now() < end {
         habits.act_in_order(&bots, FEED_TICK, &mut roll).await;
-        let mut keep = |change: &Change| changes.push(change.clone());
-        cursor = show_changes(&runner, cursor, &mut keep).await?;
+        cursor = show_changes(&runner, cursor, &mut |change| changes.push(change.clone())).await?;
         for change in changes.drain(..) {
             // If nobody receives it, this task is being stopped.
             let _ = posted.send((clock.now(), change)).await;
@@ -159,8 +159,9 @@ fn keys_from(key: Uuid) -> Keys {
 
 impl TimeLapse {
     fn new(runner: &Arc<StepRunner>, options: TimeLapseOptions) -> Result<Self, PlayError> {
-        let runtime = runner.runtime(&options.world);
-        let runtime = runtime.ok_or(PlayError::UnknownWorld(options.world))?;
+        let runtime = runner
+            .runtime(&options.world)
+            .ok_or(PlayError::UnknownWorld(options.world))?;
         let key = options.key;
         Ok(Self {
             runner: runner.clone(),
@@ -186,8 +187,9 @@ impl TimeLapse {
                 continue;
             }
             // In a small cast, the opener often picks itself.
-            let pick = || self.rules.pick(&self.cast, &self.busy, &mut self.roll);
-            let mut picks = std::iter::from_fn(pick).take(PICKS_MAX);
+            let mut picks =
+                std::iter::from_fn(|| self.rules.pick(&self.cast, &self.busy, &mut self.roll))
+                    .take(PICKS_MAX);
             let Some(to) = picks.find(|to| to.slug != from.slug) else {
                 continue;
             };
@@ -217,11 +219,11 @@ impl TimeLapse {
         let due = self.queue.take_due(self.runner.clock().now());
         for events in due.chunks(BATCH_MAX) {
             self.queue.perform(&self.runner, events).await?;
-            let mut note = |change: &Change| {
+            self.cursor = show_changes(&self.runner, self.cursor, &mut |change| {
                 count(&change.what, &mut self.busy, &mut self.totals);
                 show(change);
-            };
-            self.cursor = show_changes(&self.runner, self.cursor, &mut note).await?;
+            })
+            .await?;
         }
         Ok(())
     }

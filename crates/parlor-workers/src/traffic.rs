@@ -31,6 +31,12 @@ struct InboxCounters {
     delivered: u64,
 }
 
+impl InboxCounters {
+    fn total(&self) -> u64 {
+        self.unacked + self.published + self.delivered
+    }
+}
+
 #[derive(Debug, Default)]
 struct WorldCounters {
     /// Since the last sample.
@@ -81,8 +87,11 @@ impl Traffic {
     pub fn sample(&self) -> (Vec<InboxTraffic>, Vec<StoreRate>) {
         let mut counters = self.0.lock();
         let now = Instant::now();
-        let took = counters.sampled.replace(now).map(|before| now - before);
-        let took = took.unwrap_or(Duration::MAX);
+        let took = counters
+            .sampled
+            .replace(now)
+            .map(|before| now - before)
+            .unwrap_or(Duration::MAX);
         (counters.inboxes(took), counters.stored(took))
     }
 
@@ -99,19 +108,20 @@ impl Traffic {
 
 impl Counters {
     fn inboxes(&mut self, took: Duration) -> Vec<InboxTraffic> {
-        let total = |inbox: &InboxCounters| inbox.unacked + inbox.published + inbox.delivered;
-        self.inboxes.retain(|_, inbox| total(inbox) > 0);
+        self.inboxes.retain(|_, inbox| inbox.total() > 0);
 
         let mut busiest: Vec<_> = self.inboxes.iter_mut().collect();
-        busiest.sort_unstable_by_key(|(_, inbox)| std::cmp::Reverse(total(inbox)));
-        let reported = busiest.iter().take(INBOXES_MAX);
-        let reported = reported.map(|(name, inbox)| InboxTraffic {
-            inbox: (*name).clone(),
-            unacked: inbox.unacked,
-            published: rate(inbox.published, took),
-            delivered: rate(inbox.delivered, took),
-        });
-        let reported = reported.collect();
+        busiest.sort_unstable_by_key(|(_, inbox)| std::cmp::Reverse(inbox.total()));
+        let reported = busiest
+            .iter()
+            .take(INBOXES_MAX)
+            .map(|(name, inbox)| InboxTraffic {
+                inbox: (*name).clone(),
+                unacked: inbox.unacked,
+                published: rate(inbox.published, took),
+                delivered: rate(inbox.delivered, took),
+            })
+            .collect();
 
         for (_, inbox) in busiest {
             (inbox.published, inbox.delivered) = (0, 0);
@@ -128,19 +138,23 @@ impl Counters {
         self.worlds
             .retain(|_, world| world.samples.iter().any(|(_, stored)| *stored > 0));
 
-        let rates = self.worlds.iter().map(|(world, counts)| StoreRate {
-            world: world.clone(),
-            per_second: LOOK_BACK.map(|samples| counts.rate(samples)),
-        });
-        rates.collect()
+        self.worlds
+            .iter()
+            .map(|(world, counts)| StoreRate {
+                world: world.clone(),
+                per_second: LOOK_BACK.map(|samples| counts.rate(samples)),
+            })
+            .collect()
     }
 }
 
 impl WorldCounters {
     fn rate(&self, samples: usize) -> f64 {
-        let samples = || self.samples.iter().take(samples);
-        let took = samples().fold(Duration::ZERO, |sum, (took, _)| sum.saturating_add(*took));
-        rate(samples().map(|(_, stored)| stored).sum(), took)
+        let samples = self.samples.iter().take(samples);
+        let took = samples
+            .clone()
+            .fold(Duration::ZERO, |sum, (took, _)| sum.saturating_add(*took));
+        rate(samples.map(|(_, stored)| stored).sum(), took)
     }
 }
 

@@ -84,20 +84,25 @@ impl PlaceWatch {
 
         // Soon after an outage of the store, a place may be marked as back but not as down: even the row of a running
         // place may have been deleted.
-        let may_judge = self
+        let expired_before = self
             .runner
             .process
             .contact
-            .expired_before(LeaseTerm::PLACE, now)
-            == now;
+            .expired_before(LeaseTerm::PLACE, now);
+        let may_mark_as_down = expired_before == now;
         let were_down = self.runner.places_down(&self.world);
-        let is_down = |place: &&Slug| {
-            let mut living = living.iter();
-            (may_judge || were_down.contains(place))
-                && !living.any(|role| role.report.serves(&self.world, place))
-        };
-        let places = world.places.iter().map(|place| &place.slug);
-        let down: Arc<[Slug]> = places.filter(is_down).cloned().collect();
+        let down: Arc<[Slug]> = world
+            .places
+            .iter()
+            .map(|place| &place.slug)
+            .filter(|place| may_mark_as_down || were_down.contains(place))
+            .filter(|place| {
+                !living
+                    .iter()
+                    .any(|role| role.report.serves(&self.world, place))
+            })
+            .cloned()
+            .collect();
 
         self.log_changes(&down);
         self.runner.keep_away_from(&self.world, down.clone());
@@ -112,9 +117,11 @@ impl PlaceWatch {
         let before = std::mem::take(&mut self.heard);
         let mut living = Vec::new();
         for role in roles {
-            let heard = before.get(&role.id).copied();
-            let heard = heard.filter(|(beat_at, _)| *beat_at == role.seen_at);
-            let (beat_at, new_at) = heard.unwrap_or((role.seen_at, now));
+            let (beat_at, new_at) = before
+                .get(&role.id)
+                .copied()
+                .filter(|(beat_at, _)| *beat_at == role.seen_at)
+                .unwrap_or((role.seen_at, now));
             self.heard.insert(role.id, (beat_at, new_at));
             if !role.ended && now <= LeaseTerm::PLACE.until(new_at) {
                 living.push(role);
@@ -143,9 +150,13 @@ impl PlaceWatch {
 
         let engine = &runtime.engine;
         let pace = self.runner.pace_now(engine).await?;
-        let crowds = store.crowds(&self.world, 1).await?.into_iter();
-        let up = crowds.filter(|crowd| !down.contains(&crowd.place));
-        let mut up: Vec<_> = up.map(|crowd| (crowd.place, crowd.here)).collect();
+        let mut up: Vec<_> = store
+            .crowds(&self.world, 1)
+            .await?
+            .into_iter()
+            .filter(|crowd| !down.contains(&crowd.place))
+            .map(|crowd| (crowd.place, crowd.here))
+            .collect();
         let group_max = engine.travel().map_or(1, |travel| travel.group_max);
 
         for waits in waiting {

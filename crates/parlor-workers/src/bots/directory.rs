@@ -197,13 +197,17 @@ async fn retain_unlisted(
 ) -> PortResult<()> {
     let mut after = None;
     loop {
-        let page = store.bots(
-            world,
-            DateTime::UNIX_EPOCH,
-            after.as_ref(),
-            BOTS_AT_ONCE_MAX,
-        );
-        let listed: BTreeSet<_> = page.await?.into_iter().map(|bot| bot.name).collect();
+        let listed: BTreeSet<_> = store
+            .bots(
+                world,
+                DateTime::UNIX_EPOCH,
+                after.as_ref(),
+                BOTS_AT_ONCE_MAX,
+            )
+            .await?
+            .into_iter()
+            .map(|bot| bot.name)
+            .collect();
         bots.retain(|name| !listed.contains(name));
         after = listed.last().cloned();
         if after.is_none() {
@@ -236,12 +240,15 @@ async fn orphaned_inboxes(
     }
 
     let names: HashSet<&str> = bots.iter().map(Slug::as_str).collect();
-    let began = |conversation: &&Conversation| {
-        let first = conversation.participants.first();
-        first.is_some_and(|name| names.contains(name.as_str()))
-    };
-    let theirs = ended.iter().filter(began);
-    let inboxes = theirs.map(|conversation| world.inbox_between(&conversation.participants));
+    let inboxes = ended
+        .iter()
+        .filter(|conversation| {
+            conversation
+                .participants
+                .first()
+                .is_some_and(|name| names.contains(name.as_str()))
+        })
+        .map(|conversation| world.inbox_between(&conversation.participants));
     Ok(inboxes.collect::<BTreeSet<_>>().into_iter().collect())
 }
 
@@ -273,8 +280,10 @@ async fn close_conversations(
     let mut pages = ConversationPages::new(store, world, ConversationStatus::Active);
     while let Some(page) = pages.next().await? {
         // Feeds stay open: a bot that returns under the same name continues its feed.
-        let is_no_feed = |one: &Conversation| one.kind != ConversationKind::Feed;
-        for conversation in page.into_iter().filter(is_no_feed) {
+        for conversation in page
+            .into_iter()
+            .filter(|one| one.kind != ConversationKind::Feed)
+        {
             let mut who = conversation.participants.iter();
             if who.any(|name| names.contains(name.as_str())) {
                 store.close_conversation(conversation.id, now).await?;

@@ -109,15 +109,20 @@ impl BotsRole {
     async fn register_bots(&mut self, names: &[Slug]) -> PortResult<Vec<Slug>> {
         let mut refused = Vec::new();
         for some in names.chunks(AT_ONCE) {
-            let new = |name: &Slug| NewBot {
-                name: name.clone(),
-                dialect: self.options.dialect.clone(),
-                key_digest: None,
-            };
-            let bots: Vec<_> = some.iter().map(new).collect();
+            let bots: Vec<_> = some
+                .iter()
+                .map(|name| NewBot {
+                    name: name.clone(),
+                    dialect: self.options.dialect.clone(),
+                    key_digest: None,
+                })
+                .collect();
             let world = &self.options.world;
-            let store = self.runner.store();
-            let registered = store.register_bots(world, self.lease(), &bots).await?;
+            let registered = self
+                .runner
+                .store()
+                .register_bots(world, self.lease(), &bots)
+                .await?;
 
             for (name, is_registered) in some.iter().zip(registered) {
                 if is_registered {
@@ -182,8 +187,11 @@ impl BotsRole {
         let host = self.options.host;
         let seconds = self.rules.lease_seconds;
         let keep = async move {
-            let write = |_| runner.store().renew_lease(lease(&runner, host, seconds));
-            held_lease.keep(&**runner.clock(), write).await;
+            held_lease
+                .keep(&**runner.clock(), |_| {
+                    runner.store().renew_lease(lease(&runner, host, seconds))
+                })
+                .await;
         };
         AbortOnDropHandle::new(tokio::spawn(keep))
     }

@@ -298,10 +298,11 @@ impl BotsRole {
 
         let opening = Bots::chance_within(self.rules.opens_per_minute, span);
         let openers = self.roll.which(self.held.len(), opening);
-        let is_over = |task: &AbortOnDropHandle<()>| task.is_finished();
-        if !openers.is_empty() && self.opening.as_ref().is_none_or(is_over) {
-            let is_stale = |at: Instant| at.elapsed() >= READ_BUSY_EVERY;
-            if self.busy_read_at.is_none_or(is_stale) {
+        if !openers.is_empty() && self.opening.as_ref().is_none_or(|task| task.is_finished()) {
+            if self
+                .busy_read_at
+                .is_none_or(|at| at.elapsed() >= READ_BUSY_EVERY)
+            {
                 self.busy = self.runner.store().busy(&name).await?;
                 self.busy_read_at = Some(Instant::now());
             }
@@ -373,21 +374,24 @@ impl BotsRole {
             self.listeners.listen(world, inboxes, roles).await?;
         }
 
-        let request = |[from, to]: [Name; 2]| StartRequest {
-            from: Some(from.into()),
-            to: Some(to.into()),
-            key: (self.options.keys)(),
-            ..StartRequest::default()
-        };
-        let requests: Vec<_> = pairs.into_iter().map(request).collect();
+        let requests: Vec<_> = pairs
+            .into_iter()
+            .map(|[from, to]| StartRequest {
+                from: Some(from.into()),
+                to: Some(to.into()),
+                key: (self.options.keys)(),
+                ..StartRequest::default()
+            })
+            .collect();
 
         let director = self.director.clone();
         let world = world.name.clone();
         let stop_acting = self.stop_acting.clone();
         let opening = async move {
-            let start = |request| start(&*director, &world, request);
             let requests = futures::stream::iter(requests).take_until(stop_acting.cancelled());
-            requests.for_each_concurrent(OPENING_MAX, start).await;
+            requests
+                .for_each_concurrent(OPENING_MAX, |request| start(&*director, &world, request))
+                .await;
         };
         self.opening = Some(AbortOnDropHandle::new(tokio::spawn(opening)));
         Ok(())
@@ -409,17 +413,20 @@ fn lease(runner: &StepRunner, host: Uuid, seconds: u32) -> Lease {
 /// Returns the cutoff for the leases of bots: a bot whose lease ended before this time is gone. All of the runner's
 /// worlds have the same cutoff, because they share one sweep.
 pub fn expired_before(runner: &StepRunner, now: DateTime<Utc>) -> DateTime<Utc> {
-    let of_world = |world: &Arc<World>| {
-        let seconds = runner.runtime(&world.name)?.engine.bots()?.lease_seconds;
-        Some(
-            runner
-                .process
-                .contact
-                .expired_before(LeaseTerm::of_bots(seconds), now),
-        )
-    };
     let worlds = runner.worlds().all();
-    worlds.iter().filter_map(of_world).min().unwrap_or(now)
+    worlds
+        .iter()
+        .filter_map(|world| {
+            let seconds = runner.runtime(&world.name)?.engine.bots()?.lease_seconds;
+            Some(
+                runner
+                    .process
+                    .contact
+                    .expired_before(LeaseTerm::of_bots(seconds), now),
+            )
+        })
+        .min()
+        .unwrap_or(now)
 }
 
 /// A retryable error: the request may succeed if the bot repeats it.

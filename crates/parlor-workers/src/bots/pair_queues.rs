@@ -76,9 +76,12 @@ impl Listeners {
         });
 
         let (open, ours) = self.active_inboxes(world, held).await?;
-        let known = self.since.iter();
-        let over = known.filter(|(inbox, at)| !open.contains(*inbox) && at.elapsed() >= YOUNG);
-        let over: Vec<_> = over.map(|(inbox, _)| inbox.clone()).collect();
+        let over: Vec<_> = self
+            .since
+            .iter()
+            .filter(|(inbox, at)| !open.contains(*inbox) && at.elapsed() >= YOUNG)
+            .map(|(inbox, _)| inbox.clone())
+            .collect();
         self.remove(world, over).await?;
         self.listen(world, ours, (roles, cancel)).await
     }
@@ -90,8 +93,10 @@ impl Listeners {
         inboxes: impl IntoIterator<Item = String>,
         (roles, cancel): (&mut JoinSet<PortResult<()>>, &CancellationToken),
     ) -> PortResult<()> {
-        let new = inboxes.into_iter();
-        let new: Vec<_> = new.filter(|i| !self.since.contains_key(i)).collect();
+        let new: Vec<_> = inboxes
+            .into_iter()
+            .filter(|i| !self.since.contains_key(i))
+            .collect();
         let inboxes = self.declare(world, new).await?;
         if inboxes.is_empty() {
             return Ok(());
@@ -126,17 +131,16 @@ impl Listeners {
         }
 
         let mut served = self.factory.runner.served.0.lock().await;
-        let declare = |some: &[String]| {
-            let topology = world.topology_of_conversations(some);
-            async move { self.factory.bus.declare(&topology).await }
-        };
-        let declared = match declare(&inboxes).await {
+        let declared = match self.declare_on_bus(world, &inboxes).await {
             Ok(()) => inboxes,
             Err(error) if error.is_retryable() => return Err(error),
             Err(_) => {
                 let mut declared = Vec::with_capacity(inboxes.len());
                 for inbox in inboxes {
-                    match declare(std::slice::from_ref(&inbox)).await {
+                    match self
+                        .declare_on_bus(world, std::slice::from_ref(&inbox))
+                        .await
+                    {
                         Ok(()) => declared.push(inbox),
                         Err(error) if error.is_retryable() => return Err(error),
                         Err(error) => tracing::warn!(%inbox, %error, "a conversation has no inbox"),
@@ -147,6 +151,11 @@ impl Listeners {
         };
         served.extend(declared.iter().cloned());
         Ok(declared)
+    }
+
+    async fn declare_on_bus(&self, world: &World, inboxes: &[String]) -> PortResult<()> {
+        let topology = world.topology_of_conversations(inboxes);
+        self.factory.bus.declare(&topology).await
     }
 
     async fn remove(&mut self, world: &World, inboxes: Vec<String>) -> PortResult<()> {
@@ -194,12 +203,12 @@ impl Listeners {
 /// Whether the process that hosts these bots should listen to a conversation. The host of the first hosted
 /// participant does; if no bot takes part, every process does.
 fn is_ours(world: &World, held: &HashSet<&str>, participants: &[Name]) -> bool {
-    let is_held_somewhere = |name: &&Name| {
-        let known = world.named(name);
-        known.is_none_or(|who| who.origin == Origin::Registered && who.inbox.is_none())
-    };
     participants
         .iter()
-        .find(is_held_somewhere)
+        .find(|name| {
+            world
+                .named(name)
+                .is_none_or(|who| who.origin == Origin::Registered && who.inbox.is_none())
+        })
         .is_none_or(|first| held.contains(first.as_str()))
 }

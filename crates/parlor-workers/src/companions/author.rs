@@ -54,12 +54,13 @@ impl Producer {
 
         let households = parts.iter_mut().flat_map(|part| &mut part.households);
         let is_personal = run.planned == 1 && run.due_at.is_none();
-        let calls = households.filter_map(|household| {
-            let payer = is_personal.then_some(household.owner.0);
-            let conversation = household.conversation.as_mut()?;
-            Some(self.rewrite(self.author_of(conversation, &authors)?, conversation, payer))
-        });
-        let calls: Vec<_> = calls.collect();
+        let calls: Vec<_> = households
+            .filter_map(|household| {
+                let payer = is_personal.then_some(household.owner.0);
+                let conversation = household.conversation.as_mut()?;
+                Some(self.rewrite(self.author_of(conversation, &authors)?, conversation, payer))
+            })
+            .collect();
 
         let mut written = futures::stream::iter(calls).buffer_unordered(AT_ONCE);
         let mut failed = 0_u32;
@@ -87,8 +88,10 @@ impl Producer {
     }
 
     fn character(&self, participant: &ConversationParticipant) -> Option<&Character> {
-        let mut cast = self.world.cast.iter();
-        cast.find(|character| character.slug == participant.character)
+        self.world
+            .cast
+            .iter()
+            .find(|character| character.slug == participant.character)
             .map(AsRef::as_ref)
     }
 
@@ -122,10 +125,11 @@ impl Producer {
     fn question(&self, conversation: &BulkConversation) -> DecisionRequest {
         let mut setting = format!("{SETTING}\n\nWho they are:\n");
         for participant in &conversation.participants {
-            let character = self.character(participant);
-            let description = character.map_or_else(String::new, |found| {
-                self.world.description_within(found, DESCRIPTION_CHARS_MAX)
-            });
+            let description = self
+                .character(participant)
+                .map_or_else(String::new, |found| {
+                    self.world.description_within(found, DESCRIPTION_CHARS_MAX)
+                });
             let side = match participant.opinion {
                 opinion if opinion >= FIRM => "for it",
                 opinion if opinion <= -FIRM => "against it",
@@ -141,15 +145,14 @@ impl Producer {
         }
 
         let mut text = format!("They talk about: {}\n\nThe drafts:\n", conversation.topic);
-        let name = |at: usize| {
-            conversation
-                .participants
-                .get(at)
-                .map_or("", |p| p.name.as_str())
-        };
+        let names: Vec<_> = conversation
+            .participants
+            .iter()
+            .map(|participant| participant.name.as_str())
+            .collect();
         for (number, line) in (1..).zip(&conversation.lines) {
-            let from = name(line.speaker);
-            let to = name(line.to);
+            let from = names.get(line.speaker).unwrap_or(&"");
+            let to = names.get(line.to).unwrap_or(&"");
             let _ = writeln!(text, "{number}. {from} to {to}: {}", line.text);
         }
 
@@ -169,7 +172,9 @@ impl Producer {
 
 /// One line of bounded length without control characters.
 fn tidy(text: &str) -> String {
-    let words = text.split(|c: char| c.is_whitespace() || c.is_control());
-    let words: Vec<&str> = words.filter(|word| !word.is_empty()).collect();
+    let words: Vec<&str> = text
+        .split(|c: char| c.is_whitespace() || c.is_control())
+        .filter(|word| !word.is_empty())
+        .collect();
     words.join(" ").chars().take(LINE_CHARS_MAX).collect()
 }

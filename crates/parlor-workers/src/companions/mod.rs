@@ -210,24 +210,40 @@ impl Producer {
         tally: &mut RunTotals,
     ) -> HouseholdResult {
         let companions = &household.companions;
-        let change = |changed: &parlor_engine::companions::CompanionUpdate| CompanionChange {
-            id: companions[changed.companion].id,
-            number: companions[changed.companion].number,
-            version: companions[changed.companion].version,
-            mood_before: companions[changed.companion].mood,
-            mood: changed.mood,
-            unhappy_count: changed.unhappy_count,
-            activity: changed.activity,
-            busy_until: changed.busy_until,
-        };
-        let rule = self.generator.rules().runaway.as_ref();
-        let difficulty = rule.map_or(Difficulty::Normal, |rule| rule.difficulty);
-        let runaway = |place: &usize| NewRunaway {
-            id: companions[*place].id,
-            number: companions[*place].number,
-            version: companions[*place].version,
-            difficulty,
-        };
+        let changes = turn
+            .changes
+            .iter()
+            .map(|update| {
+                let before = &companions[update.companion];
+                CompanionChange {
+                    id: before.id,
+                    number: before.number,
+                    version: before.version,
+                    mood_before: before.mood,
+                    mood: update.mood,
+                    unhappy_count: update.unhappy_count,
+                    activity: update.activity,
+                    busy_until: update.busy_until,
+                }
+            })
+            .collect();
+
+        let difficulty = self
+            .generator
+            .rules()
+            .runaway
+            .as_ref()
+            .map_or(Difficulty::Normal, |rule| rule.difficulty);
+        let runaways = turn
+            .runaways
+            .iter()
+            .map(|&index| NewRunaway {
+                id: companions[index].id,
+                number: companions[index].number,
+                version: companions[index].version,
+                difficulty,
+            })
+            .collect();
 
         if let Err(reason) = &turn.conversation {
             skip(tally, *reason);
@@ -243,8 +259,8 @@ impl Producer {
 
         HouseholdResult {
             owner: household.owner,
-            changes: turn.changes.iter().map(change).collect(),
-            runaways: turn.runaways.iter().map(runaway).collect(),
+            changes,
+            runaways,
             notices: notices(run, household, dice, &turn),
             ties: turn.ties,
             past_conversations: turn.past_conversations,
@@ -301,8 +317,13 @@ impl Producer {
 /// Whether a rollout to `percent` includes the account. An account in a small rollout is also in every larger one.
 fn is_rolled_out(account: AccountId, percent: f64) -> bool {
     // FNV-1a; a hundredth of a percent is the finest step.
-    let mix = |hash: u64, byte: &u8| (hash ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01b3);
-    let hash = account.0.as_bytes().iter().fold(0xcbf2_9ce4_8422_2325, mix);
+    let hash = account
+        .0
+        .as_bytes()
+        .iter()
+        .fold(0xcbf2_9ce4_8422_2325, |hash: u64, byte: &u8| {
+            (hash ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01b3)
+        });
     let place = (hash ^ (hash >> 32)).wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 32;
     ((place % 10_000) as f64) < percent * 100.0
 }
@@ -349,19 +370,19 @@ fn notices(
         .conversation
         .as_ref()
         .ok()
-        .filter(|conversation| conversation.coins > 0);
-    let found = found.map(|conversation| Notice {
-        id: Uuid::new_v5(&dice.event(), b"rare event"),
-        kind: "rare_event".to_owned(),
-        text: format!(
-            "Something rare happened: {}. Your companions found {} coins.",
-            conversation.topic, conversation.coins
-        ),
-        companion: None,
-        coins: conversation.coins,
-        created_at: run.at,
-        read_at: None,
-    });
+        .filter(|conversation| conversation.coins > 0)
+        .map(|conversation| Notice {
+            id: Uuid::new_v5(&dice.event(), b"rare event"),
+            kind: "rare_event".to_owned(),
+            text: format!(
+                "Something rare happened: {}. Your companions found {} coins.",
+                conversation.topic, conversation.coins
+            ),
+            companion: None,
+            coins: conversation.coins,
+            created_at: run.at,
+            read_at: None,
+        });
     gone.chain(found).collect()
 }
 

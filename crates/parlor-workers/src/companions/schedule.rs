@@ -65,8 +65,10 @@ impl ScheduleRole {
     /// Returns the cutoff for the leader's lease: the leader is presumed dead if its lease ended before this time. The
     /// cutoff is never earlier than it was at the last poll.
     fn expired_before(&self, polled_at: DateTime<Utc>, now: DateTime<Utc>) -> DateTime<Utc> {
-        let before = self.contact.expired_before(LeaseTerm::RUN_LEADER, now);
-        before.max(polled_at).min(now)
+        self.contact
+            .expired_before(LeaseTerm::RUN_LEADER, now)
+            .max(polled_at)
+            .min(now)
     }
 
     /// Does the work that fell due between two polls.

@@ -59,8 +59,9 @@ impl Wording {
     ) -> (Vec<BulkLine>, Vec<u16>) {
         let mut roll = dice.roll("words");
         // The numbers of different dialects are not kept apart. At worst, a fresh line is passed over.
-        let past = household.past_conversations.iter();
-        let mut used: Vec<u32> = past
+        let mut used: Vec<u32> = household
+            .past_conversations
+            .iter()
             .flat_map(|past| &past.said)
             .map(|number| u32::from(*number))
             .collect();

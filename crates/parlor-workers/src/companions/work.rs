@@ -64,8 +64,9 @@ pub async fn work(
     });
 
     // The last worker to end drops `progress`, which ends the reports.
-    let workers = std::iter::repeat_n(shared, options.workers.max(1));
-    let mut workers: JoinSet<_> = workers.map(RunWork::work).collect();
+    let mut workers: JoinSet<_> = std::iter::repeat_n(shared, options.workers.max(1))
+        .map(RunWork::work)
+        .collect();
     while let Some(ended) = workers.join_next().await {
         ended.map_err(|error| PortError::terminal("a worker ended", error))??;
     }
@@ -155,11 +156,12 @@ impl RunWork {
         self.contact.reached(self.clock.now());
 
         let people: usize = batches.iter().map(|batch| batch.households.len()).sum();
-        let less = |left: u64| Some(left.saturating_sub(people as u64));
         // Can't fail: the closure always returns `Some`.
         let _ = self
             .unclaimed
-            .try_update(Ordering::Relaxed, Ordering::Relaxed, less);
+            .try_update(Ordering::Relaxed, Ordering::Relaxed, |left| {
+                Some(left.saturating_sub(people as u64))
+            });
         Ok(batches)
     }
 
@@ -171,6 +173,7 @@ impl RunWork {
             self.done.notify_waiters();
             return Ok(true);
         }
+        // The caller checks again in either case, so a timeout is no error.
         let _ = tokio::time::timeout(RETRY_AFTER, done).await;
         Ok(false)
     }
@@ -182,13 +185,14 @@ impl RunWork {
         let run = self.run.clone();
         let had_first_conversation = Arc::clone(&self.had_first_conversation);
         let decision = tokio::task::spawn_blocking(move || {
-            let decide = |batch: &ClaimedBatch| {
-                producer.decide(&run, &agenda, batch, &had_first_conversation)
-            };
-            batches.iter().map(decide).collect::<Vec<BatchResult>>()
+            batches
+                .iter()
+                .map(|batch| producer.decide(&run, &agenda, batch, &had_first_conversation))
+                .collect::<Vec<BatchResult>>()
         });
-        let decided = self.timed("decide", decision).await;
-        decided.map_err(|error| PortError::terminal("a part of the run can't be decided", error))
+        self.timed("decide", decision)
+            .await
+            .map_err(|error| PortError::terminal("a part of the run can't be decided", error))
     }
 
     /// Commits a part, and reports the totals of the batches that were applied.
@@ -242,14 +246,16 @@ impl RunWork {
     }
 
     fn count(&self, tally: &RunTotals) {
-        let people = |outcome: String, count: u64| {
-            let world = self.run.world.to_string();
-            counter!(metric::RUN_PEOPLE, "world" => world, "outcome" => outcome).increment(count);
-        };
-        people("talked".to_owned(), tally.conversations);
+        self.count_people("talked", tally.conversations);
         for (reason, count) in &tally.skipped {
-            people(reason.clone(), *count);
+            self.count_people(reason, *count);
         }
         counter!(metric::RUNAWAYS, "world" => self.run.world.to_string()).increment(tally.runaways);
+    }
+
+    fn count_people(&self, outcome: &str, count: u64) {
+        let world = self.run.world.to_string();
+        counter!(metric::RUN_PEOPLE, "world" => world, "outcome" => outcome.to_owned())
+            .increment(count);
     }
 }

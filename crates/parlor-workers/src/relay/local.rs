@@ -60,9 +60,12 @@ impl LocalInboxes {
 
     /// True for an event that does not take the bus, whatever inbox its row names.
     pub(super) fn is_local(&self, envelope: &Envelope) -> bool {
-        let world = || self.runner.worlds().get(&envelope.world);
         envelope.body.in_session().is_some()
-            && world().is_some_and(|world| !world.has_chat_inboxes())
+            && self
+                .runner
+                .worlds()
+                .get(&envelope.world)
+                .is_some_and(|world| !world.has_chat_inboxes())
     }
 
     /// Takes the rows that belong here, and returns those for the bus.
@@ -83,15 +86,14 @@ impl LocalInboxes {
     }
 
     fn inbox(&self, world: &Slug, kind: ChatInbox) -> Arc<LocalInbox> {
-        let new = || {
+        let mut inboxes = self.inboxes.lock();
+        let inbox = inboxes.entry((world.clone(), kind)).or_insert_with(|| {
             Arc::new(LocalInbox {
                 runner: self.runner.clone(),
                 events: Mutex::default(),
                 arrival: Notify::new(),
             })
-        };
-        let mut inboxes = self.inboxes.lock();
-        let inbox = inboxes.entry((world.clone(), kind)).or_insert_with(new);
+        });
         inbox.clone()
     }
 }
@@ -111,15 +113,17 @@ impl LocalInbox {
     }
 
     fn hand_out(&self, max: usize) -> Vec<Delivery> {
-        let delivery = |envelope| Delivery {
-            token: NO_TOKEN,
-            inbox: INBOX.to_owned(),
-            content: Ok(envelope),
-            redelivered: false,
-        };
         let ready = &mut self.events.lock().ready;
         let count = max.min(ready.len());
-        ready.drain(..count).map(delivery).collect()
+        ready
+            .drain(..count)
+            .map(|envelope| Delivery {
+                token: NO_TOKEN,
+                inbox: INBOX.to_owned(),
+                content: Ok(envelope),
+                redelivered: false,
+            })
+            .collect()
     }
 }
 
@@ -166,7 +170,7 @@ impl Drop for LocalSubscription {
     /// Requeues the unsettled events, because a closed world may be opened again.
     fn drop(&mut self) {
         let mut events = self.0.events.lock();
-        let mut unsettled = Vec::from_iter(events.unsettled.values().cloned());
+        let mut unsettled: Vec<_> = events.unsettled.values().cloned().collect();
         unsettled.sort_by_key(|envelope| envelope.time);
         events.ready = unsettled.into();
     }

@@ -1,6 +1,6 @@
 //! The digest of a prompt.
 
-use parlor_world::{Prompt, PromptLine, Purpose};
+use parlor_world::{Prompt, Purpose};
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 
@@ -19,7 +19,11 @@ fn canonical(prompt: &Prompt) -> Value {
         Purpose::Gossip(quote) => json!(["gossip", quote.who, quote.text]),
         other => json!([other.part()]),
     };
-    let line = |line: &PromptLine| json!([line.from, line.kind, line.text]);
+    let memory: Vec<_> = prompt
+        .memory
+        .iter()
+        .map(|line| json!([line.from, line.kind, line.text]))
+        .collect();
     json!({
         "world": [prompt.setting.world, prompt.setting.title, prompt.setting.about],
         "speaker": {
@@ -33,7 +37,7 @@ fn canonical(prompt: &Prompt) -> Value {
         "topic": prompt.topic,
         "place": prompt.place,
         "purpose": purpose,
-        "memory": prompt.memory.iter().map(line).collect::<Vec<_>>(),
+        "memory": memory,
         "lore": prompt.lore.iter().map(|lore| lore.text.as_str()).collect::<Vec<_>>(),
         "order": prompt.order,
         "last": prompt.last,

@@ -105,8 +105,10 @@ pub struct Player<'a> {
 
 impl<'a> Player<'a> {
     pub fn new(recording: &'a Recording) -> Self {
-        let entries = recording.entries.iter();
-        let said = entries.filter_map(|entry| entry.what.said());
+        let said = recording
+            .entries
+            .iter()
+            .filter_map(|entry| entry.what.said());
         let lines = said.clone().map(|s| (s.message.id, RecordedLine::clone(s)));
         let firsts = said
             .map(|s| &s.message)
@@ -127,20 +129,26 @@ impl<'a> Player<'a> {
     /// Dialects with these names that read from the recording.
     pub fn dialects(&self, names: impl IntoIterator<Item = String>) -> Dialects {
         let reader: Arc<dyn Dialect> = self.words.clone();
-        let named = |name| (name, reader.clone());
-        names.into_iter().map(named).collect()
+        names
+            .into_iter()
+            .map(|name| (name, reader.clone()))
+            .collect()
     }
 
     /// Finds a message by its id, or a line by `CONVERSATION:ORDER`, where a prefix of the conversation's id is
     /// enough.
     pub fn find(&self, text: &str) -> Result<MessageId, ReplayError> {
-        let said = self.words.lines.values().map(|said| &said.message);
-        let mut found = said.filter(|message| is_meant(message, text));
-        let shown = || text.chars().take(100).collect();
+        let mut found = self
+            .words
+            .lines
+            .values()
+            .map(|said| &said.message)
+            .filter(|message| is_meant(message, text));
+        let excerpt = text.chars().take(100).collect();
         match (found.next(), found.next()) {
             (Some(message), None) => Ok(message.id),
-            (Some(_), Some(_)) => Err(ReplayError::SeveralMessages(shown())),
-            (None, _) => Err(ReplayError::UnknownMessage(shown())),
+            (Some(_), Some(_)) => Err(ReplayError::SeveralMessages(excerpt)),
+            (None, _) => Err(ReplayError::UnknownMessage(excerpt)),
         }
     }
 
@@ -219,16 +227,19 @@ impl<'a> Player<'a> {
         clock: &ManualClock,
         conversation: &Conversation,
     ) -> Result<(), ReplayError> {
-        let stranger = || ReplayError::Stranger(conversation.id);
         if conversation.parent_id.is_some() {
             return Ok(());
         }
 
         clock.set(conversation.created_at);
-        let runtime = runner.runtime(&conversation.world).ok_or_else(stranger)?;
+        let runtime = runner
+            .runtime(&conversation.world)
+            .ok_or(ReplayError::Stranger(conversation.id))?;
         let given = self.given(conversation);
-        let effects = runtime.engine.reopen(conversation.clone(), given);
-        let effects = effects.ok_or_else(stranger)?;
+        let effects = runtime
+            .engine
+            .reopen(conversation.clone(), given)
+            .ok_or(ReplayError::Stranger(conversation.id))?;
         let sends = effects.sends.clone();
         runner.store().commit(&[effects]).await?;
         self.queue.extend(sends);
@@ -249,8 +260,10 @@ impl<'a> Player<'a> {
         clock: &ManualClock,
         message: &Message,
     ) -> Result<bool, ReplayError> {
-        let row = self.queue.take(|row| leads_to(row, message.id));
-        let row = row.ok_or(ReplayError::Unexplained(message.id))?;
+        let row = self
+            .queue
+            .take(|row| leads_to(row, message.id))
+            .ok_or(ReplayError::Unexplained(message.id))?;
         clock.set(message.created_at);
         for step in runner.perform(std::slice::from_ref(&row.envelope)).await {
             match step {
@@ -270,8 +283,11 @@ impl<'a> Player<'a> {
 
     /// Whether no message is recorded after the `n`-th entry, which means that a process was killed mid-step.
     fn nothing_comes_after(&self, n: usize) -> bool {
-        let mut later = self.recording.entries.iter().skip(n + 1);
-        later.all(|entry| entry.what.said().is_none())
+        self.recording
+            .entries
+            .iter()
+            .skip(n + 1)
+            .all(|entry| entry.what.said().is_none())
     }
 
     async fn show(
@@ -281,8 +297,10 @@ impl<'a> Player<'a> {
         show: &mut impl FnMut(&Change),
     ) -> Result<(), ReplayError> {
         let mut changes = Vec::new();
-        let mut keep = |change: &Change| changes.push(change.clone());
-        self.cursor = show_changes(runner, self.cursor, &mut keep).await?;
+        self.cursor = show_changes(runner, self.cursor, &mut |change| {
+            changes.push(change.clone())
+        })
+        .await?;
         for change in &changes {
             if let Happening::Message(message) = &change.what {
                 self.done.insert(message.id);
@@ -296,8 +314,11 @@ impl<'a> Player<'a> {
     }
 
     fn compare(&self, now: &Message) -> Result<(), ReplayError> {
-        let said = self.words.lines.get(&now.id);
-        let said = said.ok_or(ReplayError::Unexplained(now.id))?;
+        let said = self
+            .words
+            .lines
+            .get(&now.id)
+            .ok_or(ReplayError::Unexplained(now.id))?;
         let differs = |field, now, then| ReplayError::Different {
             id: said.message.id,
             field,
@@ -332,8 +353,9 @@ impl<'a> Player<'a> {
             let now = json.get(field);
             let then = recorded.get(field);
             if now != then {
-                let text = |value: Option<&Value>| value.map(Value::to_string).unwrap_or_default();
-                return Err(differs(field, text(now), text(then)));
+                let [now, then] =
+                    [now, then].map(|value| value.map(Value::to_string).unwrap_or_default());
+                return Err(differs(field, now, then));
             }
         }
         Ok(())

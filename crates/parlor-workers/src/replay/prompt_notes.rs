@@ -31,11 +31,13 @@ pub struct PromptNotes(Arc<Mutex<HashMap<MessageId, Note>>>);
 impl PromptNotes {
     /// Wraps the dialects so that their prompts are noted.
     pub fn listen_to(&self, dialects: Dialects) -> Dialects {
-        let wrap = |(name, dialect)| -> (String, Arc<dyn Dialect>) {
-            let notes = self.clone();
-            (name, Arc::new(NotingDialect { dialect, notes }))
-        };
-        dialects.into_iter().map(wrap).collect()
+        dialects
+            .into_iter()
+            .map(|(name, dialect)| -> (String, Arc<dyn Dialect>) {
+                let notes = self.clone();
+                (name, Arc::new(NotingDialect { dialect, notes }))
+            })
+            .collect()
     }
 
     /// Removes and returns the note for a message.

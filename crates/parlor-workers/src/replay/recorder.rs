@@ -65,7 +65,10 @@ impl Recorder {
             entries = recording.entries;
         }
 
-        let known = HashSet::from_iter(entries.iter().filter_map(|entry| entry.what.opened()));
+        let known: HashSet<_> = entries
+            .iter()
+            .filter_map(|entry| entry.what.opened())
+            .collect();
         let end = entries.pop();
         Ok(Self {
             file,

@@ -41,10 +41,10 @@ pub async fn describe_in_force(
         format!("{}; the rest for ever", bounds.join(", "))
     };
 
-    let is_set = |(scope, rule): &(RetentionScope, RetentionRule)| {
-        *scope != RetentionScope::Talks && rule.overrides_file
-    };
-    Ok(if state.setting.is_some() || rules.iter().any(is_set) {
+    let overrides_a_file = rules
+        .iter()
+        .any(|(scope, rule)| *scope != RetentionScope::Talks && rule.overrides_file);
+    Ok(if state.setting.is_some() || overrides_a_file {
         format!("{kept} (the setting 'retention', which the store remembers)")
     } else if store.predates_retention().await? {
         format!(

@@ -132,8 +132,7 @@ impl RetentionRole {
             }
         }
 
-        let jumped_to = |state: &RetentionState| Some(state.clock_in_doubt()?.jump?.to);
-        if jumped_to(state) != jumped_to(&self.logged) {
+        if clock_jumped_to(state) != clock_jumped_to(&self.logged) {
             if let Some(wait) = describe_jump(&*self.store, state).await? {
                 tracing::warn!("{}: {}", wait.what, wait.remedy);
             } else {
@@ -144,4 +143,8 @@ impl RetentionRole {
         self.logged = state.clone();
         Ok(())
     }
+}
+
+fn clock_jumped_to(state: &RetentionState) -> Option<DateTime<Utc>> {
+    Some(state.clock_in_doubt()?.jump?.to)
 }

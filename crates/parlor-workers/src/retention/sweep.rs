@@ -132,8 +132,11 @@ impl<'a> RetentionSweep<'a> {
                 let Some(room) = self.store.room(talk.id).await? else {
                     continue;
                 };
-                let mut its_hosts = room.members.iter().flat_map(|member| &member.hosts);
-                let is_visited = its_hosts.any(|host| hosts.contains(host));
+                let is_visited = room
+                    .members
+                    .iter()
+                    .flat_map(|member| &member.hosts)
+                    .any(|host| hosts.contains(host));
                 if !is_visited && self.store.is_idle(talk.id, self.before).await? {
                     let began = Instant::now();
                     self.store.delete_room(talk.id).await?;

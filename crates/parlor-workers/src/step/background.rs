@@ -17,8 +17,11 @@ impl StepRunner {
         let world = runtime.engine.world();
         let store = &**self.store();
         let current = Some(scene.conversation.id);
-        let read = || witnessed::lines(store, world, &scene.me, current, WITNESSED_LINES_MAX);
-        let witnessed = self.retry_forever("witnessed", read).await;
+        let witnessed = self
+            .retry_forever("witnessed", || {
+                witnessed::lines(store, world, &scene.me, current, WITNESSED_LINES_MAX)
+            })
+            .await;
 
         for line in &mut step.plan.lines {
             if let WordSource::Prompt(prompt) = &mut line.words {

@@ -124,15 +124,17 @@ impl<'a> StepBatch<'a> {
         // Restore the order in which lines and arrivals were delivered.
         let mut said = said.into_iter();
         let mut arrived = self.arrived.into_iter();
-        let results = self.events.iter().map(|event| {
-            let kind = if is_arrival(event) {
-                &mut arrived
-            } else {
-                &mut said
-            };
-            kind.next().unwrap_or(BatchItem::Over(StepResult::Nothing))
-        });
-        results.collect()
+        self.events
+            .iter()
+            .map(|event| {
+                let kind = if is_arrival(event) {
+                    &mut arrived
+                } else {
+                    &mut said
+                };
+                kind.next().unwrap_or(BatchItem::Over(StepResult::Nothing))
+            })
+            .collect()
     }
 }
 

@@ -47,8 +47,11 @@ impl StepRunner {
         after: &World,
         recipients: impl IntoIterator<Item = Slug>,
     ) {
-        let names = before.cast.iter().map(|character| &character.name);
-        let names = names.filter(|name| after.named(name).is_none());
+        let names = before
+            .cast
+            .iter()
+            .map(|character| &character.name)
+            .filter(|name| after.named(name).is_none());
 
         let mut departed = self.departed.write();
         let departures = departed.entry(after.name.clone()).or_default();
@@ -59,16 +62,19 @@ impl StepRunner {
     /// True if the recipient of this event has left its world's file, or changed its inbox.
     pub(crate) fn has_departed(&self, event: &Envelope) -> bool {
         let departed = self.departed.read();
-        let of_world = departed.get(&event.world);
-        of_world.is_some_and(|departures| departures.recipients.contains(&event.recipient))
+        departed
+            .get(&event.world)
+            .is_some_and(|departures| departures.recipients.contains(&event.recipient))
     }
 
     /// True if one of a conversation's participants has left the world's file, or has another name now.
     pub(super) fn has_lost_participant(&self, conversation: &Conversation, world: &World) -> bool {
         let departed = self.departed.read();
         departed.get(&world.name).is_some_and(|departures| {
-            let mut names = conversation.participants.iter();
-            names.any(|name| departures.names.contains(name) && world.named(name).is_none())
+            conversation
+                .participants
+                .iter()
+                .any(|name| departures.names.contains(name) && world.named(name).is_none())
         })
     }
 

@@ -15,6 +15,7 @@ use parlor_runtime::RunningWorld;
 use parlor_world::Character;
 use std::sync::Arc;
 use std::time::Duration;
+use uuid::Uuid;
 
 /// On the embedded bus, only batches of at least this size form chains. A smaller batch means that the process is
 /// keeping up.
@@ -109,11 +110,6 @@ impl StepRunner {
         batch: &mut DecidedBatch,
     ) {
         let trace = latest.trace;
-        let follower = |mut effects: Effects| {
-            effects.follows = true;
-            PreparedStep::new(effects, trace)
-        };
-
         draft.add(&latest.effects);
         for _ in 1..draft.reach.steps_max {
             let aside = match self.follow(&mut draft, &mut latest, is_overheard).await {
@@ -126,10 +122,10 @@ impl StepRunner {
 
             batch.add(latest);
             if let Some(aside) = aside {
-                batch.add(follower(aside));
+                batch.add(following_step(aside, trace));
             }
             match answer {
-                Link::Step(effects) => latest = follower(effects),
+                Link::Step(effects) => latest = following_step(effects, trace),
                 Link::Nothing | Link::Send => return,
             }
         }
@@ -157,7 +153,10 @@ impl StepRunner {
             draft.add(effects);
         }
         if !matches!(link, Link::Send) {
-            step.skips_bus |= is_said(&sends.remove(at).envelope.body);
+            let handled = sends.remove(at);
+            if is_said(&handled.envelope.body) {
+                step.skips_bus = true;
+            }
         }
         link
     }
@@ -181,6 +180,7 @@ impl StepRunner {
         }
         match speak::speak(running, &plan, envelope.traceparent, None).await {
             Ok(spoken) => Link::Step(engine.settle(&scene, plan, spoken, self.clock().now())),
+            // The envelope takes the bus instead, and its ordinary step retries or reports the failure.
             Err(_) => Link::Send,
         }
     }
@@ -231,6 +231,12 @@ impl StepRunner {
     }
 }
 
+/// A step that is committed only if the step before it in the batch is.
+fn following_step(mut effects: Effects, trace: Uuid) -> PreparedStep {
+    effects.follows = true;
+    PreparedStep::new(effects, trace)
+}
+
 impl<'a> Draft<'a> {
     /// Begins a draft with a step, or returns `None` if no chain can follow from that step.
     fn of(first: &SpokenStep, reach: &'a Reach) -> Option<Self> {
@@ -264,8 +270,10 @@ impl<'a> Draft<'a> {
 
     fn add(&mut self, effects: &Effects) {
         let id = self.conversation.id;
-        let own = effects.messages.iter();
-        let own = own.filter(|new| new.message.conversation_id == id);
+        let own = effects
+            .messages
+            .iter()
+            .filter(|new| new.message.conversation_id == id);
         self.added
             .extend(own.map(|new| (new.message.clone(), new.audience.clone())));
 
@@ -283,15 +291,23 @@ impl<'a> Draft<'a> {
     /// contain messages that the draft does not have.
     fn memory(&self, me: &Character, heard: &Message) -> Option<Vec<Arc<Message>>> {
         let window = self.running.runtime.window_of(me) as usize;
-        let added = self.added.iter().rev();
-        let added = added.skip_while(|(message, _)| message.id != heard.id);
-        let added = added.filter(|(_, audience)| audience.contains(&me.name));
-        let mut memory: Vec<_> = added.take(window).map(|(said, _)| said.clone()).collect();
+        let mut memory: Vec<_> = self
+            .added
+            .iter()
+            .rev()
+            .skip_while(|(message, _)| message.id != heard.id)
+            .filter(|(_, audience)| audience.contains(&me.name))
+            .take(window)
+            .map(|(said, _)| said.clone())
+            .collect();
 
         let takes_part = self.conversation.has(&me.name);
         if takes_part {
-            let loaded = self.loaded.iter().rev();
-            let loaded = loaded.filter(|said| said.from == me.name || said.to.contains(&me.name));
+            let loaded = self
+                .loaded
+                .iter()
+                .rev()
+                .filter(|said| said.from == me.name || said.to.contains(&me.name));
             memory.extend(loaded.take(window - memory.len()).cloned());
         }
 

@@ -66,21 +66,26 @@ impl StepRunner {
     /// Writes spoken steps and returns their results in order, waiting for the store as long as it takes. If a model
     /// has decided an arrival but none of its choice still applies, the arrival is returned as slow again.
     pub async fn write_spoken(&self, mut prepared: Vec<PreparedStep>) -> Vec<BatchItem> {
-        let is_decided = |step: &PreparedStep| matches!(step.becomes, PendingResult::Decided(_));
-        let indexes = Vec::from_iter((0..prepared.len()).filter(|n| is_decided(&prepared[*n])));
-        let decided = prepared.extract_if(.., |step| is_decided(step));
-        let arrivals: Vec<_> = decided
+        let indexes: Vec<_> = (0..prepared.len())
+            .filter(|n| is_decided_arrival(&prepared[*n]))
+            .collect();
+        let arrivals: Vec<_> = prepared
+            .extract_if(.., |step| is_decided_arrival(step))
             .filter_map(|step| match step.becomes {
                 PendingResult::Decided(arrival) => Some(*arrival),
                 _ => None,
             })
             .collect();
 
-        let written = self.write_guarded(prepared).await;
-        let written = written.into_iter().map(|(step, _)| BatchItem::Over(step));
-        let mut steps: Vec<_> = written.collect();
+        let mut steps: Vec<_> = self
+            .write_guarded(prepared)
+            .await
+            .into_iter()
+            .map(|(step, _)| BatchItem::Over(step))
+            .collect();
         if !arrivals.is_empty() {
             let received = self.receive(arrivals).await;
+            // Put each arrival's result back at the position that its step had.
             for (n, step) in indexes.into_iter().zip(received) {
                 steps.insert(n.min(steps.len()), step);
             }
@@ -171,11 +176,12 @@ impl StepRunner {
 
         let started = Instant::now();
         let mut calls = 0;
-        let commit = || {
-            calls += 1;
-            self.store().commit(batch)
-        };
-        let mut outcomes = self.retry_forever("commit", commit).await;
+        let mut outcomes = self
+            .retry_forever("commit", || {
+                calls += 1;
+                self.store().commit(batch)
+            })
+            .await;
         let took = started.elapsed();
 
         if calls > 1 && self.outbox_is_the_durability() {
@@ -205,6 +211,10 @@ impl StepRunner {
             }
         }
     }
+}
+
+fn is_decided_arrival(step: &PreparedStep) -> bool {
+    matches!(step.becomes, PendingResult::Decided(_))
 }
 
 /// Treats the lines of a retried commit as applied. The failed attempt may have written them, in which case their rows

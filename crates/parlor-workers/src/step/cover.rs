@@ -18,8 +18,9 @@ pub(super) struct CoveredRoles(Vec<RoleReport>);
 
 impl CoveredRoles {
     pub(super) fn has(&self, world: &Slug, character: &Character) -> bool {
-        let mut processes = self.0.iter();
-        processes.any(|process| process.acts_for(world, &character.slug))
+        self.0
+            .iter()
+            .any(|process| process.acts_for(world, &character.slug))
     }
 }
 

@@ -16,10 +16,12 @@ impl StepRunner {
         let received_at = self.clock().now();
 
         let requests: Vec<_> = events.iter().map(|event| self.request(event)).collect();
-        let scenes = || self.store().scenes(&requests);
         let records = match events {
             [] => Vec::new(),
-            _ => self.retry_forever("scenes", scenes).await,
+            _ => {
+                self.retry_forever("scenes", || self.store().scenes(&requests))
+                    .await
+            }
         };
         self.refresh_casts(events, &records).await;
 
@@ -33,14 +35,16 @@ impl StepRunner {
 
     fn request(&self, event: &Envelope) -> SceneRequest {
         let runtime = self.runtime(&event.world);
-        let runtime = runtime.as_deref();
-        let world = runtime.map(|runtime| runtime.engine.world());
+        let world = runtime.as_ref().map(|runtime| runtime.engine.world());
         let viewer = world.and_then(|world| world.character(&event.recipient));
         SceneRequest {
             conversation: event.conversation,
             message: event.body.message().map(|message| message.id),
             viewer: viewer.map(|viewer| viewer.name.clone()).unwrap_or_default(),
-            window: (runtime.zip(viewer)).map_or(0, |(runtime, viewer)| runtime.window_of(viewer)),
+            window: runtime
+                .as_ref()
+                .zip(viewer)
+                .map_or(0, |(runtime, viewer)| runtime.window_of(viewer)),
             recall: world.map_or(0, |world| world.memory.recall),
         }
     }

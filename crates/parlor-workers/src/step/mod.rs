@@ -332,8 +332,10 @@ impl StepRunner {
         if ids.is_empty() {
             return Ok(());
         }
-        let cleared = self.store().clear_outbox(&ids).await;
-        cleared.inspect_err(|_| self.sent(ids))
+        self.store()
+            .clear_outbox(&ids)
+            .await
+            .inspect_err(|_| self.sent(ids))
     }
 
     /// Runs a batch of events through the step and returns their results in order. Waits for the store as long as it

@@ -50,13 +50,16 @@ impl PlaceCache {
 impl Arrival {
     /// Builds the arrival from the move alone, or returns `None` if the move lacks information.
     pub(super) fn from_move(made: &Move) -> Option<Self> {
-        let here = made.characters.iter().zip(&made.tired);
-        let people = here.map(|(who, tired)| Occupant {
-            slug: who.slug.clone(),
-            tired: *tired,
-            since: made.sent_at,
-            arriving: true,
-        });
+        let people = made
+            .characters
+            .iter()
+            .zip(&made.tired)
+            .map(|(who, tired)| Occupant {
+                slug: who.slug.clone(),
+                tired: *tired,
+                since: made.sent_at,
+                arriving: true,
+            });
         (made.characters.len() == made.tired.len()).then(|| Self {
             state: Some(MoveState::Sent),
             // If the group was relieved, the guard rejects the onward move and the store is queried.
@@ -83,8 +86,9 @@ impl CachedPlace {
 
     /// Whether the cached state can be relied on.
     pub(super) fn is_known(&self, now: DateTime<Utc>) -> bool {
-        let is_fresh = |at: DateTime<Utc>| (now - at).abs() < FRESH_FOR;
-        self.read_at.is_some_and(is_fresh) && !self.record.paused && self.record.run.is_some()
+        self.read_at.is_some_and(|at| (now - at).abs() < FRESH_FOR)
+            && !self.record.paused
+            && self.record.run.is_some()
     }
 
     /// Caches a record read from the store, minus those who are leaving.
@@ -141,8 +145,10 @@ impl CachedPlace {
     /// Ends a decided batch. Removes and returns its newcomers who stay; they count as present once it is written.
     pub(super) fn take_newcomers(&mut self) -> Vec<Occupant> {
         let new = std::mem::take(&mut self.new);
-        let is_new = |here: &mut Occupant| new.contains(&here.slug);
-        self.record.here.extract_if(.., is_new).collect()
+        self.record
+            .here
+            .extract_if(.., |here| new.contains(&here.slug))
+            .collect()
     }
 
     /// Adds the newcomers of a batch that has been written.

@@ -56,8 +56,9 @@ impl StepRunner {
     ) -> PreparedStep {
         let tries = delivered.tries();
         let event = delivered.event().id;
-        let runtime = self.runtime(&delivered.world);
-        let seed = runtime.map_or(0, |runtime| runtime.engine.seed());
+        let seed = self
+            .runtime(&delivered.world)
+            .map_or(0, |runtime| runtime.engine.seed());
         let wait = speak::wait(seed, event, tries, error.retry_after());
 
         metrics::counter!(metric::WAITS).increment(1);

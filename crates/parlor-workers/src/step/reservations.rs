@@ -50,8 +50,9 @@ impl Reservations {
         (world, place): &PlaceKey,
         people: impl Iterator<Item = &'a Slug>,
     ) -> Reservation {
-        let people = people.map(|who| (world.clone(), place.clone(), who.clone()));
-        let people: Vec<_> = people.collect();
+        let people: Vec<_> = people
+            .map(|who| (world.clone(), place.clone(), who.clone()))
+            .collect();
         self.0.lock().extend(people.iter().cloned());
         let all = self.clone();
         Reservation { all, people }

@@ -1,7 +1,7 @@
 //! The root spans of traces. They cover what people start and say, and are recorded after it has been written.
 
 use super::StepRunner;
-use super::spans::{CommitTiming, created};
+use super::spans::{CommitTiming, NO_PARENT, created};
 use chrono::{DateTime, Utc};
 use parlor_model::{ConversationId, EventId, MessageId, OutboxRow, Slug};
 use parlor_ports::trace::{self, ActiveSpan, Span, SpanContext, SpanKind, Tracer};
@@ -24,25 +24,30 @@ impl RootSpan {
             return;
         }
 
-        let current = ActiveSpan::now().map(|here| (here.join(trace), here.place()));
-        let (parent, link) = match current {
-            Some((true, place)) => (place.span, None),
-            Some((false, place)) => (0, Some((place.trace, place.span))),
-            None => (0, None),
-        };
+        let mut parent = NO_PARENT;
+        let mut link = None;
+        if let Some(request) = ActiveSpan::now() {
+            let is_in_same_trace = request.join(trace);
+            let context = request.place();
+            if is_in_same_trace {
+                parent = context.span;
+            } else {
+                link = Some((context.trace, context.span));
+            }
+        }
 
-        let place = SpanContext::new(trace, parent);
+        let context = SpanContext::new(trace, parent);
         let id = trace::made_id(EventId(trace));
-        let mut span = Span::new(place, id, SpanKind::Internal, name);
+        let mut span = Span::new(context, id, SpanKind::Internal, name);
         span.link = link;
         self.record(span, world, sends);
     }
 
     /// Records that a person said a line in a session, and the event that announces it.
     pub fn said(&self, session: ConversationId, line: MessageId, world: &Slug, event: OutboxRow) {
-        let place = SpanContext::made(session.0, EventId(session.0));
+        let context = SpanContext::made(session.0, EventId(session.0));
         let id = trace::handled_id(EventId(line.0));
-        let span = Span::new(place, id, SpanKind::Internal, "say");
+        let span = Span::new(context, id, SpanKind::Internal, "say");
         self.record(span, world, &[event]);
     }
 

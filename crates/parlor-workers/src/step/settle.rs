@@ -12,8 +12,11 @@ impl StepRunner {
         let running = &lines.running;
         let scene = &lines.scene;
         let world = running.runtime.engine.world();
-        let inbox = || world.inbox_in(&scene.conversation, &scene.me);
-        let mut spans = StepSpans::of(delivered, inbox, &lines.timer);
+        let mut spans = StepSpans::of(
+            delivered,
+            || world.inbox_in(&scene.conversation, &scene.me),
+            &lines.timer,
+        );
         let line_spans = spans.as_ref().map(|spans| spans.line_spans());
         let parent = delivered.traceparent;
         let spoken = speak::speak(running, &lines.plan, parent, line_spans.as_ref()).await;

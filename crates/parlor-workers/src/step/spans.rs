@@ -12,6 +12,9 @@ use std::slice;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+/// The parent id of a span that is the root of its trace.
+pub(super) const NO_PARENT: u64 = 0;
+
 /// Parts of a step are numbered from here, after its commit.
 const PARTS_FROM: u64 = 2;
 
@@ -118,7 +121,7 @@ impl StepSpans {
         outcome: &CommitOutcome,
         written: &CommitTiming,
     ) {
-        let (done, became) = match (outcome, becomes) {
+        let (is_handled, became) = match (outcome, becomes) {
             // Lost a race at the place: the arrival is retried and recorded then.
             (CommitOutcome::Stale, PendingResult::Arrived(_)) => return,
             (CommitOutcome::Stale, _) => (false, "handled before"),
@@ -129,8 +132,12 @@ impl StepSpans {
         };
 
         self.add_commit(written);
-        let sends = if done { &effects.sends[..] } else { &[] };
-        self.record(done, became, written, sends);
+        if is_handled {
+            self.record_handled(written, &effects.sends);
+        } else {
+            let id = self.base;
+            self.record(id, became, written, &[]);
+        }
     }
 
     fn add_commit(&mut self, written: &CommitTiming) {
@@ -145,24 +152,24 @@ impl StepSpans {
             began: self.tracer.now(),
             took: Duration::ZERO,
         };
-        self.record(true, "done", &found, slice::from_ref(answer));
+        self.record_handled(&found, slice::from_ref(answer));
     }
 
     /// Records a line that was stored.
     pub fn stored(mut self, written: &CommitTiming) {
         self.add_commit(written);
-        self.record(true, "done", written, &[]);
+        self.record_handled(written, &[]);
+    }
+
+    /// Records the attempt that has handled the event. Its span's id is derived from the event alone.
+    fn record_handled(self, last: &CommitTiming, sends: &[OutboxRow]) {
+        let id = trace::handled_id(self.delivered.event().id);
+        self.record(id, "done", last, sends);
     }
 
     /// Records the step's span, its parts (ending with `last`), and the events that it created.
-    fn record(self, done: bool, became: &str, last: &CommitTiming, sends: &[OutboxRow]) {
-        let id = if done {
-            trace::handled_id(self.delivered.event().id)
-        } else {
-            self.base
-        };
-        let took = last.began - self.began;
-        let took = took.to_std().unwrap_or_default() + last.took;
+    fn record(self, id: u64, became: &str, last: &CommitTiming, sends: &[OutboxRow]) {
+        let took = (last.began - self.began).to_std().unwrap_or_default() + last.took;
         let process = process(&self.delivered, id, &self.inbox)
             .with("parlor.step", became)
             .at(self.began, took);
@@ -203,13 +210,17 @@ pub(crate) fn created(
     written: &CommitTiming,
 ) {
     let trace = row.envelope.trace_id();
-    let parent = if trace == cause.trace { cause.span } else { 0 };
+    let parent = if trace == cause.trace {
+        cause.span
+    } else {
+        NO_PARENT
+    };
     let place = SpanContext::new(trace, parent);
     let id = trace::made_id(row.envelope.id);
     let name = format!("create {}", row.inbox);
     let span = Span::new(place, id, SpanKind::Producer, name);
     let mut span = about(span, "create", &row.envelope, &row.inbox).at(written.began, written.took);
-    span.link = (parent == 0).then_some((cause.trace, cause.span));
+    span.link = (parent == NO_PARENT).then_some((cause.trace, cause.span));
     tracer.record(span);
 }
 

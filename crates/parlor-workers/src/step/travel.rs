@@ -101,13 +101,15 @@ impl StepRunner {
     /// Runs arrivals through the step, both new ones and those that a model has decided. Returns their results in
     /// order.
     pub(super) async fn receive(&self, arrivals: Vec<ArrivalStep>) -> Vec<BatchItem> {
-        let nothing = |_| BatchItem::Over(StepResult::Nothing);
-        let mut taken: Vec<_> = (0..arrivals.len()).map(nothing).collect();
+        let mut taken: Vec<_> = (0..arrivals.len())
+            .map(|_| BatchItem::Over(StepResult::Nothing))
+            .collect();
         let mut open: Vec<_> = arrivals.into_iter().enumerate().collect();
         while let Some((_, first)) = open.first() {
             let place_key = first.place_key();
-            let here = open.extract_if(.., |(_, arrival)| arrival.place_key() == place_key);
-            let mut here: Vec<_> = here.collect();
+            let mut here: Vec<_> = open
+                .extract_if(.., |(_, arrival)| arrival.place_key() == place_key)
+                .collect();
 
             let mut attempts = 0;
             while !here.is_empty() {
@@ -137,7 +139,10 @@ impl StepRunner {
         let began = self.clock().now();
         let started = Instant::now();
         let mut cached = self.place_cache.lock(place_key).await;
-        let (incoming, is_from_store) = self
+        let LoadedArrivals {
+            incoming,
+            is_from_store,
+        } = self
             .load_place(&mut cached, place_key, arrivals, attempts)
             .await;
         let took = started.elapsed();
@@ -191,64 +196,75 @@ impl StepRunner {
         taken
     }
 
-    /// The arrivals at a place, and whether they were read from the store. On the first attempt the moves' own data
-    /// is enough, and the place is only reloaded occasionally.
+    /// Loads the arrivals at a place. On the first attempt the moves' own data is enough, and the place is only reloaded
+    /// occasionally.
     async fn load_place(
         &self,
         cached: &mut CachedPlace,
         place_key: &PlaceKey,
         arrivals: &[(usize, ArrivalStep)],
         attempts: u32,
-    ) -> (Vec<Arrival>, bool) {
+    ) -> LoadedArrivals {
         let now = self.clock().now();
-        let from_moves = || -> Option<Vec<Arrival>> {
-            let made = arrivals.iter().map(|(_, arrival)| arrival.event.arriving());
-            made.map(|made| Arrival::from_move(made?)).collect()
-        };
-        let is_enough = attempts == 1 && self.decision_model(&place_key.0).is_none();
-        if let Some(incoming) = is_enough.then(from_moves).flatten() {
+        if attempts == 1
+            && self.decision_model(&place_key.0).is_none()
+            && let Some(incoming) = arrivals_from_moves(arrivals)
+        {
             if !cached.is_known(now) {
                 let record = self.places(place_key, &[None]).await.pop();
                 cached.replace(place_key, record.unwrap_or_default(), &self.leaving, now);
             }
             if cached.is_known(now) {
-                return (incoming, false);
+                return LoadedArrivals {
+                    incoming,
+                    is_from_store: false,
+                };
             }
         }
 
-        let ids = arrivals.iter().map(|(_, arrival)| Some(arrival.event.id));
-        let ids: Vec<_> = ids.collect();
+        let ids: Vec<_> = arrivals
+            .iter()
+            .map(|(_, arrival)| Some(arrival.event.id))
+            .collect();
         let records = self.places(place_key, &ids).await;
         let incoming = records.iter().map(Arrival::read).collect();
         let record = records.into_iter().next().unwrap_or_default();
         cached.replace(place_key, record, &self.leaving, now);
-        (incoming, true)
+        LoadedArrivals {
+            incoming,
+            is_from_store: true,
+        }
     }
 
     /// Reads a place from the store for each of these arrivals. Crowds are only counted at places with a capacity.
     async fn places(&self, place_key: &PlaceKey, arrivals: &[Option<EventId>]) -> Vec<PlaceRecord> {
         let world = self.worlds().get(&place_key.0);
         let places = world.as_ref().map_or(&[][..], |world| &world.places);
-        let limited = places.iter().filter(|place| place.capacity.is_some());
-        let limited: Vec<_> = limited.map(|place| place.slug.clone()).collect();
-        let request = |arrival: &Option<EventId>| PlaceRequest {
-            world: place_key.0.clone(),
-            place: place_key.1.clone(),
-            arrival: *arrival,
-            crowds: limited.clone(),
-        };
-        let requests: Vec<_> = arrivals.iter().map(request).collect();
+        let limited: Vec<_> = places
+            .iter()
+            .filter(|place| place.capacity.is_some())
+            .map(|place| place.slug.clone())
+            .collect();
+        let requests: Vec<_> = arrivals
+            .iter()
+            .map(|arrival| PlaceRequest {
+                world: place_key.0.clone(),
+                place: place_key.1.clone(),
+                arrival: *arrival,
+                crowds: limited.clone(),
+            })
+            .collect();
         let mut records = self
             .retry_forever("places", || self.store().places(&requests))
             .await;
 
+        // The store has counted only the limited places, but a record needs a count for every place.
         for record in &mut records {
             let mut counted = std::mem::take(&mut record.crowds).into_iter();
-            let crowd = |place: &Arc<Place>| {
-                let crowd = place.capacity.and_then(|_| counted.next());
-                crowd.unwrap_or(0)
-            };
-            record.crowds = places.iter().map(crowd).collect();
+            record.crowds = places
+                .iter()
+                .map(|place| place.capacity.and_then(|_| counted.next()).unwrap_or(0))
+                .collect();
         }
         records
     }
@@ -437,11 +453,13 @@ impl StepRunner {
         prepared: Vec<PreparedStep>,
         is_last: bool,
     ) -> Vec<Option<StepResult>> {
-        let arrival = |step: &PreparedStep| match &step.becomes {
-            PendingResult::Arrived(arrival) => Some(ArrivalStep::clone(arrival)),
-            _ => None,
-        };
-        let arrivals: Vec<_> = prepared.iter().map(arrival).collect();
+        let arrivals: Vec<_> = prepared
+            .iter()
+            .map(|step| match &step.becomes {
+                PendingResult::Arrived(arrival) => Some(ArrivalStep::clone(arrival)),
+                _ => None,
+            })
+            .collect();
         let steps = self.write_guarded(prepared).await;
 
         let mut written = Vec::with_capacity(steps.len());
@@ -464,8 +482,10 @@ impl StepRunner {
             return StepResult::Nothing;
         };
         let prepared = self.retry_arrival(&world, place, arrival, BUSY_WAIT);
-        let written = self.write_guarded(vec![prepared]).await.pop();
-        written.map_or(StepResult::Nothing, |(step, _)| step)
+        self.write_guarded(vec![prepared])
+            .await
+            .pop()
+            .map_or(StepResult::Nothing, |(step, _)| step)
     }
 
     /// Puts an arrival back into the outbox, to be redelivered after `wait`.
@@ -481,6 +501,20 @@ impl StepRunner {
         let prepared = self.retry_later(delivered, inbox, delivered.tries(), wait);
         prepared.tracked(arrival.spans)
     }
+}
+
+struct LoadedArrivals {
+    incoming: Vec<Arrival>,
+    /// False if they were built from their events, and the place's record may be a cached one.
+    is_from_store: bool,
+}
+
+/// The arrivals as their events describe them; `None` if one of the events doesn't have all the data.
+fn arrivals_from_moves(arrivals: &[(usize, ArrivalStep)]) -> Option<Vec<Arrival>> {
+    arrivals
+        .iter()
+        .map(|(_, arrival)| Arrival::from_move(arrival.event.arriving()?))
+        .collect()
 }
 
 /// What happens without a model: a storyline goes on or begins, or else `departure` sets out after a single scene.
@@ -510,16 +544,18 @@ async fn narrate(
     arrival: &mut ArrivalStep,
 ) -> Incident {
     let place: &Place = stop.place;
-    let name = place.dialect.as_ref().or(travel.scenes.as_ref());
-    let dialect = name.and_then(|name| Some((name, running.runtime.dialects.get(name)?)));
+    let dialect = place
+        .dialect
+        .as_ref()
+        .or(travel.scenes.as_ref())
+        .and_then(|name| Some((name, running.runtime.dialects.get(name)?)));
     let Some((name, dialect)) = dialect else {
         return travel::incident_of(place, departure, None);
     };
 
     let prompt = travel::prompt_of(stop.world, place, departure, name, stop.dice);
     let speaks = async {
-        let said = dialect.speak(&prompt).await;
-        said.inspect_err(|error| {
+        dialect.speak(&prompt).await.inspect_err(|error| {
             tracing::warn!(place = %place.slug, %error, "no words for what happens here");
         })
     };

@@ -3,9 +3,8 @@
 use crate::worker::character::{CharacterRole, RoleFactory};
 use parlor_model::Slug;
 use parlor_ports::PortError;
-use parlor_world::{Character, InboxKind, Origin};
+use parlor_world::{InboxKind, Origin};
 use std::collections::HashSet;
-use std::sync::Arc;
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 
@@ -70,14 +69,17 @@ impl CastRole {
             return None;
         }
 
-        let wanted = |character: &&Arc<Character>| match character.origin {
-            Origin::World => self.whom == CastFilter::All,
-            Origin::Catalogue => true,
-            Origin::Registered => false,
-        };
-        let cast = world.cast.iter().filter(wanted);
-        let inboxes = cast.map(|character| world.inbox_of(character));
-        let new = Vec::from_iter(inboxes.filter(|inbox| served.insert(inbox.clone())));
+        let new: Vec<_> = world
+            .cast
+            .iter()
+            .filter(|character| match character.origin {
+                Origin::World => self.whom == CastFilter::All,
+                Origin::Catalogue => true,
+                Origin::Registered => false,
+            })
+            .map(|character| world.inbox_of(character))
+            .filter(|inbox| served.insert(inbox.clone()))
+            .collect();
         (!new.is_empty()).then(|| self.factory.role(world, new))
     }
 }

@@ -197,12 +197,15 @@ impl CharacterRole {
         // Every world gets a slow path, even without a slow dialect, because a model may be connected later.
         let (slow, spoken) = SlowPath::new(lane.runner.clone(), load.slow_max.into(), batch_max);
         let weak = slow.downgrade();
-        let again = move |delivery, deferred| {
-            if let Some(slow) = weak.upgrade() {
-                slow.start(delivery, deferred);
-            }
-        };
-        let writer = tokio::spawn(lane.clone().write_spoken(spoken, batch_max, again));
+        let writer = tokio::spawn(lane.clone().write_spoken(
+            spoken,
+            batch_max,
+            move |delivery, deferred| {
+                if let Some(slow) = weak.upgrade() {
+                    slow.start(delivery, deferred);
+                }
+            },
+        ));
         let _abandon_on_drop = slow.guard();
 
         let ended = dispatch_batches(&mut *subscription, load, lane, &slow, &cancel).await;
@@ -405,20 +408,24 @@ impl Lane {
 
     /// The current world, refreshed if a delivery is for a character that it doesn't know yet.
     async fn world(&self, deliveries: &[Delivery]) -> Arc<World> {
-        let now = || self.runner.worlds().get(&self.world.name);
-        let world = now().unwrap_or_else(|| self.world.clone());
-        let mut envelopes = deliveries.iter().filter_map(|d| d.content.as_ref().ok());
-        let is_unknown = |envelope: &Arc<Envelope>| {
-            envelope.world == world.name
-                && envelope.arriving().is_none()
-                && world.character(&envelope.recipient).is_none()
-        };
-        if !envelopes.any(is_unknown) {
+        let worlds = self.runner.worlds();
+        let world = worlds
+            .get(&self.world.name)
+            .unwrap_or_else(|| self.world.clone());
+        let has_unknown_recipient = deliveries
+            .iter()
+            .filter_map(|delivery| delivery.content.as_ref().ok())
+            .any(|envelope| {
+                envelope.world == world.name
+                    && envelope.arriving().is_none()
+                    && world.character(&envelope.recipient).is_none()
+            });
+        if !has_unknown_recipient {
             return world;
         }
 
         self.runner.know_newcomers(&world.name).await;
-        now().unwrap_or(world)
+        self.runner.worlds().get(&self.world.name).unwrap_or(world)
     }
 
     /// Reports the verdict on each delivery to the bus.
@@ -502,8 +509,10 @@ fn report_dead_letter(delivery: &Delivery, reason: &str) {
 }
 
 fn ids<'a>(deliveries: impl IntoIterator<Item = &'a Delivery>) -> Vec<EventId> {
-    let id = |delivery: &Delivery| Some(delivery.content.as_ref().ok()?.id);
-    deliveries.into_iter().filter_map(id).collect()
+    deliveries
+        .into_iter()
+        .filter_map(|delivery| Some(delivery.content.as_ref().ok()?.id))
+        .collect()
 }
 
 /// The envelope in a delivery, or the reason it is not an event of this world.
@@ -529,14 +538,17 @@ fn event_of(world: &World, delivery: &Delivery) -> Result<Arc<Envelope>, String>
 
     if envelope.arriving().is_some() {
         let who = &envelope.recipient;
-        let unknown = || format!("there is no place '{who}' in '{}'", world.name);
-        let inbox = world.inbox_of_place(world.place(who).ok_or_else(unknown)?);
+        let place = world
+            .place(who)
+            .ok_or_else(|| format!("there is no place '{who}' in '{}'", world.name))?;
+        let inbox = world.inbox_of_place(place);
         if inbox != delivery.inbox {
             return Err(wrong_inbox(inbox));
         }
     } else {
-        let recipient = world.character(&envelope.recipient);
-        let recipient = recipient.ok_or_else(|| unknown_character(envelope))?;
+        let recipient = world
+            .character(&envelope.recipient)
+            .ok_or_else(|| unknown_character(envelope))?;
         // Only the store can confirm an inbox that depends on the conversation.
         let is_known = world.routing.inbox != InboxKind::Conversation || recipient.inbox.is_some();
         if is_known && !world.is_inbox_of(recipient, &delivery.inbox) {

@@ -30,9 +30,10 @@ pub struct BotApiRole {
 impl BotApiRole {
     /// Runs until cancelled, or until the bus permanently refuses the subscription.
     pub async fn run(self, cancel: CancellationToken) -> PortResult<()> {
-        let found = self.api.world(&self.world);
-        let (world, _) =
-            found.map_err(|error| PortError::terminal("the bot API can't start", error))?;
+        let (world, _) = self
+            .api
+            .world(&self.world)
+            .map_err(|error| PortError::terminal("the bot API can't start", error))?;
         let options = SubscribeOptions {
             group: format!("{}-directory", world.bus_name()),
             inboxes: vec![world.inbox_of_directory()],
@@ -70,11 +71,14 @@ impl BotApiRole {
     }
 
     async fn answer(&self, body: &[u8]) -> Result<BotReply, BotError> {
-        let invalid = |detail: String| BotError::refused("invalid_request", detail);
         if body.len() > REQUEST_BYTES_MAX {
-            return Err(invalid("the request is too large".to_owned()));
+            return Err(BotError::refused(
+                "invalid_request",
+                "the request is too large",
+            ));
         }
-        let request = serde_json::from_slice(body).map_err(|error| invalid(error.to_string()))?;
+        let request = serde_json::from_slice(body)
+            .map_err(|error| BotError::refused("invalid_request", error.to_string()))?;
         self.api.ask(&self.world, request).await
     }
 
@@ -100,8 +104,11 @@ impl BotApiRole {
 }
 
 fn header<'a>(foreign: &'a ForeignMessage, name: &str) -> Option<&'a str> {
-    let found = foreign.headers.iter().find(|(known, _)| known == name);
-    found.map(|(_, value)| value.as_str())
+    foreign
+        .headers
+        .iter()
+        .find(|(known, _)| known == name)
+        .map(|(_, value)| value.as_str())
 }
 
 /// Restricts reply addresses, so that a request can't make the server write into another inbox.

@@ -12,7 +12,7 @@ use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_engine::mechanics::bots::Bots;
 use parlor_macros::outlined;
-use parlor_model::{Conversation, ConversationId, Dice, Envelope, MessageId, Name, Slug};
+use parlor_model::{ConversationId, Dice, Envelope, MessageId, Name, Slug};
 use parlor_ports::PortError;
 use parlor_ports::bus::Bus;
 use parlor_ports::directory::{BotRecord, NewBot};
@@ -47,8 +47,7 @@ pub struct BotService {
 
 impl BotService {
     fn world(&self, name: &Slug) -> Result<(Arc<World>, Bots), BotError> {
-        let runtime = self.runner.runtime(name);
-        let found = runtime.and_then(|runtime| {
+        let found = self.runner.runtime(name).and_then(|runtime| {
             let bots = runtime.engine.bots()?.clone();
             Some((runtime.engine.world().clone(), bots))
         });
@@ -107,27 +106,29 @@ impl BotService {
 
     /// Finds the bot that a key belongs to, and renews its lease.
     async fn bot_of(&self, key: &str) -> Result<(Arc<World>, Bots, BotRecord), BotError> {
-        let detail =
-            "this key belongs to no bot: the bot left or was silent for too long; register again";
-        let unknown = || BotError::refused("unknown_key", detail);
+        // A key has the form `world.name.secret`.
         let mut parts = key.splitn(3, '.');
-        let mut slug = || Slug::new(parts.next().unwrap_or_default()).map_err(|_| unknown());
-        let world = slug()?;
-        let name = slug()?;
+        let world = Slug::new(parts.next().unwrap_or_default()).map_err(|_| unknown_key())?;
+        let name = Slug::new(parts.next().unwrap_or_default()).map_err(|_| unknown_key())?;
         let (world, bots) = self.world(&world)?;
 
         let store = self.runner.store();
         let expired_before = self.expired_before(self.runner.clock().now());
-        let bot = store.bot(&world.name, &name, expired_before).await?;
-        let has_key = |bot: &BotRecord| {
-            let kept = bot.key_digest.as_deref();
-            kept.is_some_and(|kept| is_same_digest(kept, &digest(key)))
-        };
-        let bot = bot.filter(has_key).ok_or_else(unknown)?;
+        let bot = store
+            .bot(&world.name, &name, expired_before)
+            .await?
+            .filter(|bot| {
+                bot.key_digest
+                    .as_deref()
+                    .is_some_and(|kept| is_same_digest(kept, &digest(key)))
+            })
+            .ok_or_else(unknown_key)?;
 
         let lease = lease(&self.runner, bot.host, bots.lease_seconds);
-        let is_renewed = store.renew_lease(lease).await?;
-        is_renewed.then_some((world, bots, bot)).ok_or_else(unknown)
+        if !store.renew_lease(lease).await? {
+            return Err(unknown_key());
+        }
+        Ok((world, bots, bot))
     }
 
     async fn list(
@@ -141,8 +142,9 @@ impl BotService {
         let limit = limit.unwrap_or(LISTED_MAX).clamp(1, LISTED_MAX);
 
         let expired_before = self.expired_before(self.runner.clock().now());
-        let store = self.runner.store();
-        let mut bots = store
+        let mut bots = self
+            .runner
+            .store()
             .bots(&world.name, expired_before, after.as_ref(), limit + 1)
             .await?;
 
@@ -160,18 +162,22 @@ impl BotService {
         limit: Option<u32>,
     ) -> Result<BotReply, BotError> {
         let (world, bots, next) = self.list(world, after, limit).await?;
-        let inbox = |bot| world.inbox_of(&character_of(&world, bot));
-        let mut names: Vec<_> = bots.iter().map(inbox).collect();
+        let mut names: Vec<_> = bots
+            .iter()
+            .map(|bot| world.inbox_of(&character_of(&world, bot)))
+            .collect();
         names.sort_unstable();
         names.dedup();
 
         let statuses = self.bus.inboxes(&names).await?;
-        let items = statuses.into_iter().map(|status| ListedInbox {
-            name: status.name,
-            ready: status.ready,
-            consumers: status.consumers,
-        });
-        let items = items.collect();
+        let items = statuses
+            .into_iter()
+            .map(|status| ListedInbox {
+                name: status.name,
+                ready: status.ready,
+                consumers: status.consumers,
+            })
+            .collect();
         Ok(BotReply::Inboxes { items, next })
     }
 
@@ -201,13 +207,17 @@ impl BotService {
             key: (self.ids)(),
             ..StartRequest::default()
         };
-        let started = self.director.start(&world.name, request).await;
-        let started = started.map_err(refusal)?;
+        let started = self
+            .director
+            .start(&world.name, request)
+            .await
+            .map_err(refusal)?;
 
         let id = started.conversation.id;
         if let Some(text) = text {
             let event = Envelope::opening(&started.conversation, &bot.name, None);
-            self.step(event, text, false).await?;
+            let is_last_line = false;
+            self.step(event, text, is_last_line).await?;
         }
         Ok(BotReply::Opened {
             conversation: id.0,
@@ -223,8 +233,11 @@ impl BotService {
         me: &Slug,
     ) -> Result<String, BotError> {
         let busy = self.runner.store().busy(&world.name).await?;
-        let others = world.registered().filter(|other| other.slug != *me);
-        let others: Vec<_> = others.cloned().collect();
+        let others: Vec<_> = world
+            .registered()
+            .filter(|other| other.slug != *me)
+            .cloned()
+            .collect();
         let mut roll = Dice::new(0, (self.ids)()).roll("pick");
         let picked = bots.pick(&others, &busy, &mut roll);
         let detail = "nobody is free to talk: ask again later";
@@ -247,11 +260,13 @@ impl BotService {
         let store = self.runner.store();
         let unknown =
             || BotError::refused("unknown_conversation", "there is no such line to answer");
-        let conversation = store.conversation(ConversationId(conversation)).await?;
-        let is_in = |one: &Conversation| {
-            one.world == world.name && one.participants.iter().any(|p| *p == *bot.name.as_str())
-        };
-        let conversation = conversation.filter(is_in).ok_or_else(unknown)?;
+        let conversation = store
+            .conversation(ConversationId(conversation))
+            .await?
+            .filter(|one| {
+                one.world == world.name && one.participants.iter().any(|p| *p == *bot.name.as_str())
+            })
+            .ok_or_else(unknown)?;
 
         let event = match message.map(MessageId) {
             None => Envelope::opening(&conversation, &bot.name, None),
@@ -304,6 +319,13 @@ impl BotService {
         store.remove_bots(&world.name, bot.host, &names).await?;
         Ok(BotReply::Left)
     }
+}
+
+fn unknown_key() -> BotError {
+    BotError::refused(
+        "unknown_key",
+        "this key belongs to no bot: the bot left or was silent for too long; register again",
+    )
 }
 
 #[async_trait]

@@ -70,8 +70,10 @@ impl BotService {
         after: Option<String>,
         limit: Option<u32>,
     ) -> Result<(FeedService, Option<Cursor>, u32), BotError> {
-        let after = after.map(|after| after.parse::<Cursor>()).transpose();
-        let after = after.map_err(|error| BotError::refused("invalid_cursor", error))?;
+        let after = after
+            .map(|after| after.parse::<Cursor>())
+            .transpose()
+            .map_err(|error| BotError::refused("invalid_cursor", error))?;
         let limit = limit.unwrap_or(LISTED_MAX).clamp(1, LISTED_MAX);
         Ok((FeedService::of(&self.runner, world)?, after, limit))
     }

@@ -143,8 +143,11 @@ impl FeedService {
 
         let new = seen.lock().new_to(name, posts, self.rules.sees);
         let authors: Vec<_> = new.iter().map(|post| post.author.clone()).collect();
-        let store = self.runner.store();
-        let mut followed = store.follows(self.world(), name, &authors).await?;
+        let mut followed = self
+            .runner
+            .store()
+            .follows(self.world(), name, &authors)
+            .await?;
         for post in &new {
             let dice = of_reading(self.runtime.engine.seed(), name.as_str(), post.original().0);
             let interest = self.tastes_of(name).interest(&post.message.text);
@@ -198,9 +201,11 @@ impl SeenPosts {
             self.0.clear();
         }
         let seen = self.0.entry(reader.clone()).or_default();
-        let is_new = |post: &Post| !seen.contains(&post.original());
-        let new = posts.into_iter().filter(is_new);
-        let new: Vec<_> = new.take(limit as usize).collect();
+        let new: Vec<_> = posts
+            .into_iter()
+            .filter(|post| !seen.contains(&post.original()))
+            .take(limit as usize)
+            .collect();
         seen.extend(new.iter().map(Post::original));
         let surplus = seen.len().saturating_sub(SEEN_MAX);
         seen.drain(..surplus);

@@ -44,13 +44,13 @@ pub(crate) struct FeedService {
 impl FeedService {
     /// The feeds of a world on `runner`; `no_feeds` if it has none.
     pub(crate) fn of(runner: &Arc<StepRunner>, world: &Slug) -> Result<Self, BotError> {
-        let none = || {
+        let no_feeds = || {
             let detail =
                 format!("there are no feeds in '{world}': its file has no [mechanics.feed]");
             BotError::refused("no_feeds", detail)
         };
-        let runtime = runner.runtime(world).ok_or_else(none)?;
-        let rules = runtime.engine.feed().cloned().ok_or_else(none)?;
+        let runtime = runner.runtime(world).ok_or_else(no_feeds)?;
+        let rules = runtime.engine.feed().cloned().ok_or_else(no_feeds)?;
         Ok(Self {
             runner: runner.clone(),
             runtime,
@@ -181,14 +181,13 @@ impl FeedService {
         let world = self.world();
         let standing = store.standing(world, name).await?;
         let ties = store.ties(world, name, TIES_MAX).await?;
-        let names = |slugs: Vec<Slug>| slugs.iter().map(ToString::to_string).collect();
         Ok(BotProfile {
             name: name.to_string(),
             posts: standing.posts,
             following: standing.following,
             followers: standing.followers,
-            follows: names(ties.follows),
-            followed_by: names(ties.followed_by),
+            follows: ties.follows.iter().map(Slug::to_string).collect(),
+            followed_by: ties.followed_by.iter().map(Slug::to_string).collect(),
         })
     }
 
@@ -217,19 +216,21 @@ impl FeedService {
     /// and none of the reader's own.
     async fn recommended(&self, name: &Slug, limit: u32) -> Result<Vec<Post>, BotError> {
         let followed = PostFilter::FollowedBy(name.clone());
-        let near = self.posts(followed, None, CANDIDATES_MAX).await?;
-        let any = self.posts(PostFilter::All, None, CANDIDATES_MAX).await?;
-        // A post in `any` by a followed author is also in `near`, which comes first.
-        let capacity = near.items.len() + any.items.len();
-        let near = near.items.into_iter().map(|post| (post, true));
-        let any = any.items.into_iter().map(|post| (post, false));
+        let of_followed = self.posts(followed, None, CANDIDATES_MAX).await?.items;
+        let of_anybody = self
+            .posts(PostFilter::All, None, CANDIDATES_MAX)
+            .await?
+            .items;
+        let followed_count = of_followed.len();
+        let capacity = followed_count + of_anybody.len();
 
         let mut seen = HashSet::with_capacity(capacity);
         let now = self.runner.clock().now();
         let mut posts = Vec::with_capacity(capacity);
         let mut candidates = Vec::with_capacity(capacity);
         let tastes = self.tastes_of(name);
-        for (post, followed) in near.chain(any) {
+        // The posts of followed authors come first, so that those which are in both lists count as followed.
+        for (index, post) in of_followed.into_iter().chain(of_anybody).enumerate() {
             if post.author == *name || !seen.insert(post.original()) {
                 continue;
             }
@@ -239,14 +240,17 @@ impl FeedService {
                 likes: post.likes,
                 replies: post.replies,
                 reposts: post.reposts,
-                followed,
+                followed: index < followed_count,
             });
             posts.push(Some(post));
         }
 
         let order = self.rules.timeline(&candidates, By::Interest);
-        let best = order.into_iter().filter_map(|index| posts[index].take());
-        Ok(best.take(limit as usize).collect())
+        Ok(order
+            .into_iter()
+            .filter_map(|index| posts[index].take())
+            .take(limit as usize)
+            .collect())
     }
 
     fn tastes_of(&self, reader: &Slug) -> ReaderTastes {
@@ -268,8 +272,14 @@ impl FeedService {
         let usual = store
             .posted_words(world, before, since, COUNTED_MAX)
             .await?;
-        let topics = &self.runtime.engine.world().topics;
-        let topics: Vec<_> = topics.iter().map(|topic| topic.text.as_str()).collect();
+        let topics: Vec<_> = self
+            .runtime
+            .engine
+            .world()
+            .topics
+            .iter()
+            .map(|topic| topic.text.as_str())
+            .collect();
         Ok(trends(&new, &usual, &topics, limit))
     }
 
