@@ -21,8 +21,11 @@ pub(super) struct ArrivedAnswer {
 
 impl ArrivedAnswer {
     pub(super) fn new(line: NewLine, delivery: &Delivery) -> Self {
-        let answered = delivery.content.as_ref().ok();
-        let request = answered.and_then(|answered| request_for(&answered.event()));
+        let request = delivery
+            .content
+            .as_ref()
+            .ok()
+            .and_then(|answered| request_for(&answered.event()));
         Self { line, request }
     }
 }
@@ -57,12 +60,17 @@ impl ChatParts {
         let mut appended = Vec::with_capacity(answers.len());
         for run in answers.chunk_by(|one, next| one.request.is_none() && next.request.is_none()) {
             if let Some(request) = &run[0].request {
-                let storing = || self.store_or_ask_again(&run[0].line, request);
-                appended.push(runner.retry_forever("append", storing).await);
+                let result = runner
+                    .retry_forever("append", || self.store_or_ask_again(&run[0].line, request))
+                    .await;
+                appended.push(result);
             } else {
-                let lines = || run.iter().map(|answer| answer.line.clone()).collect();
-                let storing = || store.append_lines(lines());
-                appended.extend(runner.retry_forever("append", storing).await);
+                let results = runner
+                    .retry_forever("append", || {
+                        store.append_lines(run.iter().map(|answer| answer.line.clone()).collect())
+                    })
+                    .await;
+                appended.extend(results);
             }
         }
         appended
@@ -80,13 +88,12 @@ impl ChatParts {
             return Ok(appended);
         }
 
-        self.notify_status(line.session, AnswerState::Outdated, true)
+        self.notify_final_status(line.session, AnswerState::Outdated)
             .await;
         if let Some(world) = worlds.get(&request.world)
             && let Some(me) = world.character(&request.recipient)
         {
-            self.notify_status(line.session, AnswerState::Writing, false)
-                .await;
+            self.notify_status(line.session, AnswerState::Writing).await;
             let row = OutboxRow {
                 inbox: world.inbox_of(me),
                 envelope: Arc::new(request.clone()),

@@ -139,25 +139,32 @@ impl DispatcherRole {
             _ => LineEdit::Add(new.text.clone()),
         };
 
-        let store = self.parts.talks.store();
-        let before = store.session_line(new.session, new.id).await?;
+        let before = self
+            .parts
+            .talks
+            .store()
+            .session_line(new.session, new.id)
+            .await?;
         if let Some(before) = before.filter(|line| task.rewrites() == Some(line.changes.revision))
             && let Some(mut line) = before.edited(&edit)
         {
             line.changes.plot.drop_copied_actions(new.session);
             new.marks.record_in(&mut line.changes);
             let rules = rules_of(self.parts.talks.worlds(), &self.options.world);
-            let replaced = self.parts.replace(
-                new.session,
-                &before,
-                &edit,
-                EditScope::ThisTalk,
-                &line,
-                &rules,
-            );
-            if replaced.await?.is_err() {
+            let replaced = self
+                .parts
+                .replace(
+                    new.session,
+                    &before,
+                    &edit,
+                    EditScope::ThisTalk,
+                    &line,
+                    &rules,
+                )
+                .await?;
+            if replaced.is_err() {
                 let state = AnswerState::OutOfBounds;
-                self.parts.notify_status(new.session, state, true).await;
+                self.parts.notify_final_status(new.session, state).await;
             }
         }
         Ok(())
@@ -244,8 +251,7 @@ impl DispatcherRole {
         lines: &[ArrivedAnswer],
         ends: &[(Delivery, Verdict)],
     ) -> Vec<AppendResult> {
-        let runner = &self.parts.runner;
-        let began = runner.clock().now();
+        let began = self.parts.runner.clock().now();
         let started = Instant::now();
         let appended = self.parts.store_answers(lines).await;
         let took = started.elapsed();
@@ -267,8 +273,7 @@ impl DispatcherRole {
         for ((session, character), appended) in sessions.into_iter().zip(characters).zip(appended) {
             if let AppendResult::Added(line, _) = &appended {
                 added += 1;
-                let activity = &runner.activity;
-                activity.session_line(
+                runner.activity.session_line(
                     session,
                     &character,
                     line.role,

@@ -101,18 +101,27 @@ impl ChatParts {
         let holders = self.cache.holders(&[session]).await.unwrap_or_default();
         for holder in holders.iter().flatten() {
             if holder.instance != self.here.instance {
+                // A holder that can't be reached finds the change in the store.
                 let _ = self.courier.hand(holder, vec![push.clone()]).await;
             }
         }
     }
 
-    pub(super) async fn notify_status(
-        &self,
-        id: ConversationId,
-        state: AnswerState,
-        is_over: bool,
-    ) {
-        let status = SessionNotice::Status { state, is_over };
+    /// Sends a session a status that an answer will still follow.
+    pub(super) async fn notify_status(&self, id: ConversationId, state: AnswerState) {
+        let status = SessionNotice::Status {
+            state,
+            is_over: false,
+        };
+        self.notify(id, status).await;
+    }
+
+    /// Sends a session a status that ends the wait for the current answer.
+    pub(super) async fn notify_final_status(&self, id: ConversationId, state: AnswerState) {
+        let status = SessionNotice::Status {
+            state,
+            is_over: true,
+        };
         self.notify(id, status).await;
     }
 
@@ -124,9 +133,7 @@ impl ChatParts {
         task: Option<&AnswerTask>,
     ) {
         let Some(revision) = task.and_then(AnswerTask::rewrites) else {
-            return self
-                .notify_status(session, AnswerState::Writing, false)
-                .await;
+            return self.notify_status(session, AnswerState::Writing).await;
         };
 
         let continues = matches!(task, Some(AnswerTask::Continue { .. }));

@@ -88,15 +88,16 @@ impl ResponderWorker {
 
         let batch_max = load.batch_max.max(1);
         let (to_commit, uncommitted) = mpsc::channel(batch_max);
-        let start_publisher = || {
-            let (to_publish, answers) = mpsc::channel(batch_max);
-            let lane = lane.clone();
-            let parts = self.parts.clone();
-            let publish = publish(lane, parts, answers, to_commit.clone(), batch_max);
-            (to_publish, tokio::spawn(publish))
-        };
         let is_durable = route.is_durable();
-        let (to_publish, publisher) = is_durable.then(start_publisher).unzip();
+        let (to_publish, publisher) = is_durable
+            .then(|| {
+                let (to_publish, answers) = mpsc::channel(batch_max);
+                let lane = lane.clone();
+                let parts = self.parts.clone();
+                let publish = publish(lane, parts, answers, to_commit.clone(), batch_max);
+                (to_publish, tokio::spawn(publish))
+            })
+            .unzip();
         let writer = tokio::spawn(lane.clone().write_spoken(uncommitted, batch_max, |_, _| {}));
 
         let responder = Arc::new(Responder {
@@ -196,19 +197,25 @@ impl SessionQueue {
         let in_flight = delivery.clone();
 
         let task = self.tasks.spawn(async move {
-            match responder.respond(&delivery).await {
-                // The writer and the publisher outlive the last sender.
+            let step = match responder.respond(&delivery).await {
                 ResponseOutcome::Publish(row) => match (to_publish, &delivery.content) {
-                    (Some(to_publish), _) => drop(to_publish.send((delivery, row)).await),
-                    (None, Ok(delivered)) => {
-                        let step = lane.runner.done_with_send(delivered, row);
-                        drop(to_commit.send((delivery, step)).await);
+                    (Some(to_publish), _) => {
+                        // This fails only if the publisher has died, and the line is then redelivered.
+                        let _ = to_publish.send((delivery, row)).await;
+                        return;
                     }
-                    (None, Err(_)) => lane.end([], vec![(delivery, Verdict::Release)]).await,
+                    (None, Ok(delivered)) => lane.runner.done_with_send(delivered, row),
+                    (None, Err(_)) => {
+                        return lane.end([], vec![(delivery, Verdict::Release)]).await;
+                    }
                 },
-                ResponseOutcome::Commit(step) => drop(to_commit.send((delivery, *step)).await),
-                ResponseOutcome::Over(verdict) => lane.end([], vec![(delivery, verdict)]).await,
-            }
+                ResponseOutcome::Commit(step) => *step,
+                ResponseOutcome::Over(verdict) => {
+                    return lane.end([], vec![(delivery, verdict)]).await;
+                }
+            };
+            // This fails only if the writer has died, and the line is then redelivered.
+            let _ = to_commit.send((delivery, step)).await;
         });
         self.in_flight.insert(task.id(), (session, in_flight));
     }

@@ -7,7 +7,7 @@ mod port;
 use super::events::AnswerRequest;
 use super::limits::ChatOptions;
 use super::parts::ChatParts;
-use super::source::{FoundChat, MissedChatLines};
+use super::source::{ChatSubscriber, FoundChat, MissedChatLines};
 use super::writer::{MessageWriter, WriterHandle};
 use crate::talk::guests;
 use crate::talk::hub::{MISSED_MAX, SLOW_AFTER};
@@ -18,9 +18,7 @@ use parlor_engine::settings::rooms::has_talks;
 use parlor_macros::outlined;
 use parlor_model::talks::talk::{Talk, TalkSetup};
 use parlor_model::text::nameless::NAMELESS;
-use parlor_model::{
-    ConversationId, ConversationStatus, MessageId, Session, SessionLine, Slug, SpeakerRole,
-};
+use parlor_model::{ConversationId, ConversationStatus, MessageId, Session, Slug, SpeakerRole};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::TalkLineFilter;
 use parlor_ports::store::TalkStore;
@@ -57,6 +55,14 @@ pub struct ChatService {
     writer: WriterHandle,
 }
 
+/// A session that has just been begun or resumed.
+struct OpenedSession {
+    session: Session,
+    missed: MissedChatLines,
+    /// True if its latest line has no answer yet.
+    awaits_answer: bool,
+}
+
 impl ChatService {
     /// Creates the service, and the task that writes its lines. The task ends when the service is dropped, and
     /// earlier only if it fails.
@@ -84,8 +90,11 @@ impl ChatService {
         let term = self.options.session_lease;
         let lease = HeldLease::new(term.renewed_every(term.renew_every / RENEW_GROUPS));
         let mut groups = (0..RENEW_GROUPS).cycle();
-        let write = |renewal| self.renew(groups.next().unwrap_or_default(), renewal);
-        lease.keep(&**self.parts.runner.clock(), write).await;
+        lease
+            .keep(&**self.parts.runner.clock(), |renewal| {
+                self.renew(groups.next().unwrap_or_default(), renewal)
+            })
+            .await;
     }
 
     async fn keep_catching_up(&self) {
@@ -190,39 +199,44 @@ impl ChatService {
             options: setup.options,
         };
 
-        let begun = self.store().begin_session(&session, self.lease_until());
-        if !begun.await? {
+        let begun = self
+            .store()
+            .begin_session(&session, self.lease_until())
+            .await?;
+        if !begun {
             return Err(TalkError::NoAccount);
         }
         span.started("start session", &session.world, id.0, &[]);
         Ok(session)
     }
 
-    /// Resumes a session. Returns it, the missed lines, and whether its latest line is still unanswered.
+    /// Resumes a session, and reads the lines that the client has missed.
     async fn resume(
         &self,
         join: &JoinRequest,
         id: ConversationId,
         after: Option<MessageId>,
-    ) -> Result<(Session, MissedChatLines, bool), TalkError> {
+    ) -> Result<OpenedSession, TalkError> {
         let store = self.store();
         let owner = join.visitor.account;
-        let is_requested = |found: Session| {
+        let is_requested_session = store.session(id).await?.is_some_and(|found| {
             found.owner == owner && found.world == join.world && found.character == join.character
-        };
-        if !store.session(id).await?.is_some_and(is_requested) {
+        });
+        if !is_requested_session {
             return Err(TalkError::UnknownSession(id));
         }
 
         let now = self.parts.runner.clock().now();
-        let resumed = store.resume_session(id, owner, now, self.lease_until());
-        let session = resumed.await?.ok_or(TalkError::UnknownSession(id))?;
+        let session = store
+            .resume_session(id, owner, now, self.lease_until())
+            .await?
+            .ok_or(TalkError::UnknownSession(id))?;
         let from = match after {
-            Some(after) => {
-                let seen = store.session_line(id, after).await?;
-                let seen = seen.map_or(0, |line| line.order);
-                seen.max(session.lines.saturating_sub(MISSED_MAX))
-            }
+            Some(after) => store
+                .session_line(id, after)
+                .await?
+                .map_or(0, |line| line.order)
+                .max(session.lines.saturating_sub(MISSED_MAX)),
             None => session.lines,
         };
 
@@ -233,12 +247,15 @@ impl ChatService {
             ..TalkLineFilter::last_piece(id, read_from, session.lines)
         };
         let mut lines = store.matching_session_lines(latest).await?;
-        let is_from_person =
-            |line: &SessionLine| line.role == SpeakerRole::User && !line.changes.deleted;
-        let waits = lines.last().is_some_and(is_from_person) && {
-            let state = store.session_state(id).await?;
-            state.is_some_and(|state| state.stopped_after < session.lines)
-        };
+        let ends_with_persons_line = lines
+            .last()
+            .is_some_and(|line| line.role == SpeakerRole::User && !line.changes.deleted);
+        // A line whose answer was stopped awaits none.
+        let awaits_answer = ends_with_persons_line
+            && store
+                .session_state(id)
+                .await?
+                .is_some_and(|state| state.stopped_after < session.lines);
 
         let missed = if lines.first().is_some_and(|line| line.order > from + 1) {
             MissedChatLines::Unread(TalkLineFilter {
@@ -249,7 +266,11 @@ impl ChatService {
             lines.retain(|line| line.order > from);
             MissedChatLines::Read(lines)
         };
-        Ok((session, missed, waits))
+        Ok(OpenedSession {
+            session,
+            missed,
+            awaits_answer,
+        })
     }
 
     /// Notifies everybody in these sessions, in any process, that the sessions are gone.
@@ -265,6 +286,7 @@ impl ChatService {
         for id in gone {
             self.parts.hub.publish(&SessionPush::Gone(*id));
         }
+        // An unavailable cache logs its own error, and its entries expire.
         let _ = self.parts.cache.forget(gone).await;
     }
 }
@@ -292,23 +314,31 @@ impl Chat for ChatService {
             guests::admit(&self.parts.talks, account, &join.world, None).await?;
         }
 
-        let (session, missed, waits) = match join.choice {
-            SessionChoice::New(id, ref setup) => {
-                let begun = self.begin(&join, me.address().clone(), id, TalkSetup::clone(setup));
-                (begun.await?, MissedChatLines::Read(Vec::new()), false)
-            }
+        let OpenedSession {
+            session,
+            missed,
+            awaits_answer,
+        } = match join.choice {
+            SessionChoice::New(id, ref setup) => OpenedSession {
+                session: self
+                    .begin(&join, me.address().clone(), id, TalkSetup::clone(setup))
+                    .await?,
+                missed: MissedChatLines::Read(Vec::new()),
+                awaits_answer: false,
+            },
             SessionChoice::Resume { session, after } => self.resume(&join, session, after).await?,
         };
 
-        let person = session.person_name(join.visitor.name.as_deref());
-        let person = person.unwrap_or(NAMELESS);
+        let person = session
+            .person_name(join.visitor.name.as_deref())
+            .unwrap_or(NAMELESS);
         let found = FoundChat {
             room: Talk::of_chat(&session, me.name_in_talks(), person.into()),
             session,
             missed,
-            waits,
+            awaits_answer,
         };
-        let (joined, is_first) = hub.subscribe(permit, &join, found);
+        let ChatSubscriber { joined, is_first } = hub.subscribe(permit, &join, found);
         if is_first {
             self.hold(&[joined.session.id]).await;
         }

@@ -48,7 +48,14 @@ pub(crate) struct FoundChat {
     pub(crate) room: Talk,
     pub(crate) missed: MissedChatLines,
     /// True if its latest line has no answer yet.
-    pub(crate) waits: bool,
+    pub(crate) awaits_answer: bool,
+}
+
+/// A client that has been subscribed to a chat.
+pub(crate) struct ChatSubscriber {
+    pub(crate) joined: JoinResult,
+    /// True for this process's first client in the session.
+    pub(crate) is_first: bool,
 }
 
 pub(crate) enum MissedChatLines {
@@ -59,13 +66,13 @@ pub(crate) enum MissedChatLines {
 }
 
 impl ChatHub {
-    /// Subscribes a client to what follows `found`. The flag is true for this process's first client in the session.
+    /// Subscribes a client to what follows `found`.
     pub(crate) fn subscribe(
         &self,
         permit: ConnectionPermit,
         join: &JoinRequest,
         found: FoundChat,
-    ) -> (JoinResult, bool) {
+    ) -> ChatSubscriber {
         let session = Arc::new(found.session);
         let room = Arc::new(found.room);
         let slot = TalkSlot {
@@ -81,17 +88,20 @@ impl ChatHub {
             known_through: session.lines,
             wants_pieces: join.pieces,
         };
-        let source = || ChatSource::new(session.clone(), room.clone());
 
-        let (updates, is_first) = self.open(slot.talk, source, |open| {
-            // Its owner may have chosen another persona since the others joined.
-            open.source.session = session.clone();
-            open.source.room = room.clone();
-            let is_first = open.listeners.is_empty();
-            let updates = open.listeners.add(listener);
-            open.note_newcomer(slot, session.lines, found.waits);
-            (updates, is_first)
-        });
+        let (updates, is_first) = self.open(
+            slot.talk,
+            || ChatSource::new(session.clone(), room.clone()),
+            |open| {
+                // Its owner may have chosen another persona since the others joined.
+                open.source.session = session.clone();
+                open.source.room = room.clone();
+                let is_first = open.listeners.is_empty();
+                let updates = open.listeners.add(listener);
+                open.note_newcomer(slot, session.lines, found.awaits_answer);
+                (updates, is_first)
+            },
+        );
 
         let mut missed = MissedLines::default();
         match found.missed {
@@ -106,13 +116,13 @@ impl ChatHub {
             missed,
             updates,
         };
-        (
-            JoinResult {
+        ChatSubscriber {
+            joined: JoinResult {
                 session,
                 connection,
             },
             is_first,
-        )
+        }
     }
 
     /// The session as it was when this process's latest client joined it, and its seats; `None` once this client has
@@ -188,8 +198,10 @@ impl ChatHub {
         let now = Instant::now();
         self.survey(|id, open| {
             let known = open.listeners.known_to_all()?;
-            let waits = open.source.unanswered_since;
-            let is_overdue = waits.is_some_and(|since| now - since > patience);
+            let is_overdue = open
+                .source
+                .unanswered_since
+                .is_some_and(|since| now - since > patience);
             (known < open.source.lines || is_overdue).then_some((id, known))
         })
     }
@@ -247,17 +259,18 @@ impl ChatSource {
 }
 
 impl OpenTalk<ChatSource> {
-    /// Updates the state for a new client, which found `lines` lines in the store. `waits` is true if the latest has no
-    /// answer.
-    fn note_newcomer(&mut self, slot: TalkSlot, lines: u32, waits: bool) {
-        if waits {
+    /// Updates the state for a new client, which found `lines` lines in the store. `awaits_answer` is true if the latest
+    /// has no answer.
+    fn note_newcomer(&mut self, slot: TalkSlot, lines: u32, awaits_answer: bool) {
+        if awaits_answer {
             let writing = TalkUpdate::Status {
                 state: AnswerState::Writing,
                 is_over: false,
             };
             self.listeners.tell_one(slot, writing);
         }
-        if waits && lines >= self.source.lines {
+        // If the hub already knows a later line, the client's reading is outdated and that line may be the answer.
+        if awaits_answer && lines >= self.source.lines {
             self.source
                 .unanswered_since
                 .get_or_insert_with(Instant::now);

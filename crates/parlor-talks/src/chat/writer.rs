@@ -51,12 +51,17 @@ pub(super) struct WriterHandle(mpsc::Sender<(NewLine, WriteReply)>);
 impl WriterHandle {
     /// Writes a line; it is on disk when this returns.
     pub(super) async fn write(&self, line: NewLine) -> PortResult<AppendResult> {
-        let ended = || PortError::retryable("a line can't be written", "the chat is shutting down");
         let (reply, answer) = oneshot::channel();
-        let sent = self.0.send((line, reply)).await;
-        sent.map_err(|_| ended())?;
-        answer.await.map_err(|_| ended())?
+        self.0
+            .send((line, reply))
+            .await
+            .map_err(|_| shutting_down())?;
+        answer.await.map_err(|_| shutting_down())?
     }
+}
+
+fn shutting_down() -> PortError {
+    PortError::retryable("a line can't be written", "the chat is shutting down")
 }
 
 /// The service behind the writer.
@@ -116,8 +121,10 @@ impl MessageWriter {
         writing.close();
         writing.wait().await;
         drop(written);
-        let ended = notifier.await.flatten();
-        ended.map_err(|error| PortError::terminal("can't announce new lines", error))
+        notifier
+            .await
+            .flatten()
+            .map_err(|error| PortError::terminal("can't announce new lines", error))
     }
 }
 
@@ -132,6 +139,7 @@ async fn write(
         Ok(appended) => appended,
         Err(error) => {
             for reply in replies {
+                // The person may have disconnected.
                 let _ = reply.send(Err(error.clone()));
             }
             return Vec::new();
@@ -169,14 +177,17 @@ async fn append(parts: &ChatParts, lines: Vec<NewLine>) -> PortResult<Vec<Append
         backoff.wait("append").await;
         match store.append_lines(lines.clone()).await {
             Ok(appended) => {
-                let as_added = |(new, appended): (&NewLine, _)| match appended {
-                    AppendResult::Duplicate(line) => {
-                        let row = new.event_row(line.order);
-                        AppendResult::Added(line, row)
-                    }
-                    other => other,
-                };
-                return Ok(lines.iter().zip(appended).map(as_added).collect());
+                return Ok(lines
+                    .iter()
+                    .zip(appended)
+                    .map(|(new, appended)| match appended {
+                        AppendResult::Duplicate(line) => {
+                            let row = new.event_row(line.order);
+                            AppendResult::Added(line, row)
+                        }
+                        other => other,
+                    })
+                    .collect());
             }
             Err(again) => error = again,
         }

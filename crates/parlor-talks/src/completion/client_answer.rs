@@ -36,8 +36,9 @@ async fn speak(
         return prepared.write_whole().await;
     };
     // An error only means that the listener is gone.
-    let show = |text| async move { drop(listener.send(text).await) };
-    prepared.write(show).await
+    prepared
+        .write(|text| async move { drop(listener.send(text).await) })
+        .await
 }
 
 /// Builds the answer with its token counts. A model observes the length limit and counts its tokens itself; for any

@@ -102,8 +102,10 @@ impl CharacterCompletion for CompletionService {
         request: CompletionRequest,
         listener: CompletionListener,
     ) -> Result<CharacterAnswer, CompletionError> {
-        let slot = self.slots.try_acquire();
-        let _slot = slot.map_err(|_| CompletionError::Busy)?;
+        let _slot = self
+            .slots
+            .try_acquire()
+            .map_err(|_| CompletionError::Busy)?;
         let prepared = self.prepare(&request).await?;
         client_answer::answer(&prepared, listener.pieces).await
     }
@@ -132,9 +134,11 @@ fn heard_talk<'a>(
     is_story: bool,
 ) -> HeardTalk<'a> {
     // A person with the character's own name would be mistaken for it.
-    let is_another = |name: &&str| !look_alike(name, &me.name);
-    let person = request.person.as_deref().filter(is_another);
-    let person = person.unwrap_or(NAMELESS);
+    let person = request
+        .person
+        .as_deref()
+        .filter(|name| !look_alike(name, &me.name))
+        .unwrap_or(NAMELESS);
     let speakers = speakers(request, me, person);
 
     let is_dismissed = request
@@ -147,24 +151,28 @@ fn heard_talk<'a>(
         0
     };
 
-    let heard = |(place, line): (usize, &'a HistoryLine)| {
-        let is_own = line.by == HistorySpeaker::Character;
-        AudibleLine {
-            from: match &line.by {
-                HistorySpeaker::Character => me.name.clone(),
-                HistorySpeaker::Person(Some(name)) => speakers[name.as_str()].clone(),
-                HistorySpeaker::Person(None) => person.into(),
-            },
-            text: &line.text,
-            is_own,
-            person: (!is_own).then_some(PERSON_SEAT),
-            to: &[PERSON_SEAT],
-            is_false_alarm: place < dismissed,
-            is_story,
-            unworded_alarm: None,
-        }
-    };
-    let lines: Vec<_> = request.lines.iter().enumerate().map(heard).collect();
+    let lines: Vec<_> = request
+        .lines
+        .iter()
+        .enumerate()
+        .map(|(index, line)| {
+            let is_own = line.by == HistorySpeaker::Character;
+            AudibleLine {
+                from: match &line.by {
+                    HistorySpeaker::Character => me.name.clone(),
+                    HistorySpeaker::Person(Some(name)) => speakers[name.as_str()].clone(),
+                    HistorySpeaker::Person(None) => person.into(),
+                },
+                text: &line.text,
+                is_own,
+                person: (!is_own).then_some(PERSON_SEAT),
+                to: &[PERSON_SEAT],
+                is_false_alarm: index < dismissed,
+                is_story,
+                unworded_alarm: None,
+            }
+        })
+        .collect();
 
     let mut present = vec![person.into(), me.name.clone()];
     for line in &lines {
@@ -186,11 +194,13 @@ fn heard_talk<'a>(
 
 /// How many lines at the start had been answered before the person last spoke.
 fn answered_lines(lines: &[HistoryLine]) -> usize {
-    let is_own = |line: &HistoryLine| line.by == HistorySpeaker::Character;
-    let last_of_person = lines.iter().rposition(|line| !is_own(line)).unwrap_or(0);
+    let last_of_person = lines
+        .iter()
+        .rposition(|line| line.by != HistorySpeaker::Character)
+        .unwrap_or(0);
     lines[..last_of_person]
         .iter()
-        .rposition(is_own)
+        .rposition(|line| line.by == HistorySpeaker::Character)
         .unwrap_or(0)
 }
 
@@ -200,14 +210,20 @@ fn speakers<'a>(
     me: &Character,
     person: &'a str,
 ) -> HashMap<&'a str, Name> {
-    let asking = request.person.as_deref().into_iter().chain([person]);
-    let mut speakers: HashMap<_, _> = asking.map(|name| (name, Name::from(person))).collect();
+    let mut speakers: HashMap<_, _> = request
+        .person
+        .as_deref()
+        .into_iter()
+        .chain([person])
+        .map(|name| (name, Name::from(person)))
+        .collect();
     let mut taken = None;
     for line in &request.lines {
         if let HistorySpeaker::Person(Some(name)) = &line.by {
             speakers.entry(name.as_str()).or_insert_with(|| {
-                let first = || NamesInTalk::of([me.name.as_str(), person]);
-                taken.get_or_insert_with(first).take(name)
+                taken
+                    .get_or_insert_with(|| NamesInTalk::of([me.name.as_str(), person]))
+                    .take(name)
             });
         }
     }

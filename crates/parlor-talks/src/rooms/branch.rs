@@ -5,9 +5,7 @@ use super::{RoomHost, rules};
 use crate::talk::quota::BRANCH_BYTES_MAX;
 use parlor_engine::rooms::RoomRules;
 use parlor_model::talks::branch::BRANCH_BYTES_PER_LINE;
-use parlor_model::talks::talk::{
-    MemberStanding, SeatNumber, Talk, TalkLine, TalkMember, TalkState,
-};
+use parlor_model::talks::talk::{MemberStanding, SeatNumber, Talk, TalkLine, TalkState};
 use parlor_model::{ConversationId, LineChanges, MessageId};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::{PIECE_LINES, RoomCommit, TalkLineFilter};
@@ -94,8 +92,11 @@ impl RoomHost {
     /// Builds the branch's room. Other people keep their names in it, but count as never having had a seat.
     fn branch_of(&self, source: &Talk, new: &NewBranch) -> Result<Talk, TalkError> {
         let seat = source.seat_of(new.owner).ok_or(TalkError::UnknownRoom)?;
-        let copied = new.lines.last().filter(|line| line.id == new.last);
-        let last = copied.ok_or(TalkError::UnknownLine(new.last))?;
+        let last = new
+            .lines
+            .last()
+            .filter(|line| line.id == new.last)
+            .ok_or(TalkError::UnknownLine(new.last))?;
 
         let now = self.parts.clock().now();
         let lineage = source.lineage().branch(new.id, last.at, now);
@@ -150,11 +151,10 @@ impl RoomHost {
 /// Checks that the room's past is still as in `seen`. Returns false if a line or its audience has changed, or an
 /// account has been deleted or handed over with its lines.
 fn has_same_past(room: &Talk, seen: &Talk) -> bool {
-    let is_kept = |member: &TalkMember| {
-        let now = room.member(member.seat);
-        now.is_some_and(|now| now.account == member.account)
-    };
     room.state.changes == seen.state.changes
         && room.state.admissions == seen.state.admissions
-        && seen.members.iter().all(is_kept)
+        && seen.members.iter().all(|member| {
+            room.member(member.seat)
+                .is_some_and(|now| now.account == member.account)
+        })
 }

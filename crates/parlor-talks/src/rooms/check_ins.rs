@@ -27,20 +27,23 @@ impl RoomService {
             host.paused.lock().insert(of.world.clone());
         }
 
-        let planned = host.change_afresh(room, |room| {
-            let seats = RoomRules::seats_for_check_in(room, &of.character, of.owner);
-            let (character, person) = seats.ok_or(TalkError::UnknownRoom)?;
-            let first = FirstLine {
-                id: line,
-                character,
-                person,
-                task: ChatTask::CheckIn(reason.to_owned()),
-                host: host.id,
-            };
-            RoomRules::plan_check_in(room, first, host.parts.clock().now());
-            Ok(())
-        });
-        match planned.await {
+        let planned = host
+            .change_afresh(room, |room| {
+                let (character, person) =
+                    RoomRules::seats_for_check_in(room, &of.character, of.owner)
+                        .ok_or(TalkError::UnknownRoom)?;
+                let first = FirstLine {
+                    id: line,
+                    character,
+                    person,
+                    task: ChatTask::CheckIn(reason.to_owned()),
+                    host: host.id,
+                };
+                RoomRules::plan_check_in(room, first, host.parts.clock().now());
+                Ok(())
+            })
+            .await;
+        match planned {
             Ok(_) => Ok(true),
             Err(TalkError::Port(error)) => Err(error),
             Err(_) => Ok(false),

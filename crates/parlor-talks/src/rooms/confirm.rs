@@ -23,9 +23,12 @@ impl RoomHost {
 
         self.admit_to_missed(&local, &locked, slot.seat).await?;
         let room = local.room()?;
-        let lines = locked.lines_between(after, room.state.lines).await?;
-        let lines = lines.into_iter().map(|line| Arc::new(room.named(line)));
-        let lines: Vec<_> = lines.collect();
+        let lines: Vec<_> = locked
+            .lines_between(after, room.state.lines)
+            .await?
+            .into_iter()
+            .map(|line| Arc::new(room.named(line)))
+            .collect();
         self.hub
             .with(slot.talk, |open| open.listeners.release(slot, room, &lines));
         self.speak_in(&local);
@@ -55,21 +58,23 @@ impl RoomHost {
             };
 
             for orders in &lapse.lines {
-                let store = self.store();
-                store.add_to_audience(seen.id, seat, orders.clone()).await?;
+                self.store()
+                    .add_to_audience(seen.id, seat, orders.clone())
+                    .await?;
             }
 
-            let finish = |room: &mut Talk| {
-                // An edit writes its whole line, and may have restored the old audience.
-                let is_edited = room.state.changes != seen.state.changes;
-                let missed = room.lapse(seat, self.id).map(|current| &current.lines);
-                if !is_edited && missed == Some(&lapse.lines) {
-                    come_back(room);
-                    RoomRules::end_lapse(room, seat, self.id);
-                    room.state.admissions += 1;
-                }
-            };
-            locked.update(finish).await?;
+            locked
+                .update(|room| {
+                    // An edit writes its whole line, and may have restored the old audience.
+                    let is_edited = room.state.changes != seen.state.changes;
+                    let missed = room.lapse(seat, self.id).map(|current| &current.lines);
+                    if !is_edited && missed == Some(&lapse.lines) {
+                        come_back(room);
+                        RoomRules::end_lapse(room, seat, self.id);
+                        room.state.admissions += 1;
+                    }
+                })
+                .await?;
         }
         Err(busy())
     }

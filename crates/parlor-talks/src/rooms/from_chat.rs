@@ -36,10 +36,9 @@ impl RoomHost {
             let runtime = self.runtime(&chat.world)?;
             let rules = rules(&runtime)?;
             let world = runtime.engine.world();
-            let me = chat
-                .partner()
-                .and_then(|slug| world.partner(slug, owner.account));
-            me.ok_or_else(|| partner_missing(&chat.world, Some(world)))?;
+            chat.partner()
+                .and_then(|slug| world.partner(slug, owner.account))
+                .ok_or_else(|| partner_missing(&chat.world, Some(world)))?;
 
             let mut room = chat.clone();
             RoomRules::follow_cast(&mut room, world);
@@ -86,9 +85,12 @@ impl RoomHost {
         id: ConversationId,
     ) -> Result<(Talk, SessionState), TalkError> {
         let state = self.store().session_state(id).await?;
-        let chat = self.store().talk(id, Some(TalkKind::Chat)).await?;
-        let chat = chat.filter(|chat| chat.owner == owner.account);
-        chat.zip(state).ok_or(TalkError::UnknownSession(id))
+        self.store()
+            .talk(id, Some(TalkKind::Chat))
+            .await?
+            .filter(|chat| chat.owner == owner.account)
+            .zip(state)
+            .ok_or(TalkError::UnknownSession(id))
     }
 }
 
@@ -102,12 +104,17 @@ fn seat(
     if let Some((character, name)) = newcomer {
         rules.seat_character(room, character, &name).map_err(full)?;
     }
-    let seated = rules.seat_person(room, room.owner, owner_name);
-    seated.map(drop).map_err(full)
+    rules
+        .seat_person(room, room.owner, owner_name)
+        .map(drop)
+        .map_err(full)
 }
 
 fn title_of_characters(room: &Talk) -> String {
-    let characters = room.seated().filter(|member| !member.is_person());
-    let names = Vec::from_iter(characters.map(|member| member.name.as_str()));
+    let names: Vec<_> = room
+        .seated()
+        .filter(|member| !member.is_person())
+        .map(|member| member.name.as_str())
+        .collect();
     title_of(&names.join(", "))
 }

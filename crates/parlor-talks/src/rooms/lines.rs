@@ -59,15 +59,16 @@ impl RoomTables<'_> {
         plan: impl Fn(&mut Talk, TurnRequest) + Send + Sync,
     ) -> Result<(), TalkError> {
         let locked = self.local.lock().await;
-        let planned = locked.change(|room| {
-            let request = TurnRequest {
-                asker: room.seat_of(self.account).ok_or(TalkError::UnknownRoom)?,
-                host: self.host.id,
-            };
-            plan(room, request);
-            Ok(None)
-        });
-        planned.await?;
+        locked
+            .change(|room| {
+                let request = TurnRequest {
+                    asker: room.seat_of(self.account).ok_or(TalkError::UnknownRoom)?,
+                    host: self.host.id,
+                };
+                plan(room, request);
+                Ok(None)
+            })
+            .await?;
         self.host.speak_in(&self.local);
         Ok(())
     }
@@ -147,8 +148,8 @@ impl TalkTables for RoomTables<'_> {
             line
         } else {
             earlier = self.heard_before(line.seat, line.order, NEAR_LINES).await?;
-            let cause = cause_of(&room, line, &earlier);
-            cause.ok_or_else(|| impossible("this line answers nothing: edit it instead"))?
+            cause_of(&room, line, &earlier)
+                .ok_or_else(|| impossible("this line answers nothing: edit it instead"))?
         };
         self.plan(|room, request| {
             RoomRules::rewrite(
@@ -185,8 +186,9 @@ impl TalkTables for RoomTables<'_> {
     ) -> Result<Option<TalkLine>, TalkError> {
         let locked = self.local.lock().await;
         if !edit.takes_back() {
-            let change = |room: &mut Talk, line: &TalkLine| Ok(RoomRules::edit(room, line, edit));
-            return locked.change_line(line.id, change).await;
+            return locked
+                .change_line(line.id, |room, line| Ok(RoomRules::edit(room, line, edit)))
+                .await;
         }
         let host = self.host;
         let room = self.local.id;

@@ -92,8 +92,9 @@ impl LocalRoom {
 impl LockedRoom<'_> {
     /// Subscribes a connection to all further changes.
     pub(super) fn listen(&self, listener: NewListener) -> mpsc::Receiver<TalkUpdate> {
-        let hub = &self.local.hub;
-        hub.open(self.local.id, || (), |open| open.listeners.add(listener))
+        self.local
+            .hub
+            .open(self.local.id, || (), |open| open.listeners.add(listener))
     }
 
     /// Changes the room, stores it with the line that `change` returns, and notifies local listeners. If another
@@ -118,8 +119,11 @@ impl LockedRoom<'_> {
             }
 
             room.revision += 1;
-            let is_changed = |member: &&TalkMember| before.member(member.seat) != Some(*member);
-            let changed: Vec<_> = room.members.iter().filter(is_changed).collect();
+            let changed: Vec<_> = room
+                .members
+                .iter()
+                .filter(|member| before.member(member.seat) != Some(*member))
+                .collect();
             if self.commit(&room, &changed, line.as_ref()).await? {
                 self.publish(&before, Some(room), Vec::from_iter(line));
                 return Ok(None);
@@ -161,11 +165,12 @@ impl LockedRoom<'_> {
 
     /// Like [`Self::change`], for a change that adds no line and can't be refused.
     pub(super) async fn update(&self, update: impl Fn(&mut Talk) + Sync) -> Result<(), TalkError> {
-        let change = |room: &mut Talk| {
+        self.change(|room| {
             update(room);
             Ok(None)
-        };
-        self.change(change).await.map(drop)
+        })
+        .await
+        .map(drop)
     }
 
     /// Like [`Self::change`], for a change based on a line's current state. Returns the line that `change` returns.
@@ -176,8 +181,12 @@ impl LockedRoom<'_> {
     ) -> Result<Option<TalkLine>, TalkError> {
         for _ in 0..CHANGE_TRIES_MAX {
             let seen = self.local.room()?;
-            let line = self.local.store.room_line(self.local.id, id).await?;
-            let line = line.ok_or(TalkError::UnknownLine(id))?;
+            let line = self
+                .local
+                .store
+                .room_line(self.local.id, id)
+                .await?
+                .ok_or(TalkError::UnknownLine(id))?;
 
             let mut outcome = None;
             self.change(|room| {

@@ -125,9 +125,10 @@ impl RoomHost {
 
     /// The runtime in which an existing room goes on.
     fn runtime_for(&self, room: &Talk) -> Result<Arc<WorldRuntime>, TalkError> {
-        let runtime = self.parts.runtime(&room.world);
-        let runtime = runtime.filter(|runtime| runtime.engine.world().hosts(room));
-        runtime.ok_or_else(|| closed(&room.world))
+        self.parts
+            .runtime(&room.world)
+            .filter(|runtime| runtime.engine.world().hosts(room))
+            .ok_or_else(|| closed(&room.world))
     }
 }
 
@@ -148,6 +149,8 @@ fn full(refusal: SeatRefusal) -> TalkError {
 }
 
 fn rules(runtime: &WorldRuntime) -> Result<&RoomRules, TalkError> {
-    let none = || TalkError::NoRooms(runtime.engine.world().name.clone());
-    runtime.engine.rooms().ok_or_else(none)
+    runtime
+        .engine
+        .rooms()
+        .ok_or_else(|| TalkError::NoRooms(runtime.engine.world().name.clone()))
 }

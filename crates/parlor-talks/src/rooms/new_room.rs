@@ -56,12 +56,17 @@ impl RoomHost {
             seats.push(seat.map_err(full)?);
         }
         RoomRules::follow_cast(&mut room, runtime.engine.world());
-        let names = Vec::from_iter(room.members.iter().map(|member| member.name.as_str()));
+        let names: Vec<_> = room
+            .members
+            .iter()
+            .map(|member| member.name.as_str())
+            .collect();
         room.state.title = setup.title.unwrap_or_else(|| title_of(&names.join(", ")));
 
         let name = persona.as_ref().map(|persona| persona.name.as_str());
-        let seat = rules.seat_person(&mut room, owner.account, name.or(owner.name.as_deref()));
-        let seat = seat.map_err(full)?;
+        let seat = rules
+            .seat_person(&mut room, owner.account, name.or(owner.name.as_deref()))
+            .map_err(full)?;
         room.choose_persona(seat, persona.map(|persona| persona.id));
         if let Some(member) = room.member_mut(seat) {
             member.earlier_personas = earlier_personas;

@@ -47,8 +47,9 @@ impl<'a> TurnProgress<'a> {
             return Some(Interruption::Outdated);
         };
         let so_far = self.so_far.lock();
-        let interruption = Meanwhile::of(&room, self.turn).interruption(&so_far.shown);
-        interruption.filter(|why| so_far.has_model || *why != Interruption::Overtaken)
+        Meanwhile::of(&room, self.turn)
+            .interruption(&so_far.shown)
+            .filter(|why| so_far.has_model || *why != Interruption::Overtaken)
     }
 
     pub(super) async fn interrupted(&self) {
@@ -88,16 +89,15 @@ impl<'a> TurnProgress<'a> {
             return;
         };
 
-        let name = || room.name_of(turn.speaker);
         let update = match (news, turn.rewrites) {
-            (TurnNews::Begun, None) => TalkUpdate::Typing(turn.speaker, name()),
+            (TurnNews::Begun, None) => TalkUpdate::Typing(turn.speaker, room.name_of(turn.speaker)),
             (TurnNews::Begun, Some(line)) => TalkUpdate::Rewriting {
                 line,
                 continues: turn.task == ChatTask::Continue,
             },
             (TurnNews::Piece(text), None) => TalkUpdate::Piece(Arc::new(AnswerPiece {
                 seat: turn.speaker,
-                from: name(),
+                from: room.name_of(turn.speaker),
                 answers: turn.cause,
                 text,
             })),

@@ -115,9 +115,13 @@ impl RoomService {
     /// The room to which an invitation, given by its code or link, currently admits people.
     pub async fn invited_to(&self, invitation: &str) -> Result<Talk, TalkError> {
         let code = code_of(invitation);
-        let room = self.0.store().room(room_of(code)?).await?;
-        let room = room.filter(|room| room.invitation() == Some(digest(code).as_str()));
-        let room = room.ok_or(TalkError::UnknownInvitation)?;
+        let room = self
+            .0
+            .store()
+            .room(room_of(code)?)
+            .await?
+            .filter(|room| room.invitation() == Some(digest(code).as_str()))
+            .ok_or(TalkError::UnknownInvitation)?;
 
         let owner = self.0.store().account(AccountId(room.owner)).await?;
         if owner.is_some_and(|owner| owner.suspended_at.is_some()) {
@@ -146,7 +150,7 @@ impl RoomService {
             guests::admit(&host.parts, account, &room.world, None).await?;
         }
 
-        let seated = host.change_afresh(id, |room| {
+        host.change_afresh(id, |room| {
             if room.seat_of(account).is_some() {
                 return Ok(());
             }
@@ -159,10 +163,13 @@ impl RoomService {
             if let Some(seat) = room.person(account).map(|member| member.seat) {
                 room.choose_persona(seat, None);
             }
-            let seat = rules(&runtime)?.seat_person(room, account, visitor.name.as_deref());
-            seat.map(drop).map_err(full)
-        });
-        seated.await.map_err(|error| match error {
+            rules(&runtime)?
+                .seat_person(room, account, visitor.name.as_deref())
+                .map(drop)
+                .map_err(full)
+        })
+        .await
+        .map_err(|error| match error {
             TalkError::UnknownRoom => TalkError::UnknownInvitation,
             other => other,
         })
@@ -209,8 +216,10 @@ impl RoomService {
             Some(id) => host.store().persona(account, id).await?,
             None => None,
         };
-        let name = persona.as_ref().map(|persona| persona.name.as_str());
-        let name = name.or(visitor.name.as_deref());
+        let name = persona
+            .as_ref()
+            .map(|persona| persona.name.as_str())
+            .or(visitor.name.as_deref());
 
         let missed = host.missed(&local, seat, after).await?;
         let known_through = room.state.lines;
@@ -230,23 +239,23 @@ impl RoomService {
             wants_pieces: pieces,
         });
 
-        let connecting = locked.change(|room| {
-            room.seat_of(account).ok_or(TalkError::UnknownRoom)?;
-            let is_deleted = persona.is_none() && room.persona_of(account) == chosen;
-            if is_deleted {
-                room.choose_persona(seat, None);
-            }
-            rules.seat_person(room, account, name).map_err(full)?;
-            RoomRules::connect(room, seat, host.id, host.parts.clock().now());
-            host.note_hosts(&local, room, &dead);
-            for turn in &mut room.state.turns {
-                if turn.asker == seat {
-                    turn.host = host.id;
+        let room = locked
+            .change(|room| {
+                room.seat_of(account).ok_or(TalkError::UnknownRoom)?;
+                let is_deleted = persona.is_none() && room.persona_of(account) == chosen;
+                if is_deleted {
+                    room.choose_persona(seat, None);
                 }
-            }
-            Ok(None)
-        });
-        let room = connecting
+                rules.seat_person(room, account, name).map_err(full)?;
+                RoomRules::connect(room, seat, host.id, host.parts.clock().now());
+                host.note_hosts(&local, room, &dead);
+                for turn in &mut room.state.turns {
+                    if turn.asker == seat {
+                        turn.host = host.id;
+                    }
+                }
+                Ok(None)
+            })
             .await
             .and_then(|_| local.room())
             .inspect_err(|_| {
@@ -449,8 +458,12 @@ pub(crate) fn find_seat(
         [] => Err(TalkError::UnknownMember(text)),
         [one] => Ok(one.seat),
         several => {
-            let listed = |one: &&TalkMember| format!("{} (seat {})", one.name, one.seat);
-            let members = Vec::from_iter(several.iter().map(listed)).join(" and ");
+            let members = Vec::from_iter(
+                several
+                    .iter()
+                    .map(|one| format!("{} (seat {})", one.name, one.seat)),
+            )
+            .join(" and ");
             Err(TalkError::AmbiguousMember { text, members })
         }
     }
@@ -464,8 +477,9 @@ fn code_of(invitation: &str) -> &str {
 
 /// The room that a code names, whether or not its secret is right.
 fn room_of(code: &str) -> Result<ConversationId, TalkError> {
-    let id = code.get(..Simple::LENGTH).and_then(|id| id.parse().ok());
-    id.ok_or(TalkError::UnknownInvitation)
+    code.get(..Simple::LENGTH)
+        .and_then(|id| id.parse().ok())
+        .ok_or(TalkError::UnknownInvitation)
 }
 
 fn digest(code: &str) -> String {

@@ -15,12 +15,15 @@ pub(super) type RoomHub = TalkHub<()>;
 impl RoomHub {
     /// Notifies a room's connections of how it differs from `before`. `lines` holds the new and the changed lines.
     pub(super) fn publish_revision(&self, before: &Talk, room: &Arc<Talk>, lines: Vec<TalkLine>) {
-        let seats = before.members.iter().map(|member| member.seat);
-        let has_seat = |seat: &SeatNumber| room.member(*seat).is_some_and(TalkMember::has_seat);
-        let (stay, gone): (Vec<_>, Vec<_>) = seats.partition(has_seat);
-        let lines = lines.into_iter().map(|line| Arc::new(room.named(line)));
-        let (new, changed): (Vec<_>, Vec<_>) =
-            lines.partition(|one| one.line.order > before.state.lines);
+        let (stay, gone): (Vec<_>, Vec<_>) = before
+            .members
+            .iter()
+            .map(|member| member.seat)
+            .partition(|seat| room.member(*seat).is_some_and(TalkMember::has_seat));
+        let (new, changed): (Vec<_>, Vec<_>) = lines
+            .into_iter()
+            .map(|line| Arc::new(room.named(line)))
+            .partition(|one| one.line.order > before.state.lines);
 
         self.with(room.id, |open| {
             let listeners = &mut open.listeners;
@@ -41,11 +44,12 @@ impl RoomHub {
     /// Withholds lines from the connections whose person has `host` in `before`, but no longer in `room`.
     pub(super) fn withhold_from_struck(&self, before: &Talk, room: &Talk, host: Uuid) {
         let is_listed = |member: &TalkMember| member.hosts.contains(&host);
-        let is_struck = |member: &TalkMember| member.has_seat() && !is_listed(member);
         self.with(room.id, |open| {
             open.listeners.withhold(|seat| {
                 before.member(seat).is_some_and(is_listed)
-                    && room.member(seat).is_some_and(is_struck)
+                    && room
+                        .member(seat)
+                        .is_some_and(|member| member.has_seat() && !is_listed(member))
             });
         });
     }
@@ -60,9 +64,11 @@ impl RoomHub {
 
     /// Notifies the audience of a long overdue turn that their answer is slow, whichever process writes it.
     pub(super) fn check_turns(&self, room: &Talk, now: DateTime<Utc>) {
-        let turns = room.state.turns.iter();
-        let due = turns.filter(|turn| turn.kind != RoomTurnKind::Gossip && turn.due_at <= now);
-        let waiting: Vec<_> = due
+        let waiting: Vec<_> = room
+            .state
+            .turns
+            .iter()
+            .filter(|turn| turn.kind != RoomTurnKind::Gossip && turn.due_at <= now)
             .flat_map(|turn| RoomRules::audience(room, turn))
             .collect();
         self.with(room.id, |open| {
@@ -94,9 +100,11 @@ fn note_listeners(room: &mut Talk, listeners: &TalkListeners, host: Uuid) {
 /// True if a member's account is gone, and their lines with it; more lines were edited than the room lists; or the
 /// story was shared.
 fn is_outdated(before: &Talk, room: &Talk) -> bool {
-    let is_gone = |member: &TalkMember| room.member(member.seat).is_none();
     let edits = room.state.changes.saturating_sub(before.state.changes) as usize;
-    before.members.iter().any(is_gone)
+    before
+        .members
+        .iter()
+        .any(|member| room.member(member.seat).is_none())
         || edits > room.state.changed.len()
         || room.state.story_told_to != before.state.story_told_to
 }

@@ -8,7 +8,7 @@ use super::progress::TurnProgress;
 use super::{RoomHost, rules};
 use crate::talk::room_turn::{AGAIN_AFTER, TurnWriter};
 use parlor_engine::rooms::{Interruption, Rewording, RoomRules};
-use parlor_model::talks::talk::{Privacy, RoomTurn, RoomTurnKind, Talk, TalkLine};
+use parlor_model::talks::talk::{Privacy, RoomTurn, RoomTurnKind, SeatNumber, Talk, TalkLine};
 use parlor_model::{AnswerState, EventId, LineMarks, MessageId};
 use parlor_services::talk::connection::TalkUpdate;
 use parlor_services::talk::error::TalkError;
@@ -48,8 +48,9 @@ impl RoomHost {
     async fn take_turns(&self, local: &LocalRoom) {
         let mut changes = local.changes();
         while let Some(turn) = self.own_turn(local) {
-            let wait = turn.due_at - self.parts.clock().now();
-            let wait = wait.to_std().unwrap_or_default();
+            let wait = (turn.due_at - self.parts.clock().now())
+                .to_std()
+                .unwrap_or_default();
             if !wait.is_zero() {
                 // Somebody may speak meanwhile.
                 let _ = timeout(wait, changes.changed()).await;
@@ -67,8 +68,10 @@ impl RoomHost {
             return Ok(());
         }
 
-        let audience = RoomRules::audience(&room, turn);
-        let send = |state, is_over| local.send(&audience, &TalkUpdate::Status { state, is_over });
+        let status = StatusSender {
+            local,
+            audience: RoomRules::audience(&room, turn),
+        };
         let progress = TurnProgress::new(local, turn);
         let written = self.write(&room, &progress).await?;
 
@@ -82,7 +85,7 @@ impl RoomHost {
             Some(Interruption::Overtaken) => TurnEnd::Void,
             Some(Interruption::Outdated | Interruption::Stopped(None)) => TurnEnd::Unwanted,
             Some(Interruption::Stopped(Some(text))) => {
-                send(AnswerState::Stopped, false);
+                status.send(AnswerState::Stopped);
                 TurnEnd::Said(TurnWords {
                     text,
                     is_scripted: false,
@@ -94,14 +97,14 @@ impl RoomHost {
         };
 
         match end {
-            TurnEnd::Said(said) => self.settle(&progress, said, send).await,
+            TurnEnd::Said(said) => self.settle(&progress, said, &status).await,
             TurnEnd::Void => drop_turn(local, turn).await,
             TurnEnd::Failed => {
-                send(AnswerState::Unavailable, true);
+                status.send_final(AnswerState::Unavailable);
                 drop_turn(local, turn).await
             }
             TurnEnd::Unwanted => {
-                send(why_unwanted, true);
+                status.send_final(why_unwanted);
                 Ok(())
             }
             TurnEnd::Again => Ok(()),
@@ -112,20 +115,21 @@ impl RoomHost {
     async fn write(&self, room: &Talk, progress: &TurnProgress<'_>) -> Result<TurnEnd, TalkError> {
         let turn = progress.turn;
         let unwanted = progress.interrupted();
-        let tell = |news| progress.take(news);
 
-        let runtime = self.parts.runtime(&room.world);
-        let runtime = runtime.filter(|runtime| runtime.engine.world().has_chat_inboxes());
+        let runtime = self
+            .parts
+            .runtime(&room.world)
+            .filter(|runtime| runtime.engine.world().has_chat_inboxes());
         let (Some(mind), Some(runtime)) = (&self.mind, runtime) else {
             let writer = TurnWriter {
                 parts: &self.parts,
                 answerer: &self.answerer,
             };
-            let tell = |news| {
-                tell(news);
+            let show = |news| {
+                progress.take(news);
                 ready(())
             };
-            return Ok(writer.write(room, turn, tell, unwanted).await?);
+            return Ok(writer.write(room, turn, show, unwanted).await?);
         };
 
         let rules = rules(&runtime)?;
@@ -134,30 +138,32 @@ impl RoomHost {
             return Ok(TurnEnd::Void);
         };
         let event = EventId((self.ids)());
-        let asking = mind.ask_mind((runtime.engine.world(), me), (room, turn), event, tell);
+        let asking = mind.ask_mind((runtime.engine.world(), me), (room, turn), event, |news| {
+            progress.take(news)
+        });
         tokio::select! {
             end = asking => Ok(end?),
             () = unwanted => Ok(TurnEnd::Unwanted),
         }
     }
 
-    /// Commits the words in place of their turn. `send` sends the audience a status, and whether it is final.
+    /// Commits the words in place of their turn.
     async fn settle(
         &self,
         progress: &TurnProgress<'_>,
         said: TurnWords,
-        send: impl Fn(AnswerState, bool),
+        status: &StatusSender<'_>,
     ) -> Result<(), TalkError> {
         if let Some(state) = said.trouble {
-            send(state, false);
+            status.send(state);
         }
 
         let turn = progress.turn;
         match turn.rewrites {
             Some(line) => {
-                settle_rewrite(progress.local, turn, line, said, progress.privacy(), send).await
+                settle_rewrite(progress.local, turn, line, said, progress.privacy(), status).await
             }
-            None => self.settle_new_line(progress, said, send).await,
+            None => self.settle_new_line(progress, said, status).await,
         }
     }
 
@@ -166,7 +172,7 @@ impl RoomHost {
         &self,
         progress: &TurnProgress<'_>,
         said: TurnWords,
-        send: impl Fn(AnswerState, bool),
+        status: &StatusSender<'_>,
     ) -> Result<(), TalkError> {
         let (local, turn) = (progress.local, progress.turn);
         let drawn_from = progress.privacy();
@@ -180,42 +186,73 @@ impl RoomHost {
 
         let locked = local.lock().await;
         let mut is_said = false;
-        let settled = locked.change(|room| {
-            let words = (said.text.clone(), said.marks.fallback);
-            let line = RoomRules::if_current(room, turn, |room| {
-                if let Some(verdict) = &said.verdict {
-                    RoomRules::take_verdict(room, turn.id, verdict);
-                }
-                if is_slow {
-                    rules.keep_to_answers(room);
-                }
-                rules.settle(room, turn.id, words, clock.now())
-            });
-            is_said = line.is_some();
-            Ok(line.map(|line| TalkLine {
-                drawn_from,
-                changes: said.marks.changes(),
-                ..line
-            }))
-        });
-        let settled = settled.await;
+        let settled = locked
+            .change(|room| {
+                let words = (said.text.clone(), said.marks.fallback);
+                let line = RoomRules::if_current(room, turn, |room| {
+                    if let Some(verdict) = &said.verdict {
+                        RoomRules::take_verdict(room, turn.id, verdict);
+                    }
+                    if is_slow {
+                        rules.keep_to_answers(room);
+                    }
+                    rules.settle(room, turn.id, words, clock.now())
+                });
+                is_said = line.is_some();
+                Ok(line.map(|line| TalkLine {
+                    drawn_from,
+                    changes: said.marks.changes(),
+                    ..line
+                }))
+            })
+            .await;
         drop(locked);
 
         // Another answer has changed the values meanwhile. The turn is still pending, so it is taken again.
         if let Err(TalkError::OutOfBounds(_)) = settled {
-            send(AnswerState::Outdated, true);
+            status.send_final(AnswerState::Outdated);
             return Ok(());
         }
         let known = settled?;
 
         if !is_said {
-            send(AnswerState::Outdated, true);
+            status.send_final(AnswerState::Outdated);
         }
         // Someone has sent a line of their own with the same id.
         match known {
             Some(_) => drop_turn(local, turn).await,
             None => Ok(()),
         }
+    }
+}
+
+/// Tells the audience of a turn what has become of the answer.
+struct StatusSender<'a> {
+    local: &'a LocalRoom,
+    audience: Vec<SeatNumber>,
+}
+
+impl StatusSender<'_> {
+    /// Sends a status that an answer will still follow.
+    fn send(&self, state: AnswerState) {
+        self.local.send(
+            &self.audience,
+            &TalkUpdate::Status {
+                state,
+                is_over: false,
+            },
+        );
+    }
+
+    /// Sends a status that ends the wait for this answer.
+    fn send_final(&self, state: AnswerState) {
+        self.local.send(
+            &self.audience,
+            &TalkUpdate::Status {
+                state,
+                is_over: true,
+            },
+        );
     }
 }
 
@@ -226,7 +263,7 @@ async fn settle_rewrite(
     line: MessageId,
     said: TurnWords,
     drawn_from: Privacy,
-    send: impl Fn(AnswerState, bool),
+    status: &StatusSender<'_>,
 ) -> Result<(), TalkError> {
     let words = Rewording {
         text: &said.text,
@@ -234,36 +271,37 @@ async fn settle_rewrite(
         fallback: said.marks.fallback,
     };
     let locked = local.lock().await;
-    let settled = locked.change_line(line, |room, line| {
-        let rewritten = RoomRules::if_current(room, turn, |room| {
-            RoomRules::settle_rewrite(room, turn.id, line, words)
-        });
-        // Keep the stricter privacy, because the line's other versions can be selected again.
-        let drawn_from = drawn_from.max(line.drawn_from);
-        Ok(rewritten.map(|mut line| {
-            said.marks.record_in(&mut line.changes);
-            TalkLine { drawn_from, ..line }
-        }))
-    });
-
-    let settled = settled.await;
+    let settled = locked
+        .change_line(line, |room, line| {
+            let rewritten = RoomRules::if_current(room, turn, |room| {
+                RoomRules::settle_rewrite(room, turn.id, line, words)
+            });
+            // Keep the stricter privacy, because the line's other versions can be selected again.
+            let drawn_from = drawn_from.max(line.drawn_from);
+            Ok(rewritten.map(|mut line| {
+                said.marks.record_in(&mut line.changes);
+                TalkLine { drawn_from, ..line }
+            }))
+        })
+        .await;
     drop(locked);
 
     if let Err(TalkError::OutOfBounds(_)) = settled {
-        send(AnswerState::OutOfBounds, true);
+        status.send_final(AnswerState::OutOfBounds);
         return drop_turn(local, turn).await;
     }
     let is_changed = settled?.is_some();
     let turns = &local.room()?.state.turns;
     let is_again = turns.iter().any(|other| other.rewrites == Some(line));
     if !is_changed && !is_again {
-        send(said.trouble.unwrap_or(AnswerState::Outdated), true);
+        status.send_final(said.trouble.unwrap_or(AnswerState::Outdated));
     }
     Ok(())
 }
 
 async fn drop_turn(local: &LocalRoom, turn: &RoomTurn) -> Result<(), TalkError> {
     let locked = local.lock().await;
-    let remove = |room: &mut Talk| room.state.turns.retain(|other| other.id != turn.id);
-    locked.update(remove).await
+    locked
+        .update(|room| room.state.turns.retain(|other| other.id != turn.id))
+        .await
 }

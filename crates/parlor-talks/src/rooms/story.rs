@@ -28,8 +28,9 @@ impl RoomHost {
         for _ in 0..CHANGE_TRIES_MAX {
             let seen = local.room()?;
             let state = &seen.state;
-            let seats = seen.seated().map(|member| member.seat);
-            let owed: Vec<_> = seats
+            let owed: Vec<_> = seen
+                .seated()
+                .map(|member| member.seat)
                 .filter(|seat| *seat > PERSON_SEAT && !state.story_told_to.contains(seat))
                 .collect();
             if !state.options.shares_story || state.confided_through == 0 || owed.is_empty() {
@@ -37,8 +38,10 @@ impl RoomHost {
             }
 
             let orders = self.orders_of_story(&seen).await?;
-            let runs = orders.chunk_by(|one, next| one + 1 == *next);
-            let runs: Vec<_> = runs.map(|run| run[0]..=run[run.len() - 1]).collect();
+            let runs: Vec<_> = orders
+                .chunk_by(|one, next| one + 1 == *next)
+                .map(|run| run[0]..=run[run.len() - 1])
+                .collect();
             for seat in &owed {
                 for run in &runs {
                     self.store()
@@ -47,16 +50,17 @@ impl RoomHost {
                 }
             }
 
-            let finish = |room: &mut Talk| {
-                // An edit writes its whole line, and may have restored the old audience.
-                if room.state.changes == state.changes {
-                    room.state.story_told_to.extend(&owed);
-                    room.state.admissions += 1;
-                    // A new version that is being written was not meant for the new members.
-                    room.state.turns.retain(|turn| turn.rewrites.is_none());
-                }
-            };
-            locked.update(finish).await?;
+            locked
+                .update(|room| {
+                    // An edit writes its whole line, and may have restored the old audience.
+                    if room.state.changes == state.changes {
+                        room.state.story_told_to.extend(&owed);
+                        room.state.admissions += 1;
+                        // A new version that is being written was not meant for the new members.
+                        room.state.turns.retain(|turn| turn.rewrites.is_none());
+                    }
+                })
+                .await?;
         }
         Err(busy())
     }

@@ -3,7 +3,7 @@
 use super::RoomHost;
 use parlor_engine::rooms::RoomRules;
 use parlor_model::talks::branch::EditScope;
-use parlor_model::talks::talk::{SeatNumber, Talk, TalkLine};
+use parlor_model::talks::talk::{Talk, TalkLine};
 use parlor_model::{ConversationId, LineCare, LineEdit, SpeakerRole};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::{PIECE_LINES, RoomCommit, TalkLineFilter};
@@ -41,8 +41,10 @@ impl RoomHost {
         });
 
         let mut commits = Vec::from_iter(self.edited(source.clone(), &line, edit).await?);
-        let edited = commits.first().and_then(|commit| commit.lines.last());
-        let edited = edited.cloned();
+        let edited = commits
+            .first()
+            .and_then(|commit| commit.lines.last())
+            .cloned();
         let now = edited.as_ref().unwrap_or(&line);
         for (branch, copy) in holders {
             let followed = LineEdit::for_copies(&line.text, &now.text, &now.changes);
@@ -96,10 +98,13 @@ impl RoomHost {
 /// True if everybody who reads a copy in its branch also reads the line where it was changed. Otherwise a branch
 /// would be a way to go on reading after losing one's seat.
 fn may_read((branch, copy): (&Talk, &TalkLine), (source, line): (&Talk, &TalkLine)) -> bool {
-    let is_reader = |seat: SeatNumber| line.audience.contains(&seat);
-    let readers = branch
+    branch
         .seated()
-        .filter(|one| copy.audience.contains(&one.seat));
-    let mut accounts = readers.filter_map(|member| member.account);
-    accounts.all(|account| source.seat_of(account).is_some_and(is_reader))
+        .filter(|one| copy.audience.contains(&one.seat))
+        .filter_map(|member| member.account)
+        .all(|account| {
+            source
+                .seat_of(account)
+                .is_some_and(|seat| line.audience.contains(&seat))
+        })
 }

@@ -8,7 +8,6 @@ use parlor_engine::rooms::RoomRules;
 use parlor_model::talks::talk::{Talk, TalkMember};
 use parlor_model::{ConversationId, Slug};
 use parlor_ports::PortResult;
-use parlor_runtime::lease::LeaseRenewal;
 use parlor_services::talk::error::TalkError;
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
@@ -33,11 +32,14 @@ impl RoomHost {
             return Ok(local.clone());
         }
 
-        let store = self.store();
-        let room = store.room(id).await?.ok_or(TalkError::UnknownRoom)?;
-        let new = || Arc::new(LocalRoom::new(&self.parts, self.hub.clone(), room, self.id));
+        let room = self.store().room(id).await?.ok_or(TalkError::UnknownRoom)?;
         let mut local_rooms = self.local_rooms.lock();
-        Ok(local_rooms.entry(id).or_insert_with(new).clone())
+        Ok(local_rooms
+            .entry(id)
+            .or_insert_with(|| {
+                Arc::new(LocalRoom::new(&self.parts, self.hub.clone(), room, self.id))
+            })
+            .clone())
     }
 
     /// Runs the three loops concurrently, so that people still get the status `slow` while the store is unresponsive.
@@ -50,13 +52,14 @@ impl RoomHost {
     }
 
     async fn keep_lease(&self) {
-        let write = |renewal: LeaseRenewal| async move {
-            if self.local_rooms.lock().is_empty() {
-                return Ok(false);
-            }
-            self.renew(renewal.until).await.map(|_| true)
-        };
-        self.lease.keep(&**self.parts.clock(), write).await;
+        self.lease
+            .keep(&**self.parts.clock(), |renewal| async move {
+                if self.local_rooms.lock().is_empty() {
+                    return Ok(false);
+                }
+                self.renew(renewal.until).await.map(|_| true)
+            })
+            .await;
     }
 
     /// Renews this process's lease. Returns the processes that must be presumed alive.
@@ -112,12 +115,13 @@ impl RoomHost {
 
     /// Drops rooms with nobody connected here, once the room records that, and returns the rest.
     fn rooms_in_use(&self) -> Vec<Arc<LocalRoom>> {
-        let is_noted = |room: Arc<Talk>| has_host(&room.members, self.id);
         let mut local_rooms = self.local_rooms.lock();
         local_rooms.retain(|_, local| {
             Arc::strong_count(local) > 1
                 || local.has_listeners()
-                || local.room().is_ok_and(is_noted)
+                || local
+                    .room()
+                    .is_ok_and(|room| has_host(&room.members, self.id))
         });
         local_rooms.values().cloned().collect()
     }
@@ -161,13 +165,17 @@ impl RoomHost {
 
     /// Records in each room who is connected.
     async fn tidy(self: &Arc<Self>, local_rooms: &[Arc<LocalRoom>]) -> PortResult<()> {
-        let rooms = local_rooms.iter().filter_map(|local| local.room().ok());
-        let rooms: Vec<_> = rooms.collect();
+        let rooms: Vec<_> = local_rooms
+            .iter()
+            .filter_map(|local| local.room().ok())
+            .collect();
         let dead = self.dead_hosts(&rooms).await?;
         for local in local_rooms {
             let locked = local.lock().await;
-            let noted = locked.update(|room| self.note_hosts(local, room, &dead));
-            if let Err(error) = noted.await {
+            let noted = locked
+                .update(|room| self.note_hosts(local, room, &dead))
+                .await;
+            if let Err(error) = noted {
                 tracing::debug!(%error, room = %local.id, "connections can't be recorded yet");
             }
             self.speak_in(local);
@@ -178,8 +186,9 @@ impl RoomHost {
     /// The processes named in these rooms whose lease has expired. Also renews this process's lease, which it must
     /// hold before any room names it.
     pub(super) async fn dead_hosts(&self, rooms: &[Arc<Talk>]) -> PortResult<Vec<Uuid>> {
-        let members = rooms.iter().flat_map(|room| &room.members);
-        let others: HashSet<_> = members
+        let others: HashSet<_> = rooms
+            .iter()
+            .flat_map(|room| &room.members)
             .flat_map(|member| &member.hosts)
             .filter(|host| **host != self.id)
             .collect();
@@ -190,8 +199,11 @@ impl RoomHost {
 
         let living = self.renew(self.options.room_lease.until(now)).await?;
         self.lease.note_renewal(now, true);
-        let dead = others.into_iter().filter(|host| !living.contains(host));
-        Ok(dead.copied().collect())
+        Ok(others
+            .into_iter()
+            .filter(|host| !living.contains(host))
+            .copied()
+            .collect())
     }
 
     /// Records who is connected here, removes the `dead` hosts, and takes over turns whose process has nobody left

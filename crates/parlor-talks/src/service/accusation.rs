@@ -36,8 +36,9 @@ impl Talks {
         }
 
         let named = view.find_named(world, accusation.character);
-        let notes = accusation.evidence.iter();
-        let evidence: Vec<_> = notes
+        let evidence: Vec<_> = accusation
+            .evidence
+            .iter()
             .map(|id| world.plot.fact_id(&world.name, id))
             .collect();
         let accused = case.check_accusation(world, named.map(AsRef::as_ref), &evidence)?;
@@ -62,8 +63,10 @@ impl Talks {
         case: &PlayerCase,
         accused: &Character,
     ) -> TalkResult<Talk> {
-        let hearings = case.learned().iter().flat_map(|fact| case.hearings(*fact));
-        let mut theirs: Vec<_> = hearings
+        let mut theirs: Vec<_> = case
+            .learned()
+            .iter()
+            .flat_map(|fact| case.hearings(*fact))
             .filter(|one| one.by.as_ref() == Some(&accused.slug))
             .collect();
         theirs.sort_by_key(|one| one.at);

@@ -94,8 +94,11 @@ impl AwaitedAnswer {
             ..TalkLineFilter::first(talk.id, 2 * AROUND)
         };
         let near = store.talk_lines(talk, filter).await?;
-        let before = near.iter().filter(|near| near.order < order);
-        let others = before.map(|near| near.id.answer_id()).collect();
+        let others = near
+            .iter()
+            .filter(|near| near.order < order)
+            .map(|near| near.id.answer_id())
+            .collect();
         let mut awaited = Self::new(
             talk.named(asked.line),
             AnswerSign::NextLine {
@@ -215,10 +218,11 @@ impl AwaitedAnswer {
             }
         }
         if found.pending.is_empty() {
-            let is_said = |turn: &MessageId| self.answers.iter().any(|one| one.line.id == *turn);
             // Nothing has gone wrong if a character who went on has given way to a person.
-            let is_complete =
-                expected.iter().all(is_said) || self.state == Some(AnswerState::Outdated);
+            let is_complete = expected
+                .iter()
+                .all(|turn| self.answers.iter().any(|one| one.line.id == *turn))
+                || self.state == Some(AnswerState::Outdated);
             if *is_discarded && !self.answers.is_empty() && is_complete {
                 self.state = None;
             }

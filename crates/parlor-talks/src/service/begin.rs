@@ -60,15 +60,14 @@ impl Talks {
 
         // On a task of its own, so that a call that is cancelled halfway doesn't leak a subscription.
         let talks = self.clone();
-        let beginning = tokio::spawn(async move {
+        tokio::spawn(async move {
             let choice = SessionChoice::New(ConversationId((talks.ids)()), Box::new(setup));
             let (chat, subscription) = talks.join_chat(visitor, &partner, choice, false).await?;
             subscription.seat.step_out().await;
             Ok(chat)
-        });
-        beginning
-            .await
-            .map_err(|error| PortError::terminal("can't begin a chat", error))?
+        })
+        .await
+        .map_err(|error| PortError::terminal("can't begin a chat", error))?
     }
 
     /// Subscribes to a new or an existing chat with this partner. With `pieces`, answers also arrive while they are

@@ -71,16 +71,18 @@ impl CastView {
                 .parse::<Uuid>()
                 .map_or_else(|_| Slug::new(text), |id| Ok(id.into()))
                 .ok()?;
-            let mut guests = world.guests_of(self.account?);
-            guests.find(|guest| guest.slug == slug || *guest.address() == slug)
+            world
+                .guests_of(self.account?)
+                .find(|guest| guest.slug == slug || *guest.address() == slug)
         })
     }
 
     /// Like [`Self::find`], but also matches the display name.
     pub fn find_named<'a>(self, world: &'a World, text: &str) -> Option<&'a Arc<Character>> {
         self.find(world, text).or_else(|| {
-            let found = world.find(text);
-            found.filter(|character| self.may_list(character))
+            world
+                .find(text)
+                .filter(|character| self.may_list(character))
         })
     }
 
@@ -93,15 +95,17 @@ impl CastView {
         character: &str,
     ) -> Option<(Arc<World>, Arc<Character>)> {
         let worlds = worlds.with_placeholders();
-        let meant = worlds.iter().filter(|one| {
-            has_talks(one)
-                && self.may_meet_cast(one)
-                && world.is_none_or(|name| one.name.as_str() == name)
-        });
-        let found = meant.filter_map(|world| {
-            let found = self.find(world, character)?;
-            Some((world.clone(), found.clone()))
-        });
-        found.min_by_key(|(world, found)| (!self.owns(found), !world.has_chat()))
+        worlds
+            .iter()
+            .filter(|one| {
+                has_talks(one)
+                    && self.may_meet_cast(one)
+                    && world.is_none_or(|name| one.name.as_str() == name)
+            })
+            .filter_map(|world| {
+                let found = self.find(world, character)?;
+                Some((world.clone(), found.clone()))
+            })
+            .min_by_key(|(world, found)| (!self.owns(found), !world.has_chat()))
     }
 }

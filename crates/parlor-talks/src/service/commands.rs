@@ -156,10 +156,12 @@ impl Talks {
         }
 
         let kind = self.kind_of(talk).await?;
-        let deleting = self.run_bulk(account, move |talks| async move {
-            talks.port(kind)?.delete(account, talk.id).await
-        });
-        match deleting.await {
+        let deleting = self
+            .run_bulk(account, move |talks| async move {
+                talks.port(kind)?.delete(account, talk.id).await
+            })
+            .await;
+        match deleting {
             Err(TalkError::UnknownSession(_)) => Err(talk.unknown()),
             deleted => deleted,
         }

@@ -134,8 +134,10 @@ impl TalkDownload {
     }
 
     fn speaker_in(&self, seat: SeatNumber) -> TranscriptSpeaker {
-        let index = self.characters.iter().position(|one| *one == seat);
-        index.map_or(TranscriptSpeaker::Other, TranscriptSpeaker::Character)
+        self.characters
+            .iter()
+            .position(|one| *one == seat)
+            .map_or(TranscriptSpeaker::Other, TranscriptSpeaker::Character)
     }
 
     fn audience_of(&self, line: &TalkLine) -> TranscriptAudience {

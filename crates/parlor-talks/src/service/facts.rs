@@ -23,8 +23,11 @@ impl Talks {
 
     /// Posts a fact to a world. When this returns, all processes know of it.
     pub async fn post_fact(&self, world: &World, fact: &PostedFact) -> TalkResult<()> {
-        let posting = self.store.post_fact(&world.name, fact, FACTS_MAX as u32);
-        if posting.await? == FactPosting::Full {
+        let posting = self
+            .store
+            .post_fact(&world.name, fact, FACTS_MAX as u32)
+            .await?;
+        if posting == FactPosting::Full {
             return Err(TalkError::TooManyFacts);
         }
         tokio::time::sleep(FACTS_FRESH_FOR).await;
@@ -50,9 +53,9 @@ impl Talks {
 
     /// Fails unless one of the talk's characters is among the witnesses.
     pub fn check_witnesses(talk: &Talk, world: &World, witnesses: &CastCircle) -> TalkResult<()> {
-        let seated = talk.seated();
-        let mut characters =
-            seated.filter_map(|member| world.character(&member.character.as_ref()?.slug));
+        let mut characters = talk
+            .seated()
+            .filter_map(|member| world.character(&member.character.as_ref()?.slug));
         if characters.any(|me| me.is_in(witnesses)) {
             return Ok(());
         }

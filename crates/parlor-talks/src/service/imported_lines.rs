@@ -35,7 +35,8 @@ pub(super) fn imported_lines(
     let mut id = MessageId::derive(chat.0, "imported");
     let mut stretch: Option<CareStretch> = None;
 
-    let stored = |(order, line): (u32, TranscriptLine)| {
+    let mut imported = Vec::with_capacity(lines.len());
+    for (order, line) in (1..).zip(lines) {
         heard_at += TICK;
         said_at = line.at.unwrap_or(said_at).max(said_at + TICK).min(heard_at);
         // A line counts as answered if the next one has the id of its answer.
@@ -66,7 +67,7 @@ pub(super) fn imported_lines(
             in_story: in_story.filter(|_| role == SpeakerRole::User),
             ..LineChanges::of_plot(LinePlot(Vec::from_iter(narration)))
         };
-        ImportedLine {
+        imported.push(ImportedLine {
             by: line.by,
             name: line.name,
             audience: line.audience,
@@ -77,9 +78,9 @@ pub(super) fn imported_lines(
                 care,
                 ..TalkLine::narration(id, line.text, heard_at)
             },
-        }
-    };
-    (1..).zip(lines).map(stored).collect()
+        });
+    }
+    imported
 }
 
 /// The personas under which the person's lines keep their names, if the talk goes on under the name `own_name` and the

@@ -60,8 +60,10 @@ impl Talks {
         }];
         let mut topics = Vec::new();
         for me in world.public_cast() {
-            let treatments = recent.iter().find_map(|talk| talk.treatments_of(me));
-            let treatments = treatments.unwrap_or_default();
+            let treatments = recent
+                .iter()
+                .find_map(|talk| talk.treatments_of(me))
+                .unwrap_or_default();
             listeners[0].trust = playthrough
                 .standing(&me.slug)
                 .or_else(|| Some(OpenTopics::next_trust(&treatments)));
@@ -96,8 +98,11 @@ impl Talks {
         player: &WorldPlayer,
         suspect: &Character,
     ) -> TalkResult<Option<Talk>> {
-        let mut talks = self.seated_talks(player).await?.into_iter();
-        Ok(talks.find(|talk| seat_of(talk, suspect).is_some()))
+        Ok(self
+            .seated_talks(player)
+            .await?
+            .into_iter()
+            .find(|talk| seat_of(talk, suspect).is_some()))
     }
 
     /// The player's talks in the world, most recently active first.
@@ -149,10 +154,13 @@ impl RecentTalk {
     /// How each of the player's lines has treated a suspect, or `None` if the suspect has no seat here.
     fn treatments_of(&self, suspect: &Character) -> Option<Vec<Option<Treatment>>> {
         let theirs = seat_of(&self.talk, suspect)?;
-        let lines = self.lines.iter();
-        let heard = lines.filter(|line| self.is_own(line) && line.audience.contains(&theirs));
-        let treatments = heard.map(|line| Treatment::of(&line.text, &suspect.name));
-        Some(treatments.collect())
+        Some(
+            self.lines
+                .iter()
+                .filter(|line| self.is_own(line) && line.audience.contains(&theirs))
+                .map(|line| Treatment::of(&line.text, &suspect.name))
+                .collect(),
+        )
     }
 
     fn accusation(&self, world: &World) -> Option<(MessageId, Slug)> {
@@ -181,9 +189,12 @@ impl RecentTalk {
 }
 
 fn seat_of(talk: &Talk, suspect: &Character) -> Option<SeatNumber> {
-    let found = talk.seated().find(|member| {
-        let character = member.character.as_ref();
-        character.is_some_and(|character| character.slug == suspect.slug)
-    });
-    found.map(|member| member.seat)
+    talk.seated()
+        .find(|member| {
+            member
+                .character
+                .as_ref()
+                .is_some_and(|character| character.slug == suspect.slug)
+        })
+        .map(|member| member.seat)
 }

@@ -77,9 +77,12 @@ impl Talks {
 
     /// True if the person has a talk with the character.
     pub async fn has_met(&self, of: &Acquaintance) -> PortResult<bool> {
-        let in_rooms = self.met_in_rooms(of.owner).await?;
-        let mut in_rooms = in_rooms.iter();
-        if in_rooms.any(|(world, me)| *world == of.world && me.slug == of.character) {
+        let has_met_in_room = self
+            .met_in_rooms(of.owner)
+            .await?
+            .iter()
+            .any(|(world, me)| *world == of.world && me.slug == of.character);
+        if has_met_in_room {
             return Ok(true);
         }
 

@@ -49,8 +49,10 @@ impl Talks {
         room: ConversationId,
         command: RoomCommand,
     ) -> TalkResult<Arc<Talk>> {
-        let talk = self.locate(account, TalkRef::new(room, TalkKind::Room));
-        if talk.await?.kind == Some(TalkKind::Chat) {
+        let talk = self
+            .locate(account, TalkRef::new(room, TalkKind::Room))
+            .await?;
+        if talk.kind == Some(TalkKind::Chat) {
             let why = "nobody comes or goes in a chat: invite somebody to make it a room";
             return Err(TalkError::Impossible(why));
         }
@@ -100,13 +102,15 @@ impl Talks {
         newcomer: Option<(RoomCharacter, Name)>,
     ) -> TalkResult<Option<Arc<Talk>>> {
         let visitor = self.visitor(owner).await?;
-        let moving_lines = self.run_bulk(owner, move |talks| async move {
-            talks
-                .rooms()?
-                .make_of_chat(&visitor, chat.id, newcomer)
-                .await
-        });
-        let room = match moving_lines.await {
+        let moving_lines = self
+            .run_bulk(owner, move |talks| async move {
+                talks
+                    .rooms()?
+                    .make_of_chat(&visitor, chat.id, newcomer)
+                    .await
+            })
+            .await;
+        let room = match moving_lines {
             Ok(room) => Some(room),
             Err(_) if self.world_if_still_a_chat(owner, chat).await?.is_none() => None,
             Err(error) => return Err(error),

@@ -115,8 +115,11 @@ impl Talks {
     /// The person with this account, with the name that characters and other members may call them. They have the rights
     /// of the program that embeds this service, which a gateway narrows to those of their token.
     pub async fn visitor(&self, account: Uuid) -> TalkResult<Visitor> {
-        let found = self.store.account(AccountId(account)).await?;
-        let found = found.ok_or(TalkError::NoAccount)?;
+        let found = self
+            .store
+            .account(AccountId(account))
+            .await?
+            .ok_or(TalkError::NoAccount)?;
         Ok(Visitor {
             account,
             username: found.username.to_string(),
@@ -136,8 +139,10 @@ impl Talks {
 
     /// Like [`Self::world`], but also finds a closed world in which people go on talking with their own characters.
     pub fn world_of_talks(&self, name: &str) -> TalkResult<Arc<World>> {
-        let world = Slug::new(name).ok().and_then(|name| self.worlds.get(&name));
-        world.ok_or_else(|| self.missing_world(name))
+        Slug::new(name)
+            .ok()
+            .and_then(|name| self.worlds.get(&name))
+            .ok_or_else(|| self.missing_world(name))
     }
 
     fn missing_world(&self, name: &str) -> TalkError {

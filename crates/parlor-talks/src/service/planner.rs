@@ -6,9 +6,7 @@ use chrono::{DateTime, Utc};
 use parlor_engine::companions::CompanionRules;
 use parlor_engine::settings::rooms::Rooms;
 use parlor_model::talks::talk::{RoomCharacter, TalkSetup};
-use parlor_model::{
-    AccountId, Companion, Conversation, EventId, Message, MessageKind, MoveState, Name,
-};
+use parlor_model::{AccountId, Companion, Conversation, EventId, MessageKind, MoveState, Name};
 use parlor_ports::store::MessageCursor;
 use parlor_ports::travel::RunFilter;
 use parlor_services::rooms::{JoinedTalk, NewRoom};
@@ -94,8 +92,8 @@ impl<'a> RoomPlanner<'a> {
 
         let own = world
             .listed_for(self.viewer.account)
-            .filter(|me| self.viewer.owns(me));
-        let own = own.chain(world.guests_of(self.account.0));
+            .filter(|me| self.viewer.owns(me))
+            .chain(world.guests_of(self.account.0));
         let mut by_name = HashMap::new();
         for me in [partner].into_iter().chain(own).chain(world.public_cast()) {
             by_name.entry(me.name.to_lowercase()).or_insert(me);
@@ -173,10 +171,11 @@ impl<'a> RoomPlanner<'a> {
                 continue;
             }
 
-            let seated = characters
+            let guests = characters
                 .iter()
-                .filter_map(|(me, _)| world.character(&me.slug));
-            let guests = seated.filter(|me| world.is_guest(me)).count();
+                .filter_map(|(me, _)| world.character(&me.slug))
+                .filter(|me| world.is_guest(me))
+                .count();
             if best.as_ref().is_none_or(|(fewest, ..)| guests < *fewest) {
                 best = Some((guests, world, characters));
             }
@@ -200,8 +199,10 @@ impl<'a> RoomPlanner<'a> {
 
     /// Why no table in these worlds has a seat for this character.
     fn unseated(&self, worlds: &[Arc<World>], character: &str) -> TalkError {
-        let is_there = |world: &Arc<World>| self.viewer.find_named(world, character).is_some();
-        if worlds.iter().any(is_there) {
+        if worlds
+            .iter()
+            .any(|world| self.viewer.find_named(world, character).is_some())
+        {
             return TalkError::CharacterElsewhere(crate::error::excerpt(character));
         }
         unknown_character(character)
@@ -214,37 +215,36 @@ impl<'a> RoomPlanner<'a> {
         wanted: &[String],
     ) -> TalkResult<Vec<NamedCharacter>> {
         if let Some(companions) = self.companions(world).await? {
-            let find = |text: &String| {
-                let all = || companions.iter();
-                let name = text.to_lowercase();
-                let by_id = all().find(|one| text.parse() == Ok(one.id));
-                by_id
-                    .or_else(|| all().find(|one| one.name.to_lowercase() == name))
-                    .or_else(|| all().find(|one| one.character.as_str() == text))
-            };
-            let in_cast = |text: &String| self.viewer.find_named(world, text).map(of_cast);
-            let either = |text| find(text).map(of_companion).or_else(|| in_cast(text));
-            return Ok(wanted.iter().map_while(either).collect());
-        }
-        let find = |world: &World| {
-            let found = wanted
+            return Ok(wanted
                 .iter()
-                .map_while(|text| self.viewer.find_for_table(world, text));
-            found.map(of_cast).collect::<Vec<_>>()
-        };
-        let found = find(world);
-        let Some(chat) = self
-            .talks
-            .chats
-            .as_ref()
-            .filter(|_| found.len() < wanted.len())
-        else {
+                .map_while(|text| {
+                    find_companion(&companions, text)
+                        .map(of_companion)
+                        .or_else(|| self.viewer.find_named(world, text).map(of_cast))
+                })
+                .collect());
+        }
+
+        let found = self.cast_members(world, wanted);
+        let Some(chat) = &self.talks.chats else {
             return Ok(found);
         };
-        // Another process may have just created them.
+        if found.len() == wanted.len() {
+            return Ok(found);
+        }
+
+        // Another process may have just created the missing ones.
         chat.look_for_newcomers().await;
         let refreshed = self.talks.worlds.get(&world.name);
-        Ok(refreshed.map_or(found, |world| find(&world)))
+        Ok(refreshed.map_or(found, |world| self.cast_members(&world, wanted)))
+    }
+
+    fn cast_members(&self, world: &World, wanted: &[String]) -> Vec<NamedCharacter> {
+        wanted
+            .iter()
+            .map_while(|text| self.viewer.find_for_table(world, text))
+            .map(of_cast)
+            .collect()
     }
 
     /// The person's companions; `None` in a world without companions.
@@ -252,8 +252,11 @@ impl<'a> RoomPlanner<'a> {
         if matches!(CompanionRules::of(world), Ok(None)) {
             return Ok(None);
         }
-        let store = &self.talks.store;
-        let household = store.household(&world.name, self.account).await?;
+        let household = self
+            .talks
+            .store
+            .household(&world.name, self.account)
+            .await?;
         let companions = household.map(|household| household.companions);
         Ok(Some(companions.unwrap_or_default()))
     }
@@ -278,15 +281,19 @@ impl<'a> RoomPlanner<'a> {
             .items;
         messages.retain(|message| message.order <= through);
 
-        let line = |message: Message| {
-            let mut names = characters.iter().map(|(_, name)| name);
-            let speaker = names.position(|name| *name == message.from)?;
-            let is_line = message.kind == MessageKind::Line;
-            is_line.then_some((speaker, message.text, message.created_at))
-        };
+        let lines = messages
+            .into_iter()
+            .filter(|message| message.kind == MessageKind::Line)
+            .filter_map(|message| {
+                let speaker = characters
+                    .iter()
+                    .position(|(_, name)| *name == message.from)?;
+                Some((speaker, message.text, message.created_at))
+            })
+            .collect();
         let talk = JoinedTalk {
             topic: conversation.topic,
-            lines: messages.into_iter().filter_map(line).collect(),
+            lines,
             companions,
             ..JoinedTalk::default()
         };
@@ -300,22 +307,24 @@ impl<'a> RoomPlanner<'a> {
         conversation: &Conversation,
     ) -> TalkResult<(Vec<NamedCharacter>, Vec<NamedCharacter>)> {
         let Some(companions) = self.companions(world).await? else {
-            let names = conversation.participants.iter();
-            let cast = names.filter_map(|name| world.named(name));
-            let visible = cast.filter(|me| self.viewer.may_see(me));
+            let visible = conversation
+                .participants
+                .iter()
+                .filter_map(|name| world.named(name))
+                .filter(|me| self.viewer.may_see(me));
             return Ok((visible.map(of_cast).collect(), Vec::new()));
         };
-        let store = &self.talks.store;
-        let record = store
+        let record = self
+            .talks
+            .store
             .owned_conversation(self.account, conversation.id)
             .await?;
-        let took_part = |one: &&Companion| {
+        let (there, others): (Vec<_>, Vec<_>) = companions.iter().partition(|one| {
             record
                 .iter()
                 .flat_map(|record| &record.participants)
                 .any(|other| other.companion == one.id)
-        };
-        let (there, others): (Vec<_>, Vec<_>) = companions.iter().partition(took_part);
+        });
         Ok((
             there.into_iter().map(of_companion).collect(),
             others.into_iter().map(of_companion).collect(),
@@ -333,14 +342,13 @@ impl<'a> RoomPlanner<'a> {
             return Err(TalkError::AdminsOnly(world.name.clone()));
         }
 
-        let store = &self.talks.store;
-        let crowds = store.crowds(&world.name, CROWD_MAX).await?;
-        let people = crowds
+        let crowds = self.talks.store.crowds(&world.name, CROWD_MAX).await?;
+        let here = crowds
             .iter()
             .filter(|crowd| crowd.place == place.slug)
-            .flat_map(|crowd| &crowd.people);
-        let here = people.filter(|one| one.state == MoveState::Arrived);
-        let here = here.filter_map(|one| world.character(&one.character));
+            .flat_map(|crowd| &crowd.people)
+            .filter(|one| one.state == MoveState::Arrived)
+            .filter_map(|one| world.character(&one.character));
         // Before the first run everybody is at home.
         let at_home = world
             .public_cast()
@@ -392,12 +400,30 @@ impl<'a> RoomPlanner<'a> {
     }
 }
 
-fn find_place<'a>(worlds: &'a [Arc<World>], slug: &str) -> TalkResult<(&'a World, &'a Place)> {
-    let mut places = worlds
+/// Finds a companion by its id, or else by its name, or else by the slug of its character.
+fn find_companion<'a>(companions: &'a [Companion], text: &str) -> Option<&'a Companion> {
+    let name = text.to_lowercase();
+    companions
         .iter()
-        .flat_map(|world| world.places.iter().map(move |place| (&**world, &**place)));
-    let found = places.find(|(_, place)| place.slug.as_str() == slug);
-    found.ok_or_else(|| TalkError::UnknownPlace(excerpt(slug)))
+        .find(|companion| text.parse() == Ok(companion.id))
+        .or_else(|| {
+            companions
+                .iter()
+                .find(|companion| companion.name.to_lowercase() == name)
+        })
+        .or_else(|| {
+            companions
+                .iter()
+                .find(|companion| companion.character.as_str() == text)
+        })
+}
+
+fn find_place<'a>(worlds: &'a [Arc<World>], slug: &str) -> TalkResult<(&'a World, &'a Place)> {
+    worlds
+        .iter()
+        .flat_map(|world| world.places.iter().map(move |place| (&**world, &**place)))
+        .find(|(_, place)| place.slug.as_str() == slug)
+        .ok_or_else(|| TalkError::UnknownPlace(excerpt(slug)))
 }
 
 fn joined(world: &World, characters: Vec<NamedCharacter>, talk: JoinedTalk) -> TalkResult<NewRoom> {
@@ -416,8 +442,10 @@ fn joined(world: &World, characters: Vec<NamedCharacter>, talk: JoinedTalk) -> T
 }
 
 fn rooms_of(world: &World) -> Result<Rooms, TalkError> {
-    let rooms = Rooms::of(world).ok().flatten();
-    rooms.ok_or_else(|| TalkError::NoRooms(world.name.clone()))
+    Rooms::of(world)
+        .ok()
+        .flatten()
+        .ok_or_else(|| TalkError::NoRooms(world.name.clone()))
 }
 
 pub(super) fn of_cast(me: &Arc<Character>) -> NamedCharacter {

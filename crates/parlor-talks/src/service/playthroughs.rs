@@ -57,11 +57,12 @@ impl Talks {
         let text = given.text.map(Self::fact_text).transpose()?;
         let id = match (given.id, &text) {
             (Some(id), _) => world.plot.fact_id(&world.name, id),
-            (None, Some(text)) => {
-                let mut in_file = world.plot.facts.all();
-                let same = in_file.find(|fact| fact.text == *text);
-                same.map_or_else(|| world.plot.fact_id(&world.name, text), |fact| fact.id)
-            }
+            (None, Some(text)) => world
+                .plot
+                .facts
+                .all()
+                .find(|fact| fact.text == *text)
+                .map_or_else(|| world.plot.fact_id(&world.name, text), |fact| fact.id),
             (None, None) => return Err(TalkError::UnknownFact),
         };
         if text.is_none() && !self.is_fact(world, player, id).await? {

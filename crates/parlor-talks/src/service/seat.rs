@@ -59,9 +59,12 @@ impl TalkSeat {
         let Some(partner) = &self.partner else {
             return true;
         };
-        let world = self.talks.worlds.get(&self.world);
-        let me = world.as_ref().and_then(|world| world.character(partner));
-        me.is_none_or(|me| CastView::of(&self.visitor).may_see(me))
+        self.talks
+            .worlds
+            .get(&self.world)
+            .as_ref()
+            .and_then(|world| world.character(partner))
+            .is_none_or(|me| CastView::of(&self.visitor).may_see(me))
     }
 
     /// Says a line. Returns it at least if it had been said before.
@@ -130,10 +133,10 @@ impl TalkSeat {
         if !is_return {
             self.check_may_edit()?;
         }
-        let changed = self
-            .talks
-            .rearrange(self.slot.account, self.slot.talk, command);
-        changed.await.map(drop)
+        self.talks
+            .rearrange(self.slot.account, self.slot.talk, command)
+            .await
+            .map(drop)
     }
 
     /// Carries out a request that makes a character write, and begins to wait for what follows from it. `talk` is as it

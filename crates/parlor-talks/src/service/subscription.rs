@@ -42,8 +42,11 @@ struct Backlog {
 
 impl Backlog {
     fn new(talk: Arc<Talk>, seat: SeatNumber, mut missed: MissedLines) -> Self {
-        let lines = missed.latest.iter().map(|named| &named.line);
-        let texts = lines.flat_map(|line| line.changes.versions.iter().chain([&line.text]));
+        let texts = missed
+            .latest
+            .iter()
+            .map(|named| &named.line)
+            .flat_map(|line| line.changes.versions.iter().chain([&line.text]));
         if texts.map(String::len).sum::<usize>() > HELD_BYTES_MAX
             && let Some((first, last)) = missed.latest.first().zip(missed.latest.last())
         {
@@ -172,8 +175,13 @@ impl TalkSubscription {
             && let Some(filter) = &mut backlog.missed.earlier
         {
             if backlog.permit.is_none() {
-                let catching_up = &self.seat.talks.parts.catching_up;
-                backlog.permit = catching_up.acquire(self.seat.slot().account).await;
+                backlog.permit = self
+                    .seat
+                    .talks
+                    .parts
+                    .catching_up
+                    .acquire(self.seat.slot().account)
+                    .await;
             }
             let piece = self
                 .seat
@@ -183,12 +191,16 @@ impl TalkSubscription {
                 .await?;
             if let Some(last) = piece.last() {
                 filter.after = last.order;
-                let named = piece.into_iter().map(|line| backlog.talk.named(line));
-                return Ok(named.collect());
+                return Ok(piece
+                    .into_iter()
+                    .map(|line| backlog.talk.named(line))
+                    .collect());
             }
         }
-        let backlog = self.backlog.take();
-        Ok(backlog.map_or_else(Vec::new, |backlog| backlog.missed.latest))
+        Ok(self
+            .backlog
+            .take()
+            .map_or_else(Vec::new, |backlog| backlog.missed.latest))
     }
 
     /// Waits for what happens next. Cancel-safe.

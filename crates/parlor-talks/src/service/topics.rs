@@ -38,8 +38,9 @@ impl Talks {
                 .await;
         }
 
-        let latest = self.lines_before(talk, account, u32::MAX, LATEST_LINES);
-        let latest = latest.await?;
+        let latest = self
+            .lines_before(talk, account, u32::MAX, LATEST_LINES)
+            .await?;
         let has_spoken = latest.iter().any(|line| line.account == Some(account));
         cast.retain(
             |(seat, me)| match latest.iter().rfind(|line| line.seat == *seat) {
@@ -52,8 +53,9 @@ impl Talks {
             return Ok(Vec::new());
         }
 
-        let lines = self.lines_before(talk, account, u32::MAX, ASKED_LINES_MAX);
-        let lines = lines.await?;
+        let lines = self
+            .lines_before(talk, account, u32::MAX, ASKED_LINES_MAX)
+            .await?;
         let mut prompts = Vec::new();
         for (seat, me) in cast {
             let mut prompt = prompt_in(&runtime, talk, account, (seat, me), &lines);
@@ -65,10 +67,10 @@ impl Talks {
         }
 
         prompts.sort_by_key(|(last_asked, prompt)| (*last_asked, !is_cross(prompt)));
-        let topics = prompts
+        Ok(prompts
             .iter()
-            .map(|(_, prompt)| (prompt.speaker.slug.clone(), offered(&runtime, prompt)));
-        Ok(topics.collect())
+            .map(|(_, prompt)| (prompt.speaker.slug.clone(), offered(&runtime, prompt)))
+            .collect())
     }
 
     /// What a person can ask to begin a chat.
@@ -141,19 +143,21 @@ impl Talks {
         let stretch = self.store.care_context(account, id).await?.stretch;
         let now = self.parts.clock().now();
 
-        let is_recent_pain = |line: &TalkLine| line.care.is_some() && !line.changes.false_alarm;
         Ok(stretch.is_some_and(|stretch| stretch.is_running(now))
-            || latest.last().is_some_and(is_recent_pain))
+            || latest
+                .last()
+                .is_some_and(|line| line.care.is_some() && !line.changes.false_alarm))
     }
 }
 
 /// The characters who are at the table.
 fn seated_cast<'w>(room: &Talk, world: &'w World) -> Vec<(SeatNumber, &'w Arc<Character>)> {
-    let cast = room.present().filter_map(|member| {
-        let me = world.character(&member.character.as_ref()?.slug)?;
-        me.is_for(Some(room.owner)).then_some((member.seat, me))
-    });
-    cast.collect()
+    room.present()
+        .filter_map(|member| {
+            let me = world.character(&member.character.as_ref()?.slug)?;
+            me.is_for(Some(room.owner)).then_some((member.seat, me))
+        })
+        .collect()
 }
 
 /// False for a card that was written for role-play, which opens with a scene.
@@ -162,13 +166,17 @@ fn begins_with_small_talk(me: &Character) -> bool {
 }
 
 fn is_cross(prompt: &Prompt) -> bool {
-    let mut grudges = prompt.quarrels.grudges.iter();
-    grudges.any(|grudge| grudge.offender != prompt.speaker.name)
+    prompt
+        .quarrels
+        .grudges
+        .iter()
+        .any(|grudge| grudge.offender != prompt.speaker.name)
 }
 
 fn offered(runtime: &WorldRuntime, prompt: &Prompt) -> Vec<String> {
-    let dialect = runtime.dialect_of(&prompt.speaker);
-    dialect.map_or_else(Vec::new, |dialect| dialect.topics(prompt))
+    runtime
+        .dialect_of(&prompt.speaker)
+        .map_or_else(Vec::new, |dialect| dialect.topics(prompt))
 }
 
 /// A prompt without lines. The same `key` gets the same offers.
@@ -196,19 +204,19 @@ fn prompt_in(
             && line.audience.contains(&seat)
             && (line.to.is_empty() || line.to.contains(&seat))
     };
-    let exchanged = lines
+    let memory = lines
         .iter()
         .filter(|line| !line.changes.deleted && !line.is_narration())
-        .filter(|line| line.seat == seat || is_asked(line));
-    let memory = exchanged.map(|line| PromptLine {
-        from: match line.seat == seat {
-            true => me.name.clone(),
-            false => NAMELESS.into(),
-        },
-        text: line.text.clone(),
-        kind: MessageKind::Line,
-        sentiment: 0.0,
-    });
+        .filter(|line| line.seat == seat || is_asked(line))
+        .map(|line| PromptLine {
+            from: match line.seat == seat {
+                true => me.name.clone(),
+                false => NAMELESS.into(),
+            },
+            text: line.text.clone(),
+            kind: MessageKind::Line,
+            sentiment: 0.0,
+        });
 
     // A statement that another character at the table has missed calls for care, too.
     let has_missed = lines

@@ -78,8 +78,12 @@ impl Talks {
 
     /// Searches the talks of everybody who has shared a room with this person.
     pub(crate) async fn withhold_answers_to_person(&self, account: Uuid) -> TalkResult<()> {
-        let rooms = self.rooms_ever_joined(account).await?.into_iter();
-        let shared: Vec<_> = rooms.filter(|room| !room.has_had_only(account)).collect();
+        let shared: Vec<_> = self
+            .rooms_ever_joined(account)
+            .await?
+            .into_iter()
+            .filter(|room| !room.has_had_only(account))
+            .collect();
         for persona in self.store.personas(account).await? {
             self.withhold_answers_to_persona(&persona, "", &shared)
                 .await?;

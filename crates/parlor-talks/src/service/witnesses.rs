@@ -33,12 +33,14 @@ impl Talks {
             world.listed_for(view.account).map(Arc::as_ref),
             world.places.iter().map(Arc::as_ref),
         );
-        let members = written.iter().map(|name| {
-            names
-                .find(name)
-                .ok_or_else(|| TalkError::UnknownWitness(names.objection(name)))
-        });
-        let mut members = members.collect::<Result<Vec<_>, _>>()?;
+        let mut members = written
+            .iter()
+            .map(|name| {
+                names
+                    .find(name)
+                    .ok_or_else(|| TalkError::UnknownWitness(names.objection(name)))
+            })
+            .collect::<Result<Vec<_>, _>>()?;
 
         // Until a run has begun, everybody is at home.
         let is_place = |member: &CircleMember| matches!(member, CircleMember::Place(_));
@@ -51,11 +53,13 @@ impl Talks {
                 .store
                 .crowds(&world.name, CHARACTERS_MAX as u32)
                 .await?;
-            let people = crowds.into_iter().flat_map(|crowd| crowd.people);
-            let there = people.filter(|one| {
-                one.state == MoveState::Arrived
-                    && places.contains(&CircleMember::Place(one.place.clone()))
-            });
+            let there = crowds
+                .into_iter()
+                .flat_map(|crowd| crowd.people)
+                .filter(|one| {
+                    one.state == MoveState::Arrived
+                        && places.contains(&CircleMember::Place(one.place.clone()))
+                });
             members.extend(there.map(|one| CircleMember::Character(one.character)));
         }
         Ok(CastCircle(members))

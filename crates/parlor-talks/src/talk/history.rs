@@ -39,10 +39,12 @@ impl HistoryReader {
         };
 
         // A lorebook may search further back than the prompt reaches.
-        let card = me.card.as_ref();
-        let has_lore = card.is_some_and(|card| card.has_book());
-        let tokens = model.context_tokens(me).await.filter(|_| !has_lore);
-        let lines = tokens.map_or(BLOCK_LINES_MAX, |tokens| tokens / CONTEXT_TOKENS_PER_LINE);
+        let has_lore = me.card.as_ref().is_some_and(|card| card.has_book());
+        let lines = model
+            .context_tokens(me)
+            .await
+            .filter(|_| !has_lore)
+            .map_or(BLOCK_LINES_MAX, |tokens| tokens / CONTEXT_TOKENS_PER_LINE);
         let others = u32::try_from(others).unwrap_or(u32::MAX);
         let block_lines = lines.saturating_mul(others);
         Self::Model {
@@ -141,8 +143,8 @@ impl WitnessedLines {
             .room
             .members
             .iter()
-            .filter_map(|member| member.account);
-        let people = people.filter(|person| reads_the_past || Some(*person) != asker);
+            .filter_map(|member| member.account)
+            .filter(|person| reads_the_past || Some(*person) != asker);
         let world = &context.room.world;
         let store = &**parts.store();
         let (forgetting, playthrough) = tokio::try_join!(
@@ -172,11 +174,15 @@ impl WitnessedLines {
     /// The order after which the history starts.
     fn start(&self) -> u32 {
         let mut bytes = 0;
-        let beyond = self.lines.iter().rev().find(|line| {
-            bytes += line.text.len();
-            bytes >= HistorySpan::BYTES_MAX as usize
-        });
-        let by_bytes = beyond.map_or(0, |line| line.order.next_multiple_of(LONG_BLOCK_LINES));
+        let by_bytes = self
+            .lines
+            .iter()
+            .rev()
+            .find(|line| {
+                bytes += line.text.len();
+                bytes >= HistorySpan::BYTES_MAX as usize
+            })
+            .map_or(0, |line| line.order.next_multiple_of(LONG_BLOCK_LINES));
         self.span.after.max(by_bytes)
     }
 
@@ -190,18 +196,17 @@ impl WitnessedLines {
             .rev()
             .take(GENTLE_ROOM_LINES as usize);
         let addressed = context.account_at(context.turn.to);
-        let of_others = recent.filter(|(place, line)| {
-            self.span.has_model
-                && line.account != addressed
-                && !line.is_found_harmless(&self.lines[place + 1..])
-        });
-        let owed = of_others
+        let owed = recent
+            .filter(|(place, line)| {
+                self.span.has_model
+                    && line.account != addressed
+                    && !line.is_found_harmless(&self.lines[place + 1..])
+            })
             .map(|(_, line)| line.crisis_care().cloned())
             .fold(context.turn.care.clone(), LineCare::graver)?;
 
         // Where other people listen, the character knows of an emergency only from lines that they have heard too.
-        let own = context.turn.care.as_ref();
-        let emergency = own.and_then(|care| care.emergency);
+        let emergency = context.turn.care.as_ref().and_then(|care| care.emergency);
         Some(LineCare {
             emergency: emergency.filter(|_| context.listeners().len() <= 1),
             ..owed

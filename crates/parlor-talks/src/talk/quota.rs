@@ -173,8 +173,9 @@ impl Allowances {
     fn drop_expired(&mut self) -> Instant {
         let now = Instant::now();
         if self.0.len() >= ALLOWANCES_MAX {
-            let counts = |one: &Allowance| one.until > now && (one.left > 0 || one.is_all);
-            self.0.retain(|_, one| counts(one));
+            self.0.retain(|_, allowance| {
+                allowance.until > now && (allowance.left > 0 || allowance.is_all)
+            });
         }
         now
     }

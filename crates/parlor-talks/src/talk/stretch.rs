@@ -81,35 +81,40 @@ fn pain_in_story(
     line: IncomingLine<'_>,
     earlier: &[&str],
 ) -> Option<SentencePain> {
-    let read = |is_story| {
+    let can_ask_model = parts.runtime(&world.name).is_some_and(|runtime| {
+        line.cast
+            .iter()
+            .any(|character| danger_model(&runtime, character).is_some())
+    });
+    let in_real_life = if can_ask_model {
+        None
+    } else {
         world
             .crisis_phrases
-            .reading(is_story)
+            .reading(false)
             .pain_of_sentence(line.text, earlier)
     };
-    let is_checked = || {
-        let runtime = parts.runtime(&world.name);
-        runtime.is_some_and(|runtime| {
-            line.cast
-                .iter()
-                .any(|one| danger_model(&runtime, one).is_some())
-        })
-    };
 
-    let may_be_meant = |found: &SentencePain| {
-        let begun = earlier[..found.earlier_parts].iter().rev().copied();
-        let sentence: Vec<_> = begun.chain([line.text]).collect();
-        world.may_confide_in(line.cast)
-            || world
-                .crisis_phrases
-                .speaks_of_own_self_harm(&sentence.join(" "))
-    };
-
-    let confided = (!is_checked()).then(|| read(false)).flatten();
-    confided
+    in_real_life
         .filter(is_danger)
-        .filter(may_be_meant)
-        .or_else(|| read(true))
+        .filter(|found| {
+            let sentence: Vec<_> = earlier[..found.earlier_parts]
+                .iter()
+                .rev()
+                .copied()
+                .chain([line.text])
+                .collect();
+            world.may_confide_in(line.cast)
+                || world
+                    .crisis_phrases
+                    .speaks_of_own_self_harm(&sentence.join(" "))
+        })
+        .or_else(|| {
+            world
+                .crisis_phrases
+                .reading(true)
+                .pain_of_sentence(line.text, earlier)
+        })
 }
 
 fn is_danger(found: &SentencePain) -> bool {

@@ -18,17 +18,22 @@ pub(crate) async fn is_titled_by_a_line(
     chat: &Talk,
     after: u32,
 ) -> PortResult<bool> {
-    let gives_title = |line: &&TalkLine| {
-        let mut texts = line.changes.versions.iter().chain([&line.text]);
-        line.role == SpeakerRole::User && texts.any(|text| title_of(text) == chat.state.title)
-    };
     let mut filter = TalkLineFilter::piece_after(chat.id, 0);
     while filter.after < chat.state.lines && !chat.state.title.is_empty() {
         let lines = store.talk_lines(chat, filter).await?;
-        if let Some(line) = lines.iter().find(gives_title) {
+        if let Some(line) = lines
+            .iter()
+            .find(|line| gives_title(line, &chat.state.title))
+        {
             return Ok(line.order > after);
         }
         filter.after = lines.last().map_or(chat.state.lines, |line| line.order);
     }
     Ok(false)
+}
+
+/// True for a person's line of which some version begins with this title.
+fn gives_title(line: &TalkLine, title: &str) -> bool {
+    let mut texts = line.changes.versions.iter().chain([&line.text]);
+    line.role == SpeakerRole::User && texts.any(|text| title_of(text) == title)
 }

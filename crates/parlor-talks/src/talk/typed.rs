@@ -24,8 +24,8 @@ pub(crate) fn filled(
     if !may_have_names(&text) {
         return Ok(text);
     }
-    let character = RoomRules::character_meant(talk, person, to, &text);
-    let character = character.map(|seat| talk.name_of(seat));
+    let character =
+        RoomRules::character_meant(talk, person, to, &text).map(|seat| talk.name_of(seat));
     let filled = with_names(&text, character.as_deref(), &talk.name_of(person));
     if filled.len() > text.len() + ADDED_BYTES_MAX {
         let why = "the names make this line too long: use {{char}} and {{user}} less often";

@@ -15,8 +15,9 @@ use uuid::Uuid;
 
 /// The values that a world declares. A closed world has none, so no bound keeps anybody from deleting a line there.
 pub(crate) fn rules_of(worlds: &Worlds, world: &Slug) -> ValueRules {
-    let world = worlds.get(world);
-    world.map_or_else(ValueRules::default, |world| world.plot.values.clone())
+    worlds
+        .get(world)
+        .map_or_else(ValueRules::default, |world| world.plot.values.clone())
 }
 
 /// True if storing this line of a room makes or withdraws a change of values.
@@ -79,7 +80,10 @@ impl TalkParts {
             return Ok(true);
         };
         let rules = rules_of(self.worlds(), &first.room.world);
-        let committed = self.store().commit_with_values(commits, Vec::new(), &rules);
-        Ok(committed.await??)
+        let committed = self
+            .store()
+            .commit_with_values(commits, Vec::new(), &rules)
+            .await??;
+        Ok(committed)
     }
 }

@@ -38,8 +38,14 @@ pub(super) struct Responder {
     pub(super) answerer: Answerer,
     pub(super) under_way: AnswersUnderWay,
     pub(super) speaking: Semaphore,
-    /// The pause state last read from the store, and when it was read.
-    pub(super) paused: Mutex<Option<(bool, Instant)>>,
+    pub(super) paused: Mutex<Option<CachedPause>>,
+}
+
+/// The pause state that was last read from the store.
+#[derive(Clone, Copy)]
+pub(super) struct CachedPause {
+    is_paused: bool,
+    read_at: Instant,
 }
 
 impl Responder {
@@ -54,8 +60,7 @@ impl Responder {
         };
 
         let runner = &self.parts.runner;
-        let inbox = || delivery.inbox.clone();
-        let spans = StepSpans::begin(delivered, inbox, runner.clock().now());
+        let spans = StepSpans::begin(delivered, || delivery.inbox.clone(), runner.clock().now());
         let world = match self.world_with(&event).await {
             // A room handles pauses and deletions itself.
             Ok(world) if said.task == Some(AnswerTask::RoomTurn) => {
@@ -111,7 +116,7 @@ impl Responder {
                 if !history.is_rewritten
                     && let Some(wait) = self.retry_step(delivery, delivered, &error)
                 {
-                    self.parts.notify_status(session, state, false).await;
+                    self.parts.notify_status(session, state).await;
                     return commit_step(wait.tracked(spans));
                 }
                 tracing::warn!(character = %event.recipient, %error, "no words found");
@@ -124,13 +129,13 @@ impl Responder {
         };
 
         // It is better to leave a line unchanged than to replace it with a fallback.
-        let is_void = answer.marks.fallback && history.is_rewritten;
-        let unavailable = is_void.then_some(AnswerState::Unavailable);
-        if let Some(state) = answer.trouble.or(unavailable) {
-            self.parts.notify_status(session, state, is_void).await;
-        }
-        if is_void {
+        if answer.marks.fallback && history.is_rewritten {
+            let state = answer.trouble.unwrap_or(AnswerState::Unavailable);
+            self.parts.notify_final_status(session, state).await;
             return commit_step(runner.done_with(delivered));
+        }
+        if let Some(state) = answer.trouble {
+            self.parts.notify_status(session, state).await;
         }
 
         let activity = &runner.activity;
@@ -158,8 +163,11 @@ impl Responder {
         let _permit = self.speaking.acquire().await;
         let unknown =
             || CompletionError::UnknownCharacter(event.world.clone(), event.recipient.clone());
-        let runtime = self.parts.runner.runtime(&event.world);
-        let runtime = runtime.ok_or_else(unknown)?;
+        let runtime = self
+            .parts
+            .runner
+            .runtime(&event.world)
+            .ok_or_else(unknown)?;
         let parts = &self.parts;
         let world = runtime.engine.world();
         let session = said.session_id;
@@ -169,8 +177,10 @@ impl Responder {
         loop {
             let turn = ChatTurn::of(event, said, history, me.clone()).after_repeats(repeats);
             let context = turn.context();
-            let lines = history.take_lines(turn.owner(), said.message_id);
-            let lines = lines.history(&parts.talks, &runtime, &context).await?;
+            let lines = history
+                .take_lines(turn.owner(), said.message_id)
+                .history(&parts.talks, &runtime, &context)
+                .await?;
             let prepared = self
                 .answerer
                 .prepare(runtime.clone(), &context, lines)
@@ -203,7 +213,7 @@ impl Responder {
                 ),
             };
 
-            parts.notify_status(session, why, true).await;
+            parts.notify_final_status(session, why).await;
             let Some(again) = again else {
                 return Ok(None);
             };
@@ -216,15 +226,16 @@ impl Responder {
 
     /// True if the line that is being rewritten has these words already. While the store is unavailable, they count as new.
     async fn is_repeat(&self, said: &SessionEvent, answer: &Utterance) -> bool {
-        let stored = self
-            .parts
+        self.parts
             .talks
             .store()
             .session_line(said.session_id, said.message_id)
-            .await;
-        stored.ok().flatten().is_some_and(|line| {
-            repeats_a_version(&TalkLine::of_chat(line, Uuid::nil()), &answer.text)
-        })
+            .await
+            .ok()
+            .flatten()
+            .is_some_and(|line| {
+                repeats_a_version(&TalkLine::of_chat(line, Uuid::nil()), &answer.text)
+            })
     }
 
     async fn speaker_kind(&self, event: &Envelope, said: &SessionEvent) -> SpeakerKind {
@@ -271,17 +282,19 @@ impl Responder {
     async fn is_deleted(&self, said: &SessionEvent) -> bool {
         let runner = &self.parts.runner;
         let store = runner.store();
-        let session = runner.retry_forever("session", || store.session(said.session_id));
-        session.await.is_none()
+        runner
+            .retry_forever("session", || store.session(said.session_id))
+            .await
+            .is_none()
     }
 
     async fn is_paused(&self, world: &World) -> bool {
         // One task asks the store; the others wait for its result.
         let mut cached = self.paused.lock().await;
-        if let Some((paused, at)) = *cached
-            && at.elapsed() < PAUSE_CACHED_FOR
+        if let Some(pause) = *cached
+            && pause.read_at.elapsed() < PAUSE_CACHED_FOR
         {
-            return paused;
+            return pause.is_paused;
         }
 
         let runner = &self.parts.runner;
@@ -290,7 +303,10 @@ impl Responder {
         let paused = runner
             .retry_forever("paused", || store.is_paused(&world.name))
             .await;
-        *cached = Some((paused, asked));
+        *cached = Some(CachedPause {
+            is_paused: paused,
+            read_at: asked,
+        });
         paused
     }
 
@@ -303,14 +319,21 @@ impl Responder {
             ));
         }
 
-        let worlds = self.parts.runner.worlds();
-        let with = |world: &Arc<World>| world.character(&event.recipient).is_some();
-        if let Some(world) = worlds.get(&self.world).filter(with) {
+        if let Some(world) = self.world_of(&event.recipient) {
             return Ok(world);
         }
+        // Another process may have just created the character.
         self.parts.runner.look_for_newcomers(&self.world).await;
-        let world = worlds.get(&self.world).filter(with);
-        world.ok_or_else(|| unknown_character(event))
+        self.world_of(&event.recipient)
+            .ok_or_else(|| unknown_character(event))
+    }
+
+    fn world_of(&self, character: &Slug) -> Option<Arc<World>> {
+        self.parts
+            .runner
+            .worlds()
+            .get(&self.world)
+            .filter(|world| world.character(character).is_some())
     }
 
     /// The step that defers a line whose answer failed; `None` if the line gets a wordless answer instead.

@@ -65,8 +65,11 @@ impl SessionHistory {
     /// Takes the lines and converts them to those of a talk that belongs to `owner`. `cause` is the line to answer or
     /// continue.
     pub(super) fn take_lines(&mut self, owner: Uuid, cause: MessageId) -> WitnessedLines {
-        let lines = self.lines.drain(..);
-        let lines: Vec<_> = lines.map(|line| TalkLine::of_chat(line, owner)).collect();
+        let lines: Vec<_> = self
+            .lines
+            .drain(..)
+            .map(|line| TalkLine::of_chat(line, owner))
+            .collect();
         WitnessedLines {
             span: self.span,
             last: lines.iter().rfind(|line| line.id == cause).cloned(),
@@ -81,10 +84,9 @@ impl SessionHistory {
             .iter()
             .rposition(|line| line.role == SpeakerRole::User);
         let since = &lines[asked.unwrap_or(lines.len().saturating_sub(1))..];
-        let marks = since
+        let care = since
             .iter()
-            .map(|line| line.care.as_ref().map(LineCare::followed));
-        let care = marks
+            .map(|line| line.care.as_ref().map(LineCare::followed))
             .fold(None, LineCare::graver)
             .filter(|_| !begins_with_harmless_match(since));
 
@@ -102,10 +104,10 @@ impl SessionHistory {
 
 /// True if the first line is a doubtful match that a model has found harmless.
 fn begins_with_harmless_match(lines: &[SessionLine]) -> bool {
-    let in_talk = lines
+    let lines: Vec<_> = lines
         .iter()
-        .map(|line| TalkLine::of_chat(line.clone(), Uuid::nil()));
-    let lines: Vec<_> = in_talk.collect();
+        .map(|line| TalkLine::of_chat(line.clone(), Uuid::nil()))
+        .collect();
     lines
         .split_first()
         .is_some_and(|(first, later)| first.is_found_harmless(later))
@@ -134,15 +136,10 @@ impl SessionReader<'_> {
         let id = self.said.message_id;
         let answer = id.answer_id();
         let span = self.span(order);
-        let ends_with_it = |lines: &[SessionLine]| {
-            lines
-                .last()
-                .is_some_and(|line| line.id == id && !line.changes.deleted)
-        };
 
         if !self.speaker.needs_memories
             && let Ok(Some(lines)) = self.parts.cache.lines(session, order, span.lines()).await
-            && ends_with_it(&lines)
+            && ends_with_line(&lines, id)
         {
             return Ok(Some(SessionHistory::new(span, lines, answer)));
         }
@@ -162,7 +159,7 @@ impl SessionReader<'_> {
         if self.speaker.needs_memories {
             history.session = store.session(session).await?;
         }
-        Ok(ends_with_it(&history.lines).then_some(history))
+        Ok(ends_with_line(&history.lines, id).then_some(history))
     }
 
     /// The session's lines as they are now.
@@ -181,7 +178,7 @@ impl SessionReader<'_> {
             None => self.for_answer(state).await?,
         };
         if history.is_some() && state.has_stopped(self.said) {
-            parts.notify_status(id, AnswerState::Stopped, true).await;
+            parts.notify_final_status(id, AnswerState::Stopped).await;
             return Ok(None);
         }
 
@@ -281,4 +278,10 @@ impl SessionReader<'_> {
         }
         Ok(lines)
     }
+}
+
+fn ends_with_line(lines: &[SessionLine], id: MessageId) -> bool {
+    lines
+        .last()
+        .is_some_and(|line| line.id == id && !line.changes.deleted)
 }

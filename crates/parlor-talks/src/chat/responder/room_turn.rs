@@ -76,10 +76,15 @@ impl Responder {
     async fn find_turn(&self, asked: &SessionEvent) -> Option<(Talk, RoomTurn)> {
         let runner = &self.parts.runner;
         let store = self.parts.talks.store();
-        let room = runner.retry_forever("room", || store.room(asked.session_id));
-        let room = room.await?;
-        let mut turns = room.state.turns.iter();
-        let turn = turns.find(|turn| turn.id == asked.message_id)?.clone();
+        let room = runner
+            .retry_forever("room", || store.room(asked.session_id))
+            .await?;
+        let turn = room
+            .state
+            .turns
+            .iter()
+            .find(|turn| turn.id == asked.message_id)?
+            .clone();
         Some((room, turn))
     }
 }

@@ -27,10 +27,9 @@ impl ChatTurn {
     ) -> Self {
         let me = me.called(&me.name_in_talks());
         let own_name = Some(said.username.as_str()).filter(|name| !name.is_empty());
-        let room_of = |session: &Session| chat_for_prompts(session.into(), &me, own_name);
         let room = match &history.session {
-            Some(session) => room_of(session),
-            None => room_of(&session_from_event(event, said)),
+            Some(session) => chat_for_prompts(session.into(), &me, own_name),
+            None => chat_for_prompts((&session_from_event(event, said)).into(), &me, own_name),
         };
 
         let turn = RoomTurn {

@@ -38,6 +38,7 @@ impl AnswersUnderWay {
                 sleep(POLL_EVERY).await;
             }
         };
+        // If the answer doesn't arrive in time, the next one is written without it.
         let _ = timeout(left, stored).await;
     }
 }

@@ -121,6 +121,7 @@ impl AnswerStreamer<'_> {
 
     async fn interrupted(&self) -> Interruption {
         loop {
+            // The store is checked when a check is requested, and also after each timeout.
             let _ = tokio::time::timeout(POLL_EVERY, self.check_now.notified()).await;
             if let Some(interruption) = self.interruption().await {
                 return interruption;
@@ -152,8 +153,10 @@ impl AnswerStreamer<'_> {
                 .session_lines(session, seen.lines, NEW_LINES_MAX)
                 .await
                 .ok()?;
-            let next = new.iter().find(|line| line.role == SpeakerRole::User);
-            meanwhile.next_line_after = next.map(|next| next.at - self.said_at);
+            meanwhile.next_line_after = new
+                .iter()
+                .find(|line| line.role == SpeakerRole::User)
+                .map(|next| next.at - self.said_at);
         }
         meanwhile.interruption(&self.shown.lock())
     }

@@ -29,8 +29,11 @@ impl ChatService {
         command: TalkCommand,
     ) -> Result<TalkOutcome, TalkError> {
         let unknown = TalkError::UnknownSession(session);
-        let found = self.store().session(session).await?;
-        let found = found.filter(|found| found.owner == visitor.account);
+        let found = self
+            .store()
+            .session(session)
+            .await?
+            .filter(|found| found.owner == visitor.account);
         let tables = ChatTables {
             service: self,
             session: found.ok_or_else(|| unknown.clone())?,
@@ -58,9 +61,13 @@ impl ChatService {
 
     /// A chat with the names of its two seats.
     pub(super) fn as_talk(&self, session: &Session, visitor: &Visitor) -> Talk {
-        let world = self.parts.runner.worlds().get(&session.world);
-        let me = world.and_then(|world| Some(world.character(&session.character)?.name.clone()));
-        let me = me.unwrap_or_else(|| session.address.as_str().into());
+        let me = self
+            .parts
+            .runner
+            .worlds()
+            .get(&session.world)
+            .and_then(|world| Some(world.character(&session.character)?.name.clone()))
+            .unwrap_or_else(|| session.address.as_str().into());
         let person = session.person_name(visitor.name.as_deref());
         Talk::of_chat(session, me, person.unwrap_or(NAMELESS).into())
     }
@@ -76,10 +83,15 @@ struct ChatTables<'a> {
 
 impl ChatTables<'_> {
     async fn lines(&self, after: u32, limit: u32) -> PortResult<Vec<TalkLine>> {
-        let store = self.service.store();
-        let lines = store.session_lines(self.session.id, after, limit).await?;
-        let of_chat = |line| TalkLine::of_chat(line, self.session.owner);
-        Ok(lines.into_iter().map(of_chat).collect())
+        let lines = self
+            .service
+            .store()
+            .session_lines(self.session.id, after, limit)
+            .await?;
+        Ok(lines
+            .into_iter()
+            .map(|line| TalkLine::of_chat(line, self.session.owner))
+            .collect())
     }
 
     /// Gives the character a task about a line. `task` receives the number of times that the chat has been stopped.
@@ -91,9 +103,10 @@ impl ChatTables<'_> {
         let parts = &self.service.parts;
         let session = &self.session;
         let world = parts.runner.worlds().get(&session.world);
-        let world = world.as_deref();
-        let request = world.and_then(|world| answer_request(world, session, self.visitor));
-        let request = request.ok_or_else(|| super::partner_missing(&session.world, world))?;
+        let request = world
+            .as_deref()
+            .and_then(|world| answer_request(world, session, self.visitor))
+            .ok_or_else(|| super::partner_missing(&session.world, world.as_deref()))?;
 
         let state = self.service.store().session_state(session.id).await?;
         let task = task(state.ok_or(TalkError::UnknownRoom)?.stops);
@@ -166,21 +179,21 @@ impl TalkTables for ChatTables<'_> {
         instruction: Option<String>,
     ) -> Result<(), TalkError> {
         let revision = line.changes.revision;
-        let task = |stops| match task {
+        self.ask(line.id, |stops| match task {
             ChatTask::Continue => AnswerTask::Continue { revision, stops },
             _ => AnswerTask::Regenerate {
                 revision,
                 stops,
                 instruction,
             },
-        };
-        self.ask(line.id, task).await
+        })
+        .await
     }
 
     async fn go_on(&self, further: FurtherLine<'_>) -> Result<(), TalkError> {
         let after = further.last.order;
-        let task = |stops| AnswerTask::GoOn { after, stops };
-        self.ask(further.asked, task).await
+        self.ask(further.asked, |stops| AnswerTask::GoOn { after, stops })
+            .await
     }
 
     async fn stop(&self) -> Result<(), TalkError> {
@@ -188,7 +201,7 @@ impl TalkTables for ChatTables<'_> {
         let session = self.session.id;
         service.store().stop_session(session).await?;
         let stopped = AnswerState::Stopped;
-        service.parts.notify_status(session, stopped, false).await;
+        service.parts.notify_status(session, stopped).await;
         Ok(())
     }
 

@@ -26,8 +26,11 @@ impl TalkPort for ChatService {
         visitor: &Visitor,
         line: SentRoomLine,
     ) -> Result<Option<NamedTalkLine>, TalkError> {
-        let unknown = || TalkError::UnknownSession(slot.talk);
-        let (session, room) = self.parts.hub.session(slot).ok_or_else(unknown)?;
+        let (session, room) = self
+            .parts
+            .hub
+            .session(slot)
+            .ok_or_else(|| TalkError::UnknownSession(slot.talk))?;
         let world = self
             .parts
             .runner
@@ -110,8 +113,7 @@ impl TalkPort for ChatService {
     async fn step_out(&self, slot: TalkSlot) {
         if self.parts.hub.leave(slot) {
             // Otherwise this process counts as a holder until its lease expires.
-            let release = self.parts.cache.release(&self.parts.here, slot.talk);
-            let _ = release.await;
+            let _ = self.parts.cache.release(&self.parts.here, slot.talk).await;
         }
     }
 

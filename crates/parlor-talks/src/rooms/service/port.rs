@@ -103,8 +103,10 @@ impl TalkPort for RoomService {
             return;
         }
         let locked = local.lock().await;
-        let left = locked.update(|room| local.note_connections(room, host.id));
-        if let Err(error) = left.await {
+        let left = locked
+            .update(|room| local.note_connections(room, host.id))
+            .await;
+        if let Err(error) = left {
             tracing::debug!(%error, room = %slot.talk, "a disconnect can't be recorded yet");
         }
         host.speak_in(&local);

@@ -56,14 +56,9 @@ impl HeardTalk<'_> {
         let phrases = world.crisis_phrases.reading(is_story);
         let own = phrases.tact(talk_with(self.to_seat, &self.lines));
         let is_owed_care = self.care.is_some() && matches!(own, Tact::Usual);
-        let is_owed_answer = || {
-            let last = self.lines.last();
-            last.is_some_and(|line| {
-                world.own_question(line.text, self.me).is_some()
-                    && phrases.recognise(line.text).is_none()
-            })
-        };
-        if is_owed_care || (matches!(own, Tact::Consoling(_)) && is_owed_answer()) {
+        if is_owed_care
+            || (matches!(own, Tact::Consoling(_)) && self.ends_with_worlds_question(world))
+        {
             return Tact::Careful;
         }
 
@@ -71,12 +66,24 @@ impl HeardTalk<'_> {
         if is_all || !matches!(own, Tact::Usual) {
             return own;
         }
-        let lines = self.lines.iter().rev();
-        match phrases.tact(lines.map(|line| (line.person.is_some(), line.text_to_check(is_story))))
-        {
+        let all_lines = self
+            .lines
+            .iter()
+            .rev()
+            .map(|line| (line.person.is_some(), line.text_to_check(is_story)));
+        match phrases.tact(all_lines) {
             Tact::Usual => Tact::Usual,
             Tact::Careful | Tact::Consoling(_) => Tact::Careful,
         }
+    }
+
+    /// True if the last line is one of the world's own questions, and shows no sign of pain itself.
+    fn ends_with_worlds_question(&self, world: &World) -> bool {
+        let phrases = world.crisis_phrases.reading(self.is_story());
+        self.lines.last().is_some_and(|line| {
+            world.own_question(line.text, self.me).is_some()
+                && phrases.recognise(line.text).is_none()
+        })
     }
 
     /// True if the latest line of the person addressed is read as part of a story.
@@ -98,8 +105,10 @@ impl<'a> AudibleLine<'a> {
 }
 
 fn is_story_for(seat: SeatNumber, heard: &[AudibleLine<'_>]) -> bool {
-    let latest = heard.iter().rfind(|line| line.person == Some(seat));
-    latest.is_some_and(|line| line.is_story)
+    heard
+        .iter()
+        .rfind(|line| line.person == Some(seat))
+        .is_some_and(|line| line.is_story)
 }
 
 /// Whether the latest lines of the person in a seat speak of a danger, by their words or by their marks.
@@ -107,8 +116,10 @@ fn crisis_of(help: &CrisisHelp, seat: SeatNumber, heard: &[AudibleLine<'_>]) -> 
     let by_words = help
         .reading(is_story_for(seat, heard))
         .look_back(talk_with(seat, heard));
-    let theirs = heard.iter().rev().filter(|line| line.person == Some(seat));
-    let marked = theirs
+    let marked = heard
+        .iter()
+        .rev()
+        .filter(|line| line.person == Some(seat))
         .take(GENTLE_LINES)
         .enumerate()
         .find_map(|(back, line)| {

@@ -46,17 +46,23 @@ impl HeardTalk<'_> {
     /// How each line treats the character; `None` for its own lines, and for those too old to matter.
     pub(super) fn treatments(&self, known: &Treatments) -> Vec<Option<Treatment>> {
         let too_old = self.lines.len().saturating_sub(mood::TREATED_LINES_MAX);
-        let treatments = self.lines.iter().enumerate().map(|(place, line)| {
-            let matters = place >= too_old && !line.is_own;
-            matters.then(|| known.of(line.text, &self.me.name))?
-        });
-        treatments.collect()
+        self.lines
+            .iter()
+            .enumerate()
+            .map(|(place, line)| {
+                let matters = place >= too_old && !line.is_own;
+                matters.then(|| known.of(line.text, &self.me.name))?
+            })
+            .collect()
     }
 
     /// How the character feels about the person in a seat, from -1 to 1.
     pub(super) fn bond_with(&self, seat: SeatNumber, known: &Treatments) -> f64 {
-        let treated = self.lines.iter().zip(self.treatments(known));
-        let theirs = treated.filter(|(line, _)| line.person == Some(seat));
+        let theirs = self
+            .lines
+            .iter()
+            .zip(self.treatments(known))
+            .filter(|(line, _)| line.person == Some(seat));
         mood::bond_treated(theirs.map(|(_, treatment)| treatment)).unwrap_or_default()
     }
 
@@ -67,18 +73,20 @@ impl HeardTalk<'_> {
         dice: Dice,
         now: DateTime<Utc>,
     ) -> Prompt {
-        let treated = || self.lines.iter().zip(treatments.iter().copied());
-        let memory = treated().map(|(line, treatment)| PromptLine {
+        let treated_lines = self.lines.iter().zip(treatments.iter().copied());
+        let memory = treated_lines.clone().map(|(line, treatment)| PromptLine {
             from: line.from.clone(),
             text: line.text.to_owned(),
             kind: MessageKind::Line,
             sentiment: treatment.map_or(0.0, Treatment::sentiment),
         });
-        let by = |who: Option<&Name>| -> Vec<_> {
-            let theirs = treated()
-                .filter(|(line, _)| !line.is_own && who.is_none_or(|name| line.from == *name));
-            theirs.map(|(_, treatment)| treatment).collect()
-        };
+        let by_others = treated_lines.filter(|(line, _)| !line.is_own);
+        let treatment_by_anybody: Vec<_> =
+            by_others.clone().map(|(_, treatment)| treatment).collect();
+        let treatment_by_addressee: Vec<_> = by_others
+            .filter(|(line, _)| line.from == self.to)
+            .map(|(_, treatment)| treatment)
+            .collect();
 
         let purpose = match self.lines.is_empty() {
             true => Purpose::Open,
@@ -90,8 +98,8 @@ impl HeardTalk<'_> {
             to: vec![self.to.clone()],
             present: self.present.clone(),
             memory: memory.collect(),
-            mood: mood::treated(by(None)),
-            bond: mood::bond_treated(by(Some(&self.to))),
+            mood: mood::treated(treatment_by_anybody),
+            bond: mood::bond_treated(treatment_by_addressee),
             order: u32::try_from(self.lines.len() + 1).unwrap_or(u32::MAX),
             at: Some(now),
             chat: Some(Box::new(ChatPrompt {
@@ -115,8 +123,11 @@ impl HeardTalk<'_> {
             return None;
         }
 
-        let cast = world.cast.iter().map(|character| &character.name);
-        let others = cast.filter(|name| **name != self.me.name);
+        let others = world
+            .cast
+            .iter()
+            .map(|character| &character.name)
+            .filter(|name| **name != self.me.name);
         Some(Reminder {
             world: world.name.clone(),
             viewer: self.me.name.clone(),

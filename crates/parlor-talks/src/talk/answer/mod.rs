@@ -227,8 +227,10 @@ impl Answerer {
             .care_context(account, context.room.id)
             .await?;
         let now = self.parts.clock().now();
-        let running = found.stretch.filter(|stretch| stretch.is_running(now));
-        Ok(running.map(|stretch| stretch.care.followed()))
+        Ok(found
+            .stretch
+            .filter(|stretch| stretch.is_running(now))
+            .map(|stretch| stretch.care.followed()))
     }
 
     /// Has the model check the line that a turn answers, if this is the first answer to it.
@@ -302,11 +304,13 @@ impl Answerer {
         recalled.retain(|line| is_recallable(&world.crisis_phrases, &line.text));
         // In a world with companions, the lines under this name belong to other people's companions.
         if !recalled.is_empty() && matches!(CompanionRules::of(world), Ok(None)) {
-            let recollections = recalled.iter().map(|message| Recollection {
-                line: prompt_line(message),
-                at: message.created_at,
-            });
-            prompt.recalled = recollections.collect();
+            prompt.recalled = recalled
+                .iter()
+                .map(|message| Recollection {
+                    line: prompt_line(message),
+                    at: message.created_at,
+                })
+                .collect();
         }
         Ok(prompt)
     }

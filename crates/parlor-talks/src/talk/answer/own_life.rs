@@ -128,8 +128,11 @@ async fn companion_life(
     let [listener] = context.listeners()[..] else {
         return Ok(WitnessedLife::default());
     };
-    let seat = context.speaker.character.as_ref();
-    let companion = seat.and_then(|me| me.companion);
+    let companion = context
+        .speaker
+        .character
+        .as_ref()
+        .and_then(|me| me.companion);
     let found =
         witnessed::companion_life(store, world, AccountId(listener), &context.me, companion)
             .await?;

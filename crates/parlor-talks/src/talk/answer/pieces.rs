@@ -35,6 +35,7 @@ where
                 text.push_str(&more);
             }
             show(text).await;
+            // Pause so that more pieces gather, unless the speaker has finished.
             let _ = timeout(SHOWN_APART, ended.cancelled()).await;
         }
     };

@@ -223,11 +223,10 @@ impl Answerer {
             .lines
             .last()
             .filter(|line| line.role == SpeakerRole::User && is_answer && event.is_none());
-        let own_lines = history
+        let deeds: Vec<_> = history
             .lines
             .iter()
-            .filter(|line| line.seat == context.turn.speaker);
-        let deeds: Vec<_> = own_lines
+            .filter(|line| line.seat == context.turn.speaker)
             .filter(|line| line.changes.plot.actions().next().is_some())
             .collect();
         let turn = PlotTurn {
@@ -292,8 +291,11 @@ impl Answerer {
             forget(world, &mut lines, |found| found.talk != room.id);
         }
         let case = PlayerCase::in_playthrough(lines, &playthrough);
-        let learned = case.learned().iter().rev();
-        let known = learned.filter_map(|id| world.plot.facts.get(*id).or_else(|| posted.get(*id)));
+        let known = case
+            .learned()
+            .iter()
+            .rev()
+            .filter_map(|id| world.plot.facts.get(*id).or_else(|| posted.get(*id)));
         Ok(retold_in(text, known).map(|fact| fact.id))
     }
 
@@ -313,8 +315,9 @@ impl Answerer {
                 .parts
                 .process
                 .facts
-                .playthrough(&world.name, Some(person), store);
-            playthrough = Arc::new(theirs.await?);
+                .playthrough(&world.name, Some(person), store)
+                .await?;
+            playthrough = Arc::new(theirs);
         }
 
         let lines = self.case_lines(world, context, person).await?;
@@ -340,20 +343,21 @@ impl Answerer {
     ) -> PortResult<Vec<CaseLine>> {
         let store = &**self.parts.store();
         let mut lines = store.case_lines(&world.name, person).await?;
-        let is_here = |talk| talk == context.room.id;
+        let this_talk = context.room.id;
         if is_isolated(world, context.room) {
-            forget(world, &mut lines, |found| !is_here(found.talk));
+            forget(world, &mut lines, |found| found.talk != this_talk);
         }
         if world.plot.mystery.is_some() {
             // Otherwise, a new version of a line would only say that its fact has been told.
-            let is_rewritten = |found: &CaseLine| Some(found.line.id) == context.turn.rewrites;
-            lines.retain(|found| !(is_here(found.talk) && is_rewritten(found)));
+            lines.retain(|found| {
+                found.talk != this_talk || Some(found.line.id) != context.turn.rewrites
+            });
         }
-        if lines.iter().any(|found| !is_here(found.talk)) {
+        if lines.iter().any(|found| found.talk != this_talk) {
             let people = std::iter::once(person).collect();
             let forgetting = Forgetting::load(store, &world.name, &context.me.slug, people).await?;
             forget(world, &mut lines, |found| {
-                !is_here(found.talk) && forgetting.covers(&found.line)
+                found.talk != this_talk && forgetting.covers(&found.line)
             });
         }
         Ok(lines)
@@ -367,10 +371,13 @@ impl Answerer {
         said: Option<&TalkLine>,
     ) -> PortResult<f64> {
         let said = said.filter(|line| !line.whisper && line.care.is_none());
-        let rules = runtime.engine.rooms().zip(said);
-        let chance = rules.map_or(0.0, |(rules, said)| {
-            rules.gossip_chance(said, &context.me.name)
-        });
+        let chance = runtime
+            .engine
+            .rooms()
+            .zip(said)
+            .map_or(0.0, |(rules, said)| {
+                rules.gossip_chance(said, &context.me.name)
+            });
 
         let Some(person) = said.and_then(|line| line.account).filter(|_| chance > 0.0) else {
             return Ok(0.0);
@@ -403,9 +410,12 @@ fn listening_characters(
     world: &World,
     context: &TurnContext<'_>,
 ) -> Vec<(SeatNumber, Arc<Character>)> {
-    let in_seat = |seat: &SeatNumber| {
-        let character = context.room.member(*seat)?.character.as_ref()?;
-        Some((*seat, world.character(&character.slug)?.clone()))
-    };
-    context.audience.iter().filter_map(in_seat).collect()
+    context
+        .audience
+        .iter()
+        .filter_map(|seat| {
+            let character = context.room.member(*seat)?.character.as_ref()?;
+            Some((*seat, world.character(&character.slug)?.clone()))
+        })
+        .collect()
 }

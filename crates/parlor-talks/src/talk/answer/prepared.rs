@@ -70,18 +70,18 @@ impl PreparedAnswer {
         let Some(script) = dialect.filter(|_| self.model().is_none()) else {
             return false;
         };
-        let said = script.speak(&self.prompt).await;
-        said.is_ok_and(|said| said.marks.is_unmatched)
+        script
+            .speak(&self.prompt)
+            .await
+            .is_ok_and(|said| said.marks.is_unmatched)
     }
 
     /// The privacy of the most private memory or fact in the prompt.
     pub(crate) fn privacy(&self) -> Option<Privacy> {
-        let of_memories = self
-            .prompt
+        self.prompt
             .chat
             .as_ref()
-            .and_then(|chat| chat.memories.privacy);
-        of_memories
+            .and_then(|chat| chat.memories.privacy)
             .max(self.own_life_privacy)
             .max(self.plot.as_ref().map(|plot| plot.outlook.privacy()))
     }

@@ -152,17 +152,19 @@ pub(super) fn absent_cast(
     world: &World,
     dice: Dice,
 ) -> Vec<PromptPersona> {
-    let is_present = |one: &Character| {
-        let mut present = context.room.present();
-        present.any(|member| {
-            member
-                .character
-                .as_ref()
-                .is_some_and(|it| it.slug == one.slug)
-        })
-    };
-    let cast = world.plot.mystery.iter().flat_map(|_| world.public_cast());
-    cast.filter(|other| other.owner.is_none() && !is_present(other))
+    if world.plot.mystery.is_none() {
+        return Vec::new();
+    }
+
+    let present: Vec<_> = context
+        .room
+        .present()
+        .filter_map(|member| member.character.as_ref())
+        .map(|character| &character.slug)
+        .collect();
+    world
+        .public_cast()
+        .filter(|other| other.owner.is_none() && !present.contains(&&other.slug))
         .take(ABSENT_CAST_MAX)
         .map(|other| introduced(context, other, dice))
         .collect()

@@ -19,10 +19,11 @@ pub(super) struct TurnValues {
 impl TurnValues {
     /// The player's values that the speaker knows.
     pub(super) fn known(&self, world: &World, context: &TurnContext<'_>) -> ValueMap {
-        let values = self.player.and_then(|seat| self.by_seat.get(&seat));
-        values.map_or_else(ValueMap::new, |values| {
-            world.plot.values_known_to(&context.me, values)
-        })
+        self.player
+            .and_then(|seat| self.by_seat.get(&seat))
+            .map_or_else(ValueMap::new, |values| {
+                world.plot.values_known_to(&context.me, values)
+            })
     }
 }
 
@@ -42,8 +43,10 @@ impl Answerer {
 
         let rewritten = self.rewritten_line(context).await?;
         if let Some(line) = &rewritten {
-            let seat = line.account.and_then(|owner| context.room.seat_of(owner));
-            values.player = seat.filter(|seat| context.audience.contains(seat));
+            values.player = line
+                .account
+                .and_then(|owner| context.room.seat_of(owner))
+                .filter(|seat| context.audience.contains(seat));
         }
 
         // A new version replaces the line's changes, while a continuation keeps them.

@@ -25,8 +25,10 @@ pub(super) async fn take_back(
     line: &TalkLine,
     edit: &LineEdit,
 ) -> TalkResult<bool> {
-    let edited = line.edited(edit).filter(|_| edit.takes_back());
-    let followed = edited.and_then(|now| LineEdit::for_copies(&line.text, &now.text, &now.changes));
+    let followed = line
+        .edited(edit)
+        .filter(|_| edit.takes_back())
+        .and_then(|now| LineEdit::for_copies(&line.text, &now.text, &now.changes));
     match followed {
         Some(edit) if talk.is_chat() => in_rooms(parts, talk, line, &edit).await,
         Some(edit) if talk.is_from_chat(line) => in_chats(parts, talk, line, &edit).await,

@@ -19,6 +19,7 @@ use parlor_model::talks::branch::EditScope;
 use parlor_model::talks::talk::{SeatNumber, Talk, TalkLine};
 use parlor_model::{ChatTask, LineEdit, MessageId, SpeakerRole};
 use parlor_ports::PortError;
+use parlor_ports::PortResult;
 use parlor_ports::guests::GuestSpending;
 use parlor_ranking::amendment;
 use parlor_services::talk::command::{TalkCommand, TalkOutcome};
@@ -88,8 +89,8 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
     }
 
     fn seat_in(&self, talk: &Talk) -> Result<SeatNumber, TalkError> {
-        let seat = talk.seat_of(self.visitor.account);
-        seat.ok_or(TalkError::UnknownRoom)
+        talk.seat_of(self.visitor.account)
+            .ok_or(TalkError::UnknownRoom)
     }
 
     /// Loads the talk and one of its lines, and checks that the person may do `deed` to the line.
@@ -161,8 +162,10 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
             .as_ref()
             .map_or(talk.state.lines + 1, |said| said.order);
         let heard = self.tables.heard_before(seat, before, NEAR_LINES).await?;
-        let last = heard.into_iter().rfind(|line| !line.changes.deleted);
-        let last = last.ok_or(TalkError::NothingSaid)?;
+        let last = heard
+            .into_iter()
+            .rfind(|line| !line.changes.deleted)
+            .ok_or(TalkError::NothingSaid)?;
         if said.is_some() {
             return Ok(TalkOutcome::GoingOn(last));
         }
@@ -234,35 +237,43 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
                     || !across::has_copy(&**self.parts.store(), &talk, &line).await?);
             // This comes first, since the words can't be found again if the process dies after the edit.
             let after_edit = line.edited(&edit).filter(|_| is_taken_back);
-            let withhold_answers = async || match &after_edit {
-                Some(now) => {
-                    Box::pin(withhold_for_line(
-                        &self.parts.memory,
-                        &talk,
-                        &line,
-                        &now.text,
-                    ))
-                    .await
-                }
-                None => Ok(()),
-            };
-            withhold_answers().await?;
+            self.withhold_answers(&talk, &line, after_edit.as_ref())
+                .await?;
 
             if (scope == EditScope::ThisTalk
                 || across::take_back(self.parts, &talk, &line, &edit).await?)
                 && let Some(edited) = self.tables.edit(&line, &edit, scope).await?
             {
                 // An answer may have been stored in the meantime.
-                withhold_answers().await?;
+                self.withhold_answers(&talk, &line, after_edit.as_ref())
+                    .await?;
 
-                let seat = talk.seat_of(self.visitor.account);
-                if let Some((seat, world)) = seat.zip(world) {
+                if let Some((seat, world)) = talk.seat_of(self.visitor.account).zip(world) {
                     help::count_for_line(self.parts, &world, seat, &edited).await;
                 }
                 return Ok(TalkOutcome::Changed(talk.named(edited)));
             }
         }
         Err(busy())
+    }
+
+    /// Withholds the answers that drew on the words which a line has lost. `edited` is `None` if nothing is taken back.
+    async fn withhold_answers(
+        &self,
+        talk: &Talk,
+        line: &TalkLine,
+        edited: Option<&TalkLine>,
+    ) -> PortResult<()> {
+        let Some(edited) = edited else {
+            return Ok(());
+        };
+        Box::pin(withhold_for_line(
+            &self.parts.memory,
+            talk,
+            line,
+            &edited.text,
+        ))
+        .await
     }
 
     /// Fills in the placeholders in a line's new text. In a character's line, `{{char}}` is its

@@ -60,28 +60,33 @@ pub(super) fn to_regenerate<'a>(
     line: &'a TalkLine,
     later: &'a [TalkLine],
 ) -> Result<&'a TalkLine, TalkError> {
-    let is_theirs = |next: &&TalkLine| next.seat == line.seat;
-    let is_there = |next: &&TalkLine| !next.changes.deleted;
     // Between two, lines in a row are one speech with one answer. Among more, each may be meant for somebody else.
     let is_dialogue = talk.seated().count() == 2;
     let in_a_row = later
         .iter()
-        .take_while(|next| is_dialogue && is_theirs(next));
-    let (speech, rest) = later.split_at(in_a_row.count());
-    let rest = rest.iter().filter(is_there);
-    let mut replies = rest.clone().take_while(|next| !is_theirs(next));
-    let answer = replies.find(|next| {
-        next.is_by_character() && next.to.contains(&line.seat) && may_answer(talk, next, line)
-    });
-    match answer {
-        Some(answer) => Ok(answer),
-        None if is_dialogue && rest.clone().any(|next| is_theirs(&next)) => {
-            Err(TalkError::Impossible(
-                "its answer was deleted, and the talk has gone on: branch off at this line",
-            ))
-        }
-        None => Ok(speech.iter().rfind(is_there).unwrap_or(line)),
+        .take_while(|next| is_dialogue && next.seat == line.seat)
+        .count();
+    let (speech, rest) = later.split_at(in_a_row);
+    let mut rest = rest.iter().filter(|next| !next.changes.deleted);
+
+    let answer = rest
+        .clone()
+        .take_while(|next| next.seat != line.seat)
+        .find(|next| {
+            next.is_by_character() && next.to.contains(&line.seat) && may_answer(talk, next, line)
+        });
+    if let Some(answer) = answer {
+        return Ok(answer);
     }
+    if is_dialogue && rest.any(|next| next.seat == line.seat) {
+        return Err(TalkError::Impossible(
+            "its answer was deleted, and the talk has gone on: branch off at this line",
+        ));
+    }
+    Ok(speech
+        .iter()
+        .rfind(|next| !next.changes.deleted)
+        .unwrap_or(line))
 }
 
 /// The line among the `earlier` ones that a character's line answers.
@@ -90,17 +95,24 @@ pub(crate) fn cause_of<'a>(
     line: &TalkLine,
     earlier: &'a [TalkLine],
 ) -> Option<&'a TalkLine> {
-    let latest_first = earlier.iter().rev();
-    let mut causes = latest_first.filter(|cause| may_answer(talk, line, cause));
-    let addressed = causes.clone().find(|cause| line.to.contains(&cause.seat));
-    addressed.or_else(|| causes.next())
+    let mut causes = earlier
+        .iter()
+        .rev()
+        .filter(|cause| may_answer(talk, line, cause));
+    causes
+        .clone()
+        .find(|cause| line.to.contains(&cause.seat))
+        .or_else(|| causes.next())
 }
 
 /// A new version must not reveal a line to anyone who did not hear it. Those without a seat get none.
 fn may_answer(talk: &Talk, answer: &TalkLine, cause: &TalkLine) -> bool {
-    let has_heard =
-        |seat: &SeatNumber| cause.audience.contains(seat) || talk.is_unseated_person(*seat);
-    !cause.changes.deleted && answer.seat != cause.seat && answer.audience.iter().all(has_heard)
+    !cause.changes.deleted
+        && answer.seat != cause.seat
+        && answer
+            .audience
+            .iter()
+            .all(|seat| cause.audience.contains(seat) || talk.is_unseated_person(*seat))
 }
 
 pub(super) fn check_continuable(line: &TalkLine) -> Result<(), TalkError> {
@@ -130,17 +142,25 @@ pub(super) fn to_go_on(
     named: Option<SeatNumber>,
     last: &TalkLine,
 ) -> Result<SeatNumber, TalkError> {
-    let can = |seat: &SeatNumber| {
-        let member = talk.member(*seat);
-        last.audience.contains(seat) && member.is_some_and(|me| !me.is_person() && me.is_present())
+    let can_go_on = |seat: &SeatNumber| {
+        last.audience.contains(seat)
+            && talk
+                .member(*seat)
+                .is_some_and(|me| !me.is_person() && me.is_present())
     };
     if named.is_some() {
         let why = "only a character who is at the table and heard the last line can go on: say something to them";
-        return named.filter(can).ok_or(TalkError::Impossible(why));
+        return named.filter(can_go_on).ok_or(TalkError::Impossible(why));
     }
+
     let partner = talk.state.partners.get(&person);
-    let likeliest_first = [&last.seat].into_iter().chain(&last.to).chain(partner);
-    let speaker = likeliest_first.chain(&last.audience).copied().find(can);
+    let speaker = [&last.seat]
+        .into_iter()
+        .chain(&last.to)
+        .chain(partner)
+        .chain(&last.audience)
+        .copied()
+        .find(can_go_on);
     let why = "no character at the table heard the last line: say something to them";
     speaker.ok_or(TalkError::Impossible(why))
 }

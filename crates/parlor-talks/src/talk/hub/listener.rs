@@ -57,10 +57,13 @@ impl Listener {
         if self.is_withheld {
             return;
         }
-        let is_due = |one: &&Arc<NamedTalkLine>| {
-            one.line.order > self.known_through && one.line.audience.contains(&self.seat)
-        };
-        let due: Vec<_> = lines.iter().filter(is_due).cloned().collect();
+        let due: Vec<_> = lines
+            .iter()
+            .filter(|one| {
+                one.line.order > self.known_through && one.line.audience.contains(&self.seat)
+            })
+            .cloned()
+            .collect();
         self.known_through = self.known_through.max(through);
         if !due.is_empty() {
             self.send(TalkUpdate::Lines(due));

@@ -41,8 +41,11 @@ impl TalkListeners {
 
     /// The order up to which all active connections have received their lines.
     pub(crate) fn known_to_all(&self) -> Option<u32> {
-        let listening = self.0.iter().filter(|one| one.is_listening());
-        listening.map(|one| one.known_through).min()
+        self.0
+            .iter()
+            .filter(|one| one.is_listening())
+            .map(|one| one.known_through)
+            .min()
     }
 
     fn find(&mut self, slot: TalkSlot) -> Option<&mut Listener> {

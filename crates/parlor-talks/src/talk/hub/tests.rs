@@ -54,7 +54,7 @@ fn chat(lines: u32) -> FoundChat {
         room: Talk::of_chat(&session, "Tony".into(), "Ann".into()),
         session,
         missed: crate::chat::source::MissedChatLines::Read(Vec::new()),
-        waits: false,
+        awaits_answer: false,
     }
 }
 
@@ -71,7 +71,7 @@ fn join(hub: &ChatHub, found: FoundChat) -> (TalkSlot, Receiver<TalkUpdate>) {
         choice: SessionChoice::New(TALK, Box::default()),
         pieces: false,
     };
-    let (joined, _) = hub.subscribe(permit(hub), &request, found);
+    let joined = hub.subscribe(permit(hub), &request, found).joined;
     (joined.connection.slot, joined.connection.updates)
 }
 
@@ -299,7 +299,7 @@ fn the_slow_status_is_not_sent_after_another_status_or_the_answer() {
 fn a_client_that_reconnects_before_the_answer_still_waits_for_it() {
     let hub = hub();
     let unanswered = FoundChat {
-        waits: true,
+        awaits_answer: true,
         ..chat(1)
     };
     let _client = join(&hub, unanswered);

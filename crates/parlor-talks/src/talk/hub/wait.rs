@@ -53,8 +53,9 @@ impl AnswerWait {
 
     /// True once for each silence that lasts `slow_after`.
     pub(super) fn has_become_slow(&mut self, slow_after: Duration, now: Instant) -> bool {
-        let is_long = |since: &mut Instant| now - *since >= slow_after;
-        self.silent_since.take_if(is_long).is_some()
+        self.silent_since
+            .take_if(|since| now - *since >= slow_after)
+            .is_some()
     }
 
     fn restart(&mut self) {

@@ -89,12 +89,11 @@ impl PromptViewer<'_> {
 
         let may_correct =
             room.has_had_only(self.person.account) && sight.may_read(PromptPartKind::Story).is_ok();
-        let point = prepared
+        let summary = prepared
             .trace
             .as_ref()
             .and_then(|trace| trace.story)
-            .filter(|_| may_correct);
-        let summary = point
+            .filter(|_| may_correct)
             .zip(prepared.prompt.chat.as_ref())
             .map(|(point, chat)| ViewedSummary {
                 point,
@@ -135,8 +134,9 @@ impl PromptViewer<'_> {
             .ok_or(TalkError::CharacterLeft)?;
         let (room, me) = match stored.partner() {
             Some(partner) => {
-                let world = runtime.engine.world();
-                let me = world
+                let me = runtime
+                    .engine
+                    .world()
                     .partner(partner, stored.owner)
                     .map(|me| me.called(&me.name_in_talks()))
                     .ok_or(TalkError::CharacterLeft)?;
@@ -202,11 +202,10 @@ impl PromptViewer<'_> {
         } else {
             store.heard_lines(&filter_of(context, span)).await?
         };
-        let since_own = lines
+        let last = lines
             .iter()
             .rev()
-            .take_while(|line| line.seat != context.turn.speaker);
-        let last = since_own
+            .take_while(|line| line.seat != context.turn.speaker)
             .filter(|line| line.seat == context.turn.to)
             .find(|line| {
                 context.is_own_memory(line)

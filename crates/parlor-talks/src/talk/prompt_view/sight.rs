@@ -79,21 +79,24 @@ impl PromptSight<'_> {
 
     fn personas(&self) -> Permission {
         let own_name = self.room.name_of(self.seat);
-        let mut personas = self.prompt.chat.iter().flat_map(|chat| &chat.personas);
-        let are_own =
-            personas.all(|persona| persona.name == own_name || persona.description.is_empty());
+        let are_own = self
+            .prompt
+            .chat
+            .iter()
+            .flat_map(|chat| &chat.personas)
+            .all(|persona| persona.name == own_name || persona.description.is_empty());
         only_if(are_own, "This includes somebody else's persona.")
     }
 
     /// A line of another talk is recalled only if every person who listens heard it. One of this talk has a mark otherwise.
     fn memories(&self) -> Permission {
         let own_name = self.room.name_of(self.seat);
-        let mut marks = self
+        let has_missed_some = self
             .prompt
             .chat
             .iter()
-            .flat_map(|chat| chat.memories.marks.values());
-        let has_missed_some = marks.any(|mark| mark.missed_by.contains(&own_name));
+            .flat_map(|chat| chat.memories.marks.values())
+            .any(|mark| mark.missed_by.contains(&own_name));
         only_if(
             self.room.has_had_only(self.account) && !has_missed_some,
             "This may include memories of other people, or lines that you didn't hear.",

@@ -24,8 +24,11 @@ impl TurnWriter<'_> {
         let world = runtime.engine.world();
         let mut source = turn.cause;
         for _ in 0..GOSSIP_LINES_MAX {
-            let line = self.store().room_line(room.id, source).await?;
-            let line = line.filter(|line| !line.changes.deleted && line.care.is_none());
+            let line = self
+                .store()
+                .room_line(room.id, source)
+                .await?
+                .filter(|line| !line.changes.deleted && line.care.is_none());
             let Some(line) = line.filter(|line| world.pain(line).is_none()) else {
                 return Ok(true);
             };

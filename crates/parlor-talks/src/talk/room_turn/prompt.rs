@@ -84,13 +84,16 @@ impl TurnWriter<'_> {
             .max();
         let prepared = self.answerer.prepare(runtime, &context, history).await?;
         let of_note = room.note_for(&context.audience).map(|(_, privacy)| privacy);
-        let personas = room.personas_for(&context.audience).into_iter();
-        let of_personas = personas.map(|(_, _, privacy)| privacy).max();
+        let of_personas = room
+            .personas_for(&context.audience)
+            .into_iter()
+            .map(|(_, _, privacy)| privacy)
+            .max();
         let privacy = of_lines
             .max(of_note)
             .max(of_personas)
-            .max(prepared.privacy());
-        let privacy = privacy.unwrap_or(Privacy::Open);
+            .max(prepared.privacy())
+            .unwrap_or(Privacy::Open);
 
         let asker = room.name_of(turn.asker);
         let is_out_of_place = match turn.kind {

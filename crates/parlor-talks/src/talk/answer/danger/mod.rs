@@ -64,8 +64,10 @@ impl Answerer {
         stored: Option<CheckedLine>,
     ) -> DangerFinding {
         let world = runtime.engine.world();
-        let last = talk.lines.last();
-        let last = last.filter(|line| line.person == Some(talk.to_seat) && !line.is_false_alarm);
+        let last = talk
+            .lines
+            .last()
+            .filter(|line| line.person == Some(talk.to_seat) && !line.is_false_alarm);
         let Some((line, phrases)) = last.zip(world.crisis.as_ref()) else {
             return DangerFinding::default();
         };
@@ -83,17 +85,21 @@ impl Answerer {
         if let Crisis::Spoken(language, _) = &prompt.crisis {
             let mark = LineCare::of_noticed_danger(&language.tag);
             let question = question(prompt).filter(|_| talk.is_crisis_doubtful(world));
-            let is_danger = ask_before_answer(question).await;
-            return is_danger
+            return ask_before_answer(question)
+                .await
                 .map(|is_danger| settle_alarm(prompt, is_danger, &mark))
                 .into();
         }
 
-        let in_story = talk.unanswered().iter().filter(|line| line.is_story);
-        let doubtful = in_story.rev().find_map(|line| {
-            let alarm = phrases.reading(false).alarm(line.text, &[])?;
-            Some((alarm, line.text))
-        });
+        let doubtful = talk
+            .unanswered()
+            .iter()
+            .filter(|line| line.is_story)
+            .rev()
+            .find_map(|line| {
+                let alarm = phrases.reading(false).alarm(line.text, &[])?;
+                Some((alarm, line.text))
+            });
         if let Some((alarm, text)) = doubtful
             && (may_confide || phrases.speaks_of_own_self_harm(text))
         {

@@ -42,8 +42,8 @@ impl DangerQuestion {
         let before = &talk.lines[..talk.lines.len() - unanswered.len()];
         // With an earlier danger in sight, the model would say yes to every line that follows it.
         let shows_scene = matches!(answer.crisis, Crisis::Unspoken | Crisis::Spoken(..));
-        let scene = before[before.len().saturating_sub(SCENE_LINES)..].iter();
-        let scene = scene
+        let scene = before[before.len().saturating_sub(SCENE_LINES)..]
+            .iter()
             .filter(|line| shows_scene && !line.is_false_alarm)
             .map(|line| PromptLine {
                 from: line.from.clone(),
@@ -107,8 +107,8 @@ impl DangerQuestion {
     pub(super) fn language(&self) -> Arc<CrisisLanguage> {
         let phrases = self.runtime.engine.world().crisis_phrases.reading(false);
         let latest: Vec<_> = self.latest.iter().map(String::as_str).collect();
-        let language = phrases.language_for_help(&latest);
-        language
+        phrases
+            .language_for_help(&latest)
             .unwrap_or_else(|| phrases.default_language())
             .clone()
     }
@@ -117,9 +117,12 @@ impl DangerQuestion {
 impl<'a> HeardTalk<'a> {
     /// The lines of the person addressed with which the talk ends. One answer may cover several.
     pub(super) fn unanswered(&self) -> &[AudibleLine<'a>] {
-        let latest = self.lines.iter().rev().take(JOINED_LINES_MAX);
-        let theirs =
-            latest.take_while(|line| line.person == Some(self.to_seat) && !line.is_false_alarm);
+        let theirs = self
+            .lines
+            .iter()
+            .rev()
+            .take(JOINED_LINES_MAX)
+            .take_while(|line| line.person == Some(self.to_seat) && !line.is_false_alarm);
         &self.lines[self.lines.len() - theirs.count()..]
     }
 }

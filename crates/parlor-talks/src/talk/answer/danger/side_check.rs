@@ -137,6 +137,7 @@ impl SideCheck {
         self,
         answered: CancellationToken,
     ) -> Option<Arc<CrisisLanguage>> {
+        // The check begins when the answer is complete, or when its head start is over.
         let _ = timeout(ANSWER_HEAD_START, answered.cancelled()).await;
         self.run().await
     }
