@@ -4,7 +4,7 @@
 use chrono::{DateTime, Utc};
 use parlor_model::ConversationId;
 use parlor_model::talks::talk::Talk;
-use parlor_ranking::{IndexedTalk, LineIndex};
+use parlor_ranking::{IndexedLine, LineIndex};
 use std::collections::HashSet;
 use std::sync::Arc;
 
@@ -22,36 +22,39 @@ pub(crate) struct RelatedTalks {
 
 impl RelatedTalks {
     pub(crate) fn of(room: &Talk, indexes: &[Arc<LineIndex>]) -> Self {
-        let lines_of = |talk| indexes.iter().flat_map(move |index| index.lines_of(talk));
-        let first: foldhash::HashSet<_> = lines_of(room.id)
+        let first: foldhash::HashSet<_> = lines_of(indexes, room.id)
             .take(FIRST_LINES)
-            .map(|one| one.key)
+            .map(|indexed| indexed.key)
             .collect();
 
         let is_family =
             |talk: &ConversationId| *talk == room.id || room.state.branched_from.contains(talk);
-        let is_related = |talk: &&IndexedTalk| {
-            let is_copy = talk.first_said.is_some_and(|key| first.contains(&key));
-            talk.id != room.id
-                && (is_family(&talk.id) || talk.branched_from.iter().any(is_family) || is_copy)
-        };
         let related: Vec<_> = indexes
             .iter()
             .flat_map(|index| index.talks())
-            .filter(is_related)
+            .filter(|talk| talk.id != room.id)
+            .filter(|talk| {
+                let is_copy = talk.first_said.is_some_and(|key| first.contains(&key));
+                is_family(&talk.id) || talk.branched_from.iter().any(is_family) || is_copy
+            })
             .collect();
         if related.is_empty() {
             return Self::default();
         }
 
-        let own: foldhash::HashSet<_> = lines_of(room.id).map(|one| one.key).collect();
-        let sources = related.iter().filter(|talk| talk.branched_from.is_empty());
-        let lacking = sources.filter_map(|talk| {
-            lines_of(talk.id).find(|one| !own.contains(&one.key) && !one.line.changes.deleted)
-        });
+        let own: foldhash::HashSet<_> = lines_of(indexes, room.id)
+            .map(|indexed| indexed.key)
+            .collect();
+        let lacking = related
+            .iter()
+            .filter(|talk| talk.branched_from.is_empty())
+            .filter_map(|talk| {
+                lines_of(indexes, talk.id)
+                    .find(|indexed| !own.contains(&indexed.key) && !indexed.line.changes.deleted)
+            });
 
         Self {
-            branched_off_at: lacking.map(|one| one.line.at).min(),
+            branched_off_at: lacking.map(|indexed| indexed.line.at).min(),
             talks: related.iter().map(|talk| talk.id).collect(),
         }
     }
@@ -59,4 +62,11 @@ impl RelatedTalks {
     pub(crate) fn contains(&self, talk: ConversationId) -> bool {
         self.talks.contains(&talk)
     }
+}
+
+fn lines_of(
+    indexes: &[Arc<LineIndex>],
+    talk: ConversationId,
+) -> impl Iterator<Item = &IndexedLine> {
+    indexes.iter().flat_map(move |index| index.lines_of(talk))
 }

@@ -145,24 +145,27 @@ impl MemoryChoice<'_> {
 
     fn whole(&self, past: &Past<'_>) -> Vec<RecalledLine> {
         let mut bytes = 0;
-        let fitting = past.latest().map(|found| {
-            bytes += ROW_BYTES + found.indexed.line.text.len();
-            (bytes <= self.budget.tokens * TOKEN_BYTES_MAX).then_some(found)
-        });
-        let all = fitting.collect::<Option<Vec<_>>>().into_iter().flatten();
-        all.map(|found| self.recalled(found, found.indexed.line.text.clone()))
+        past.latest()
+            .map(|found| {
+                bytes += ROW_BYTES + found.indexed.line.text.len();
+                (bytes <= self.budget.tokens * TOKEN_BYTES_MAX).then_some(found)
+            })
+            .collect::<Option<Vec<_>>>()
+            .into_iter()
+            .flatten()
+            .map(|found| self.recalled(found, found.indexed.line.text.clone()))
             .collect()
     }
 
     fn pinned<'p>(&self, past: &Past<'p>) -> Vec<FoundLine<'p>> {
         let reading = self.reach.reading;
-        let marks = reading
+        reading
             .search
             .person
             .into_iter()
-            .flat_map(|person| reading.forgetting.marks_of(person));
-        let pinned = marks.rev().filter(|mark| mark.is_pinned);
-        pinned
+            .flat_map(|person| reading.forgetting.marks_of(person))
+            .rev()
+            .filter(|mark| mark.is_pinned)
             .filter_map(|mark| past.find_at(mark.key, mark.at))
             .collect()
     }
@@ -171,26 +174,33 @@ impl MemoryChoice<'_> {
     /// said about themselves.
     fn always_in_mind<'p>(&self, past: &Past<'p>, indexes: &[&LineIndex]) -> Vec<FoundLine<'p>> {
         let written = indexes[MemoryReach::WRITTEN];
-        let written = written
+        let mut lines: Vec<_> = written
             .talks()
             .iter()
             .rev()
-            .flat_map(|talk| written.lines_of(talk.id));
-        let mut lines: Vec<_> = written
+            .flat_map(|talk| written.lines_of(talk.id))
             .filter_map(|one| past.find_at(one.key, one.line.at))
             .collect();
 
         let mut latest: Vec<_> = past.latest().take(LATEST_LINES).collect();
-        let is_hearsay = |found: &&FoundLine<'_>| {
-            found.indexed.line.passes_on.is_some()
-                && self.reach.source_of(**found) != MemorySource::Own
-        };
-        lines.extend(latest.iter().filter(is_hearsay).take(GOSSIP_MAX));
-        let is_deed = |found: &&FoundLine<'_>| {
-            let plot = &found.indexed.line.changes.plot;
-            plot.is_narration() || plot.actions().next().is_some()
-        };
-        lines.extend(latest.iter().filter(is_deed).take(DEEDS_MAX));
+        lines.extend(
+            latest
+                .iter()
+                .filter(|found| {
+                    found.indexed.line.passes_on.is_some()
+                        && self.reach.source_of(**found) != MemorySource::Own
+                })
+                .take(GOSSIP_MAX),
+        );
+        lines.extend(
+            latest
+                .iter()
+                .filter(|found| {
+                    let plot = &found.indexed.line.changes.plot;
+                    plot.is_narration() || plot.actions().next().is_some()
+                })
+                .take(DEEDS_MAX),
+        );
         if let Some(person) = self.reach.reading.search.person {
             // In a story, nearly every line is in the first person.
             let is_story = self.reach.reading.search.is_in_story();
@@ -212,13 +222,14 @@ impl MemoryChoice<'_> {
     ) -> Vec<RecalledLine> {
         let mut seen = HashSet::default();
         let mut bytes = 0;
-        let distinct = lines.filter(|found| seen.insert(found.indexed.key));
-        let recalled = distinct.map(|found| self.recalled(found, quote(found)));
-        let fitting = recalled.take_while(|line| {
-            bytes += ROW_BYTES + line.text.len();
-            bytes <= tokens * TOKEN_BYTES_MAX
-        });
-        fitting.collect()
+        lines
+            .filter(|found| seen.insert(found.indexed.key))
+            .map(|found| self.recalled(found, quote(found)))
+            .take_while(|line| {
+                bytes += ROW_BYTES + line.text.len();
+                bytes <= tokens * TOKEN_BYTES_MAX
+            })
+            .collect()
     }
 
     fn recalled(&self, found: FoundLine<'_>, text: String) -> RecalledLine {

@@ -49,8 +49,11 @@ impl Forgetting {
 
         let until: HashMap<_, _> = until.into_iter().collect();
         marks.retain(|(person, mark)| until.get(person).is_none_or(|until| mark.at > *until));
-        let hiding = marks.iter().filter(|(_, mark)| mark.hides_line);
-        let hidden = hiding.map(|(person, mark)| (*person, mark.key)).collect();
+        let hidden = marks
+            .iter()
+            .filter(|(_, mark)| mark.hides_line)
+            .map(|(person, mark)| (*person, mark.key))
+            .collect();
         Ok(Self {
             until,
             hidden,
@@ -107,8 +110,9 @@ impl Forgetting {
     }
 
     fn is_withheld(&self, line: &TalkLine, key_of: fn(&TalkLine) -> LineKey) -> bool {
-        let keys = self.withheld.get(&line.at.timestamp_micros());
-        keys.is_some_and(|keys| keys.contains(&key_of(line)))
+        self.withheld
+            .get(&line.at.timestamp_micros())
+            .is_some_and(|keys| keys.contains(&key_of(line)))
     }
 
     /// Like [`Self::covers`], but checks the line that this one derives from.
@@ -126,7 +130,9 @@ impl Forgetting {
     }
 
     pub(crate) fn marks_of(&self, person: Uuid) -> impl DoubleEndedIterator<Item = &NotebookMark> {
-        let theirs = self.marks.iter().filter(move |(owner, _)| *owner == person);
-        theirs.map(|(_, mark)| mark)
+        self.marks
+            .iter()
+            .filter(move |(owner, _)| *owner == person)
+            .map(|(_, mark)| mark)
     }
 }

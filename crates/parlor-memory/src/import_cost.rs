@@ -48,11 +48,15 @@ pub async fn import_cost(
 
 /// The lines that go into this character's summary of the person.
 fn lines_with(character: usize, transcript: &ChatTranscript, name: &Name) -> Vec<PromptLine> {
-    let latest = latest_first(transcript).take(SUMMARIZED_LINES_MAX);
-    let between_them = latest.filter(|line| match line.by {
-        TranscriptSpeaker::Character(speaker) => speaker == character,
-        TranscriptSpeaker::Person | TranscriptSpeaker::Other | TranscriptSpeaker::Narrator => true,
-    });
+    let between_them =
+        latest_first(transcript)
+            .take(SUMMARIZED_LINES_MAX)
+            .filter(|line| match line.by {
+                TranscriptSpeaker::Character(speaker) => speaker == character,
+                TranscriptSpeaker::Person
+                | TranscriptSpeaker::Other
+                | TranscriptSpeaker::Narrator => true,
+            });
     oldest_first(between_them, name)
 }
 
@@ -87,13 +91,14 @@ fn oldest_first<'a>(
     latest_first: impl Iterator<Item = &'a TranscriptLine>,
     name: &Name,
 ) -> Vec<PromptLine> {
-    let lines = latest_first.map(|line| PromptLine {
-        from: name.clone(),
-        text: line.text.clone(),
-        kind: MessageKind::Line,
-        sentiment: 0.0,
-    });
-    let mut lines: Vec<_> = lines.collect();
+    let mut lines: Vec<_> = latest_first
+        .map(|line| PromptLine {
+            from: name.clone(),
+            text: line.text.clone(),
+            kind: MessageKind::Line,
+            sentiment: 0.0,
+        })
+        .collect();
     lines.reverse();
     lines
 }

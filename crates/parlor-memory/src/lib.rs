@@ -198,24 +198,25 @@ impl TalkMemory {
 
         // Saying hello shouldn't cost a summary of the whole past, so that waits for the next line.
         let is_greeting = prompt.has_heard_only_hello();
-        let choosing = recall.look(meaning.clone(), move |choice| {
-            let mut memories = choice.choose();
-            memories.summary = summary::for_talk(choice.reach).to_owned();
-            memories.has_personas = choice.reach.has_personas();
-            if let Some(current) = &choice.reach.reading.search.current_talk {
-                memories.person = Some(current.asker.clone());
-                memories.other_characters = current
-                    .other_characters()
-                    .map(|member| member.name.clone())
-                    .collect();
-            }
-            if !memories.summary.is_empty() {
-                memories.privacy = Some(Privacy::Confided);
-            }
-            let due_summary = (!is_greeting).then(|| DueSummary::of(choice.reach));
-            (memories, due_summary.flatten())
-        });
-        let (memories, due_summary) = choosing.await?;
+        let (memories, due_summary) = recall
+            .look(meaning.clone(), move |choice| {
+                let mut memories = choice.choose();
+                memories.summary = summary::for_talk(choice.reach).to_owned();
+                memories.has_personas = choice.reach.has_personas();
+                if let Some(current) = &choice.reach.reading.search.current_talk {
+                    memories.person = Some(current.asker.clone());
+                    memories.other_characters = current
+                        .other_characters()
+                        .map(|member| member.name.clone())
+                        .collect();
+                }
+                if !memories.summary.is_empty() {
+                    memories.privacy = Some(Privacy::Confided);
+                }
+                let due_summary = (!is_greeting).then(|| DueSummary::of(choice.reach));
+                (memories, due_summary.flatten())
+            })
+            .await?;
         let dropped_next = budget.lines_out_of_sight
             + if budget.are_leaving_next {
                 budget.lines_leaving
@@ -406,7 +407,9 @@ pub async fn notebook(
         playthrough: Arc::new(playthrough.await?),
         ..MemorySearch::for_notebook(world, of)
     };
-    let sources = search.sources(parts, false).await?;
+    // The notebook is read outside any talk.
+    let has_older_lines = false;
+    let sources = search.sources(parts, has_older_lines).await?;
     let reading = MemoryReading::load(store, search, store.memory(of).await?, &sources).await?;
     let snapshots = snapshots(&sources).await;
     let person = of.owner;
@@ -450,12 +453,15 @@ fn said_last(context: &TurnContext<'_>, lines: &[TalkLine]) -> String {
     if let ChatTask::CheckIn(reason) = &context.turn.task {
         return reason.clone();
     }
-    let cause = lines.iter().rposition(|line| line.id == context.turn.cause);
-    let lines = cause.map_or(lines, |cause| &lines[..=cause]);
-    let runs = lines.chunk_by(|one, next| one.seat == next.seat);
-    let mut heard = runs.filter(|run| run[0].seat != context.turn.speaker);
-    let texts = heard.next_back().into_iter().flatten();
-    texts
+    let lines = lines
+        .iter()
+        .rposition(|line| line.id == context.turn.cause)
+        .map_or(lines, |cause| &lines[..=cause]);
+    lines
+        .chunk_by(|one, next| one.seat == next.seat)
+        .rfind(|run| run[0].seat != context.turn.speaker)
+        .into_iter()
+        .flatten()
         .map(|line| line.text.as_str())
         .collect::<Vec<_>>()
         .join(" ")

@@ -36,9 +36,10 @@ impl CueEmbedder {
         }
 
         let texts = [text_to_embed(passages(said).last()?, present)];
-        let asked = tokio::time::timeout(WAIT_MAX, embedder.embed(&texts, payer)).await;
-        let too_slow = |_| Err(PortError::retryable("embedding model", "it takes too long"));
-        match asked.unwrap_or_else(too_slow) {
+        let embedded = tokio::time::timeout(WAIT_MAX, embedder.embed(&texts, payer))
+            .await
+            .unwrap_or_else(|_| Err(PortError::retryable("embedding model", "it takes too long")));
+        match embedded {
             Ok(mut embeddings) => embeddings.pop(),
             // The answer itself reports a spent budget, which is no fault of the embedding model.
             Err(error) if error.state() == AnswerState::OutOfBudget => None,

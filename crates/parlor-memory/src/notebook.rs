@@ -3,7 +3,7 @@
 use super::choice::LATEST_LINES;
 use super::reach::MemoryReach;
 use parlor_model::talks::memory_source::MemorySource;
-use parlor_ports::notebook::{NotebookEntry, NotebookMark, NotebookQuery};
+use parlor_ports::notebook::{NotebookEntry, NotebookQuery};
 use parlor_ranking::{FoundLine, Past, RecallCue};
 use std::collections::HashSet;
 use uuid::Uuid;
@@ -21,7 +21,7 @@ pub(crate) fn entries(
     let past = Past::new(&indexes, reach);
     let marks: Vec<_> = reach.reading.forgetting.marks_of(person).collect();
 
-    let of_line = |found: FoundLine<'_>| {
+    let entry_of = |found: FoundLine<'_>| {
         let mark = marks.iter().find(|mark| mark.key == found.indexed.key);
         let source = reach.source_of(found);
         let is_written = source == MemorySource::Notebook;
@@ -37,40 +37,40 @@ pub(crate) fn entries(
                 is_theirs: !is_written && found.indexed.line.account == Some(person),
             })
     };
-    // People always see what they wrote themselves, even if it is too painful to be recalled.
-    let of_mark = |mark: &NotebookMark| {
-        mark.as_entry()
-            .or_else(|| past.find_at(mark.key, mark.at).map(of_line))
-    };
-    let is_said = |found: &FoundLine<'_>| found.source != MemoryReach::WRITTEN;
 
     let mut entries: Vec<_> = match query {
         NotebookQuery::Overview => {
-            let latest = past.latest().take(LATEST_LINES).filter(is_said).collect();
+            let latest = past
+                .latest()
+                .take(LATEST_LINES)
+                .filter(|found| found.source != MemoryReach::WRITTEN)
+                .collect();
             let told = Past::disclosures(latest, person, LISTED_LINES_MAX)
                 .into_iter()
-                .map(of_line);
+                .map(entry_of);
+            // People always see what they wrote themselves, even if it is too painful to be recalled.
             marks
                 .iter()
                 .rev()
-                .filter_map(|mark| of_mark(mark))
+                .filter_map(|mark| {
+                    mark.as_entry()
+                        .or_else(|| past.find_at(mark.key, mark.at).map(entry_of))
+                })
                 .chain(told)
                 .collect()
         }
         NotebookQuery::Search(words) => {
             let cue = RecallCue::new(words, &[]);
-            let found = past
-                .relevant(&cue)
+            past.relevant(&cue)
                 .into_iter()
-                .filter(|found| cue.is_in(&found.indexed.line.text));
-            found
-                .map(of_line)
+                .filter(|found| cue.is_in(&found.indexed.line.text))
+                .map(entry_of)
                 .filter(|entry| entry.is_theirs)
                 .take(LISTED_LINES_MAX)
                 .collect()
         }
         NotebookQuery::Keys(keys) => {
-            let mut found: Vec<_> = past.find(keys).into_iter().map(of_line).collect();
+            let mut found: Vec<_> = past.find(keys).into_iter().map(entry_of).collect();
             found.extend(
                 marks
                     .iter()

@@ -44,8 +44,10 @@ impl OtherChats {
     }
 
     pub(crate) fn have_personas(&self) -> bool {
-        let mut recalled = self.by_chat.values().filter(|options| !options.is_separate);
-        recalled.any(|options| options.persona.is_some() || !options.earlier_personas.is_empty())
+        self.by_chat
+            .values()
+            .filter(|options| !options.is_separate)
+            .any(|options| options.persona.is_some() || !options.earlier_personas.is_empty())
     }
 
     /// The id of the persona that they had in a chat at that time, if they had one, and their name then.

@@ -14,6 +14,7 @@ use super::other_chats::OtherChats;
 use super::search::{CurrentTalk, MemorySearch};
 use super::written::written_index;
 use crate::past_cache::{PastSnapshot, PastSource};
+use chrono::{DateTime, Utc};
 use foldhash::HashMap;
 use parlor_engine::rooms::{Hearers, RoomRules};
 use parlor_model::talks::memory_source::MemorySource;
@@ -119,8 +120,9 @@ impl<'a> MemoryReach<'a> {
             .into_iter()
             .filter_map(|snapshot| Some((snapshot.index, SourceKind::of(search, snapshot.room)?)))
             .unzip();
-        let current = search.current_talk.as_ref();
-        let related = current
+        let related = search
+            .current_talk
+            .as_ref()
             .map(|current| RelatedTalks::of(&current.room, &indexes))
             .unwrap_or_default();
 
@@ -151,17 +153,22 @@ impl<'a> MemoryReach<'a> {
     /// True if the person who asks has played a persona in any of the talks that are searched.
     pub(crate) fn has_personas(&self) -> bool {
         let MemoryReading { search, chats, .. } = self.reading;
-        let others = self.kinds.iter().filter_map(|kind| match kind {
-            SourceKind::Room(other) => Some(&*other.room),
-            _ => None,
-        });
-        let mut rooms = others.chain(search.current_talk.iter().map(|current| &current.room));
+        let mut rooms = self
+            .kinds
+            .iter()
+            .filter_map(|kind| match kind {
+                SourceKind::Room(other) => Some(&*other.room),
+                _ => None,
+            })
+            .chain(search.current_talk.iter().map(|current| &current.room));
         chats.have_personas()
             || rooms.any(|room| {
-                let member = search.person.and_then(|person| room.person(person));
-                member.is_some_and(|one| {
-                    room.persona_in(one.seat).is_some() || !one.earlier_personas.is_empty()
-                })
+                search
+                    .person
+                    .and_then(|person| room.person(person))
+                    .is_some_and(|one| {
+                        room.persona_in(one.seat).is_some() || !one.earlier_personas.is_empty()
+                    })
             })
     }
 
@@ -170,21 +177,14 @@ impl<'a> MemoryReach<'a> {
         let line = &found.indexed.line;
         let account = line.account?;
         let here = &self.reading.search.current_talk.as_ref()?.room;
-        let in_room = |room: &Talk| {
-            let member = room.person(account)?;
-            Some(match room.earlier_persona(member.seat, line.at) {
-                Some(earlier) => (earlier.id, earlier.name.clone()),
-                None => (room.persona_in(member.seat), member.name.clone()),
-            })
-        };
 
         let (persona, name) = match &self.kinds[found.source] {
             SourceKind::Written => return None,
             SourceKind::Chats if found.talk.id != here.id => {
                 self.reading.chats.persona_at(found.talk.id, line.at)
             }
-            SourceKind::Chats | SourceKind::Here => in_room(here)?,
-            SourceKind::Room(other) => in_room(&other.room)?,
+            SourceKind::Chats | SourceKind::Here => persona_at(here, account, line.at)?,
+            SourceKind::Room(other) => persona_at(&other.room, account, line.at)?,
         };
         if persona == here.persona_of(account) {
             return None;
@@ -276,25 +276,48 @@ impl<'a> MemoryReach<'a> {
     }
 
     fn is_known_here(&self, current: &CurrentTalk, line: &TalkLine) -> bool {
-        let has_heard = |seat: &SeatNumber| line.audience.contains(seat);
-        let listens = |person| self.reading.search.listeners.contains(&person);
         let is_shared = hearers(current).may_hear(line);
-        let is_gossip_about_absent = line.passes_on.is_some() && !line.account.is_some_and(listens);
+        let is_gossip_about_absent = line.passes_on.is_some()
+            && !line
+                .account
+                .is_some_and(|person| self.reading.search.listeners.contains(&person));
         line.order < current.before
-            && has_heard(&current.speaker)
+            && line.audience.contains(&current.speaker)
             && is_shared
             && !is_gossip_about_absent
     }
 
+    /// False for a line of a branch of the current talk, and for one from before the person asked to be forgotten.
+    fn may_cross_talks(&self, found: FoundLine<'_>) -> bool {
+        let MemoryReading {
+            search, forgetting, ..
+        } = self.reading;
+        let is_after_forgetting = search
+            .person
+            .is_some_and(|person| found.indexed.line.at > forgetting.until(person));
+        is_after_forgetting && !self.related.contains(found.talk.id)
+    }
+
     fn is_known_from(&self, other: &OtherRoom, line: &TalkLine) -> bool {
         let search = &self.reading.search;
-        let has_heard = |seat: &SeatNumber| line.audience.contains(seat);
         let may_hear = match line.passes_on {
             Some(_) => search.listeners == line.account.as_slice(),
-            None => other.listeners.iter().all(has_heard),
+            None => other
+                .listeners
+                .iter()
+                .all(|seat| line.audience.contains(seat)),
         };
-        has_heard(&other.character) && may_hear
+        line.audience.contains(&other.character) && may_hear
     }
+}
+
+/// The id and the name of the persona that a person had in a room at that time; `None` if they are not a member.
+fn persona_at(room: &Talk, account: Uuid, at: DateTime<Utc>) -> Option<(Option<Uuid>, Name)> {
+    let member = room.person(account)?;
+    Some(match room.earlier_persona(member.seat, at) {
+        Some(earlier) => (earlier.id, earlier.name.clone()),
+        None => (room.persona_in(member.seat), member.name.clone()),
+    })
 }
 
 /// True if a character of the current talk was in the audience of a line in another room.
@@ -323,12 +346,6 @@ impl RecallScope for MemoryReach<'_> {
             .current_talk
             .as_ref()
             .filter(|current| current.room.id == found.talk.id);
-        let is_from_unrelated = || {
-            let is_since = search
-                .person
-                .is_some_and(|person| line.at > forgetting.until(person));
-            is_since && !self.related.contains(found.talk.id)
-        };
 
         let is_known = match (&self.kinds[found.source], current) {
             (SourceKind::Written, _) => return true,
@@ -336,21 +353,23 @@ impl RecallScope for MemoryReach<'_> {
             (SourceKind::Chats, None) => {
                 search.has_chats()
                     && !self.reading.chats.is_separate(found.talk.id)
-                    && is_from_unrelated()
+                    && self.may_cross_talks(found)
             }
             (SourceKind::Room(other), None) => {
-                self.is_known_from(other, line) && is_from_unrelated()
+                self.is_known_from(other, line) && self.may_cross_talks(found)
             }
             (SourceKind::Here, None) => false,
         };
 
-        let is_forgotten = |origin| forgetting.covers_origin(line, origin);
         is_known
             && !search.playthrough.has_abandoned(line.at)
             && search.character_since.is_none_or(|since| since <= line.at)
             && !forgetting.covers(line)
             && !forgetting.hides_from_recall(line)
-            && !found.indexed.origin.is_some_and(is_forgotten)
+            && !found
+                .indexed
+                .origin
+                .is_some_and(|origin| forgetting.covers_origin(line, origin))
     }
 }
 

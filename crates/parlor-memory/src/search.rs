@@ -62,8 +62,9 @@ impl CurrentTalk {
 impl MemorySearch {
     /// True if the talk that is being answered is a story.
     pub(crate) fn is_in_story(&self) -> bool {
-        let current = self.current_talk.as_ref();
-        current.is_some_and(|current| self.world.is_story(&current.room))
+        self.current_talk
+            .as_ref()
+            .is_some_and(|current| self.world.is_story(&current.room))
     }
 
     pub(crate) fn for_turn(
@@ -172,10 +173,11 @@ impl MemorySearch {
         };
 
         let phrases = &self.world.crisis_phrases;
-        let chats = parts
+        parts
             .past
-            .chats(parts.store(), phrases, &of, chat.map(|chat| chat.id));
-        chats.await.map(Some)
+            .chats(parts.store(), phrases, &of, chat.map(|chat| chat.id))
+            .await
+            .map(Some)
     }
 
     async fn rooms(&self, parts: &MemoryParts) -> PortResult<Vec<PastSource>> {

@@ -12,7 +12,7 @@ use crate::turn::TalkHistory;
 use foldhash::HashMap;
 use parlor_model::talks::story_date::{StoryCalendar, StoryDate};
 use parlor_model::talks::talk::{Talk, TalkLine};
-use parlor_model::{MessageKind, Name};
+use parlor_model::{ConversationId, MessageKind, Name};
 use parlor_ports::stories::StoryPoint;
 use parlor_ranking::StoryDigest;
 use parlor_services::dialect::MemoryBudget;
@@ -177,43 +177,46 @@ fn story_steps<'a>(
 
     let mut digest = StoryDigest::default();
     let mut steps = Vec::new();
-    let point = |digest: &StoryDigest, through| StoryPoint {
-        talk: room.id,
-        digest: digest.value(),
-        outline: digest.outline(),
-        through,
-    };
 
     let was_there = first.line.order == 1 && first.line.audience.contains(&current.speaker);
-    if let Some((seat, text)) = reach
+    let greeting = reach
         .reading
         .search
         .world
         .greeting_in(room)
-        .filter(|_| was_there && room.greeting_privacy(&current.audience).is_some())
-    {
+        .filter(|_| was_there && room.greeting_privacy(&current.audience).is_some());
+    if let Some((seat, text)) = greeting {
         let options = &room.state.options;
         digest.add_greeting(options.greeting, options.edited_greeting.as_deref());
         steps.push(StoryStep {
             from: room.name_of(seat),
             words: StoryWords::Greeting(text),
-            point: point(&digest, 0),
+            point: story_point(room.id, &digest, 0),
         });
     }
 
-    for one in index.story_lines(room.id, is_roleplay) {
-        let line = &one.line;
+    for indexed in index.story_lines(room.id, is_roleplay) {
+        let line = &indexed.line;
         if !line.changes.skips_summaries && reach.is_in_story(current, line) {
             let from = room.name_at(line.seat, line.at);
-            digest.add_line(one, &from);
+            digest.add_line(indexed, &from);
             steps.push(StoryStep {
                 from,
                 words: StoryWords::Line(line),
-                point: point(&digest, line.order),
+                point: story_point(room.id, &digest, line.order),
             });
         }
     }
     steps
+}
+
+fn story_point(talk: ConversationId, digest: &StoryDigest, through: u32) -> StoryPoint {
+    StoryPoint {
+        talk,
+        digest: digest.value(),
+        outline: digest.outline(),
+        through,
+    }
 }
 
 /// How private a summary of these steps is, and who has missed some of them.

@@ -265,10 +265,11 @@ impl DueSummary {
         });
         let lacking: Vec<_> = lacking.collect();
 
-        let talks = lacking
+        let others: HashSet<_> = lacking
             .iter()
-            .map(|(found, _)| (found.source, found.talk.id));
-        let others: HashSet<_> = talks.filter(|(_, talk)| *talk != current.room.id).collect();
+            .map(|(found, _)| (found.source, found.talk.id))
+            .filter(|(_, talk)| *talk != current.room.id)
+            .collect();
         // Lines that are never recalled count too, since they still add to the length of the talk.
         let elsewhere = others
             .into_iter()

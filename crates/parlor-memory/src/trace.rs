@@ -82,13 +82,12 @@ impl AnswerTrace {
         let mut keys = model.relevant_in_sight(prompt).await;
         keys.truncate(SHOWN_LINES_MAX);
         let recall = AnswerRecall { of, keys };
-        let keeping = self.parts.store().keep_recall(
-            self.talk,
-            self.answer,
-            self.parts.clock().now(),
-            &recall,
-        );
-        if let Err(error) = keeping.await {
+        let keeping = self
+            .parts
+            .store()
+            .keep_recall(self.talk, self.answer, self.parts.clock().now(), &recall)
+            .await;
+        if let Err(error) = keeping {
             tracing::debug!(%error, "what was recalled for an answer is not kept");
         }
     }

@@ -52,8 +52,10 @@ pub struct TalkHistory {
 impl TalkHistory {
     /// How private the greeting makes the answer, or `None` if no greeting comes before these lines.
     pub fn greeting_privacy(&self, context: &TurnContext<'_>) -> Option<Privacy> {
-        let privacy = context.room.greeting_privacy(&context.audience);
-        privacy.filter(|_| self.is_whole)
+        context
+            .room
+            .greeting_privacy(&context.audience)
+            .filter(|_| self.is_whole)
     }
 }
 
@@ -79,8 +81,10 @@ impl TurnContext<'_> {
 
     /// The accounts of the people who will hear it.
     pub fn listeners(&self) -> Vec<Uuid> {
-        let seats = self.audience.iter();
-        seats.filter_map(|seat| self.account_at(*seat)).collect()
+        self.audience
+            .iter()
+            .filter_map(|seat| self.account_at(*seat))
+            .collect()
     }
 
     /// The speaker's acquaintance with a person.
@@ -149,6 +153,7 @@ pub fn danger_model<'a>(runtime: &'a WorldRuntime, me: &Character) -> Option<&'a
 
 /// True if a character's script needs memories to answer this line.
 pub fn needs_memories(runtime: &WorldRuntime, me: &Character, line: &str) -> bool {
-    let dialect = runtime.dialect_of(me);
-    dialect.is_some_and(|dialect| dialect.needs_memories(me, line))
+    runtime
+        .dialect_of(me)
+        .is_some_and(|dialect| dialect.needs_memories(me, line))
 }

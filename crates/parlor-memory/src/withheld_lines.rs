@@ -26,8 +26,11 @@ pub async fn withheld_reasons(
         .playthrough(&talk.world, Some(reader), store)
         .await?;
 
-    let present = talk.present().map(|member| member.seat);
-    let seats: Vec<_> = present.chain(talk.seat_of(reader)).collect();
+    let seats: Vec<_> = talk
+        .present()
+        .map(|member| member.seat)
+        .chain(talk.seat_of(reader))
+        .collect();
     let hearers = Hearers {
         room: talk,
         seats: &seats,

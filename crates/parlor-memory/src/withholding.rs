@@ -211,9 +211,10 @@ async fn echoing_answers(
     said_in: Option<&Talk>,
 ) -> PortResult<(Vec<EchoingAnswer>, Vec<TakenBackLine>)> {
     let store = &**parts.store();
-    let members = said_in.iter().flat_map(|talk| &talk.members);
-    let slugs = members.filter_map(|member| Some(&member.character.as_ref()?.slug));
-    let characters: Vec<_> = slugs
+    let characters: Vec<_> = said_in
+        .iter()
+        .flat_map(|talk| &talk.members)
+        .filter_map(|member| Some(&member.character.as_ref()?.slug))
         .filter(|slug| **slug != of.character)
         .chain([&of.character])
         .filter_map(|slug| world.as_ref()?.character(slug).cloned())

@@ -23,19 +23,22 @@ pub(crate) fn written_index(
         return index;
     };
 
-    let notes = memory.notes.lines().filter(|note| !note.trim().is_empty());
-    let notes = notes.map(|note| {
-        (
-            LineKey(Uuid::new_v5(&person, note.as_bytes())),
-            memory.since,
-            note,
-        )
-    });
+    let notes = memory
+        .notes
+        .lines()
+        .filter(|note| !note.trim().is_empty())
+        .map(|note| {
+            (
+                LineKey(Uuid::new_v5(&person, note.as_bytes())),
+                memory.since,
+                note,
+            )
+        });
 
     let marks = forgetting
         .marks_of(person)
-        .filter(|mark| mark.talk.is_none_or(|talk| !related.contains(talk)));
-    let marks = marks.filter_map(|mark| Some((mark.key, mark.at, mark.text.as_deref()?)));
+        .filter(|mark| mark.talk.is_none_or(|talk| !related.contains(talk)))
+        .filter_map(|mark| Some((mark.key, mark.at, mark.text.as_deref()?)));
 
     let mut lines = Vec::new();
     for (key, at, text) in notes.chain(marks) {

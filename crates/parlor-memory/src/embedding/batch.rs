@@ -45,8 +45,13 @@ impl<'a> WorldEmbedding<'a> {
             dialect: world.default_dialect().to_owned(),
             ..Character::new(world.name.clone(), "")
         });
-        let mut cast = world.cast.iter().map(Arc::as_ref).chain(&owned);
-        let embedder = cast.find_map(|me| chat_model(&runtime, me))?.embedder()?;
+        let embedder = world
+            .cast
+            .iter()
+            .map(Arc::as_ref)
+            .chain(&owned)
+            .find_map(|me| chat_model(&runtime, me))?
+            .embedder()?;
         Some(Self {
             parts,
             runtime,
@@ -83,12 +88,14 @@ impl<'a> WorldEmbedding<'a> {
                 };
                 range.through = oldest - 1;
 
-                let each = |&order| LineRange {
-                    talk: range.talk,
-                    after: order - 1,
-                    through: order,
-                };
-                let wanted: Vec<_> = orders.iter().map(each).collect();
+                let wanted: Vec<_> = orders
+                    .iter()
+                    .map(|&order| LineRange {
+                        talk: range.talk,
+                        after: order - 1,
+                        through: order,
+                    })
+                    .collect();
                 for (talk, line) in store.past_lines(kind, &wanted).await? {
                     let line = self.to_embed(talk, &line, &names);
                     if texts + line.texts.len().max(1) > BATCH_TEXTS {

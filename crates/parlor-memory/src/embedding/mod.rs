@@ -8,6 +8,7 @@ mod batch;
 
 use self::batch::WorldEmbedding;
 use crate::parts::MemoryParts;
+use chrono::{DateTime, Utc};
 use metrics::gauge;
 use parking_lot::Mutex;
 use parlor_model::{ConversationId, Slug, TalkKind};
@@ -117,28 +118,38 @@ impl EmbeddingRole {
     async fn pass(&self, embedding: &WorldEmbedding<'_>) -> PortResult<bool> {
         let term = LeaseTerm::EMBEDDING;
         let parts = &self.parts;
-        let take = |until| {
-            let expired_before = parts
-                .process
-                .contact
-                .expired_before(term, parts.clock().now());
-            parts
-                .store()
-                .lease_embedding(embedding.world(), self.process, expired_before, until)
-        };
-
         if !parts.store().is_shared() {
             return self.embed_world(embedding).await.map(|()| true);
         }
-        if !take(term.until(parts.clock().now())).await? {
+        if !self
+            .take_lease(embedding, term.until(parts.clock().now()))
+            .await?
+        {
             return Ok(false);
         }
 
         let lease = HeldLease::new(term);
         tokio::select! {
             done = self.embed_world(embedding) => done.map(|()| true),
-            () = lease.keep(&**parts.clock(), |renewal| take(renewal.until)) => Ok(false),
+            () = lease.keep(&**parts.clock(), |renewal| self.take_lease(embedding, renewal.until)) => Ok(false),
         }
+    }
+
+    /// Takes or renews the lease for embedding a world. Returns false if another process holds it.
+    async fn take_lease(
+        &self,
+        embedding: &WorldEmbedding<'_>,
+        until: DateTime<Utc>,
+    ) -> PortResult<bool> {
+        let parts = &self.parts;
+        let expired_before = parts
+            .process
+            .contact
+            .expired_before(LeaseTerm::EMBEDDING, parts.clock().now());
+        parts
+            .store()
+            .lease_embedding(embedding.world(), self.process, expired_before, until)
+            .await
     }
 
     async fn embed_world(&self, embedding: &WorldEmbedding<'_>) -> PortResult<()> {
@@ -158,7 +169,7 @@ impl EmbeddingRole {
         tracing::info!(world.name = %world, model = embedding.model(), lines = total, "embedding old lines");
         let mut done = 0;
         let mut reported_at = Instant::now();
-        let mut count = |lines: u32| {
+        let mut report_progress = |lines: u32| {
             done = total.min(done + u64::from(lines));
             left.set((total - done) as f64);
             if reported_at.elapsed() >= REPORT_EVERY {
@@ -169,15 +180,16 @@ impl EmbeddingRole {
 
         let mut talks = TalksToEmbed::new(&self.parts, embedding);
         while let Some((kind, page)) = talks.next_page().await? {
-            let lacking = page.into_iter().filter(|(_, lines)| *lines > 0);
-            let ranges: Vec<_> = lacking
+            let ranges: Vec<_> = page
+                .into_iter()
+                .filter(|(_, lines)| *lines > 0)
                 .map(|(talk, _)| LineRange {
                     talk,
                     after: 0,
                     through: u32::MAX,
                 })
                 .collect();
-            embedding.embed(kind, &ranges, &mut count).await?;
+            embedding.embed(kind, &ranges, &mut report_progress).await?;
         }
 
         left.set(0.0);
@@ -213,8 +225,9 @@ impl<'a> TalksToEmbed<'a> {
         let Some((&kind, others)) = self.kinds_left.split_first() else {
             return Ok(None);
         };
-        let store = self.parts.store();
-        let page = store
+        let page = self
+            .parts
+            .store()
             .talks_to_embed(
                 kind,
                 self.embedding.world(),

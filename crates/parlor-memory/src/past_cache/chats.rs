@@ -61,12 +61,12 @@ impl KnownLines {
     }
 
     fn update_for(&self, chat: &ChatProgress) -> TalkUpdateNeeded {
-        let has_only_grown = |known: &&ChatProgress| {
+        // What is indexed stays valid only if the chat has done nothing but grow.
+        let known = self.chats.get(&chat.id).filter(|known| {
             known.number == chat.number
                 && known.changes == chat.changes
                 && known.lines <= chat.lines
-        };
-        let known = self.chats.get(&chat.id).filter(has_only_grown);
+        });
         TalkUpdateNeeded {
             range: LineRange {
                 talk: chat.id,

@@ -100,9 +100,10 @@ impl KnownLines {
         let read = latest_lines(store, limits, kind, &ranges).await?;
 
         // Lines that are read again mostly replace themselves.
-        let replaced = updates.iter().filter(|update| update.range.after == 0);
-        let replaced = replaced.flat_map(|update| self.index.lines_of(update.range.talk));
-        let replaced: usize = replaced
+        let replaced: usize = updates
+            .iter()
+            .filter(|update| update.range.after == 0)
+            .flat_map(|update| self.index.lines_of(update.range.talk))
             .map(|one| LineIndex::bytes_for_line(&one.line.text))
             .sum();
         let bytes = self.index.bytes_without_embeddings() + read.bytes.saturating_sub(replaced);

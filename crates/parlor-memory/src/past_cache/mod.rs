@@ -205,12 +205,12 @@ impl PastCache {
         source: PastSource,
         change: impl Future<Output = PortResult<OwnedMutexGuard<KnownLines>>> + Send + 'static,
     ) -> PortResult<PastSource> {
-        let updated = tokio::spawn(async move {
+        tokio::spawn(async move {
             let known = change.await?;
             source.record_size(&known);
             Ok(source)
-        });
-        let updated = updated.await;
-        updated.map_err(|error| PortError::terminal("can't read past talks", error))?
+        })
+        .await
+        .map_err(|error| PortError::terminal("can't read past talks", error))?
     }
 }

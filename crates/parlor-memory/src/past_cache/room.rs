@@ -2,7 +2,7 @@
 
 use super::known_lines::{IndexUpdate, KnownLines, TalkUpdateNeeded};
 use super::limits::RecallLimits;
-use parlor_model::talks::talk::{Talk, TalkMember};
+use parlor_model::talks::talk::Talk;
 use parlor_model::{ConversationId, TalkKind};
 use parlor_ports::PortResult;
 use parlor_ports::past_lines::LineRange;
@@ -52,11 +52,10 @@ impl KnownLines {
 /// Whether the room's earlier lines are unchanged. They change when a line is edited, when somebody is given access to
 /// them, and when an account is deleted or taken over.
 fn has_only_grown(before: &Talk, now: &Talk) -> bool {
-    let is_there = |member: &TalkMember| {
-        now.member(member.seat)
-            .is_some_and(|same| same.account == member.account)
-    };
     before.state.changes == now.state.changes
         && before.state.admissions == now.state.admissions
-        && before.members.iter().all(is_there)
+        && before.members.iter().all(|member| {
+            now.member(member.seat)
+                .is_some_and(|same| same.account == member.account)
+        })
 }
