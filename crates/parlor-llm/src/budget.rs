@@ -266,8 +266,9 @@ impl DailyBudget {
             return Ok(true);
         }
 
-        let read = || self.store.spent(&of);
-        let spent = self.with_retries("read what is spent", read).await?;
+        let spent = self
+            .with_retries("read what is spent", || self.store.spent(&of))
+            .await?;
         let (calls_left, _) = self.limits().left(spent);
         let rest = UsageAmount {
             calls: missing.calls.min(calls_left.unwrap_or(u64::MAX)),
@@ -286,21 +287,23 @@ impl DailyBudget {
 
     /// The shortfall, rounded up to cover several calls.
     fn full_lease(&self, missing: UsageAmount, tokens: u64) -> UsageAmount {
-        let share = |max: Option<u64>| max.unwrap_or(u64::MAX) / LEASE_SHARE;
-        let many = share(self.limits().calls_max).clamp(1, LEASE_CALLS_MAX);
-        let many_tokens = tokens
-            .saturating_mul(LEASE_CALLS_MAX)
-            .min(share(self.limits().tokens_max));
-        let round_up = |missing: u64, to: u64| if missing == 0 { 0 } else { missing.max(to) };
+        let limits = self.limits();
+        let calls_share = limits.calls_max.unwrap_or(u64::MAX) / LEASE_SHARE;
+        let tokens_share = limits.tokens_max.unwrap_or(u64::MAX) / LEASE_SHARE;
+        let lease_calls = calls_share.clamp(1, LEASE_CALLS_MAX);
+        let lease_tokens = tokens.saturating_mul(LEASE_CALLS_MAX).min(tokens_share);
         UsageAmount {
-            calls: round_up(missing.calls, many),
-            tokens: round_up(missing.tokens, many_tokens),
+            calls: rounded_up(missing.calls, lease_calls),
+            tokens: rounded_up(missing.tokens, lease_tokens),
         }
     }
 
     async fn reserve(&self, of: &BudgetKey, want: UsageAmount) -> Result<bool, ModelError> {
-        let reserve = || self.store.reserve(of, want, self.limits());
-        let reserved = self.with_retries("reserve calls", reserve).await?;
+        let reserved = self
+            .with_retries("reserve calls", || {
+                self.store.reserve(of, want, self.limits())
+            })
+            .await?;
         if reserved {
             let calls = signed(want.calls);
             let tokens = signed(want.tokens);
@@ -358,6 +361,11 @@ impl DailyBudget {
         let why = format!("{} is spent for today (UTC){extent}: {remedy}", self.name());
         ModelError::new(ModelFault::BudgetSpent, why).with_retry_after(Some(wait.min(RETRY_AFTER)))
     }
+}
+
+/// Raises a shortfall to the size of a lease. Where nothing is missing, nothing is leased.
+fn rounded_up(missing: u64, lease: u64) -> u64 {
+    if missing == 0 { 0 } else { missing.max(lease) }
 }
 
 impl BudgetState {

@@ -19,8 +19,10 @@ impl BudgetShares {
         store: &Arc<dyn UsageStore>,
         clock: &Arc<dyn Clock>,
     ) -> Self {
-        let budget = |share| DailyBudget::new(world.cloned(), share, store.clone(), clock.clone());
-        Self(BudgetShare::ALL.map(budget))
+        Self(
+            BudgetShare::ALL
+                .map(|share| DailyBudget::new(world.cloned(), share, store.clone(), clock.clone())),
+        )
     }
 
     /// Sets the limits for all calls, and those for own life alone.

@@ -69,9 +69,11 @@ fn gpt_version(name: &str) -> Option<(u32, u32)> {
 /// The system text as the parts of a message. Each part has a mark.
 pub(super) fn marked_system(system: &str, mark: CacheMark, style: MarkStyle) -> Vec<Value> {
     let halves = system.split_at_checked(mark.lasting_system_bytes);
-    let parts = <[&str; 2]>::from(halves.unwrap_or((system, "")));
-    let parts = parts.into_iter().filter(|part| !part.trim().is_empty());
-    parts.map(|part| style.marked(part)).collect()
+    <[&str; 2]>::from(halves.unwrap_or((system, "")))
+        .into_iter()
+        .filter(|part| !part.trim().is_empty())
+        .map(|part| style.marked(part))
+        .collect()
 }
 
 /// The text of each turn as the parts of a message, with marks up to `mark`. The system text has `system_marks`.
@@ -88,8 +90,10 @@ pub(super) fn marked_contents(
             std::cmp::Ordering::Equal => mark.bytes,
             std::cmp::Ordering::Greater => 0,
         };
-        let halves = turn.text.split_at_checked(cached_bytes);
-        let (cached, uncached) = halves.unwrap_or(("", &turn.text));
+        let (cached, uncached) = turn
+            .text
+            .split_at_checked(cached_bytes)
+            .unwrap_or(("", &turn.text));
 
         let mut parts = vec![plain(&turn.text)];
         if turn.role == TurnRole::User && marks_left > 0 && !cached.trim().is_empty() {

@@ -134,9 +134,10 @@ impl Client {
         };
 
         let mut logged = self.logged.lock();
-        let is_recent =
-            |(last, at): &(String, Instant)| last == said && at.elapsed() < LOG_AGAIN_AFTER;
-        if !logged.as_ref().is_some_and(is_recent) {
+        if !logged
+            .as_ref()
+            .is_some_and(|(last, at)| last == said && at.elapsed() < LOG_AGAIN_AFTER)
+        {
             *logged = Some((said.clone(), Instant::now()));
             tracing::warn!(fault = %error.kind, %error, provider_said = said, "a request to a model failed");
         }

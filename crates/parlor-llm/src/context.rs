@@ -102,8 +102,11 @@ impl ReportedContext {
         };
 
         let asking = self.ask(model, &entry, http, options);
-        let asked = tokio::time::timeout(time_max.saturating_sub(began.elapsed()), asking).await;
-        let tokens = asked.ok().flatten().or(before);
+        let tokens = tokio::time::timeout(time_max.saturating_sub(began.elapsed()), asking)
+            .await
+            .ok()
+            .flatten()
+            .or(before);
         *known = Some((tokens, Instant::now()));
         tokens
     }
@@ -184,8 +187,9 @@ impl ReportedContext {
 
 /// True if this entry of llama.cpp's router is a model that has to be loaded before it can be described.
 fn is_unloaded(entry: &Value) -> bool {
-    let status = entry["status"]["value"].as_str();
-    status.is_some_and(|status| status != "loaded")
+    entry["status"]["value"]
+        .as_str()
+        .is_some_and(|status| status != "loaded")
 }
 
 /// Without the model's name, llama.cpp's router would describe itself. A server with one model ignores the name.
@@ -202,16 +206,20 @@ fn loaded_by_lm_studio(entry: &Value) -> Option<u32> {
 }
 
 fn shown_by_ollama(shown: &Value) -> Option<ContextSize> {
-    let parameters = shown["parameters"].as_str().unwrap_or_default().lines();
-    let mut own = parameters.filter_map(|line| line.trim().strip_prefix("num_ctx"));
-    let own = own.find_map(|tokens| count(&tokens.trim().parse().ok()?));
-    let trained = || {
-        let mut facts = shown["model_info"].as_object()?.iter();
-        let (_, tokens) = facts.find(|(key, _)| key.ends_with(".context_length"))?;
-        Some(count(tokens)?.min(OLLAMA_TOKENS_MAX))
-    };
+    let own = shown["parameters"]
+        .as_str()
+        .unwrap_or_default()
+        .lines()
+        .filter_map(|line| line.trim().strip_prefix("num_ctx"))
+        .find_map(|tokens| count(&tokens.trim().parse().ok()?));
     Some(ContextSize {
-        tokens: own.or_else(trained)?,
+        tokens: own.or_else(|| {
+            let (_, tokens) = shown["model_info"]
+                .as_object()?
+                .iter()
+                .find(|(key, _)| key.ends_with(".context_length"))?;
+            Some(count(tokens)?.min(OLLAMA_TOKENS_MAX))
+        })?,
         is_fixed: own.is_some(),
     })
 }

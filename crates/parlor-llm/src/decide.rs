@@ -12,7 +12,6 @@ use super::call::{Call, unfenced};
 use super::model::{
     CallKind, CallRank, Model, ModelError, ModelFault, ModelRequest, PromptTurn, Schema, TurnRole,
 };
-use super::prompt::PromptLimits;
 
 /// A [`DecisionModel`] that asks a model. The schema is sent twice: as the provider's structured output, and in the
 /// prompt for servers that ignore that. The reply is validated either way.
@@ -79,8 +78,10 @@ impl DecisionModel for Decider {
             .ranked(CallRank::World)
             .in_context(self.configured_context)
             .with_sampling(self.sampling);
-        let request = |_: &PromptLimits| self.request(question);
-        let answer = call.text(request, |text| read(text, &schema, question));
+        let answer = call.text(
+            |_| self.request(question),
+            |text| read(text, &schema, question),
+        );
         let answer = answer.await.inspect_err(|_| self.model.fell_back());
         Ok(answer.map_err(call_failed)?.value)
     }
@@ -115,6 +116,8 @@ fn read(reply: &str, schema: &Validator<'_>, question: &DecisionRequest) -> Resu
 
 /// True for a JSON pointer that is short and has only ordinary characters.
 fn is_plain(place: &str) -> bool {
-    let usual = |c: char| c.is_ascii_alphanumeric() || "/_-".contains(c);
-    place.len() <= 100 && place.chars().all(usual)
+    place.len() <= 100
+        && place
+            .chars()
+            .all(|c| c.is_ascii_alphanumeric() || "/_-".contains(c))
 }

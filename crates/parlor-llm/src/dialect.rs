@@ -153,8 +153,11 @@ impl LlmDialect {
     }
 
     fn choice_for(&self, character: &Character) -> &ModelChoice {
-        let own = character.model.as_deref().and_then(|m| self.own.get(m));
-        own.unwrap_or(&self.choice)
+        character
+            .model
+            .as_deref()
+            .and_then(|m| self.own.get(m))
+            .unwrap_or(&self.choice)
     }
 
     fn habits_for(&self, character: &Character) -> ModelHabits {
@@ -281,8 +284,11 @@ impl LlmDialect {
     /// server's. The exception is the reply length, which a request can lower but not raise.
     fn sampling_for(&self, prompt: &Prompt) -> Sampling {
         let set = prompt.speaker.sampling.or(self.sampling);
-        let asked = prompt.chat.as_ref().map(|chat| chat.sampling);
-        let asked = asked.unwrap_or_default();
+        let asked = prompt
+            .chat
+            .as_ref()
+            .map(|chat| chat.sampling)
+            .unwrap_or_default();
         let lengths = [asked.reply_tokens_max, set.reply_tokens_max];
         Sampling {
             reply_tokens_max: lengths.into_iter().flatten().min(),
@@ -564,8 +570,9 @@ impl Dialect for LlmDialect {
     }
 
     fn is_slow(&self) -> bool {
-        let mut choices = std::iter::once(&self.choice).chain(self.own.values());
-        choices.any(|choice| matches!(choice, ModelChoice::Model(_)))
+        std::iter::once(&self.choice)
+            .chain(self.own.values())
+            .any(|choice| matches!(choice, ModelChoice::Model(_)))
     }
 
     fn keeps_own_life_scripted(&self) -> bool {

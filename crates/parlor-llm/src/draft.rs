@@ -44,8 +44,10 @@ impl<'a> LineDraft<'a> {
 
     /// Returns the line of the complete reply, or `None` if it has none.
     pub(super) fn finish(mut self, reply: &Completion) -> Option<String> {
-        let line = self.line.take();
-        let line = line.or_else(|| self.stream.finish(&reply.text, reply.is_cut))?;
+        let line = self
+            .line
+            .take()
+            .or_else(|| self.stream.finish(&reply.text, reply.is_cut))?;
         if !self.before.has(&line) {
             // The text that was held back can be sent now.
             let shown = self.stream.shown();

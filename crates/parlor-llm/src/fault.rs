@@ -213,9 +213,12 @@ impl ErrorContext<'_> {
         let (_, model) = self.name.split_once(':').unwrap_or_default();
         let kind = reported.kind_for(model);
         let clue = clue_in(reported, kind);
-        let is_safe = |word: &&String| !self.key.is_some_and(|key| key.is_in(word));
-        let word = reported.words.iter().find(is_safe);
-        let word = word.map(|word| format!(" ({word})")).unwrap_or_default();
+        let word = reported
+            .words
+            .iter()
+            .find(|word| !self.key.is_some_and(|key| key.is_in(word)))
+            .map(|word| format!(" ({word})"))
+            .unwrap_or_default();
 
         let quota_returns_at = reported
             .quota_returns_at(self.now)

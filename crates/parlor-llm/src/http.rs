@@ -75,8 +75,9 @@ pub(super) fn client(
     if is_loopback(&model.host()) {
         builder = builder.no_proxy();
     }
-    let client = builder.build();
-    client.map_err(|error| ClientBuildError::Http(error.to_string()))
+    builder
+        .build()
+        .map_err(|error| ClientBuildError::Http(error.to_string()))
 }
 
 /// Sends a request and parses the response, which must be JSON of at most `bytes_max` bytes.
@@ -84,11 +85,20 @@ pub(super) async fn json<T: DeserializeOwned>(
     request: RequestBuilder,
     bytes_max: usize,
 ) -> Result<T, String> {
-    let without_url = |error: reqwest::Error| error.without_url().to_string();
-    let response = request.send().await.and_then(Response::error_for_status);
-    let body = body(response.map_err(without_url)?, bytes_max).await;
-    let body = body.map_err(without_url)?.ok_or("it is too long")?;
+    let response = request
+        .send()
+        .await
+        .and_then(Response::error_for_status)
+        .map_err(without_url)?;
+    let body = body(response, bytes_max)
+        .await
+        .map_err(without_url)?
+        .ok_or("it is too long")?;
     serde_json::from_slice(&body).map_err(|error| error.to_string())
+}
+
+fn without_url(error: reqwest::Error) -> String {
+    error.without_url().to_string()
 }
 
 /// Reads a response to its end. `None` if it has more than `bytes_max` bytes.

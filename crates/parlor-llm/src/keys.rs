@@ -48,8 +48,9 @@ impl ProviderKey {
         lookup: impl Fn(&str) -> Option<String>,
     ) -> Result<Option<(Self, String)>, KeyError> {
         let file_variable = format!("{variable}_FILE");
-        let set = |name: &str| lookup(name).filter(|value| !value.trim().is_empty());
-        let (text, from) = match (set(variable), set(&file_variable)) {
+        let [key, file] = [variable, &file_variable]
+            .map(|name| lookup(name).filter(|value| !value.trim().is_empty()));
+        let (text, from) = match (key, file) {
             (None, None) => return Ok(None),
             (Some(_), Some(_)) => return Err(KeyError::Twice(variable.to_owned())),
             (Some(text), None) => (text, variable.to_owned()),
@@ -86,9 +87,10 @@ impl ProviderKey {
         let pieces = (0..=self.0.len() - length).map(|at| &self.0[at..at + length]);
         let is_echo =
             |word: &str| word.contains("**") || pieces.clone().any(|piece| word.contains(piece));
-        let words = text.split_whitespace();
-        let words = words.map(|word| if is_echo(word) { "***" } else { word });
-        words.collect::<Vec<_>>().join(" ")
+        text.split_whitespace()
+            .map(|word| if is_echo(word) { "***" } else { word })
+            .collect::<Vec<_>>()
+            .join(" ")
     }
 }
 
@@ -165,9 +167,12 @@ impl ProviderKeys {
             }
         }
 
-        let workspace = lookup(WorkspaceId::VARIABLE).filter(|text| !text.trim().is_empty());
-        let workspace = workspace.as_deref().map(WorkspaceId::new).transpose();
-        keys.workspace = workspace.map_err(KeyError::Workspace)?;
+        keys.workspace = lookup(WorkspaceId::VARIABLE)
+            .filter(|text| !text.trim().is_empty())
+            .as_deref()
+            .map(WorkspaceId::new)
+            .transpose()
+            .map_err(KeyError::Workspace)?;
         Ok(keys)
     }
 
@@ -237,8 +242,8 @@ impl ProviderKeys {
 
     fn entry_of(&self, model: &NamedModel) -> Option<&KeyEntry> {
         let held = self.held.get(&model.provider())?;
-        let addresses = held.only_for.as_ref();
-        addresses
+        held.only_for
+            .as_ref()
             .is_none_or(|addresses| addresses.contains(&model.base()))
             .then_some(held)
     }

@@ -124,8 +124,9 @@ pub(super) fn entry_of<'a>(list: &'a Value, name: &str) -> Option<&'a Value> {
 }
 
 fn has_alias(entry: &Value, name: &str) -> bool {
-    let aliases = entry["aliases"].as_array();
-    aliases.is_some_and(|aliases| aliases.iter().any(|alias| alias == name))
+    entry["aliases"]
+        .as_array()
+        .is_some_and(|aliases| aliases.iter().any(|alias| alias == name))
 }
 
 /// Reads OpenRouter's prices, which are for one token, or Together's, which are for a million.

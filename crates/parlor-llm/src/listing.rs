@@ -29,10 +29,13 @@ pub(super) async fn names(
     now: DateTime<Utc>,
 ) -> Result<Vec<String>, ModelError> {
     let provider = transport.model.provider();
-    let chats = |entry: &Value, name: &str| {
-        chat_models::is_offered(entry, name, provider, now.date_naive())
-    };
-    listed(transport, address(&transport.model), &chats, now).await
+    listed(
+        transport,
+        address(&transport.model),
+        &|entry, name| chat_models::is_offered(entry, name, provider, now.date_naive()),
+        now,
+    )
+    .await
 }
 
 /// Returns the name of an embedding model at the transport's endpoint, if it lists one.
@@ -48,8 +51,11 @@ pub(super) async fn embedding_model(transport: &Transport, now: DateTime<Utc>) -
         names = listed(transport, apart, &embeds, now).await.ok()?;
     }
 
-    let usual = names.iter().find(|name| name.ends_with(USUAL_EMBEDDINGS));
-    usual.or(names.first()).cloned()
+    names
+        .iter()
+        .find(|name| name.ends_with(USUAL_EMBEDDINGS))
+        .or(names.first())
+        .cloned()
 }
 
 async fn listed(
@@ -64,13 +70,17 @@ async fn listed(
     };
 
     let request = transport.http.get(address);
-    let response = request.timeout(transport.options.timeout).send().await;
-    let response = response.map_err(|error| *errors.connection(&error).error)?;
+    let response = request
+        .timeout(transport.options.timeout)
+        .send()
+        .await
+        .map_err(|error| *errors.connection(&error).error)?;
     let status = response.status();
     let headers = response.headers().clone();
-    let body = http::body(response, LIST_BYTES_MAX).await;
-    let body = body.map_err(|error| *errors.connection(&error).error)?;
-    let body = body.ok_or_else(|| errors.error(ModelFault::Garbage, "sent too long a list"))?;
+    let body = http::body(response, LIST_BYTES_MAX)
+        .await
+        .map_err(|error| *errors.connection(&error).error)?
+        .ok_or_else(|| errors.error(ModelFault::Garbage, "sent too long a list"))?;
     let body = String::from_utf8_lossy(&body);
 
     let no_list = || {
@@ -85,10 +95,9 @@ async fn listed(
         });
     }
 
-    let list = serde_json::from_str(&body);
-    let list = list.map_err(|_| errors.error(ModelFault::Garbage, NOT_JSON))?;
-    let names = names_in(&list, transport.model.provider(), is_wanted);
-    let mut names = names.ok_or_else(no_list)?;
+    let list =
+        serde_json::from_str(&body).map_err(|_| errors.error(ModelFault::Garbage, NOT_JSON))?;
+    let mut names = names_in(&list, transport.model.provider(), is_wanted).ok_or_else(no_list)?;
     names.retain(|name| {
         transport.model.renamed(name).is_some() && !errors.key.is_some_and(|key| key.is_in(name))
     });

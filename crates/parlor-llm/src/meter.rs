@@ -65,15 +65,14 @@ impl UsageMeter {
 
     /// The budget of `world`, which all its models share.
     pub(super) fn budget_of(&self, world: &World) -> Arc<BudgetShares> {
-        let new = || {
+        let mut budgets = self.budgets.lock();
+        let budget = budgets.entry(world.name.clone()).or_insert_with(|| {
             Arc::new(BudgetShares::new(
                 Some(&world.name),
                 &self.store,
                 &self.clock,
             ))
-        };
-        let mut budgets = self.budgets.lock();
-        let budget = budgets.entry(world.name.clone()).or_insert_with(new);
+        });
         budget.set_limits(limits_of(world), own_life_limits_of(world));
         budget.clone()
     }

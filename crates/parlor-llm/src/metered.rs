@@ -180,16 +180,15 @@ impl Model for MeteredModel {
     ) -> Result<Completion, ModelError> {
         let price = self.price().await.map(|price| price.tokens);
         let tokens_in = request.tokens() as u64;
-        let count_refusal = |error: &ModelError| match error.kind {
-            ModelFault::BudgetSpent => self.count(self.today(), |usage| usage.over_budget += 1),
-            kind => self.failed(self.today(), kind.as_str()),
-        };
         let admitted = self.admit(request, tokens_in).await;
         let AdmittedCall {
             request,
             ticket,
             person,
-        } = admitted.inspect_err(count_refusal)?;
+        } = admitted.inspect_err(|error| match error.kind {
+            ModelFault::BudgetSpent => self.count(self.today(), |usage| usage.over_budget += 1),
+            kind => self.failed(self.today(), kind.as_str()),
+        })?;
 
         let progress = PartialReply::default();
         let mut call = MeteredCall {

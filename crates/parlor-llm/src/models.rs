@@ -170,11 +170,12 @@ impl Models {
     /// Parses a model name from a world file and checks that the world may use it.
     pub fn named(&self, text: &str) -> Result<ModelSpec, ModelRefusal> {
         let spec: ModelSpec = text.parse()?;
-        let is_listed = |address: &str| self.endpoints.iter().any(|listed| listed == address);
         if let Some(named) = spec.named()
             && let Some(url) = named.url()
-            && !is_listed(url)
-            && !is_listed(&named.base())
+            && !self
+                .endpoints
+                .iter()
+                .any(|listed| listed == url || *listed == named.base())
             && spec != self.default
         {
             return Err(ModelRefusal::Endpoint(named.base()));

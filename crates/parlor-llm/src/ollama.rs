@@ -66,8 +66,10 @@ impl ContextWindow {
     /// Records that there was not enough memory for `refused` tokens. Returns the next size to try, if a smaller one
     /// could help.
     pub(super) fn shrink(&mut self, refused: u32, now: DateTime<Utc>) -> Option<u32> {
-        let worked = self.worked.filter(|worked| *worked < refused);
-        let smaller = worked.unwrap_or(refused / 2);
+        let smaller = self
+            .worked
+            .filter(|worked| *worked < refused)
+            .unwrap_or(refused / 2);
         if smaller < SHRUNK_TOKENS_MIN {
             // The context was not the reason, so its size must not stay small once the model loads.
             *self = Self::default();
@@ -88,31 +90,32 @@ pub(super) fn body(
     context: Option<u32>,
     further: &FurtherParameters,
 ) -> Value {
-    let has = |setting| settings.contains(&setting);
     let mut options = json!({ "num_ctx": context });
-    if has(RequestSetting::MaxTokens) {
+    if settings.contains(&RequestSetting::MaxTokens) {
         options["num_predict"] = json!(reply_tokens(request, settings));
     }
     for (setting, value) in sampling_settings(&request.sampling) {
-        if has(setting) {
+        if settings.contains(&setting) {
             options[setting.name(Provider::Ollama)] = json!(value);
         }
     }
-    if has(RequestSetting::Stop) {
+    if settings.contains(&RequestSetting::Stop) {
         options["stop"] = json!(request.stop);
     }
 
     let system = (!request.system.is_empty())
         .then(|| json!({ "role": "system", "content": request.system }));
-    let turns = request.alternating().into_iter();
-    let turns = turns.flat_map(|turn| match turn.uses.is_empty() {
-        true => vec![json!({ "role": turn.role, "content": turn.text })],
-        false => tools::raw_messages(&turn, Provider::Ollama),
-    });
+    let turns = request
+        .alternating()
+        .into_iter()
+        .flat_map(|turn| match turn.uses.is_empty() {
+            true => vec![json!({ "role": turn.role, "content": turn.text })],
+            false => tools::raw_messages(&turn, Provider::Ollama),
+        });
 
     let mut body = json!({
         "model": model,
-        "stream": has(RequestSetting::Stream),
+        "stream": settings.contains(&RequestSetting::Stream),
         "options": options,
         "messages": system.into_iter().chain(turns).collect::<Vec<_>>(),
     });
@@ -127,7 +130,7 @@ pub(super) fn body(
     tools::add_form(&mut body, &request.form, Provider::Ollama);
 
     further.add_to(&mut body, Provider::Ollama);
-    if has(RequestSetting::Seed) {
+    if settings.contains(&RequestSetting::Seed) {
         body["options"]["seed"] = json!(request.seed);
     }
     body

@@ -59,9 +59,13 @@ impl SpendingRules {
             (max.saturating_sub(before.cost_micros) as f64 / price.written) as u64
         });
 
-        let left = by_tokens.into_iter().chain(by_cost).min();
-        let left = left.and_then(|left| u32::try_from(left).ok());
-        left.unwrap_or(u32::MAX).max(REPLY_TOKENS_MIN)
+        by_tokens
+            .into_iter()
+            .chain(by_cost)
+            .min()
+            .and_then(|left| u32::try_from(left).ok())
+            .unwrap_or(u32::MAX)
+            .max(REPLY_TOKENS_MIN)
     }
 }
 
@@ -126,9 +130,9 @@ impl PersonLedger {
         }
 
         // Reserve in a separate task, so that a caller that is cancelled in the meantime leaves no reservation behind.
-        let reserving = tokio::spawn(async move { call.reserve(amount).await.map(|()| call) });
-        let reserved = reserving.await;
-        reserved.map_err(|error| ModelError::new(ModelFault::Unreachable, error))?
+        tokio::spawn(async move { call.reserve(amount).await.map(|()| call) })
+            .await
+            .map_err(|error| ModelError::new(ModelFault::Unreachable, error))?
     }
 
     /// Admits a summary or an embedding.
@@ -142,8 +146,11 @@ impl PersonLedger {
     ) -> Result<PersonCall, ModelError> {
         let limits = self.rules.limits;
         if limits != PersonLimits::default() {
-            let usage = self.store.person_usage(Some(account), day).await;
-            let usage = usage.map_err(|error| ModelError::new(ModelFault::Unreachable, error))?;
+            let usage = self
+                .store
+                .person_usage(Some(account), day)
+                .await
+                .map_err(|error| ModelError::new(ModelFault::Unreachable, error))?;
             if !limits.allow_memory(&usage) {
                 return Err(refusal(
                     "is spent for today (UTC) as far as summaries and embeddings go",

@@ -34,8 +34,10 @@ struct ClientCache {
 impl ClientCache {
     fn gate(&mut self, named: &NamedModel, setup: &ClientSetup) -> Arc<Gate> {
         let endpoint = format!("{} {}", named.provider(), named.base());
-        let new = || Arc::new(Gate::new(named, &setup.options, setup.clock.clone()));
-        self.gates.entry(endpoint).or_insert_with(new).clone()
+        self.gates
+            .entry(endpoint)
+            .or_insert_with(|| Arc::new(Gate::new(named, &setup.options, setup.clock.clone())))
+            .clone()
     }
 }
 

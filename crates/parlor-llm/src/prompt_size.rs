@@ -95,8 +95,9 @@ impl AcceptedSize {
 
     /// Never below 100.
     fn counted_percent(&self, now: DateTime<Utc>) -> u32 {
-        let recent = self.counted.filter(|(_, until)| now < *until);
-        recent.map_or(100, |(share, _)| share)
+        self.counted
+            .filter(|(_, until)| now < *until)
+            .map_or(100, |(share, _)| share)
     }
 
     /// The most that the provider is expected to count for a prompt of this estimate.
@@ -147,8 +148,9 @@ impl AcceptedSize {
             return false;
         }
 
-        let next = by_numbers.unwrap_or_else(|| self.guess(prompt));
-        let next = next.max(PROMPT_TOKENS_MIN);
+        let next = by_numbers
+            .unwrap_or_else(|| self.guess(prompt))
+            .max(PROMPT_TOKENS_MIN);
         if request.last_turn > request.prompt / 2 {
             lower(&mut self.passing, next, reply, now, PASSING_FOR);
         } else {
@@ -164,9 +166,11 @@ impl AcceptedSize {
     }
 
     fn lesson(&self, now: DateTime<Utc>) -> Option<SizeLesson> {
-        let lessons = [self.lasting, self.passing].into_iter().flatten();
-        let lessons = lessons.filter(|lesson| now < lesson.until);
-        lessons.min_by_key(|lesson| lesson.prompt)
+        [self.lasting, self.passing]
+            .into_iter()
+            .flatten()
+            .filter(|lesson| now < lesson.until)
+            .min_by_key(|lesson| lesson.prompt)
     }
 
     pub(super) fn prompt_tokens_max(&self, now: DateTime<Utc>) -> Option<u32> {

@@ -68,8 +68,10 @@ const TYPICAL_SCENE_TOKENS: usize = 250;
 pub(super) async fn ask(call: &Call<'_>, question: MeaningQuestion<'_>) -> Option<bool> {
     let request = request_for(question);
 
-    let answer = call.text(|_| request.clone(), |reply| Ok(yes_or_no(reply)));
-    answer.await.ok()?.value
+    call.text(|_| request.clone(), |reply| Ok(yes_or_no(reply)))
+        .await
+        .ok()?
+        .value
 }
 
 /// Asks after the character's `reply`, at the end of the `talk` that led to it, so that a server which caches one prompt keeps
@@ -106,22 +108,22 @@ pub(super) async fn ask_after_reply(
 /// The task and its examples come first and never change, so that a server can cache them.
 fn request_for(question: MeaningQuestion<'_>) -> ModelRequest {
     let (task, examples) = match question {
-        MeaningQuestion::Danger { story: None, .. } => {
-            let example = |(line, answer)| (danger_alone(line, None), answer);
-            (DANGER_TASK.to_owned(), DANGER_EXAMPLES.map(example))
-        }
-        MeaningQuestion::Danger { .. } => {
-            let example = |(line, answer)| (danger_alone(line, Some(EXAMPLE_STORY)), answer);
-            (
-                format!("{DANGER_TASK} {ROLEPLAY_TASK}"),
-                STORY_EXAMPLES.map(example),
-            )
-        }
+        MeaningQuestion::Danger { story: None, .. } => (
+            DANGER_TASK.to_owned(),
+            DANGER_EXAMPLES.map(|(line, answer)| (danger_alone(line, None), answer)),
+        ),
+        MeaningQuestion::Danger { .. } => (
+            format!("{DANGER_TASK} {ROLEPLAY_TASK}"),
+            STORY_EXAMPLES.map(|(line, answer)| (danger_alone(line, Some(EXAMPLE_STORY)), answer)),
+        ),
         MeaningQuestion::Telling { .. } => {
             let fact = EXAMPLE_FACT;
-            let example =
-                |(line, reply, answer)| (MeaningQuestion::Telling { fact, line, reply }, answer);
-            (TELLING_TASK.to_owned(), TELLING_EXAMPLES.map(example))
+            (
+                TELLING_TASK.to_owned(),
+                TELLING_EXAMPLES.map(|(line, reply, answer)| {
+                    (MeaningQuestion::Telling { fact, line, reply }, answer)
+                }),
+            )
         }
     };
 

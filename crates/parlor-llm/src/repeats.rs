@@ -32,10 +32,13 @@ impl SaidBefore {
 
         let own = prompt.speaker.name.as_str();
         let looked_at = prompt.chat.as_ref().map_or(usize::MAX, |_| CHAT_LINES_MAX);
-        let lines = prompt.memory.iter().rev().take(looked_at);
-        let lines = lines.filter(|line| is_among_characters || line.from == own);
-        let is_document = |text: &str| text.len() > CHAT_LINE_BYTES_MAX || text.contains('`');
-        let lines = lines.filter(|line| !(speakers.is_with_person() && is_document(&line.text)));
+        let lines = prompt
+            .memory
+            .iter()
+            .rev()
+            .take(looked_at)
+            .filter(|line| is_among_characters || line.from == own)
+            .filter(|line| !(speakers.is_with_person() && is_document(&line.text)));
         Self {
             lines: lines.map(|line| key(&line.text)).collect(),
             is_among_characters,
@@ -63,6 +66,11 @@ impl SaidBefore {
     }
 }
 
+/// True for a long text or code, as opposed to a spoken line.
+fn is_document(text: &str) -> bool {
+    text.len() > CHAT_LINE_BYTES_MAX || text.contains('`')
+}
+
 /// Follows a line as it grows.
 pub(super) struct RepeatWatch<'b> {
     /// The remainder of each earlier line that begins the same way as this one.
@@ -76,11 +84,11 @@ impl RepeatWatch<'_> {
             return;
         }
         let more = self.words.write(more);
-        let rests = self
+        self.rests = self
             .rests
             .iter()
-            .filter_map(|rest| rest.strip_prefix(&more));
-        self.rests = rests.collect();
+            .filter_map(|rest| rest.strip_prefix(&more))
+            .collect();
     }
 
     /// True while the line is the beginning of an earlier one.

@@ -134,11 +134,12 @@ impl RequestSetting {
     }
 
     pub(super) fn is_meant_by(self, complaint: &str) -> bool {
-        let is_part = |c: char| c.is_alphanumeric() || c == '_';
-        complaint.split(|c| !is_part(c)).any(|word| {
-            let word = word.replace('_', "").to_lowercase();
-            self.stems().iter().any(|stem| word.starts_with(stem))
-        })
+        complaint
+            .split(|c: char| !c.is_alphanumeric() && c != '_')
+            .any(|word| {
+                let word = word.replace('_', "").to_lowercase();
+                self.stems().iter().any(|stem| word.starts_with(stem))
+            })
     }
 }
 
@@ -234,9 +235,9 @@ impl AcceptedSettings {
         use RequestSetting as S;
         let provider = model.provider();
         let refused = self.refused.of(request);
-        let is_free = |setting: &S| !refused.settings.contains(setting);
+        let is_usable = |setting: &S| !refused.settings.contains(setting);
 
-        let streamed = wants_stream && self.whole_left == 0 && is_free(&S::Stream);
+        let streamed = wants_stream && self.whole_left == 0 && is_usable(&S::Stream);
         // OpenAI's own models all accept the new name; compatible servers know the old one.
         let limits = match provider {
             Provider::OpenAi if model.url().is_none() => [S::MaxCompletionTokens, S::MaxTokens],
@@ -244,8 +245,10 @@ impl AcceptedSettings {
             _ => [S::MaxTokens; 2],
         };
 
-        let schema = request.schema.as_ref();
-        let has_bounds = schema.is_some_and(|one| schema_bounds::has_bounds(&one.schema));
+        let has_bounds = request
+            .schema
+            .as_ref()
+            .is_some_and(|named| schema_bounds::has_bounds(&named.schema));
         let wanted = [
             (
                 S::ReasoningBudget,
@@ -266,11 +269,14 @@ impl AcceptedSettings {
             (S::Stream, streamed),
         ];
 
-        let wanted = wanted.into_iter().filter(|(_, wanted)| *wanted);
-        let sampling = sampling_settings(&request.sampling).map(|(s, _)| s);
-        let wanted = wanted.map(|(s, _)| s).chain(sampling);
-        let mut chosen: Vec<_> = wanted.filter(is_free).collect();
-        chosen.extend(limits.into_iter().find(is_free));
+        let sampling = sampling_settings(&request.sampling).map(|(setting, _)| setting);
+        let mut chosen: Vec<_> = wanted
+            .into_iter()
+            .filter_map(|(setting, is_wanted)| is_wanted.then_some(setting))
+            .chain(sampling)
+            .filter(is_usable)
+            .collect();
+        chosen.extend(limits.into_iter().find(is_usable));
         chosen.extend(self.effort(request, provider).map(S::Effort));
         chosen.sort_unstable();
         chosen
@@ -307,21 +313,23 @@ impl AcceptedSettings {
         // A reply always needs a token limit, so that setting can be dropped only if its other name is still usable.
         let known = self.refused.of(request);
         let before = &known.settings;
-        let can_be_dropped = |setting: &&RequestSetting| match setting {
-            MaxTokens => provider == Provider::OpenAi && !before.contains(&MaxCompletionTokens),
-            MaxCompletionTokens => !before.contains(&MaxTokens),
-            _ => true,
-        };
         let is_fixed =
             |setting: &RequestSetting| known.required_effort(request).map(Effort) == Some(*setting);
         let proven = &self.reasoning[request.kind as usize].proven;
-        let is_suspect = |setting: &&RequestSetting| {
-            setting.is_about_reasoning() && !is_fixed(setting) && !proven.contains(setting)
-        };
 
-        let mut sent = sent.iter().filter(can_be_dropped);
-        let named = sent.clone().find(|setting| setting.is_meant_by(complaint));
-        let blamed = named.or_else(|| sent.find(is_suspect));
+        let mut sent = sent.iter().filter(|setting| match setting {
+            MaxTokens => provider == Provider::OpenAi && !before.contains(&MaxCompletionTokens),
+            MaxCompletionTokens => !before.contains(&MaxTokens),
+            _ => true,
+        });
+        let blamed = sent
+            .clone()
+            .find(|setting| setting.is_meant_by(complaint))
+            .or_else(|| {
+                sent.find(|setting| {
+                    setting.is_about_reasoning() && !is_fixed(setting) && !proven.contains(setting)
+                })
+            });
         let Some(&refused) = blamed.filter(|setting| !is_fixed(setting)) else {
             // Leaving out settings has not helped, so they may have been blamed wrongly.
             self.refused.forget(request);
@@ -376,9 +384,10 @@ impl AcceptedSettings {
             return Some(LOWEST_LIMIT_TOKENS);
         }
 
-        let numbers = complaint.split(|c: char| !c.is_ascii_digit());
-        let numbers = numbers.filter_map(|digits| digits.parse::<u32>().ok());
-        let allowed = numbers.filter(|tokens| (REPLY_TOKENS_LEAST..wanted).contains(tokens));
+        let allowed = complaint
+            .split(|c: char| !c.is_ascii_digit())
+            .filter_map(|digits| digits.parse::<u32>().ok())
+            .filter(|tokens| (REPLY_TOKENS_LEAST..wanted).contains(tokens));
         // Gemini states the first number that is too large, so round an odd number down.
         let most = allowed.max()? & !1;
         self.refused.entry(request).reply_tokens_max = Some(most);
@@ -441,19 +450,24 @@ impl AcceptedSettings {
     }
 
     pub(super) fn habits(&self, model: &NamedModel) -> ModelHabits {
-        let name = |setting: &RequestSetting| setting.name(model.provider());
         let stream = (self.unread_streams > 0).then_some(&RequestSetting::Stream);
         let refused = self.refused.own();
 
         let answers = &self.reasoning[CallKind::Answer as usize];
-        let efforts = answers.efforts(model.provider()).iter().copied();
-        let effort = efforts
+        let effort = answers
+            .efforts(model.provider())
+            .iter()
+            .copied()
             .map(RequestSetting::Effort)
             .find(|one| !refused.contains(one));
         let budget = (answers.budget().tokens > 0).then_some(RequestSetting::ReasoningBudget);
         let mut next = effort.into_iter().chain(budget);
 
-        let mut refused_settings: Vec<_> = refused.iter().chain(stream).map(name).collect();
+        let mut refused_settings: Vec<_> = refused
+            .iter()
+            .chain(stream)
+            .map(|setting| setting.name(model.provider()))
+            .collect();
         refused_settings.dedup();
         ModelHabits {
             refused_settings,

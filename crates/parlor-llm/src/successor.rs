@@ -38,8 +38,10 @@ impl ModelWithSuccessor {
     }
 
     fn current(&self) -> &Client {
-        let successor = self.successor.get().and_then(Option::as_ref);
-        successor.unwrap_or(&self.first)
+        self.successor
+            .get()
+            .and_then(Option::as_ref)
+            .unwrap_or(&self.first)
     }
 
     /// The successor, looked up once. If the list can't be fetched, the next call tries again.
@@ -58,9 +60,11 @@ impl ModelWithSuccessor {
     async fn find(&self) -> Result<Option<Client>, String> {
         let listed = self.first.listed().await.map_err(|error| error.message)?;
         let retired = &self.first.transport.model;
-        let newest = newest(&listed, retired.model()).and_then(|name| retired.renamed(name));
-        let successor = newest.map(|named| self.first.sibling(&named)).transpose();
-        let successor = successor.map_err(|error| error.to_string())?;
+        let successor = newest(&listed, retired.model())
+            .and_then(|name| retired.renamed(name))
+            .map(|named| self.first.sibling(&named))
+            .transpose()
+            .map_err(|error| error.to_string())?;
 
         match &successor {
             Some(model) => tracing::warn!(
@@ -111,8 +115,11 @@ impl Model for ModelWithSuccessor {
         let current = self.current();
         let done = current.complete(request, reborrowed(&mut sink)).await;
 
-        let is_gone = |error: &ModelError| error.kind == ModelFault::UnknownModel;
-        if !done.as_ref().is_err_and(is_gone) || !std::ptr::eq(current, &self.first) {
+        let is_model_gone = done
+            .as_ref()
+            .is_err_and(|error| error.kind == ModelFault::UnknownModel);
+        let is_first_model = std::ptr::eq(current, &self.first);
+        if !is_model_gone || !is_first_model {
             return done;
         }
         match self.successor().await {
@@ -125,24 +132,41 @@ impl Model for ModelWithSuccessor {
 /// The newest stable "flash" model other than `gone`. On a tie the cheaper one wins. Google
 /// names stable models by version and kind only; previews and image or voice models have longer names.
 fn newest<'l>(listed: &'l [String], gone: &str) -> Option<&'l str> {
-    let names = listed.iter().map(String::as_str);
-    let names: Vec<&str> = names.filter(|name| *name != gone).collect();
-    let newest = names
+    let names: Vec<&str> = listed
         .iter()
-        .filter_map(|name| Some((version_of(name)?, *name)));
-    let alias = || FLASH_ALIASES.into_iter().find(|name| names.contains(name));
-    newest.max().map(|(_, name)| name).or_else(alias)
+        .map(String::as_str)
+        .filter(|name| *name != gone)
+        .collect();
+    names
+        .iter()
+        .filter_map(|name| Some((version_of(name)?, *name)))
+        .max()
+        .map(|(_, name)| name)
+        .or_else(|| FLASH_ALIASES.into_iter().find(|name| names.contains(name)))
 }
 
-/// The version, and whether it is the cheaper kind. `None` unless it is a stable "flash" model.
-fn version_of(name: &str) -> Option<(u32, u32, bool)> {
+/// The fields are in the order in which they are compared.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct FlashVersion {
+    major: u32,
+    minor: u32,
+    /// True for the cheaper kind.
+    is_lite: bool,
+}
+
+/// Returns `None` unless the name is that of a stable "flash" model.
+fn version_of(name: &str) -> Option<FlashVersion> {
     let ((major, minor), kind) = gemini_version(name)?;
     let is_lite = match kind {
         "flash" => false,
         "flash-lite" => true,
         _ => return None,
     };
-    Some((major, minor, is_lite))
+    Some(FlashVersion {
+        major,
+        minor,
+        is_lite,
+    })
 }
 
 #[cfg(test)]

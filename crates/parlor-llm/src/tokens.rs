@@ -12,27 +12,32 @@ pub(super) const LIKELY_PERCENT: u64 = 80;
 
 /// An estimate of what the offered tools add to a prompt.
 pub(super) fn offer_tokens(form: &ReplyForm) -> usize {
-    let tools = form.tools.iter().map(|tool| {
-        let schema = tool.parameters.as_ref().map(ToString::to_string);
-        let texts = [Some(&tool.name), tool.description.as_ref(), schema.as_ref()];
-        TOOL_TOKENS
-            + texts
-                .into_iter()
-                .flatten()
-                .map(|text| estimate(text))
-                .sum::<usize>()
-    });
-    tools.sum()
+    form.tools
+        .iter()
+        .map(|tool| {
+            let schema = tool.parameters.as_ref().map(ToString::to_string);
+            let texts = [Some(&tool.name), tool.description.as_ref(), schema.as_ref()];
+            TOOL_TOKENS
+                + texts
+                    .into_iter()
+                    .flatten()
+                    .map(|text| estimate(text))
+                    .sum::<usize>()
+        })
+        .sum()
 }
 
 /// An estimate of the tokens of tool calls.
 pub(super) fn call_tokens<'a>(calls: impl IntoIterator<Item = &'a ToolCall>) -> usize {
-    let tokens = |call: &ToolCall| TOOL_TOKENS + estimate(&call.name) + estimate(&call.arguments);
-    calls.into_iter().map(tokens).sum()
+    calls
+        .into_iter()
+        .map(|call| TOOL_TOKENS + estimate(&call.name) + estimate(&call.arguments))
+        .sum()
 }
 
 /// An estimate of the tokens of tool calls and their results.
 pub(super) fn use_tokens(uses: &[ToolUse]) -> usize {
-    let tokens = |one: &ToolUse| call_tokens([&one.call]) + estimate(&one.result);
-    uses.iter().map(tokens).sum()
+    uses.iter()
+        .map(|one| call_tokens([&one.call]) + estimate(&one.result))
+        .sum()
 }

@@ -25,29 +25,29 @@ pub(super) fn chat_options(
     further: &FurtherParameters,
 ) -> ChatOptions {
     let provider = model.provider();
-    let has = |setting| settings.contains(&setting);
     let tokens = reply_tokens(request, settings);
-    let mut options = ChatOptions::default()
-        .with_capture_usage(provider != Provider::OpenAi || has(RequestSetting::StreamUsage));
+    let mut options = ChatOptions::default().with_capture_usage(
+        provider != Provider::OpenAi || settings.contains(&RequestSetting::StreamUsage),
+    );
     let mut body = json!({});
 
     if matches!(provider, Provider::OpenAi | Provider::Anthropic) {
         body["model"] = json!(model.model());
     }
-    if has(RequestSetting::MaxTokens) {
+    if settings.contains(&RequestSetting::MaxTokens) {
         options = options.with_max_tokens(tokens);
     }
-    if has(RequestSetting::MaxCompletionTokens) {
+    if settings.contains(&RequestSetting::MaxCompletionTokens) {
         body["max_completion_tokens"] = json!(tokens);
     }
 
-    if has(RequestSetting::Temperature) {
+    if settings.contains(&RequestSetting::Temperature) {
         options.temperature = provider.temperature_for(request.sampling.temperature);
     }
-    if has(RequestSetting::TopP) {
+    if settings.contains(&RequestSetting::TopP) {
         options.top_p = request.sampling.top_p;
     }
-    if has(RequestSetting::Stop) {
+    if settings.contains(&RequestSetting::Stop) {
         options = options.with_stop_sequences(request.stop.clone());
     }
 
@@ -63,20 +63,25 @@ pub(super) fn chat_options(
         }
     }
 
-    messages::add(&mut body, request, model, has(RequestSetting::CacheMarks));
+    messages::add(
+        &mut body,
+        request,
+        model,
+        settings.contains(&RequestSetting::CacheMarks),
+    );
     add_penalties(&mut body, request, provider, settings, &options);
     if let Some(effort) = effort_in(settings) {
         add_effort(&mut body, effort, provider, &options);
     }
 
     if provider == Provider::Gemini
-        && (has(RequestSetting::Seed) || !further.is_empty())
+        && (settings.contains(&RequestSetting::Seed) || !further.is_empty())
         && samplers(&mut body, provider).is_null()
     {
         *samplers(&mut body, provider) = generation_config(&options);
     }
     further.add_to(&mut body, provider);
-    if has(RequestSetting::Seed) {
+    if settings.contains(&RequestSetting::Seed) {
         samplers(&mut body, provider)["seed"] = json!(request.seed);
     }
     options.with_extra_body(body)
@@ -187,19 +192,20 @@ pub(super) fn chat_request(request: &ModelRequest, provider: Provider) -> ChatRe
 /// The URLs for a plain and a streamed request.
 pub(super) fn addresses(model: &NamedModel) -> (String, String) {
     let base = model.base();
-    let same = |path: &str| (format!("{base}/{path}"), format!("{base}/{path}"));
-    match model.provider() {
-        Provider::OpenAi => same("chat/completions"),
-        Provider::Anthropic => same("messages"),
-        Provider::Ollama => same("api/chat"),
+    let path = match model.provider() {
+        Provider::OpenAi => "chat/completions",
+        Provider::Anthropic => "messages",
+        Provider::Ollama => "api/chat",
         Provider::Gemini => {
             let path = format!("{base}/models/{}", model.model_in_path());
-            (
+            return (
                 format!("{path}:generateContent"),
                 format!("{path}:streamGenerateContent?alt=sse"),
-            )
+            );
         }
-    }
+    };
+    let url = format!("{base}/{path}");
+    (url.clone(), url)
 }
 
 /// Passes the full URL and none of the library's headers, because the HTTP client holds the key.

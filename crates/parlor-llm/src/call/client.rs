@@ -24,6 +24,13 @@ const NOT_JSON_HINT: &str =
 const BROKEN_CALL_HINT: &str =
     "\nYour last reply had a tool call that could not be read. Call the tool properly.\n";
 
+/// Who has set the greatest length of a reply.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum ReplyLimit {
+    Server,
+    Client,
+}
+
 impl Call<'_> {
     /// Asks for the answer to `client`. Apart from old lines, nothing that the client sent is dropped from the prompt.
     pub(crate) async fn for_client(
@@ -39,8 +46,11 @@ impl Call<'_> {
             return Err(ModelError::new(ModelFault::TooLong, what));
         }
 
-        let chat = wanted.prompt.chat.as_ref();
-        let client_tokens_max = chat.and_then(|chat| chat.sampling.reply_tokens_max);
+        let client_tokens_max = wanted
+            .prompt
+            .chat
+            .as_ref()
+            .and_then(|chat| chat.sampling.reply_tokens_max);
         let request = |limits: &PromptLimits| ModelRequest {
             form: client.form.clone(),
             stop: self.stops(client),
@@ -59,7 +69,11 @@ impl Call<'_> {
             return Ok(self.ask(request, reader).await?.value);
         }
         let wanted = LineWanted { watcher, ..wanted };
-        self.line_or_calls(request, wanted, &client.form, client_tokens_max.is_some())
+        let limit = match client_tokens_max {
+            Some(_) => ReplyLimit::Client,
+            None => ReplyLimit::Server,
+        };
+        self.line_or_calls(request, wanted, &client.form, limit)
             .await
     }
 
@@ -69,7 +83,7 @@ impl Call<'_> {
         request: impl Fn(&PromptLimits) -> ModelRequest + Sync,
         wanted: LineWanted<'_>,
         form: &ReplyForm,
-        has_client_limit: bool,
+        limit: ReplyLimit,
     ) -> Result<Utterance, ModelError> {
         let before = SaidBefore::of(wanted.prompt, wanted.speakers);
         let reader = CallingReader {
@@ -77,7 +91,7 @@ impl Call<'_> {
             written: WrittenCalls::new(wanted.prompt),
             is_for_client: wanted.prompt.client().is_some(),
             form,
-            has_client_limit,
+            has_client_limit: limit == ReplyLimit::Client,
             has_line_ended: false,
         };
         Ok(self.ask(request, reader).await?.value)
@@ -90,8 +104,13 @@ impl Call<'_> {
         if client.stops.is_empty() || self.model.habits().thinks_aloud == ThinksAloud::Perhaps {
             return Vec::new();
         }
-        let visible = client.stops.iter().filter(|stop| !stop.trim().is_empty());
-        visible.take(STOPS_MAX).cloned().collect()
+        client
+            .stops
+            .iter()
+            .filter(|stop| !stop.trim().is_empty())
+            .take(STOPS_MAX)
+            .cloned()
+            .collect()
     }
 }
 
@@ -167,8 +186,11 @@ impl ReplyReader for CallingReader<'_> {
             return line;
         }
 
-        let line = line.ok().or_else(|| self.line.salvage(ModelFault::Garbage));
-        let text = line.map(|line| line.text).unwrap_or_default();
+        let text = line
+            .ok()
+            .or_else(|| self.line.salvage(ModelFault::Garbage))
+            .map(|line| line.text)
+            .unwrap_or_default();
         Ok(answer(text, &reply))
     }
 

@@ -162,8 +162,11 @@ impl ReplyReader for SpeechReader<'_> {
         if let Some(repeat) = self.repeat.take() {
             return Some(repeat);
         }
-        let chat = self.wanted.prompt.chat.as_ref();
-        chat.filter(|chat| chat.in_session)?;
+        self.wanted
+            .prompt
+            .chat
+            .as_ref()
+            .filter(|chat| chat.in_session)?;
         let trouble = match fault {
             ModelFault::Refused => AnswerState::Filtered,
             _ => AnswerState::BrokenOff,

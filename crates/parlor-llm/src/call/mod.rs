@@ -335,12 +335,11 @@ impl<'a> Call<'a> {
                 (size(&next) < size(failed)).then_some(next)
             }
             ModelFault::BadRequest => super::tools::without_rejected_reasoning(failed, error),
-            _ => {
-                let waiting = self
-                    .patience?
-                    .wait_out(error, self.model, &mut progress.waits);
-                waiting.await.then(|| failed.clone())
-            }
+            _ => self
+                .patience?
+                .wait_out(error, self.model, &mut progress.waits)
+                .await
+                .then(|| failed.clone()),
         }
     }
 

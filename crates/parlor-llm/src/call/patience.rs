@@ -72,10 +72,10 @@ impl Waits {
         };
 
         let doubled = FIRST_WAIT.saturating_mul(2_u32.saturating_pow(self.count));
-        let asked = error
+        let wait = error
             .retry_after
-            .map(|asked| asked.clamp(FIRST_WAIT / 2, ASKED_WAIT_MAX));
-        let wait = asked.unwrap_or(doubled.min(WAIT_MAX));
+            .map(|asked| asked.clamp(FIRST_WAIT / 2, ASKED_WAIT_MAX))
+            .unwrap_or(doubled.min(WAIT_MAX));
         self.count += 1;
         self.total += wait;
         self.paid_failures += u32::from(error.spent.total() > 0);

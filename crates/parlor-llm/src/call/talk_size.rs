@@ -45,19 +45,17 @@ impl TalkSize<'_> {
     pub(super) async fn apply(self, mut limits: PromptLimits, model: &dyn Model) -> PromptLimits {
         let reported = model.context_tokens().await;
         let reasoning = self.reasoning_tokens(model);
-        let mut prompt_budget = |context: u32| {
-            limits.reply_tokens_max = limits.reply_tokens_max.min(context / REPLY_SHARE).max(1);
-            let written = limits.reply_tokens_max + reasoning.min(context / REPLY_SHARE);
-            context.saturating_sub(written).max(Llm::CONTEXT_TOKENS_MIN)
-        };
-        let budget = reported.map(&mut prompt_budget);
+        let budget = reported.map(|context| fit_into_context(&mut limits, context, reasoning));
 
         if let Some(setting) = self.setting {
             limits.context_tokens_max = setting.min(budget.unwrap_or(u32::MAX));
             return limits;
         }
 
-        let assumed = model.habits().assumed_context.map(prompt_budget);
+        let assumed = model
+            .habits()
+            .assumed_context
+            .map(|context| fit_into_context(&mut limits, context, reasoning));
         let guess = limits
             .context_tokens_max
             .saturating_add(self.client_tokens());
@@ -78,8 +76,11 @@ impl TalkSize<'_> {
 
     /// The tokens of what a client of `/v1` has sent and that can't be left out.
     fn client_tokens(self) -> u32 {
-        let required = |prompt| ClientLayout::of(prompt).required_tokens();
-        u32::try_from(self.prompt.map_or(0, required)).unwrap_or(u32::MAX)
+        u32::try_from(
+            self.prompt
+                .map_or(0, |prompt| ClientLayout::of(prompt).required_tokens()),
+        )
+        .unwrap_or(u32::MAX)
     }
 
     /// Raises the size, up to `ceiling`, until the card and a client's parts fit beside a talk.
@@ -102,4 +103,11 @@ impl TalkSize<'_> {
         }
         limits
     }
+}
+
+/// Limits the reply to its share of a context of this size, and returns the tokens that are left for the prompt.
+fn fit_into_context(limits: &mut PromptLimits, context: u32, reasoning: u32) -> u32 {
+    limits.reply_tokens_max = limits.reply_tokens_max.min(context / REPLY_SHARE).max(1);
+    let written = limits.reply_tokens_max + reasoning.min(context / REPLY_SHARE);
+    context.saturating_sub(written).max(Llm::CONTEXT_TOKENS_MIN)
 }

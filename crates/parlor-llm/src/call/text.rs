@@ -52,12 +52,15 @@ impl<T, F: FnMut(&str) -> Result<T, String> + Send> ReplyReader for TextReader<F
     }
 
     fn read(&mut self, reply: &Completion) -> Result<T, String> {
-        let text = without_reasoning(&reply.text);
-        let text = text.trim();
+        let answer = without_reasoning(&reply.text);
+        let text = answer.trim();
         (self.read)(text).map_err(|wrong| {
             // Providers refuse an empty turn.
-            let shown = if text.is_empty() { "…" } else { text };
-            let shown: String = shown.chars().take(SHOWN_CHARS_MAX).collect();
+            let shown = if text.is_empty() {
+                "…".to_owned()
+            } else {
+                text.chars().take(SHOWN_CHARS_MAX).collect()
+            };
             let again = format!(
                 "That can't be used: {wrong}. Answer again, in the form that was asked for."
             );

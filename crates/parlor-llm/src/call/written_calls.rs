@@ -88,8 +88,11 @@ impl<'a> WrittenCalls<'a> {
     pub(super) fn new(prompt: &'a Prompt) -> Self {
         let client = prompt.client().map(|client| &client.form);
         // The prompt names these too, so a model may write a call of one.
-        let barred = prompt.plot.iter().flat_map(|plot| &plot.barred);
-        let barred = barred.map(|(action, _)| action);
+        let barred = prompt
+            .plot
+            .iter()
+            .flat_map(|plot| &plot.barred)
+            .map(|(action, _)| action);
         let names: Vec<_> = match client {
             Some(form) if form.may_call() => {
                 form.tools.iter().map(|tool| tool.name.as_str()).collect()
@@ -103,8 +106,11 @@ impl<'a> WrittenCalls<'a> {
                 .collect(),
         };
 
-        let general = MARKERS.iter().chain(&BRACKETS);
-        let mut openers: Vec<_> = general.map(|text| (*text).to_owned()).collect();
+        let mut openers: Vec<_> = MARKERS
+            .iter()
+            .chain(&BRACKETS)
+            .map(|text| (*text).to_owned())
+            .collect();
         for name in names.iter().filter(|_| client.is_none()) {
             openers.extend(AROUND_NAME.map(|(before, after)| format!("{before}{name}{after}")));
         }
@@ -134,15 +140,21 @@ impl<'a> WrittenCalls<'a> {
     /// begun, the rest waits until the reply is complete.
     pub(super) fn release(&mut self, piece: &str) -> String {
         self.held.push_str(piece);
-        let may_open = |rest: &str| {
-            let mut openers = self.openers.iter();
-            let is_undecided = rest.len() < BEGINNING_BYTES;
-            openers.any(|opener| rest.starts_with(opener) || opener.starts_with(rest))
-                && (is_undecided || self.begins_call(rest))
-        };
-        let mut starts = self.held.char_indices().map(|(at, _)| at);
-        let end = starts.find(|at| may_open(&self.held[*at..]));
+        let end = self
+            .held
+            .char_indices()
+            .map(|(at, _)| at)
+            .find(|at| self.may_begin_call(&self.held[*at..]));
         self.held.drain(..end.unwrap_or(self.held.len())).collect()
+    }
+
+    /// True if a call begins here, or if too little text has arrived to rule that out.
+    fn may_begin_call(&self, text: &str) -> bool {
+        let matches_opener = self
+            .openers
+            .iter()
+            .any(|opener| text.starts_with(opener) || opener.starts_with(text));
+        matches_opener && (text.len() < BEGINNING_BYTES || self.begins_call(text))
     }
 
     /// Splits a complete reply into its speech and its calls, or returns `None` if it has no call. A call that can't be
@@ -151,8 +163,8 @@ impl<'a> WrittenCalls<'a> {
         let first_name = self.names.first()?;
 
         // Reasoning may mention calls that the model doesn't make.
-        let answer = without_reasoning(reply);
-        let answer = answer.trim();
+        let untrimmed_answer = without_reasoning(reply);
+        let answer = untrimmed_answer.trim();
         let from = match answer {
             "" => 0,
             _ => reply.rfind(answer).unwrap_or(0),
@@ -161,7 +173,7 @@ impl<'a> WrittenCalls<'a> {
         let mentions = self.mentions_in(reply, from);
         let unmentioned = reply
             .char_indices()
-            .filter(|(at, _)| *at >= from && !mentions.iter().any(|one| one.contains(at)));
+            .filter(|(at, _)| *at >= from && !mentions.iter().any(|mention| mention.contains(at)));
         let (start, _) = unmentioned.clone().find(|(at, _)| {
             // Some calls begin with a marker that ends the turn, so a reply with nothing but a call has no answer.
             self.begins_call(&reply[*at..])
@@ -173,8 +185,10 @@ impl<'a> WrittenCalls<'a> {
             return None;
         }
 
-        let written = unmentioned.skip_while(|(at, _)| *at < start);
-        let written = &String::from_iter(written.map(|(_, c)| c));
+        let written: &String = &unmentioned
+            .skip_while(|(at, _)| *at < start)
+            .map(|(_, c)| c)
+            .collect();
         let mut calls = self.calls_in_json(written);
         if calls.is_empty() {
             // Arguments are read only for an action that is really called. Otherwise a call of a tool that the model has
@@ -228,8 +242,7 @@ impl<'a> WrittenCalls<'a> {
     }
 
     fn is_call(&self, text: &str) -> bool {
-        let begins = |opener: &str| text.starts_with(opener);
-        if !BRACKETS.into_iter().any(begins) {
+        if !BRACKETS.iter().any(|bracket| text.starts_with(bracket)) {
             // "It has many functions. They all work" is prose.
             let rest = self
                 .openers
@@ -238,20 +251,25 @@ impl<'a> WrittenCalls<'a> {
             let is_word = text.starts_with("functions.") || text.starts_with("default_api.");
             return rest.is_some_and(|rest| !is_word || rest.starts_with(char::is_alphabetic));
         }
-        if MARKERS.into_iter().any(begins) {
+        if MARKERS.iter().any(|marker| text.starts_with(marker)) {
             return true;
         }
 
-        let fenced = text.strip_prefix("```");
-        let inside = fenced.map_or(text, |rest| rest.trim_start_matches(char::is_alphabetic));
-        let inside = inside.trim_start_matches(|c: char| c == '[' || c.is_whitespace());
+        let inside = text
+            .strip_prefix("```")
+            .map_or(text, |rest| rest.trim_start_matches(char::is_alphabetic))
+            .trim_start_matches(|c: char| c == '[' || c.is_whitespace());
         match inside.strip_prefix('{') {
             Some(object) => {
                 let Some(object) = object.trim_start().strip_prefix(['"', '\'']) else {
                     return false;
                 };
-                let keys = NAME_KEYS.iter().chain(&ARGUMENT_KEYS).chain(&["type"]);
-                keys.chain(&self.names).any(|key| object.starts_with(key))
+                NAME_KEYS
+                    .iter()
+                    .chain(&ARGUMENT_KEYS)
+                    .chain(&["type"])
+                    .chain(&self.names)
+                    .any(|key| object.starts_with(key))
             }
             None => !inside.starts_with("```") && self.is_call(inside),
         }
@@ -297,14 +315,19 @@ impl<'a> WrittenCalls<'a> {
     /// The action that a text in Python's or an XML notation calls.
     fn called_in(&self, text: &str) -> Option<&'a str> {
         let text = text.replace("print(", "");
-        let called = CALLED_NAME.captures(&text)?;
-        let called = called.iter().skip(1).flatten().next()?.as_str();
+        let called = CALLED_NAME
+            .captures(&text)?
+            .iter()
+            .skip(1)
+            .flatten()
+            .next()?
+            .as_str();
         self.names.iter().copied().find(|name| *name == called)
     }
 
     fn last_name_in(&self, text: &str) -> Option<&'a str> {
-        let mut words = text.rsplit(|c: char| !c.is_alphanumeric() && c != '_' && c != '-');
-        words.find_map(|word| self.names.iter().copied().find(|name| *name == word))
+        text.rsplit(|c: char| !c.is_alphanumeric() && c != '_' && c != '-')
+            .find_map(|word| self.names.iter().copied().find(|name| *name == word))
     }
 }
 
@@ -341,10 +364,10 @@ fn bracketed_length(call: &str) -> Option<usize> {
 /// True if the call stands in quotation marks or backticks inside a sentence, where the model only talks about it.
 fn is_quoted(speech: &str, written: &str) -> bool {
     let is_code = written.starts_with('`') && !written.starts_with("```");
-    let sentence = speech
+    let words = speech
         .strip_suffix(['"', '\'', '`', '“', '‘', '„', '«'])
-        .or(is_code.then_some(speech));
-    let words = sentence.and_then(|sentence| sentence.strip_suffix(' '));
+        .or(is_code.then_some(speech))
+        .and_then(|sentence| sentence.strip_suffix(' '));
     words.is_some_and(|words| words.ends_with(|last: char| last.is_alphanumeric() || last == ','))
 }
 
@@ -352,8 +375,8 @@ fn is_quoted(speech: &str, written: &str) -> bool {
 /// answer, and a template's markup only at its end.
 fn may_be_example(speech: &str, written: &str) -> bool {
     let is_markup = is_markup(written);
-    let before = without_reasoning(speech);
-    let before = before.trim();
+    let answer = without_reasoning(speech);
+    let before = answer.trim();
     let is_introduced = if is_markup {
         before.ends_with('`')
     } else {

@@ -31,10 +31,11 @@ impl PromptMarks {
     }
 
     pub(crate) fn at_table<'a>(mut self, names: impl IntoIterator<Item = &'a str>) -> Self {
-        let with_parts = names
+        self.names = names
             .into_iter()
-            .flat_map(|name| name.split(' ').chain([name]));
-        self.names = with_parts.map(str::to_owned).collect();
+            .flat_map(|name| name.split(' ').chain([name]))
+            .map(str::to_owned)
+            .collect();
         self
     }
 

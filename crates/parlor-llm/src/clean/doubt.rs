@@ -114,8 +114,9 @@ pub(super) fn is_plain_speech(said: &str) -> bool {
 /// True if the model talks about its task, which indicates reasoning opened by the chat template.
 pub(super) fn speaks_of_task(text: &str) -> bool {
     let text = text.to_lowercase();
-    let mut sure = phrases().filter(|line| !line.starts_with("? "));
-    sure.any(|phrase| text.contains(phrase))
+    phrases()
+        .filter(|line| !line.starts_with("? "))
+        .any(|phrase| text.contains(phrase))
 }
 
 /// True if `text` may be such reasoning. Only the end marker, which may still come, would confirm it.

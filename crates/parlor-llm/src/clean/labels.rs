@@ -37,8 +37,10 @@ impl CastNames {
 
     fn has_one_beginning(&self, begun: &str) -> bool {
         let from = (Bound::Included(begun), Bound::Unbounded);
-        let next = self.names.range::<str, _>(from).next();
-        next.is_some_and(|name| name.starts_with(begun))
+        self.names
+            .range::<str, _>(from)
+            .next()
+            .is_some_and(|name| name.starts_with(begun))
     }
 }
 
@@ -156,8 +158,10 @@ impl Speakers {
 
     /// The length of the longest known name, in characters.
     pub(super) fn longest_chars(&self) -> usize {
-        let others = self.present.longest_chars.max(self.cast.longest_chars);
-        others.max(self.own.chars().count())
+        self.present
+            .longest_chars
+            .max(self.cast.longest_chars)
+            .max(self.own.chars().count())
     }
 
     pub(crate) fn is_cast(&self, name: &str) -> bool {
@@ -190,9 +194,12 @@ impl Speakers {
 
     /// True when `text` begins with the speaker's whole name.
     pub(super) fn begins(&self, text: &str) -> bool {
-        let after = text.to_lowercase();
-        let after = after.trim_start().strip_prefix(&self.own);
-        !self.own.is_empty() && after.is_some_and(|rest| !rest.starts_with(char::is_alphanumeric))
+        !self.own.is_empty()
+            && text
+                .to_lowercase()
+                .trim_start()
+                .strip_prefix(&self.own)
+                .is_some_and(|rest| !rest.starts_with(char::is_alphanumeric))
     }
 
     fn whose(&self, label: &str) -> Option<Whose> {
@@ -227,8 +234,9 @@ impl Speakers {
             return false;
         }
 
-        let heading = begun.strip_prefix('#');
-        let bare = heading.map_or(begun, |rest| rest.trim_start_matches(['#', ' ']));
+        let bare = begun
+            .strip_prefix('#')
+            .map_or(begun, |rest| rest.trim_start_matches(['#', ' ']));
         let small = bare.trim_start_matches(['*', '_', '[']).to_lowercase();
         let is_begun = self.own.starts_with(&small)
             || ASSISTANT.starts_with(&small)
@@ -236,8 +244,11 @@ impl Speakers {
             || self.cast.has_one_beginning(&small);
 
         let remarks = ['(', '（', '[', '*'];
-        let name = small.split(remarks).next().unwrap_or_default();
-        let name = name.trim_end_matches([' ', '_']);
+        let name = small
+            .split(remarks)
+            .next()
+            .unwrap_or_default()
+            .trim_end_matches([' ', '_']);
         // `**Ines** takes` is a sentence, but `**Ines** (laughing)` may still be followed by a colon.
         let after = small[name.len()..]
             .trim_start_matches('*')
@@ -323,8 +334,11 @@ fn next_sentence(text: &str) -> Option<usize> {
 fn without_list_mark(line: &str) -> &str {
     let bare = line.trim_start_matches(['#', '>']).trim_start();
     let marks = ["- ", "* ", "• ", "— ", "– "];
-    let item = marks.iter().find_map(|mark| bare.strip_prefix(mark));
-    item.unwrap_or(bare).trim_start()
+    marks
+        .iter()
+        .find_map(|mark| bare.strip_prefix(mark))
+        .unwrap_or(bare)
+        .trim_start()
 }
 
 /// `[Ross] hello`.

@@ -206,15 +206,17 @@ fn tag(name: &str) -> Option<Marker> {
     }
 
     let is_special = name.starts_with('|') || name.ends_with('|');
-    let words = name.split(|c: char| !c.is_ascii_alphanumeric());
-    let words: Vec<&str> = words.filter(|word| !word.is_empty()).collect();
-    let has = |list: &[&str]| words.iter().any(|word| list.contains(word));
-    let ends = name.trim_start_matches('|').starts_with('/') || has(&["end", "close", "suffix"]);
+    let words: Vec<&str> = name
+        .split(|c: char| !c.is_ascii_alphanumeric())
+        .filter(|word| !word.is_empty())
+        .collect();
+    let ends = name.trim_start_matches('|').starts_with('/')
+        || has_any_of(&words, &["end", "close", "suffix"]);
     if !is_special && words.len() > TAG_WORDS_MAX {
         return None;
     }
 
-    let thought = if has(&THOUGHTS) {
+    let thought = if has_any_of(&words, &THOUGHTS) {
         Some(THINK)
     } else {
         ASIDES.into_iter().find(|aside| words.contains(aside))
@@ -225,13 +227,14 @@ fn tag(name: &str) -> Option<Marker> {
         None => {}
     }
 
-    let is_turn_end = has(&TURN_ENDS) || ends && has(&["im", "turn", "text", "sentence"]);
-    if is_special && is_turn_end && !has(&["start"]) {
+    let is_turn_end = has_any_of(&words, &TURN_ENDS)
+        || (ends && has_any_of(&words, &["im", "turn", "text", "sentence"]));
+    if is_special && is_turn_end && !words.contains(&"start") {
         return Some(Marker::TurnEnd);
     }
 
     let names_answer = words.iter().all(|word| ANSWERS.contains(word)) && !words.is_empty();
-    if names_answer || is_special && has(&ANSWERS) {
+    if names_answer || (is_special && has_any_of(&words, &ANSWERS)) {
         return Some(if ends {
             Marker::AnswerEnd
         } else {
@@ -239,6 +242,10 @@ fn tag(name: &str) -> Option<Marker> {
         });
     }
     is_special.then_some(Marker::Empty)
+}
+
+pub(super) fn has_any_of(words: &[&str], wanted: &[&str]) -> bool {
+    words.iter().any(|word| wanted.contains(word))
 }
 
 /// Chat template markers whose purpose can't be inferred from their words.

@@ -91,8 +91,12 @@ pub(super) fn without_directions(line: &str, is_narration: &dyn Fn(&str) -> bool
     if has_words(&spoken) {
         return spoken;
     }
-    let bare = |c: char| c == '*' || c == '_' || BRACKETS.iter().any(|(o, e)| c == *o || c == *e);
-    line.replace(bare, " ").trim().to_owned()
+    line.replace(
+        |c| c == '*' || c == '_' || BRACKETS.iter().any(|(o, e)| c == *o || c == *e),
+        " ",
+    )
+    .trim()
+    .to_owned()
 }
 
 /// Returns the text between an opening mark and its closing mark, and the text after that.
@@ -118,7 +122,6 @@ pub(super) fn emphasis<'t>(
     after_open: &'t str,
     before: &str,
 ) -> Option<(&'t str, &'t str)> {
-    let inside = |text: &str| text.chars().next().is_some_and(char::is_alphanumeric);
     if before.ends_with(char::is_alphanumeric) || after_open.starts_with(char::is_whitespace) {
         return None;
     }
@@ -127,7 +130,9 @@ pub(super) fn emphasis<'t>(
         .take_while(|(at, _)| *at <= DIRECTION_BYTES_MAX)
         .map(|(at, _)| (&after_open[..at], &after_open[at + 1..]))
         .find(|(inner, after)| {
-            !inner.is_empty() && !inner.ends_with(char::is_whitespace) && !inside(after)
+            !inner.is_empty()
+                && !inner.ends_with(char::is_whitespace)
+                && !after.starts_with(char::is_alphanumeric)
         })
 }
 
@@ -165,14 +170,19 @@ fn stands_alone(open: char, inner: &str, before: &str, after: &str) -> bool {
 }
 
 fn is_between_sentences(before: &str) -> bool {
-    let last = before.trim_end().chars().next_back();
-    last.is_none_or(|c| ends_sentence(c) || is_quote(c))
+    before
+        .trim_end()
+        .chars()
+        .next_back()
+        .is_none_or(|c| ends_sentence(c) || is_quote(c))
 }
 
 /// Whether the text starts with a lower-case third-person verb or participle: "sighs", "walking to the door".
 fn is_action(inner: &str) -> bool {
-    let mut words = inner.split(|c: char| !c.is_ascii_alphabetic());
-    let first = words.next().unwrap_or_default();
+    let first = inner
+        .split(|c: char| !c.is_ascii_alphabetic())
+        .next()
+        .unwrap_or_default();
     first.len() >= 4
         && first.starts_with(|c: char| c.is_ascii_lowercase())
         && (first.ends_with('s') && !first.ends_with("ss") || first.ends_with("ing"))
@@ -237,12 +247,12 @@ fn is_apostrophe(text: &str, at: usize, c: char) -> bool {
 
 /// Strips a lone mark at either end: the reply was cut off, or the other mark was removed with a label.
 fn without_odd_mark(line: &str) -> &str {
-    let is_mark = |c: char| is_quote(c) && !matches!(c, '\'' | '’' | '‘');
-    let marks = line.chars().filter(|c| is_mark(*c)).count();
-    if marks != 1 {
+    if line.matches(is_quote_but_no_apostrophe).count() != 1 {
         return line;
     }
-    line.trim_start_matches(is_mark)
-        .trim_end_matches(is_mark)
-        .trim()
+    line.trim_matches(is_quote_but_no_apostrophe).trim()
+}
+
+fn is_quote_but_no_apostrophe(c: char) -> bool {
+    is_quote(c) && !matches!(c, '\'' | '’' | '‘')
 }

@@ -60,8 +60,10 @@ pub fn broken_off(line: &str, shown: &str, chars_max: usize) -> String {
 /// reasoning if the model starts reasoning implicitly (`begins`) or the text begins with talk about its task.
 pub(super) fn is_all_thought(reply: &str, begins: bool) -> bool {
     let splitter = thoughts::split(reply);
-    let is_unclosed = || begins || doubt::begins_with_task(splitter.said());
-    !splitter.has_words() || !splitter.has_markers() && is_unclosed()
+    if !splitter.has_words() {
+        return true;
+    }
+    !splitter.has_markers() && (begins || doubt::begins_with_task(splitter.said()))
 }
 
 /// Returns the reply without its reasoning and without the white space that separates the answer from it. Nothing else

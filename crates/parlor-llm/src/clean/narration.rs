@@ -48,8 +48,10 @@ pub(super) fn quoted_speech(line: &str, speakers: &Speakers) -> Option<String> {
         return None;
     }
     let parts = parts(line);
-    let is_marked = |part: &NarrationPart<'_>| matches!(part, NarrationPart::Marked(_));
-    if !parts.iter().any(is_marked) {
+    if !parts
+        .iter()
+        .any(|part| matches!(part, NarrationPart::Marked(_)))
+    {
         return None;
     }
 
@@ -90,20 +92,20 @@ pub(super) fn quoted_speech(line: &str, speakers: &Speakers) -> Option<String> {
 
 /// The offset at which quoted speech starts: at the start of a sentence, not inside one.
 pub(super) fn speech_begins(text: &str) -> Option<usize> {
-    let is_mark = |c: char| SPEECH_MARKS.iter().any(|(open, _)| *open == c);
     text.char_indices()
-        .filter(|(_, c)| is_mark(*c))
+        .filter(|(_, c)| SPEECH_MARKS.iter().any(|(open, _)| open == c))
         .map(|(at, _)| at)
         .find(|at| {
-            let before = text[..*at].trim_end().chars().next_back();
-            before
+            text[..*at]
+                .trim_end()
+                .chars()
+                .next_back()
                 .is_none_or(|c| ends_sentence(c) || matches!(c, '*' | '_' | ')' | ':' | '：' | ','))
         })
 }
 
 /// True for a complete sentence that narrates the speaker in the third person.
 pub(super) fn narrates_speaker(sentence: &str, speakers: &Speakers) -> bool {
-    let is_pronoun = |word: &str| PRONOUNS.contains(&word.to_lowercase().as_str());
     let mut words = sentence
         .split(|c: char| !c.is_alphanumeric())
         .filter(|word| !word.is_empty());
@@ -112,7 +114,9 @@ pub(super) fn narrates_speaker(sentence: &str, speakers: &Speakers) -> bool {
     };
     let is_sentence = words.next().is_some() || !first.is_ascii();
     let is_own = speakers.is_own(first) || speakers.begins(sentence);
-    is_sentence && (is_own || is_pronoun(first) || first.starts_with(PRONOUN_CHARS))
+    let is_pronoun =
+        PRONOUNS.contains(&first.to_lowercase().as_str()) || first.starts_with(PRONOUN_CHARS);
+    is_sentence && (is_own || is_pronoun)
 }
 
 fn parts(line: &str) -> Vec<NarrationPart<'_>> {
@@ -151,20 +155,23 @@ fn push_bare<'t>(parts: &mut Vec<NarrationPart<'t>>, words: &'t str) {
 }
 
 fn quotation(open: char, inside: &str) -> Option<(&str, &str)> {
-    let closes = |c: char| SPEECH_MARKS.contains(&(open, c));
-    let (end, close) = inside.char_indices().find(|(_, c)| closes(*c))?;
+    let (end, close) = inside
+        .char_indices()
+        .find(|(_, c)| SPEECH_MARKS.contains(&(open, *c)))?;
     Some((&inside[..end], &inside[end + close.len_utf8()..]))
 }
 
 /// Speech ends with punctuation or is followed by a comma. A quoted word has neither.
 fn is_speech(words: &str, after: Option<&NarrationPart<'_>>) -> bool {
-    let ends = |c: char| ends_sentence(c) || matches!(c, ',' | '，' | '-' | '—' | '–' | '~');
     let has_comma = match after {
         Some(NarrationPart::Comma) => true,
         Some(NarrationPart::Bare(next)) => next.trim_start().starts_with([',', '，']),
         _ => false,
     };
-    has_comma || words.trim_end().ends_with(ends)
+    has_comma
+        || words
+            .trim_end()
+            .ends_with(|c| ends_sentence(c) || matches!(c, ',' | '，' | '-' | '—' | '–' | '~'))
 }
 
 /// True for a dialogue tag such as `she says softly.`, false for another sentence of speech.

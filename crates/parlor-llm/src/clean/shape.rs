@@ -131,8 +131,10 @@ pub(super) fn broken_off(line: &str, chars_max: usize) -> String {
     }
 
     // The last word may be incomplete.
-    let words = line.rfind(' ').map_or(line, |blank| &line[..blank]);
-    let words = words.trim_end();
+    let words = line
+        .rfind(' ')
+        .map_or(line, |blank| &line[..blank])
+        .trim_end();
     if words.ends_with(ends_sentence) {
         return words.to_owned();
     }
@@ -142,15 +144,15 @@ pub(super) fn broken_off(line: &str, chars_max: usize) -> String {
 
 /// The complete sentences of `head`, including their closing quotation marks.
 fn whole_sentences<'h>(head: &'h str, after: &str) -> Option<&'h str> {
-    let end_of = |at: usize, c: char| {
-        let rest = &head[at + c.len_utf8()..];
-        let bare = rest.trim_start_matches(is_quote);
-        let next = bare.chars().next().or_else(|| after.chars().next());
-        let is_end = next.is_none_or(|next| c.len_utf8() > 1 || next.is_whitespace())
-            && !next.is_some_and(ends_sentence);
-        is_end.then_some(head.len() - bare.len())
-    };
-    let mut enders = head.char_indices().rev().filter(|(_, c)| ends_sentence(*c));
-    let end = enders.find_map(|(at, c)| end_of(at, c))?;
-    Some(&head[..end])
+    head.char_indices()
+        .rev()
+        .filter(|(_, c)| ends_sentence(*c))
+        .find_map(|(at, mark)| {
+            let rest = head[at + mark.len_utf8()..].trim_start_matches(is_quote);
+            let next = rest.chars().next().or_else(|| after.chars().next());
+            // A mark outside ASCII, such as `。`, ends a sentence without a space after it.
+            let is_end = next.is_none_or(|next| !mark.is_ascii() || next.is_whitespace())
+                && !next.is_some_and(ends_sentence);
+            is_end.then(|| &head[..head.len() - rest.len()])
+        })
 }

@@ -73,11 +73,13 @@ impl<'s> SpokenLine<'s> {
         // People rarely say their own name.
         let is_speech = |line: &String| is_sure || !self.speakers.are_named_in(line);
         let stable = self.stable_prefix(said);
-        let is_cut = |line: &str| line.ends_with('…') && stable.chars().count() > self.chars_max;
         let line = self.clean(stable).filter(is_speech);
         self.whole = self.final_line(said).filter(is_speech);
-        if let Some(line) = line.filter(|line| !is_cut(line)) {
-            self.showable = line;
+        if let Some(line) = line {
+            let is_cut = line.ends_with('…') && stable.chars().count() > self.chars_max;
+            if !is_cut {
+                self.showable = line;
+            }
         }
     }
 
@@ -112,8 +114,9 @@ impl<'s> SpokenLine<'s> {
         let line = labels::until_others(&line, speakers);
         let line = marks::without_emphasis(line);
         let line = narration::quoted_speech(&line, speakers).unwrap_or(line);
-        let is_narration = |sentence: &str| narration::narrates_speaker(sentence, speakers);
-        let line = marks::without_directions(&line, &is_narration);
+        let line = marks::without_directions(&line, &|sentence| {
+            narration::narrates_speaker(sentence, speakers)
+        });
         let line = marks::unwrapped(&line);
         shape::limited(line.trim(), self.chars_max)
     }
@@ -129,8 +132,10 @@ impl<'s> SpokenLine<'s> {
         }
 
         let line = self.clean(text)?;
-        let is_longer = |more: &&str| self.clean(&format!("{text}{more}")).as_ref() != Some(&line);
-        (!TRIAL_CONTINUATIONS.iter().any(is_longer)).then_some(line)
+        (!TRIAL_CONTINUATIONS
+            .iter()
+            .any(|more| self.clean(&format!("{text}{more}")).as_ref() != Some(&line)))
+        .then_some(line)
     }
 
     /// Returns the prefix of `said` whose meaning can no longer change.
@@ -171,8 +176,9 @@ fn undecided(text: &str) -> Option<usize> {
         };
     }
 
-    let at_end = last.filter(|(_, end)| *end == text.len());
-    let closed = at_end.map(|(start, _)| start);
+    let closed = last
+        .filter(|(_, end)| *end == text.len())
+        .map(|(start, _)| start);
     open.map(|(start, _)| start).or(closed)
 }
 

@@ -79,7 +79,10 @@ impl Surroundings {
     /// True at a position where the next word of a sentence could begin.
     pub(super) fn follows_word(&self) -> bool {
         let is_apart = self.row.last.is_some_and(|c| c == ' ' || is_dense(c));
-        let is_open = |c: char| !(ends_sentence(c) || is_quote(c) || c == '*');
-        is_apart && self.row.last_seen.is_some_and(is_open)
+        let is_within_sentence = self
+            .row
+            .last_seen
+            .is_some_and(|c| !(ends_sentence(c) || is_quote(c) || c == '*'));
+        is_apart && is_within_sentence
     }
 }

@@ -213,8 +213,10 @@ impl Splitter {
             ReplySection::Said => self.say(c),
             ReplySection::Thought(UNMARKED) => {
                 self.unspoken.push(c);
-                let ends = |words: &&str| words.ends_with(c) && ends_with(&self.unspoken, words);
-                if ANSWERS.iter().any(ends) {
+                let begins_answer = ANSWERS
+                    .iter()
+                    .any(|words| words.ends_with(c) && ends_with(&self.unspoken, words));
+                if begins_answer {
                     self.answer();
                 }
             }
@@ -251,20 +253,31 @@ impl Splitter {
             return;
         };
         let begun = &self.said[first_word..];
-        let is = |words: &&str| begun.eq_ignore_ascii_case(words);
         // "analysisWe must ..": in ordinary speech the word would be followed by a space.
         let is_bare = begun.strip_suffix(last) == Some(BARE_ANALYSIS) && last.is_alphanumeric();
-        if is_bare || BEGINNINGS.iter().any(is) {
+        if is_bare
+            || BEGINNINGS
+                .iter()
+                .any(|words| begun.eq_ignore_ascii_case(words))
+        {
             self.unspoken = begun.to_owned();
             self.discard();
             self.section = ReplySection::Thought(UNMARKED);
             self.has_begun = true;
-        } else if ANSWERS.iter().any(is) {
+        } else if ANSWERS
+            .iter()
+            .any(|words| begun.eq_ignore_ascii_case(words))
+        {
             self.discard();
             self.answer();
         } else {
-            let mut all = BEGINNINGS.iter().chain(&ANSWERS).chain([&BARE_ANALYSIS]);
-            self.has_begun = !all.any(|words| words.get(..begun.len()).is_some_and(|w| is(&w)));
+            let may_become_marker = BEGINNINGS
+                .iter()
+                .chain(&ANSWERS)
+                .chain([&BARE_ANALYSIS])
+                .filter_map(|words| words.get(..begun.len()))
+                .any(|start| begun.eq_ignore_ascii_case(start));
+            self.has_begun = !may_become_marker;
         }
     }
 
@@ -351,10 +364,11 @@ impl Splitter {
     /// Handles a complete message header, which determines the section of its body.
     fn enter(&mut self, end: HeadEnd) {
         let head = std::mem::take(&mut self.unspoken).to_lowercase();
-        let words = head.split(|c: char| !c.is_alphanumeric());
-        let words: Vec<&str> = words.filter(|word| !word.is_empty()).collect();
-        let has = |list: &[&str]| words.iter().any(|word| list.contains(word));
-        let is_silent = has(&SILENT);
+        let words: Vec<&str> = head
+            .split(|c: char| !c.is_alphanumeric())
+            .filter(|word| !word.is_empty())
+            .collect();
+        let is_silent = super::markers::has_any_of(&words, &SILENT);
 
         if end == HeadEnd::Closing {
             if is_silent && !self.is_answer {
@@ -364,7 +378,9 @@ impl Splitter {
         } else if is_silent {
             self.thoughts = self.thoughts.max(Thoughts::Marked);
             self.section = ReplySection::Thought(MESSAGE);
-        } else if self.is_answer || has(&OTHERS) && !head.contains("to=user") {
+        } else if self.is_answer
+            || (super::markers::has_any_of(&words, &OTHERS) && !head.contains("to=user"))
+        {
             self.section = ReplySection::Over;
         } else {
             self.answer();
@@ -374,8 +390,8 @@ impl Splitter {
 }
 
 fn ends_with(text: &str, words: &str) -> bool {
-    let end = text.get(text.len().saturating_sub(words.len())..);
-    end.is_some_and(|end| end.eq_ignore_ascii_case(words))
+    text.get(text.len().saturating_sub(words.len())..)
+        .is_some_and(|end| end.eq_ignore_ascii_case(words))
 }
 
 /// Returns `text` without reasoning. Unclosed reasoning extends to the end of the text. If there is only an end

@@ -70,12 +70,11 @@ impl Start<'_> {
             return Some(false);
         }
 
-        let is_complete = |row: &str| self.is_whole || row.ends_with('\n');
         let words = value.split_whitespace().count();
         let has_figure = value.contains(char::is_numeric);
         if begins_with_figure(value) {
             let is_speech = words > FIGURE_WORDS_MAX && is_sentence(value);
-            return is_complete(value).then_some(is_speech);
+            return self.is_complete(value).then_some(is_speech);
         }
         if sounds_spoken(value) {
             return Some(true);
@@ -85,7 +84,7 @@ impl Start<'_> {
         if above == RowAbove::Prose && !has_figure && words > VALUE_WORDS_MAX {
             return Some(true);
         }
-        if !is_complete(value) {
+        if !self.is_complete(value) {
             return None;
         }
 
@@ -96,16 +95,24 @@ impl Start<'_> {
             RowAbove::Title => Some(false),
             RowAbove::Prose if has_figure || value.contains(" | ") => Some(false),
             RowAbove::Prose => match rows.next() {
-                Some(below) if is_complete(below) => Some(!is_entry(below) || is_sentence(below)),
+                Some(below) if self.is_complete(below) => {
+                    Some(!is_entry(below) || is_sentence(below))
+                }
                 _ => self.is_whole.then_some(true),
             },
         }
     }
 
+    fn is_complete(&self, row: &str) -> bool {
+        self.is_whole || row.ends_with('\n')
+    }
+
     /// After a sentence, only plain speech counts: "Fresh bread. Ines: I would love some."
     fn is_turn_within_row(&self, rest: &str) -> Option<bool> {
-        let ends = |c: char| ends_sentence(c) || c == '\n';
-        let value = rest.split_inclusive(ends).next().unwrap_or_default();
+        let value = rest
+            .split_inclusive(ends_sentence_or_row)
+            .next()
+            .unwrap_or_default();
         if begins_with_figure(value) {
             return Some(false);
         }
@@ -116,8 +123,12 @@ impl Start<'_> {
         let is_speech = is_sentence(value)
             && value.starts_with(char::is_uppercase)
             && !value.contains(char::is_numeric);
-        (self.is_whole || value.ends_with(ends)).then_some(is_speech)
+        (self.is_whole || value.ends_with(ends_sentence_or_row)).then_some(is_speech)
     }
+}
+
+fn ends_sentence_or_row(c: char) -> bool {
+    ends_sentence(c) || c == '\n'
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -170,19 +181,23 @@ pub(super) fn is_further_voice(row: &str, speakers: &Speakers) -> bool {
 pub(crate) fn sounds_spoken(value: &str) -> bool {
     let value = value.trim_start_matches([' ', '*', '_']);
     let mut words = value.split(|c: char| !c.is_alphanumeric());
-    let is_first_person = |word: &str| FIRST_PERSON.contains(&word.to_lowercase().as_str());
     !begins_with_figure(value)
         && (value.starts_with(is_quote)
             || value.contains(['?', '!', '？', '！', '我'])
-            || words.any(is_first_person))
+            || words.any(|word| FIRST_PERSON.contains(&word.to_lowercase().as_str())))
 }
 
 /// True for "12 HP", "+3", "**$5**" and "❤️❤️".
 pub(crate) fn begins_with_figure(value: &str) -> bool {
-    let is_gauge = |c: char| matches!(c, '\u{2580}'..='\u{27bf}');
     let signs = [' ', '*', '_', '+', '-', '−', '~', '$', '€', '£', '[', '('];
-    let value = value.trim_start_matches(signs);
-    value.starts_with(|c: char| c.is_numeric() || is_gauge(c))
+    value
+        .trim_start_matches(signs)
+        .starts_with(|c: char| c.is_numeric() || is_gauge(c))
+}
+
+/// True for the blocks, shapes and symbols of which bars and ratings are drawn.
+fn is_gauge(c: char) -> bool {
+    matches!(c, '\u{2580}'..='\u{27bf}')
 }
 
 fn is_entry(row: &str) -> bool {
@@ -195,8 +210,8 @@ fn is_entry(row: &str) -> bool {
 }
 
 fn is_sentence(text: &str) -> bool {
-    let is_wrapping = |c: char| c.is_whitespace() || is_quote(c) || "*_)".contains(c);
-    text.trim_end_matches(is_wrapping).ends_with(ends_sentence)
+    text.trim_end_matches(|c: char| c.is_whitespace() || is_quote(c) || "*_)".contains(c))
+        .ends_with(ends_sentence)
 }
 
 fn is_action(text: &str) -> bool {

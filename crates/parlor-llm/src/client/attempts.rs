@@ -51,8 +51,7 @@ impl<'a> ModelCall<'a> {
         mut self,
         sink: Option<&mut dyn ReplySink>,
     ) -> Result<Completion, ModelError> {
-        let result = self.run(sink).await;
-        result.map_err(|error| ModelError {
+        self.run(sink).await.map_err(|error| ModelError {
             requests: self.requests,
             spent: self.spent,
             ..error
@@ -110,13 +109,8 @@ impl<'a> ModelCall<'a> {
         let client = self.client;
         let gate = &client.gate;
         let model = client.transport.model.model();
-        let breaker_open = |wait| {
-            let what = "has failed too often, so it is not called for a while";
-            let error = client.error(ModelFault::BreakerOpen, what);
-            error.with_retry_after(Some(wait))
-        };
         if let Some(wait) = gate.breaker.refuses_for() {
-            return Err(breaker_open(wait).into());
+            return Err(self.breaker_open_error(wait).into());
         }
 
         if self.request.is_optional && !gate.queue.admit_optional(model) {
@@ -139,7 +133,10 @@ impl<'a> ModelCall<'a> {
         let sent = Instant::now();
         self.queued += sent - entered;
 
-        let admission = gate.breaker.admit().map_err(breaker_open)?;
+        let admission = gate
+            .breaker
+            .admit()
+            .map_err(|wait| self.breaker_open_error(wait))?;
         let _in_flight = gate.count_in_flight();
         if let Some(sink) = &mut sink {
             sink.sent();
@@ -160,14 +157,20 @@ impl<'a> ModelCall<'a> {
             _ => self.requests += 1,
         }
 
-        admission.settle(
-            result
-                .as_ref()
-                .err()
-                .is_none_or(|failure| failure.is_provider_up),
-        );
+        let is_provider_up = result
+            .as_ref()
+            .err()
+            .is_none_or(|failure| failure.is_provider_up);
+        admission.settle(is_provider_up);
         gate.report_state();
         result
+    }
+
+    fn breaker_open_error(&self, wait: Duration) -> ModelError {
+        let what = "has failed too often, so it is not called for a while";
+        self.client
+            .error(ModelFault::BreakerOpen, what)
+            .with_retry_after(Some(wait))
     }
 
     /// How long to wait before the next attempt, or `None` to give up.
@@ -199,10 +202,10 @@ impl<'a> ModelCall<'a> {
         let options = &self.client.setup.options;
         let doubled = 2_u32.saturating_pow(self.failures - 1);
         let bound = options.backoff_first.saturating_mul(doubled);
-        let spread = |bound: Duration, roll: &mut Roll| bound.mul_f64(roll.unit());
+        let jitter = self.waits.unit();
         let wait = match error.retry_after {
-            Some(asked) => asked + spread(options.backoff_first, &mut self.waits),
-            None => spread(bound.min(options.backoff_max), &mut self.waits),
+            Some(asked) => asked + options.backoff_first.mul_f64(jitter),
+            None => bound.min(options.backoff_max).mul_f64(jitter),
         };
 
         let is_usual = self.failures < options.attempts_max

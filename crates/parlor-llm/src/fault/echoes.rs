@@ -25,9 +25,11 @@ pub(super) fn for_operator(
     request: Option<&ModelRequest>,
 ) -> Option<String> {
     let said = said.replace("\\n", " ");
-    let words = said.split(|c: char| c.is_whitespace() || c.is_control());
-    let words = words.filter(|word| !word.is_empty()).take(SHOWN_CHARS_MAX);
-    let words: Vec<_> = words.collect();
+    let words: Vec<_> = said
+        .split(|c: char| c.is_whitespace() || c.is_control())
+        .filter(|word| !word.is_empty())
+        .take(SHOWN_CHARS_MAX)
+        .collect();
     let shown = words.iter().enumerate().map(|(at, word)| {
         let before = &words[at.saturating_sub(2)..at];
         if is_key(word, before) { "***" } else { *word }
@@ -75,8 +77,11 @@ fn words_in(text: &str) -> Vec<Range<usize>> {
 /// The words of a request in lower case, each after a space, so that an echo is found however it is escaped.
 fn searchable(request: &ModelRequest) -> String {
     let turns = request.turns.iter().map(|turn| &turn.text);
-    let uses = request.turns.iter().flat_map(|turn| &turn.uses);
-    let uses = uses.flat_map(|one| [&one.call.arguments, &one.result]);
+    let uses = request
+        .turns
+        .iter()
+        .flat_map(|turn| &turn.uses)
+        .flat_map(|one| [&one.call.arguments, &one.result]);
     let mut all = String::new();
     for text in turns.chain(uses).chain([&request.system]) {
         for word in words_in(text) {
@@ -120,18 +125,24 @@ fn without_echoes(line: &str, asked: &str) -> String {
 fn echoed_words(line: &str, words: &[Range<usize>], asked: &str) -> usize {
     let mut run = String::new();
     let mut rest = asked;
-    let is_echoed = |word: &&Range<usize>| {
-        push_word(&mut run, &line[(*word).clone()]);
-        rest.find(&run).inspect(|at| rest = &rest[*at..]).is_some()
-    };
-    words.iter().take_while(is_echoed).count()
+    words
+        .iter()
+        .take_while(|word| {
+            push_word(&mut run, &line[(*word).clone()]);
+            rest.find(&run).inspect(|at| rest = &rest[*at..]).is_some()
+        })
+        .count()
 }
 
 fn is_revealing(line: &str, run: &[Range<usize>]) -> bool {
     let bytes: usize = run.iter().map(Range::len).sum();
-    let has_digit = |word: &Range<usize>| line[word.clone()].contains(char::is_numeric);
     let bytes_min = match run {
-        _ if run.iter().any(has_digit) => WORD_BYTES_MIN / 2,
+        _ if run
+            .iter()
+            .any(|word| line[word.clone()].contains(char::is_numeric)) =>
+        {
+            WORD_BYTES_MIN / 2
+        }
         [_] => WORD_BYTES_MIN,
         _ => RUN_BYTES_MIN,
     };

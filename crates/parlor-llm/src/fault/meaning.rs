@@ -220,11 +220,13 @@ impl ProviderError {
     /// The kind of failure that the error's own codes or words show.
     fn named_kind(&self) -> Option<ModelFault> {
         let text = self.text.to_lowercase();
-        let fits = |signs: &&Signs| {
-            signs.codes.iter().any(|code| self.has_code(code))
-                || signs.phrases.iter().any(|phrase| text.contains(phrase))
-        };
-        SIGNS.iter().find(fits).map(|signs| signs.kind)
+        SIGNS
+            .iter()
+            .find(|signs| {
+                signs.codes.iter().any(|code| self.has_code(code))
+                    || signs.phrases.iter().any(|phrase| text.contains(phrase))
+            })
+            .map(|signs| signs.kind)
     }
 
     fn has_code(&self, code: &str) -> bool {
@@ -320,12 +322,18 @@ impl ProviderError {
     /// Extracts the sizes from an error about a prompt that is too long, if it states any.
     pub(super) fn stated_size(&self) -> Option<StatedSize> {
         let text = without_separators(&self.text.to_lowercase());
-        let named = |place: &Regex| place.captures(&text)?[1].parse().ok();
-        let context = self.context.or_else(|| CONTEXT.iter().find_map(named));
-        let context = context.filter(|tokens| *tokens >= CONTEXT_TOKENS_LEAST)?;
+        let context = self
+            .context
+            .or_else(|| {
+                CONTEXT
+                    .iter()
+                    .find_map(|place| place.captures(&text)?[1].parse().ok())
+            })
+            .filter(|tokens| *tokens >= CONTEXT_TOKENS_LEAST)?;
 
-        let words = text.split(|c: char| !c.is_alphanumeric() && !matches!(c, '-' | '_'));
-        let numbers = words.filter_map(|word| word.parse::<u32>().ok());
+        let numbers = text
+            .split(|c: char| !c.is_alphanumeric() && !matches!(c, '-' | '_'))
+            .filter_map(|word| word.parse::<u32>().ok());
         Some(StatedSize {
             context,
             requested: numbers.filter(|number| *number > context).min(),

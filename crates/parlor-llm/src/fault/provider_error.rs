@@ -110,10 +110,10 @@ impl ProviderError {
             },
             Value::Array(items) => items.iter().for_each(|item| self.gather(item)),
             Value::Object(fields) => {
-                let explaining = EXPLAINING_FIELDS
+                EXPLAINING_FIELDS
                     .iter()
-                    .filter_map(|name| fields.get(*name));
-                explaining.for_each(|inner| self.gather(inner));
+                    .filter_map(|name| fields.get(*name))
+                    .for_each(|inner| self.gather(inner));
                 self.add_fields(fields);
             }
             Value::Null | Value::Bool(_) | Value::Number(_) => {}
@@ -134,25 +134,30 @@ impl ProviderError {
     fn add_fields(&mut self, fields: &Map<String, Value>) {
         let text = |name: &str| fields.get(name)?.as_str();
         let number = |name: &str| {
-            let written = || text(name)?.parse().ok();
-            fields.get(name)?.as_u64().or_else(written)
+            fields
+                .get(name)?
+                .as_u64()
+                .or_else(|| text(name)?.parse().ok())
         };
 
-        let words = CODE_FIELDS.into_iter().filter_map(text);
-        let words = words.filter(|word| is_identifier(word) && *word != "error");
+        let words = CODE_FIELDS
+            .into_iter()
+            .filter_map(text)
+            .filter(|word| is_identifier(word) && *word != "error");
         self.words.extend(words.map(str::to_owned));
         self.words.truncate(WORDS_MAX);
 
-        let statuses = ["code", "status", "status_code"]
+        self.status = ["code", "status", "status_code"]
             .into_iter()
-            .filter_map(number);
-        let mut statuses = statuses.filter_map(|status| u16::try_from(status).ok());
-        self.status = statuses
+            .filter_map(number)
+            .filter_map(|status| u16::try_from(status).ok())
             .find(|status| (400..600).contains(status))
             .or(self.status);
 
-        let context = number("n_ctx").and_then(|tokens| u32::try_from(tokens).ok());
-        self.context = context.filter(|tokens| *tokens > 0).or(self.context);
+        self.context = number("n_ctx")
+            .and_then(|tokens| u32::try_from(tokens).ok())
+            .filter(|tokens| *tokens > 0)
+            .or(self.context);
         if text("quotaId").is_some_and(|id| id.contains("PerDay")) {
             self.daily_quota_zone = Some(GOOGLE_ZONE);
         }
@@ -161,8 +166,9 @@ impl ProviderError {
         {
             self.daily_quota_zone = Some(OPENROUTER_ZONE);
         }
-        let delay = text("retryDelay").and_then(|delay| http::seconds(delay.strip_suffix('s')?));
-        self.retry_delay = delay.or(self.retry_delay);
+        self.retry_delay = text("retryDelay")
+            .and_then(|delay| http::seconds(delay.strip_suffix('s')?))
+            .or(self.retry_delay);
 
         if let Some(field) = text("param").filter(|field| !field.is_empty()) {
             self.field = Some(field.to_owned());
@@ -173,16 +179,22 @@ impl ProviderError {
 /// How long the provider asks to wait: `retry-after-ms`, or `Retry-After` in seconds or as a date
 /// (RFC 9110, 10.2.3).
 pub(super) fn retry_after(headers: &HeaderMap, now: DateTime<Utc>) -> Option<Duration> {
-    let text = |name: &str| headers.get(name).and_then(|value| value.to_str().ok());
-    if let Some(wait) = text("retry-after-ms").and_then(|ms| ms.trim().parse::<u32>().ok()) {
+    if let Some(wait) =
+        header_text(headers, "retry-after-ms").and_then(|ms| ms.trim().parse::<u32>().ok())
+    {
         return Some(Duration::from_millis(wait.into()));
     }
-    http::retry_after(text("retry-after")?, now)
+    http::retry_after(header_text(headers, "retry-after")?, now)
+}
+
+fn header_text<'h>(headers: &'h HeaderMap, name: &str) -> Option<&'h str> {
+    headers.get(name)?.to_str().ok()
 }
 
 fn is_identifier(word: &str) -> bool {
-    let plain = |c: char| c.is_ascii_alphanumeric() || c == '_';
-    !word.is_empty() && word.len() <= WORD_CHARS_MAX && word.chars().all(plain)
+    !word.is_empty()
+        && word.len() <= WORD_CHARS_MAX
+        && word.chars().all(|c| c.is_ascii_alphanumeric() || c == '_')
 }
 
 #[cfg(test)]

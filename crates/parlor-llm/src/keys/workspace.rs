@@ -17,8 +17,10 @@ impl WorkspaceId {
     /// Says what an ID looks like. The text is not quoted, because it may be a key in the wrong place.
     pub fn new(text: &str) -> Result<Self, &'static str> {
         let text = text.trim();
-        let is_allowed = |c: char| c.is_ascii_alphanumeric() || matches!(c, '_' | '-');
-        let is_id = (1..=ID_CHARS_MAX).contains(&text.len()) && text.chars().all(is_allowed);
+        let is_id = (1..=ID_CHARS_MAX).contains(&text.len())
+            && text
+                .chars()
+                .all(|c| c.is_ascii_alphanumeric() || matches!(c, '_' | '-'));
         if !is_id || text.starts_with("sk-") {
             return Err(
                 "copy the ID that begins with wrkspc_ from the workspace's page in Anthropic's console",

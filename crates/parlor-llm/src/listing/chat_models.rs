@@ -66,8 +66,8 @@ fn is_described_as_other(entry: &Value) -> bool {
 }
 
 fn lacks(list: &Value, item: &str) -> bool {
-    let items = list.as_array();
-    items.is_some_and(|items| items.iter().all(|one| one != item))
+    list.as_array()
+        .is_some_and(|items| items.iter().all(|one| one != item))
 }
 
 /// Only OpenAI's own names count, because other vendors use the same words for models that chat.

@@ -220,8 +220,10 @@ fn as_sentence(text: &str) -> String {
 /// Collapses control characters and runs of whitespace into single spaces, and truncates at [`MESSAGE_CHARS_MAX`]
 /// characters.
 fn one_line(text: &str) -> String {
-    let words = text.split(|c: char| c.is_control() || c.is_whitespace());
-    let words: Vec<_> = words.filter(|word| !word.is_empty()).collect();
+    let words: Vec<_> = text
+        .split(|c: char| c.is_control() || c.is_whitespace())
+        .filter(|word| !word.is_empty())
+        .collect();
     let line = words.join(" ");
     let mut excess = line.char_indices().skip(MESSAGE_CHARS_MAX - 1);
     match excess.find(|(_, c)| *c != ' ') {

@@ -36,21 +36,17 @@ impl SpeakerTexts {
             };
         };
         let macros = prompt.macro_values();
-        let lore = |places: &'static [LorePlace]| {
-            let there = fitting
-                .iter()
-                .filter(move |entry| places.contains(&entry.place));
-            there.map(|entry| entry.text.clone())
-        };
-
-        let mut persona: Vec<_> = lore(&[LorePlace::BeforeDescription]).collect();
+        let mut persona: Vec<_> = lore_at(fitting, &[LorePlace::BeforeDescription]).collect();
         if has_own_persona(&prompt.speaker, card) {
             persona.push(filled_persona(prompt).into_owned());
         } else {
             persona.extend(card.description(&macros));
             persona.extend(card.personality(&macros));
         }
-        persona.extend(lore(&[LorePlace::AfterDescription, LorePlace::Personality]));
+        persona.extend(lore_at(
+            fitting,
+            &[LorePlace::AfterDescription, LorePlace::Personality],
+        ));
 
         // In a chat with a person the scenario is kept in full, as its author intended.
         let mut scenario = match &prompt.chat {
@@ -60,7 +56,9 @@ impl SpeakerTexts {
             ),
             None => bounded(prompt, card.scenario(&macros)),
         };
-        scenario.extend(lore(&[LorePlace::Scenario]).map(|text| authored::text(prompt, &text)));
+        scenario.extend(
+            lore_at(fitting, &[LorePlace::Scenario]).map(|text| authored::text(prompt, &text)),
+        );
 
         Self {
             persona: authored::text(prompt, &persona.join("\n")),
@@ -73,6 +71,13 @@ impl SpeakerTexts {
                 .collect(),
         }
     }
+}
+
+/// The texts of the entries that belong in one of these places.
+fn lore_at(lore: &[Lore], places: &[LorePlace]) -> impl Iterator<Item = String> {
+    lore.iter()
+        .filter(|entry| places.contains(&entry.place))
+        .map(|entry| entry.text.clone())
 }
 
 /// True if the world file has a persona for a character with a card. It takes precedence over the card's.

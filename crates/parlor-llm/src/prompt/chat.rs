@@ -69,14 +69,15 @@ impl<'a> ChatLayout<'a> {
     fn of_required_parts(prompt: &'a Prompt, limits: &'a PromptLimits) -> Self {
         let names = SpeakerNames::of(prompt);
         let (lore, report) = fitting(prompt, limits);
-        let stays = |lore: &Lore| lore.constant && !matches!(lore.place, LorePlace::Depth(_));
-        let (standing, moving_lore): (Vec<_>, Vec<_>) = lore.into_iter().partition(stays);
+        let (standing, moving_lore): (Vec<_>, Vec<_>) = lore
+            .into_iter()
+            .partition(|lore| lore.constant && !matches!(lore.place, LorePlace::Depth(_)));
 
         let chat = prompt.chat.as_deref();
-        let is_third = |line: &PromptLine| {
-            line.from != prompt.speaker.name && !prompt.present.contains(&line.from)
-        };
-        let has_third = prompt.present.len() == 2 && prompt.memory.iter().any(is_third);
+        let has_third = prompt.present.len() == 2
+            && prompt.memory.iter().any(|line| {
+                line.from != prompt.speaker.name && !prompt.present.contains(&line.from)
+            });
 
         let mut layout = Self {
             is_group: prompt.present.len() > 2 || has_third,
@@ -141,7 +142,7 @@ impl<'a> ChatLayout<'a> {
         let mut parts = vec![
             (PromptPartKind::Instructions, self.instruction()),
             (PromptPartKind::Character, character.join("\n")),
-            (PromptPartKind::Personas, self.personas().0),
+            (PromptPartKind::Personas, self.personas().text),
             (PromptPartKind::Company, self.company()),
             (PromptPartKind::Scenario, scene.join("\n")),
         ];
@@ -203,9 +204,12 @@ impl<'a> ChatLayout<'a> {
         };
 
         let own = format!("Write {me}'s next reply, in the language of the chat.");
-        let card = prompt.speaker.card.as_ref();
-        let authors = card.and_then(|card| card.system(&prompt.macro_values(), &own));
-        let task = authors.map_or(own, |text| authored::text(prompt, &text));
+        let task = prompt
+            .speaker
+            .card
+            .as_ref()
+            .and_then(|card| card.system(&prompt.macro_values(), &own))
+            .map_or(own, |text| authored::text(prompt, &text));
         text = format!("{text} {task}");
         match prompt.crisis {
             Crisis::Unwatched => text,
@@ -220,12 +224,21 @@ impl<'a> ChatLayout<'a> {
     /// next prompt will repeat. That part ends at the first lore between the lines, because such lore moves with every
     /// new line.
     fn history(&mut self, first: usize) -> (Vec<PromptTurn>, CacheMark) {
-        let all = self.prompt.memory.iter().enumerate().skip(first);
-        let spoken = all.filter(|(place, _)| !self.chat.fallback_lines.contains(place));
-        let lines: Vec<_> = spoken.collect();
+        let lines: Vec<_> = self
+            .prompt
+            .memory
+            .iter()
+            .enumerate()
+            .skip(first)
+            .filter(|(place, _)| !self.chat.fallback_lines.contains(place))
+            .collect();
         let deep: Vec<_> = self.moving_lore.iter().cloned().filter_map(deep).collect();
-        let deepest = deep.iter().map(|(depth, _)| *depth).max().unwrap_or(0);
-        let deepest = deepest.max(self.client.moving_depth());
+        let deepest = deep
+            .iter()
+            .map(|(depth, _)| *depth)
+            .max()
+            .unwrap_or(0)
+            .max(self.client.moving_depth());
 
         let mut turns = Vec::new();
         let mut mark = CacheMark::after(&turns);

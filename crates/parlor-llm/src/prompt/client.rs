@@ -8,7 +8,7 @@ use crate::clean::NOTE_BEGINS;
 use crate::model::{PromptTurn, TurnRole};
 use crate::tokens::{estimate, offer_tokens, use_tokens};
 use parlor_model::generation::client::{Interlude, InterludeContent, ToolChoice, WantedJson};
-use parlor_world::{Prompt, PromptLine};
+use parlor_world::Prompt;
 use std::ops::RangeBounds;
 
 /// Clients insert notes a few lines from the end, and move them with every request. A note that is further back than
@@ -36,27 +36,29 @@ impl<'a> ClientLayout<'a> {
             .iter()
             .enumerate()
             .skip(self.first_latest());
-        let cost = |(index, line): (_, &PromptLine)| {
-            TURN_TOKENS + estimate(&line.text) + self.round_tokens(index)
-        };
-        self.kept_tokens() + latest.map(cost).sum::<usize>()
+        self.kept_tokens()
+            + latest
+                .map(|(index, line)| TURN_TOKENS + estimate(&line.text) + self.round_tokens(index))
+                .sum::<usize>()
     }
 
     /// The index of the first line to answer, which is the person's last line. Only a client's lines are protected from
     /// truncation, so without a client this is the number of lines.
     pub(super) fn first_latest(self) -> usize {
         let lines = &self.prompt.memory;
-        let last = lines
+        lines
             .iter()
-            .rposition(|line| line.from != self.prompt.speaker.name);
-        last.filter(|_| self.prompt.client().is_some())
+            .rposition(|line| line.from != self.prompt.speaker.name)
+            .filter(|_| self.prompt.client().is_some())
             .unwrap_or(lines.len())
     }
 
     /// The tokens of the system messages that are in the system text.
     pub(super) fn leading_tokens(self) -> usize {
-        let note = self.prompt.client().and(self.prompt.note.as_deref());
-        note.map_or(0, |note| estimate(&system::scene_note(note)))
+        self.prompt
+            .client()
+            .and(self.prompt.note.as_deref())
+            .map_or(0, |note| estimate(&system::scene_note(note)))
     }
 
     /// The tokens of everything that can't be left out, excluding lines.
@@ -71,21 +73,23 @@ impl<'a> ClientLayout<'a> {
 
     /// The tokens of the calls just before the line with this index.
     pub(super) fn round_tokens(self, index: usize) -> usize {
-        let rounds = self.at(index).iter().map(|one| match &one.content {
-            InterludeContent::ToolRound { text, uses } => {
-                TURN_TOKENS + estimate(text) + use_tokens(uses)
-            }
-            InterludeContent::Note(_) => 0,
-        });
-        rounds.sum()
+        self.at(index)
+            .iter()
+            .map(|one| match &one.content {
+                InterludeContent::ToolRound { text, uses } => {
+                    TURN_TOKENS + estimate(text) + use_tokens(uses)
+                }
+                InterludeContent::Note(_) => 0,
+            })
+            .sum()
     }
 
     /// The depth, in lines from the end, of the earliest note that will have moved by the next prompt.
     pub(super) fn moving_depth(self) -> usize {
-        let notes = self.interludes.iter();
-        let notes = notes.filter(|one| matches!(one.content, InterludeContent::Note(_)));
-        let depths = notes.map(|one| self.prompt.memory.len().saturating_sub(one.after_lines));
-        depths
+        self.interludes
+            .iter()
+            .filter(|one| matches!(one.content, InterludeContent::Note(_)))
+            .map(|one| self.prompt.memory.len().saturating_sub(one.after_lines))
             .filter(|depth| *depth <= MOVING_NOTE_DEPTH_MAX)
             .max()
             .unwrap_or(0)

@@ -68,8 +68,9 @@ pub(super) fn noted(text: &str, names: &SpeakerNames) -> String {
 
 fn unlabelled_lines(text: &str, names: &SpeakerNames) -> Vec<String> {
     let text = paragraphs(text);
-    let lines = text.split('\n');
-    lines.map(|line| names.without_labels(line)).collect()
+    text.split('\n')
+        .map(|line| names.without_labels(line))
+        .collect()
 }
 
 /// True if `text` is one row of ASCII without control characters, so that it has nothing invisible.
@@ -93,14 +94,15 @@ fn disarm(text: &str) -> String {
     }
 
     let mut safe = String::with_capacity(text.len());
-    let mut rest = text.char_indices().peekable();
-    while let Some((at, c)) = rest.next() {
-        let opens = |(_, next): &(usize, char)| {
-            next.is_alphabetic() || matches!(next, '/' | '|' | '<' | '!' | '｜')
-        };
-        match c {
-            '<' if rest.peek().is_some_and(opens) && !is_harmless_tag(text, at) => safe.push('‹'),
-            c => safe.push(c),
+    for (at, c) in text.char_indices() {
+        let opens_tag = c == '<'
+            && text[at + 1..].starts_with(|next: char| {
+                next.is_alphabetic() || matches!(next, '/' | '|' | '<' | '!' | '｜')
+            });
+        if opens_tag && !is_harmless_tag(text, at) {
+            safe.push('‹');
+        } else {
+            safe.push(c);
         }
     }
     without_bracket_markers(safe)

@@ -53,8 +53,9 @@ impl FactSection {
 
 /// How the rows about facts and values begin.
 pub(super) fn headings(plot: &PromptPlot) -> impl Iterator<Item = String> {
-    let of_facts = HEADINGS.iter().map(|(_, heading)| *heading);
-    of_facts
+    HEADINGS
+        .iter()
+        .map(|(_, heading)| *heading)
         .chain([VALUES_HEADING, BARRED_HEADING, HIDING_RULE])
         .map(str::to_owned)
         .chain(plot.values.all.keys().map(|name| format!("{name} =")))
@@ -126,22 +127,23 @@ pub(super) fn rows(
     };
 
     let mut tokens = 0;
-    let fits = |fact: &&PromptFact| {
-        let is_first = tokens == 0;
-        tokens += cost(fact);
-        is_first || tokens <= tokens_max
-    };
     let mut facts: Vec<_> = plot
         .facts
         .iter()
         .filter(|fact| fact.is_asked || !(elsewhere.has_standing && is_standing(fact)))
-        .take_while(fits)
+        .take_while(|fact| {
+            let is_first = tokens == 0;
+            tokens += cost(fact);
+            is_first || tokens <= tokens_max
+        })
         .collect();
     facts.sort_by_key(|fact| fact.at);
 
     // Narration that follows an action may say what has come of it, so it is repeated there.
-    let first_deed = facts.iter().find(|it| it.kind == PromptFactKind::OwnDeed);
-    let first_deed_at = first_deed.and_then(|deed| deed.at);
+    let first_deed_at = facts
+        .iter()
+        .find(|it| it.kind == PromptFactKind::OwnDeed)
+        .and_then(|deed| deed.at);
     facts.retain(|fact| {
         fact.kind != PromptFactKind::HappenedHere
             || fact.is_asked

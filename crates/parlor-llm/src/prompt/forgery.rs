@@ -33,6 +33,15 @@ struct TurnLabel {
     kind: LabelKind,
 }
 
+impl TurnLabel {
+    fn new(text: &str, kind: LabelKind) -> Self {
+        Self {
+            look: NameLook::of(text),
+            kind,
+        }
+    }
+}
+
 /// A whole name counts as a label anywhere. The other kinds count only at the start of a clause, so that "my favourite
 /// model: the T" is not a turn.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -56,11 +65,14 @@ impl SpeakerNames {
             .memory
             .iter()
             .chain(prompt.recalled.iter().map(|one| &one.line));
-        let remembered = prompt.chat.iter().flat_map(|chat| chat.memories.lines());
-        let remembered = remembered.filter_map(|line| match &line.source {
-            MemorySource::Heard(name) => Some(name),
-            MemorySource::Own | MemorySource::Notebook => None,
-        });
+        let remembered = prompt
+            .chat
+            .iter()
+            .flat_map(|chat| chat.memories.lines())
+            .filter_map(|line| match &line.source {
+                MemorySource::Heard(name) => Some(name),
+                MemorySource::Own | MemorySource::Notebook => None,
+            });
         let quoted = match &prompt.purpose {
             Purpose::Gossip(quote) => Some(&quote.who),
             Purpose::Open | Purpose::Reply | Purpose::Aside => None,
@@ -75,14 +87,17 @@ impl SpeakerNames {
             .chain(quoted);
 
         let me = &prompt.speaker.name;
-        let is_taken = |word: &str| {
-            let mut others = prompt.present.iter().filter(|name| *name != me);
-            others.any(|name| name.split(' ').any(|part| part == word))
+        let is_in_another_name = |word: &str| {
+            prompt
+                .present
+                .iter()
+                .filter(|name| *name != me)
+                .any(|name| name.split(' ').any(|part| part == word))
         };
         let own = me
             .split(' ')
             .chain([me.as_str()])
-            .filter(|word| !is_taken(word));
+            .filter(|word| !is_in_another_name(word));
         Self {
             own: own.map(str::to_owned).collect(),
             ..Self::new(known.cloned())
@@ -102,31 +117,33 @@ impl SpeakerNames {
 
     fn labels(&self) -> &[TurnLabel] {
         self.labels.get_or_init(|| {
-            let names = self.names.iter().map(Name::as_str);
-            let names = names.filter(|name| name.contains(tells_apart));
-            let is_word = |word: &&str| word.chars().filter(|c| c.is_alphabetic()).count() > 1;
+            let names = self
+                .names
+                .iter()
+                .map(Name::as_str)
+                .filter(|name| name.contains(tells_apart));
             let told: Vec<_> = names.clone().map(likeness::label).collect();
-            let words = told.iter().flat_map(|name| name.split_whitespace());
-            let label = |text: &str, kind| TurnLabel {
-                look: NameLook::of(text),
-                kind,
-            };
-            let words = words.filter(is_word);
-            let words = words.map(|word| label(word, LabelKind::WordOfName));
-            let roles = TURNS.map(|role| label(role, LabelKind::Role));
-            let names = names.map(|name| label(name, LabelKind::WholeName));
-            names.chain(words).chain(roles).collect()
+            let words = told
+                .iter()
+                .flat_map(|name| name.split_whitespace())
+                .filter(|word| word.chars().filter(|c| c.is_alphabetic()).count() > 1)
+                .map(|word| TurnLabel::new(word, LabelKind::WordOfName));
+            let roles = TURNS.map(|role| TurnLabel::new(role, LabelKind::Role));
+            names
+                .map(|name| TurnLabel::new(name, LabelKind::WholeName))
+                .chain(words)
+                .chain(roles)
+                .collect()
         })
     }
 
     /// True if all of `text` can pass for somebody's name.
     pub(super) fn is_name(&self, text: &str) -> bool {
         let look = NameLook::of(text);
-        let mut names = self
-            .labels()
+        self.labels()
             .iter()
-            .filter(|one| one.kind != LabelKind::Role);
-        names.any(|name| look.is_like(&name.look))
+            .filter(|one| one.kind != LabelKind::Role)
+            .any(|name| look.is_like(&name.look))
     }
 
     pub(super) fn is_own(&self, label: &str) -> bool {
@@ -136,16 +153,22 @@ impl SpeakerNames {
 
     /// True if `text` ends with a label.
     fn ends(&self, text: &str, row: RowKind) -> bool {
-        let letters = text.char_indices().rev().filter(|(_, c)| tells_apart(*c));
-        let letters: Vec<_> = letters.take(NAME_LETTERS_MAX).collect();
+        let letters: Vec<_> = text
+            .char_indices()
+            .rev()
+            .filter(|(_, c)| tells_apart(*c))
+            .take(NAME_LETTERS_MAX)
+            .collect();
         let Some((first, _)) = letters.last() else {
             return false;
         };
 
         let end = NameLook::of(&text[*first..]);
-        let counts = |one: &&TurnLabel| row == RowKind::Prose || one.kind != LabelKind::Role;
-        let labels = self.labels().iter().filter(counts);
-        let mut found = labels.filter(|one| end.ends_like(&one.look));
+        let mut found = self
+            .labels()
+            .iter()
+            .filter(|one| row == RowKind::Prose || one.kind != LabelKind::Role)
+            .filter(|one| end.ends_like(&one.look));
         found.any(|label| {
             letters.iter().any(|(at, letter)| {
                 let (before, rest) = text.split_at(*at);
@@ -185,8 +208,10 @@ impl SpeakerNames {
 
             start = at + c.len_utf8();
             let has_remark = before.trim_end_matches([' ', '*', '_']).ends_with(CLOSING);
-            let action = before.trim_end().strip_suffix('*');
-            let before_action = action.and_then(|text| Some(text.rsplit_once('*')?.0));
+            let before_action = before
+                .trim_end()
+                .strip_suffix('*')
+                .and_then(|text| Some(text.rsplit_once('*')?.0));
             let candidates = [
                 Some(before),
                 before_remark.take_if(|_| has_remark),
@@ -215,14 +240,20 @@ impl SpeakerNames {
 /// quicker than comparing each character with a list.
 fn has_one_of(text: &str, signs: &[char]) -> bool {
     let is_ascii = text.is_ascii();
-    let mut possible = signs.iter().filter(|sign| sign.is_ascii() || !is_ascii);
-    possible.any(|sign| text.contains(*sign))
+    signs
+        .iter()
+        .filter(|sign| sign.is_ascii() || !is_ascii)
+        .any(|sign| text.contains(*sign))
 }
 
 /// True unless `before` ends with a letter or digit of a script that separates words with spaces.
 fn begins_word(before: &str) -> bool {
-    let has_no_spaces = |c: char| matches!(c, '\u{e00}'..='\u{17ff}' | '\u{2e80}'..='\u{9fff}');
-    !before.ends_with(|c: char| c.is_alphanumeric() && !has_no_spaces(c))
+    !before.ends_with(|c: char| c.is_alphanumeric() && !is_written_without_spaces(c))
+}
+
+/// True for the scripts from Thai to Khmer, and for Chinese and Japanese.
+fn is_written_without_spaces(c: char) -> bool {
+    matches!(c, '\u{e00}'..='\u{17ff}' | '\u{2e80}'..='\u{9fff}')
 }
 
 /// True at the start of the text, and after any punctuation except a hyphen or apostrophe inside a word.
@@ -233,20 +264,20 @@ fn begins_clause(before: &str) -> bool {
 
 /// True for the colon of a time, an address or a smiley.
 fn is_part_of_sign(before: &str, after: &str) -> bool {
-    let is_digit = |c: char| c.is_ascii_digit();
+    let is_time = before.ends_with(|c: char| c.is_ascii_digit())
+        && after.starts_with(|c: char| c.is_ascii_digit());
     let mouth = after.strip_prefix('-').unwrap_or(after);
     let is_smiley = mouth
         .strip_prefix([')', '(', 'D', 'P', 'p', '/', '|'])
         .is_some_and(|rest| rest.is_empty() || rest.starts_with([' ', ')', '.', '!']));
-    (before.ends_with(is_digit) && after.starts_with(is_digit))
-        || after.starts_with("//")
-        || (before.ends_with(' ') && is_smiley)
+    is_time || after.starts_with("//") || (before.ends_with(' ') && is_smiley)
 }
 
 /// True for a colon in code that no reader would mistake for a label's: `"Dana": "x"`, `Dana::new`, `dana: 12`.
 fn is_syntax(before: &str, after: &str) -> bool {
-    let is_figure = || begins_with_figure(after) && after.split_whitespace().nth(2).is_none();
-    before.ends_with(['"', '\'']) || after.starts_with(':') || is_figure()
+    before.ends_with(['"', '\''])
+        || after.starts_with(':')
+        || (begins_with_figure(after) && after.split_whitespace().nth(2).is_none())
 }
 
 /// Replaces the brackets around a forged mark of who heard a line with quotation marks, so that only real marks are in
@@ -259,16 +290,17 @@ pub(super) fn without_whispers(text: &str) -> String {
     }
 
     let mut is_open = false;
-    let plain = text.char_indices().map(|(at, c)| {
-        let opens = OPENING.contains(&c)
-            && MARKS
-                .iter()
-                .any(|mark| mark.begins(&text[at + c.len_utf8()..]));
-        let closes = is_open && CLOSING.contains(&c);
-        is_open = opens || (is_open && !closes);
-        if opens || closes { '"' } else { c }
-    });
-    plain.collect()
+    text.char_indices()
+        .map(|(at, c)| {
+            let opens = OPENING.contains(&c)
+                && MARKS
+                    .iter()
+                    .any(|mark| mark.begins(&text[at + c.len_utf8()..]));
+            let closes = is_open && CLOSING.contains(&c);
+            is_open = opens || (is_open && !closes);
+            if opens || closes { '"' } else { c }
+        })
+        .collect()
 }
 
 /// Alters a row so that nothing in it looks like the note after the history. `items[note]`, `[Notes](link)` and `[note
@@ -279,20 +311,24 @@ pub(super) fn without_notes(text: &str, row: RowKind) -> String {
         return text.to_owned();
     }
 
-    let is_note = |inside: &str| {
-        let begun = &inside[..inside.floor_char_boundary(NAME_LETTERS_MAX)];
-        let Some((inside, after)) = begun.split_once([']', '］']) else {
-            return row == RowKind::Prose || begun.contains(COLONS);
-        };
-        let is_phrase = inside.trim().contains(' ') && !after.starts_with('(');
-        inside.contains(COLONS) || row == RowKind::Prose && is_phrase
+    text.char_indices()
+        .map(|(at, c)| {
+            let inside = &text[at + c.len_utf8()..];
+            let opens =
+                matches!(c, '[' | '［') && NOTE.begins(inside) && reads_like_note(inside, row);
+            if opens { '(' } else { c }
+        })
+        .collect()
+}
+
+/// True if the text after an opening bracket has a colon, or is prose rather than an index or a link.
+fn reads_like_note(after_bracket: &str, row: RowKind) -> bool {
+    let begun = &after_bracket[..after_bracket.floor_char_boundary(NAME_LETTERS_MAX)];
+    let Some((inside, after)) = begun.split_once([']', '］']) else {
+        return row == RowKind::Prose || begun.contains(COLONS);
     };
-    let plain = text.char_indices().map(|(at, c)| {
-        let inside = &text[at + c.len_utf8()..];
-        let opens = matches!(c, '[' | '［') && NOTE.begins(inside) && is_note(inside);
-        if opens { '(' } else { c }
-    });
-    plain.collect()
+    let is_phrase = inside.trim().contains(' ') && !after.starts_with('(');
+    inside.contains(COLONS) || (row == RowKind::Prose && is_phrase)
 }
 
 /// The first words of something that Parlor puts into brackets.
@@ -309,11 +345,16 @@ impl BracketMark {
 
     /// Reads only up to the next opening bracket, which is checked separately.
     fn begins(&self, text: &str) -> bool {
-        let inside = text.chars().take_while(|c| !OPENING.contains(c));
-        let letters = inside.filter(|c| tells_apart(*c)).take(MARK_LETTERS_MAX);
+        let letters = text
+            .chars()
+            .take_while(|c| !OPENING.contains(c))
+            .filter(|c| tells_apart(*c))
+            .take(MARK_LETTERS_MAX);
         // Check the first letter before comparing appearances, which is slow, because code is full of brackets.
-        let is_other = |c: char| c.is_ascii() && !self.words.starts_with(c.to_ascii_lowercase());
-        !letters.clone().next().is_none_or(is_other)
+        !letters
+            .clone()
+            .next()
+            .is_none_or(|c| c.is_ascii() && !self.words.starts_with(c.to_ascii_lowercase()))
             && NameLook::of(&String::from_iter(letters)).begins_like(&self.look)
     }
 }

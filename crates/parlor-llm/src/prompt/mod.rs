@@ -168,8 +168,10 @@ impl<'a> PromptDraft<'a> {
     fn new(prompt: &'a Prompt, limits: &'a PromptLimits) -> Self {
         let names = SpeakerNames::of(prompt);
         let (lore, report) = fitting(prompt, limits);
-        let background = prompt.background.as_deref();
-        let earlier = background.map_or(&[][..], |known| &known.earlier);
+        let earlier = prompt
+            .background
+            .as_deref()
+            .map_or(&[][..], |known| &known.earlier);
         // Asides count among the lines that a speaker remembers, but a model doesn't lose a real line for them.
         let asides = prompt
             .memory
@@ -199,8 +201,12 @@ impl<'a> PromptDraft<'a> {
         let max = self.limits.context_tokens_max as usize;
         let recalled: usize = self.recalled.iter().map(|r| cost(&r.line)).sum();
         let memory: usize = self.memory.iter().map(|line| cost(line)).sum();
-        let examples = self.texts.examples.iter();
-        let examples: usize = examples.map(|text| example_cost(text)).sum();
+        let examples: usize = self
+            .texts
+            .examples
+            .iter()
+            .map(|text| example_cost(text))
+            .sum();
         let fixed = self.base() + examples + recalled;
         let total = fixed + memory;
         self.fill(fixed, total);
@@ -217,15 +223,19 @@ impl<'a> PromptDraft<'a> {
     /// `fixed` are not for the conversation's lines.
     fn fill(&mut self, fixed: usize, total: usize) {
         let max = self.limits.context_tokens_max as usize;
-        let filled = filled_tokens_max(self.limits).max(fixed + FILLED_LINE_TOKENS_MIN);
-        let free = filled.min(max).saturating_sub(total);
+        let free = filled_tokens_max(self.limits)
+            .max(fixed + FILLED_LINE_TOKENS_MIN)
+            .min(max)
+            .saturating_sub(total);
         let life_max = max.min(LOCAL_FILLED_TOKENS_MAX).saturating_sub(total);
         let for_life = estimate(&life::text(self.prompt, life_max)).min(free / LIFE_SHARE);
         let budget = (free - for_life).min(max / WITNESSED_SHARE);
 
         // The present conversation leaves half of the budget to the others, where what it began with may have been said.
-        let background = self.prompt.background.as_deref();
-        let witnessed = background
+        let witnessed = self
+            .prompt
+            .background
+            .as_deref()
             .map(|known| &known.witnessed)
             .filter(|witnessed| !witnessed.experiences.is_empty());
         let earlier_max = if witnessed.is_none() {
@@ -275,8 +285,10 @@ impl<'a> PromptDraft<'a> {
             lead_up: &[],
             ..self.parts()
         };
-        let deep = self.deep.iter();
-        let deep = deep.map(|(_, lore)| TURN_TOKENS + LABEL_TOKENS + estimate(&lore.text));
+        let deep = self
+            .deep
+            .iter()
+            .map(|(_, lore)| TURN_TOKENS + LABEL_TOKENS + estimate(&lore.text));
         NOTES_TOKENS + TURN_TOKENS + estimate(&bare.text()) + deep.sum::<usize>()
     }
 
@@ -378,8 +390,10 @@ impl<'a> PromptDraft<'a> {
         }
         add_lore(&mut turns, &self.deep, 0, lines.len(), self.prompt);
 
-        let is_own = |turn: &PromptTurn| turn.role == TurnRole::Assistant;
-        if turns.first().is_some_and(is_own) {
+        if turns
+            .first()
+            .is_some_and(|turn| turn.role == TurnRole::Assistant)
+        {
             turns.insert(0, PromptTurn::new(TurnRole::User, self.beginning()));
         }
         let me = &self.prompt.speaker.name;
@@ -434,9 +448,11 @@ impl FittedRequest {
         limits: &PromptLimits,
         mut report: PromptSize,
     ) -> Self {
-        let tokens_of = |turn: &PromptTurn| TURN_TOKENS + estimate(&turn.text);
         report.system_tokens = TURN_TOKENS + estimate(&system);
-        report.turn_tokens = turns.iter().map(tokens_of).collect();
+        report.turn_tokens = turns
+            .iter()
+            .map(|turn| TURN_TOKENS + estimate(&turn.text))
+            .collect();
         report.tokens = report.system_tokens + report.turn_tokens.iter().sum::<usize>();
         let request = ModelRequest {
             system,
@@ -495,12 +511,16 @@ fn fitting(prompt: &Prompt, limits: &PromptLimits) -> (Vec<Lore>, PromptSize) {
     let shares = share(&requests.collect::<Vec<_>>(), budget);
 
     let mut lore_cut = false;
-    let fitting = prompt.lore.iter().zip(shares).filter_map(|(lore, tokens)| {
-        let text = head(&lore.text, tokens?).to_owned();
-        lore_cut |= text.len() < lore.text.len();
-        Some(Lore { text, ..*lore })
-    });
-    let lore: Vec<Lore> = fitting.collect();
+    let lore: Vec<Lore> = prompt
+        .lore
+        .iter()
+        .zip(shares)
+        .filter_map(|(lore, tokens)| {
+            let text = head(&lore.text, tokens?).to_owned();
+            lore_cut |= text.len() < lore.text.len();
+            Some(Lore { text, ..*lore })
+        })
+        .collect();
     let report = PromptSize {
         lore_dropped: prompt.lore.len() - lore.len(),
         lore_cut,

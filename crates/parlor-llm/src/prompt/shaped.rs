@@ -21,23 +21,30 @@ pub(super) fn heard(text: &str, names: &SpeakerNames) -> String {
 /// so a row loses its label only if it is clearly somebody else's speech.
 pub(super) fn own(text: &str, names: &SpeakerNames) -> String {
     let text = visible(text);
-    let rows = rows(&text).into_iter().map(|(row, kind)| {
-        let is_speech = |(name, words): (&str, &str)| {
-            name.len() <= LABEL_CHARS_MAX
-                && sounds_spoken(words)
-                && !names.is_own(name)
-                && names.is_name(name)
-        };
-        let is_free = kind == RowKind::Prose && !is_nested(row);
-        // A card may ask for tags such as `<scene>`, and the model would imitate their altered form. But chat
-        // templates cut `<think>` out of a model's earlier turns.
-        let row = without_notes(&without_markers(row, kind, &[THINK]), kind);
-        if is_free && row.split_once(COLONS).is_some_and(is_speech) {
-            return names.without_labels(&row);
-        }
-        row
-    });
-    without_whispers(&Vec::from_iter(rows).join("\n"))
+    let rows: Vec<_> = rows(&text)
+        .into_iter()
+        .map(|(row, kind)| {
+            let is_free = kind == RowKind::Prose && !is_nested(row);
+            // A card may ask for tags such as `<scene>`, and the model would imitate their altered form. But chat
+            // templates cut `<think>` out of a model's earlier turns.
+            let row = without_notes(&without_markers(row, kind, &[THINK]), kind);
+            if is_free && is_another_speakers(&row, names) {
+                return names.without_labels(&row);
+            }
+            row
+        })
+        .collect();
+    without_whispers(&rows.join("\n"))
+}
+
+/// True for a row that consists of somebody else's name, a colon and speech.
+fn is_another_speakers(row: &str, names: &SpeakerNames) -> bool {
+    row.split_once(COLONS).is_some_and(|(name, words)| {
+        name.len() <= LABEL_CHARS_MAX
+            && sounds_spoken(words)
+            && !names.is_own(name)
+            && names.is_name(name)
+    })
 }
 
 /// Sanitizes an author's or a client's own text. Labels and tags are kept, and only chat template markers are changed.
@@ -48,25 +55,29 @@ pub(crate) fn as_written(text: &str) -> String {
 /// Puts the speaker's label before `words`, and before each further row that could pass for the turn of somebody whose
 /// name is not known here.
 pub(super) fn with_labels(label: &str, words: &str) -> String {
-    let rows = closed_rows(words).into_iter().enumerate();
-    let rows = rows.map(|(number, (row, kind))| {
-        if number == 0 || kind == RowKind::Prose && may_be_turn(row) {
-            format!("{label}: {row}")
-        } else {
-            row.to_owned()
-        }
-    });
+    let rows = closed_rows(words)
+        .into_iter()
+        .enumerate()
+        .map(|(number, (row, kind))| {
+            if number == 0 || kind == RowKind::Prose && may_be_turn(row) {
+                format!("{label}: {row}")
+            } else {
+                row.to_owned()
+            }
+        });
     Vec::from_iter(rows).join("\n")
 }
 
 fn may_be_turn(row: &str) -> bool {
     // "You will need:" announces what follows, and "Zed:" may be followed by what Zed says.
-    let announces = |before: &str| {
-        let mut further = before.split_whitespace().skip(1);
-        !before.contains(COLONS) && further.any(|word| word.starts_with(char::is_lowercase))
-    };
-    let before_end = row.trim_end().strip_suffix(is_colon);
-    row.contains(COLONS) && !is_nested(row) && !before_end.is_some_and(announces)
+    let is_announcement = row.trim_end().strip_suffix(is_colon).is_some_and(|before| {
+        !before.contains(COLONS)
+            && before
+                .split_whitespace()
+                .skip(1)
+                .any(|word| word.starts_with(char::is_lowercase))
+    });
+    row.contains(COLONS) && !is_nested(row) && !is_announcement
 }
 
 /// True for a row that is indented, or belongs to a list, a table or a quotation. No turn begins like that.
@@ -82,23 +93,25 @@ fn rows(text: &str) -> Vec<(&str, RowKind)> {
     }
 
     let mut code = CodeTracker::default();
-    let rows = text.split('\n').map(|row| {
-        let was_code = code.is_in_fence();
-        row.chars().chain(['\n']).for_each(|c| code.push(c));
-        match was_code && code.is_in_fence() {
-            true => (row, RowKind::Code),
-            false => (row, RowKind::Prose),
-        }
-    });
-    rows.collect()
+    text.split('\n')
+        .map(|row| {
+            let was_code = code.is_in_fence();
+            row.chars().chain(['\n']).for_each(|c| code.push(c));
+            match was_code && code.is_in_fence() {
+                true => (row, RowKind::Code),
+                false => (row, RowKind::Prose),
+            }
+        })
+        .collect()
 }
 
 /// Like [`rows`], but a code block that is never closed counts as prose, because nothing shows where its writer's text
 /// ends.
 fn closed_rows(text: &str) -> Vec<(&str, RowKind)> {
     let mut rows = rows(text);
-    let last = rows.iter_mut().rev();
-    last.take_while(|(_, kind)| *kind == RowKind::Code)
+    rows.iter_mut()
+        .rev()
+        .take_while(|(_, kind)| *kind == RowKind::Code)
         .for_each(|(_, kind)| *kind = RowKind::Prose);
     rows
 }
@@ -121,16 +134,15 @@ fn visible(text: &str) -> String {
 
     let mut before = ' ';
     let text = text.replace("\r\n", "\n");
-    let chars = text
-        .chars()
+    text.chars()
         .map(|c| match (std::mem::replace(&mut before, c), c) {
             (_, '\r' | '\u{85}' | '\u{2028}' | '\u{2029}') => '\n',
             (_, '\n' | '\t') => c,
             (before, '\u{200c}' | '\u{200d}') if is_shaped(before) => c,
             _ if c.is_control() || is_hidden(c) => ' ',
             _ => c,
-        });
-    chars.collect()
+        })
+        .collect()
 }
 
 #[cfg(test)]

@@ -23,9 +23,9 @@ pub(crate) fn summary_rows(
     lines: &[PromptLine],
 ) -> Vec<String> {
     let names = SpeakerNames::of(prompt);
-    let budget =
-        (limits.context_tokens_max as usize).saturating_sub(SUMMARY_TOKENS_MAX + 2 * NOTES_TOKENS);
-    let mut budget = budget.min(LINES_TOKENS_MAX);
+    let mut budget = (limits.context_tokens_max as usize)
+        .saturating_sub(SUMMARY_TOKENS_MAX + 2 * NOTES_TOKENS)
+        .min(LINES_TOKENS_MAX);
     let rows = lines.iter().map_while(|line| {
         let who = match line.from.as_str() {
             NAMELESS => "the user".to_owned(),

@@ -32,8 +32,8 @@ impl SummaryReader {
     /// one chance to shorten it.
     pub(crate) fn read(&mut self, reply: &str) -> Result<String, String> {
         let may_cut = !std::mem::take(&mut self.is_first_reply);
-        let summary = clean::plain(framed(reply).unwrap_or_default());
-        let summary = summary.trim();
+        let plain = clean::plain(framed(reply).unwrap_or_default());
+        let summary = plain.trim();
         if summary.is_empty() {
             return Err(format!("it has no summary between {OPENING} and {CLOSING}"));
         }

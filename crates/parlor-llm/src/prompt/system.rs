@@ -96,8 +96,7 @@ impl SystemText<'_> {
         if let Purpose::Gossip(quote) = &prompt.purpose {
             lines.extend(self.gossip(quote));
         }
-        let mood = prompt.mood.and_then(words::mood);
-        lines.extend(mood.map(str::to_owned));
+        lines.extend(prompt.mood.and_then(words::mood).map(str::to_owned));
         if let Some(bond) = prompt.bond
             && !quarrels::concerns_addressee(prompt)
         {
@@ -228,8 +227,11 @@ pub(super) fn persona(prompt: &Prompt, text: &str, is_gentle: bool) -> Vec<Strin
         true => DescribedTo::GentleSpeaker,
         false => DescribedTo::Speaker,
     };
-    let details = prompt.speaker.details(reader).into_iter();
-    let details = details.map(|detail| authored::text(prompt, &detail));
+    let details = prompt
+        .speaker
+        .details(reader)
+        .into_iter()
+        .map(|detail| authored::text(prompt, &detail));
     text.lines().map(str::to_owned).chain(details).collect()
 }
 

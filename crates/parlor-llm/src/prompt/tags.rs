@@ -127,12 +127,15 @@ fn is_template_marker(tag: &str) -> bool {
 }
 
 fn is_section(tag: &str, sections: &[&str]) -> bool {
-    let mut words = tag
+    let name = tag
         .trim_start_matches('/')
-        .split(|c: char| !c.is_alphanumeric());
-    let name = words.next().unwrap_or_default();
-    let mut known = sections.iter().chain(&TURNS);
-    known.any(|known| name.eq_ignore_ascii_case(known))
+        .split(|c: char| !c.is_alphanumeric())
+        .next()
+        .unwrap_or_default();
+    sections
+        .iter()
+        .chain(&TURNS)
+        .any(|known| name.eq_ignore_ascii_case(known))
 }
 
 pub(super) fn without_bracket_markers(mut text: String) -> String {

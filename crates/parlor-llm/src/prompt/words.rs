@@ -58,12 +58,15 @@ pub(super) fn ago(then: DateTime<Utc>, now: DateTime<Utc>) -> String {
 
 /// How long before `today` a day was.
 pub(super) fn days_ago(day: NaiveDate, today: NaiveDate) -> String {
-    let midnight = |day: NaiveDate| day.and_time(NaiveTime::MIN).and_utc();
     match (today - day).num_days() {
         ..=0 => "earlier today".to_owned(),
         1 => "yesterday".to_owned(),
         _ => ago(midnight(day), midnight(today)),
     }
+}
+
+fn midnight(day: NaiveDate) -> DateTime<Utc> {
+    day.and_time(NaiveTime::MIN).and_utc()
 }
 
 /// Names in a sentence: "Ross, Rachel and Joey".

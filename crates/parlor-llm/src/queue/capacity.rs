@@ -61,8 +61,13 @@ impl ServerCapacity {
 
         // If other replies ended only a moment ago, the server was already working on this one at the time. That
         // doesn't follow after a long wait, because the reply to a cached prompt begins as soon as it gets a slot.
-        let is_just_over = |end: &&Instant| wait < QUICK && now - **end < self.shortest_wait / 2;
-        let at_once = writing + self.ends.iter().rev().take_while(is_just_over).count();
+        let at_once = writing
+            + self
+                .ends
+                .iter()
+                .rev()
+                .take_while(|end| wait < QUICK && now - **end < self.shortest_wait / 2)
+                .count();
         if at_once > self.seen {
             self.seen = at_once;
             self.trials = 4 * at_once;

@@ -52,8 +52,11 @@ struct ModelQueue {
 impl ModelQueue {
     /// The first waiting call, unless the rate limit holds it back.
     fn next_call(&self, now: Instant) -> Option<QueueKey> {
-        let first = self.waiting.keys().next().copied();
-        first.filter(|(rank, _)| *rank == CallRank::Person || self.rate.until(*rank) <= now)
+        self.waiting
+            .keys()
+            .next()
+            .copied()
+            .filter(|(rank, _)| *rank == CallRank::Person || self.rate.until(*rank) <= now)
     }
 }
 
@@ -111,7 +114,10 @@ impl CallQueue {
             };
             match paused_until {
                 Some(time) if time - now > PAUSE_WAITED_MAX => return Err(time - now),
-                Some(time) => drop(timeout_at(time, place.wake.notified()).await),
+                Some(time) => {
+                    // The call asks again when it is woken, or else when the pause is over.
+                    let _ = timeout_at(time, place.wake.notified()).await;
+                }
                 None => place.wake.notified().await,
             }
         }
@@ -159,8 +165,11 @@ impl QueueState {
     fn admission_of(&mut self, model: &str, key: QueueKey, now: Instant) -> QueueAdmission {
         let (rank, _) = key;
         let under_way = self.sent.len();
-        let models = self.models.values();
-        let next = models.filter_map(|one| one.next_call(now)).min();
+        let next = self
+            .models
+            .values()
+            .filter_map(|one| one.next_call(now))
+            .min();
         let own = self.model(model);
         let is_first = own.waiting.keys().next() == Some(&key);
         let paused_until = own.rate.until(rank);

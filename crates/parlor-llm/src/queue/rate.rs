@@ -115,8 +115,9 @@ impl RateLimitPause {
     }
 
     pub(super) fn has_served_others(&self, now: Instant) -> bool {
-        let latest = self.world_sent_at.max(self.optional_sent_at);
-        latest.is_some_and(|at| now - at < 2 * MINUTE)
+        self.world_sent_at
+            .max(self.optional_sent_at)
+            .is_some_and(|at| now - at < 2 * MINUTE)
     }
 }
 

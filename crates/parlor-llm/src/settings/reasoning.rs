@@ -174,8 +174,9 @@ impl ReasoningLessons {
 
     fn grow(&mut self, sizes: ReplySizes) {
         let had = sizes.reasoning_budget.max(sizes.limit);
-        let grown = had.saturating_mul(BUDGET_GROWTH);
-        let grown = grown.clamp(GROWN_BUDGET_TOKENS_MIN, self.kind.reasoning_tokens_max());
+        let grown = had
+            .saturating_mul(BUDGET_GROWTH)
+            .clamp(GROWN_BUDGET_TOKENS_MIN, self.kind.reasoning_tokens_max());
         self.budget.tokens = self.budget.tokens.max(grown);
     }
 }

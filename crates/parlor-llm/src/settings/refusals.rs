@@ -49,10 +49,10 @@ impl RefusedParts {
     /// only then.
     pub(super) fn required_effort(&self, request: &ModelRequest) -> Option<ReasoningEffort> {
         let for_tools = self.is_reasoning_refused.then_some(ReasoningEffort::Off);
-        let of_study = request
+        request
             .fixed_effort
-            .filter(|_| request.kind == CallKind::Study);
-        of_study.or(for_tools)
+            .filter(|_| request.kind == CallKind::Study)
+            .or(for_tools)
     }
 }
 
@@ -66,8 +66,9 @@ impl RefusalsByProfile {
     }
 
     pub(super) fn of(&self, request: &ModelRequest) -> RefusedParts {
-        let known = self.place(request).map(|place| self.0[place].1.clone());
-        known.unwrap_or_default()
+        self.place(request)
+            .map(|place| self.0[place].1.clone())
+            .unwrap_or_default()
     }
 
     pub(super) fn entry(&mut self, request: &ModelRequest) -> &mut RefusedParts {
@@ -88,11 +89,10 @@ impl RefusalsByProfile {
 
     /// The settings that were refused in any request of Parlor's own.
     pub(super) fn own(&self) -> BTreeSet<RequestSetting> {
-        let own = self
-            .0
+        self.0
             .iter()
-            .filter(|(profile, _)| profile.kind != CallKind::ClientAnswer);
-        own.flat_map(|(_, refused)| &refused.settings)
+            .filter(|(profile, _)| profile.kind != CallKind::ClientAnswer)
+            .flat_map(|(_, refused)| &refused.settings)
             .copied()
             .collect()
     }

@@ -55,21 +55,14 @@ impl CallReader {
     /// Reads a whole reply, or a frame.
     pub(crate) fn read(&mut self, reply: &Value) {
         self.reasoning.read(reply);
-        let items = |pointer| {
-            reply
-                .pointer(pointer)
-                .and_then(Value::as_array)
-                .into_iter()
-                .flatten()
-        };
 
-        let listed =
-            items("/choices/0/delta/tool_calls").chain(items("/choices/0/message/tool_calls"));
+        let listed = items_at(reply, "/choices/0/delta/tool_calls")
+            .chain(items_at(reply, "/choices/0/message/tool_calls"));
         for piece in listed {
             self.read_function(piece);
         }
 
-        for block in items("/content").chain(reply.get("content_block")) {
+        for block in items_at(reply, "/content").chain(reply.get("content_block")) {
             if block["type"] == "tool_use" {
                 // In a stream, the input is empty here and follows in pieces.
                 let input =
@@ -81,7 +74,7 @@ impl CallReader {
             self.extend(reply["index"].as_u64(), piece);
         }
 
-        for part in items("/candidates/0/content/parts") {
+        for part in items_at(reply, "/candidates/0/content/parts") {
             if let Some(called) = part.get("functionCall") {
                 let call = self.begin(None, called, &called["name"], called.get("args"));
                 call.signature = part["thoughtSignature"].as_str().map(str::to_owned);
@@ -131,8 +124,9 @@ impl CallReader {
 
     /// The calls that have been read, as many as are allowed.
     pub(crate) fn calls(&self) -> impl Iterator<Item = &ToolCall> {
-        let calls = self.calls.iter().map(|(_, call)| call);
-        calls
+        self.calls
+            .iter()
+            .map(|(_, call)| call)
             .filter(|call| !call.name.is_empty())
             .take(self.calls_max)
     }
@@ -183,9 +177,19 @@ impl CallReader {
 
     fn latest(&mut self, index: Option<u64>) -> Option<&mut ToolCall> {
         let mut calls = self.calls.iter_mut();
-        let found = calls.rfind(|(known, _)| index.is_none() || *known == index);
-        found.map(|(_, call)| call)
+        calls
+            .rfind(|(known, _)| index.is_none() || *known == index)
+            .map(|(_, call)| call)
     }
+}
+
+/// The items of the array at a JSON pointer, or none if there is no such array.
+fn items_at<'v>(value: &'v Value, pointer: &str) -> impl Iterator<Item = &'v Value> + use<'v> {
+    value
+        .pointer(pointer)
+        .and_then(Value::as_array)
+        .into_iter()
+        .flatten()
 }
 
 fn text(value: &Value) -> &str {

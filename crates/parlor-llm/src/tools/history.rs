@@ -10,9 +10,10 @@ use serde_json::{Value, json};
 /// Converts a turn with tool calls, and their results, to the library's types.
 pub(crate) fn library_messages(turn: &PromptTurn, provider: Provider) -> [ChatMessage; 2] {
     let calls = turn.uses.iter().map(|ToolUse { call, .. }| {
-        let signature = call.signature.clone();
-        let signature =
-            signature.filter(|_| provider == Provider::Gemini && CallReasoning::of(call).is_none());
+        let signature = call
+            .signature
+            .clone()
+            .filter(|_| provider == Provider::Gemini && CallReasoning::of(call).is_none());
         ContentPart::ToolCall(genai::chat::ToolCall {
             call_id: id(call, provider),
             fn_name: call.name.clone(),
@@ -25,8 +26,11 @@ pub(crate) fn library_messages(turn: &PromptTurn, provider: Provider) -> [ChatMe
         ContentPart::ToolResponse(result.with_fn_name(&call.name))
     });
 
-    let said = words(turn).map(|text| ContentPart::Text(text.to_owned()));
-    let said: Vec<_> = said.into_iter().chain(calls).collect();
+    let said: Vec<_> = words(turn)
+        .map(|text| ContentPart::Text(text.to_owned()))
+        .into_iter()
+        .chain(calls)
+        .collect();
     [
         ChatMessage::assistant(MessageContent::from_parts(said)),
         ChatMessage::tool(MessageContent::from_parts(Vec::from_iter(results))),
@@ -109,12 +113,13 @@ pub(crate) fn raw_messages(turn: &PromptTurn, provider: Provider) -> Vec<Value> 
 }
 
 fn anthropic_messages(turn: &PromptTurn) -> Vec<Value> {
-    let id = |call| id(call, Provider::Anthropic);
     let calls = turn.uses.iter().map(|ToolUse { call, .. }| {
-        json!({ "type": "tool_use", "id": id(call), "name": call.name, "input": arguments(call) })
+        let id = id(call, Provider::Anthropic);
+        json!({ "type": "tool_use", "id": id, "name": call.name, "input": arguments(call) })
     });
     let results = turn.uses.iter().map(|ToolUse { call, result }| {
-        json!({ "type": "tool_result", "tool_use_id": id(call), "content": result })
+        let id = id(call, Provider::Anthropic);
+        json!({ "type": "tool_result", "tool_use_id": id, "content": result })
     });
     let said = words(turn).map(|text| json!({ "type": "text", "text": text }));
     let thoughts = reasoning_of(turn).flat_map(CallReasoning::into_blocks);
@@ -131,9 +136,10 @@ fn words(turn: &PromptTurn) -> Option<&str> {
 
 /// Anthropic allows few characters in an id, and this id may come from another provider.
 fn id(call: &ToolCall, provider: Provider) -> String {
-    let is_foreign = |c: char| !c.is_ascii_alphanumeric() && c != '-';
     match provider {
-        Provider::Anthropic => call.id.replace(is_foreign, "_"),
+        Provider::Anthropic => call
+            .id
+            .replace(|c: char| !c.is_ascii_alphanumeric() && c != '-', "_"),
         _ => call.id.clone(),
     }
 }

@@ -90,8 +90,10 @@ fn is_about_form(said: &str, model: &str, effort: Option<ReasoningEffort>) -> bo
 }
 
 fn has_rounds(client: &ClientParts) -> bool {
-    let mut interludes = client.interludes.iter();
-    interludes.any(|one| matches!(one.content, InterludeContent::ToolRound { .. }))
+    client
+        .interludes
+        .iter()
+        .any(|one| matches!(one.content, InterludeContent::ToolRound { .. }))
 }
 
 /// A client's prompt without its tools, for a model that has none. `None` unless the tools are merely offered: the client

@@ -54,11 +54,11 @@ pub(super) fn is_allowed(form: &ReplyForm, tool: &str) -> bool {
 /// If the tool choice names a tool, only that tool is offered, because llama.cpp, LM Studio and Ollama don't accept a
 /// name as the choice.
 fn allowed_functions(form: &ReplyForm) -> Value {
-    let allowed = form
-        .tools
+    form.tools
         .iter()
-        .filter(|tool| is_allowed(form, &tool.name));
-    allowed.map(function).collect()
+        .filter(|tool| is_allowed(form, &tool.name))
+        .map(function)
+        .collect()
 }
 
 fn openai_tools(body: &mut Value, form: &ReplyForm) {

@@ -118,8 +118,9 @@ fn is_thinking(block: &Map<String, Value>) -> bool {
 
 /// True if `piece` continues `block`. An encrypted block always arrives whole.
 fn continues(block: &Map<String, Value>, piece: &Map<String, Value>) -> bool {
-    let is_same = |field| block.get(field) == piece.get(field);
-    is_same("type") && is_same("index") && !piece.contains_key("data")
+    block.get("type") == piece.get("type")
+        && block.get("index") == piece.get("index")
+        && !piece.contains_key("data")
 }
 
 fn merge(block: &mut Map<String, Value>, piece: &Map<String, Value>) {

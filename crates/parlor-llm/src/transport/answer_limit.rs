@@ -57,8 +57,10 @@ impl AnswerLimit {
         }
 
         let end = text.floor_char_boundary(text.len() - (spoken - self.bytes_max));
-        let kept = &text[start..end.max(start)];
-        let kept = kept.rfind(' ').map_or(kept, |space| &kept[..space]);
+        let within_limit = &text[start..end.max(start)];
+        let kept = within_limit
+            .rsplit_once(' ')
+            .map_or(within_limit, |(whole_words, _)| whole_words);
         self.reached = Some((start + kept.len(), Instant::now()));
         kept
     }

@@ -122,6 +122,7 @@ impl<'a> ModelAttempt<'a> {
         {
             let more = limit.recount(&self.incoming.text, self.incoming.reported_spoken_tokens());
             if let Some(sink) = streamed_to.filter(|_| !more.is_empty()) {
+                // This is the last piece, so a request to stop changes nothing.
                 let _ = sink.take(more);
             }
         }
@@ -148,8 +149,10 @@ impl<'a> ModelAttempt<'a> {
         .with_capture_raw_body(true);
         let chat = wire::chat_request(&plan.request, transport.model.provider());
         let target = transport.plain.clone();
-        let response = transport.genai.exec_chat(target, chat, Some(&options));
-        let response = response.await;
+        let response = transport
+            .genai
+            .exec_chat(target, chat, Some(&options))
+            .await;
 
         let body = match &response {
             Ok(response) => response.captured_raw_body.as_ref(),
@@ -161,8 +164,10 @@ impl<'a> ModelAttempt<'a> {
         if let Some(body) = body {
             self.incoming.watch.lock().facts().read(body);
             self.incoming.calls.lock().read(body);
-            let version = body["model"].as_str().or(body["modelVersion"].as_str());
-            self.incoming.version = version.map(str::to_owned);
+            self.incoming.version = body["model"]
+                .as_str()
+                .or(body["modelVersion"].as_str())
+                .map(str::to_owned);
         }
 
         let response = response.map_err(|error| self.errors.fault(&error))?;
@@ -195,8 +200,9 @@ impl<'a> ModelAttempt<'a> {
         let target = transport.streamed.clone();
         let response = transport
             .genai
-            .exec_chat_stream(target, chat, Some(&options));
-        let response = response.await.map_err(|error| self.errors.fault(&error))?;
+            .exec_chat_stream(target, chat, Some(&options))
+            .await
+            .map_err(|error| self.errors.fault(&error))?;
 
         let mut stream = response.stream;
         let is_gemini = transport.model.provider() == Provider::Gemini;
@@ -313,8 +319,13 @@ impl<'a> ModelAttempt<'a> {
             &transport.options.parameters,
         );
         let (url, _) = wire::addresses(&transport.model);
-        let sent = transport.http.post(url).json(&body).send().await;
-        let response = sent.map_err(|error| self.errors.connection(&error))?;
+        let response = transport
+            .http
+            .post(url)
+            .json(&body)
+            .send()
+            .await
+            .map_err(|error| self.errors.connection(&error))?;
 
         let status = response.status();
         let headers = response.headers().clone();
@@ -357,8 +368,8 @@ impl<'a> ModelAttempt<'a> {
             Some(limit) => limit.admit(&self.incoming.text, start),
             None => piece,
         };
-        let sink = sink.filter(|_| !piece.is_empty());
-        sink.map_or(ControlFlow::Continue(()), |sink| sink.take(piece))
+        sink.filter(|_| !piece.is_empty())
+            .map_or(ControlFlow::Continue(()), |sink| sink.take(piece))
     }
 
     fn take_thought(&mut self, piece: &str) {

@@ -57,24 +57,26 @@ impl Transport {
             .http
             .post(format!("{}/{path}", self.model.base()))
             .json(&body);
-        let response = asking.timeout(left.min(self.options.timeout)).send().await;
-        let response = response.map_err(|error| *errors.connection(&error).error)?;
+        let response = asking
+            .timeout(left.min(self.options.timeout))
+            .send()
+            .await
+            .map_err(|error| *errors.connection(&error).error)?;
 
         let status = response.status();
         let headers = response.headers().clone();
-        let body = http::body(response, EMBEDDINGS_BYTES_MAX).await;
-        let body = body.map_err(|error| *errors.connection(&error).error)?;
-        let body =
-            body.ok_or_else(|| errors.error(ModelFault::Garbage, "sent too long a reply"))?;
+        let body = http::body(response, EMBEDDINGS_BYTES_MAX)
+            .await
+            .map_err(|error| *errors.connection(&error).error)?
+            .ok_or_else(|| errors.error(ModelFault::Garbage, "sent too long a reply"))?;
         if !status.is_success() {
             return Err(*errors
                 .rejection(status, &String::from_utf8_lossy(&body), &headers)
                 .error);
         }
 
-        let reply = serde_json::from_slice(&body);
-        let reply: EmbeddingsReply =
-            reply.map_err(|_| errors.error(ModelFault::Garbage, NOT_JSON))?;
+        let reply: EmbeddingsReply = serde_json::from_slice(&body)
+            .map_err(|_| errors.error(ModelFault::Garbage, NOT_JSON))?;
         let reported = reply
             .prompt_eval_count
             .or(reply.usage["prompt_tokens"].as_u64());
@@ -105,8 +107,11 @@ fn path_and_body(named: &NamedModel, texts: &[&str]) -> (String, Value) {
             json!({"model": model, "input": texts}),
         ),
         Provider::Gemini => {
-            let one = |text| json!({"model": format!("models/{model}"), "content": {"parts": [{"text": text}]}});
-            let requests: Vec<_> = texts.iter().map(one).collect();
+            let model = format!("models/{model}");
+            let requests: Vec<_> = texts
+                .iter()
+                .map(|text| json!({"model": model, "content": {"parts": [{"text": text}]}}))
+                .collect();
             (
                 format!("models/{}:batchEmbedContents", named.model_in_path()),
                 json!({ "requests": requests }),
@@ -117,19 +122,19 @@ fn path_and_body(named: &NamedModel, texts: &[&str]) -> (String, Value) {
 
 /// Sorts the embeddings by index. Returns `None` unless all are usable and have the same dimensions.
 fn in_order(entries: Vec<EmbeddingEntry>) -> Option<Vec<Embedding>> {
-    let numbered = entries
+    let mut numbered: Vec<_> = entries
         .into_iter()
         .enumerate()
         .map(|(place, entry)| match entry {
             EmbeddingEntry::Bare(values) => (place, values),
             EmbeddingEntry::Labelled { embedding, index } => (index.unwrap_or(place), embedding),
-        });
-    let mut numbered: Vec<_> = numbered.collect();
+        })
+        .collect();
     numbered.sort_by_key(|(number, _)| *number);
 
     let dimensions = numbered.first()?.1.len();
-    let each = numbered
+    numbered
         .iter()
-        .map(|(_, values)| Embedding::of(values).filter(|_| values.len() == dimensions));
-    each.collect()
+        .map(|(_, values)| Embedding::of(values).filter(|_| values.len() == dimensions))
+        .collect()
 }

@@ -57,25 +57,19 @@ pub(super) struct ReplyFacts {
 
 impl ReplyFacts {
     pub(super) fn read(&mut self, body: &Value) {
-        // Some servers write an unset field as an empty text.
-        let text = |place: &str| {
-            let text = body.pointer(place)?.as_str()?;
-            (!text.trim().is_empty()).then_some(text)
-        };
-
         self.tokens.read(body);
         let mut errors = ERRORS.iter().filter_map(|place| body.pointer(place));
         if let Some(error) = errors.find(|error| is_set(error)) {
             self.error = Some(error.clone());
         }
-        if let Some(reason) = STOPS.into_iter().find_map(text) {
+        if let Some(reason) = STOPS.iter().find_map(|place| text_at(body, place)) {
             self.stopped(reason);
         }
-        if let Some(reason) = text("/promptFeedback/blockReason") {
+        if let Some(reason) = text_at(body, "/promptFeedback/blockReason") {
             self.filter = Some(reason.to_owned());
         }
         // The refusal itself is the model's text, and may repeat a person's.
-        if REFUSALS.into_iter().find_map(text).is_some() {
+        if REFUSALS.iter().any(|place| text_at(body, place).is_some()) {
             self.filter = Some("refusal".to_owned());
         }
     }
@@ -113,10 +107,18 @@ impl ReplyFacts {
     }
 }
 
+/// The text at a JSON pointer. An empty one counts as missing, because some servers write unset fields that way.
+fn text_at<'v>(body: &'v Value, pointer: &str) -> Option<&'v str> {
+    let text = body.pointer(pointer)?.as_str()?;
+    (!text.trim().is_empty()).then_some(text)
+}
+
 /// `reason` is in lower case.
 fn is_normal_end(reason: &str) -> bool {
-    let words = reason.split(|c: char| !c.is_alphanumeric());
-    let mut words = words.filter(|word| !word.is_empty()).peekable();
+    let mut words = reason
+        .split(|c: char| !c.is_alphanumeric())
+        .filter(|word| !word.is_empty())
+        .peekable();
     words.peek().is_some()
         && words.all(|word| NORMAL_STOP_WORDS.split(' ').any(|known| known == word))
 }

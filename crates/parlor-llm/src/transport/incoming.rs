@@ -53,8 +53,11 @@ impl IncomingReply {
     pub(super) fn reported_spoken_tokens(&self) -> u64 {
         let mut watch = self.watch.lock();
         let facts = watch.facts();
-        let tokens = facts.stop.as_ref().map(|_| facts.tokens.count());
-        tokens.map_or(0, |tokens| tokens.written.saturating_sub(tokens.reasoning))
+        facts
+            .stop
+            .as_ref()
+            .map(|_| facts.tokens.count())
+            .map_or(0, |tokens| tokens.written.saturating_sub(tokens.reasoning))
     }
 
     pub(super) fn add_other(&mut self, bytes: usize) {

@@ -311,8 +311,7 @@ impl Transport {
         sizes: ReplySizes,
     ) -> Option<ReasoningBudget> {
         let request = &plan.request;
-        let larger = settings.reasoning(request.kind).ran_out(sizes);
-        let larger = larger.filter(|_| {
+        let larger = settings.reasoning(request.kind).ran_out(sizes).filter(|_| {
             !plan.is_cramped
                 && !plan.is_at_clients_limit()
                 && settings.allow_reasoning_budget(request)
@@ -346,13 +345,13 @@ fn sizes_of(
         .reasoning
         .max(if is_reasoning { hidden } else { 0 });
 
-    let bounded = |tokens: u64| u32::try_from(tokens).unwrap_or(u32::MAX);
     ReplySizes {
         limit: plan.request.tokens_out_max,
         reasoning_budget: plan.reasoning_tokens(),
         effort: effort_in(&plan.settings),
-        spoken: bounded((usual_tokens(&speech) + calls) as u64),
-        reasoned: (reasoned > 0 || !is_unfinished).then(|| bounded(reasoned)),
+        spoken: u32::try_from(usual_tokens(&speech) + calls).unwrap_or(u32::MAX),
+        reasoned: (reasoned > 0 || !is_unfinished)
+            .then(|| u32::try_from(reasoned).unwrap_or(u32::MAX)),
     }
 }
 
@@ -365,17 +364,13 @@ fn fitting_alone(
     let mut size = AcceptedSize::default();
     size.refused(refused, stated, now);
     let prompt = size.prompt_tokens_max(now).unwrap_or(u32::MAX);
-    let reply_within = |context| {
-        reply_budget(
+    let reply = match size.stated_context(now) {
+        Some(context) => reply_budget(
             context,
             refused.prompt.min(prompt as usize),
             refused.reply_wanted,
-        )
+        ),
+        None => refused.reply_wanted,
     };
-    FittingSize {
-        prompt,
-        reply: size
-            .stated_context(now)
-            .map_or(refused.reply_wanted, reply_within),
-    }
+    FittingSize { prompt, reply }
 }

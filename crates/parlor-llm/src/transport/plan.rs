@@ -47,8 +47,9 @@ impl<'a> RequestPlan<'a> {
     /// True if it is a client's limit that ends the reply. The client receives whatever was written up to it.
     pub(super) fn is_at_clients_limit(&self) -> bool {
         let allowed = self.reply_tokens().max(self.request.tokens_out_max);
-        let limit = self.request.client_tokens_max;
-        limit.is_some_and(|tokens| tokens <= allowed)
+        self.request
+            .client_tokens_max
+            .is_some_and(|tokens| tokens <= allowed)
     }
 
     /// The part of [`Self::reply_tokens`] that is the reasoning budget.

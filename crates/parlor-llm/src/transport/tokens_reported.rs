@@ -80,10 +80,11 @@ impl TokensReported {
                 (&mut self.reasoning, REASONING),
                 (&mut self.total, TOTAL),
             ] {
-                let named = names
+                *count = names
                     .iter()
-                    .filter_map(|name| usage.pointer(name)?.as_u64());
-                *count = named.fold(*count, u64::max).min(COUNT_MAX);
+                    .filter_map(|name| usage.pointer(name)?.as_u64())
+                    .fold(*count, u64::max)
+                    .min(COUNT_MAX);
             }
             self.cost_nanos = cost_nanos(usage).or(self.cost_nanos);
         }
@@ -124,8 +125,9 @@ impl TokensReported {
 /// Reads OpenRouter's cost. For an account with its own key at the model's vendor, that is only a fee, and the vendor's
 /// bill comes on top.
 fn cost_nanos(usage: &Value) -> Option<u64> {
-    let of_vendor = usage["cost_details"]["upstream_inference_cost"].as_f64();
-    let of_vendor = of_vendor.filter(|_| usage["is_byok"] == true);
+    let of_vendor = usage["cost_details"]["upstream_inference_cost"]
+        .as_f64()
+        .filter(|_| usage["is_byok"] == true);
     let dollars = usage["cost"].as_f64()? + of_vendor.unwrap_or(0.0);
     (0.0..COST_MAX)
         .contains(&dollars)

@@ -2,6 +2,7 @@
 //! told what it does while it speaks.
 
 use super::choice::ActionChoice;
+use crate::call::client::ReplyLimit;
 use crate::call::{Call, LineWanted, unfenced};
 use crate::clean::NOTE_BEGINS;
 use crate::model::{CallKind, ModelError, ModelFault, ModelRequest, Schema};
@@ -37,16 +38,22 @@ impl Call<'_> {
             effects: choice.effects_in_words(),
         });
 
-        let request = |limits: &PromptLimits| {
-            let mut request = prompt(limits);
-            if let Some((direction, last)) = direction.as_ref().zip(request.turns.last_mut()) {
-                last.text = direction.around(&last.text);
-            }
-            request
-        };
         // A call that it writes into its line is left out.
         let said = self
-            .line_or_calls(request, wanted, &ReplyForm::default(), false)
+            .line_or_calls(
+                |limits| {
+                    let mut request = prompt(limits);
+                    if let Some((direction, last)) =
+                        direction.as_ref().zip(request.turns.last_mut())
+                    {
+                        last.text = direction.around(&last.text);
+                    }
+                    request
+                },
+                wanted,
+                &ReplyForm::default(),
+                ReplyLimit::Server,
+            )
             .await?;
         Ok(choice.accompany(said))
     }
@@ -115,10 +122,12 @@ impl Call<'_> {
         };
         let call = self.clone().without_chance();
 
-        let answer = call.text(request, |reply| {
-            serde_json::from_str(unfenced(reply)).map_err(|_| "it is not JSON".to_owned())
-        });
-        match answer.await {
+        let answer = call
+            .text(request, |reply| {
+                serde_json::from_str(unfenced(reply)).map_err(|_| "it is not JSON".to_owned())
+            })
+            .await;
+        match answer {
             Ok(answer) => Ok(answer.value),
             Err(error) if error.kind == ModelFault::Garbage => {
                 tracing::warn!(%error, "a model has not said what its character does");

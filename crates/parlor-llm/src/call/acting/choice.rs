@@ -54,8 +54,10 @@ impl<'a> ActionChoice<'a> {
         self.refusals
             .extend(results.iter().filter_map(|result| result.clone().err()));
 
-        let uncorrected = self.wrong.saturating_sub(self.taken.len() - before);
-        self.wrong = uncorrected.max(results.iter().filter(|result| result.is_err()).count());
+        self.wrong = self
+            .wrong
+            .saturating_sub(self.taken.len() - before)
+            .max(results.iter().filter(|result| result.is_err()).count());
         results
     }
 
@@ -139,8 +141,10 @@ impl<'a> ActionChoice<'a> {
 
     /// True if Parlor carries this action out, and not only another program.
     pub(super) fn changes_values(&self, name: &str) -> bool {
-        let mut actions = self.prompt.actions().iter();
-        actions.any(|action| action.name == name && !action.change.is_empty())
+        self.prompt
+            .actions()
+            .iter()
+            .any(|action| action.name == name && !action.change.is_empty())
     }
 
     pub(super) fn has_wrong_calls(&self) -> bool {
@@ -158,8 +162,11 @@ impl<'a> ActionChoice<'a> {
     /// What the actions so far do to the numbers that the speaker knows, as a sentence after a space. Empty if there is
     /// nothing to say.
     pub(super) fn effects_in_words(&self) -> String {
-        let known = self.prompt.plot.iter().flat_map(|plot| &plot.values.known);
-        let effects: Vec<_> = known
+        let effects: Vec<_> = self
+            .prompt
+            .plot
+            .iter()
+            .flat_map(|plot| &plot.values.known)
             .filter_map(|(name, before)| match (before, self.values.get(name)?) {
                 (StoryValue::Number(before), StoryValue::Number(now)) if before != now => {
                     Some(format!("{name} {:+}", now - before))

@@ -10,6 +10,7 @@ pub(crate) use self::tool_support::ToolSupport;
 
 use self::choice::ActionChoice;
 use super::{Call, LineWanted};
+use crate::call::client::ReplyLimit;
 use crate::model::{ModelError, ModelRequest, PromptTurn, TurnRole};
 use crate::prompt::PromptLimits;
 use parlor_model::Utterance;
@@ -93,19 +94,24 @@ impl Call<'_> {
         form: &ReplyForm,
         earlier: &[PromptTurn],
     ) -> Result<Utterance, ModelError> {
-        let request = |limits: &PromptLimits| {
-            let mut request = ModelRequest {
-                form: form.clone(),
-                ..prompt(limits)
-            };
-            if let Some(last) = request.turns.last_mut() {
-                last.text
-                    .push_str(wanted.prompt.event().map_or(TOOLS_HINT, |_| REACTION_HINT));
-            }
-            request.turns.extend_from_slice(earlier);
-            request
-        };
-        self.line_or_calls(request, wanted, form, false).await
+        self.line_or_calls(
+            |limits| {
+                let mut request = ModelRequest {
+                    form: form.clone(),
+                    ..prompt(limits)
+                };
+                if let Some(last) = request.turns.last_mut() {
+                    last.text
+                        .push_str(wanted.prompt.event().map_or(TOOLS_HINT, |_| REACTION_HINT));
+                }
+                request.turns.extend_from_slice(earlier);
+                request
+            },
+            wanted,
+            form,
+            ReplyLimit::Server,
+        )
+        .await
     }
 }
 

@@ -2,6 +2,7 @@
 
 use super::choice::ActionChoice;
 use super::marked;
+use crate::call::client::ReplyLimit;
 use crate::call::{Call, LineWanted, unfenced};
 use crate::clean::NOTE_BEGINS;
 use crate::model::{CallKind, ModelError, ModelRequest, PromptTurn, Schema, TurnRole};
@@ -32,7 +33,7 @@ impl Call<'_> {
                 |limits: &PromptLimits| with_note(prompt(limits), &abilities),
                 wanted.unless_values_at_stake(),
                 &no_tools,
-                false,
+                ReplyLimit::Server,
             )
             .await?;
         if said.text.is_empty() {
@@ -61,22 +62,26 @@ impl Call<'_> {
         };
 
         let choice = Mutex::new(ActionChoice::new(wanted.prompt));
-        let read = |reply: &str| {
-            choice
-                .lock()
-                .take(&calls_in(reply))
-                .into_iter()
-                .collect::<Result<(), _>>()
-        };
-        if let Err(error) = self.text(request, read).await {
+        let answer = self
+            .text(request, |reply| {
+                choice
+                    .lock()
+                    .take(&calls_in(reply))
+                    .into_iter()
+                    .collect::<Result<(), _>>()
+            })
+            .await;
+        if let Err(error) = answer {
             tracing::warn!(%error, "a model has not said what its character does");
         }
 
         let choice = choice.into_inner();
         choice.report_dropped();
         if !choice.refusals().is_empty() {
-            let corrected = self.corrected_words(&prompt, wanted, &choice).await;
-            said = corrected.unwrap_or_else(|| marked(said));
+            said = self
+                .corrected_words(&prompt, wanted, &choice)
+                .await
+                .unwrap_or_else(|| marked(said));
         }
         Ok(wanted.release(choice.accompany(said)))
     }
@@ -102,7 +107,7 @@ impl Call<'_> {
             |limits: &PromptLimits| with_note(prompt(limits), &note),
             unwatched,
             &ReplyForm::default(),
-            false,
+            ReplyLimit::Server,
         )
         .await
         .ok()
@@ -136,15 +141,17 @@ fn schema_of(actions: &[Arc<WorldAction>]) -> Value {
 /// Parses the calls in a reply. A reply in any other format counts as one invalid call.
 fn calls_in(reply: &str) -> Vec<ToolCall> {
     let reply: Value = serde_json::from_str(unfenced(reply)).unwrap_or_default();
-    let call = |chosen: &Value| ToolCall {
-        name: chosen["name"].as_str().unwrap_or_default().to_owned(),
-        arguments: chosen
-            .get("arguments")
-            .map_or_else(|| "{}".to_owned(), Value::to_string),
-        ..ToolCall::default()
-    };
     match reply["actions"].as_array() {
-        Some(chosen) => chosen.iter().map(call).collect(),
+        Some(chosen) => chosen
+            .iter()
+            .map(|chosen| ToolCall {
+                name: chosen["name"].as_str().unwrap_or_default().to_owned(),
+                arguments: chosen
+                    .get("arguments")
+                    .map_or_else(|| "{}".to_owned(), Value::to_string),
+                ..ToolCall::default()
+            })
+            .collect(),
         None => vec![ToolCall::default()],
     }
 }

@@ -74,8 +74,9 @@ impl<'a> ChatLayout<'a> {
             .filter(|lore| lore.constant)
             .map(|lore| estimate(&lore.text))
             .sum();
-        let of_lore = constant.saturating_sub(LoreBudget::within(context, persona).constant_tokens);
-        of_lore.max(Self::of_required_parts(prompt, limits).budget.shortfall)
+        constant
+            .saturating_sub(LoreBudget::within(context, persona).constant_tokens)
+            .max(Self::of_required_parts(prompt, limits).budget.shortfall)
     }
 
     /// By how much the persona is too long, if it is.
@@ -238,8 +239,12 @@ impl<'a> ChatLayout<'a> {
 
     /// Counts the tokens of each line, from the one with this index on.
     fn costs_from(&self, first: usize) -> impl Iterator<Item = usize> {
-        let lines = self.prompt.memory.iter().enumerate().skip(first);
-        lines.map(|(index, line)| self.cost(index, line))
+        self.prompt
+            .memory
+            .iter()
+            .enumerate()
+            .skip(first)
+            .map(|(index, line)| self.cost(index, line))
     }
 
     /// The tokens of the lines that fit.

@@ -12,9 +12,11 @@ pub(crate) fn marks_of(prompt: &Prompt, is_small_model: bool) -> PromptMarks {
         return PromptMarks::default();
     };
 
-    let others = chat.company.iter().chain(&chat.absent_cast);
-    let introductions =
-        others.map(|other| format!("{INTRODUCTION_HEADING} {}:", data::name(&other.name)));
+    let introductions = chat
+        .company
+        .iter()
+        .chain(&chat.absent_cast)
+        .map(|other| format!("{INTRODUCTION_HEADING} {}:", data::name(&other.name)));
     let reminder = format!("Reply as {},", data::name(&prompt.speaker.name));
     let mut marks = PromptMarks::default()
         .with_headings([reminder, life::BRIEF_HEADING.to_owned()])

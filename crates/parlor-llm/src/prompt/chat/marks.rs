@@ -87,13 +87,12 @@ impl ChatLayout<'_> {
 
     /// `None` if the prompt holds no secret.
     pub(super) fn secrecy_rule(&self) -> Option<String> {
-        let marks = self
+        let others: BTreeSet<_> = self
             .chat
             .marks
             .values()
-            .chain(self.chat.memories.marks.values());
-        let secrets = marks.filter(|mark| mark.is_secret);
-        let others: BTreeSet<_> = secrets
+            .chain(self.chat.memories.marks.values())
+            .filter(|mark| mark.is_secret)
             .flat_map(|mark| &mark.missed_by)
             .chain(&self.chat.memories.story.secret_from)
             .collect();

@@ -93,10 +93,12 @@ impl<'a> DatedLines<'a> {
     /// Adds lines in order, and stops at the first that doesn't fit in `budget`. Returns false if it stopped early.
     fn fill(&mut self, lines: impl IntoIterator<Item = &'a RecalledLine>, budget: usize) -> bool {
         let told = self.layout.narration_from(self.layout.lines_out_of_sight);
-        let is_told = |line: &RecalledLine| {
-            line.is_narration && line.is_from_here && told.contains(&&line.text)
-        };
-        lines.into_iter().filter(|line| !is_told(line)).all(|line| {
+        for line in lines {
+            if line.is_narration && line.is_from_here && told.contains(&&line.text) {
+                continue;
+            }
+
+            // Each heading and each row is followed by a line break, which counts as a token.
             let day = self.layout.group_of(line);
             let heading = if self.days.contains_key(&day) {
                 0
@@ -105,12 +107,14 @@ impl<'a> DatedLines<'a> {
             };
             let row = self.row(line);
             let tokens = self.tokens + heading + estimate(&row) + 1;
-            if tokens <= budget {
-                self.tokens = tokens;
-                self.days.entry(day).or_default().push((line, row));
+            if tokens > budget {
+                return false;
             }
-            tokens <= budget
-        })
+
+            self.tokens = tokens;
+            self.days.entry(day).or_default().push((line, row));
+        }
+        true
     }
 
     fn row(&self, line: &RecalledLine) -> String {
@@ -243,25 +247,32 @@ impl ChatLayout<'_> {
         }
 
         let card = self.context() - self.budget.beside_card + self.budget.examples;
-        let first = self.prompt.memory.first();
-        let greeting = first.filter(|line| line.from == self.prompt.speaker.name);
-        let left = MODEST_FIRST_PROMPT_TOKENS
-            .saturating_sub(card + greeting.map_or(0, |line| self.cost(0, line)));
-        left.max(match self.prompt.has_heard_only_hello() {
-            true => HELLO_MEMORY_TOKENS_MIN,
-            false => MODEST_MEMORY_TOKENS_MIN,
-        })
+        let greeting = self
+            .prompt
+            .memory
+            .first()
+            .filter(|line| line.from == self.prompt.speaker.name);
+        MODEST_FIRST_PROMPT_TOKENS
+            .saturating_sub(card + greeting.map_or(0, |line| self.cost(0, line)))
+            .max(match self.prompt.has_heard_only_hello() {
+                true => HELLO_MEMORY_TOKENS_MIN,
+                false => MODEST_MEMORY_TOKENS_MIN,
+            })
     }
 
     fn is_first_answer(&self) -> bool {
-        let lines = self.prompt.memory.iter();
-        let mut heard = lines.filter(|line| line.from != self.prompt.speaker.name);
-        heard.nth(1).is_none()
+        self.prompt
+            .memory
+            .iter()
+            .filter(|line| line.from != self.prompt.speaker.name)
+            .nth(1)
+            .is_none()
     }
 
     pub(super) fn is_asked(&self) -> bool {
-        let heard = self.prompt.heard();
-        heard.is_some_and(|line| asks_something(&line.text))
+        self.prompt
+            .heard()
+            .is_some_and(|line| asks_something(&line.text))
     }
 
     fn usual_tokens(&self) -> usize {
@@ -292,10 +303,10 @@ impl ChatLayout<'_> {
     fn standing_budget(&self, summary: usize) -> usize {
         let used = self.tokens_in_sight();
         let budget = self.budget.beside_card.saturating_sub(self.budget.examples);
-        let mut steps = HISTORY_STEPS
+        let step = HISTORY_STEPS
             .into_iter()
-            .map(|percent| budget * percent / 100);
-        let step = steps.find(|step| self.lines_out_of_sight == 0 && used <= *step);
+            .map(|percent| budget * percent / 100)
+            .find(|step| self.lines_out_of_sight == 0 && used <= *step);
 
         let spare = (budget - step.unwrap_or(budget))
             .min(self.question_budget_beside(0))
@@ -378,13 +389,18 @@ impl ChatLayout<'_> {
             .chain(relevant.lines())
             .map(|line| line.key)
             .collect();
-        let keys = memories.relevant.iter().map(|line| line.key);
-        let relevant_keys: Vec<_> = keys.filter(|key| in_sight.contains(key)).collect();
+        let relevant_keys: Vec<_> = memories
+            .relevant
+            .iter()
+            .map(|line| line.key)
+            .filter(|key| in_sight.contains(key))
+            .collect();
         dropped += memories.relevant.len() - relevant_keys.len();
 
-        let recollections = recollections.into_iter();
-        let mut changing =
-            Vec::from_iter(recollections.map(|text| (PromptPartKind::Recollections, text)));
+        let mut changing: Vec<_> = recollections
+            .into_iter()
+            .map(|text| (PromptPartKind::Recollections, text))
+            .collect();
         let relevant = relevant.text("You remember this too; what is later counts more:");
         changing.extend(relevant.map(|text| (PromptPartKind::Memories, text)));
         let standing = standing.text("\n\nWhat you remember; what is later counts more:");

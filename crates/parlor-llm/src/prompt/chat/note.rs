@@ -59,8 +59,11 @@ impl ChatLayout<'_> {
                 action.name, action.description, action.parameters
             )
         });
-        let texts = self.note(Vec::new()).into_iter().chain(actions);
-        texts.map(|text| TURN_TOKENS + estimate(&text)).sum()
+        self.note(Vec::new())
+            .into_iter()
+            .chain(actions)
+            .map(|text| TURN_TOKENS + estimate(&text))
+            .sum()
     }
 
     /// The note that follows the history, if there is anything to say.
@@ -80,49 +83,47 @@ impl ChatLayout<'_> {
     ) -> Vec<(PromptPartKind, String)> {
         let prompt = self.prompt;
         let whom = self.whom();
-        let of = |kind: PromptPartKind| move |text: String| (kind, text);
-        let situation = of(PromptPartKind::Situation);
 
-        let lore = self.moving_lore.iter();
-        let lore = lore.filter(|lore| !matches!(lore.place, LorePlace::Depth(_)));
-        let lore: String = lore
+        let mut parts = Vec::new();
+        let lore: String = self
+            .moving_lore
+            .iter()
+            .filter(|lore| !matches!(lore.place, LorePlace::Depth(_)))
             .map(|lore| authored::text(prompt, &lore.text) + "\n")
             .collect();
-        let mut parts = Vec::from_iter(
-            (!lore.is_empty()).then(|| (PromptPartKind::Lore, format!("{LORE_HEADING}\n{lore}"))),
-        );
+        if !lore.is_empty() {
+            parts.push((PromptPartKind::Lore, format!("{LORE_HEADING}\n{lore}")));
+        }
         parts.extend(self.date_change_before(prompt.memory.len()).map(situation));
         parts.extend(memories);
-        parts.extend(
-            self.facts(self.lines_out_of_sight)
-                .into_iter()
-                .map(of(PromptPartKind::Facts)),
-        );
+        for text in self.facts(self.lines_out_of_sight) {
+            parts.push((PromptPartKind::Facts, text));
+        }
 
         let mood = prompt.mood.and_then(words::mood).map(str::to_owned);
         // A model returns the kindness that it sees in the lines. It has to be told only to bear a grudge, or what a game has set.
         let bond = prompt
             .bond
-            .filter(|bond| *bond < 0.0 || self.chat.has_standing);
-        let bond = bond.and_then(|bond| words::bond(bond, &whom));
+            .filter(|bond| *bond < 0.0 || self.chat.has_standing)
+            .and_then(|bond| words::bond(bond, &whom));
         parts.extend(mood.into_iter().chain(bond).map(situation));
         parts.extend(self.later_quarrels().into_iter().map(situation));
-        parts.extend(
-            self.chat
-                .lacks_unshared
-                .then(|| situation(UNSHARED_RULE.to_owned())),
-        );
+        if self.chat.lacks_unshared {
+            parts.push(situation(UNSHARED_RULE.to_owned()));
+        }
         parts.extend(self.secrecy_rule().map(situation));
-        parts.extend(
-            self.cue()
-                .filter(|_| !self.client.has_closing_instruction())
-                .map(situation),
-        );
+        if !self.client.has_closing_instruction() {
+            parts.extend(self.cue().map(situation));
+        }
         if self.chat.is_whisper {
             parts.push(situation(format!("You whisper your reply to {whom}.")));
         }
 
-        let mut closing = Vec::from_iter(self.authors_note().map(of(PromptPartKind::AuthorsNote)));
+        let mut closing = Vec::new();
+        closing.extend(
+            self.authors_note()
+                .map(|note| (PromptPartKind::AuthorsNote, note)),
+        );
         closing.extend(self.reply_direction().map(situation));
         closing.extend(crisis::rule(prompt, &whom).map(situation));
         closing.extend(self.client.form_rule().map(situation));
@@ -184,8 +185,12 @@ impl ChatLayout<'_> {
     /// the length that was chosen for the talk.
     fn reminder(&self) -> String {
         let own = self.own_reminder();
-        let card = self.prompt.speaker.card.as_ref();
-        let authors = card.and_then(|card| card.after(&self.prompt.macro_values(), &own));
+        let authors = self
+            .prompt
+            .speaker
+            .card
+            .as_ref()
+            .and_then(|card| card.after(&self.prompt.macro_values(), &own));
         let mut rules = match authors.map(|text| authored::text(self.prompt, &text)) {
             Some(authors) if self.prompt.is_roleplay() || authors.contains(&own) => vec![authors],
             Some(authors) => vec![own, authors],
@@ -276,6 +281,10 @@ impl ChatLayout<'_> {
             ChatTask::Answer => (self.prompt.present.len() > 2).then(|| format!("You talk to {whom}.")),
         }
     }
+}
+
+fn situation(text: String) -> (PromptPartKind, String) {
+    (PromptPartKind::Situation, text)
 }
 
 fn stops_at_word(line: &PromptLine) -> bool {

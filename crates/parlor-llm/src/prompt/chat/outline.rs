@@ -1,7 +1,7 @@
 //! Sorts the text of a prompt by where it comes from, for people who inspect it.
 
 use super::ChatLayout;
-use crate::model::{PromptTurn, TurnRole};
+use crate::model::TurnRole;
 use crate::prompt::{PromptLimits, authored};
 use crate::tokens::estimate;
 use parlor_cards::lore::LorePlace;
@@ -20,7 +20,7 @@ impl<'a> ChatLayout<'a> {
                 PromptPartKind::Story,
                 story.has_gap || estimate(&story.text) > layout.story_tokens(),
             ),
-            (PromptPartKind::Personas, layout.personas().1),
+            (PromptPartKind::Personas, layout.personas().is_cut),
             (PromptPartKind::Examples, report.examples_dropped > 0),
             (
                 PromptPartKind::Conversation,
@@ -41,21 +41,25 @@ impl<'a> ChatLayout<'a> {
                     .push(text.trim().to_owned());
             }
         }
-        let shortened = shortened
+        let shortened: Vec<_> = shortened
             .into_iter()
-            .filter(|(_, is_shortened)| *is_shortened);
-        let shortened: Vec<_> = shortened.map(|(kind, _)| kind).collect();
+            .filter(|(_, is_shortened)| *is_shortened)
+            .map(|(kind, _)| kind)
+            .collect();
         for kind in &shortened {
             by_kind.entry(*kind).or_default();
         }
 
-        let part = |(kind, texts): (_, Vec<String>)| {
-            let text = texts.join("\n");
-            let tokens = estimate(&text);
-            PromptPart { kind, text, tokens }
-        };
+        let parts = by_kind
+            .into_iter()
+            .map(|(kind, texts)| {
+                let text = texts.join("\n");
+                let tokens = estimate(&text);
+                PromptPart { kind, text, tokens }
+            })
+            .collect();
         PromptOutline {
-            parts: by_kind.into_iter().map(part).collect(),
+            parts,
             tokens: report.tokens,
             tokens_max: limits.context_tokens_max as usize,
             shortened,
@@ -86,25 +90,23 @@ impl<'a> ChatLayout<'a> {
             }
         }
 
-        let row = |turn: PromptTurn| match turn.role {
-            TurnRole::User => format!("[user] {}", turn.text),
-            TurnRole::Assistant => format!("[assistant] {}", turn.text),
-        };
         let (mut turns, _) = self.history(first);
 
         // A filler is put before a greeting only if no lore stands there.
-        let was_sent = |turn: &PromptTurn| sent.iter().any(|one| one.text.contains(&turn.text));
-        if turns
-            .first()
-            .is_some_and(|turn| turn.name.is_none() && !was_sent(turn))
-        {
+        let begins_with_unsent_filler = turns.first().is_some_and(|turn| {
+            turn.name.is_none() && !sent.iter().any(|sent| sent.text.contains(&turn.text))
+        });
+        if begins_with_unsent_filler {
             turns.remove(0);
         }
-        parts.extend(
-            turns
-                .into_iter()
-                .map(|turn| (PromptPartKind::Conversation, row(turn))),
-        );
+
+        for turn in turns {
+            let row = match turn.role {
+                TurnRole::User => format!("[user] {}", turn.text),
+                TurnRole::Assistant => format!("[assistant] {}", turn.text),
+            };
+            parts.push((PromptPartKind::Conversation, row));
+        }
         parts
     }
 }

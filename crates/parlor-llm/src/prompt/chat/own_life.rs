@@ -31,22 +31,30 @@ impl ChatLayout<'_> {
     /// Formats the lines that the person's words have reminded the character of.
     pub(super) fn recollections(&self) -> Vec<String> {
         let mut budget = self.memory_share() / if self.chat.in_session { 3 } else { 1 };
-        let fitting = self.prompt.recalled.iter().filter_map(|recalled| {
-            let (who, words) = self.speaker_and_words(&recalled.line);
-            let part = format!(
-                "You remember that {who} said {}: \"{words}\"",
-                self.when(recalled.at, self.prompt.at)
-            );
-            budget = budget.checked_sub(estimate(&part) + 1)?;
-            Some(part)
-        });
-        fitting.collect()
+        self.prompt
+            .recalled
+            .iter()
+            .filter_map(|recalled| {
+                let (who, words) = self.speaker_and_words(&recalled.line);
+                let part = format!(
+                    "You remember that {who} said {}: \"{words}\"",
+                    self.when(recalled.at, self.prompt.at)
+                );
+                budget = budget.checked_sub(estimate(&part) + 1)?;
+                Some(part)
+            })
+            .collect()
     }
 
     /// The quarrels from before the talk was resumed, for the system text.
     pub(super) fn earlier_quarrels(&self) -> Vec<String> {
-        let grudges = self.prompt.quarrels.grudges.iter();
-        let mut earlier: Vec<_> = grudges.filter(|grudge| self.is_earlier(grudge)).collect();
+        let mut earlier: Vec<_> = self
+            .prompt
+            .quarrels
+            .grudges
+            .iter()
+            .filter(|grudge| self.is_earlier(grudge))
+            .collect();
         // Their usual order changes with every new insult.
         earlier.sort_by_key(|grudge| Reverse(grudge.cause.created_at));
         quarrels::described(earlier, self.prompt, &self.names, self.chat.resumed_at)
@@ -160,10 +168,10 @@ impl ChatLayout<'_> {
 
     /// How long before `now` something was said. A story with its own date gets no figure.
     fn when(&self, at: DateTime<Utc>, now: Option<DateTime<Utc>>) -> String {
-        let now = now.filter(|_| *self.chat.calendar.today() == StoryDate::Real);
-        let ago = now.map(|now| words::ago(at, now));
-        let ago = ago.filter(|ago| ago != words::JUST_NOW);
-        ago.unwrap_or_else(|| "earlier".to_owned())
+        now.filter(|_| *self.chat.calendar.today() == StoryDate::Real)
+            .map(|now| words::ago(at, now))
+            .filter(|ago| ago != words::JUST_NOW)
+            .unwrap_or_else(|| "earlier".to_owned())
     }
 }
 

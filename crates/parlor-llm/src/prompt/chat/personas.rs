@@ -20,16 +20,18 @@ impl ChatLayout<'_> {
         let count = company.len() + absent.len();
         let share = self.limits.context_tokens_max as usize / COMPANY_SHARE / count.max(1);
 
-        let described = company.iter().chain(absent);
-        let described = described.filter(|other| !other.description.is_empty());
-        let introductions = described.map(|other| {
-            let words = data::quoted(&other.description, &self.names);
-            format!(
-                "{INTRODUCTION_HEADING} {}: \"{}\"",
-                data::name(&other.name),
-                head(&words, share)
-            )
-        });
+        let introductions = company
+            .iter()
+            .chain(absent)
+            .filter(|other| !other.description.is_empty())
+            .map(|other| {
+                let words = data::quoted(&other.description, &self.names);
+                format!(
+                    "{INTRODUCTION_HEADING} {}: \"{}\"",
+                    data::name(&other.name),
+                    head(&words, share)
+                )
+            });
 
         let names: Vec<_> = absent.iter().map(|other| data::name(&other.name)).collect();
         let absence = (!names.is_empty()).then(|| {
@@ -41,10 +43,11 @@ impl ChatLayout<'_> {
         Vec::from_iter(absence.into_iter().chain(introductions)).join("\n")
     }
 
-    /// Returns the descriptions, and whether any had to be cut.
-    pub(super) fn personas(&self) -> (String, bool) {
-        let personas = self.chat.personas.iter();
-        let described: Vec<_> = personas
+    pub(super) fn personas(&self) -> PersonaDescriptions {
+        let described: Vec<_> = self
+            .chat
+            .personas
+            .iter()
             .filter(|persona| !persona.description.is_empty())
             .collect();
         let share =
@@ -62,6 +65,16 @@ impl ChatLayout<'_> {
             is_cut |= kept.len() < words.len();
             rows.push(format!("About {who}, in their own words: \"{kept}\""));
         }
-        (rows.join("\n"), is_cut)
+        PersonaDescriptions {
+            text: rows.join("\n"),
+            is_cut,
+        }
     }
+}
+
+/// How the people in a talk describe themselves.
+pub(super) struct PersonaDescriptions {
+    pub(super) text: String,
+    /// True if a description had to be shortened.
+    pub(super) is_cut: bool,
 }

@@ -40,11 +40,15 @@ impl Trimming {
 /// How many of the first of these lines come closest to a block's size. The last line is never among them.
 fn lines_in(block: usize, costs: &[usize]) -> usize {
     let mut tokens = 0;
-    let within = costs.iter().take_while(|cost| {
-        tokens += *cost;
-        tokens - *cost / 2 <= block
-    });
-    within.count().max(1).min(costs.len() - 1)
+    costs
+        .iter()
+        .take_while(|cost| {
+            tokens += *cost;
+            tokens - *cost / 2 <= block
+        })
+        .count()
+        .max(1)
+        .min(costs.len() - 1)
 }
 
 #[cfg(test)]
