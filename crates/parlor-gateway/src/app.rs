@@ -25,7 +25,6 @@ use crate::state::AppState;
 use crate::web::page_beneath;
 use crate::{docs, quota};
 use axum::Router;
-use axum::extract::Request;
 use axum::middleware::{from_fn, from_fn_with_state, map_request_with_state};
 use axum::routing::post;
 use parking_lot::Mutex;
@@ -70,8 +69,9 @@ impl Gateway {
         tokio::spawn(shutdown.run_until_cancelled_owned(forgetting));
 
         let gateway = Arc::new(self);
-        let route = move |request: Request| gateway.routes_now().oneshot(request);
-        Router::new().fallback_service(service_fn(route))
+        Router::new().fallback_service(service_fn(move |request| {
+            gateway.routes_now().oneshot(request)
+        }))
     }
 
     /// The routes, made anew if a world has been opened, closed or reloaded.
@@ -93,8 +93,8 @@ fn editions(worlds: &[Arc<World>]) -> impl Iterator<Item = u64> {
 fn all_routes(app: &AppState) -> Router {
     let options = &*app.options;
     let worlds = options.worlds.all();
-    let triggers = Aliases::new(&worlds, None, options.director.clone(), options.ids.clone());
-    let triggers = triggers.with(app.clone());
+    let triggers = Aliases::new(&worlds, None, options.director.clone(), options.ids.clone())
+        .with(app.clone());
     // The prefix is the same for all worlds.
     let prefix = worlds.first().map(|world| world.routing.prefix.as_str());
     let guard = HostGuard::new(&options.allowed_hosts, triggers.paths().cloned().collect());

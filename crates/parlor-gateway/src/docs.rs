@@ -40,13 +40,15 @@ static FILES: LazyLock<HashMap<String, Bytes>> =
 
 /// `prefix` is the prefix of this server's names on the bus.
 pub(crate) fn router(document: impl FnOnce() -> Value + Send + 'static, prefix: &str) -> Router {
-    let document = move || {
-        let text = serde_json::to_vec_pretty(&document());
-        Bytes::from(text.expect("a document has only string keys"))
-    };
     let contract = contract(prefix);
     Router::new()
-        .route("/openapi.json", json(document))
+        .route(
+            "/openapi.json",
+            json(move || {
+                let text = serde_json::to_vec_pretty(&document());
+                Bytes::from(text.expect("a document has only string keys"))
+            }),
+        )
         .route("/asyncapi.json", json(move || Bytes::from(contract)))
         .route("/docs", get(async || Redirect::to("/docs/")))
         .route("/docs/", get(async || file("index.html")))

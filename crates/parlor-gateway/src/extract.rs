@@ -186,20 +186,26 @@ fn check_name(name: &str, known: &[&'static str]) -> Result<(), Problem> {
     if known.contains(&name) {
         return Ok(());
     }
+
     let shown = excerpt(name);
     let nearest = known
         .iter()
         .map(|known| (strsim::damerau_levenshtein(&shown, known), *known))
         .min()
         .filter(|(distance, _)| *distance <= 3);
-    let unknown = |hint: &str| {
-        let detail = format!("there is no field '{shown}': {hint} {}", known.join(", "));
-        Problem::malformed("unknown_field", detail)
-    };
+
+    let fields = known.join(", ");
     let problem = match nearest {
-        Some((_, nearest)) => unknown(&format!("did you mean '{nearest}'? The fields are"))
-            .with("didYouMean", nearest),
-        None => unknown("the fields are"),
+        Some((_, nearest)) => {
+            let detail = format!(
+                "there is no field '{shown}': did you mean '{nearest}'? The fields are {fields}"
+            );
+            Problem::malformed("unknown_field", detail).with("didYouMean", nearest)
+        }
+        None => {
+            let detail = format!("there is no field '{shown}': the fields are {fields}");
+            Problem::malformed("unknown_field", detail)
+        }
     };
     Err(problem.with("field", shown))
 }

@@ -27,16 +27,14 @@ impl InboxAddress {
 pub(crate) fn of(world: &World) -> Vec<InboxAddress> {
     let mut inboxes: Vec<InboxAddress> = Vec::with_capacity(world.cast.len());
     let mut known = HashMap::new();
-    let own = |character: &&Arc<Character>| match world.routing.inbox {
-        // If inboxes belong to places, a character with a home uses that place's inbox.
-        InboxKind::Place => world.home_of(character).is_none(),
-        // Conversation inboxes are listed separately, from the current state.
-        InboxKind::Conversation => character.inbox.is_some(),
-        InboxKind::Character | InboxKind::Shared => true,
-    };
-    for character in world.cast.iter().filter(own) {
+    for character in world
+        .cast
+        .iter()
+        .filter(|character| has_listed_inbox(world, character))
+    {
         let name = world.inbox_of(character);
         if let Some(inbox) = known.get(&name).and_then(|at: &usize| inboxes.get_mut(*at)) {
+            // An inbox that several characters share belongs to none of them.
             inbox.character = None;
             continue;
         }
@@ -55,4 +53,14 @@ pub(crate) fn of(world: &World) -> Vec<InboxAddress> {
         kind: InboxKind::Place,
     }));
     inboxes
+}
+
+fn has_listed_inbox(world: &World, character: &Character) -> bool {
+    match world.routing.inbox {
+        // If inboxes belong to places, a character with a home uses that place's inbox.
+        InboxKind::Place => world.home_of(character).is_none(),
+        // Conversation inboxes are listed separately, from the current state.
+        InboxKind::Conversation => character.inbox.is_some(),
+        InboxKind::Character | InboxKind::Shared => true,
+    }
 }

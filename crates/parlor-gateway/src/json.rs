@@ -282,13 +282,12 @@ pub enum Stage {
 impl Stage {
     /// The stage named in the world's file, or else the one that fits its mechanics.
     pub(crate) fn of(world: &parlor_world::World) -> Self {
-        let has = |mechanic| world.mechanics.contains_key(mechanic);
         match world.visiting.stage {
             Some(stage) => stage.into(),
             None if world.plot.mystery.is_some() => Self::Case,
-            None if has("travel") => Self::Map,
-            None if has("group") => Self::Nest,
-            None if has("feed") => Self::Street,
+            None if world.mechanics.contains_key("travel") => Self::Map,
+            None if world.mechanics.contains_key("group") => Self::Nest,
+            None if world.mechanics.contains_key("feed") => Self::Street,
             None if world.has_chat() => Self::Wall,
             None => Self::Table,
         }
@@ -565,21 +564,23 @@ impl From<model::Move> for Move {
             part: told.part,
             parts: told.parts,
         });
-        let name = |named: &model::NameAndSlug| named.name.clone();
-        let slug = |named: &model::NameAndSlug| named.slug.to_string();
         Self {
             id: made.id.0,
             world: made.world.to_string(),
             run: made.run.0,
             group: made.group.0,
-            from: made.from.as_ref().map(name),
-            to: name(&made.to),
-            from_slug: made.from.as_ref().map(slug),
-            to_slug: slug(&made.to),
-            bound_for: made.bound_for.as_ref().map(name),
+            from: made.from.as_ref().map(|place| place.name.clone()),
+            to: made.to.name.clone(),
+            from_slug: made.from.as_ref().map(|place| place.slug.to_string()),
+            to_slug: made.to.slug.to_string(),
+            bound_for: made.bound_for.map(|place| place.name),
             queue: made.inbox,
-            characters: made.characters.iter().map(name).collect(),
-            slugs: made.characters.iter().map(slug).collect(),
+            characters: made.characters.iter().map(|who| who.name.clone()).collect(),
+            slugs: made
+                .characters
+                .iter()
+                .map(|who| who.slug.to_string())
+                .collect(),
             state: made.state,
             scene: made.incident.text,
             took_part: strings(made.incident.took_part),
@@ -704,13 +705,12 @@ impl Character {
         let is_kind = world.mechanics.contains_key("group")
             && character.origin == parlor_world::Origin::World;
         // A card's description is for the model and may give the story away; its creator's notes are for people.
-        let introduction = || match character.card.as_ref().filter(|_| !is_kind) {
-            Some(card) => card.blurb(),
-            None => character.description().trim().to_owned(),
-        };
         match character.about.trim() {
             "" => (may_read || is_kind)
-                .then(introduction)
+                .then(|| match character.card.as_ref().filter(|_| !is_kind) {
+                    Some(card) => card.blurb(),
+                    None => character.description().trim().to_owned(),
+                })
                 .filter(|text| !text.is_empty()),
             about => Some(about.to_owned()),
         }

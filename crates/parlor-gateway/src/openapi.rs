@@ -110,11 +110,11 @@ pub(crate) fn complete(document: &mut OpenApi) {
             }
         }
     }
-    let schemas = document
+    document
         .components
         .iter_mut()
-        .flat_map(|components| components.schemas.values_mut());
-    schemas.for_each(drop_defaults);
+        .flat_map(|components| components.schemas.values_mut())
+        .for_each(drop_defaults);
 }
 
 fn complete_operation(operation: &mut Operation, method: &Method, path: &str) {

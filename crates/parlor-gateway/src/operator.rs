@@ -4,7 +4,7 @@ use crate::problem::Problem;
 use axum::extract::{ConnectInfo, FromRequestParts};
 use axum::http::request::Parts;
 use axum::http::uri::Authority;
-use axum::http::{HeaderMap, HeaderName, Version, header};
+use axum::http::{HeaderMap, Version};
 use std::convert::Infallible;
 use std::net::{IpAddr, SocketAddr};
 
@@ -86,16 +86,16 @@ pub(crate) fn not_operator() -> Problem {
 /// header. But such a request usually carries the server's public name, or uses HTTP/1.0, as nginx before 1.29.7
 /// does by default.
 pub(crate) async fn is_from_here(parts: &mut Parts) -> bool {
-    let peer = ConnectInfo::<SocketAddr>::from_request_parts(parts, &()).await;
-    let is_near = peer.is_ok_and(|peer| peer.0.ip().to_canonical().is_loopback());
-    let is_proxied = |name: &HeaderName| {
-        let begins = |begin: &&str| name.as_str().starts_with(begin);
-        PROXIED.iter().any(begins)
-    };
+    let is_near = ConnectInfo::<SocketAddr>::from_request_parts(parts, &())
+        .await
+        .is_ok_and(|peer| peer.0.ip().to_canonical().is_loopback());
     is_near
         && !is_from_foreign_page(parts)
         && parts.version > Version::HTTP_10
-        && !parts.headers.keys().any(is_proxied)
+        && !parts
+            .headers
+            .keys()
+            .any(|name| PROXIED.iter().any(|begin| name.as_str().starts_with(begin)))
         && names(parts).all(is_local)
 }
 
@@ -105,17 +105,25 @@ fn is_from_foreign_page(parts: &Parts) -> bool {
 
 /// The host names in a request: the one the caller used, and those of the page that made the call.
 fn names(parts: &Parts) -> impl Iterator<Item = &str> {
-    let named = |name: HeaderName| {
-        let value = parts.headers.get(name)?;
-        Some(value.to_str().unwrap_or("?"))
-    };
-    let pages = [header::ORIGIN, header::REFERER].into_iter();
-    let pages = pages.filter_map(named).map(|address| {
-        let rest = address.split_once("://").map_or("?", |(_, rest)| rest);
-        rest.split('/').next().unwrap_or_default()
-    });
-    let hosts = parts.uri.host().into_iter().chain(named(header::HOST));
-    hosts.chain(pages).map(host_of)
+    let pages = ["origin", "referer"]
+        .into_iter()
+        .filter_map(|name| header_or_placeholder(&parts.headers, name))
+        .map(|address| {
+            let rest = address.split_once("://").map_or("?", |(_, rest)| rest);
+            rest.split('/').next().unwrap_or_default()
+        });
+    parts
+        .uri
+        .host()
+        .into_iter()
+        .chain(header_or_placeholder(&parts.headers, "host"))
+        .chain(pages)
+        .map(host_of)
+}
+
+/// A header's value. One that is not ASCII becomes "?", which matches no host, so that it doesn't count as absent.
+pub(crate) fn header_or_placeholder<'h>(headers: &'h HeaderMap, name: &str) -> Option<&'h str> {
+    headers.get(name).map(|value| value.to_str().unwrap_or("?"))
 }
 
 /// True for a name or address that only refers to this machine when used on it.
@@ -142,13 +150,14 @@ pub(crate) fn host_of(authority: &str) -> &str {
 /// True unless the request comes from a page that another server has sent. This is stricter than the guard on all routes,
 /// which admits pages from other ports of this machine.
 pub(crate) fn is_own_page(headers: &HeaderMap, allowed_hosts: &[String]) -> bool {
-    let text = |name: &str| headers.get(name).map(|value| value.to_str().unwrap_or("?"));
-    match (text("origin"), text(header::HOST.as_str())) {
-        (Some(origin), host) => {
-            let authority = origin.split_once("://").map_or("", |(_, rest)| rest);
-            let is_allowed = |host: &String| authority.eq_ignore_ascii_case(host);
-            Some(authority) == host || allowed_hosts.iter().any(is_allowed)
-        }
-        (None, _) => !matches!(text("sec-fetch-site"), Some("cross-site" | "same-site")),
-    }
+    let Some(origin) = header_or_placeholder(headers, "origin") else {
+        let site = header_or_placeholder(headers, "sec-fetch-site");
+        return !matches!(site, Some("cross-site" | "same-site"));
+    };
+
+    let authority = origin.split_once("://").map_or("", |(_, rest)| rest);
+    Some(authority) == header_or_placeholder(headers, "host")
+        || allowed_hosts
+            .iter()
+            .any(|host| authority.eq_ignore_ascii_case(host))
 }

@@ -166,10 +166,12 @@ fn base_of(role: &str, address: &str) -> Result<String, String> {
     } else {
         format!("http://{address}")
     };
-    let wrong = || format!("'{address}' is not an address for the role {role}: use host:port");
-    let url = reqwest::Url::parse(&base).map_err(|_| wrong())?;
-    if url.scheme() != "http" || url.host_str().is_none() || url.path() != "/" {
-        return Err(wrong());
+    let is_valid = reqwest::Url::parse(&base)
+        .is_ok_and(|url| url.scheme() == "http" && url.host_str().is_some() && url.path() == "/");
+    if !is_valid {
+        return Err(format!(
+            "'{address}' is not an address for the role {role}: use host:port"
+        ));
     }
     Ok(base)
 }

@@ -44,8 +44,9 @@ const COUNTED: &[(Method, &str)] = &[
 const CARD_ROUTES: &str = "/api/characters";
 
 pub(crate) fn is_counted(method: &Method, route: &str) -> bool {
-    let mut counted = COUNTED.iter();
-    counted.any(|(its_method, its_route)| its_method == method && *its_route == route)
+    COUNTED
+        .iter()
+        .any(|(its_method, its_route)| its_method == method && *its_route == route)
 }
 
 /// Whoever is not signed in passes, and is refused by the route.

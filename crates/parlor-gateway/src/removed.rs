@@ -27,12 +27,14 @@ pub(crate) async fn gaps(
     kind: HistoryKind,
 ) -> PortResult<Vec<MonthGap>> {
     let months = store.removed_months(world, kind).await?;
-    let gaps = months.into_iter().map(|month| MonthGap {
-        month: month.month.to_string(),
-        archived: month.archived,
-        expired: month.removed.saturating_sub(month.archived),
-    });
-    Ok(gaps.collect())
+    Ok(months
+        .into_iter()
+        .map(|month| MonthGap {
+            month: month.month.to_string(),
+            archived: month.archived,
+            expired: month.removed.saturating_sub(month.archived),
+        })
+        .collect())
 }
 
 pub(crate) fn archived(id: ConversationId, month: Month) -> Problem {

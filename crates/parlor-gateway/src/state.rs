@@ -149,10 +149,11 @@ impl AppState {
     pub(crate) async fn living(&self) -> Result<Vec<RoleReport>, Problem> {
         let now = self.clock.now();
         let records = self.store.roles(ROLES_MAX).await?;
-        let living = records
+        Ok(records
             .into_iter()
-            .filter(|record| record.status(now) == RoleStatus::Up);
-        Ok(living.map(|record| record.report).collect())
+            .filter(|record| record.status(now) == RoleStatus::Up)
+            .map(|record| record.report)
+            .collect())
     }
 
     /// The world with this name, without checking access.
@@ -177,9 +178,12 @@ impl AppState {
 
     /// The worlds that the viewer may enter.
     pub(crate) fn entered(&self, viewer: &Viewer) -> Vec<Arc<World>> {
-        let worlds = self.worlds.all();
-        let worlds = worlds.iter().filter(|world| viewer.may_enter(world));
-        worlds.cloned().collect()
+        self.worlds
+            .all()
+            .iter()
+            .filter(|world| viewer.may_enter(world))
+            .cloned()
+            .collect()
     }
 
     /// The world with this name, or all worlds that the viewer may enter.
@@ -204,8 +208,9 @@ impl AppState {
     ) -> Result<Vec<Slug>, Problem> {
         let mut worlds = self.enter_or_all(viewer, name)?;
         worlds.retain(|name| {
-            let world = self.worlds.get(name);
-            world.is_some_and(|world| matches!(CompanionRules::of(&world), Ok(None)))
+            self.worlds
+                .get(name)
+                .is_some_and(|world| matches!(CompanionRules::of(&world), Ok(None)))
         });
         Ok(worlds)
     }
@@ -217,9 +222,12 @@ impl AppState {
         world: &World,
     ) -> Result<json::World, Problem> {
         let paused = self.store.is_paused(&world.name).await?;
-        let pace = self.store.pace(&world.name).await?;
-        let pace = pace.or_else(|| self.director.own_pace(&world.name));
-        let pace = pace.unwrap_or_default();
+        let pace = self
+            .store
+            .pace(&world.name)
+            .await?
+            .or_else(|| self.director.own_pace(&world.name))
+            .unwrap_or_default();
 
         let mut standing = json::World::seen_by(
             viewer,

@@ -226,8 +226,8 @@ impl UploadPermit {
         work: impl Future<Output = T> + Send + 'static,
     ) -> Result<T, Problem> {
         let permit = self.clone();
-        let task = tokio::spawn(async move { (work.await, permit) });
-        task.await
+        tokio::spawn(async move { (work.await, permit) })
+            .await
             .map(|(result, _)| result)
             .map_err(|_| Problem::internal())
     }

@@ -260,11 +260,17 @@ async fn read_budget(
     };
     let spent = store.spent(&of).await?;
     let (calls_left, tokens_left) = limits.left(spent);
-    let share = |spent, max, left| Share { spent, max, left };
-    Ok((
-        share(spent.calls, limits.calls_max, calls_left),
-        share(spent.tokens, limits.tokens_max, tokens_left),
-    ))
+    let calls = Share {
+        spent: spent.calls,
+        max: limits.calls_max,
+        left: calls_left,
+    };
+    let tokens = Share {
+        spent: spent.tokens,
+        max: limits.tokens_max,
+        left: tokens_left,
+    };
+    Ok((calls, tokens))
 }
 
 /// Reads all of the usage, and today's budgets for `worlds` and for the server.
@@ -282,9 +288,17 @@ pub async fn report(
         if filter.world.is_some_and(|only| *only != world.name) {
             continue;
         }
-        let read = |part, limits| read_budget(store, Some(&world.name), part, filter.today, limits);
-        let (calls, tokens) = read(BudgetPart::Lines, world.all).await?;
-        let (own_life_calls, _) = read(BudgetPart::OwnLife, world.own_life).await?;
+        let name = Some(&world.name);
+        let (calls, tokens) =
+            read_budget(store, name, BudgetPart::Lines, filter.today, world.all).await?;
+        let (own_life_calls, _) = read_budget(
+            store,
+            name,
+            BudgetPart::OwnLife,
+            filter.today,
+            world.own_life,
+        )
+        .await?;
         budgets.push(Budget {
             world: world.name.to_string(),
             day: filter.today,
@@ -293,6 +307,7 @@ pub async fn report(
             own_life_calls: own_life_calls.max.is_some().then_some(own_life_calls),
         });
     }
+
     let mut server_budget = None;
     if !server_limits.is_none() {
         let (calls, tokens) =
@@ -300,6 +315,7 @@ pub async fn report(
         server_budget = Some(ServerBudget { calls, tokens });
     }
 
+    // The entries without a model count how often crisis help was shown.
     let (models, others): (Vec<_>, Vec<_>) = entries
         .into_iter()
         .partition(|entry| !entry.model.is_empty());

@@ -230,12 +230,12 @@ fn is_view(path: &str) -> bool {
     }
     let asked: Vec<_> = parts(path).collect();
     VIEWS.into_iter().any(|view| {
-        let fits = |(part, asked): (&str, &&str)| match part {
-            "{id}" => asked.len() == UUID_CHARS && asked.parse::<Uuid>().is_ok(),
-            name if name.starts_with('{') => true,
-            fixed => fixed == *asked,
-        };
-        parts(view).count() == asked.len() && parts(view).zip(&asked).all(fits)
+        parts(view).count() == asked.len()
+            && parts(view).zip(&asked).all(|(part, asked)| match part {
+                "{id}" => asked.len() == UUID_CHARS && asked.parse::<Uuid>().is_ok(),
+                name if name.starts_with('{') => true,
+                fixed => fixed == *asked,
+            })
     })
 }
 

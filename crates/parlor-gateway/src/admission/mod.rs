@@ -183,8 +183,12 @@ pub(crate) async fn require_storage(
         && brings_data(&request, person)
     {
         // Only a part of a large body may be stored, and its own limit may refuse it, so its size is counted later.
-        let admitted = admission.talks.storage().admit(person.account, 0).await;
-        admitted.map_err(TalkError::from)?;
+        admission
+            .talks
+            .storage()
+            .admit(person.account, 0)
+            .await
+            .map_err(TalkError::from)?;
         request.extensions_mut().insert(StorageCheck {
             admission: admission.clone(),
             account: person.account,

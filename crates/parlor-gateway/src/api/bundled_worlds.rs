@@ -55,8 +55,7 @@ pub(crate) async fn bundled_worlds(
     let Some(bundled) = &app.bundled_worlds else {
         return Json(List::whole(Vec::new()));
     };
-    let items = bundled.list().await.into_iter();
-    let items = items.map(
+    let items = bundled.list().await.into_iter().map(
         |OpenableWorld {
              world,
              state,

@@ -87,13 +87,17 @@ pub(crate) async fn import(
     require_changeable_cast(&app)?;
     let card = parse_card(&permit, bytes).await?;
 
-    let slug = query.slug.map(Slug::new).transpose();
-    let slug = slug.map_err(|error| Problem::malformed("invalid_query", error.to_string()))?;
-    let slug = slug.map_or(SlugChoice::FromName, SlugChoice::Given);
+    let slug = query
+        .slug
+        .map(Slug::new)
+        .transpose()
+        .map_err(|error| Problem::malformed("invalid_query", error.to_string()))?
+        .map_or(SlugChoice::FromName, SlugChoice::Given);
     let imported = app
         .characters
-        .import(&world, &card, slug, query.replace == Some(true));
-    let imported = imported.await.map_err(refused)?;
+        .import(&world, &card, slug, query.replace == Some(true))
+        .await
+        .map_err(refused)?;
 
     let status = if imported.replaced {
         StatusCode::OK
@@ -205,13 +209,15 @@ async fn find_listing(
     text: &str,
 ) -> Result<Option<CatalogueListing>, Problem> {
     let id: Option<Uuid> = text.parse().ok();
-    let is_match = |one: &CatalogueListing| {
-        let has_address = one.address.as_str() == text;
-        has_address || id == Some(character_id(&world.name, &one.slug))
-    };
     let mut listed = app.store.catalogue(&world.name).await?;
-    listed.retain(|one| is_match(one) && (viewer.is_admin() || !one.is_apart));
-    listed.sort_by_key(|one| one.is_apart);
+    listed.retain(|listing| {
+        let is_match = listing.address.as_str() == text
+            || id == Some(character_id(&world.name, &listing.slug));
+        is_match && (viewer.is_admin() || !listing.is_apart)
+    });
+
+    // A character in the shared cast comes before those that people keep to themselves.
+    listed.sort_by_key(|listing| listing.is_apart);
     if listed.len() > 1 && listed[0].is_apart {
         return Err(Problem::conflict(
             "several_characters",

@@ -72,18 +72,22 @@ pub(crate) async fn character(
     Path((world, slug)): Path<(String, String)>,
 ) -> Result<Json<CharacterDetail>, Problem> {
     let world = app.enter(&viewer, &world)?;
-    let character = viewer.find(&world, &slug);
-    let character = character.ok_or_else(|| unknown_character(&world, &slug))?;
+    let character = viewer
+        .find(&world, &slug)
+        .ok_or_else(|| unknown_character(&world, &slug))?;
 
-    let store = &app.store;
-    let mut lines = store
+    let mut lines = app
+        .store
         .witnessed(&world.name, &character.name, WITNESSED_MAX)
         .await?;
     lines.retain(|line| world.may_remember(character, line));
     let bonds = mood::bonds(&character.name, &lines);
 
-    let mut living = app.living().await?.into_iter();
-    let present = living.any(|role| role.acts_for(&world.name, &character.slug));
+    let present = app
+        .living()
+        .await?
+        .into_iter()
+        .any(|role| role.acts_for(&world.name, &character.slug));
     Ok(Json(CharacterDetail {
         character: Character::seen_by(&viewer, &world, character, present),
         mood: mood::mood(&character.name, &lines),
@@ -117,12 +121,15 @@ pub(crate) async fn character_moods(
     Path(world): Path<String>,
 ) -> Result<Json<List<CharacterMood>>, Problem> {
     let world = app.enter(&viewer, &world)?;
-    let latest = app.store.world_messages(&world.name, None, WITNESSED_MAX);
-    let lines = latest.await?.items;
-    let names = lines
+    let lines = app
+        .store
+        .world_messages(&world.name, None, WITNESSED_MAX)
+        .await?
+        .items;
+    let names: BTreeSet<&Name> = lines
         .iter()
-        .flat_map(|line| line.to.iter().chain([&line.from]));
-    let names: BTreeSet<&Name> = names.collect();
+        .flat_map(|line| line.to.iter().chain([&line.from]))
+        .collect();
     let moods = names.into_iter().filter_map(|name| {
         let character = world.named(name).filter(|c| viewer.may_list(c))?;
         Some(CharacterMood {

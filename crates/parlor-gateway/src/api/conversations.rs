@@ -106,12 +106,16 @@ fn check(
     world: &World,
     body: &StartConversation,
 ) -> Result<(), Problem> {
-    let named = |field: &str, name: Option<&str>| {
-        let found = name.map(|name| member(viewer, world, field, name));
-        found.transpose()
-    };
-    let from = named("from", body.from.as_deref())?;
-    let to = named("to", body.to.as_deref())?;
+    let from = body
+        .from
+        .as_deref()
+        .map(|name| member(viewer, world, "from", name))
+        .transpose()?;
+    let to = body
+        .to
+        .as_deref()
+        .map(|name| member(viewer, world, "to", name))
+        .transpose()?;
     if from.is_some() && from == to {
         return Err(Problem::refused(
             "same_character",
@@ -148,8 +152,10 @@ fn member<'a>(
             ),
         ),
         None => {
-            let cast = world.public_cast().map(|one| one.address().to_string());
-            let cast: Vec<_> = cast.collect();
+            let cast: Vec<_> = world
+                .public_cast()
+                .map(|one| one.address().to_string())
+                .collect();
             let detail = format!(
                 "'{field}': there is no character '{}' in '{}'; its cast: {}",
                 excerpt(name),
@@ -186,13 +192,12 @@ pub(crate) fn idempotency_key(headers: &HeaderMap) -> Result<Option<&str>, Probl
     let Some(value) = headers.get(IDEMPOTENCY_KEY) else {
         return Ok(None);
     };
-    let is_valid = |key: &&str| {
-        (1..=KEY_BYTES_MAX).contains(&key.len()) && key.bytes().all(|b| b.is_ascii_graphic())
-    };
     value
         .to_str()
         .ok()
-        .filter(is_valid)
+        .filter(|key| {
+            (1..=KEY_BYTES_MAX).contains(&key.len()) && key.bytes().all(|b| b.is_ascii_graphic())
+        })
         .map(Some)
         .ok_or_else(|| {
             Problem::malformed(

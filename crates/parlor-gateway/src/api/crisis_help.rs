@@ -58,16 +58,18 @@ pub(crate) async fn crisis_help(
         Some((person, talk)) => language_in(&app, phrases, &person, ConversationId(talk)).await,
         None => None,
     };
-    let accepted = headers.get(header::ACCEPT_LANGUAGE);
-    let accepted = accepted
+    let accepted = headers
+        .get(header::ACCEPT_LANGUAGE)
         .and_then(|value| value.to_str().ok())
-        .unwrap_or_default();
-    let accepted = accepted
+        .unwrap_or_default()
         .split(',')
         .filter_map(|entry| entry.split(';').next());
 
-    let wanted = query.language.iter().chain(&of_talk).map(String::as_str);
-    let language = wanted
+    let language = query
+        .language
+        .iter()
+        .chain(&of_talk)
+        .map(String::as_str)
         .chain(accepted)
         .find_map(|tag| phrases.find_language(tag.trim()))
         .unwrap_or_else(|| phrases.default_language());
@@ -91,8 +93,8 @@ async fn language_in(
         return None;
     }
 
-    let lines = app.store.care_context(account, talk).await.ok()?.earlier;
-    let lines: Vec<_> = lines.iter().map(String::as_str).collect();
+    let context = app.store.care_context(account, talk).await.ok()?;
+    let lines: Vec<_> = context.earlier.iter().map(String::as_str).collect();
     phrases
         .language_for_help(&lines)
         .map(|language| language.tag.clone())

@@ -79,13 +79,18 @@ pub(crate) async fn events(
     Query(query): Query<EventsQuery>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    let last = headers
+    let after = headers
         .get(LAST_EVENT_ID)
-        .map(|value| value.to_str().unwrap_or("?"));
-    let after = last.or(query.after.as_deref()).map(cursor).transpose()?;
+        .map(|value| value.to_str().unwrap_or("?"))
+        .or(query.after.as_deref())
+        .map(cursor)
+        .transpose()?;
 
-    let world = query.world.as_deref();
-    let world = world.map(|name| app.enter(&viewer, name)).transpose()?;
+    let world = query
+        .world
+        .as_deref()
+        .map(|name| app.enter(&viewer, name))
+        .transpose()?;
     let conversation = query.conversation.map(ConversationId);
     if let Some(id) = conversation {
         app.conversation(&viewer, id).await?;

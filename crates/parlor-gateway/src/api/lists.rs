@@ -91,8 +91,10 @@ async fn list(
     mut worlds: Vec<Slug>,
     query: ConversationQuery,
 ) -> Result<Json<List<model::Conversation>>, Problem> {
-    let participant = query.participant.as_deref();
-    let participant = participant.map(|name| display_name(viewer, app, &worlds, name));
+    let participant = query
+        .participant
+        .as_deref()
+        .map(|name| display_name(viewer, app, &worlds, name));
     let world = if worlds.len() == 1 {
         worlds.pop()
     } else {
@@ -129,8 +131,10 @@ fn display_name(
             format!("participant must be a name of 1 to {NAME_BYTES_MAX} bytes in one line");
         return Err(invalid_query("participant", detail));
     }
-    let mut worlds = worlds.iter().filter_map(|world| app.worlds.get(world));
-    let character = worlds.find_map(|world| viewer.find_named(&world, name).cloned());
+    let character = worlds
+        .iter()
+        .filter_map(|world| app.worlds.get(world))
+        .find_map(|world| viewer.find_named(&world, name).cloned());
     Ok(character.map_or_else(|| name.to_owned(), |character| character.name.to_string()))
 }
 

@@ -135,20 +135,22 @@ async fn start_or_replay(
                     replay: None,
                 });
             }
+            // A world that can't start a conversation now replays an earlier one.
             Err(DirectorError::Refused(_)) => {}
             Err(error) => return Err(error.into()),
         }
     }
 
-    let with_lines = |lines| {
-        latest
-            .iter()
-            .find(|one| !one.is_active() && one.lines() >= lines)
-    };
-    let good = with_lines(GOOD_LINES).or_else(|| with_lines(1));
+    let ended = latest
+        .iter()
+        .filter(|conversation| !conversation.is_active());
+    let replay = ended
+        .clone()
+        .find(|conversation| conversation.lines() >= GOOD_LINES)
+        .or_else(|| ended.clone().find(|conversation| conversation.lines() > 0));
     Ok(Sight {
         began: None,
-        replay: good.map(|one| one.id.0),
+        replay: replay.map(|conversation| conversation.id.0),
     })
 }
 

@@ -78,8 +78,9 @@ fn method_of(paths: &Paths) -> MethodFilter {
         (MethodFilter::PATCH, &item.patch),
         (MethodFilter::DELETE, &item.delete),
     ];
-    let declared = operations
+    operations
         .into_iter()
-        .find(|(_, operation)| operation.is_some());
-    declared.expect("a route has an operation").0
+        .find(|(_, operation)| operation.is_some())
+        .expect("a route has an operation")
+        .0
 }

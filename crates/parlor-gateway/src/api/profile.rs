@@ -114,25 +114,35 @@ pub(crate) async fn character_profile(
     let world = app.world(&world)?;
     let me = viewer
         .find_named(&world, &slug)
-        .filter(|me| viewer.may_list(me) || viewer.may_meet_cast(&world));
-    let me = me.ok_or_else(|| unknown_character(&world, &slug))?;
+        .filter(|me| viewer.may_list(me) || viewer.may_meet_cast(&world))
+        .ok_or_else(|| unknown_character(&world, &slug))?;
 
     let mut lines = Vec::new();
     let mut moves = Vec::new();
     if app.listened(&viewer, None)?.contains(&world.name) {
-        let store = &app.store;
-        lines = store.witnessed(&world.name, &me.name, LINES_READ).await?;
+        lines = app
+            .store
+            .witnessed(&world.name, &me.name, LINES_READ)
+            .await?;
         lines.retain(|line| world.may_remember(me, line));
         moves = latest_moves(&app, &world, me).await?;
     }
 
-    let mut living = app.living().await?.into_iter();
-    let present = living.any(|role| role.acts_for(&world.name, &me.slug));
+    let present = app
+        .living()
+        .await?
+        .into_iter()
+        .any(|role| role.acts_for(&world.name, &me.slug));
     let character = Character::seen_by(&viewer, &world, me, present);
-    let home = me.place.as_ref().and_then(|slug| world.place(slug));
-    let home = home.filter(|_| viewer.may_enter(&world));
-    let destination = moves.last().map(|made| made.to.clone());
-    let place = destination.or_else(|| home.map(|home| home.named()));
+    let home = me
+        .place
+        .as_ref()
+        .and_then(|slug| world.place(slug))
+        .filter(|_| viewer.may_enter(&world));
+    let place = moves
+        .last()
+        .map(|made| made.to.clone())
+        .or_else(|| home.map(|home| home.named()));
 
     Ok(Json(CharacterProfile {
         id: character.id,
@@ -165,8 +175,10 @@ async fn latest_moves(
         minor: i64::try_from(made.saturating_sub(MOVES_READ.into())).unwrap_or(i64::MAX),
     };
     let runs = RunFilter::Latest;
-    let journey = store.journey(&world.name, &me.slug, runs, Some(after), MOVES_READ);
-    Ok(journey.await?.items)
+    let journey = store
+        .journey(&world.name, &me.slug, runs, Some(after), MOVES_READ)
+        .await?;
+    Ok(journey.items)
 }
 
 fn likes(
@@ -184,8 +196,8 @@ fn likes(
         lines,
     };
 
-    let bonds = mood::bonds(&me.name, lines).into_iter();
-    let mut likes: Vec<_> = bonds
+    let mut likes: Vec<_> = mood::bonds(&me.name, lines)
+        .into_iter()
         .map(|bond| liking(bond.with, bond.affinity, bond.lines))
         .collect();
     for friend in me.friends.iter().filter_map(|slug| world.character(slug)) {
@@ -209,8 +221,10 @@ fn places(moves: &[Move]) -> Vec<VisitedPlace> {
             known.visits += 1;
             continue;
         }
-        let leaves = |later: &&Move| later.from.as_ref() == Some(&made.to);
-        let scene = moves.iter().rfind(leaves).map(|left| &left.incident.text);
+        let scene = moves
+            .iter()
+            .rfind(|later| later.from.as_ref() == Some(&made.to))
+            .map(|left| &left.incident.text);
         places.push(VisitedPlace {
             slug: slug.to_owned(),
             name: made.to.name.to_string(),
@@ -224,11 +238,8 @@ fn places(moves: &[Move]) -> Vec<VisitedPlace> {
 
 fn best_lines(me: &parlor_world::Character, mut lines: Vec<Message>) -> Vec<BestLine> {
     lines.retain(|line| line.from == me.name && line.kind != MessageKind::Scene && !line.fallback);
-    let score = |line: &Message| {
-        let chars = f64::from(u32::try_from(line.text.chars().count()).unwrap_or(u32::MAX));
-        line.sentiment.abs() - (chars - QUOTE_CHARS).abs() / (2.0 * QUOTE_CHARS)
-    };
-    lines.sort_by(|one, other| score(other).total_cmp(&score(one)));
+    lines.sort_by(|one, other| quotability(other).total_cmp(&quotability(one)));
+
     let mut best: Vec<BestLine> = Vec::new();
     for line in lines {
         if best.len() < BEST_LINES_MAX && best.iter().all(|known| known.content != line.text) {
@@ -241,4 +252,10 @@ fn best_lines(me: &parlor_world::Character, mut lines: Vec<Message>) -> Vec<Best
         }
     }
     best
+}
+
+/// Scores a line higher the stronger its feeling is, and the closer its length is to [`QUOTE_CHARS`].
+fn quotability(line: &Message) -> f64 {
+    let chars = f64::from(u32::try_from(line.text.chars().count()).unwrap_or(u32::MAX));
+    line.sentiment.abs() - (chars - QUOTE_CHARS).abs() / (2.0 * QUOTE_CHARS)
 }

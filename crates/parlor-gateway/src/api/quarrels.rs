@@ -68,8 +68,9 @@ async fn shape_of(app: &AppState, quarrel: Quarrel) -> Result<QuarrelShape, Prob
         Some(grudge) => app.store.conversation(grudge.cause.conversation_id).await?,
         None => None,
     };
-    let grudges = quarrel.grudges.into_iter();
-    let (insults, holders) = grudges
+    let (insults, holders) = quarrel
+        .grudges
+        .into_iter()
         .map(|grudge| {
             (
                 Arc::unwrap_or_clone(grudge.cause),

@@ -111,34 +111,37 @@ pub(crate) async fn search(
         sort: query.sort.unwrap_or_default().into(),
     };
     let page = app.store.search(&request, after, limit).await?;
-    let hit = |found| hit(found, &request.words);
-    Ok(Json(List::mapped(page, hit)))
+    Ok(Json(List::mapped(page, |found| hit(found, &request.words))))
 }
 
 pub(super) fn words_of(query: &str) -> Result<Vec<String>, Problem> {
-    let at_most = |limit: usize, count: usize, unit: &str| {
-        if count <= limit {
-            return Ok(());
-        }
-        let detail = format!("q has {count} {unit}: at most {limit} are allowed");
-        Err(invalid_query("q", detail).with("limit", limit))
-    };
-    at_most(QUERY_BYTES_MAX, query.len(), "bytes")?;
+    check_query_size(query.len(), QUERY_BYTES_MAX, "bytes")?;
     let words = words::query(query);
     if words.is_empty() {
         return Err(invalid_query("q", "q holds no word: name one to look for"));
     }
-    at_most(QUERY_WORDS_MAX, words.len(), "different words")?;
+    check_query_size(words.len(), QUERY_WORDS_MAX, "different words")?;
     Ok(words)
+}
+
+fn check_query_size(count: usize, limit: usize, unit: &str) -> Result<(), Problem> {
+    if count <= limit {
+        return Ok(());
+    }
+    let detail = format!("q has {count} {unit}: at most {limit} are allowed");
+    Err(invalid_query("q", detail).with("limit", limit))
 }
 
 fn hit(found: recall::SearchResult, words: &[String]) -> Hit {
     let snippet = words::snippet(&found.message.text, words, SNIPPET_CHARS);
-    let mark = |(start, end)| Mark { start, end };
     Hit {
         snippet: Snippet {
             text: snippet.text,
-            marks: snippet.marks.into_iter().map(mark).collect(),
+            marks: snippet
+                .marks
+                .into_iter()
+                .map(|(start, end)| Mark { start, end })
+                .collect(),
         },
         message: found.message,
         conversation: found.conversation,

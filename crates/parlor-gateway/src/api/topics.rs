@@ -44,14 +44,16 @@ pub(crate) struct CharacterTopics {
 
 impl CharacterTopics {
     pub(crate) fn all(world: &World, topics: TalkTopics) -> Vec<Self> {
-        let all = topics.into_iter().map(|(slug, lines)| {
-            let character = world.character(&slug);
-            Self {
-                character: character.map_or(&slug, |me| me.address()).to_string(),
-                lines,
-            }
-        });
-        all.collect()
+        topics
+            .into_iter()
+            .map(|(slug, lines)| {
+                let character = world.character(&slug);
+                Self {
+                    character: character.map_or(&slug, |me| me.address()).to_string(),
+                    lines,
+                }
+            })
+            .collect()
     }
 }
 
@@ -79,13 +81,15 @@ pub(crate) async fn topics(
         (Some(id), _) => {
             let talk = talks.find(account, ConversationId(id).into()).await?;
             let topics = talks.topics(account, &talk).await?;
-            let world = app.worlds.get(&talk.world);
-            world.map_or_else(Vec::new, |world| CharacterTopics::all(&world, topics))
+            app.worlds
+                .get(&talk.world)
+                .map_or_else(Vec::new, |world| CharacterTopics::all(&world, topics))
         }
         (None, Some(character)) => {
             let visitor = talks.visitor(account).await?;
-            let partner = talks.partner(&visitor, query.world.as_deref(), character);
-            let partner = partner.await?;
+            let partner = talks
+                .partner(&visitor, query.world.as_deref(), character)
+                .await?;
             let topics = talks.first_topics(account, &partner).await?;
             CharacterTopics::all(&partner.world, topics)
         }

@@ -191,8 +191,12 @@ pub(crate) async fn characters(
         let mut start = 0;
         while start < cast.characters.len() {
             let cast = cast.clone();
-            let write = move || ready(Ok(cast.write_from(start))).boxed();
-            let (part, next) = writer.parts.make(PartKind::List, write).await?;
+            let (part, next) = writer
+                .parts
+                .make(PartKind::List, move || {
+                    ready(Ok(cast.write_from(start))).boxed()
+                })
+                .await?;
             writer.items(part).await?;
             start = next;
         }

@@ -152,8 +152,11 @@ where
     async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, Problem> {
         let person = <Person as FromRequestParts<S>>::from_request_parts(parts, state).await?;
         let auth = Auth::from_ref(state);
-        let account = auth.store.account(person.account).await?;
-        let account = account.ok_or_else(signed_out)?;
+        let account = auth
+            .store
+            .account(person.account)
+            .await?
+            .ok_or_else(signed_out)?;
         if account.role == AccountRole::Admin {
             return Ok(Self(person));
         }
@@ -195,16 +198,16 @@ impl Person {
 /// of this machine. So a request that changes something needs the token that only our page knows. A WebSocket must
 /// have our page as its origin instead, because scripts can't add headers to one.
 fn check_page(method: &Method, headers: &HeaderMap, cookie: &GrantToken) -> Result<(), Problem> {
-    let text = |name: &HeaderName| header_text(headers, name);
-    let is_fine = if headers.contains_key(header::UPGRADE) {
-        let origin = text(&header::ORIGIN).and_then(|origin| origin.split_once("://"));
-        origin.is_some_and(|(_, authority)| Some(authority) == text(&header::HOST))
+    let is_from_own_page = if headers.contains_key(header::UPGRADE) {
+        header_text(headers, &header::ORIGIN)
+            .and_then(|origin| origin.split_once("://"))
+            .is_some_and(|(_, authority)| Some(authority) == header_text(headers, &header::HOST))
     } else if matches!(*method, Method::GET | Method::HEAD | Method::OPTIONS) {
-        true
+        return Ok(());
     } else {
-        text(&CSRF_HEADER).is_some_and(|token| is_same(token, &cookie.csrf()))
+        header_text(headers, &CSRF_HEADER).is_some_and(|token| is_same(token, &cookie.csrf()))
     };
-    if is_fine {
+    if is_from_own_page {
         return Ok(());
     }
     Err(Problem::forbidden(
@@ -223,9 +226,10 @@ pub(crate) fn bearer(headers: &HeaderMap) -> Option<&str> {
 }
 
 fn cookie(headers: &HeaderMap) -> Option<GrantToken> {
-    let values = headers.get_all(header::COOKIE).iter();
-    let pairs = values.filter_map(|value| value.to_str().ok());
-    pairs
+    headers
+        .get_all(header::COOKIE)
+        .iter()
+        .filter_map(|value| value.to_str().ok())
         .flat_map(|value| value.split(';'))
         .filter_map(|pair| pair.trim().split_once('='))
         .filter(|(name, _)| *name == COOKIE)

@@ -46,18 +46,21 @@ impl<T: DeserializeOwned, S: Send + Sync> FromRequest<S> for FormOrJson<T> {
 
 /// Parses the fields of a form, rejecting duplicates.
 async fn form(bytes: Vec<u8>) -> Result<Value, Problem> {
-    let malformed = |why: &str| Problem::malformed("invalid_form", format!("the form {why}"));
-    let request = Request::post("/").header(header::CONTENT_TYPE, FORM);
-    let request = request.body(Body::from(bytes));
-    let request = request.map_err(|_| Problem::internal())?;
+    let request = Request::post("/")
+        .header(header::CONTENT_TYPE, FORM)
+        .body(Body::from(bytes))
+        .map_err(|_| Problem::internal())?;
     let Form(pairs) = Form::<Vec<(String, String)>>::from_request(request, &())
         .await
-        .map_err(|_| malformed("can't be read"))?;
+        .map_err(|_| Problem::malformed("invalid_form", "the form can't be read"))?;
 
     let mut fields = Map::new();
     for (name, value) in pairs {
         if fields.insert(name, Value::String(value)).is_some() {
-            return Err(malformed("has a field twice"));
+            return Err(Problem::malformed(
+                "invalid_form",
+                "the form has a field twice",
+            ));
         }
     }
     Ok(Value::Object(fields))
@@ -84,21 +87,29 @@ pub struct Proxies(Arc<[IpNet]>);
 impl Proxies {
     /// Parses a list of networks (`35.191.0.0/16`) and addresses.
     pub fn new(networks: &[String]) -> Result<Self, String> {
-        let parse = |text: &String| {
-            let network = text.parse::<IpNet>();
-            let network = network.or_else(|_| text.parse::<IpAddr>().map(IpNet::from));
-            network.map_err(|_| {
-                format!("'{text}' is not a network of proxies: use 35.191.0.0/16 or an address")
+        let networks: Result<Vec<_>, _> = networks
+            .iter()
+            .map(|text| {
+                text.parse::<IpNet>()
+                    .or_else(|_| text.parse::<IpAddr>().map(IpNet::from))
+                    .map_err(|_| {
+                        format!(
+                            "'{text}' is not a network of proxies: use 35.191.0.0/16 or an address"
+                        )
+                    })
             })
-        };
-        let networks: Result<Vec<_>, _> = networks.iter().map(parse).collect();
+            .collect();
         Ok(Self(networks?.into()))
     }
 
     /// The client's address, if known.
     pub(crate) async fn origin(&self, parts: &mut Parts) -> Option<IpAddr> {
-        let peer = ConnectInfo::<SocketAddr>::from_request_parts(parts, &()).await;
-        let peer = peer.ok()?.0.ip().to_canonical();
+        let peer = ConnectInfo::<SocketAddr>::from_request_parts(parts, &())
+            .await
+            .ok()?
+            .0
+            .ip()
+            .to_canonical();
         if !is_local(peer) && !self.has(peer) {
             return Some(peer);
         }
@@ -108,8 +119,11 @@ impl Proxies {
     /// Each proxy appends the address it saw to `X-Forwarded-For`. So the client is the last entry that is not
     /// itself a proxy; anything before it may be forged.
     fn forwarded_for(&self, headers: &HeaderMap) -> Option<IpAddr> {
-        let values = headers.get_all("x-forwarded-for").iter().rev();
-        let all = values.flat_map(|value| value.to_str().unwrap_or_default().rsplit(','));
+        let all = headers
+            .get_all("x-forwarded-for")
+            .iter()
+            .rev()
+            .flat_map(|value| value.to_str().unwrap_or_default().rsplit(','));
         let mut seen = None;
         for text in all {
             let Ok(address) = text.trim().parse::<IpAddr>() else {

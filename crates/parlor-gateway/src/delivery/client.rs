@@ -87,8 +87,9 @@ impl GrpcCourier {
                 instance: to.instance.to_string(),
                 news: pushes.by_ref().take(PUSHES_MAX).collect(),
             };
-            let delivered = deliver(&mut client, request).await;
-            delivered.map_err(|status| failed(status.to_string()))?;
+            deliver(&mut client, request)
+                .await
+                .map_err(|status| failed(status.to_string()))?;
         }
         Ok(())
     }
@@ -115,8 +116,10 @@ fn failed(cause: impl std::fmt::Display) -> PortError {
 }
 
 async fn deliver(client: &mut Grpc<Channel>, request: DeliverRequest) -> Result<(), Status> {
-    let ready = client.ready().await;
-    ready.map_err(|error| Status::unavailable(error.to_string()))?;
+    client
+        .ready()
+        .await
+        .map_err(|error| Status::unavailable(error.to_string()))?;
     let codec: ProstCodec<DeliverRequest, DeliverReply> = ProstCodec::default();
     let path = PathAndQuery::from_static(DELIVER);
     let request = tonic::Request::new(request);

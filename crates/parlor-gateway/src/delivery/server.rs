@@ -51,11 +51,17 @@ impl DeliveryService {
         if request.news.len() > PUSHES_MAX {
             return Err(Status::invalid_argument("too many pushes in one call"));
         }
-        let pushes = request.news.into_iter().map(WirePush::into_push);
-        let pushes: Option<Vec<_>> = pushes.collect();
-        let pushes = pushes.ok_or_else(|| Status::invalid_argument("a push is malformed"))?;
-        let delivered = self.courier.hand(&self.here, pushes).await;
-        delivered.map_err(|error| Status::unavailable(error.to_string()))?;
+
+        let pushes = request
+            .news
+            .into_iter()
+            .map(WirePush::into_push)
+            .collect::<Option<Vec<_>>>()
+            .ok_or_else(|| Status::invalid_argument("a push is malformed"))?;
+        self.courier
+            .hand(&self.here, pushes)
+            .await
+            .map_err(|error| Status::unavailable(error.to_string()))?;
         Ok(DeliverReply {})
     }
 }

@@ -41,10 +41,10 @@ impl OwnLifeState {
             && !world.has_bots()
             && world.trigger.when_watched == WhenWatched::Scripted;
         let uses_model = life.mode != OwnLifeMode::Scripted;
-        let mut dialects = world
+        let has_script = world
             .public_cast()
-            .filter_map(|character| world.dialects.get(&character.dialect));
-        let has_script = dialects.any(|dialect| dialect.kind != DialectKind::Llm);
+            .filter_map(|character| world.dialects.get(&character.dialect))
+            .any(|dialect| dialect.kind != DialectKind::Llm);
 
         Self {
             uses_model,
@@ -77,15 +77,16 @@ impl super::World {
         if minds.peek().is_some() {
             self.model = minds.find_map(|role| role.models.get(name).cloned());
         } else if self.model.is_none() {
-            let mut roles = running.iter();
-            self.model = roles.find_map(|role| role.models.get(name).cloned());
+            self.model = running
+                .iter()
+                .find_map(|role| role.models.get(name).cloned());
         }
     }
 
     /// Describes the world's own life by the roles that write it, if any of them runs apart.
     fn follow_writers(&mut self, world: &World, running: &[RoleReport]) {
-        let roles = running.iter();
-        let writers: Vec<_> = roles
+        let writers: Vec<_> = running
+            .iter()
             .filter(|role| role.writes_own_life(&world.name))
             .collect();
         if writers.iter().all(|role| role.role == "all") {
@@ -94,11 +95,13 @@ impl super::World {
 
         // A process with all roles reports no model, because it is its own gateway.
         let own = self.own_life.as_ref().and_then(|life| life.model.clone());
-        let reported = writers.iter().map(|role| match role.role.as_str() {
-            "all" => own.as_deref(),
-            _ => role.models.get(&world.name).map(String::as_str),
-        });
-        let reported: Vec<_> = reported.collect();
+        let reported: Vec<_> = writers
+            .iter()
+            .map(|role| match role.role.as_str() {
+                "all" => own.as_deref(),
+                _ => role.models.get(&world.name).map(String::as_str),
+            })
+            .collect();
         let mut models: Vec<_> = reported.iter().flatten().copied().collect();
         models.sort_unstable();
         models.dedup();

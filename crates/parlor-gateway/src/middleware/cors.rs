@@ -23,8 +23,7 @@ pub(crate) struct Origins(Arc<HashSet<String>>);
 
 impl Origins {
     pub(crate) fn new(origins: &[String]) -> Self {
-        let origins = origins.iter().map(|origin| key(origin));
-        Self(Arc::new(origins.collect()))
+        Self(Arc::new(origins.iter().map(|origin| key(origin)).collect()))
     }
 
     pub(crate) fn allow(&self, origin: &str) -> bool {

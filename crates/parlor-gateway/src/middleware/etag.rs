@@ -36,9 +36,11 @@ pub(crate) fn json(headers: &HeaderMap, shape: &impl Serialize) -> Result<Respon
 
 /// Callers may list several tags, and proxies that compress mark them as weak.
 fn has(headers: &HeaderMap, tag: &HeaderValue) -> bool {
-    let shown = headers.get_all(header::IF_NONE_MATCH).iter();
-    let tags = shown.flat_map(|value| value.as_bytes().split(|byte| *byte == b','));
-    tags.map(|shown| shown.trim_ascii())
+    headers
+        .get_all(header::IF_NONE_MATCH)
+        .iter()
+        .flat_map(|value| value.as_bytes().split(|byte| *byte == b','))
+        .map(|shown| shown.trim_ascii())
         .any(|shown| shown.strip_prefix(b"W/").unwrap_or(shown) == tag.as_bytes())
 }
 

@@ -8,7 +8,7 @@
 //!   So any request that starts or changes something is refused if it comes from a foreign page.
 
 use crate::middleware::cors::Origins;
-use crate::operator::host_of;
+use crate::operator::{header_or_placeholder, host_of};
 use crate::problem::{Problem, excerpt};
 use axum::extract::{Request, State};
 use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, Uri, header};
@@ -86,21 +86,20 @@ impl HostGuard {
     }
 
     fn check_origin(&self, headers: &HeaderMap) -> Result<(), Problem> {
-        let text = |name: &str| headers.get(name).map(|value| value.to_str().unwrap_or("?"));
-        let strange = match text("origin") {
+        let is_cross_site = match header_or_placeholder(headers, "origin") {
             Some(origin) if self.origins.allow(origin) => false,
             Some(origin) => {
                 let host = origin
                     .split_once("://")
                     .map_or("", |(_, rest)| host_of(rest));
                 // Any IP address is fine as the host, but a foreign page can be served from one too.
-                let is_foreign =
-                    is_foreign_address(host) && Some(host) != text("host").map(host_of);
+                let is_foreign = is_foreign_address(host)
+                    && Some(host) != header_or_placeholder(headers, "host").map(host_of);
                 host.is_empty() || is_foreign || !self.is_ours(host)
             }
-            None => text("sec-fetch-site") == Some("cross-site"),
+            None => header_or_placeholder(headers, "sec-fetch-site") == Some("cross-site"),
         };
-        if !strange {
+        if !is_cross_site {
             return Ok(());
         }
         Err(Problem::forbidden(

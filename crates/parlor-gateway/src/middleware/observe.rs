@@ -64,8 +64,8 @@ fn as_problem(response: Response) -> Response {
     if route.is_some_and(|route| route.0 == PAGE_ROUTE) {
         return response;
     }
-    let content_type = header_text(response.headers(), header::CONTENT_TYPE);
-    let is_json = content_type.is_some_and(|value| value.contains("json"));
+    let is_json = header_text(response.headers(), header::CONTENT_TYPE)
+        .is_some_and(|value| value.contains("json"));
     if is_json || !(status.is_client_error() || status.is_server_error()) {
         return response;
     }

@@ -90,8 +90,8 @@ impl HeldBytes {
                 if let Some(frame) = held.frame_at(start) {
                     break frame;
                 }
-                let again = remake();
-                if !again.await.is_some_and(|bytes| held.take_again(bytes)) {
+                let again = remake().await;
+                if !again.is_some_and(|bytes| held.take_again(bytes)) {
                     return Err(io::Error::other("the response changed while it was read"));
                 }
             };

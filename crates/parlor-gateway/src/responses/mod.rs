@@ -47,19 +47,16 @@ pub(crate) async fn send_in_pieces(
         return response;
     }
 
-    let remake = move || -> BoxFuture<'static, Option<Bytes>> {
-        let Some((memory, head, next)) = repeatable.clone() else {
-            return ready(None).boxed();
-        };
-        let again = memory.run(Request::from_parts(head, Body::empty()), next);
-        again.then(|response| whole(response.into_body())).boxed()
-    };
-
     let bytes = whole(std::mem::take(response.body_mut())).await;
-    let frames = memory
-        .held
-        .hold(bytes.unwrap_or_default())
-        .into_frames(remake);
+    let frames = memory.held.hold(bytes.unwrap_or_default()).into_frames(
+        move || -> BoxFuture<'static, Option<Bytes>> {
+            let Some((memory, head, next)) = repeatable.clone() else {
+                return ready(None).boxed();
+            };
+            let again = memory.run(Request::from_parts(head, Body::empty()), next);
+            again.then(|response| whole(response.into_body())).boxed()
+        },
+    );
     response
         .headers_mut()
         .insert(header::CONTENT_LENGTH, length.into());

@@ -188,8 +188,10 @@ impl PartWriter {
         let mut frames = pin!(frames);
         while let Some(frame) = frames.next().await {
             let frame = frame.map_err(|error| Problem::unavailable(error.to_string()))?;
-            let sent = self.frames.send(Ok(frame)).await;
-            sent.map_err(|_| BrokenOff::ReaderGone)?;
+            self.frames
+                .send(Ok(frame))
+                .await
+                .map_err(|_| BrokenOff::ReaderGone)?;
         }
         Ok(())
     }

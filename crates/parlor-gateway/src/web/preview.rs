@@ -24,8 +24,8 @@ pub(super) struct Preview {
 
 /// The scheme and host that the client used. The host has already passed the guard.
 pub(super) fn origin(headers: &HeaderMap) -> String {
-    let host = header_text(headers, "host");
-    host.map_or_else(String::new, |host| format!("{}://{host}", scheme(headers)))
+    header_text(headers, "host")
+        .map_or_else(String::new, |host| format!("{}://{host}", scheme(headers)))
 }
 
 /// The preview for one of the page's paths; `None` if it has none of its own.

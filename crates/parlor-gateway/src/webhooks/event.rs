@@ -162,13 +162,12 @@ impl NotifiedTalk {
 /// a change has those that were added later.
 fn add_plot(line: &TalkLine, delivery: &WebhookDelivery, data: &mut Value) {
     let is_change = delivery.kind != WebhookKind::Line;
-    let taken_here = line
+    let (mut standing, withdrawn): (Vec<_>, Vec<_>) = line
         .changes
         .plot
         .actions()
-        .filter(|action| action.talk == delivery.talk);
-    let (mut standing, withdrawn): (Vec<_>, Vec<_>) =
-        taken_here.partition(|action| action.withdrawn_in.is_none());
+        .filter(|action| action.talk == delivery.talk)
+        .partition(|action| action.withdrawn_in.is_none());
     standing.retain(|action| (action.revision > 0) == is_change);
 
     if !standing.is_empty() {
@@ -190,8 +189,7 @@ fn add_plot(line: &TalkLine, delivery: &WebhookDelivery, data: &mut Value) {
 fn name_witnesses(room: &Talk, line: &TalkLine, data: &mut Value) {
     let speaker = room.member(line.seat);
     let character = speaker.and_then(|member| member.character.as_ref());
-    let audience = line.audience.iter();
-    let members = audience.filter_map(|seat| room.member(*seat));
+    let members = line.audience.iter().filter_map(|seat| room.member(*seat));
     // A branch also names people who were never in it.
     let people = members
         .filter(|one| one.has_seat() || one.had_seat)

@@ -12,17 +12,22 @@ const BONDS: [&str; 5] = ["grudge", "tense", "even", "fond", "dear"];
 
 /// The character's mood after the last of these lines, if that line changed it.
 pub(super) fn new_mood(lines: &[TalkLine], name: &str) -> Option<Value> {
-    let theirs = lines.iter().filter(|line| line.role == SpeakerRole::User);
-    let treatments: Vec<_> = theirs.map(|line| Treatment::of(&line.text, name)).collect();
-    let after = |treatments: &[Option<Treatment>]| {
-        let mood = mood::treated(treatments.iter().copied());
-        let bond = mood::bond_treated(treatments.iter().copied());
-        (MOODS[step(mood)], BONDS[step(bond)])
-    };
-    let (mood, bond) = after(&treatments);
-    let is_new = after(treatments.split_last()?.1) != (mood, bond);
+    let treatments: Vec<_> = lines
+        .iter()
+        .filter(|line| line.role == SpeakerRole::User)
+        .map(|line| Treatment::of(&line.text, name))
+        .collect();
+    let (_, earlier) = treatments.split_last()?;
+    let (mood, bond) = mood_and_bond_after(&treatments);
+    let is_new = mood_and_bond_after(earlier) != (mood, bond);
     let order = lines.last().map(|line| line.order);
     is_new.then(|| json!({ "order": order, "mood": mood, "bond": bond }))
+}
+
+fn mood_and_bond_after(treatments: &[Option<Treatment>]) -> (&'static str, &'static str) {
+    let mood = mood::treated(treatments.iter().copied());
+    let bond = mood::bond_treated(treatments.iter().copied());
+    (MOODS[step(mood)], BONDS[step(bond)])
 }
 
 fn step(feeling: Option<f64>) -> usize {

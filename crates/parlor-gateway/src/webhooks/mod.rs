@@ -205,8 +205,9 @@ impl WebhookSender {
     async fn give_up(&self, webhook: &Webhook, delivery: &WebhookDelivery) -> bool {
         let given_up = self
             .store
-            .give_up_delivery(delivery.number, self.clock.now());
-        if given_up.await.is_err() {
+            .give_up_delivery(delivery.number, self.clock.now())
+            .await;
+        if given_up.is_err() {
             return false;
         }
         tracing::error!(webhook = %webhook.id, "giving up on an event: fix the webhook, or remove it");
@@ -242,8 +243,10 @@ impl WebhookSender {
             .body(body);
 
         // The URL may contain a secret, so keep it out of the error.
-        let response = request.send().await;
-        let response = response.map_err(|error| error.without_url().to_string())?;
+        let response = request
+            .send()
+            .await
+            .map_err(|error| error.without_url().to_string())?;
         if response.status().is_success() {
             return Ok(());
         }

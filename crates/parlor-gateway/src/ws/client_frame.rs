@@ -92,9 +92,8 @@ pub(crate) fn line_in(
     sent: &mut Map<String, Value>,
     bytes_max: usize,
 ) -> Result<ClientFrame, FrameMistake> {
-    let actions = serde_json::from_value(sent.remove("actions").unwrap_or_default());
-    let actions =
-        actions.map_err(|_| mistake("invalid_content", "'actions' must be a list of names"))?;
+    let actions = serde_json::from_value(sent.remove("actions").unwrap_or_default())
+        .map_err(|_| mistake("invalid_content", "'actions' must be a list of names"))?;
     typed(content(sent)?, own_id(sent)?, actions, bytes_max)
 }
 
@@ -105,28 +104,35 @@ pub(crate) fn command(
     bytes_max: usize,
 ) -> Result<TalkCommand, FrameMistake> {
     let content = content(&mut sent);
-    let id_in = |name: &str| sent.get(name)?.as_str()?.parse::<MessageId>().ok();
-    let line =
-        || id_in("line").ok_or_else(|| mistake("invalid_id", "'line' must be the id of a line"));
+    // A missing id is reported only for a command that needs one.
+    let line = sent
+        .get("line")
+        .and_then(Value::as_str)
+        .and_then(|id| id.parse::<MessageId>().ok())
+        .ok_or_else(|| mistake("invalid_id", "'line' must be the id of a line"));
     let scope = edit_scope(sent.get("keep_branches").and_then(Value::as_bool));
     let command = match kind {
-        Some("regenerate") => regeneration(line()?, sent.get("instruction"))?,
-        Some("continue") => TalkCommand::Continue(line()?),
+        Some("regenerate") => regeneration(line?, sent.get("instruction"))?,
+        Some("continue") => TalkCommand::Continue(line?),
         Some("edit") => TalkCommand::edit(
-            line()?,
+            line?,
             LineEdit::Replace(checked(content?, bytes_max)?),
             scope,
         ),
-        Some("delete") => TalkCommand::edit(line()?, LineEdit::Delete, scope),
+        Some("delete") => TalkCommand::edit(line?, LineEdit::Delete, scope),
         Some("choose") => {
-            let version = sent.get("version").and_then(Value::as_u64);
-            let version = version.and_then(|version| usize::try_from(version).ok());
+            let version = sent
+                .get("version")
+                .and_then(Value::as_u64)
+                .and_then(|version| usize::try_from(version).ok());
             let form = "'version' must be a whole number, 0 or more";
-            let wrong = || mistake("invalid_version", form);
-            TalkCommand::Edit(line()?, LineEdit::Choose(version.ok_or_else(wrong)?))
+            TalkCommand::Edit(
+                line?,
+                LineEdit::Choose(version.ok_or_else(|| mistake("invalid_version", form))?),
+            )
         }
         Some("stop") => TalkCommand::Stop,
-        Some("branch") => TalkCommand::Branch(line()?),
+        Some("branch") => TalkCommand::Branch(line?),
         _ => {
             let known =
                 "'type' is message, regenerate, continue, choose, edit, delete, stop or branch";
@@ -201,12 +207,14 @@ pub(crate) fn typed(
 
 /// The id that the sender has given their line, if any.
 fn own_id(sent: &Map<String, Value>) -> Result<Option<MessageId>, FrameMistake> {
-    let read = |id: &Value| {
-        let id = id.as_str().and_then(|id| id.parse().ok());
-        id.ok_or_else(|| mistake("invalid_id", "'id' must be a UUID that you generate"))
-    };
-    let id = sent.get("id").filter(|id| !id.is_null());
-    id.map(read).transpose()
+    sent.get("id")
+        .filter(|id| !id.is_null())
+        .map(|id| {
+            id.as_str()
+                .and_then(|id| id.parse().ok())
+                .ok_or_else(|| mistake("invalid_id", "'id' must be a UUID that you generate"))
+        })
+        .transpose()
 }
 
 /// Validates the text of a line.

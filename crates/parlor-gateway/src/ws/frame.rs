@@ -214,8 +214,9 @@ impl<'a> ServerFrame<'a> {
     }
 
     pub(crate) fn text(&self) -> Utf8Bytes {
-        let json = serde_json::to_string(self);
-        json.expect("a frame has only texts and numbers").into()
+        serde_json::to_string(self)
+            .expect("a frame has only texts and numbers")
+            .into()
     }
 }
 

@@ -81,8 +81,9 @@ impl SocketRequest {
             let opening = Box::pin(async move {
                 let stream = TokioIo::new(connection.await.ok()?);
                 Some(WebSocket::from_raw_socket(stream, Role::Server, Some(config)).await)
-            });
-            let Some(serving) = opening.await.map(serve).map(Box::pin) else {
+            })
+            .await;
+            let Some(serving) = opening.map(serve).map(Box::pin) else {
                 return;
             };
             serving.await;
@@ -125,9 +126,10 @@ pub(crate) async fn person(
 
 /// The token in `Sec-WebSocket-Protocol`, the only header that a browser script can set here.
 fn token_in(headers: &HeaderMap) -> Option<&str> {
-    let values = headers.get_all(header::SEC_WEBSOCKET_PROTOCOL).iter();
-    let names = values.filter_map(|value| value.to_str().ok());
-    names
+    headers
+        .get_all(header::SEC_WEBSOCKET_PROTOCOL)
+        .iter()
+        .filter_map(|value| value.to_str().ok())
         .flat_map(|names| names.split(','))
         .find_map(|name| name.trim().strip_prefix(PROTOCOL_TOKEN))
 }

@@ -228,12 +228,14 @@ pub(crate) fn with_help<'a, Lines: IntoIterator<Item = NamedTalkLine>>(
     reader: Uuid,
     lines: Lines,
 ) -> impl Iterator<Item = ShownLine> + use<'a, Lines> {
-    let world = worlds.get(&talk.world);
-    let crisis = world.and_then(|world| world.crisis.clone());
+    let crisis = worlds
+        .get(&talk.world)
+        .and_then(|world| world.crisis.clone());
     let seat = talk.seat_of(reader);
     lines.into_iter().map(move |named| {
-        let help = seat.and_then(|seat| ShownHelp::with_line(crisis.as_deref(), seat, &named.line));
-        let help = help.map(|help| help.text);
+        let help = seat
+            .and_then(|seat| ShownHelp::with_line(crisis.as_deref(), seat, &named.line))
+            .map(|help| help.text);
         let earlier_persona = talk.earlier_persona(named.line.seat, named.line.at);
         let needs_name = earlier_persona.is_some() || !talk.is_chat();
         ShownLine {

@@ -245,8 +245,9 @@ impl FrameBoundaries {
     fn pass(&mut self, mut bytes: &[u8]) {
         while let Some((first, more)) = bytes.split_first() {
             if self.rest > 0 {
-                let skipped = usize::try_from(self.rest).unwrap_or(usize::MAX);
-                let skipped = skipped.min(bytes.len());
+                let skipped = usize::try_from(self.rest)
+                    .unwrap_or(usize::MAX)
+                    .min(bytes.len());
                 self.rest -= skipped as u64;
                 bytes = &bytes[skipped..];
                 continue;

@@ -245,6 +245,7 @@ pub(crate) async fn close(mut socket: WebSocket, end: CloseReason, send_time_max
         while let Some(Ok(_)) = socket.next().await {}
         Some(())
     };
+    // The connection is dropped in either case, so a client that doesn't answer in time needs no handling.
     let _ = timeout(send_time_max, closing).await;
 }
 

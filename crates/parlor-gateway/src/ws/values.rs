@@ -36,10 +36,13 @@ impl From<ValueMap> for ValuesShape {
 
 impl From<ValuesShape> for ValueMap {
     fn from(shape: ValuesShape) -> Self {
-        let values = shape.0.into_iter().map(|(name, value)| match value {
-            ValueShape::Flag(flag) => (name, StoryValue::Flag(flag)),
-            ValueShape::Number(number) => (name, StoryValue::Number(number)),
-        });
-        values.collect()
+        shape
+            .0
+            .into_iter()
+            .map(|(name, value)| match value {
+                ValueShape::Flag(flag) => (name, StoryValue::Flag(flag)),
+                ValueShape::Number(number) => (name, StoryValue::Number(number)),
+            })
+            .collect()
     }
 }

@@ -24,12 +24,11 @@ impl FromRequestParts<AuthService> for Backend {
     type Rejection = Problem;
 
     async fn from_request_parts(parts: &mut Parts, service: &AuthService) -> Result<Self, Problem> {
-        let missing = || {
+        let secret = bearer(&parts.headers).ok_or_else(|| {
             AccountError::InvalidKey(format!(
                 "send a backend's key as 'Authorization: Bearer pk-..': {REMEDY}"
             ))
-        };
-        let secret = bearer(&parts.headers).ok_or_else(missing)?;
+        })?;
         let key = service.auth.key(secret).await?;
         if key.signs_in {
             return Ok(Self);

@@ -148,8 +148,9 @@ pub(crate) async fn login(
                 password: login.password,
                 address: origin.0,
             };
-            let signed_in = service.sign_in(credentials, GrantKind::Refresh, user_agent(&headers));
-            let (account, refresh) = signed_in.await?;
+            let (account, refresh) = service
+                .sign_in(credentials, GrantKind::Refresh, user_agent(&headers))
+                .await?;
             Ok(tokens(&service.tokens(&account, refresh).await?))
         }
         Some("refresh_token") => {
@@ -352,8 +353,9 @@ pub(crate) async fn sign_in(
         address: origin.0,
     };
     let old = PresentedCredential::in_headers(&headers).into_cookie();
-    let signed_in = service.sign_in_on_page(credentials, old.as_ref(), user_agent(&headers));
-    let (account, token) = signed_in.await?;
+    let (account, token) = service
+        .sign_in_on_page(credentials, old.as_ref(), user_agent(&headers))
+        .await?;
     signed_in_now(&service, account, &token, &headers).await
 }
 

@@ -17,7 +17,7 @@ use axum::response::{IntoResponse, Response};
 use chrono::{DateTime, NaiveDate, NaiveTime, Utc};
 use parlor_engine::bond_graph::{BondEdge, BondFigures, BondGraph, BondPeriod};
 use parlor_macros::operation;
-use parlor_model::{Name, Slug};
+use parlor_model::Slug;
 use parlor_ports::PortResult;
 use parlor_ports::store::ConversationStore;
 use serde::{Deserialize, Serialize};
@@ -56,14 +56,14 @@ pub struct BondsRequest {
 impl BondsRequest {
     /// Parses a time, or a date as midnight UTC.
     pub fn time(text: &str) -> Result<DateTime<Utc>, String> {
-        let day = |_| {
-            text.parse()
-                .map(|day: NaiveDate| day.and_time(NaiveTime::MIN).and_utc())
-        };
-        let wrong = |_| {
-            "write a day (2026-03-01) or a time with its zone (2026-03-01T18:00:00Z)".to_owned()
-        };
-        text.parse().or_else(day).map_err(wrong)
+        text.parse()
+            .or_else(|_| {
+                text.parse()
+                    .map(|day: NaiveDate| day.and_time(NaiveTime::MIN).and_utc())
+            })
+            .map_err(|_| {
+                "write a day (2026-03-01) or a time with its zone (2026-03-01T18:00:00Z)".to_owned()
+            })
     }
 }
 
@@ -129,8 +129,6 @@ pub struct BondPeriodShape {
 
 impl From<BondFigures> for BondPeriodShape {
     fn from(figures: BondFigures) -> Self {
-        // Adding 0 turns -0 into 0.
-        let rounded = |number: f64| (number * 10_000.0).round() / 10_000.0 + 0.0;
         Self {
             start: figures.start,
             lines: figures.lines,
@@ -138,6 +136,12 @@ impl From<BondFigures> for BondPeriodShape {
             affinity: rounded(figures.affinity),
         }
     }
+}
+
+/// Rounds to four decimal places.
+fn rounded(number: f64) -> f64 {
+    // Adding 0 turns -0 into 0.
+    (number * 10_000.0).round() / 10_000.0 + 0.0
 }
 
 impl From<BondEdge> for BondEdgeShape {
@@ -167,30 +171,34 @@ impl WorldBonds {
         let mut after = None;
         let mut read = 0;
         let is_early = |at| request.since.is_some_and(|since| at < since);
-        let is_late = |at| request.until.is_some_and(|until| at >= until);
 
         let mut complete = request.lines_max == 0;
         while !complete && read < request.lines_max {
             let page = store.world_messages(world, after, READ_AT_ONCE).await?;
             for line in &page.items {
-                if !is_early(line.created_at) && !is_late(line.created_at) {
+                let is_late = request.until.is_some_and(|until| line.created_at >= until);
+                if !is_early(line.created_at) && !is_late {
                     graph.add(line);
                 }
             }
-            (after, read) = (page.next, read + page.items.len());
+            after = page.next;
+            read += page.items.len();
+            // The pages run from the newest line to the oldest, so a page of early lines ends the search.
             complete = after.is_none() || page.items.iter().all(|line| is_early(line.created_at));
         }
 
         let (characters, edges) = graph.finish(request.every.map(Into::into));
-        let node = |(name, lines): (Name, u32)| BondNode {
-            name: name.into(),
-            lines,
-        };
         Ok(Self {
             world: world.to_string(),
             every: request.every,
             complete,
-            characters: characters.into_iter().map(node).collect(),
+            characters: characters
+                .into_iter()
+                .map(|(name, lines)| BondNode {
+                    name: name.into(),
+                    lines,
+                })
+                .collect(),
             bonds: edges.into_iter().map(Into::into).collect(),
         })
     }
@@ -242,14 +250,10 @@ pub(crate) async fn world_bonds(
     };
 
     let world = app.world(&world)?;
-    let time = |field: &'static str, text: Option<String>| {
-        let time = text.as_deref().map(BondsRequest::time).transpose();
-        time.map_err(|how| invalid_query(field, format!("{field}: {how}")))
-    };
     let request = BondsRequest {
         every: query.every,
-        since: time("since", query.since)?,
-        until: time("until", query.until)?,
+        since: parse_time("since", query.since.as_deref())?,
+        until: parse_time("until", query.until.as_deref())?,
         lines_max,
     };
 
@@ -264,4 +268,10 @@ pub(crate) async fn world_bonds(
         (header::CONTENT_DISPOSITION, &file),
     ];
     Ok((headers, bonds.graphml()).into_response())
+}
+
+fn parse_time(field: &'static str, text: Option<&str>) -> Result<Option<DateTime<Utc>>, Problem> {
+    text.map(BondsRequest::time)
+        .transpose()
+        .map_err(|how| invalid_query(field, format!("{field}: {how}")))
 }

@@ -124,15 +124,18 @@ pub(crate) fn bot_world(
     app: &AppState,
     name: Option<&str>,
 ) -> Result<Arc<World>, Problem> {
-    let no_bots = |detail: &str| Problem::not_found("no_bots", detail);
     let Some(name) = name else {
-        let first = app.entered(viewer).into_iter().find(|w| w.has_bots());
-        return first.ok_or_else(|| no_bots("no world of this server has bots"));
+        return app
+            .entered(viewer)
+            .into_iter()
+            .find(|world| world.has_bots())
+            .ok_or_else(|| Problem::not_found("no_bots", "no world of this server has bots"));
     };
+
     let world = app.enter(viewer, name)?;
     if !world.has_bots() {
         let detail = format!("the world '{name}' has no bots: its file has no [mechanics.bots]");
-        return Err(no_bots(&detail));
+        return Err(Problem::not_found("no_bots", detail));
     }
     Ok(world)
 }

@@ -142,13 +142,17 @@ pub(crate) async fn connect(
     headers: HeaderMap,
     upgrade: Result<WebSocketUpgrade, WebSocketUpgradeRejection>,
 ) -> Result<Response, Problem> {
-    let key = bearer(&headers).map(str::to_owned).or(query.key);
-    let key = key.unwrap_or_default();
+    let key = bearer(&headers)
+        .map(str::to_owned)
+        .or(query.key)
+        .unwrap_or_default();
     let holder = app.bots.holder(&key).await?;
     let upgrade = upgrade.map_err(|_| Problem::websocket_required())?;
 
-    let world = app.worlds.get(&holder.world);
-    let bus_name = world.map_or_else(|| holder.world.to_string(), |world| world.bus_name());
+    let bus_name = app
+        .worlds
+        .get(&holder.world)
+        .map_or_else(|| holder.world.to_string(), |world| world.bus_name());
     let inbox = SubscribeOptions {
         group: format!("{bus_name}-bot-{}", holder.name),
         inboxes: vec![holder.inbox.clone()],

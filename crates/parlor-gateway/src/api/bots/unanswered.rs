@@ -82,10 +82,9 @@ impl UnansweredLines {
         conversation: Uuid,
         message: Option<Uuid>,
     ) -> Option<Delivery> {
-        let is_answered = |held: &HeldLine| {
+        let position = self.0.iter().position(|held| {
             held.turn.conversation.0 == conversation && held.turn.message == message
-        };
-        let position = self.0.iter().position(is_answered)?;
+        })?;
         self.0.remove(position).map(|held| held.delivery)
     }
 

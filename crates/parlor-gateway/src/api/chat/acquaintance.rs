@@ -11,14 +11,14 @@ use parlor_model::talks::session::character_id;
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::retention::UsedThing;
 use parlor_services::talk::error::TalkError;
-use parlor_world::World;
 use uuid::Uuid;
 
 /// Finds a character that the person may meet, by id or slug.
 pub(super) fn present(app: &AppState, person: &Person, id: &str) -> Result<Acquaintance, Problem> {
-    let found = person.cast_view().find_partner(&app.worlds, None, id);
-    let unknown = || TalkError::UnknownCharacter(excerpt(id));
-    let (world, character) = found.ok_or_else(unknown)?;
+    let (world, character) = person
+        .cast_view()
+        .find_partner(&app.worlds, None, id)
+        .ok_or_else(|| TalkError::UnknownCharacter(excerpt(id)))?;
     Ok(acquaintance(person, &world.name, &character.slug))
 }
 
@@ -39,8 +39,10 @@ pub(super) async fn known(
     let check_ins = store.check_ins(owner);
     let remembered = memories.await?.into_iter().map(|(of, _)| of);
     let allowed = check_ins.await?.into_iter().map(|kept| kept.of);
-    let is_meant = |of: &Acquaintance| id.parse() == Ok(character_id(&of.world, &of.character));
-    remembered.chain(allowed).find(is_meant).ok_or(unknown)
+    remembered
+        .chain(allowed)
+        .find(|of| id.parse() == Ok(character_id(&of.world, &of.character)))
+        .ok_or(unknown)
 }
 
 /// Finds a character that may remember the person, in `world` if that is given. It may be a character of a world with
@@ -88,23 +90,20 @@ pub(super) async fn editable(
 /// of them, only those are returned.
 fn in_casts(app: &AppState, person: &Person, id: &str, name: Option<&str>) -> Vec<Acquaintance> {
     let viewer = Viewer::from(person.clone());
-    let is_searched = |world: &World| {
-        has_talks(world)
-            && viewer.may_meet_cast(world)
-            && name.is_none_or(|name| world.name.as_str() == name)
-    };
-
     let worlds = app.worlds.with_placeholders();
-    let searched = worlds.iter().filter(|world| is_searched(world));
-    let found = searched.filter_map(|world| Some((world, viewer.find(world, id)?)));
-    let mut found: Vec<_> = found.collect();
+    let mut found: Vec<_> = worlds
+        .iter()
+        .filter(|world| has_talks(world) && viewer.may_meet_cast(world))
+        .filter(|world| name.is_none_or(|name| world.name.as_str() == name))
+        .filter_map(|world| Some((world, viewer.find(world, id)?)))
+        .collect();
 
     if found.iter().any(|(_, me)| viewer.owns(me)) {
         found.retain(|(_, me)| viewer.owns(me));
     }
     found.sort_by_key(|(world, _)| !world.has_chat());
-    let found = found.into_iter();
     found
+        .into_iter()
         .map(|(world, me)| acquaintance(person, &world.name, &me.slug))
         .collect()
 }
@@ -119,8 +118,10 @@ async fn beyond_casts(
     let uuid = id.parse::<Uuid>().ok();
     let mut found = Vec::new();
     for (world, me) in app.talks.met_in_rooms(person.account.0).await? {
-        let is_id = |uuid| me.companion == Some(uuid) || character_id(&world, &me.slug) == uuid;
-        if me.slug.as_str() == id || uuid.is_some_and(is_id) {
+        let has_id = uuid.is_some_and(|uuid| {
+            me.companion == Some(uuid) || character_id(&world, &me.slug) == uuid
+        });
+        if has_id || me.slug.as_str() == id {
             found.push(acquaintance(person, &world, &me.slug));
         }
     }
@@ -129,9 +130,13 @@ async fn beyond_casts(
     for world in worlds.iter() {
         if uuid.is_some() && matches!(CompanionRules::of(world), Ok(Some(_))) {
             let household = app.store.household(&world.name, person.account).await?;
-            let companions = household.iter().flat_map(|household| &household.companions);
-            let meant = companions.filter(|one| uuid == Some(one.id));
-            found.extend(meant.map(|one| acquaintance(person, &world.name, &one.character)));
+            let meant = household
+                .iter()
+                .flat_map(|household| &household.companions)
+                .filter(|companion| uuid == Some(companion.id));
+            found.extend(
+                meant.map(|companion| acquaintance(person, &world.name, &companion.character)),
+            );
         }
     }
 

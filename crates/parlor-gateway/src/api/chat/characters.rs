@@ -150,8 +150,11 @@ impl GalleryCharacter {
     ) -> Result<Self, Problem> {
         let greeted = GreetedPerson::read(app, person).await?;
         let mut shape = Self::greeting(app, person, &greeted, world, character);
-        let own_card = character.card.as_ref().filter(|_| shape.own);
-        shape.system_prompt = own_card.map(|card| card.fields().description.clone());
+        shape.system_prompt = character
+            .card
+            .as_ref()
+            .filter(|_| shape.own)
+            .map(|card| card.fields().description.clone());
         Ok(shape)
     }
 
@@ -212,12 +215,11 @@ impl GalleryCharacter {
             .chain(&self.group_greetings)
             .map(|greeting| &greeting.text);
         let others = [&self.likes, &self.catchphrases].into_iter().flatten();
-        let texts = greetings
+        greetings
             .chain(others)
             .chain(&self.greeting)
             .chain(&self.hello)
-            .chain(&self.about);
-        texts
+            .chain(&self.about)
             .map(|text| size_of::<NumberedGreeting>() + text.len())
             .sum()
     }
@@ -253,20 +255,26 @@ pub(crate) async fn gallery(
     let limit = limit(query.limit)? as usize;
     let skip = position_of(query.cursor.as_deref())?;
     let worlds = app.worlds.with_placeholders();
-    let named = |world: &&Arc<World>| {
-        let wanted = query.world.as_deref();
-        world.has_chat() && wanted.is_none_or(|name| world.name.as_str() == name)
-    };
-    let all = worlds.iter().filter(named).flat_map(|world| {
-        let cast = world.listed_for(Some(person.account.0));
-        cast.map(move |character| (world, character))
-    });
     let viewer = Viewer::from(person.clone());
-    let is_wanted = |(world, character): &(&Arc<World>, &Arc<Character>)| {
-        viewer.may_meet_cast(world) && (viewer.owns(character) || query.own != Some(true))
-    };
+
     // The cursor is visible to the caller, so it counts only characters they may list.
-    let mut rest = all.filter(is_wanted).skip(skip);
+    let mut rest = worlds
+        .iter()
+        .filter(|world| world.has_chat() && viewer.may_meet_cast(world))
+        .filter(|world| {
+            query
+                .world
+                .as_deref()
+                .is_none_or(|name| world.name.as_str() == name)
+        })
+        .flat_map(|world| {
+            world
+                .listed_for(Some(person.account.0))
+                .map(move |character| (world, character))
+        })
+        .filter(|(_, character)| viewer.owns(character) || query.own != Some(true))
+        .skip(skip);
+
     let mut items = Vec::new();
     let mut bytes = 0;
     while items.len() < limit

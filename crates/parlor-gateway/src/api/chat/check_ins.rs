@@ -90,24 +90,28 @@ pub(crate) struct CheckInSettings {
 
 impl CheckInSettings {
     fn checked(self) -> Result<CheckIn, Problem> {
-        let wrong = |field: &str, rule: &str| {
-            Problem::refused("invalid_check_in", format!("'{field}' {rule}")).with("field", field)
-        };
         let reason = self.reason.trim().to_owned();
         if !(1..=REASON_CHARS_MAX).contains(&reason.chars().count()) || reason.contains('\0') {
             let rule = format!("must have 1 to {REASON_CHARS_MAX} characters");
-            return Err(wrong("reason", &rule));
+            return Err(invalid_field("reason", &rule));
         }
-        let time = self.time.trim().parse::<NaiveTime>();
-        let time = time.map_err(|_| wrong("time", "must be a time of day: write 18:30"))?;
+        let time = self
+            .time
+            .trim()
+            .parse::<NaiveTime>()
+            .map_err(|_| invalid_field("time", "must be a time of day: write 18:30"))?;
         let zone = self.zone.unwrap_or_else(|| "UTC".to_owned());
         if !is_zone(&zone) {
             let rule = "must be the IANA name of a time zone: write Europe/Lisbon";
-            return Err(wrong("zone", rule));
+            return Err(invalid_field("zone", rule));
         }
         if !(1..=PER_WEEK_MAX).contains(&self.per_week) {
-            return Err(wrong("per_week", &format!("must be 1 to {PER_WEEK_MAX}")));
+            return Err(invalid_field(
+                "per_week",
+                &format!("must be 1 to {PER_WEEK_MAX}"),
+            ));
         }
+
         Ok(CheckIn {
             reason,
             time,
@@ -116,6 +120,10 @@ impl CheckInSettings {
             sent: Vec::new(),
         })
     }
+}
+
+fn invalid_field(field: &str, rule: &str) -> Problem {
+    Problem::refused("invalid_check_in", format!("'{field}' {rule}")).with("field", field)
 }
 
 /// Let a character write to you first
@@ -143,8 +151,11 @@ pub(crate) async fn allow_check_ins(
     let store = &app.store;
     // Check-ins already sent this week count against the new limit too.
     let all = store.check_ins(of.owner).await?;
-    let before = all.into_iter().find(|kept| kept.of == of);
-    allowed.sent = before.map(|kept| kept.allowed.sent).unwrap_or_default();
+    allowed.sent = all
+        .into_iter()
+        .find(|kept| kept.of == of)
+        .map(|kept| kept.allowed.sent)
+        .unwrap_or_default();
     let due_at = allowed.next_after(app.clock.now());
     let kept = KeptCheckIn {
         of,

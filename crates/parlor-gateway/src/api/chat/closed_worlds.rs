@@ -66,8 +66,10 @@ pub(crate) async fn closed_worlds(
 
     let mut items = Vec::new();
     for (slug, ties) in ties {
-        let mut worlds = openable.iter().map(|openable| &*openable.world);
-        let world = worlds.find(|world| world.name == slug);
+        let world = openable
+            .iter()
+            .map(|openable| &*openable.world)
+            .find(|world| world.name == slug);
 
         let mut characters = Vec::new();
         for (who, tie) in ties {
@@ -141,6 +143,10 @@ fn name_in_file(world: Option<&World>, who: &Slug, address: &Slug) -> Option<Str
 
 fn capitalized(word: &str) -> String {
     let mut letters = word.chars();
-    let first = letters.next().into_iter().flat_map(char::to_uppercase);
-    first.chain(letters).collect()
+    letters
+        .next()
+        .into_iter()
+        .flat_map(char::to_uppercase)
+        .chain(letters)
+        .collect()
 }

@@ -42,8 +42,11 @@ pub(crate) async fn divert_chats(
 
 /// A request that names no stored talk is judged by its family.
 async fn is_about_chat(app: &AppState, family: RouteFamily, parts: &mut Parts) -> PortResult<bool> {
-    let path = Path::<HashMap<String, String>>::from_request_parts(parts, app).await;
-    let id: Option<ConversationId> = path.ok().and_then(|path| path.0.get("id")?.parse().ok());
+    let id: Option<ConversationId> =
+        Path::<HashMap<String, String>>::from_request_parts(parts, app)
+            .await
+            .ok()
+            .and_then(|path| path.0.get("id")?.parse().ok());
     Ok(match (id, family) {
         (Some(id), RouteFamily::Rooms) => app.store.session_state(id).await?.is_some(),
         (Some(id), RouteFamily::Sessions) => app.store.room_revisions(&[id]).await?.is_empty(),

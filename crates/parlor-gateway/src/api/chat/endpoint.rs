@@ -149,11 +149,12 @@ impl ChatEndpoint {
         let visitor = state.visitor(person).await.map_err(refusal)?;
         let partner = state
             .talks
-            .partner(&visitor, query.world.as_deref(), character);
-        let partner = partner.await.map_err(|_| match query.session {
-            Some(_) => CloseReason::LEFT,
-            None => CloseReason::UNKNOWN,
-        })?;
+            .partner(&visitor, query.world.as_deref(), character)
+            .await
+            .map_err(|_| match query.session {
+                Some(_) => CloseReason::LEFT,
+                None => CloseReason::UNKNOWN,
+            })?;
 
         let choice = match &query.session {
             None => {

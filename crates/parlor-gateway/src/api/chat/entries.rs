@@ -44,8 +44,10 @@ pub(crate) async fn search_entries(
     _: RecallingRead,
 ) -> Result<Json<EntryList>, Problem> {
     let of = remembering(&app, &person, &id, search.world.as_deref()).await?;
-    let words = search.q.filter(|words| !words.trim().is_empty());
-    let query = words.map_or(NotebookQuery::Overview, NotebookQuery::Search);
+    let query = search
+        .q
+        .filter(|words| !words.trim().is_empty())
+        .map_or(NotebookQuery::Overview, NotebookQuery::Search);
     Ok(Json(entries(&app, &of, query).await?.into()))
 }
 

@@ -112,10 +112,9 @@ async fn memory_response(app: &AppState, of: &Acquaintance) -> Result<Json<Memor
     }
 
     let entries = entries(app, of, NotebookQuery::Overview).await?;
-    let told = entries
+    shape.told = entries
         .iter()
-        .filter(|entry| entry.is_by_them && entry.source != MemorySource::Notebook);
-    shape.told = told
+        .filter(|entry| entry.is_by_them && entry.source != MemorySource::Notebook)
         .take(TOLD_MAX)
         .map(|entry| entry.text.clone())
         .collect();

@@ -223,11 +223,12 @@ impl NotebookChange {
             .await?;
         let is_changed =
             |key| self.remove.contains(key) || self.keep.iter().any(|mark| mark.key == *key);
-        let others = marks
+        let after: Vec<_> = marks
             .iter()
             .map(|(_, mark)| mark)
-            .filter(|mark| !mark.is_withholding() && !is_changed(&mark.key));
-        let after: Vec<_> = others.chain(&self.keep).collect();
+            .filter(|mark| !mark.is_withholding() && !is_changed(&mark.key))
+            .chain(&self.keep)
+            .collect();
 
         let bytes: usize = after
             .iter()

@@ -211,9 +211,9 @@ pub(crate) async fn persona_picture(
 ) -> Result<Response, Problem> {
     let persona = app.talks.persona(person.account.0, parse_id(&id)?).await?;
     let bytes = app.store.persona_picture(persona.owner, persona.id).await?;
-    let picture = bytes.and_then(|bytes| Some((Media::of(&bytes)?, bytes)));
-    let no_picture = || Problem::not_found("no_picture", "this persona has no picture");
-    let (media, bytes) = picture.ok_or_else(no_picture)?;
+    let (media, bytes) = bytes
+        .and_then(|bytes| Some((Media::of(&bytes)?, bytes)))
+        .ok_or_else(|| Problem::not_found("no_picture", "this persona has no picture"))?;
     Ok(etag::answer(&headers, media.as_str(), bytes))
 }
 

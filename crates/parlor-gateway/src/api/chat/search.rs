@@ -159,8 +159,8 @@ impl TalkSearch<'_> {
             let lines = self
                 .app
                 .talks
-                .lines_before(talk, reader, before, LINES_AT_ONCE);
-            let lines = lines.await?;
+                .lines_before(talk, reader, before, LINES_AT_ONCE)
+                .await?;
             before = lines.first().map_or(0, |line| line.order);
             for line in lines.into_iter().rev() {
                 at = line.said_at();

@@ -5,7 +5,7 @@ use chrono::{DateTime, Utc};
 use parlor_engine::companions::CompanionRules;
 use parlor_engine::settings::friendship::Friendship;
 use parlor_engine::settings::runaway::Runaway as Rule;
-use parlor_model::{Companion, Household, Message, Mood as ModelMood, Slug, Tie};
+use parlor_model::{Companion, Household, Message, Mood as ModelMood, Slug};
 use parlor_ports::companions::{
     BulkConversation, ConversationParticipant, ConversationRecord, MoodPoint, Notice,
     RecoveryRecord, RunawayRecord,
@@ -280,22 +280,30 @@ impl Moods {
         points: &[MoodPoint],
         coins: u64,
     ) -> Self {
-        let rule = rules.friendship.as_ref();
-        let bonds = rule.map_or_else(Vec::new, |rule| CreatureBond::all(&household, rule));
+        let bonds = rules
+            .friendship
+            .as_ref()
+            .map_or_else(Vec::new, |rule| CreatureBond::all(&household, rule));
         let companions = household.companions;
 
         let count = |mood: ModelMood| {
             let all = companions.iter().filter(|companion| companion.mood == mood);
             u32::try_from(all.count()).unwrap_or(u32::MAX)
         };
-        let creature = |companion: &Companion| {
-            let own = points.iter().filter(|one| one.companion == companion.id);
-            let trend = own.map(|point| MoodAt {
-                at: point.at,
-                mood: point.mood.into(),
-            });
-            Creature::of(companion, trend.collect())
-        };
+        let creatures = companions
+            .iter()
+            .map(|companion| {
+                let trend = points
+                    .iter()
+                    .filter(|point| point.companion == companion.id)
+                    .map(|point| MoodAt {
+                        at: point.at,
+                        mood: point.mood.into(),
+                    })
+                    .collect();
+                Creature::of(companion, trend)
+            })
+            .collect();
 
         Self {
             coins,
@@ -303,7 +311,7 @@ impl Moods {
             neutral: count(ModelMood::Neutral),
             unhappy: count(ModelMood::Unhappy),
             team_places: rules.synergy.map_or(0, |synergy| synergy.places),
-            companions: companions.iter().map(creature).collect(),
+            companions: creatures,
             bonds,
         }
     }
@@ -324,19 +332,27 @@ pub(crate) struct CreatureBond {
 
 impl CreatureBond {
     fn all(household: &Household, rule: &Friendship) -> Vec<Self> {
-        let id = |number: u8| {
-            let mut companions = household.companions.iter();
-            Some(companions.find(|c| c.number == number)?.id)
+        let id_of = |number: u8| {
+            Some(
+                household
+                    .companions
+                    .iter()
+                    .find(|companion| companion.number == number)?
+                    .id,
+            )
         };
-        let bond = |tie: &Tie| {
-            let affinity = f64::from(tie.affinity) / 100.0;
-            Some(Self {
-                friends: rule.known(affinity)?,
-                creature_ids: vec![id(tie.a)?, id(tie.b)?],
-                affinity,
+        household
+            .ties
+            .iter()
+            .filter_map(|tie| {
+                let affinity = f64::from(tie.affinity) / 100.0;
+                Some(Self {
+                    friends: rule.known(affinity)?,
+                    creature_ids: vec![id_of(tie.a)?, id_of(tie.b)?],
+                    affinity,
+                })
             })
-        };
-        household.ties.iter().filter_map(bond).collect()
+            .collect()
     }
 }
 

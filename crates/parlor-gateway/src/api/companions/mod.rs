@@ -125,8 +125,7 @@ pub(crate) async fn chatroom_conversations(
 ) -> Result<Json<List<CompanionTalk>>, Problem> {
     let world = CompanionWorld::of(&app, query.world.as_deref())?;
     let limit = limit(query.limit)?;
-    let after = query.cursor.as_deref();
-    let after = after.map(cursor).transpose()?;
+    let after = query.cursor.as_deref().map(cursor).transpose()?;
     let store = &app.store;
     if after.is_none() {
         note_visit(&app, world.name(), person.account);
@@ -154,14 +153,15 @@ pub(crate) async fn chatroom_conversation(
     Path(id): Path<Uuid>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    let store = &app.store;
-    let record = store
+    let record = app
+        .store
         .owned_conversation(person.account, ConversationId(id))
         .await?;
     let Some(record) = record else {
-        let has_companions = |world: &parlor_world::World| world.mechanics.contains_key("group");
-        app.refuse_if_archived(ConversationId(id), has_companions)
-            .await?;
+        app.refuse_if_archived(ConversationId(id), |world| {
+            world.mechanics.contains_key("group")
+        })
+        .await?;
         return Err(unknown_conversation(id));
     };
     etag::json(&headers, &CompanionTalk::of(record))
@@ -242,8 +242,7 @@ pub(crate) async fn unread(
     Query(query): Query<WorldQuery>,
 ) -> Result<Json<Unread>, Problem> {
     let world = CompanionWorld::of(&app, query.world.as_deref())?;
-    let store = &app.store;
-    let unread = store.unread(world.name(), person.account).await?;
+    let unread = app.store.unread(world.name(), person.account).await?;
     Ok(Json(Unread { unread }))
 }
 
@@ -262,8 +261,7 @@ pub(crate) async fn runaways(
     Query(query): Query<WorldQuery>,
 ) -> Result<Json<List<Runaway>>, Problem> {
     let world = CompanionWorld::of(&app, query.world.as_deref())?;
-    let store = &app.store;
-    let runaways_of_person = store.runaways(world.name(), person.account).await?;
+    let runaways_of_person = app.store.runaways(world.name(), person.account).await?;
     let rule = world.rules.runaway.unwrap_or_default();
     let shown = runaways_of_person
         .into_iter()
@@ -300,8 +298,9 @@ pub(crate) async fn recover(
     headers: HeaderMap,
 ) -> Result<Json<Recovered>, Problem> {
     let world = CompanionWorld::of(&app, query.world.as_deref())?;
-    let sent_key = idempotency_key(&headers)?.map(str::to_owned);
-    let key = sent_key.unwrap_or_else(|| (app.ids)().to_string());
+    let key = idempotency_key(&headers)?
+        .map(str::to_owned)
+        .unwrap_or_else(|| (app.ids)().to_string());
 
     let store = &app.store;
     let runaways_of_person = store.runaways(world.name(), person.account).await?;
@@ -382,14 +381,16 @@ pub(super) async fn moods_of(
     owner: AccountId,
 ) -> Result<Moods, Problem> {
     let store = &app.store;
-    let household = store.household(world.name(), owner).await?;
-    let household = household.unwrap_or_else(|| Household {
-        owner,
-        seen_at: None,
-        companions: Vec::new(),
-        ties: Vec::new(),
-        past_conversations: Vec::new(),
-    });
+    let household = store
+        .household(world.name(), owner)
+        .await?
+        .unwrap_or_else(|| Household {
+            owner,
+            seen_at: None,
+            companions: Vec::new(),
+            ties: Vec::new(),
+            past_conversations: Vec::new(),
+        });
     let since = app.clock.now() - TimeDelta::days(TREND_DAYS);
     let points = store.mood_points(world.name(), owner, since).await?;
     let account = store.account(owner).await?;
@@ -427,11 +428,11 @@ pub(crate) async fn meditate(
     };
     let now = app.clock.now();
     let until = now + TimeDelta::hours(i64::from(rule.hours));
-    let store = &app.store;
-    let changed = store
+    let changed = app
+        .store
         .meditate(world.name(), person.account, id, Some(until), now)
-        .await?;
-    let changed = changed.ok_or_else(|| unknown_creature(id))?;
+        .await?
+        .ok_or_else(|| unknown_creature(id))?;
     Ok(Json(Creature::of(&changed, Vec::new())))
 }
 
@@ -448,8 +449,7 @@ pub(crate) async fn notifications(
 ) -> Result<Json<List<Notification>>, Problem> {
     let limit = limit(query.limit)?;
     let after = query.cursor.as_deref().map(cursor).transpose()?;
-    let store = &app.store;
-    let page = store.notices(person.account, after, limit).await?;
+    let page = app.store.notices(person.account, after, limit).await?;
     Ok(Json(List::mapped(page, Notification::of)))
 }
 

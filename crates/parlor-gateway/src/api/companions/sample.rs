@@ -43,12 +43,14 @@ pub(crate) async fn sample_conversation(
     }
 
     let round = query.round.unwrap_or(0);
-    let sampler = app.companion_sampler.as_ref();
-    let sample = sampler.and_then(|sampler| sampler.sample(&world.definition, &pooled, round, now));
-    let sample = sample.ok_or_else(|| {
-        let detail =
-            "these companions have nothing to talk about yet: give their world some [[topics]]";
-        Problem::not_found("no_sample", detail)
-    })?;
+    let sample = app
+        .companion_sampler
+        .as_ref()
+        .and_then(|sampler| sampler.sample(&world.definition, &pooled, round, now))
+        .ok_or_else(|| {
+            let detail =
+                "these companions have nothing to talk about yet: give their world some [[topics]]";
+            Problem::not_found("no_sample", detail)
+        })?;
     Ok(Json(CompanionTalk::made_up(sample, world.name(), now)))
 }

@@ -109,8 +109,9 @@ pub(crate) async fn choose_first(
 
     let mut candidates = newcomers::candidates(&world.definition);
     let Some(chosen) = candidates.find(|one| one.slug.as_str() == body.character) else {
-        let cast = newcomers::candidates(&world.definition).map(|one| one.slug.as_str());
-        let cast: Vec<&str> = cast.collect();
+        let cast: Vec<&str> = newcomers::candidates(&world.definition)
+            .map(|one| one.slug.as_str())
+            .collect();
         let names = cast.join(", ");
         let detail = format!("there is no such companion to choose; there are: {names}");
         return Err(Problem::not_found("unknown_character", detail).with("cast", cast));
@@ -118,13 +119,9 @@ pub(crate) async fn choose_first(
 
     let store = &app.store;
     let now = app.clock.now();
-    let has_companions = || {
-        let detail = "you have companions at home: you can only choose again when they are gone";
-        Problem::conflict("has_companions", detail)
-    };
     let household = store.household(world.name(), person.account).await?;
     if household.is_some_and(|household| household.companions.len() >= TALKERS_MIN) {
-        return Err(has_companions());
+        return Err(already_has_companions());
     }
 
     let welcome_coins = world.rules.newcomers().coins;
@@ -148,13 +145,18 @@ pub(crate) async fn choose_first(
     store
         .welcome_companions(world.name(), person.account, &newcomers, now)
         .await?
-        .ok_or_else(has_companions)?;
+        .ok_or_else(already_has_companions)?;
 
     // Read the moods first, so that the response shows the companions as they moved in, however
     // soon their first conversation is written.
     let moods = moods_of(&app, &world, person.account).await;
     begin_first_conversation(&app, &world, person.account).await;
     Ok((StatusCode::CREATED, Json(moods?)))
+}
+
+fn already_has_companions() -> Problem {
+    let detail = "you have companions at home: you can only choose again when they are gone";
+    Problem::conflict("has_companions", detail)
 }
 
 /// Starts a run for this person alone, so they need not wait for the next general run.
@@ -210,8 +212,8 @@ pub(crate) async fn choose_team(
         return Err(Problem::refused("invalid_team", detail).with("places", places));
     }
 
-    let store = &app.store;
-    let chosen = store
+    let chosen = app
+        .store
         .choose_team(world.name(), person.account, &team.members)
         .await?;
     if chosen.is_none() {

@@ -50,22 +50,32 @@ pub(crate) struct FactShape {
 
 impl FactShape {
     pub(super) fn of(fact: PostedFact, viewer: &Viewer, world: &World) -> Self {
-        let name = |member: &CircleMember| match member {
-            CircleMember::Everybody => None,
-            CircleMember::Character(slug) => {
-                let me = world.character(slug).filter(|me| viewer.may_list(me));
-                me.map(|me| me.address().to_string())
-            }
-            CircleMember::Place(slug) => Some(slug.to_string()),
-            CircleMember::Group(group) => Some(group.clone()),
-        };
         let is_for_some = fact.known_by != CastCircle::everybody();
         Self {
             id: fact.id.0,
-            known_by: is_for_some.then(|| fact.known_by.0.iter().filter_map(name).collect()),
+            known_by: is_for_some.then(|| {
+                fact.known_by
+                    .0
+                    .iter()
+                    .filter_map(|member| member_name(member, viewer, world))
+                    .collect()
+            }),
             text: fact.text,
             secret: fact.secret,
         }
+    }
+}
+
+/// The name under which the viewer sees a member of a circle; `None` for a character that they may not list.
+fn member_name(member: &CircleMember, viewer: &Viewer, world: &World) -> Option<String> {
+    match member {
+        CircleMember::Everybody => None,
+        CircleMember::Character(slug) => world
+            .character(slug)
+            .filter(|me| viewer.may_list(me))
+            .map(|me| me.address().to_string()),
+        CircleMember::Place(slug) => Some(slug.to_string()),
+        CircleMember::Group(group) => Some(group.clone()),
     }
 }
 

@@ -61,8 +61,8 @@ pub(crate) async fn post_fact(
     let text = Talks::fact_text(&body.text)?;
     let known_by = app
         .talks
-        .witnesses(viewer.cast_view(), &world, body.known_by.as_deref());
-    let known_by = known_by.await?;
+        .witnesses(viewer.cast_view(), &world, body.known_by.as_deref())
+        .await?;
     if body.talk.is_some() && body.player.is_some() {
         let detail =
             "a talk belongs to its player's playthrough anyway: leave out 'player' or 'talk'";
@@ -147,9 +147,10 @@ pub(crate) async fn posted_facts(
     let next_after = changes
         .get(FACTS_PER_PAGE as usize - 1)
         .map(|last| last.revision);
-    let facts = changes.into_iter().filter_map(|change| change.fact);
-    let shown = facts.filter(|fact| !fact.secret || viewer.as_poster() == FactPoster::Game);
-    let items = shown
+    let items = changes
+        .into_iter()
+        .filter_map(|change| change.fact)
+        .filter(|fact| !fact.secret || viewer.as_poster() == FactPoster::Game)
         .map(|fact| FactShape::of(fact, &viewer, &world))
         .collect();
     Ok(Json(FactList { items, next_after }))
@@ -187,12 +188,7 @@ pub(crate) async fn withdraw_fact(
     headers: HeaderMap,
 ) -> Result<StatusCode, Problem> {
     let (viewer, world) = enter(&app, viewer, &headers, &world).await?;
-    let unknown = || {
-        let detail = "no such fact was posted: add ?talk=ID if it happened in a talk, withdraw it under \
-                      /players/PLAYER/facts if it happened for one player, or take it out of the world file";
-        Problem::not_found("unknown_fact", detail)
-    };
-    let id: FactId = id.parse().map_err(|_| unknown())?;
+    let id: FactId = id.parse().map_err(|_| unknown_fact())?;
     let is_known = match narrated_talk(&app, &viewer, &world, query.talk).await? {
         Some(talk) => app.talks.withdraw_narration(&talk, MessageId(id.0)).await?,
         None => {
@@ -201,9 +197,16 @@ pub(crate) async fn withdraw_fact(
                 .await?
         }
     };
-    is_known
-        .then_some(StatusCode::NO_CONTENT)
-        .ok_or_else(unknown)
+    if !is_known {
+        return Err(unknown_fact());
+    }
+    Ok(StatusCode::NO_CONTENT)
+}
+
+fn unknown_fact() -> Problem {
+    let detail = "no such fact was posted: add ?talk=ID if it happened in a talk, withdraw it under \
+                  /players/PLAYER/facts if it happened for one player, or take it out of the world file";
+    Problem::not_found("unknown_fact", detail)
 }
 
 /// The caller, who may be a game's backend, and the world with this name if they may enter it.

@@ -85,11 +85,10 @@ impl<'a> TracedFacts<'a> {
     /// Adds a line for each character to whom the speaker of `line` later passed on one of these
     /// facts.
     pub(super) fn add_gossip(&mut self, line: &WitnessedLine, plot: &LinePlot) {
-        let tellings = plot
+        let confidants = plot
             .tellings()
-            .filter(|telling| self.ids.contains(&telling.fact));
-        let confidants =
-            tellings.filter_map(|telling| self.world?.character(telling.gossip_to.as_ref()?));
+            .filter(|telling| self.ids.contains(&telling.fact))
+            .filter_map(|telling| self.world?.character(telling.gossip_to.as_ref()?));
         self.lines.extend(confidants.map(|confidant| WitnessedLine {
             id: MessageId::derive(line.id.0, confidant.slug.as_str()),
             audience: vec![line.from.clone(), confidant.name.clone()],

@@ -21,7 +21,7 @@ use parlor_model::{Name, Slug};
 use parlor_ports::store::Store;
 use parlor_ports::witnesses::PrivateSearch;
 use parlor_world::World;
-use search::LineSearch;
+use search::{FoundWitnesses, LineSearch};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
@@ -154,7 +154,10 @@ impl Knowledge {
             }
         }
 
-        let (lines, complete) = search.finish();
+        let FoundWitnesses {
+            lines,
+            is_complete: complete,
+        } = search.finish();
         let witnesses = witnesses(&lines).into_iter().map(|witness| WitnessShape {
             name: witness.name.to_string(),
             at: witness.line.at,

@@ -5,7 +5,6 @@ use super::facts::TracedFacts;
 use super::scenes::TracedScenes;
 use chrono::{DateTime, Utc};
 use parlor_engine::knowledge::{LineVenue, WitnessedLine, link_to_sources, put_in_order};
-use parlor_model::talks::talk::TalkLine;
 use parlor_model::text::words;
 use parlor_model::{
     Conversation, ConversationId, ConversationKind, Message, MessageId, MessageKind, Name, Slug,
@@ -69,8 +68,7 @@ impl<'a> LineSearch<'a> {
         }
     }
 
-    /// Returns the lines in the order they were said, and whether the result is complete.
-    pub(super) fn finish(self) -> (Vec<WitnessedLine>, bool) {
+    pub(super) fn finish(self) -> FoundWitnesses {
         let unspoken = [self.facts.lines, self.scenes.lines].concat();
         let has_unspoken_sources = !unspoken.is_empty();
         let mut lines: Vec<_> = self.found.into_values().chain(unspoken).collect();
@@ -80,7 +78,10 @@ impl<'a> LineSearch<'a> {
         }
 
         let is_cut = self.facts.is_cut || self.scenes.is_cut;
-        (lines, self.is_complete && !is_cut)
+        FoundWitnesses {
+            lines,
+            is_complete: self.is_complete && !is_cut,
+        }
     }
 
     /// Searches the scenes of the world's travels.
@@ -160,8 +161,10 @@ impl<'a> LineSearch<'a> {
     pub(super) async fn among_companions(&mut self) -> PortResult<()> {
         let mut after = None;
         while self.may_keep_scanning() {
-            let page = self.store.world_messages(self.world, after, PAGE_SIZE);
-            let mut page = page.await?;
+            let mut page = self
+                .store
+                .world_messages(self.world, after, PAGE_SIZE)
+                .await?;
             self.private_lines += PAGE_SIZE;
             page.items.retain(|message| self.has_words(&message.text));
             self.unfollowed.extend(page.items);
@@ -237,9 +240,10 @@ impl<'a> LineSearch<'a> {
         const ASIDES_MAX: u32 = 16;
         let after = MessageCursor::Order(order.saturating_sub(1));
         let page = self.store.messages(conversation, after, ASIDES_MAX).await?;
-        let is_wanted =
-            |message: &Message| message.kind == MessageKind::Line && message.order == order;
-        Ok(page.items.into_iter().find(is_wanted))
+        Ok(page
+            .items
+            .into_iter()
+            .find(|message| message.kind == MessageKind::Line && message.order == order))
     }
 
     async fn read_conversation(&mut self, id: ConversationId) -> PortResult<()> {
@@ -277,19 +281,21 @@ impl<'a> LineSearch<'a> {
 
     /// Searches people's sessions and rooms. `file` supplies the characters' names.
     pub(super) async fn among_people(&mut self, file: Option<&World>) -> PortResult<()> {
-        let talks = self.store.private_talks(self.world, PRIVATE_LINES_MAX);
-        for id in talks.await? {
+        let talks = self
+            .store
+            .private_talks(self.world, PRIVATE_LINES_MAX)
+            .await?;
+        for id in talks {
             if !self.may_keep_scanning() {
                 break;
             }
-            let is_wanted = |line: &TalkLine| {
-                self.has_words(&line.text) || self.facts.is_told_in(&line.changes.plot)
-            };
             let tracer = TalkTracer {
                 store: self.store,
                 world: file,
                 lines_max: PRIVATE_LINES_MAX,
-                is_wanted: &is_wanted,
+                is_wanted: &|line| {
+                    self.has_words(&line.text) || self.facts.is_told_in(&line.changes.plot)
+                },
             };
             if let Some(talk) = tracer.trace(id).await? {
                 self.add_talk(id, talk);
@@ -340,4 +346,11 @@ impl<'a> LineSearch<'a> {
         self.is_complete &= is_below_limit;
         self.has_capacity() && is_below_limit
     }
+}
+
+pub(super) struct FoundWitnesses {
+    /// In the order in which they were said.
+    pub(super) lines: Vec<WitnessedLine>,
+    /// False if the search has stopped at one of its limits.
+    pub(super) is_complete: bool,
 }

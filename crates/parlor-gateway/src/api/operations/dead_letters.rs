@@ -51,8 +51,12 @@ pub(crate) async fn dead_letters(
         if left == 0 {
             break;
         }
-        let letters = app.bus.dead_letters(&world.name, left).await?;
-        let letters = letters.into_iter().take(left);
+        let letters = app
+            .bus
+            .dead_letters(&world.name, left)
+            .await?
+            .into_iter()
+            .take(left);
         items.extend(letters.map(|letter| DeadLetter::of(letter, &world)));
     }
     Ok(Json(List::whole(items)))

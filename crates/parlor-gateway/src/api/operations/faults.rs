@@ -8,7 +8,7 @@ use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
-use chrono::{DateTime, Utc};
+use chrono::{DateTime, TimeDelta, Utc};
 use parlor_macros::operation;
 use parlor_model::conversations::pace::Pace;
 use parlor_model::steps::injected_fault::{FaultKind, FaultTable};
@@ -150,8 +150,9 @@ pub(crate) async fn end_faults(
 
 fn switches(app: &AppState) -> Result<&FaultSwitches, Problem> {
     let detail = "this server was not started for faults: start one with parlor up --faults";
-    let switches = app.bus.faults();
-    switches.ok_or_else(|| Problem::conflict("faults_off", detail))
+    app.bus
+        .faults()
+        .ok_or_else(|| Problem::conflict("faults_off", detail))
 }
 
 fn kind_named(name: &str) -> Result<FaultKind, Problem> {
@@ -177,17 +178,20 @@ fn state(kind: FaultKind, periods: &[FaultPeriod], now: DateTime<Utc>) -> FaultS
         .min_by_key(|period| period.from);
     let current = next.filter(|period| period.from <= now);
     let coming = next.filter(|period| period.from > now);
-    let seconds_until = |time: DateTime<Utc>| ((time - now).num_milliseconds() + 999) / 1000;
 
     FaultState {
         kind: kind.name().to_owned(),
         about: kind.about().to_owned(),
         on: current.is_some(),
-        seconds_left: current.map(|period| seconds_until(period.until)),
-        seconds_ahead: coming.map(|period| seconds_until(period.from)),
+        seconds_left: current.map(|period| seconds_rounded_up(period.until - now)),
+        seconds_ahead: coming.map(|period| seconds_rounded_up(period.from - now)),
         by: next
             .and_then(|period| period.fault.by)
             .map(|by| Pace::new(by).to_string()),
         share: next.and_then(|period| period.fault.share),
     }
+}
+
+fn seconds_rounded_up(time: TimeDelta) -> i64 {
+    (time.num_milliseconds() + 999) / 1000
 }

@@ -38,8 +38,11 @@ async fn of_conversations(app: &AppState, entered: &[Slug]) -> Result<Vec<InboxA
             ..ConversationFilter::default()
         };
 
-        let open = app.store.conversations(&filter, None, CONVERSATIONS_MAX);
-        let open = open.await?.items;
+        let open = app
+            .store
+            .conversations(&filter, None, CONVERSATIONS_MAX)
+            .await?
+            .items;
         let names = open
             .iter()
             .filter(|one| one.kind != ConversationKind::Feed)
@@ -86,16 +89,20 @@ pub(crate) async fn inboxes(
     let from = query.cursor.as_deref().map(cursor).transpose()?;
     let limit = limit(query.limit)?;
 
-    let wanted = |inbox: &InboxAddress| {
-        let name = query.name.as_deref().unwrap_or_default();
-        inbox.name.contains(name) && inbox.is_for(&viewer, &entered)
-    };
     let mut all = app.inboxes();
     let temporary = of_conversations(&app, &entered).await?;
     if !temporary.is_empty() {
         all = all.iter().cloned().chain(temporary).collect();
     }
-    let page = page_of(&all, wanted, from, limit);
+    let page = page_of(
+        &all,
+        |inbox| {
+            let name = query.name.as_deref().unwrap_or_default();
+            inbox.name.contains(name) && inbox.is_for(&viewer, &entered)
+        },
+        from,
+        limit,
+    );
 
     let names: Vec<_> = page.items.iter().map(|inbox| inbox.name.clone()).collect();
     let statuses = app.bus.inboxes(&names).await?;
@@ -131,8 +138,9 @@ fn page_of(
     from: Option<Cursor>,
     limit: u32,
 ) -> Page<InboxAddress> {
-    let from = from.and_then(|cursor| usize::try_from(cursor.minor).ok());
-    let skip = from.unwrap_or(0);
+    let skip = from
+        .and_then(|cursor| usize::try_from(cursor.minor).ok())
+        .unwrap_or(0);
     let limit = limit as usize;
     let mut rest = all.iter().filter(|inbox| wanted(inbox)).skip(skip);
     let items = rest.by_ref().take(limit).cloned().collect();

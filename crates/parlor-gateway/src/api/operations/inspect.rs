@@ -45,14 +45,18 @@ pub(crate) async fn message(
     Id(id): Id<MessageId>,
     Query(query): Query<InspectQuery>,
 ) -> Result<Json<InspectedMessage>, Problem> {
-    let unknown = || unknown(id, query.conversation);
     let within = query.conversation.map(ConversationId);
-    let found = app.store.inspect(id, within).await?;
-    let inspected = found.ok_or_else(unknown)?;
+    let inspected = app
+        .store
+        .inspect(id, within)
+        .await?
+        .ok_or_else(|| unknown(id, query.conversation))?;
 
     let conversation = inspected.message.conversation_id;
     let conversation = match app.conversation(&viewer, conversation).await {
-        Err(problem) if problem.code() == "unknown_conversation" => return Err(unknown()),
+        Err(problem) if problem.code() == "unknown_conversation" => {
+            return Err(unknown(id, query.conversation));
+        }
         other => other?,
     };
 
@@ -114,17 +118,23 @@ fn deliveries(
         envelope: BusEnvelope::of(envelope, message),
     };
 
-    let spoken_to = message.to.iter().filter_map(|name| world.named(name));
-    let said = spoken_to.map(|to| {
-        let envelope = Envelope::said(&world.name, message, &to.slug, trace);
-        delivery(to, &envelope)
-    });
+    let said = message
+        .to
+        .iter()
+        .filter_map(|name| world.named(name))
+        .map(|to| {
+            let envelope = Envelope::said(&world.name, message, &to.slug, trace);
+            delivery(to, &envelope)
+        });
 
-    let others = inspected.audience.iter();
-    let others = others.filter(|name| **name != message.from && !message.to.contains(name));
-    let overheard = others.filter_map(|name| world.named(name)).map(|to| {
-        let envelope = Envelope::overheard(&world.name, message, &to.slug, trace);
-        delivery(to, &envelope)
-    });
+    let overheard = inspected
+        .audience
+        .iter()
+        .filter(|name| **name != message.from && !message.to.contains(name))
+        .filter_map(|name| world.named(name))
+        .map(|to| {
+            let envelope = Envelope::overheard(&world.name, message, &to.slug, trace);
+            delivery(to, &envelope)
+        });
     said.chain(overheard).collect()
 }

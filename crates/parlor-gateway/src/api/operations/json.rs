@@ -70,12 +70,11 @@ impl Role {
         let status = record.status(now);
         let supervised = record.is_supervised(now);
         let report = record.report;
-        let slugs = |slugs: Vec<model::Slug>| slugs.into_iter().map(Into::into).collect();
         Self {
             id: record.id,
             role: report.role,
-            worlds: slugs(report.worlds),
-            names: slugs(report.names),
+            worlds: report.worlds.into_iter().map(Into::into).collect(),
+            names: report.names.into_iter().map(Into::into).collect(),
             pid: report.pid.filter(|_| operates),
             host: if operates { report.host } else { String::new() },
             started_at: report.started_at,
@@ -162,8 +161,8 @@ impl DeadLetter {
     /// Converts a world's dead letter for display. What people say to characters, and to which ones, is private, so
     /// both are removed.
     pub(crate) fn of(mut letter: bus::DeadLetter, world: &World) -> Self {
-        let headers = &letter.headers;
-        let is_public = headers
+        let is_public = letter
+            .headers
             .iter()
             .any(|(_, value)| PUBLIC_TYPES.contains(&value.as_str()));
         if world.has_chat() && !is_public {
@@ -174,14 +173,17 @@ impl DeadLetter {
                 .retain(|(_, value)| value.starts_with("parlor."));
         }
 
-        let header = |(name, value)| Header { name, value };
         Self {
             id: letter.id,
             world: letter.world.into(),
             inbox: letter.inbox,
             reason: letter.reason,
             at: letter.at,
-            headers: letter.headers.into_iter().map(header).collect(),
+            headers: letter
+                .headers
+                .into_iter()
+                .map(|(name, value)| Header { name, value })
+                .collect(),
             body: letter.body,
         }
     }
@@ -304,13 +306,9 @@ impl Hop {
         } = inspected.latency?;
 
         let spoken_at = inspected.message.created_at;
-        let before = |at: DateTime<Utc>, micros: u64| {
-            let leg = TimeDelta::microseconds(i64::try_from(micros).unwrap_or(i64::MAX));
-            at.checked_sub_signed(leg).unwrap_or(at)
-        };
-        let decided_at = before(spoken_at, spoke);
-        let loaded_at = before(decided_at, decided);
-        let received_at = before(loaded_at, loaded);
+        let decided_at = micros_before(spoken_at, spoke);
+        let loaded_at = micros_before(decided_at, decided);
+        let received_at = micros_before(loaded_at, loaded);
 
         // Clock skew between two machines can exceed the transit time.
         let committed_at = inspected
@@ -322,7 +320,7 @@ impl Hop {
             .map(i64::unsigned_abs);
 
         Some(Self {
-            sent_at: before(received_at, waited),
+            sent_at: micros_before(received_at, waited),
             received_at,
             loaded_at,
             decided_at,
@@ -337,6 +335,11 @@ impl Hop {
             },
         })
     }
+}
+
+fn micros_before(at: DateTime<Utc>, micros: u64) -> DateTime<Utc> {
+    let leg = TimeDelta::microseconds(i64::try_from(micros).unwrap_or(i64::MAX));
+    at.checked_sub_signed(leg).unwrap_or(at)
 }
 
 /// A message with everything known about its delivery.

@@ -25,16 +25,24 @@ pub(crate) fn answer(registry: &Registry, headers: &HeaderMap) -> Response {
 }
 
 fn prefers_open_metrics(headers: &HeaderMap) -> bool {
-    let accepted = headers.get_all(header::ACCEPT);
-    let accepted = accepted.iter().filter_map(|value| value.to_str().ok());
-    let ranges = accepted.flat_map(|value| value.split(','));
-    let ranges: Vec<_> = ranges.map(parse_media_range).collect();
-    let weight = |name: &str| {
-        let named = ranges.iter().filter(|(range, _)| range == name);
-        named.map(|(_, weight)| *weight).fold(0.0, f32::max)
-    };
-    let open = weight("application/openmetrics-text");
-    open > 0.0 && open >= weight("text/plain")
+    let ranges: Vec<_> = headers
+        .get_all(header::ACCEPT)
+        .iter()
+        .filter_map(|value| value.to_str().ok())
+        .flat_map(|value| value.split(','))
+        .map(parse_media_range)
+        .collect();
+    let open_metrics = weight_of(&ranges, "application/openmetrics-text");
+    open_metrics > 0.0 && open_metrics >= weight_of(&ranges, "text/plain")
+}
+
+/// The highest weight that an `Accept` header gives to a media type, or 0 if it doesn't name that type.
+fn weight_of(ranges: &[(String, f32)], media_type: &str) -> f32 {
+    ranges
+        .iter()
+        .filter(|(range, _)| range == media_type)
+        .map(|(_, weight)| *weight)
+        .fold(0.0, f32::max)
 }
 
 /// A media range and its weight (RFC 9110, 12.4.2 and 12.5.1).

@@ -204,14 +204,18 @@ pub(crate) async fn discover_models(
     _: Operator,
     State(app): State<AppState>,
 ) -> Result<Json<FoundProviders>, Problem> {
-    let found = app.models.discover().await?.into_iter();
-    let items = found.map(|local| FoundProvider {
-        title: local.title,
-        provider: local.provider,
-        address: local.address,
-        models: local.models,
-    });
-    let items = items.collect();
+    let items = app
+        .models
+        .discover()
+        .await?
+        .into_iter()
+        .map(|local| FoundProvider {
+            title: local.title,
+            provider: local.provider,
+            address: local.address,
+            models: local.models,
+        })
+        .collect();
     Ok(Json(FoundProviders { items }))
 }
 

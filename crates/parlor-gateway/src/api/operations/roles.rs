@@ -45,8 +45,9 @@ pub(crate) async fn roles(
     let now = app.clock.now();
     let records = app.store.roles(limit).await?;
     let operates = viewer.operate().is_ok();
-    let items = records.into_iter();
-    let items = items.map(|record| Role::of(record, now, operates));
+    let items = records
+        .into_iter()
+        .map(|record| Role::of(record, now, operates));
     Ok(Json(items.collect()))
 }
 
@@ -102,8 +103,10 @@ pub(crate) async fn start(
 /// The role with this id, provided that a supervisor can stop and start it.
 async fn supervised(app: &AppState, id: Uuid) -> Result<RoleRecord, Problem> {
     let records = app.store.roles(ROLES_MAX).await?;
-    let role = records.into_iter().find(|record| record.id == id);
-    let role = role.ok_or_else(|| unknown(id))?;
+    let role = records
+        .into_iter()
+        .find(|record| record.id == id)
+        .ok_or_else(|| unknown(id))?;
     if role.is_supervised(app.clock.now()) {
         return Ok(role);
     }

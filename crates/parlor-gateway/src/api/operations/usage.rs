@@ -42,16 +42,18 @@ pub(crate) async fn model_usage(
     Query(query): Query<UsageQuery>,
 ) -> Result<Json<UsageReport>, Problem> {
     let days = days(query.days)?;
-    let only = query.world.as_deref();
     let sees_all = viewer.may_see_all_usage();
-    let find = |name| {
-        if sees_all {
-            app.world(name)
-        } else {
-            app.enter(&viewer, name)
-        }
-    };
-    let only = only.map(find).transpose()?;
+    let only = query
+        .world
+        .as_deref()
+        .map(|name| {
+            if sees_all {
+                app.world(name)
+            } else {
+                app.enter(&viewer, name)
+            }
+        })
+        .transpose()?;
 
     let served = app.worlds.all();
     let worlds: Vec<_> = served
@@ -81,11 +83,10 @@ pub(crate) async fn model_usage(
 /// Removes what only operators may see, and records whether any world was hidden. The store may
 /// also hold worlds that this server does not serve.
 fn keep_only(report: &mut UsageReport, is_shown: impl Fn(&str) -> bool) {
-    let rows = |report: &UsageReport| report.items.len() + report.budgets.len();
-    let before = rows(report);
+    let rows_before = report.items.len() + report.budgets.len();
     report.items.retain(|item| is_shown(&item.world));
     report.budgets.retain(|budget| is_shown(&budget.world));
-    report.hides_worlds = rows(report) < before;
+    report.hides_worlds = report.items.len() + report.budgets.len() < rows_before;
     report.latest_failures.clear();
 }
 
@@ -133,6 +134,6 @@ async fn of_people(
     query: &DaysQuery,
 ) -> Result<Json<PersonUsageReport>, Problem> {
     let from = usage::first_day(app.clock.now().date_naive(), days(query.days)?);
-    let report = person_usage::report(&*app.store, account, from, app.limits.person);
-    Ok(Json(report.await?))
+    let report = person_usage::report(&*app.store, account, from, app.limits.person).await?;
+    Ok(Json(report))
 }

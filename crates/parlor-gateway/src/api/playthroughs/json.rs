@@ -94,8 +94,9 @@ impl PlaythroughShape {
         saves: Vec<ListedSave>,
     ) -> Self {
         let talks = talks.iter().map(|talk| {
-            let seated = talk.seated();
-            let characters = seated.filter_map(|member| Some(&member.character.as_ref()?.slug));
+            let characters = talk
+                .seated()
+                .filter_map(|member| Some(&member.character.as_ref()?.slug));
             PlaythroughTalk {
                 id: talk.id.0,
                 kind: talk.kind.name(),
@@ -144,6 +145,8 @@ impl LoadedShape {
 
 /// The slugs by which people find these characters.
 fn addresses<'a>(world: &'a World, characters: impl Iterator<Item = &'a Slug>) -> Vec<String> {
-    let addresses = characters.map(|slug| world.character(slug).map_or(slug, |me| me.address()));
-    addresses.map(Slug::to_string).collect()
+    characters
+        .map(|slug| world.character(slug).map_or(slug, |me| me.address()))
+        .map(Slug::to_string)
+        .collect()
 }

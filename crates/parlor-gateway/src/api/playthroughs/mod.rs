@@ -167,8 +167,10 @@ pub(crate) async fn load_save(
 ) -> Result<Json<LoadedShape>, Problem> {
     let (world, player) = player_in(&app, &person, &world)?;
     check_not_reserved(&app, &world, &player, &name).await?;
-    let loaded = app.talks.load_save(&player, Some(&name), app.clock.now());
-    let loaded = loaded.await?;
+    let loaded = app
+        .talks
+        .load_save(&player, Some(&name), app.clock.now())
+        .await?;
     let values = app.talks.shown_values(&world.name, player.owner).await?;
     Ok(Json(LoadedShape::of(&world, loaded, values)))
 }

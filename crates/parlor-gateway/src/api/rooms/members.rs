@@ -148,9 +148,11 @@ pub(crate) async fn remove_member(
     State(app): State<AppState>,
     Path((id, seat)): Path<(String, String)>,
 ) -> Result<StatusCode, Problem> {
-    let unknown = |_| TalkError::UnknownMember(excerpt(&seat));
     let id = parse_id(&id)?;
-    let command = RoomCommand::Remove(seat.parse().map_err(unknown)?);
+    let command = RoomCommand::Remove(
+        seat.parse()
+            .map_err(|_| TalkError::UnknownMember(excerpt(&seat)))?,
+    );
     app.talks.rearrange(person.account.0, id, command).await?;
     Ok(StatusCode::NO_CONTENT)
 }

@@ -177,9 +177,9 @@ pub(crate) async fn room_gossip(
 
     let (lines, origins): (Vec<_>, Vec<_>) = gossip.into_iter().unzip();
     let next_cursor = next_cursor(&talk, page, &lines);
-    let lines = with_help(&app.worlds, &talk, account, lines).zip(origins);
-    let items =
-        lines.map(|(line, origin)| RoomLineShape::from(line).with_origin(origin.map(|id| id.0)));
-    let items = items.collect();
+    let items = with_help(&app.worlds, &talk, account, lines)
+        .zip(origins)
+        .map(|(line, origin)| RoomLineShape::from(line).with_origin(origin.map(|id| id.0)))
+        .collect();
     Ok(Json(RoomLineList { items, next_cursor }))
 }

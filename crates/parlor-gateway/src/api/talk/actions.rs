@@ -37,25 +37,25 @@ impl ActionFrames {
 
 /// The frames for revision `first` and later ones. An action that was both taken and withdrawn in them is left out.
 fn frames_since(session_id: ConversationId, line: &TalkLine, first: u32) -> Vec<Utf8Bytes> {
-    let taken_here = line
+    let frames = line
         .changes
         .plot
         .actions()
-        .filter(|action| action.talk == session_id);
-    let frames = taken_here.filter_map(|action| match action.withdrawn_in {
-        None if action.revision >= first => Some(ServerFrame::Action {
-            session_id,
-            line: line.id,
-            action: ActionShape::of(action),
-        }),
-        Some(revision) if revision >= first && action.revision < first => {
-            Some(ServerFrame::ActionWithdrawn {
+        .filter(|action| action.talk == session_id)
+        .filter_map(|action| match action.withdrawn_in {
+            None if action.revision >= first => Some(ServerFrame::Action {
                 session_id,
                 line: line.id,
-                id: action.id,
-            })
-        }
-        _ => None,
-    });
+                action: ActionShape::of(action),
+            }),
+            Some(revision) if revision >= first && action.revision < first => {
+                Some(ServerFrame::ActionWithdrawn {
+                    session_id,
+                    line: line.id,
+                    id: action.id,
+                })
+            }
+            _ => None,
+        });
     frames.map(|frame| frame.text()).collect()
 }

@@ -27,8 +27,11 @@ impl TalkClient {
         subscription: TalkSubscription,
         frames: &'static dyn FrameSet,
     ) -> Self {
-        let world = state.talks.worlds.get(&talk.world);
-        let crisis = world.and_then(|world| world.crisis.clone());
+        let crisis = state
+            .talks
+            .worlds
+            .get(&talk.world)
+            .and_then(|world| world.crisis.clone());
         Self {
             encoder: FrameEncoder::new(talk, subscription.seat.slot().seat, frames, crisis),
             state,
@@ -41,8 +44,12 @@ impl TalkClient {
     /// The person's values. They are left out while the store is unavailable, since the answer matters more.
     pub(super) async fn values(&self) -> ValuesShape {
         let account = self.subscription.seat.slot().account;
-        let values = self.state.talks.shown_values(&self.world, account).await;
-        values.unwrap_or_default().into()
+        self.state
+            .talks
+            .shown_values(&self.world, account)
+            .await
+            .unwrap_or_default()
+            .into()
     }
 
     /// The frame with the person's values, if this update has a character's line and the world shows any.

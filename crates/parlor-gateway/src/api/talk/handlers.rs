@@ -108,8 +108,11 @@ pub(crate) async fn say(
         RequestConnection::to(state, &person, (talk, path.family), None, is_streamed).await?;
     let request = match request {
         SeatRequest::Line(event) if body.narration == Some(true) => {
-            let seat = &connection.client.subscription.seat;
-            seat.narrate_for_reaction(&connection.talk, event, now)
+            connection
+                .client
+                .subscription
+                .seat
+                .narrate_for_reaction(&connection.talk, event, now)
                 .await?
         }
         other => other,
@@ -173,8 +176,10 @@ pub(crate) async fn change_line(
 
     let reader = person.account.0;
     let talk = state.find(&person, path).await?;
-    let shown = shown_to(&state, &talk, reader, vec![line]).await?.pop();
-    let shown = shown.ok_or_else(Problem::internal)?;
+    let shown = shown_to(&state, &talk, reader, vec![line])
+        .await?
+        .pop()
+        .ok_or_else(Problem::internal)?;
     Ok(match path.family {
         RouteFamily::Sessions => Json(LineShape::from(shown)).into_response(),
         RouteFamily::Rooms => Json(RoomLineShape::from(shown)).into_response(),

@@ -63,19 +63,24 @@ pub(crate) struct PromptPartShape {
 
 impl From<PromptView> for PromptShape {
     fn from(view: PromptView) -> Self {
-        let part = |part: ViewedPart| PromptPartShape {
+        Self {
+            explanation: view.explanation,
+            tokens: view.size.map(|size| size.tokens),
+            tokens_max: view.size.map(|size| size.tokens_max),
+            parts: view.parts.into_iter().map(PromptPartShape::from).collect(),
+            summary: view.summary.map(|summary| summary.text),
+        }
+    }
+}
+
+impl From<ViewedPart> for PromptPartShape {
+    fn from(part: ViewedPart) -> Self {
+        Self {
             name: part.kind.name().to_owned(),
             tokens: part.tokens,
             shortened: part.is_shortened,
             withheld: part.text.as_ref().err().map(|reason| (*reason).to_owned()),
             text: part.text.ok(),
-        };
-        Self {
-            explanation: view.explanation,
-            tokens: view.size.map(|size| size.tokens),
-            tokens_max: view.size.map(|size| size.tokens_max),
-            parts: view.parts.into_iter().map(part).collect(),
-            summary: view.summary.map(|summary| summary.text),
         }
     }
 }
@@ -91,8 +96,9 @@ pub(crate) async fn prompt_behind(
     let is_operator = viewer.operate().is_ok();
     let view = app
         .talks
-        .prompt_view(person.account.0, talk, answer, is_operator);
-    Ok(Json(view.await?.into()))
+        .prompt_view(person.account.0, talk, answer, is_operator)
+        .await?;
+    Ok(Json(view.into()))
 }
 
 pub(crate) async fn correct_summary(

@@ -59,11 +59,12 @@ impl RoomFrame<'_> {
             frame: &'a RoomFrame<'a>,
             session_id: ConversationId,
         }
-        let json = serde_json::to_string(&InRoom {
+        serde_json::to_string(&InRoom {
             frame: self,
             session_id,
-        });
-        json.expect("a frame has only texts and numbers").into()
+        })
+        .expect("a frame has only texts and numbers")
+        .into()
     }
 }
 
@@ -121,16 +122,14 @@ fn read(
 
     let command = match kind.as_ref().and_then(Value::as_str) {
         None | Some("message") => {
-            let line = line_in(&mut sent, bytes_max)?;
-            let line = line.into_request(new_id);
+            let line = line_in(&mut sent, bytes_max)?.into_request(new_id);
             return said(line, sent.get("to"), sent.get("whisper"));
         }
         Some("leave") => RoomCommand::SetPresent(who.map(member).transpose()?, false),
         Some("return") => RoomCommand::SetPresent(who.map(member).transpose()?, true),
         Some("stop" | "regenerate" | "continue" | "choose" | "edit" | "delete" | "branch") => {
-            let command =
-                client_frame::command(kind.as_ref().and_then(Value::as_str), sent, bytes_max);
-            return command.map(SeatRequest::Command);
+            return client_frame::command(kind.as_ref().and_then(Value::as_str), sent, bytes_max)
+                .map(SeatRequest::Command);
         }
         Some(_) => {
             let known = "'type' is message, leave, return, stop, regenerate, continue, choose, edit, delete or branch";

@@ -138,7 +138,11 @@ pub(crate) struct RoomMemberShape {
 
 impl RoomMemberShape {
     pub(crate) fn all(room: &Talk) -> Vec<Self> {
-        let shape = |member: &TalkMember| Self {
+        room.seated().map(|member| Self::of(member, room)).collect()
+    }
+
+    fn of(member: &TalkMember, room: &Talk) -> Self {
+        Self {
             seat: member.seat,
             name: member.name.to_string(),
             role: if member.is_person() {
@@ -153,8 +157,7 @@ impl RoomMemberShape {
                 .map(|me| character_id(&room.world, &me.slug)),
             companion: member.character.as_ref().and_then(|me| me.companion),
             present: member.is_present(),
-        };
-        room.seated().map(shape).collect()
+        }
     }
 }
 

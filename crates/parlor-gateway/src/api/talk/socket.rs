@@ -55,8 +55,12 @@ impl TalkSocket {
         self.client.watch_values().await;
         self.socket.send(first).await?;
         loop {
-            let missed = self.client.subscription.missed().await;
-            let missed = missed.map_err(|error| Ending::Close(CloseReason::of(&error)))?;
+            let missed = self
+                .client
+                .subscription
+                .missed()
+                .await
+                .map_err(|error| Ending::Close(CloseReason::of(&error)))?;
             if missed.is_empty() {
                 return Ok(());
             }

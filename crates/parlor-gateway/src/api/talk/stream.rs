@@ -66,10 +66,13 @@ impl TalkStream {
         };
 
         let known_through = self.connection.talk.state.lines;
-        let own = Some(&awaited.line).filter(|one| one.line.role == SpeakerRole::User);
-        let lines = own.into_iter().chain(&awaited.answers);
-        let known = lines.filter(|one| one.line.order <= known_through);
-        let known: Vec<_> = known.cloned().collect();
+        let known: Vec<_> = Some(&awaited.line)
+            .filter(|one| one.line.role == SpeakerRole::User)
+            .into_iter()
+            .chain(&awaited.answers)
+            .filter(|one| one.line.order <= known_through)
+            .cloned()
+            .collect();
         known.iter().map(|line| self.line_events(line)).collect()
     }
 
@@ -135,8 +138,7 @@ impl TalkStream {
 }
 
 fn with_data(head: String, frames: Vec<Utf8Bytes>) -> String {
-    let frames = frames.iter();
-    frames.fold(head, |text, frame| {
+    frames.iter().fold(head, |text, frame| {
         text + "data: " + frame.as_str() + "\n\n"
     })
 }

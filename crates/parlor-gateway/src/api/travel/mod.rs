@@ -17,10 +17,9 @@ use axum::http::StatusCode;
 use parlor_macros::operation;
 use parlor_model::{MoveState, Slug};
 use parlor_ports::archive::HistoryKind;
-use parlor_ports::presence::RoleReport;
 use parlor_ports::travel::{RunFilter, Whereabouts};
 use parlor_services::director::ManualMove;
-use parlor_world::{Character, World};
+use parlor_world::World;
 use serde::Deserialize;
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -113,8 +112,10 @@ pub(crate) async fn journey(
     Query(query): Query<JourneyQuery>,
 ) -> Result<Json<Journey>, Problem> {
     let world = travel_world(&viewer, &app, query.world.as_deref())?;
-    let character = viewer.find_named(&world, &name).cloned();
-    let character = character.ok_or_else(|| unknown_character(&world, &name))?;
+    let character = viewer
+        .find_named(&world, &name)
+        .cloned()
+        .ok_or_else(|| unknown_character(&world, &name))?;
     let from = query.cursor.as_deref().map(cursor).transpose()?;
 
     let store = &app.store;
@@ -275,29 +276,33 @@ fn travel_world(
         return app.enter(viewer, name);
     }
     let worlds = app.entered(viewer);
-    let with_places = worlds.iter().find(|world| !world.places.is_empty());
-    let found = with_places.or_else(|| worlds.first()).cloned();
-    found.ok_or_else(|| Problem::not_found("unknown_world", "no world of this server is open"))
+    worlds
+        .iter()
+        .find(|world| !world.places.is_empty())
+        .or_else(|| worlds.first())
+        .cloned()
+        .ok_or_else(|| Problem::not_found("unknown_world", "no world of this server is open"))
 }
 
 /// Every place of a world, with who is there.
 async fn states_of(app: &AppState, world: &World) -> Result<States, Problem> {
     let store = &app.store;
     let crowds = store.crowds(&world.name, NAMED_MAX).await?;
-    let crowds: HashMap<_, _> = crowds.iter().map(|crowd| (&crowd.place, crowd)).collect();
-    let inboxes = world.places.iter().map(|place| world.inbox_of_place(place));
-    let inboxes: Vec<_> = inboxes.collect();
+    let crowd_by_place: HashMap<_, _> = crowds.iter().map(|crowd| (&crowd.place, crowd)).collect();
+    let inboxes: Vec<_> = world
+        .places
+        .iter()
+        .map(|place| world.inbox_of_place(place))
+        .collect();
     // If the bus is unavailable, queue depths are unknown but locations can still be reported.
     let statuses = app.bus.inboxes(&inboxes).await.unwrap_or_default();
     let living = app.living().await?;
 
     let mut places = Vec::with_capacity(world.places.len());
     for (n, place) in world.places.iter().enumerate() {
-        let crowd = crowds.get(&place.slug);
+        let crowd = crowd_by_place.get(&place.slug);
         let here = crowd.map_or(&[][..], |crowd| &crowd.people);
         let coming = here.iter().filter(|found| found.state == MoveState::Sent);
-        let name = |found: &Whereabouts| character_name(world, found);
-        let serves = |role: &RoleReport| role.serves(&world.name, &place.slug);
         places.push(PlaceState {
             place: place.name.clone(),
             slug: place.slug.to_string(),
@@ -305,11 +310,16 @@ async fn states_of(app: &AppState, world: &World) -> Result<States, Problem> {
             capacity: place.capacity,
             via: place.via.as_ref().map(Slug::to_string),
             queue: inboxes.get(n).cloned().unwrap_or_default(),
-            up: living.iter().any(serves),
+            up: living
+                .iter()
+                .any(|role| role.serves(&world.name, &place.slug)),
             waiting: statuses.get(n).map(|status| status.ready),
             count: crowd.map_or(0, |crowd| crowd.here + crowd.coming),
-            characters: here.iter().map(name).collect(),
-            travelling: coming.map(name).collect(),
+            characters: here
+                .iter()
+                .map(|found| character_name(world, found))
+                .collect(),
+            travelling: coming.map(|found| character_name(world, found)).collect(),
         });
     }
 
@@ -318,12 +328,14 @@ async fn states_of(app: &AppState, world: &World) -> Result<States, Problem> {
 }
 
 fn character_name(world: &World, found: &Whereabouts) -> String {
-    let name = |character: &Arc<Character>| character.name.to_string();
-    let character = world.character(&found.character);
-    character.map_or_else(|| found.character.to_string(), name)
+    world.character(&found.character).map_or_else(
+        || found.character.to_string(),
+        |character| character.name.to_string(),
+    )
 }
 
 fn place_name(world: &World, place: &Slug) -> String {
-    let found = world.place(place);
-    found.map_or_else(|| place.to_string(), |place| place.name.clone())
+    world
+        .place(place)
+        .map_or_else(|| place.to_string(), |place| place.name.clone())
 }

@@ -100,8 +100,10 @@ pub(super) async fn answer<F: AnswerFormat>(
 
     let (sender, pieces) = mpsc::channel(PIECES_MAX);
     let pending = question.ask(Some(sender)).boxed();
-    let stream = AnswerStream::new(pending, pieces, format, help, deadline);
-    let stream = stream.stopped_by(filter, needs_end).begin().await?;
+    let stream = AnswerStream::new(pending, pieces, format, help, deadline)
+        .stopped_by(filter, needs_end)
+        .begin()
+        .await?;
     let shutdown = options.shutdown.clone().cancelled_owned();
     let body = stream.body().take_until(shutdown);
     Ok((EVENT_STREAM_HEADERS, Body::from_stream(body)).into_response())
@@ -136,8 +138,7 @@ impl PendingQuestion {
             Ok(answer) => return Ok(answer),
             Err(error) => error,
         };
-        let gentle = self.help.answer_for(&error, id);
-        gentle.ok_or_else(|| {
+        self.help.answer_for(&error, id).ok_or_else(|| {
             self.help.added_to(failed(
                 error,
                 &self.character,

@@ -48,9 +48,10 @@ impl StopFilter {
     fn partial_stop_len(&self) -> usize {
         let longest = self.stops.iter().map(String::len).max().unwrap_or(0);
         let from = self.held.len().saturating_sub(longest);
-        let ends = (from..self.held.len()).filter(|at| self.held.is_char_boundary(*at));
-        let mut ends = ends.map(|at| &self.held[at..]);
-        ends.find(|end| self.stops.iter().any(|stop| stop.starts_with(end)))
+        (from..self.held.len())
+            .filter(|at| self.held.is_char_boundary(*at))
+            .map(|at| &self.held[at..])
+            .find(|end| self.stops.iter().any(|stop| stop.starts_with(end)))
             .map_or(0, str::len)
     }
 }

@@ -27,12 +27,17 @@ pub(super) struct SentForm<'a> {
 
 impl SentForm<'_> {
     pub(super) fn read(&self, fields: FormFields) -> Result<ReplyForm, Problem> {
-        let tools = self.tools.iter().enumerate();
-        let tools =
-            tools.map(|(n, sent)| tool(sent).map_err(|e| invalid(&format!("tools[{n}]"), e)));
-        let mut tools = tools.collect::<Result<Vec<_>, _>>()?;
-        let chosen = self.tool_choice.map(|sent| choice(sent, &mut tools));
-        let chosen = chosen.transpose().map_err(|e| invalid("tool_choice", e))?;
+        let mut tools = self
+            .tools
+            .iter()
+            .enumerate()
+            .map(|(n, sent)| tool(sent).map_err(|e| invalid(&format!("tools[{n}]"), e)))
+            .collect::<Result<Vec<_>, _>>()?;
+        let chosen = self
+            .tool_choice
+            .map(|sent| choice(sent, &mut tools))
+            .transpose()
+            .map_err(|e| invalid("tool_choice", e))?;
         let json = self.format.map_or(Ok(None), json);
         let has_tools = !tools.is_empty();
         Ok(ReplyForm {
@@ -90,8 +95,10 @@ fn choice(sent: &Value, tools: &mut Vec<OfferedTool>) -> Result<ToolChoice, Stri
             Ok(ToolChoice::Named(name.to_owned()))
         }
         (_, "allowed_tools") => {
-            let allowed = fields["tools"].as_array().into_iter().flatten();
-            let allowed: HashSet<_> = allowed
+            let allowed: HashSet<_> = fields["tools"]
+                .as_array()
+                .into_iter()
+                .flatten()
                 .map(|tool| unwrapped(tool).1["name"].as_str())
                 .collect();
             tools.retain(|tool| allowed.contains(&Some(tool.name.as_str())));

@@ -177,17 +177,22 @@ impl ClientTalkReader {
             lines, interludes, ..
         } = &mut self.talk;
         let is_last = interludes.last().map(|last| last.after_lines) != Some(lines.len());
-        let own = lines.pop_if(|line| is_last && line.by == HistorySpeaker::Character);
-        own.map(|line| line.text).unwrap_or_default()
+        lines
+            .pop_if(|line| is_last && line.by == HistorySpeaker::Character)
+            .map(|line| line.text)
+            .unwrap_or_default()
     }
 
     /// The words and the calls of the latest round.
     fn round(&mut self) -> Option<(&mut String, &mut Vec<ToolUse>)> {
-        let mut latest_first = self.talk.interludes.iter_mut().rev();
-        latest_first.find_map(|interlude| match &mut interlude.content {
-            InterludeContent::ToolRound { text, uses } => Some((text, uses)),
-            InterludeContent::Note(_) => None,
-        })
+        self.talk
+            .interludes
+            .iter_mut()
+            .rev()
+            .find_map(|interlude| match &mut interlude.content {
+                InterludeContent::ToolRound { text, uses } => Some((text, uses)),
+                InterludeContent::Note(_) => None,
+            })
     }
 
     fn result(

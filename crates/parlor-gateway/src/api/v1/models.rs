@@ -44,11 +44,14 @@ pub(super) async fn list(
     Caller(viewer): Caller,
 ) -> Json<ModelList> {
     let worlds = state.app.worlds.with_placeholders();
-    let entered = worlds.iter().filter(|world| viewer.may_talk_in(world));
-    let models = entered.flat_map(|world| {
-        let cast = viewer.cast(world);
-        cast.map(|character| ModelObject::of(world, character, state.started_at))
-    });
+    let models = worlds
+        .iter()
+        .filter(|world| viewer.may_talk_in(world))
+        .flat_map(|world| {
+            viewer
+                .cast(world)
+                .map(|character| ModelObject::of(world, character, state.started_at))
+        });
     Json(ModelList {
         object: "list",
         data: models.take(LISTED_MAX).collect(),

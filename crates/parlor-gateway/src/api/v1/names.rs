@@ -30,7 +30,6 @@ pub(super) fn name(text: &str) -> Option<String> {
 
 /// True if `name` looks like an id: a number, a UUID, a hash, `user_123`.
 fn is_id(name: &str) -> bool {
-    let is_separator = |c: char| "-_|:.=+/#@".contains(c);
     if name.contains(|c: char| !c.is_ascii_alphanumeric() && !is_separator(c)) {
         return false;
     }
@@ -40,8 +39,11 @@ fn is_id(name: &str) -> bool {
     let is_hex = name.chars().all(|c| c.is_ascii_hexdigit() || c == '-');
 
     // Count the switches between letters and digits: people put their digits at the end.
-    let kinds = name.chars().filter(|c| !is_separator(*c));
-    let kinds: Vec<bool> = kinds.map(|c| c.is_ascii_digit()).collect();
+    let kinds: Vec<bool> = name
+        .chars()
+        .filter(|c| !is_separator(*c))
+        .map(|c| c.is_ascii_digit())
+        .collect();
     let switches = kinds.windows(2).filter(|pair| pair[0] != pair[1]).count();
 
     let prefix = name.split(is_separator).next().unwrap_or_default();
@@ -53,6 +55,10 @@ fn is_id(name: &str) -> bool {
             || has_id_prefix
             || name.len() >= ID_CHARS_MIN
             || name.len() >= HASH_CHARS_MIN && (is_hex || switches >= HASH_SWITCHES_MIN))
+}
+
+fn is_separator(c: char) -> bool {
+    "-_|:.=+/#@".contains(c)
 }
 
 #[cfg(test)]

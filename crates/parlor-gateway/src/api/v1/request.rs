@@ -89,9 +89,10 @@ impl TalkRequest {
             return Err(invalid("functions", detail));
         }
 
-        let messages = sent.messages.filter(|messages| !messages.is_empty());
-        let messages =
-            messages.ok_or_else(|| missing("messages", "it needs at least one message"))?;
+        let messages = sent
+            .messages
+            .filter(|messages| !messages.is_empty())
+            .ok_or_else(|| missing("messages", "it needs at least one message"))?;
         let form = SentForm {
             tools: sent.tools.as_deref().unwrap_or_default(),
             tool_choice: sent.tool_choice.as_ref(),
@@ -135,8 +136,8 @@ impl ChatBody {
 
 /// The requested model, which names a character and must not be empty.
 pub(super) fn model(sent: Option<String>) -> Result<String, Problem> {
-    let model = sent.filter(|model| !model.is_empty());
-    model.ok_or_else(|| missing("model", "name a character, as GET /v1/models lists them"))
+    sent.filter(|model| !model.is_empty())
+        .ok_or_else(|| missing("model", "name a character, as GET /v1/models lists them"))
 }
 
 /// Checks only the length of a reasoning effort, because the levels depend on the provider.
@@ -186,8 +187,9 @@ pub(super) fn tokens_max(name: &str, wanted: Option<i64>) -> Result<Option<u32>,
         let detail = format!("'{name}' is 0: ask for 1 or more, or leave it out");
         return Err(invalid(name, detail));
     }
-    let wanted = wanted.filter(|wanted| *wanted > 0);
-    Ok(wanted.map(|wanted| u32::try_from(wanted).unwrap_or(u32::MAX)))
+    Ok(wanted
+        .filter(|wanted| *wanted > 0)
+        .map(|wanted| u32::try_from(wanted).unwrap_or(u32::MAX)))
 }
 
 fn stops(sent: Option<Value>) -> Result<Vec<String>, Problem> {

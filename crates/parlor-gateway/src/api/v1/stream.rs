@@ -138,8 +138,9 @@ impl<F: AnswerFormat> AnswerStream<F> {
                 },
             }
         };
-        let too_late = |_| Problem::unavailable("the answer took too long: try again in a moment");
-        timeout_at(self.deadline, next).await.map_err(too_late)?
+        timeout_at(self.deadline, next)
+            .await
+            .map_err(|_| Problem::unavailable("the answer took too long: try again in a moment"))?
     }
 
     fn show(&mut self, piece: &str) {
@@ -182,20 +183,25 @@ impl<F: AnswerFormat> AnswerStream<F> {
 /// The part of the line not yet shown. If the text shown so far is not a prefix of it (a model failed halfway and
 /// another dialect took over), the whole line follows, because text already sent can't be taken back.
 fn rest(shown: &str, line: &str) -> String {
-    // An answer with several speakers gets its first label back when it is complete.
-    let after_label = || {
-        let (label, rest) = line.split_once(shown)?;
-        label
-            .trim_end_matches([' ', '*', '_'])
-            .ends_with(':')
-            .then_some(rest)
-    };
-    match line.strip_prefix(shown).or_else(after_label) {
+    match line
+        .strip_prefix(shown)
+        .or_else(|| rest_after_label(shown, line))
+    {
         Some(rest) => rest.to_owned(),
         // Trailing whitespace is trimmed once the line is complete.
         None if shown.trim_end() == line || line.is_empty() => String::new(),
         None => format!("\n{line}"),
     }
+}
+
+/// What follows `shown` in a line where only a speaker's label comes before it. An answer with several speakers gets
+/// its first label back when it is complete.
+fn rest_after_label<'l>(shown: &str, line: &'l str) -> Option<&'l str> {
+    let (label, rest) = line.split_once(shown)?;
+    label
+        .trim_end_matches([' ', '*', '_'])
+        .ends_with(':')
+        .then_some(rest)
 }
 
 #[cfg(test)]

@@ -91,8 +91,7 @@ pub(crate) struct EarlierWorldFile {
 
 impl From<SavedWorld> for SavedWorldFile {
     fn from(saved: SavedWorld) -> Self {
-        let earlier = saved.earlier.into_iter();
-        let earlier = earlier.map(|one| EarlierWorldFile {
+        let earlier = saved.earlier.into_iter().map(|one| EarlierWorldFile {
             number: one.number,
             replaced_at: one.replaced_at,
         });
@@ -206,13 +205,6 @@ impl TryFrom<NewWorldRequest> for NewWorld {
     type Error = Problem;
 
     fn try_from(request: NewWorldRequest) -> Result<Self, Problem> {
-        let decode = |card: CardUpload| match BASE64_STANDARD.decode(&card.data) {
-            Ok(bytes) => Ok((card.file, bytes)),
-            Err(_) => Err(unusable(format!(
-                "the data of '{}' is not Base64",
-                excerpt(&card.file)
-            ))),
-        };
         let starter = match (request.from, request.original, request.cards.is_empty()) {
             (WorldOrigin::Template, None, true) => WorldStarter::Template,
             (WorldOrigin::Chat, None, true) => WorldStarter::ChatTemplate,
@@ -221,7 +213,13 @@ impl TryFrom<NewWorldRequest> for NewWorld {
                 request
                     .cards
                     .into_iter()
-                    .map(decode)
+                    .map(|card| match BASE64_STANDARD.decode(&card.data) {
+                        Ok(bytes) => Ok((card.file, bytes)),
+                        Err(_) => Err(unusable(format!(
+                            "the data of '{}' is not Base64",
+                            excerpt(&card.file)
+                        ))),
+                    })
                     .collect::<Result<_, _>>()?,
             ),
             _ => {

@@ -437,8 +437,12 @@ impl From<EditorError> for Problem {
             EditorError::ChangedMeanwhile => Self::conflict("changed_meanwhile", detail),
             EditorError::EditedSinceDraft => Self::conflict("edited_since_draft", detail),
             EditorError::Taken(taken) => {
-                let consequences = taken.replacing.iter().flatten();
-                let consequences: Vec<_> = consequences.map(|one| one.message.as_str()).collect();
+                let consequences: Vec<_> = taken
+                    .replacing
+                    .iter()
+                    .flatten()
+                    .map(|one| one.message.as_str())
+                    .collect();
                 Self::conflict("name_taken", detail)
                     .with("name", taken.name.as_str())
                     .with("present", taken.is_present)

@@ -60,11 +60,13 @@ pub(crate) async fn sign_ins(
 ) -> Result<Json<SignInList>, Problem> {
     let now = app.clock.now();
     let grants = app.store.grants(person.account).await?;
-    let unexpired = grants.into_iter().filter(|grant| now < grant.expires_at);
-    let items = unexpired.map(|grant| SignIn {
-        current: grant.id == person.sign_in,
-        grant: Grant::of(grant),
-    });
+    let items = grants
+        .into_iter()
+        .filter(|grant| now < grant.expires_at)
+        .map(|grant| SignIn {
+            current: grant.id == person.sign_in,
+            grant: Grant::of(grant),
+        });
     Ok(Json(SignInList {
         items: items.collect(),
     }))

@@ -120,8 +120,10 @@ impl BotConnection {
     }
 
     async fn settle(&self, deliveries: impl IntoIterator<Item = Delivery>, verdict: Verdict) {
-        let end = |delivery| (delivery, verdict.clone());
-        let ends: Vec<_> = deliveries.into_iter().map(end).collect();
+        let ends: Vec<_> = deliveries
+            .into_iter()
+            .map(|delivery| (delivery, verdict.clone()))
+            .collect();
         if !ends.is_empty()
             && let Err(error) = self.settler.settle(ends).await
         {
@@ -149,8 +151,10 @@ impl BotConnection {
         };
 
         // In a paused world, the line has been put back in the outbox.
-        let error = reply.as_ref().err();
-        let is_stored = error.is_none_or(|error| matches!(error.code, "stale" | "paused"));
+        let is_stored = reply
+            .as_ref()
+            .err()
+            .is_none_or(|error| matches!(error.code, "stale" | "paused"));
         if is_stored && let Some((conversation, message)) = answers {
             let answered = self.unanswered.answered(conversation, message);
             self.settle(answered, Verdict::Ack).await;

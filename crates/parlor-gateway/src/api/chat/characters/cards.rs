@@ -95,33 +95,35 @@ fn contents_of(world: &World, card: Card) -> CardContents {
 
 fn parts_of(card: &Card) -> Vec<String> {
     let fields = card.fields();
-    let has = |text: &str| usize::from(!text.trim().is_empty());
+    let count_of = |text: &str| usize::from(!text.trim().is_empty());
     let lore = card.book().map_or(0, |book| book.entries.len());
     let parts = [
         (1, "name"),
         (card.picture().iter().len(), "picture"),
-        (has(&fields.description), "description"),
-        (has(&fields.personality), "personality"),
-        (has(&fields.scenario), "scenario"),
+        (count_of(&fields.description), "description"),
+        (count_of(&fields.personality), "personality"),
+        (count_of(&fields.scenario), "scenario"),
         (fields.greetings(true).count(), "greeting"),
-        (has(&fields.mes_example), "example dialogue"),
-        (has(&fields.system_prompt), "system prompt"),
+        (count_of(&fields.mes_example), "example dialogue"),
+        (count_of(&fields.system_prompt), "system prompt"),
         (
-            has(&fields.post_history_instructions),
+            count_of(&fields.post_history_instructions),
             "post-history instructions",
         ),
         (fields.depth_prompt.iter().len(), "author's note"),
         (lore, "lorebook item"),
         (fields.tags.len(), "tag"),
-        (has(&fields.creator), "creator"),
-        (has(&fields.creator_notes), "creator's notes"),
+        (count_of(&fields.creator), "creator"),
+        (count_of(&fields.creator_notes), "creator's notes"),
     ];
-    let in_words = |(count, part): (usize, &str)| match count {
-        0 => None,
-        1 => Some(part.to_owned()),
-        _ => Some(format!("{count} {part}s")),
-    };
-    parts.into_iter().filter_map(in_words).collect()
+    parts
+        .into_iter()
+        .filter_map(|(count, part)| match count {
+            0 => None,
+            1 => Some(part.to_owned()),
+            _ => Some(format!("{count} {part}s")),
+        })
+        .collect()
 }
 
 /// The result of adding a card to one's own characters.
@@ -220,18 +222,20 @@ pub(crate) async fn read_lorebook(person: Person, request: Request) -> Result<Re
     person.require_account()?;
     let (permit, bytes) = receive_upload(request, &person, CARD_LIMIT).await?;
 
-    let reading = permit.parse(move || {
-        let book = card::read_uploaded_lorebook(&bytes)?;
-        drop(bytes);
-        let left_behind = book.is_recursive().then(|| {
-            "the lorebook's recursive scanning is left out: only its entries are added".to_owned()
-        });
-        Ok(LorebookContents {
-            entries: book.entry_texts().into_iter().map(Into::into).collect(),
-            warnings: left_behind.into_iter().chain(book.warnings()).collect(),
+    let read: Result<_, CardError> = permit
+        .parse(move || {
+            let book = card::read_uploaded_lorebook(&bytes)?;
+            drop(bytes);
+            let left_behind = book.is_recursive().then(|| {
+                "the lorebook's recursive scanning is left out: only its entries are added"
+                    .to_owned()
+            });
+            Ok(LorebookContents {
+                entries: book.entry_texts().into_iter().map(Into::into).collect(),
+                warnings: left_behind.into_iter().chain(book.warnings()).collect(),
+            })
         })
-    });
-    let read: Result<_, CardError> = reading.await?;
+        .await?;
     permit.respond(read.map_err(invalid_lorebook)?).await
 }
 

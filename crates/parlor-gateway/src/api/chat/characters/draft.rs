@@ -73,10 +73,11 @@ impl CharacterDraft {
         let picture = match self.picture.as_deref() {
             None => PictureChange::Keep,
             Some("") => PictureChange::Remove,
-            Some(encoded) => {
-                let undecodable = |_| CharacterError::InvalidPicture("is not in base64".to_owned());
-                PictureChange::to(&BASE64.decode(encoded).map_err(undecodable)?)?
-            }
+            Some(encoded) => PictureChange::to(
+                &BASE64
+                    .decode(encoded)
+                    .map_err(|_| CharacterError::InvalidPicture("is not in base64".to_owned()))?,
+            )?,
         };
 
         Ok(CharacterEdit {

@@ -31,15 +31,15 @@ pub(crate) async fn unlist_character(
     }
 
     app.characters.refresh_casts().await;
-    let found = app
+    let (world, character) = app
         .worlds
         .with_placeholders()
         .into_iter()
         .find_map(|world| {
             let character = world.character_of_id(id.parse().ok()?)?.clone();
             character.is_for(None).then_some((world, character))
-        });
-    let (world, character) = found.ok_or_else(|| unknown(&id))?;
+        })
+        .ok_or_else(|| unknown(&id))?;
 
     app.characters.unlist(&world, &character.slug).await?;
     tracing::info!(operator = %viewer.name(), character.slug = %character.slug, "an operator unlisted a character");

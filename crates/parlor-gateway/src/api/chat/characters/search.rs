@@ -148,8 +148,9 @@ pub(crate) async fn search_characters(
     // Another process may have just saved one of them.
     app.characters.refresh_casts().await;
     let worlds = app.worlds.with_placeholders();
-    let search = tokio::task::spawn_blocking(move || query.run(&seeker, &worlds));
-    let mut found = search.await.map_err(|_| Problem::internal())??;
+    let mut found = tokio::task::spawn_blocking(move || query.run(&seeker, &worlds))
+        .await
+        .map_err(|_| Problem::internal())??;
 
     for item in found.items.iter_mut().filter(|_| viewer.may_moderate()) {
         if let Some(account) = item.account {

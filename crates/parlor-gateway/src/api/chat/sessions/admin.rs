@@ -76,10 +76,13 @@ pub(crate) async fn messages_of(
     Query(query): Query<LinesQuery>,
     permit: ReadPermit,
 ) -> Result<Response, Problem> {
-    let session = state.talks.load(TalkRef::new(id, TalkKind::Chat)).await?;
-    let session = session.ok_or_else(|| {
-        Problem::not_found("unknown_session", format!("there is no session {id}"))
-    })?;
+    let session = state
+        .talks
+        .load(TalkRef::new(id, TalkKind::Chat))
+        .await?
+        .ok_or_else(|| {
+            Problem::not_found("unknown_session", format!("there is no session {id}"))
+        })?;
     let owner = session.owner;
     let lines = lines_json(
         &state,

@@ -41,8 +41,9 @@ pub(crate) async fn begin_session(
     let visitor = state.visitor(&person).await?;
     let talks = state.talks;
     let choices = body.take_choices(&talks, visitor.account).await?;
-    let partner = talks.partner(&visitor, body.world.as_deref(), &body.character);
-    let partner = partner.await?;
+    let partner = talks
+        .partner(&visitor, body.world.as_deref(), &body.character)
+        .await?;
 
     let chat = talks.begin_chat(visitor, partner, choices).await?;
     Ok((

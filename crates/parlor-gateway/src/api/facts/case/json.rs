@@ -144,19 +144,23 @@ impl CaseShape {
         case: &PlayerCase,
         leads: CaseLeads,
     ) -> Self {
-        let learned = |id: &FactId| {
-            let fact = facts.get(id)?;
-            let first = case.hearings(*id).first()?;
-            Some(LearnedFact {
-                id: fact.public_id(),
-                text: fact.text.clone(),
-                secret: fact.is_secret(),
-                exposed: fact.covers.is_some_and(|secret| case.knows(secret)),
-                from: first.by.as_ref().map(|slug| name_of(world, slug)),
-                talk: first.talk.map(|talk| talk.0),
-                at: first.at,
+        let learned = case
+            .learned()
+            .iter()
+            .filter_map(|id| {
+                let fact = facts.get(id)?;
+                let first = case.hearings(*id).first()?;
+                Some(LearnedFact {
+                    id: fact.public_id(),
+                    text: fact.text.clone(),
+                    secret: fact.is_secret(),
+                    exposed: fact.covers.is_some_and(|secret| case.knows(secret)),
+                    from: first.by.as_ref().map(|slug| name_of(world, slug)),
+                    talk: first.talk.map(|talk| talk.0),
+                    at: first.at,
+                })
             })
-        };
+            .collect();
 
         let topics = CharacterTopics::all(world, leads.topics);
         let accusing = leads.accusing.map(|(line, slug)| TypedAccusation {
@@ -167,7 +171,7 @@ impl CaseShape {
 
         let closed = world.plot.mystery.as_ref().zip(case.accused());
         Self {
-            facts: case.learned().iter().filter_map(learned).collect(),
+            facts: learned,
             verdict: closed
                 .map(|(mystery, accused)| CaseVerdict::of(world, mystery, accused, case, facts)),
             topics,
@@ -184,16 +188,6 @@ impl CaseVerdict {
         case: &PlayerCase,
         notes: &HashMap<FactId, Fact>,
     ) -> Self {
-        let telling = |hearing: &FactHearing| SecretTelling {
-            by: hearing.by.as_ref().map(|slug| name_of(world, slug)),
-            before: hearing
-                .before
-                .iter()
-                .map(|slug| name_of(world, slug))
-                .collect(),
-            at: hearing.at,
-        };
-
         let secrets = world
             .plot
             .facts
@@ -204,7 +198,11 @@ impl CaseVerdict {
                 SecretTrail {
                     text: fact.text.clone(),
                     known_by: witnesses.map(|me| me.name.to_string()).collect(),
-                    told: case.hearings(fact.id).iter().map(telling).collect(),
+                    told: case
+                        .hearings(fact.id)
+                        .iter()
+                        .map(|hearing| SecretTelling::of(hearing, world))
+                        .collect(),
                 }
             });
 
@@ -236,6 +234,20 @@ impl CaseVerdict {
     }
 }
 
+impl SecretTelling {
+    fn of(hearing: &FactHearing, world: &World) -> Self {
+        Self {
+            by: hearing.by.as_ref().map(|slug| name_of(world, slug)),
+            before: hearing
+                .before
+                .iter()
+                .map(|slug| name_of(world, slug))
+                .collect(),
+            at: hearing.at,
+        }
+    }
+}
+
 fn name_of(world: &World, slug: &Slug) -> String {
     world
         .character(slug)
@@ -243,6 +255,8 @@ fn name_of(world: &World, slug: &Slug) -> String {
 }
 
 fn address_of(world: &World, slug: &Slug) -> String {
-    let character = world.character(slug);
-    character.map_or(slug, |me| me.address()).to_string()
+    world
+        .character(slug)
+        .map_or(slug, |me| me.address())
+        .to_string()
 }

@@ -82,8 +82,10 @@ async fn case_response(
 ) -> Result<Json<CaseShape>, Problem> {
     let player = player_of(world, person);
     let (case, playthrough) = app.talks.case(&player).await?;
-    let leads = app.talks.leads(world, &player, (&case, &playthrough), talk);
-    let leads = leads.await?;
+    let leads = app
+        .talks
+        .leads(world, &player, (&case, &playthrough), talk)
+        .await?;
 
     let mut facts = HashMap::new();
     for id in case.learned() {

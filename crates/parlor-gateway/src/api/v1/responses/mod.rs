@@ -20,6 +20,8 @@ pub(super) async fn create(
 ) -> Result<Response, Problem> {
     let body = body_of(request, &state).await?;
     let (talk, echo) = request::read(&body)?;
-    let events = |header| ResponseEvents::new(header, echo);
-    answer(&state, &viewer, talk, events).await
+    answer(&state, &viewer, talk, |header| {
+        ResponseEvents::new(header, echo)
+    })
+    .await
 }

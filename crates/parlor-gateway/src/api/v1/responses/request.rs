@@ -154,8 +154,9 @@ fn messages(input: Option<Value>) -> Result<Vec<SentMessage>, Problem> {
             return Err(invalid("input", detail));
         }
     };
-    let items = items.into_iter().enumerate();
     items
+        .into_iter()
+        .enumerate()
         .map(|(n, item)| message(item, &format!("input[{n}]")))
         .collect()
 }
@@ -163,10 +164,6 @@ fn messages(input: Option<Value>) -> Result<Vec<SentMessage>, Problem> {
 /// Converts an item of the input to the equivalent chat message.
 fn message(item: Value, param: &str) -> Result<SentMessage, Problem> {
     let unreadable = |error| invalid(param, format!("'{param}': {error}"));
-    let of = |role: &str| SentMessage {
-        role: role.to_owned(),
-        ..SentMessage::default()
-    };
     match item["type"].as_str() {
         None | Some("message") => serde_json::from_value(item).map_err(unreadable),
         Some("function_call") => {
@@ -178,7 +175,7 @@ fn message(item: Value, param: &str) -> Result<SentMessage, Problem> {
             let function = SentFunction { name, arguments };
             Ok(SentMessage {
                 tool_calls: Some(vec![SentCall { id, function }]),
-                ..of("assistant")
+                ..empty_message("assistant")
             })
         }
         Some("function_call_output") => {
@@ -186,11 +183,11 @@ fn message(item: Value, param: &str) -> Result<SentMessage, Problem> {
             Ok(SentMessage {
                 tool_call_id: Some(result.call_id),
                 content: result.output,
-                ..of("tool")
+                ..empty_message("tool")
             })
         }
         // Another model's reasoning is not passed on to the character.
-        Some("reasoning") => Ok(of("assistant")),
+        Some("reasoning") => Ok(empty_message("assistant")),
         Some("item_reference") => {
             let detail = "talks are not stored: send the item itself";
             Err(invalid(param, detail))
@@ -202,6 +199,13 @@ fn message(item: Value, param: &str) -> Result<SentMessage, Problem> {
             );
             Err(invalid(param, detail))
         }
+    }
+}
+
+fn empty_message(role: &str) -> SentMessage {
+    SentMessage {
+        role: role.to_owned(),
+        ..SentMessage::default()
     }
 }
 

@@ -86,21 +86,32 @@ impl ExportWriter {
         grants.iter().for_each(|grant| self.out.item(grant));
 
         self.begin("payments");
-        let payments = |after| store.all_payments(owner, after, READ_AT_ONCE);
-        self.pages(payments, Coins::of).await?;
+        self.pages(
+            |after| store.all_payments(owner, after, READ_AT_ONCE),
+            Coins::of,
+        )
+        .await?;
         self.companions(owner, &homes).await?;
 
         self.begin("recoveries");
-        let attempts = |after| store.attempts(owner, after, READ_AT_ONCE);
-        self.pages(attempts, ExportedAttempt::from).await?;
+        self.pages(
+            |after| store.attempts(owner, after, READ_AT_ONCE),
+            ExportedAttempt::from,
+        )
+        .await?;
         self.begin("notifications");
-        let notices = |after| store.notices(owner, after, READ_AT_ONCE);
-        self.pages(notices, Notification::of).await?;
+        self.pages(
+            |after| store.notices(owner, after, READ_AT_ONCE),
+            Notification::of,
+        )
+        .await?;
         self.begin("conversations");
         for home in &homes {
-            let conversations =
-                |after| store.owned_conversations(&home.world, owner, after, CONVERSATIONS_AT_ONCE);
-            self.pages(conversations, CompanionTalk::of).await?;
+            self.pages(
+                |after| store.owned_conversations(&home.world, owner, after, CONVERSATIONS_AT_ONCE),
+                CompanionTalk::of,
+            )
+            .await?;
         }
 
         self.begin("characters");
@@ -205,8 +216,11 @@ impl ExportWriter {
 
     async fn earlier_characters(&mut self, account: Uuid) -> Result<(), BrokenOff> {
         for owned in self.store.characters_of(account).await? {
-            let versions = self.store.earlier_card_versions(&owned.world, &owned.slug);
-            for (version, _) in versions.await? {
+            let versions = self
+                .store
+                .earlier_card_versions(&owned.world, &owned.slug)
+                .await?;
+            for (version, _) in versions {
                 self.large_item(owned.clone(), move |store, owned| async move {
                     let found = store
                         .earlier_card(&owned.world, &owned.slug, version)
@@ -278,11 +292,14 @@ impl ExportWriter {
         F: Future<Output = PortResult<Option<T>>> + Send + 'static,
     {
         let store = self.store.clone();
-        let write = move || {
-            let item = read(store.clone(), key.clone());
-            item.map(|item| Ok((json_items(item?), ()))).boxed()
-        };
-        let (part, ()) = self.out.parts.make(PartKind::File, write).await?;
+        let (part, ()) = self
+            .out
+            .parts
+            .make(PartKind::File, move || {
+                let item = read(store.clone(), key.clone());
+                item.map(|item| Ok((json_items(item?), ()))).boxed()
+            })
+            .await?;
         self.out.items(part).await
     }
 
@@ -304,8 +321,13 @@ impl ExportWriter {
             let mut unread = Some(talk);
             while let Some(lines) = unread {
                 self.out.flush_if_full().await?;
-                let write = move || next_lines(lines.clone(), kind).boxed();
-                let (part, rest) = self.out.parts.make(PartKind::File, write).await?;
+                let (part, rest) = self
+                    .out
+                    .parts
+                    .make(PartKind::File, move || {
+                        next_lines(lines.clone(), kind).boxed()
+                    })
+                    .await?;
                 self.out.items(part).await?;
                 unread = rest;
             }

@@ -60,8 +60,10 @@ struct ExportedSavedLine {
 
 impl ExportedPlaythrough {
     pub(super) fn of(world: &Slug, playthrough: Playthrough, values: ValueMap) -> Self {
-        let facts = playthrough.facts.into_iter();
-        let given = facts.filter(|fact| fact.given_at.is_some());
+        let given = playthrough
+            .facts
+            .into_iter()
+            .filter(|fact| fact.given_at.is_some());
         Self {
             world: world.to_string(),
             given_facts: given.filter_map(|fact| fact.text).collect(),
@@ -90,8 +92,10 @@ impl ExportedSave {
         let chats = content.chats.into_iter().map(lines_of_chat);
         let rooms = content.rooms.into_iter().map(lines_of_room);
 
-        let memories = content.memories.into_iter();
-        let memories = memories.flat_map(|memory| [memory.notes, memory.summary]);
+        let memories = content
+            .memories
+            .into_iter()
+            .flat_map(|memory| [memory.notes, memory.summary]);
         let entries = content.marks.into_iter().filter_map(|(_, mark)| mark.text);
 
         Self {
@@ -110,17 +114,19 @@ impl ExportedSave {
 }
 
 fn lines_of_chat(chat: SavedChat) -> Vec<ExportedSavedLine> {
-    let lines = chat.lines.into_iter().filter(|line| !line.changes.deleted);
-    let lines = lines.map(|line| {
-        let is_by_character = line.role == SpeakerRole::Ai && !line.changes.plot.is_narration();
-        ExportedSavedLine {
-            character: is_by_character.then(|| chat.address.to_string()),
-            role: line.role,
-            content: line.text,
-            timestamp: line.at,
-        }
-    });
-    lines.collect()
+    chat.lines
+        .into_iter()
+        .filter(|line| !line.changes.deleted)
+        .map(|line| {
+            let is_by_character = line.role == SpeakerRole::Ai && !line.changes.plot.is_narration();
+            ExportedSavedLine {
+                character: is_by_character.then(|| chat.address.to_string()),
+                role: line.role,
+                content: line.text,
+                timestamp: line.at,
+            }
+        })
+        .collect()
 }
 
 fn lines_of_room(room: SavedRoom) -> Vec<ExportedSavedLine> {
@@ -128,15 +134,19 @@ fn lines_of_room(room: SavedRoom) -> Vec<ExportedSavedLine> {
     let heard = room.lines.into_iter().filter(|line| {
         !line.changes.deleted && person.is_some_and(|person| line.audience.contains(&person.seat))
     });
-    let lines = heard.map(|line| {
-        let speaker = room.members.iter().find(|member| member.seat == line.seat);
-        let character = speaker.and_then(|member| member.character.as_ref());
-        ExportedSavedLine {
-            character: character.map(|character| character.slug.to_string()),
-            role: line.role,
-            content: line.text,
-            timestamp: line.at,
-        }
-    });
-    lines.collect()
+    heard
+        .map(|line| {
+            let character = room
+                .members
+                .iter()
+                .find(|member| member.seat == line.seat)
+                .and_then(|member| member.character.as_ref());
+            ExportedSavedLine {
+                character: character.map(|character| character.slug.to_string()),
+                role: line.role,
+                content: line.text,
+                timestamp: line.at,
+            }
+        })
+        .collect()
 }
