@@ -56,12 +56,13 @@ pub fn signed_out() -> AccountError {
     AccountError::InvalidToken("you are signed out: sign in again".to_owned())
 }
 
-/// The error for an invalid token. Expiry is reported separately, so that a client knows to renew.
-pub fn invalid_token(is_expired: bool) -> AccountError {
-    let why = if is_expired {
-        "the access token has expired: renew it, or sign in again"
-    } else {
-        "the access token was not issued by this server: sign in again"
-    };
+pub fn invalid_token() -> AccountError {
+    let why = "the access token was not issued by this server: sign in again";
+    AccountError::InvalidToken(why.to_owned())
+}
+
+/// Expiry has its own message, so that a client knows to renew the token.
+pub(crate) fn expired_token() -> AccountError {
+    let why = "the access token has expired: renew it, or sign in again";
     AccountError::InvalidToken(why.to_owned())
 }

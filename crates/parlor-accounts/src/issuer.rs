@@ -164,7 +164,7 @@ impl Issuer {
         let ends_at =
             time(&claims["exp"]).ok_or_else(|| refused("has no 'exp': it must expire"))?;
         if ends_at <= now {
-            return Err(super::invalid_token(true));
+            return Err(crate::error::expired_token());
         }
         if time(&claims["nbf"]).is_some_and(|begins_at| begins_at > now + CLOCK_SKEW_MAX) {
             let why = "is not valid yet: compare the clocks of issuer and server";

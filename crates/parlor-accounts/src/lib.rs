@@ -130,7 +130,7 @@ impl Auth {
     pub async fn is_still(&self, person: &SignedInPerson) -> Result<(), AccountError> {
         self.ended.look().await;
         if is_revoked(person.key_generation, self.ended.key_generation()) {
-            return Err(invalid_token(true));
+            return Err(error::expired_token());
         }
         self.refuse_if_ended(person.sign_in).await
     }
@@ -160,7 +160,10 @@ impl Auth {
             checked = check();
         }
 
-        let mut checked = checked.map_err(|error| invalid_token(error == TokenError::Expired))?;
+        let mut checked = checked.map_err(|why| match why {
+            TokenError::Expired => error::expired_token(),
+            _ => invalid_token(),
+        })?;
         checked.person.key_generation = Some(generation);
         Ok(checked)
     }

@@ -381,7 +381,7 @@ impl Accounts {
             Ok(token)
         } else {
             // The account was just deleted or suspended.
-            Err(invalid_token(false))
+            Err(invalid_token())
         }
     }
 

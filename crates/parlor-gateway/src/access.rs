@@ -87,7 +87,7 @@ impl Identity {
                 person,
                 is_admin: account.role == AccountRole::Admin,
             },
-            Ok(None) => Self::Nobody(Some(invalid_token(false).into())),
+            Ok(None) => Self::Nobody(Some(invalid_token().into())),
             Err(error) => Self::Nobody(Some(error.into())),
         }
     }

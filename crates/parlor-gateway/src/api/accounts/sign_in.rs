@@ -215,7 +215,7 @@ pub(crate) async fn validate(
 ) -> Result<Response, Problem> {
     let token = match (body.token, PresentedCredential::in_headers(&headers)) {
         (Some(token), _) | (None, PresentedCredential::Bearer(token)) => token,
-        _ => return Err(invalid_token(false).into()),
+        _ => return Err(invalid_token().into()),
     };
     let checked = service.auth.checked(&token).await?;
     Ok(no_store(Json(Valid {

@@ -38,7 +38,7 @@ impl From<CharacterError> for Problem {
                 Self::conflict("catalogue_full", detail)
             }
             // Their token has outlived their account.
-            CharacterError::NoAccount => invalid_token(false).into(),
+            CharacterError::NoAccount => invalid_token().into(),
 
             CharacterError::Busy(_) => Self::unavailable(detail),
             CharacterError::Damaged => Self::internal(),
