@@ -59,7 +59,11 @@ fn speak(card: &Arc<Card>) {
     let _ = (card.system(&filling, "x"), card.after(&filling, "x"));
     let _ = (card.examples(&filling), card.scenario(&filling));
     for in_group in [false, true] {
-        let has_greetings = fields.greetings(in_group).next().is_some();
+        let has_greetings = if in_group {
+            fields.all_greetings().next().is_some()
+        } else {
+            fields.chat_greetings().next().is_some()
+        };
         let greeting = if in_group {
             card.group_greeting(&filling)
         } else {

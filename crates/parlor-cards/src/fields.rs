@@ -102,12 +102,18 @@ impl CardFields {
         }
     }
 
-    /// The first message (0), the alternate greetings (from 1) and, with more than two participants (`in_group`),
-    /// the group-only ones. Skips empty ones; each comes with its index in the format.
-    pub fn greetings(&self, in_group: bool) -> impl Iterator<Item = (usize, &str)> {
+    /// The greetings for a talk between two: the first message (0) and the alternate greetings (from 1).
+    pub fn chat_greetings(&self) -> impl Iterator<Item = (usize, &str)> {
+        self.all_greetings()
+            .take_while(|(index, _)| *index <= self.alternate_greetings.len())
+    }
+
+    /// The greetings for a talk between two, followed by those for groups only. Skips empty ones; each comes with its
+    /// index in the format.
+    pub fn all_greetings(&self) -> impl Iterator<Item = (usize, &str)> {
         std::iter::once(&self.first_mes)
             .chain(&self.alternate_greetings)
-            .chain(self.group_only_greetings.iter().filter(move |_| in_group))
+            .chain(&self.group_only_greetings)
             .map(String::as_str)
             .enumerate()
             .filter(|(_, text)| !text.trim().is_empty())

@@ -10,7 +10,7 @@ const EXAMPLE_START: &str = "<start>";
 impl CardFields {
     /// The greetings that are meant only for groups, each with its index in the format.
     pub fn group_greetings(&self) -> impl Iterator<Item = (usize, &str)> {
-        self.greetings(true).skip(self.greetings(false).count())
+        self.all_greetings().skip(self.chat_greetings().count())
     }
 
     /// The greeting for groups that the dice of a conversation choose, with its index in the format.
@@ -50,7 +50,7 @@ impl Card {
     /// The words that greet a person: the first message or an alternate one, as the dice of the conversation choose.
     pub fn greeting(&self, filling: &MacroValues) -> Option<String> {
         let fields = self.fields();
-        let all: Vec<_> = fields.greetings(false).collect();
+        let all: Vec<_> = fields.chat_greetings().collect();
         let (_, text) = filling.lasting.roll("card/greeting").pick(&all)?;
         filled(filling, "greeting", text, None)
     }

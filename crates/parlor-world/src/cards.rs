@@ -126,7 +126,7 @@ impl Character {
         };
         let macros = moment.macros(self.name_in_macros(), to, card.macro_allowance());
         card.fields()
-            .greetings(true)
+            .all_greetings()
             .filter_map(|(number, text)| Some((number, fill_greeting(&macros, text, to)?)))
             .collect()
     }
@@ -145,7 +145,7 @@ impl Character {
     /// As much of a greeting's text as is used.
     pub(super) fn greeting_text(&self, number: usize) -> Option<String> {
         let fields = self.card.as_ref()?.fields();
-        let (_, text) = fields.greetings(true).find(|(found, _)| *found == number)?;
+        let (_, text) = fields.all_greetings().find(|(found, _)| *found == number)?;
         Some(text[..text.floor_char_boundary(TEXT_BYTES_MAX)].to_owned())
     }
 

@@ -83,7 +83,7 @@ fn summary(file: &Path, card: &Card) -> Value {
         "tags": fields.tags,
         "description": fields.description,
         "creatorNotes": fields.creator_notes,
-        "greetings": fields.greetings(false).count(),
+        "greetings": fields.chat_greetings().count(),
         "groupGreetings": fields.group_only_greetings.len(),
         "loreEntries": book.as_deref().map_or(0, |book| book.entries.len()),
         "assets": fields.assets.len(),
@@ -114,7 +114,7 @@ fn text(file: &Path, card: &Card) -> String {
         ),
         format!(
             "  greetings {} and {} for groups, lore entries {lore}, assets {}, picture {picture}",
-            fields.greetings(false).count(),
+            fields.chat_greetings().count(),
             fields.group_only_greetings.len(),
             fields.assets.len(),
         ),

@@ -103,7 +103,7 @@ fn parts_of(card: &Card) -> Vec<String> {
         (count_of(&fields.description), "description"),
         (count_of(&fields.personality), "personality"),
         (count_of(&fields.scenario), "scenario"),
-        (fields.greetings(true).count(), "greeting"),
+        (fields.all_greetings().count(), "greeting"),
         (count_of(&fields.mes_example), "example dialogue"),
         (count_of(&fields.system_prompt), "system prompt"),
         (
