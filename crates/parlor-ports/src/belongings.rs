@@ -19,10 +19,10 @@ pub struct Home {
 
 /// An attempt to win a runaway back, as stored for repeated requests.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct KeptAttempt {
+pub struct StoredRecoveryAttempt {
     /// The key of the request.
     pub key: String,
-    pub made: RecoveryRecord,
+    pub outcome: RecoveryRecord,
     pub at: DateTime<Utc>,
 }
 
@@ -39,7 +39,7 @@ pub trait PersonExportStore: Send + Sync {
         owner: AccountId,
         after: Option<Cursor>,
         limit: u32,
-    ) -> PortResult<Page<KeptAttempt>>;
+    ) -> PortResult<Page<StoredRecoveryAttempt>>;
 
     /// All of a person's payments, newest first.
     async fn all_payments(

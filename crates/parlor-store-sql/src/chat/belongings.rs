@@ -8,12 +8,12 @@ use async_trait::async_trait;
 use parlor_model::AccountId;
 use parlor_ports::PortResult;
 use parlor_ports::accounts::Payment;
-use parlor_ports::belongings::{Home, KeptAttempt, PersonExportStore};
+use parlor_ports::belongings::{Home, PersonExportStore, StoredRecoveryAttempt};
 use parlor_ports::page::{Cursor, Page};
 
 decode_fields! {
     Home: world, since;
-    KeptAttempt: key, made, at;
+    StoredRecoveryAttempt: key, outcome, at;
 }
 
 statements! {
@@ -42,10 +42,14 @@ impl PersonExportStore for dyn Database {
         owner: AccountId,
         after: Option<Cursor>,
         limit: u32,
-    ) -> PortResult<Page<KeptAttempt>> {
-        self.newest_first(&ATTEMPTS, owner, after, limit, |attempt: &KeptAttempt| {
-            attempt.at
-        })
+    ) -> PortResult<Page<StoredRecoveryAttempt>> {
+        self.newest_first(
+            &ATTEMPTS,
+            owner,
+            after,
+            limit,
+            |attempt: &StoredRecoveryAttempt| attempt.at,
+        )
         .await
     }
 

@@ -18,7 +18,7 @@ use parlor_model::people::companion::{Companion, Tie};
 use parlor_model::talks::persona::Persona;
 use parlor_model::talks::session::character_id;
 use parlor_model::{AccountId, ConversationId, Slug};
-use parlor_ports::belongings::{Home, KeptAttempt};
+use parlor_ports::belongings::{Home, StoredRecoveryAttempt};
 use parlor_ports::catalogue::OwnedCharacter;
 use parlor_ports::companions::{RunawayRecord, companion_id};
 use parlor_ports::stories::StoredSummary;
@@ -290,17 +290,17 @@ pub(crate) struct ExportedAttempt {
     coins: u64,
 }
 
-impl From<KeptAttempt> for ExportedAttempt {
-    fn from(KeptAttempt { key, made, at }: KeptAttempt) -> Self {
+impl From<StoredRecoveryAttempt> for ExportedAttempt {
+    fn from(StoredRecoveryAttempt { key, outcome, at }: StoredRecoveryAttempt) -> Self {
         Self {
             key,
             at,
-            companion: made.companion,
-            success: made.success,
-            text: made.text,
-            difficulty: made.difficulty.to_string(),
-            price: made.price,
-            coins: made.coins,
+            companion: outcome.companion,
+            success: outcome.success,
+            text: outcome.text,
+            difficulty: outcome.difficulty.to_string(),
+            price: outcome.price,
+            coins: outcome.coins,
         }
     }
 }
