@@ -2,7 +2,7 @@
 
 use crate::parts::MemoryParts;
 use parlor_model::talks::session::character_id;
-use parlor_ports::memories::{Acquaintance, PersonMemory};
+use parlor_ports::memories::{Acquaintance, PersonMemory, ReplacedText};
 use parlor_ports::{PortError, PortResult};
 use std::collections::BTreeMap;
 
@@ -94,7 +94,7 @@ async fn change_memory(
     let store = parts.store();
     for _ in 0..CHANGE_TRIES_MAX {
         let memory = change(store.memory(of).await?);
-        if store.keep_memory(of, &memory, true).await? {
+        if store.keep_memory(of, &memory, ReplacedText::Erase).await? {
             return Ok(());
         }
     }

@@ -8,7 +8,7 @@ use parking_lot::Mutex;
 use parlor_model::talks::memory_source::MemorySource;
 use parlor_model::talks::talk::{Talk, TalkLine};
 use parlor_model::{AnswerState, ConversationId, MessageKind};
-use parlor_ports::memories::{Acquaintance, PersonMemory};
+use parlor_ports::memories::{Acquaintance, PersonMemory, ReplacedText};
 use parlor_ports::store::PersonMemoryStore;
 use parlor_ports::{PortError, PortResult};
 use parlor_ranking::Past;
@@ -103,7 +103,12 @@ impl Summaries {
             memory.pinned_for = stretch.unwrap_or_default();
             // A new revision would discard the summary that is being written, so a later answer stores the pin.
             let waits = memory.revision > 0 && self.renewing.lock().contains_key(of);
-            if !waits && self.store.keep_memory(of, memory, false).await? {
+            if !waits
+                && self
+                    .store
+                    .keep_memory(of, memory, ReplacedText::Overwrite)
+                    .await?
+            {
                 memory.revision += 1;
             }
         }
@@ -203,7 +208,12 @@ impl Summaries {
             }
             done += lines.len();
             memory.through = due.times[done - 1];
-            if !self.store.keep_memory(&due.of, &memory, false).await? || done == due.lines.len() {
+            if !self
+                .store
+                .keep_memory(&due.of, &memory, ReplacedText::Overwrite)
+                .await?
+                || done == due.lines.len()
+            {
                 break;
             }
             memory.revision += 1;

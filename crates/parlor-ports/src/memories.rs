@@ -97,6 +97,15 @@ pub struct HeardLineFilter {
     pub bytes_max: u32,
 }
 
+/// What becomes of the text that a write replaces.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ReplacedText {
+    /// It may stay in the store's files until its space is reused.
+    Overwrite,
+    /// It is also erased from the store's files.
+    Erase,
+}
+
 /// Stores memories. A change is on disk when its call returns.
 #[async_trait]
 #[delegable]
@@ -116,12 +125,12 @@ pub trait Memories: Send + Sync {
     }
 
     /// Stores a memory as the revision after its own. Returns false and does nothing if the stored revision differs
-    /// from its own, or the account is gone. With `erase`, the replaced text is erased from the files.
+    /// from its own, or the account is gone.
     async fn keep_memory(
         &self,
         of: &Acquaintance,
         memory: &PersonMemory,
-        erase: bool,
+        replaced: ReplacedText,
     ) -> PortResult<bool>;
 
     /// Empties the character's summary of the person, also one that is being written, so that it is written anew.

@@ -12,7 +12,7 @@ use chrono::{DateTime, Utc};
 use parlor_model::talks::talk::{RoomCharacter, TalkLine, TalkOptions};
 use parlor_model::{ConversationId, Slug};
 use parlor_ports::PortResult;
-use parlor_ports::memories::{Acquaintance, HeardLineFilter, Memories, PersonMemory};
+use parlor_ports::memories::{Acquaintance, HeardLineFilter, Memories, PersonMemory, ReplacedText};
 use uuid::Uuid;
 
 const COLUMNS: &str =
@@ -87,7 +87,7 @@ impl Memories for dyn Database {
         &self,
         of: &Acquaintance,
         memory: &PersonMemory,
-        erase: bool,
+        replaced: ReplacedText,
     ) -> PortResult<bool> {
         let keep = query!(
             KEEP,
@@ -104,7 +104,7 @@ impl Memories for dyn Database {
         );
         self.changed(
             "store a character's memory of a person",
-            keep.erasing_if(erase),
+            keep.erasing_if(replaced == ReplacedText::Erase),
         )
         .await
     }

@@ -6,7 +6,7 @@ use futures::future::join_all;
 use parlor_model::talks::branch::{BRANCH_BYTES_PER_LINE, EditScope};
 use parlor_model::{LineEdit, SessionLine};
 use parlor_ports::invitations::digest;
-use parlor_ports::memories::{Acquaintance, PersonMemory};
+use parlor_ports::memories::{Acquaintance, PersonMemory, ReplacedText};
 use parlor_ports::session_edits::{LineReplacement, SessionBranch};
 use parlor_ports::store::Store;
 use parlor_ports::webhooks::{Webhook, WebhookKind};
@@ -31,7 +31,12 @@ pub async fn a_line_changes_once_for_each_revision(store: Arc<dyn Store>) {
         through: at(1),
         ..PersonMemory::default()
     };
-    assert_eq!(store.keep_memory(&anns(), &memory, false).await, Ok(true));
+    assert_eq!(
+        store
+            .keep_memory(&anns(), &memory, ReplacedText::Overwrite)
+            .await,
+        Ok(true)
+    );
     let before = store.memory(&anns()).await.expect("it can be read");
 
     let edit = |n: u32| LineReplacement {
@@ -54,7 +59,12 @@ pub async fn a_line_changes_once_for_each_revision(store: Arc<dyn Store>) {
         store.memory(&anns()).await.map(|memory| memory.summary),
         Ok(String::new())
     );
-    assert_eq!(store.keep_memory(&anns(), &before, false).await, Ok(false));
+    assert_eq!(
+        store
+            .keep_memory(&anns(), &before, ReplacedText::Overwrite)
+            .await,
+        Ok(false)
+    );
 }
 
 /// A branch counts its lines anew, and its size is known before it is made.

@@ -17,7 +17,7 @@ use parlor_model::text::words;
 use parlor_model::{Conversation, ConversationId};
 use parlor_ports::archive::{HistoryChange, HistoryFilter, HistoryItem, HistoryKind, Month};
 use parlor_ports::feeds::PostFilter;
-use parlor_ports::memories::PersonMemory;
+use parlor_ports::memories::{PersonMemory, ReplacedText};
 use parlor_ports::page::Cursor;
 use parlor_ports::recall::{SearchRequest, Sort};
 use parlor_ports::retention::UsedThing;
@@ -269,7 +269,12 @@ pub async fn a_notebook_expires_only_after_the_last_talk(store: Arc<dyn Store>) 
         since: sessions::at(2),
         ..PersonMemory::default()
     };
-    assert_eq!(store.keep_memory(&anns(), &memory, false).await, Ok(true));
+    assert_eq!(
+        store
+            .keep_memory(&anns(), &memory, ReplacedText::Overwrite)
+            .await,
+        Ok(true)
+    );
     let idle = async |before| {
         store
             .idle_chats(before, Uuid::nil(), 10)

@@ -4,7 +4,7 @@ use super::acquaintances::anns;
 use super::sessions::{ann, at, begun, ben, id};
 use parlor_model::{LineKey, MessageId};
 use parlor_ports::imports::ImportDigest;
-use parlor_ports::memories::PersonMemory;
+use parlor_ports::memories::{PersonMemory, ReplacedText};
 use parlor_ports::notebook::{AnswerRecall, NotebookMark, RECALLS_KEPT};
 use parlor_ports::store::Store;
 use std::sync::Arc;
@@ -22,7 +22,12 @@ pub async fn a_mark_that_hides_a_line_voids_the_summary(store: Arc<dyn Store>) {
         summary: "She keeps bees.".to_owned(),
         ..PersonMemory::default()
     };
-    assert_eq!(store.keep_memory(&of, &memory, false).await, Ok(true));
+    assert_eq!(
+        store
+            .keep_memory(&of, &memory, ReplacedText::Overwrite)
+            .await,
+        Ok(true)
+    );
     let summary = async || store.memory(&of).await.expect("it can be read").summary;
     let marks = async |person| {
         store

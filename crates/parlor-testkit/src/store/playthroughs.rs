@@ -4,7 +4,7 @@ use super::fixture::slug;
 use super::sessions::{ann, append, at, begun, ben, id, told};
 use parlor_model::talks::branch::EditScope;
 use parlor_model::{AccountId, LineEdit};
-use parlor_ports::memories::{Acquaintance, PersonMemory};
+use parlor_ports::memories::{Acquaintance, PersonMemory, ReplacedText};
 use parlor_ports::playthroughs::{
     LoadedSave, NewSave, PlaythroughRefusal, SAVE_BYTES_MAX, SAVES_MAX, SaveChoice, WorldPlayer,
 };
@@ -99,11 +99,21 @@ pub async fn a_summary_that_was_begun_before_loading_is_not_stored(store: Arc<dy
         summary: "She keeps a zebra.".to_owned(),
         ..PersonMemory::default()
     };
-    assert_eq!(store.keep_memory(&of, &memory, false).await, Ok(true));
+    assert_eq!(
+        store
+            .keep_memory(&of, &memory, ReplacedText::Overwrite)
+            .await,
+        Ok(true)
+    );
     memory.revision = 1;
 
     load(&store, ann(), "early").await.expect("it exists");
-    assert_eq!(store.keep_memory(&of, &memory, false).await, Ok(false));
+    assert_eq!(
+        store
+            .keep_memory(&of, &memory, ReplacedText::Overwrite)
+            .await,
+        Ok(false)
+    );
     assert_eq!(
         store.memory(&of).await.map(|now| now.summary),
         Ok(String::new())

@@ -6,7 +6,7 @@ use super::rooms::{line, room_of_both};
 use super::sessions::{ann, at, ben, id};
 use parlor_model::talks::talk::{MemberStanding, RoomCharacter, Talk, TalkLine, TalkMember};
 use parlor_model::{LineEdit, MessageId};
-use parlor_ports::memories::{Acquaintance, HeardLineFilter, PersonMemory};
+use parlor_ports::memories::{Acquaintance, HeardLineFilter, PersonMemory, ReplacedText};
 use parlor_ports::store::Store;
 use std::sync::Arc;
 use uuid::Uuid;
@@ -134,7 +134,9 @@ pub async fn forgetting_is_of_one_person_by_one_character(store: Arc<dyn Store>)
         ..PersonMemory::default()
     };
     assert_eq!(
-        store.keep_memory(&with_ross(ann()), &memory, false).await,
+        store
+            .keep_memory(&with_ross(ann()), &memory, ReplacedText::Overwrite)
+            .await,
         Ok(true)
     );
     let until = async |character, people: &[Uuid]| {

@@ -11,7 +11,7 @@ use parlor_model::talks::talk::{Talk, TalkChange, TalkLine, TalkOptions};
 use parlor_model::{
     AccountId, FactId, HistoryMark, LineCare, LineEdit, LineMarks, Session, SessionLine, TalkKind,
 };
-use parlor_ports::memories::PersonMemory;
+use parlor_ports::memories::{PersonMemory, ReplacedText};
 use parlor_ports::room_store::{PIECE_LINES, RoomCommit, TalkLineFilter};
 use parlor_ports::session_edits::{LineReplacement, SessionBranch, SessionState};
 use parlor_ports::sessions::{LINES_SINCE_MAX, NewLine};
@@ -163,7 +163,12 @@ async fn summarise(store: &Arc<dyn Store>) {
         through: at(9),
         ..before
     };
-    assert_eq!(store.keep_memory(&anns(), &memory, false).await, Ok(true));
+    assert_eq!(
+        store
+            .keep_memory(&anns(), &memory, ReplacedText::Overwrite)
+            .await,
+        Ok(true)
+    );
 }
 
 async fn has_summary(store: &Arc<dyn Store>) -> bool {
@@ -275,7 +280,12 @@ pub async fn a_summary_is_voided_by_what_is_taken_back_in_a_room(store: Arc<dyn 
     summarise(&store).await;
     let mut memory = store.memory(&anns()).await.expect("it can be read");
     memory.through = lines[3].at - chrono::TimeDelta::seconds(1);
-    assert_eq!(store.keep_memory(&anns(), &memory, false).await, Ok(true));
+    assert_eq!(
+        store
+            .keep_memory(&anns(), &memory, ReplacedText::Overwrite)
+            .await,
+        Ok(true)
+    );
     edit_in_room(&store, &mut room, &lines[3], &LineEdit::Delete).await;
     assert!(has_summary(&store).await);
     assert_eq!(store.delete_room(room.id).await, Ok(()));

@@ -6,7 +6,7 @@ use crate::state::AppState;
 use chrono::{DateTime, Utc};
 use parlor_model::talks::memory_source::MemorySource;
 use parlor_model::{ConversationId, LineKey};
-use parlor_ports::memories::Acquaintance;
+use parlor_ports::memories::{Acquaintance, ReplacedText};
 use parlor_ports::notebook::{NotebookEntry, NotebookMark, NotebookQuery};
 use parlor_ranking::TakenBackLine;
 use serde::Serialize;
@@ -250,7 +250,9 @@ impl NotebookChange {
         // An export lists only the memories that have a row, so make sure that this one has one.
         let memory = app.store.memory(of).await?;
         if memory.revision == 0 {
-            app.store.keep_memory(of, &memory, false).await?;
+            app.store
+                .keep_memory(of, &memory, ReplacedText::Overwrite)
+                .await?;
         }
         Ok(app
             .store
