@@ -75,6 +75,13 @@ pub struct PersonLine {
     pub host: Uuid,
 }
 
+/// What a character says in its turn.
+pub struct TurnText {
+    pub text: String,
+    /// True if a script has spoken because the model failed.
+    pub is_fallback: bool,
+}
+
 impl RoomRules {
     /// Reads a world's rules for rooms. Returns `None` if the world has no rooms.
     pub(crate) fn of(world: &Arc<World>, seed: u64) -> Result<Option<Self>, EngineError> {
@@ -280,7 +287,7 @@ impl RoomRules {
         &self,
         room: &mut Talk,
         turn: MessageId,
-        (text, fallback): (String, bool),
+        TurnText { text, is_fallback }: TurnText,
         now: DateTime<Utc>,
     ) -> Option<TalkLine> {
         let index = room.state.turns.iter().position(|one| one.id == turn)?;
@@ -300,7 +307,7 @@ impl RoomRules {
             to: vec![turn.to],
             audience: Self::audience(room, &turn),
             whisper: turn.whisper,
-            fallback,
+            fallback: is_fallback,
             passes_on: is_gossip.then_some(turn.cause),
             account,
             care: turn.care.clone(),

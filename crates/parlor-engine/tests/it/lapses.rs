@@ -3,7 +3,7 @@
 use crate::rooms::Table;
 use crate::stage::now;
 use chrono::TimeDelta;
-use parlor_engine::rooms::RoomRules;
+use parlor_engine::rooms::{RoomRules, TurnText};
 use parlor_model::talks::talk::{MemberStanding, TalkLine};
 use proptest::prelude::*;
 use serde_json::json;
@@ -46,7 +46,10 @@ fn step(table: &mut Table, what: u8) -> Option<TalkLine> {
         }
         _ => {
             let turn = RoomRules::next_turn(&table.room)?.id;
-            let words = ("Rachel, well?".to_owned(), false);
+            let words = TurnText {
+                text: "Rachel, well?".to_owned(),
+                is_fallback: false,
+            };
             table
                 .engine
                 .rooms()?

@@ -2,7 +2,7 @@
 
 use crate::stage::{now, world_of};
 use parlor_engine::Engine;
-use parlor_engine::rooms::{GOSSIP_LINES_MAX, PersonLine, RoomRules};
+use parlor_engine::rooms::{GOSSIP_LINES_MAX, PersonLine, RoomRules, TurnText};
 use parlor_model::talks::talk::{MemberStanding, RoomCharacter, Talk, TalkLine, TalkState};
 use parlor_model::{ConversationId, MessageId, Slug, TalkKind};
 use parlor_world::Character;
@@ -143,7 +143,15 @@ impl Table {
             let rules = self.engine.rooms().unwrap();
             lines.push(
                 rules
-                    .settle(&mut self.room, turn, (text.to_owned(), false), now())
+                    .settle(
+                        &mut self.room,
+                        turn,
+                        TurnText {
+                            text: text.to_owned(),
+                            is_fallback: false,
+                        },
+                        now(),
+                    )
                     .unwrap(),
             );
         }
@@ -406,7 +414,10 @@ fn characters_go_on_until_a_person_is_asked_or_speaks() {
 
     table.say("Ann", "Oak, hello.", &[]);
     let turn = table.room.state.turns[0].id;
-    let words = ("Ross, your turn.".to_owned(), false);
+    let words = TurnText {
+        text: "Ross, your turn.".to_owned(),
+        is_fallback: false,
+    };
     table
         .engine
         .rooms()

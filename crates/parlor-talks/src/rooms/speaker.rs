@@ -7,7 +7,7 @@ use super::local::LocalRoom;
 use super::progress::TurnProgress;
 use super::{RoomHost, rules};
 use crate::talk::room_turn::{AGAIN_AFTER, TurnWriter};
-use parlor_engine::rooms::{Interruption, Rewording, RoomRules};
+use parlor_engine::rooms::{Interruption, Rewording, RoomRules, TurnText};
 use parlor_model::talks::talk::{Privacy, RoomTurn, RoomTurnKind, SeatNumber, Talk, TalkLine};
 use parlor_model::{AnswerState, EventId, LineMarks, MessageId};
 use parlor_services::talk::connection::TalkUpdate;
@@ -188,7 +188,10 @@ impl RoomHost {
         let mut is_said = false;
         let settled = locked
             .change(|room| {
-                let words = (said.text.clone(), said.marks.fallback);
+                let words = TurnText {
+                    text: said.text.clone(),
+                    is_fallback: said.marks.fallback,
+                };
                 let line = RoomRules::if_current(room, turn, |room| {
                     if let Some(verdict) = &said.verdict {
                         RoomRules::take_verdict(room, turn.id, verdict);
