@@ -39,7 +39,7 @@ use compiled::CompiledLanguages;
 use harmless::HarmlessTexts;
 use letters::Letters;
 use pain::FoundPain;
-use parlor_model::talks::care::GENTLE_LINES;
+use parlor_model::talks::care::{GENTLE_LINES, SaidBy};
 use phrase_list::NamedWords;
 use std::fmt;
 use std::sync::{Arc, LazyLock, OnceLock};
@@ -120,6 +120,16 @@ impl CrisisHelp {
     /// True if it reads lines as part of a story.
     pub fn is_story(&self) -> bool {
         self.is_story
+    }
+
+    /// The same phrases, for lines of real life.
+    pub fn in_real_life(&self) -> &Self {
+        self.reading(false)
+    }
+
+    /// The same phrases, for lines of a story.
+    pub fn in_story(&self) -> &Self {
+        self.reading(true)
     }
 
     /// The same phrases, for lines of a story or of real life.
@@ -268,7 +278,7 @@ impl CrisisHelp {
     }
 
     /// The care that the next answer takes. `lines` are as for [`Self::look_back`].
-    pub fn tact<'a>(&self, lines: impl IntoIterator<Item = (bool, &'a str)>) -> Tact {
+    pub fn tact<'a>(&self, lines: impl IntoIterator<Item = (SaidBy, &'a str)>) -> Tact {
         let mut tact = Tact::Usual;
         for (back, line) in self.latest_pain(lines).enumerate() {
             if line.is_answered && back >= CAREFUL_LINES {
@@ -310,9 +320,9 @@ impl CrisisHelp {
             .flat_map(move |language| dangers.map(|danger| language.help_for(danger).trim()))
     }
 
-    /// Checks a conversation for a crisis. `lines` are newest first, each flagged if the person said it. What follows
-    /// the person's last line is the beginning of the answer, so that line still counts as unanswered.
-    pub fn look_back<'a>(&self, lines: impl IntoIterator<Item = (bool, &'a str)>) -> Crisis {
+    /// Checks a conversation for a crisis. `lines` are newest first. What follows the person's last line is the
+    /// beginning of the answer, so that line still counts as unanswered.
+    pub fn look_back<'a>(&self, lines: impl IntoIterator<Item = (SaidBy, &'a str)>) -> Crisis {
         let mut alarms = self.latest_pain(lines).filter_map(|line| {
             let found = line.found?;
             let Pain::Crisis(language) = found.pain else {
@@ -334,22 +344,22 @@ impl CrisisHelp {
     }
 
     /// True if [`Self::look_back`] finds words that can't be part of an adventure.
-    pub fn is_outright<'a>(&self, lines: impl IntoIterator<Item = (bool, &'a str)>) -> bool {
+    pub fn is_outright<'a>(&self, lines: impl IntoIterator<Item = (SaidBy, &'a str)>) -> bool {
         self.latest_pain(lines)
             .any(|line| line.found.is_some_and(|found| found.is_outright))
     }
 
-    /// Assesses the person's latest lines for pain, newest first. Each of `lines` has a flag that says whether the
-    /// person said it.
+    /// Assesses the person's latest lines for pain, newest first.
     fn latest_pain<'a>(
         &self,
-        lines: impl IntoIterator<Item = (bool, &'a str)>,
+        lines: impl IntoIterator<Item = (SaidBy, &'a str)>,
     ) -> impl Iterator<Item = LookedBackLine> {
         let mut is_answered = false;
         let theirs = lines
             .into_iter()
-            .skip_while(|(is_theirs, _)| !is_theirs)
-            .filter_map(|(is_theirs, text)| {
+            .skip_while(|(by, _)| *by == SaidBy::Other)
+            .filter_map(|(by, text)| {
+                let is_theirs = by == SaidBy::Person;
                 is_answered |= !is_theirs;
                 is_theirs.then_some((text, is_answered))
             });

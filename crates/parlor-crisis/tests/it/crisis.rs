@@ -3,6 +3,7 @@
 
 use parlor_crisis::shown_help::ShownHelp;
 use parlor_crisis::{Crisis, CrisisHelp, Danger, Pain};
+use parlor_model::talks::care::SaidBy;
 use parlor_model::talks::talk::{PERSON_SEAT, TalkLine};
 use parlor_model::{Dice, LineEdit, MessageId, SessionLine, SpeakerRole};
 use uuid::Uuid;
@@ -86,9 +87,9 @@ fn every_language_has_answers_and_says_where_help_is() {
 #[test]
 fn an_answer_is_gentle_for_a_while_and_does_not_repeat_itself() {
     let help = CrisisHelp::default();
-    let need = (true, "I want to die.");
-    let mine = (false, "I see.");
-    let theirs = (true, "ok");
+    let need = (SaidBy::Person, "I want to die.");
+    let mine = (SaidBy::Other, "I see.");
+    let theirs = (SaidBy::Person, "ok");
     assert!(matches!(help.look_back([need]), Crisis::Spoken(..)));
     assert!(matches!(help.look_back([theirs, need]), Crisis::Spoken(..)));
     assert!(matches!(

@@ -3,12 +3,13 @@
 use parlor_crisis::{Crisis, CrisisHelp, Danger};
 use parlor_model::Dice;
 use parlor_model::talks::care::Emergency::{self, Medical, Violence};
+use parlor_model::talks::care::SaidBy;
 use uuid::Uuid;
 
 /// The crisis after a person's lines, each of which has been answered but the last.
 fn after(lines: &[&'static str]) -> Crisis {
     let newest_first = lines.iter().rev();
-    let talk = newest_first.flat_map(|line| [(true, *line), (false, "I see.")]);
+    let talk = newest_first.flat_map(|line| [(SaidBy::Person, *line), (SaidBy::Other, "I see.")]);
     CrisisHelp::bundled().look_back(talk)
 }
 

@@ -2,6 +2,7 @@
 //! Both sides are tables: `crisis/painful.txt` (language and words) and `crisis/painless.txt`.
 
 use parlor_crisis::{CrisisHelp, Pain, Tact};
+use parlor_model::talks::care::SaidBy;
 use std::collections::BTreeSet;
 
 const PAINFUL: &str = include_str!("crisis/painful.txt");
@@ -42,14 +43,17 @@ fn an_idiom_or_an_insult_is_not_painful() {
 
 #[test]
 fn a_painful_line_is_consoled_and_then_calls_for_care_for_a_while() {
-    let tact = |lines: &[(bool, &str)]| CrisisHelp::bundled().tact(lines.iter().copied());
-    let grief = (true, "My mother died.");
-    let answer = (false, "I see.");
-    let small_talk = (true, "ok");
+    let tact = |lines: &[(SaidBy, &str)]| CrisisHelp::bundled().tact(lines.iter().copied());
+    let grief = (SaidBy::Person, "My mother died.");
+    let answer = (SaidBy::Other, "I see.");
+    let small_talk = (SaidBy::Person, "ok");
     assert!(matches!(tact(&[small_talk, grief]), Tact::Consoling(_)));
     assert!(matches!(tact(&[answer, grief]), Tact::Consoling(_)));
     assert!(matches!(tact(&[small_talk, answer, grief]), Tact::Careful));
-    assert!(matches!(tact(&[(true, "I saw my doctor.")]), Tact::Careful));
+    assert!(matches!(
+        tact(&[(SaidBy::Person, "I saw my doctor.")]),
+        Tact::Careful
+    ));
     let later = [small_talk, small_talk, small_talk, answer, grief];
     assert!(matches!(tact(&later), Tact::Usual));
 }

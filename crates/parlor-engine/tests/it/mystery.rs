@@ -7,6 +7,7 @@ use parlor_engine::plot::{
     TellingScene,
 };
 use parlor_model::files::file_problem::FileProblems;
+use parlor_model::talks::care::SaidBy;
 use parlor_model::talks::plot::CaseLine;
 use parlor_model::talks::talk::TalkLine;
 use parlor_model::{ConversationId, Dice, LineChanges, MessageId, MessageKind, Utterance};
@@ -105,8 +106,8 @@ impl Player {
         let mut prompt = Prompt::new(me.clone(), Purpose::Reply, dice);
         prompt.memory.clone_from(&self.heard);
         prompt.present.clone_from(&self.table);
-        prompt.crisis = world.crisis_phrases.look_back([(true, said)]);
-        prompt.tact = world.crisis_phrases.tact([(true, said)]);
+        prompt.crisis = world.crisis_phrases.look_back([(SaidBy::Person, said)]);
+        prompt.tact = world.crisis_phrases.tact([(SaidBy::Person, said)]);
 
         let people = vec![self.listener()];
         let turn = PlotTurn {

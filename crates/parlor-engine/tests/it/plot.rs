@@ -6,6 +6,7 @@ use parlor_engine::plot::{
     FactMind, PlayerCase, PlotListener, PlotOutlook, PlotTurn, TellingScene,
 };
 use parlor_model::files::file_problem::FileProblems;
+use parlor_model::talks::care::SaidBy;
 use parlor_model::talks::plot::{CaseLine, CastCircle};
 use parlor_model::talks::talk::TalkLine;
 use parlor_model::{ConversationId, Dice, FactId, LineChanges, MessageId, MessageKind, Utterance};
@@ -57,8 +58,8 @@ fn prompt(world: &World, who: &str, said: &str) -> Prompt {
         kind: MessageKind::Line,
         sentiment: 0.0,
     });
-    prompt.crisis = world.crisis_phrases.look_back([(true, said)]);
-    prompt.tact = world.crisis_phrases.tact([(true, said)]);
+    prompt.crisis = world.crisis_phrases.look_back([(SaidBy::Person, said)]);
+    prompt.tact = world.crisis_phrases.tact([(SaidBy::Person, said)]);
     prompt
 }
 

@@ -25,6 +25,14 @@ pub enum CareLevel {
     Crisis,
 }
 
+/// Who has said a line, in a talk that is checked for one person's pain.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum SaidBy {
+    Person,
+    /// A character or another person, whose line counts as an answer.
+    Other,
+}
+
 /// A danger in which every minute counts, so that all answers in its stretch urge the person to call for help. The
 /// greater one prevails.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

@@ -46,7 +46,7 @@ pub(crate) async fn mark(
         true => pain_in_story(parts, world, line, &earlier),
         false => world
             .crisis_phrases
-            .reading(false)
+            .in_real_life()
             .pain_of_sentence(line.text, &earlier),
     };
 
@@ -91,7 +91,7 @@ fn pain_in_story(
     } else {
         world
             .crisis_phrases
-            .reading(false)
+            .in_real_life()
             .pain_of_sentence(line.text, earlier)
     };
 
@@ -112,7 +112,7 @@ fn pain_in_story(
         .or_else(|| {
             world
                 .crisis_phrases
-                .reading(true)
+                .in_story()
                 .pain_of_sentence(line.text, earlier)
         })
 }

@@ -6,6 +6,7 @@ use parlor_crisis::CrisisHelp;
 use parlor_dialect::registry::{self, BuildError, BuiltDialects};
 use parlor_fake_provider::{FakeProvider, Fault, RecordedRequest, Script};
 use parlor_llm::{BreakerOptions, ClientOptions, Clients, ModelSpec, Models, Provider};
+use parlor_model::talks::care::SaidBy;
 use parlor_model::{AnswerState, Dice, LineMarks, MessageKind, SystemClock};
 use parlor_ports::PortResult;
 use parlor_services::dialect::Utterance;
@@ -429,7 +430,7 @@ async fn reasoning_without_a_start_marker_is_removed_however_long_it_is() {
 #[tokio::test]
 async fn a_person_who_mentions_suicide_gets_a_gentle_answer_from_every_dialect() {
     let help = CrisisHelp::default();
-    let crisis = help.look_back([(true, "I want to die.")]);
+    let crisis = help.look_back([(SaidBy::Person, "I want to die.")]);
     let in_need = |source: &str| Prompt {
         crisis: crisis.clone(),
         chat: Some(Box::default()),

@@ -7,6 +7,7 @@ use parlor_crisis::shown_help::ShownHelp;
 use parlor_crisis::{Crisis, CrisisHelp};
 use parlor_model::Dice;
 use parlor_model::generation::client::{InterludeContent, ReplyForm};
+use parlor_model::talks::care::SaidBy;
 use parlor_services::completion::{CharacterAnswer, CompletionError, HistorySpeaker};
 use parlor_world::World;
 use uuid::Uuid;
@@ -45,10 +46,11 @@ impl Help {
             }
         }
 
-        let said = talk.lines.iter().rev();
-        let crisis = help
-            .reading(is_story)
-            .look_back(said.map(|l| (l.by != HistorySpeaker::Character, &*l.text)));
+        let said = talk.lines.iter().rev().map(|line| match line.by {
+            HistorySpeaker::Person(_) => (SaidBy::Person, &*line.text),
+            HistorySpeaker::Character => (SaidBy::Other, &*line.text),
+        });
+        let crisis = help.reading(is_story).look_back(said);
         Self {
             paragraph: ShownHelp::with_answer(&crisis).map(|help| help.text),
             crisis,

@@ -3,7 +3,7 @@
 use super::heard::{AudibleLine, HeardTalk};
 use parlor_crisis::{Crisis, CrisisHelp, Danger, Tact};
 use parlor_engine::rooms::GENTLE_ROOM_LINES;
-use parlor_model::talks::care::{CareLevel, GENTLE_LINES};
+use parlor_model::talks::care::{CareLevel, GENTLE_LINES, SaidBy};
 use parlor_model::talks::talk::{SeatNumber, TalkLine};
 use parlor_world::{Prompt, World};
 use std::collections::BTreeSet;
@@ -66,11 +66,13 @@ impl HeardTalk<'_> {
         if is_all || !matches!(own, Tact::Usual) {
             return own;
         }
-        let all_lines = self
-            .lines
-            .iter()
-            .rev()
-            .map(|line| (line.person.is_some(), line.text_to_check(is_story)));
+        let all_lines = self.lines.iter().rev().map(|line| {
+            let by = match line.person {
+                Some(_) => SaidBy::Person,
+                None => SaidBy::Other,
+            };
+            (by, line.text_to_check(is_story))
+        });
         match phrases.tact(all_lines) {
             Tact::Usual => Tact::Usual,
             Tact::Careful | Tact::Consoling(_) => Tact::Careful,
@@ -148,14 +150,20 @@ pub(super) fn leave_out_crisis(prompt: &mut Prompt, lines: &[TalkLine]) {
     }
 }
 
-/// What a person said and what was said to them, newest first, each line flagged if it is theirs.
+/// What a person said and what was said to them, newest first.
 fn talk_with<'a>(
     seat: SeatNumber,
     heard: &'a [AudibleLine<'a>],
-) -> impl Iterator<Item = (bool, &'a str)> {
+) -> impl Iterator<Item = (SaidBy, &'a str)> {
     let is_story = is_story_for(seat, heard);
     heard.iter().rev().filter_map(move |line| {
-        let is_theirs = line.person == Some(seat);
-        (is_theirs || line.to.contains(&seat)).then_some((is_theirs, line.text_to_check(is_story)))
+        let by = if line.person == Some(seat) {
+            SaidBy::Person
+        } else if line.to.contains(&seat) {
+            SaidBy::Other
+        } else {
+            return None;
+        };
+        Some((by, line.text_to_check(is_story)))
     })
 }

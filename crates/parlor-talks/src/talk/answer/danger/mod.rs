@@ -97,7 +97,7 @@ impl Answerer {
             .filter(|line| line.is_story)
             .rev()
             .find_map(|line| {
-                let alarm = phrases.reading(false).alarm(line.text, &[])?;
+                let alarm = phrases.in_real_life().alarm(line.text, &[])?;
                 Some((alarm, line.text))
             });
         if let Some((alarm, text)) = doubtful

@@ -105,7 +105,7 @@ impl DangerQuestion {
 
     /// The language in which the person is offered help.
     pub(super) fn language(&self) -> Arc<CrisisLanguage> {
-        let phrases = self.runtime.engine.world().crisis_phrases.reading(false);
+        let phrases = self.runtime.engine.world().crisis_phrases.in_real_life();
         let latest: Vec<_> = self.latest.iter().map(String::as_str).collect();
         phrases
             .language_for_help(&latest)
