@@ -16,7 +16,7 @@ pub mod talk;
 pub use completion::CompletionService;
 pub use service::{
     AwaitedAnswer, CaseLeads, CastView, ChatImportOptions, ChatPartner, GivenFact, ImportSummaries,
-    LinePage, OwnedTalk, PersonaWords, PlayerAccusation, RoomCast, SeatRequest, SubscriptionEvent,
-    TalkDownload, TalkExport, TalkExportLines, TalkRef, TalkSeat, TalkSubscription, TalkTopics,
-    TalkTracer, Talks, TracedTalk, transcript_digest,
+    ImportedPersona, LatestTalks, LinePage, OwnedTalk, PersonaWords, PlayerAccusation, RoomCast,
+    SeatRequest, SubscriptionEvent, TalkDownload, TalkExport, TalkExportLines, TalkRef, TalkSeat,
+    TalkSubscription, TalkTopics, TalkTracer, Talks, TracedTalk, transcript_digest,
 };

@@ -107,7 +107,7 @@ impl Talks {
 
     /// The player's talks in the world, most recently active first.
     async fn seated_talks(&self, player: &WorldPlayer) -> TalkResult<Vec<Talk>> {
-        let (mut talks, _) = self.list(player.owner, TALKS_MAX).await?;
+        let mut talks = self.list(player.owner, TALKS_MAX).await?.talks;
         talks.retain(|talk| {
             let member = talk.person(player.owner);
             talk.world == player.world

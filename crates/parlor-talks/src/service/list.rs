@@ -15,6 +15,12 @@ use uuid::Uuid;
 /// How many talks are read at a time.
 const READ_AT_ONCE: u32 = 200;
 
+pub struct LatestTalks {
+    pub talks: Vec<Talk>,
+    /// False if the person has older chats that are not listed.
+    pub has_all_chats: bool,
+}
+
 impl Talks {
     /// A page of a person's talks: their rooms, most recently active first, and then their chats, newest first.
     pub async fn talks_of(
@@ -45,9 +51,9 @@ impl Talks {
         self.store.last_lines(talks, reader).await
     }
 
-    /// Up to `limit` of a person's chats and as many of their rooms, most recently active first. Also returns whether
-    /// those are all of their chats. They lack the greetings that they have kept.
-    pub async fn list(&self, account: Uuid, limit: u32) -> PortResult<(Vec<Talk>, bool)> {
+    /// Up to `limit` of a person's chats and as many of their rooms, most recently active first. Their stored
+    /// greetings are left out.
+    pub async fn list(&self, account: Uuid, limit: u32) -> PortResult<LatestTalks> {
         let mut talks = Vec::new();
         let mut next = None;
         for read in (0..limit).step_by(READ_AT_ONCE as usize) {
@@ -67,7 +73,10 @@ impl Talks {
             .await?;
         talks.extend(rooms.items.into_iter().map(without_greeting));
         talks.sort_by_key(|talk| Reverse(talk.updated_at));
-        Ok((talks, next.is_none()))
+        Ok(LatestTalks {
+            talks,
+            has_all_chats: next.is_none(),
+        })
     }
 
     /// The characters of the rooms of which a person is or was a member, each with its world.

@@ -29,6 +29,12 @@ impl PersonaWords {
     }
 }
 
+pub struct ImportedPersona {
+    pub persona: Persona,
+    /// False if the owner had it already.
+    pub is_new: bool,
+}
+
 impl Talks {
     pub async fn add_persona(&self, owner: &Visitor, words: PersonaWords) -> TalkResult<Persona> {
         if owner.is_guest() {
@@ -48,13 +54,12 @@ impl Talks {
             .ok_or(TalkError::TooManyPersonas)
     }
 
-    /// Like [`Self::add_persona`], unless the owner still has a persona that was added with these words. Also returns
-    /// whether it is new.
+    /// Like [`Self::add_persona`], unless the owner still has a persona that was added with these words.
     pub async fn add_persona_once(
         &self,
         owner: &Visitor,
         words: PersonaWords,
-    ) -> TalkResult<(Persona, bool)> {
+    ) -> TalkResult<ImportedPersona> {
         let name = words.name.as_deref().unwrap_or_default();
         let description = words.description.as_deref().unwrap_or_default();
         let digest = ImportDigest::of("persona").and(name).and(description);
@@ -77,7 +82,7 @@ impl Talks {
         self.store
             .record_import(owner.account, digest, persona.id)
             .await?;
-        Ok((persona, is_new))
+        Ok(ImportedPersona { persona, is_new })
     }
 
     pub async fn persona(&self, owner: Uuid, id: Uuid) -> TalkResult<Persona> {

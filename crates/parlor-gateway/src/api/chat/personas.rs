@@ -123,13 +123,15 @@ pub(crate) async fn add_persona(
 ) -> Result<(StatusCode, Json<PersonaShape>), Problem> {
     let owner = person.visitor(&app.talks).await?;
     let is_default = draft.is_default;
-    let (persona, is_new) = match query.once {
-        Some(true) => app.talks.add_persona_once(&owner, draft.into()).await?,
-        _ => (app.talks.add_persona(&owner, draft.into()).await?, true),
+    let persona = if query.once == Some(true) {
+        let imported = app.talks.add_persona_once(&owner, draft.into()).await?;
+        if !imported.is_new {
+            return Ok((StatusCode::OK, Json(imported.persona.into())));
+        }
+        imported.persona
+    } else {
+        app.talks.add_persona(&owner, draft.into()).await?
     };
-    if !is_new {
-        return Ok((StatusCode::OK, Json(persona.into())));
-    }
     Ok((
         StatusCode::CREATED,
         with_default(&app, persona, is_default).await?,

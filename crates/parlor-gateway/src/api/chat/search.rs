@@ -99,15 +99,15 @@ pub(crate) async fn search_own_talks(
         bytes_left: BYTES_MAX,
         found: Vec::new(),
     };
-    let (talks, has_all) = app.talks.list(owner, TALKS_MAX).await?;
-    for talk in &talks {
+    let latest = app.talks.list(owner, TALKS_MAX).await?;
+    for talk in &latest.talks {
         if search.is_over(talk.updated_at) {
             break;
         }
         search.scan(talk, owner).await?;
     }
 
-    let complete = search.found.len() <= search.limit && !search.is_spent() && has_all;
+    let complete = search.found.len() <= search.limit && !search.is_spent() && latest.has_all_chats;
     search.found.truncate(search.limit);
     Ok(Json(TalkSearchResult {
         lines: search.found,

@@ -79,7 +79,7 @@ pub(crate) async fn read_playthrough(
     let (world, player) = player_in(&app, &person, &world)?;
     let playthrough = app.store.playthrough(&player).await?;
     let saves = app.store.saves(player.owner, Some(&world.name)).await?;
-    let (mut talks, _) = app.talks.list(player.owner, ROOMS_LISTED_MAX).await?;
+    let mut talks = app.talks.list(player.owner, ROOMS_LISTED_MAX).await?.talks;
     talks.retain(|talk| talk.world == world.name);
 
     Ok(Json(PlaythroughShape::of(

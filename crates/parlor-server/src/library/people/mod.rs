@@ -250,12 +250,16 @@ impl ParlorPerson {
     /// Their latest 10,000 chats and as many rooms, most recently active first.
     pub async fn talks(&self) -> Result<Vec<TalkHandle>, ParlorError> {
         let parts = self.talks.parts()?;
-        let (talks, _) = parts
+        let latest = parts
             .talks
             .list(self.account, ROOMS_LISTED_MAX)
             .await
             .map_err(ParlorError::of)?;
-        Ok(talks.iter().map(|talk| self.handle(talk.id)).collect())
+        Ok(latest
+            .talks
+            .iter()
+            .map(|talk| self.handle(talk.id))
+            .collect())
     }
 
     /// What a character remembers of this person that fits these words, best first. With no words, it is what the
