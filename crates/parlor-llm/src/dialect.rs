@@ -543,7 +543,7 @@ impl ChatModel for LlmDialect {
             return Err(PortError::terminal("language model", "none is available"));
         };
 
-        // A summary is not in the character's voice.
+        // A summary is not in the character's voice, so it uses the dialect's sampling settings instead of the character's.
         let call = self
             .call(&**model, prompt)
             .ranked(CallRank::Upkeep)

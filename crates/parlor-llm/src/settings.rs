@@ -302,7 +302,7 @@ impl AcceptedSettings {
 
     /// Works out from the provider's complaint which of the `sent` settings it refuses, and remembers that. If the
     /// complaint names none, an effort or a reasoning budget that has never been accepted is blamed.
-    pub(super) fn refuse(
+    pub(super) fn note_refusal(
         &mut self,
         request: &ModelRequest,
         complaint: &str,
@@ -367,7 +367,7 @@ impl AcceptedSettings {
 
     /// Remembers the nearest limit that the provider allows, if its complaint is about the `wanted` one. The complaint
     /// may be only a field's name, in which case the number is in `said`, the provider's full message.
-    pub(super) fn refuse_length(
+    pub(super) fn note_refused_length(
         &mut self,
         request: &ModelRequest,
         wanted: u32,

@@ -3,7 +3,7 @@
 use crate::clean::{NOT_HEARD_BY, WHISPERS_TO, begins_with_figure};
 use parlor_model::Name;
 use parlor_model::talks::memory_source::MemorySource;
-use parlor_model::text::likeness::{self, COLONS, NameLook, tells_apart};
+use parlor_model::text::likeness::{self, COLONS, NameLook, counts_in_name};
 use parlor_world::{Prompt, Purpose};
 use std::collections::BTreeSet;
 use std::sync::{LazyLock, OnceLock};
@@ -121,7 +121,7 @@ impl SpeakerNames {
                 .names
                 .iter()
                 .map(Name::as_str)
-                .filter(|name| name.contains(tells_apart));
+                .filter(|name| name.contains(counts_in_name));
             let told: Vec<_> = names.clone().map(likeness::label).collect();
             let words = told
                 .iter()
@@ -151,36 +151,42 @@ impl SpeakerNames {
         self.own.iter().any(|own| own == label)
     }
 
-    /// True if `text` ends with a label.
-    fn ends(&self, text: &str, row: RowKind) -> bool {
-        let letters: Vec<_> = text
+    /// True if `text` ends with something that a model could take for the label of a turn.
+    fn ends_with_label(&self, text: &str, row: RowKind) -> bool {
+        // A label can begin at any of the last letters. They are listed backwards.
+        let starts: Vec<_> = text
             .char_indices()
             .rev()
-            .filter(|(_, c)| tells_apart(*c))
+            .filter(|(_, c)| counts_in_name(*c))
             .take(NAME_LETTERS_MAX)
+            .map(|(start, _)| start)
             .collect();
-        let Some((first, _)) = letters.last() else {
+        let Some(earliest) = starts.last() else {
             return false;
         };
 
-        let end = NameLook::of(&text[*first..]);
-        let mut found = self
-            .labels()
+        let ending = NameLook::of(&text[*earliest..]);
+        self.labels()
             .iter()
-            .filter(|one| row == RowKind::Prose || one.kind != LabelKind::Role)
-            .filter(|one| end.ends_like(&one.look));
-        found.any(|label| {
-            letters.iter().any(|(at, letter)| {
-                let (before, rest) = text.split_at(*at);
-                // Within a sentence, "the will: .." is not Will speaking.
-                let is_common_word = letter.is_lowercase()
-                    && !rest.trim_end().contains(' ')
-                    && !self.names.contains(rest.trim_end());
-                let is_name =
-                    label.kind == LabelKind::WholeName && !is_common_word && begins_word(before);
-                (is_name || begins_clause(before)) && NameLook::of(rest).is_like(&label.look)
+            // In code, a role such as "user" is an ordinary key.
+            .filter(|label| row == RowKind::Prose || label.kind != LabelKind::Role)
+            .filter(|label| ending.ends_like(&label.look))
+            .any(|label| {
+                starts
+                    .iter()
+                    .any(|start| self.is_label_at(text, *start, label))
             })
-        })
+    }
+
+    /// True if `text` is `label` from `start` to its end, at a position where that kind of label counts.
+    fn is_label_at(&self, text: &str, start: usize, label: &TurnLabel) -> bool {
+        let (before, rest) = text.split_at(start);
+        // Within a sentence, "the will: .." is not Will speaking.
+        let is_common_word = rest.starts_with(char::is_lowercase)
+            && !rest.trim_end().contains(' ')
+            && !self.names.contains(rest.trim_end());
+        let is_name = label.kind == LabelKind::WholeName && !is_common_word && begins_word(before);
+        (is_name || begins_clause(before)) && NameLook::of(rest).is_like(&label.look)
     }
 
     /// Replaces a colon with a comma if it follows a label, with or without a remark on how the line is said.
@@ -225,7 +231,7 @@ impl SpeakerNames {
                 && candidates
                     .into_iter()
                     .flatten()
-                    .any(|text| self.ends(text, row));
+                    .any(|text| self.ends_with_label(text, row));
             plain.push(match (is_turn, c) {
                 (false, _) => c,
                 (true, '：') => '，',
@@ -348,7 +354,7 @@ impl BracketMark {
         let letters = text
             .chars()
             .take_while(|c| !OPENING.contains(c))
-            .filter(|c| tells_apart(*c))
+            .filter(|c| counts_in_name(*c))
             .take(MARK_LETTERS_MAX);
         // Check the first letter before comparing appearances, which is slow, because code is full of brackets.
         !letters

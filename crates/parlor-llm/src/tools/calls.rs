@@ -88,18 +88,21 @@ impl CallReader {
         let function = &piece["function"];
         let id = text(&piece["id"]);
         let name = text(&function["name"]);
-        let is_new = self.latest(index).is_none_or(|call| match id {
+        let starts_call = self.latest(index).is_none_or(|latest| match id {
+            // Without an id, a piece continues the call with its index. If it has no index either, a name starts a call.
             "" => index.is_none() && !name.is_empty(),
-            id => id != call.id && !name.is_empty(),
+            // An index can be used for several calls, and an id can be repeated in every piece of one.
+            id => id != latest.id && !name.is_empty(),
         });
 
-        if is_new {
+        if starts_call {
             self.begin(index, piece, &function["name"], None);
         } else if let Some(call) = self.latest(index).filter(|call| call.name.is_empty()) {
             name.clone_into(&mut call.name);
         }
         self.extend(index, &json_text(&function["arguments"]));
 
+        // Gemini's OpenAI-compatible endpoint expects to get a call's `extra_content` back with its result.
         if let Some(call) = self.latest(index) {
             let mut reasoning = CallReasoning::default();
             reasoning.extra = piece

@@ -125,6 +125,8 @@ impl Transport {
         failed
     }
 
+    /// Learns which setting the provider refuses. `complaint` is the part of its error that says what is wrong, which may be
+    /// only the name of a field.
     fn refused_setting(
         &self,
         plan: &RequestPlan<'_>,
@@ -133,10 +135,13 @@ impl Transport {
     ) -> NextAttempt {
         let provider = self.model.provider();
         let settings = &mut self.learned.lock().settings;
-        let said = error.provider_said.as_deref().unwrap_or_default();
-        if let Some(tokens) =
-            settings.refuse_length(&plan.request, plan.reply_tokens(), complaint, said)
-        {
+        let full_message = error.provider_said.as_deref().unwrap_or_default();
+        if let Some(tokens) = settings.note_refused_length(
+            &plan.request,
+            plan.reply_tokens(),
+            complaint,
+            full_message,
+        ) {
             tracing::info!(
                 model = self.name,
                 reply_tokens_max = tokens,
@@ -148,11 +153,14 @@ impl Transport {
 
         // OpenAI refuses the limit's old name by pointing to the new one. The reasoning budget is then not to blame.
         let wants_new_name =
-            plan.has(RequestSetting::MaxTokens) && said.contains("max_completion_tokens");
+            plan.has(RequestSetting::MaxTokens) && full_message.contains("max_completion_tokens");
         let mut suspects = plan.settings.clone();
-        suspects.retain(|setting| !wants_new_name || *setting != RequestSetting::ReasoningBudget);
+        if wants_new_name {
+            suspects.retain(|setting| *setting != RequestSetting::ReasoningBudget);
+        }
 
-        let Some(refused) = settings.refuse(&plan.request, complaint, &suspects, provider) else {
+        let Some(refused) = settings.note_refusal(&plan.request, complaint, &suspects, provider)
+        else {
             return NextAttempt::AfterBackoff;
         };
         tracing::info!(

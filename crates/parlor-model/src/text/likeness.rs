@@ -36,7 +36,7 @@ pub fn is_undisguised(name: &str) -> bool {
 }
 
 /// False for a character that is ignored when names are compared.
-pub fn tells_apart(c: char) -> bool {
+pub fn counts_in_name(c: char) -> bool {
     if c.is_ascii() {
         return c.is_ascii_alphanumeric();
     }
@@ -136,8 +136,12 @@ impl NameReading {
             shapes: Vec::new(),
             lower_case: Vec::new(),
         };
-        for c in text.chars().filter(|c| *c == '|' || tells_apart(*c)).nfkd() {
-            if tells_apart(c) {
+        for c in text
+            .chars()
+            .filter(|c| *c == '|' || counts_in_name(*c))
+            .nfkd()
+        {
+            if counts_in_name(c) {
                 // Going through upper case turns `ß` into `ss` and `ς` into `σ`.
                 let lower_case = c.to_uppercase().flat_map(char::to_lowercase);
                 reading
