@@ -201,12 +201,13 @@ impl AppState {
 
     /// Like [`AppState::enter_or_all`], but without the worlds where everything said is private: companions' lines
     /// are only for their owners.
-    pub(crate) fn listened(
+    pub(crate) fn overhearable_worlds(
         &self,
         viewer: &Viewer,
         name: Option<&str>,
     ) -> Result<Vec<Slug>, Problem> {
         let mut worlds = self.enter_or_all(viewer, name)?;
+        // A world whose rules for companions can't be read counts as private, too.
         worlds.retain(|name| {
             self.worlds
                 .get(name)

@@ -45,7 +45,7 @@ pub(crate) async fn sync(
 ) -> Result<Json<Vec<SyncLine>>, Problem> {
     let worlds = app.worlds.all();
     let first = worlds.first().map(|world| world.name.as_str());
-    let listened = app.listened(&viewer, query.world.as_deref().or(first))?;
+    let listened = app.overhearable_worlds(&viewer, query.world.as_deref().or(first))?;
     let Some(world) = listened.first() else {
         return Ok(Json(Vec::new()));
     };

@@ -72,7 +72,7 @@ pub(crate) async fn all_conversations(
     State(app): State<AppState>,
     Query(query): Query<AllConversationsQuery>,
 ) -> Result<Json<List<model::Conversation>>, Problem> {
-    let worlds = app.listened(&viewer, query.world.as_deref())?;
+    let worlds = app.overhearable_worlds(&viewer, query.world.as_deref())?;
     let of_one = ConversationQuery {
         status: query.status,
         kind: query.kind,
@@ -153,6 +153,6 @@ pub(crate) async fn conversations(
     Path(world): Path<String>,
     Query(query): Query<ConversationQuery>,
 ) -> Result<Json<List<model::Conversation>>, Problem> {
-    let worlds = app.listened(&viewer, Some(&world))?;
+    let worlds = app.overhearable_worlds(&viewer, Some(&world))?;
     list(&viewer, &app, worlds, query).await
 }

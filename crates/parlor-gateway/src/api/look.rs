@@ -57,7 +57,11 @@ pub(crate) async fn look(
     Path(name): Path<String>,
 ) -> Result<Json<Sight>, Problem> {
     let world = app.world(&name)?;
-    if world.has_chat() || !app.listened(&viewer, None)?.contains(&world.name) {
+    if world.has_chat()
+        || !app
+            .overhearable_worlds(&viewer, None)?
+            .contains(&world.name)
+    {
         return Ok(Json(Sight::default()));
     }
     app.worlds.watchers().note_look(Some(&world.name));

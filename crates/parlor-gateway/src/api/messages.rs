@@ -42,7 +42,7 @@ pub(crate) async fn world_messages(
     Path(world): Path<String>,
     Query(query): Query<WorldMessagesQuery>,
 ) -> Result<Json<List<model::Message>>, Problem> {
-    let worlds = app.listened(&viewer, Some(&world))?;
+    let worlds = app.overhearable_worlds(&viewer, Some(&world))?;
     let after = query.cursor.as_deref().map(cursor).transpose()?;
     let limit = limit(query.limit)?;
     let Some(world) = worlds.first() else {

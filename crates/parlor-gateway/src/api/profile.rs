@@ -119,7 +119,10 @@ pub(crate) async fn character_profile(
 
     let mut lines = Vec::new();
     let mut moves = Vec::new();
-    if app.listened(&viewer, None)?.contains(&world.name) {
+    if app
+        .overhearable_worlds(&viewer, None)?
+        .contains(&world.name)
+    {
         lines = app
             .store
             .witnessed(&world.name, &me.name, LINES_READ)

@@ -51,7 +51,10 @@ pub(crate) async fn world_quarrels(
 ) -> Result<Json<List<QuarrelShape>>, Problem> {
     let world = app.enter(&viewer, &world)?;
     let mut quarrels = Vec::new();
-    if app.listened(&viewer, None)?.contains(&world.name) {
+    if app
+        .overhearable_worlds(&viewer, None)?
+        .contains(&world.name)
+    {
         quarrels = app.director.quarrels(&world.name).await?;
     }
     quarrels.sort_by_key(|quarrel| quarrel.apology.is_some());

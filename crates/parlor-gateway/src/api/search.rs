@@ -102,7 +102,7 @@ pub(crate) async fn search(
     Query(query): Query<SearchQuery>,
 ) -> Result<Json<List<Hit>>, Problem> {
     let words = words_of(&query.q)?;
-    let worlds = app.listened(&viewer, query.world.as_deref())?;
+    let worlds = app.overhearable_worlds(&viewer, query.world.as_deref())?;
     let after = query.cursor.as_deref().map(cursor).transpose()?;
     let limit = limit(query.limit)?;
     let request = SearchRequest {

@@ -116,7 +116,7 @@ pub(crate) async fn person(
     };
     match found {
         Ok(Some(person)) => Ok(person),
-        Ok(None) => Err(CloseReason::NOBODY),
+        Ok(None) => Err(CloseReason::NOT_SIGNED_IN),
         Err(problem) => {
             access_log::refused(route, &problem);
             Err(CloseReason::refusing(&problem))

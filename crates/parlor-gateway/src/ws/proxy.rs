@@ -191,11 +191,11 @@ async fn down(
     let end = loop {
         let read = tokio::select! {
             biased;
-            () = write_timeout.shutdown.cancelled(), if frames.is_between() => break CloseReason::LEAVING,
+            () = write_timeout.shutdown.cancelled(), if frames.is_between() => break CloseReason::SHUTTING_DOWN,
             read = from.read(&mut buffer) => read,
         };
         match read {
-            Ok(0) | Err(_) => break CloseReason::LATER,
+            Ok(0) | Err(_) => break CloseReason::TRY_AGAIN,
             Ok(read) => {
                 frames.pass(&buffer[..read]);
                 let sending = async {
@@ -329,7 +329,7 @@ mod tests {
             }
         }
         let mut frames = FrameBoundaries::default();
-        frames.pass(&close(CloseReason::LATER));
+        frames.pass(&close(CloseReason::TRY_AGAIN));
         assert!(frames.closed && frames.is_between());
         // A client's frame has a mask.
         frames.pass(&[0x81, 0x82, 1, 2, 3, 4, b'a']);
@@ -382,7 +382,10 @@ mod tests {
         server.write_all(&whole[4..]).await.unwrap();
         let mut rest = Vec::new();
         person.read_to_end(&mut rest).await.unwrap();
-        assert_eq!(rest, [&whole[4..], &close(CloseReason::LEAVING)].concat());
+        assert_eq!(
+            rest,
+            [&whole[4..], &close(CloseReason::SHUTTING_DOWN)].concat()
+        );
         drop(person);
         pumping.await.unwrap();
         assert_eq!(server.read(&mut heard).await.unwrap(), 0);
@@ -391,8 +394,11 @@ mod tests {
     #[tokio::test]
     async fn a_lost_upstream_server_is_reported_to_the_client_once() {
         for (said, expected) in [
-            (Vec::new(), close(CloseReason::LATER)),
-            (close(CloseReason::LEAVING), close(CloseReason::LEAVING)),
+            (Vec::new(), close(CloseReason::TRY_AGAIN)),
+            (
+                close(CloseReason::SHUTTING_DOWN),
+                close(CloseReason::SHUTTING_DOWN),
+            ),
             // No close frame can be sent in the middle of another frame.
             (vec![0x81, 5, b'h'], vec![0x81, 5, b'h']),
         ] {

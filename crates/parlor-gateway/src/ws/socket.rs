@@ -41,20 +41,21 @@ impl CloseReason {
     /// The close reason for a request refused with this problem.
     pub(crate) fn refusing(problem: &Problem) -> Self {
         match problem.status() {
-            StatusCode::UNAUTHORIZED => Self::NOBODY,
+            StatusCode::UNAUTHORIZED => Self::NOT_SIGNED_IN,
             StatusCode::FORBIDDEN => Self::FORBIDDEN,
-            StatusCode::SERVICE_UNAVAILABLE => Self::LATER,
+            StatusCode::SERVICE_UNAVAILABLE => Self::TRY_AGAIN,
             _ => Self::INTERNAL,
         }
     }
 
-    pub(crate) const LEAVING: Self = Self(1001, "the server is shutting down: connect again");
+    pub(crate) const SHUTTING_DOWN: Self = Self(1001, "the server is shutting down: connect again");
     const BINARY: Self = Self(1003, "binary frames are not supported: send JSON as text");
     const MALFORMED: Self = Self(1008, "too many malformed frames");
     const TOO_BIG: Self = Self(1009, "the frame is too large");
     pub(crate) const INTERNAL: Self = Self(1011, "internal server error");
-    pub(crate) const LATER: Self = Self(1013, "try again in a moment");
-    pub(crate) const NOBODY: Self = Self(4401, "sign in: the token is missing, wrong or expired");
+    pub(crate) const TRY_AGAIN: Self = Self(1013, "try again in a moment");
+    pub(crate) const NOT_SIGNED_IN: Self =
+        Self(4401, "sign in: the token is missing, wrong or expired");
     const SIGNED_OUT: Self = Self(4401, "you are signed out: sign in again");
     const EXPIRED: Self = Self(
         4401,
@@ -62,27 +63,29 @@ impl CloseReason {
     );
     pub(crate) const FORBIDDEN: Self = Self(4403, "a page on another site may not connect");
     pub(crate) const UNKNOWN: Self = Self(4404, "there is no such character or session");
-    pub(crate) const LEFT: Self = Self(
+    pub(crate) const CHARACTER_GONE: Self = Self(
         4404,
         "the character is gone: you can read this chat, but not continue it",
     );
     pub(crate) const ROOM_GONE: Self =
         Self(4410, "the room was deleted, or you were removed from it");
-    pub(crate) const NO_ROOM: Self = Self(
+    pub(crate) const NOT_IN_ROOM: Self = Self(
         4404,
         "you are not a member of this room, or its world has no rooms",
     );
     const IDLE: Self = Self(4408, "the connection was idle for too long");
-    pub(crate) const SLOW: Self = Self(4409, "frames were read too slowly: reconnect with 'after'");
-    pub(crate) const GONE: Self = Self(4410, "the session was deleted, or has become a room");
-    pub(crate) const FULL: Self = Self(4429, "too many connections");
+    pub(crate) const SLOW_READER: Self =
+        Self(4409, "frames were read too slowly: reconnect with 'after'");
+    pub(crate) const SESSION_GONE: Self =
+        Self(4410, "the session was deleted, or has become a room");
+    pub(crate) const TOO_MANY_CONNECTIONS: Self = Self(4429, "too many connections");
     pub(crate) const NO_STORAGE: Self = Self(4429, "no room to store a new chat");
 
     /// The close reason for a port error that kept somebody from connecting.
     pub(crate) fn of(error: &PortError) -> Self {
         tracing::warn!(%error, "can't accept a connection");
         if error.is_retryable() {
-            Self::LATER
+            Self::TRY_AGAIN
         } else {
             Self::INTERNAL
         }
@@ -228,7 +231,7 @@ async fn written_within(
     match timeout(limit, writing).await {
         Ok(Ok(())) => Ok(()),
         Ok(Err(_)) => Err(Ending::ClientGone),
-        Err(_) => Err(Ending::Close(CloseReason::SLOW)),
+        Err(_) => Err(Ending::Close(CloseReason::SLOW_READER)),
     }
 }
 

@@ -243,7 +243,7 @@ pub(crate) async fn world_bonds(
     Query(query): Query<BondsQuery>,
 ) -> Result<Response, Problem> {
     // Companions' lines are private to their owners.
-    let lines_max = if app.listened(&viewer, Some(&world))?.is_empty() {
+    let lines_max = if app.overhearable_worlds(&viewer, Some(&world))?.is_empty() {
         0
     } else {
         LINES_MAX

@@ -151,8 +151,9 @@ impl ChatEndpoint {
             .talks
             .partner(&visitor, query.world.as_deref(), character)
             .await
+            // If a chat is resumed, its character once existed, but has since been removed or its world closed.
             .map_err(|_| match query.session {
-                Some(_) => CloseReason::LEFT,
+                Some(_) => CloseReason::CHARACTER_GONE,
                 None => CloseReason::UNKNOWN,
             })?;
 
@@ -204,11 +205,13 @@ impl ChatEndpoint {
 
 fn refusal(error: TalkError) -> CloseReason {
     match error {
-        TalkError::CharacterLeft | TalkError::TalkInClosedWorld { .. } => CloseReason::LEFT,
-        TalkError::NoAccount | TalkError::GuestLinesSpent | TalkError::AccountRequired => {
-            CloseReason::NOBODY
+        TalkError::CharacterLeft | TalkError::TalkInClosedWorld { .. } => {
+            CloseReason::CHARACTER_GONE
         }
-        TalkError::Full(_) | TalkError::TooFast(_) => CloseReason::FULL,
+        TalkError::NoAccount | TalkError::GuestLinesSpent | TalkError::AccountRequired => {
+            CloseReason::NOT_SIGNED_IN
+        }
+        TalkError::Full(_) | TalkError::TooFast(_) => CloseReason::TOO_MANY_CONNECTIONS,
         TalkError::StorageFull { .. } => CloseReason::NO_STORAGE,
         TalkError::Port(error) => CloseReason::of(&error),
         _ => CloseReason::UNKNOWN,

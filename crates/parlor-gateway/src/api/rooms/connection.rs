@@ -56,7 +56,7 @@ async fn enter(
         match (person, id.parse()) {
             (Ok(person), Ok(id)) => serve(endpoint, socket, person, (id, query)).await,
             (person, ..) => {
-                let reason = person.err().unwrap_or(CloseReason::NO_ROOM);
+                let reason = person.err().unwrap_or(CloseReason::NOT_IN_ROOM);
                 Box::pin(close(socket, reason, endpoint.limits.send_time_max)).await
             }
         }
@@ -127,9 +127,9 @@ fn refusal(error: TalkError) -> CloseReason {
         TalkError::RoomFull(_)
         | TalkError::TooManyRooms { .. }
         | TalkError::Full(_)
-        | TalkError::TooFast(_) => CloseReason::FULL,
-        TalkError::NoAccount | TalkError::AccountRequired => CloseReason::NOBODY,
+        | TalkError::TooFast(_) => CloseReason::TOO_MANY_CONNECTIONS,
+        TalkError::NoAccount | TalkError::AccountRequired => CloseReason::NOT_SIGNED_IN,
         TalkError::Port(error) => CloseReason::of(&error),
-        _ => CloseReason::NO_ROOM,
+        _ => CloseReason::NOT_IN_ROOM,
     }
 }

@@ -131,7 +131,7 @@ impl FrameSet for ChatFrames {
     }
 
     fn gone(&self) -> CloseReason {
-        CloseReason::GONE
+        CloseReason::SESSION_GONE
     }
 
     fn line(&self, talk: ConversationId, named: &NamedTalkLine) -> Utf8Bytes {

@@ -77,12 +77,12 @@ impl TalkSocket {
         let mut signed_out = std::pin::pin!(signed_in.ended());
         loop {
             tokio::select! {
-                () = shutdown.cancelled() => return Err(Ending::Close(CloseReason::LEAVING)),
+                () = shutdown.cancelled() => return Err(Ending::Close(CloseReason::SHUTTING_DOWN)),
                 end = &mut signed_out => return Err(Ending::Close(end.into())),
                 event = self.client.subscription.next() => match event {
                     SubscriptionEvent::Update(update) => Box::pin(self.send_updates(update)).await?,
                     SubscriptionEvent::ConfirmDue => Box::pin(self.client.subscription.confirm()).await,
-                    SubscriptionEvent::FellBehind => return Err(Ending::Close(CloseReason::SLOW)),
+                    SubscriptionEvent::FellBehind => return Err(Ending::Close(CloseReason::SLOW_READER)),
                 },
                 () = ValueWatch::due(&mut self.client.value_watch) => Box::pin(self.send_changed_values()).await?,
                 incoming = self.socket.next() => match incoming? {

@@ -157,7 +157,7 @@ async fn wait_for_end(
 
     loop {
         tokio::select! {
-            () = shutdown.cancelled() => return Some(CloseReason::LEAVING),
+            () = shutdown.cancelled() => return Some(CloseReason::SHUTTING_DOWN),
             end = signed_in.ended() => return Some(end.into()),
             heard = socket.next() => match heard {
                 Some(Ok(Message::Ping(_) | Message::Pong(_))) => heard_at = Instant::now(),
