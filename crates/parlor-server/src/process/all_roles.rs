@@ -2,7 +2,7 @@
 
 use crate::process::opening::WorldOpener;
 use crate::process::role_keeper::RoleKeeper;
-use crate::process::server::Server;
+use crate::process::server::{ProcessAnnouncement, Server};
 use crate::process::workers::Starts;
 use crate::process::world_roles::WorldRole;
 use crate::process::{faults, leftovers};
@@ -35,13 +35,14 @@ impl Server {
         bots: Option<u32>,
         starts: Starts,
     ) -> anyhow::Result<AllRoles> {
-        faults::begin(self);
+        faults::schedule(self);
         self.parts
             .models
             .switches
             .keeps_going
             .store(starts == Starts::Endless, Ordering::Relaxed);
 
+        // A store that delays its writes in order to batch them would hold up the shutdown.
         let store = self.parts.store.clone();
         let ending = self.shutdown().cancelled_owned();
         self.lifecycle.helper(async move {
@@ -49,12 +50,16 @@ impl Server {
             store.hurry();
         });
 
-        self.start("all", &[], None, None);
+        self.start(ProcessAnnouncement {
+            role: "all",
+            ..ProcessAnnouncement::default()
+        });
         record(self).await?;
         self.start_upkeep();
 
         let chat = self.chat_parts(address.to_string(), None);
-        let keeper = RoleKeeper::new(self, WorldRole::all(&chat, bots, starts), true);
+        let sends_webhooks = true;
+        let keeper = RoleKeeper::new(self, WorldRole::all(&chat, bots, starts), sends_webhooks);
         Ok(AllRoles { chat, keeper })
     }
 

@@ -4,7 +4,7 @@ use crate::process::server::Server;
 
 /// Schedules the planned faults, counted from now, if the server was started with faults enabled. All of them end at
 /// shutdown, so that none delays it.
-pub fn begin(server: &Server) {
+pub fn schedule(server: &Server) {
     let bus = server.parts.bus.clone();
     let worlds = server.parts.worlds();
     let Some(switches) = bus.faults() else {

@@ -138,6 +138,7 @@ impl Server {
                 body_bytes_max: settings.limits.body_bytes,
                 text_bytes_max: settings.limits.message_bytes,
                 person: settings.spending_rules()?.limits,
+                // Providers state their prices in dollars. The currency of an operator's own prices is unknown.
                 currency: settings.prices.is_empty().then_some("USD"),
                 characters: settings.catalogue_quota(),
                 ..RequestLimits::default()

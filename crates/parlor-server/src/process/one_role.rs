@@ -2,7 +2,7 @@
 
 use crate::config::Settings;
 use crate::process::role_keeper::RoleKeeper;
-use crate::process::server::Server;
+use crate::process::server::{ProcessAnnouncement, Server};
 use crate::process::wiring;
 use crate::process::workers::Starts;
 use crate::process::world_roles::WorldRole;
@@ -93,7 +93,12 @@ pub async fn start(
         _ => None,
     };
     let address = deliveries.as_ref().map(|(_, address)| address.clone());
-    server.start(&role.name(), &options.names, options.supervised_as, address);
+    server.start(ProcessAnnouncement {
+        role: &role.name(),
+        names: &options.names,
+        supervised_as: options.supervised_as,
+        deliveries: address,
+    });
 
     let roles = start_role(server, role, options, listener, deliveries)?;
     // Without chat there is no dispatcher, which would otherwise send the webhooks.

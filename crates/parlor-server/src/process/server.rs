@@ -20,6 +20,18 @@ pub struct Server {
     pub lifecycle: Lifecycle,
 }
 
+/// What a process tells the others about itself.
+#[derive(Default)]
+pub(super) struct ProcessAnnouncement<'a> {
+    pub(super) role: &'a str,
+    /// The characters or places that it acts for.
+    pub(super) names: &'a [String],
+    /// The id that a supervisor has given it.
+    pub(super) supervised_as: Option<Uuid>,
+    /// The address at which it receives updates from other processes.
+    pub(super) deliveries: Option<String>,
+}
+
 impl Server {
     pub fn shutdown(&self) -> CancellationToken {
         self.lifecycle.shutdown.clone()
@@ -43,16 +55,15 @@ impl Server {
         !self.parts.settings.listen.ip().is_loopback()
     }
 
-    /// Announces this process to the others, and starts the tasks that every role needs. `names` are the characters or
-    /// places that it acts for, `place` is a supervisor's id for it, and `deliveries` is where it receives updates from
-    /// others.
-    pub fn start(
-        &mut self,
-        role: &str,
-        names: &[String],
-        place: Option<Uuid>,
-        deliveries: Option<String>,
-    ) {
+    /// Announces this process to the others, and starts the tasks that every role needs.
+    pub(super) fn start(&mut self, announcement: ProcessAnnouncement<'_>) {
+        let ProcessAnnouncement {
+            role,
+            names,
+            supervised_as,
+            deliveries,
+        } = announcement;
+
         // A person who is being answered by a model needs two files: their connection and the model call.
         if let Err(error) = parlor_os::process::raise_open_files_limit() {
             tracing::warn!(%error, "the limit of open files stays as it is: for more people, raise 'ulimit -n'");
@@ -66,7 +77,7 @@ impl Server {
             is_public: self.is_public(),
             ..presence::report(role, &RoleScope { worlds, names }, self.parts.clock.now())
         };
-        let id = place.unwrap_or_else(random_id);
+        let id = supervised_as.unwrap_or_else(random_id);
         let runner = self.parts.runner.clone();
         if self.parts.store.is_shared() {
             runner.process.contact.joined(self.parts.clock.now());
