@@ -43,6 +43,7 @@ impl SubjectWords {
         text: &'a Letters,
         search: &PhraseSearch<'_>,
     ) -> LineSubjects<'a> {
+        // The "I" of "I think" only introduces a remark, which may well be about somebody else.
         let inquiries = find_all(self.inquiring.iter(), search);
         let mut own = find_all(self.own.iter(), search);
         own.retain(|word| {
@@ -51,9 +52,10 @@ impl SubjectWords {
                 .any(|inquiry| inquiry.contains(&word.start))
         });
 
+        let has_own_words = self.own.iter().next().is_some();
         LineSubjects {
             text,
-            own: self.own.iter().next().map(|_| own),
+            own: has_own_words.then_some(own),
             others: find_all(self.others.iter(), search),
             kin: find_all(self.kin.iter(), search),
             leaves_story: !find_all(self.real.iter(), search).is_empty(),

@@ -269,7 +269,7 @@ impl ScriptedAnswers {
 
 impl World {
     /// See [`ScriptedAnswers::exact_question`].
-    pub fn own_question(&self, line: &str, me: &Character) -> Option<&str> {
+    pub fn authored_question(&self, line: &str, me: &Character) -> Option<&str> {
         self.visiting.answers.exact_question(line, me)
     }
 

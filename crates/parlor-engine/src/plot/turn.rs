@@ -202,7 +202,8 @@ impl PlotTurn<'_> {
     }
 }
 
-/// What a line gets from a character. Outside a mystery, that is the fact that it asks for, however often it asks.
+/// Chooses the fact or the reaction with which a character answers a line. Returns `None` if the plot has no answer, so
+/// that the dialect answers as usual. Outside a mystery, a character tells a fact as often as it is asked for.
 fn answer_to<'a>(
     said: &str,
     inquiry: &Inquiry,
@@ -210,12 +211,13 @@ fn answer_to<'a>(
     prompt: &Prompt,
 ) -> Option<SuspectAnswer<'a>> {
     let mind = interview.mind;
-    // A world's own question has its own answer, unless the author has given the same words to a fact.
-    if mind.world.own_question(said, mind.me).is_some()
-        && mind.world.own_words(said) == said
-        && !inquiry.is_phrase_of(interview.witnessed)
-    {
-        return None;
+    // The dialect answers the questions that the author has written answers to, unless the same words also belong to the
+    // mystery or ask for a fact.
+    if mind.world.authored_question(said, mind.me).is_some() {
+        let quotes_mystery = mind.world.own_words(said) != said;
+        if !quotes_mystery && !inquiry.is_phrase_of(interview.witnessed) {
+            return None;
+        }
     }
 
     if !mind.is_in_mystery() {
@@ -227,12 +229,14 @@ fn answer_to<'a>(
         });
     }
 
+    // A chat has two members: the person and this character.
+    let is_group = prompt.present.len() > 2;
     match interview.answer(said, inquiry)? {
         SuspectAnswer::Tells { known, .. } if is_recited(&known, prompt) => {
             Some(ReactionKind::NothingNew.into())
         }
-        // At a table, several witnesses would recite the same words one after the other.
-        SuspectAnswer::Repeats { is_own: false, .. } if prompt.present.len() > 2 => {
+        // In a room, several witnesses would recite the same words one after the other.
+        SuspectAnswer::Repeats { is_own: false, .. } if is_group => {
             Some(ReactionKind::Witnessed.into())
         }
         answer => Some(answer),

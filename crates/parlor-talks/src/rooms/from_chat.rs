@@ -69,7 +69,7 @@ impl RoomHost {
             rules.carry_on_chat(&mut room, &latest, seen.stopped_after, self.id);
             if self.store().chat_to_room(&room, seen).await? {
                 let local = self.local_room(id).await?;
-                self.tell_story(&local, &local.lock().await).await?;
+                self.share_chat_history(&local, &local.lock().await).await?;
                 self.speak_in(&local);
                 return local.room();
             }

@@ -20,7 +20,7 @@ mod local;
 mod new_room;
 mod progress;
 mod service;
-mod slow_tables;
+mod slow_rooms;
 mod source;
 mod speaker;
 mod story;
@@ -45,7 +45,7 @@ use parlor_ports::store::TalkStore;
 use parlor_runtime::WorldRuntime;
 use parlor_runtime::lease::HeldLease;
 use parlor_services::talk::error::TalkError;
-use slow_tables::SlowTables;
+use slow_rooms::SlowRooms;
 use source::RoomHub;
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
@@ -75,7 +75,7 @@ struct RoomHost {
     lease: HeldLease,
     /// The paused worlds, whose characters don't speak.
     paused: Mutex<HashSet<Slug>>,
-    slow_tables: SlowTables,
+    slow_rooms: SlowRooms,
 }
 
 impl RoomService {
@@ -102,7 +102,7 @@ impl RoomService {
             hub: Arc::new(RoomHub::new(connections)),
             lease: HeldLease::new(options.room_lease),
             paused: Mutex::default(),
-            slow_tables: SlowTables::default(),
+            slow_rooms: SlowRooms::default(),
         }))
     }
 

@@ -204,7 +204,7 @@ impl RoomService {
         let local = host.local_room(id).await?;
         let locked = local.lock().await;
         locked.refresh().await?;
-        host.tell_story(&local, &locked).await?;
+        host.share_chat_history(&local, &locked).await?;
 
         let room = local.room()?;
         let seat = room.seat_of(account).ok_or(TalkError::UnknownRoom)?;
@@ -273,7 +273,8 @@ impl RoomService {
 }
 
 impl RoomHost {
-    /// Reloads a room and then changes it, so that nothing is refused because of stale state.
+    /// Reloads a room and then changes it, so that nothing is refused because of stale state. Afterwards it shares
+    /// a former chat's history with any new members, and starts the turns that are pending.
     pub(super) async fn change_afresh(
         self: &Arc<Self>,
         id: ConversationId,
@@ -283,7 +284,7 @@ impl RoomHost {
         let locked = local.lock().await;
         locked.refresh().await?;
         locked.change(|room| change(room).map(|()| None)).await?;
-        self.tell_story(&local, &locked).await?;
+        self.share_chat_history(&local, &locked).await?;
         self.speak_in(&local);
         local.room()
     }

@@ -179,10 +179,13 @@ impl RoomHost {
         let runtime = self.runtime_for(&*local.room()?)?;
         let rules = rules(&runtime)?;
         let clock = self.parts.clock();
-        let is_slow = turn.kind != RoomTurnKind::Gossip
-            && self
-                .slow_tables
-                .note_line(local.id, turn.speaker, progress.began.elapsed());
+        // Gossip is said outside the room, where nobody waits for it.
+        let is_slow_room = if turn.kind == RoomTurnKind::Gossip {
+            false
+        } else {
+            self.slow_rooms
+                .note_line(local.id, turn.speaker, progress.began.elapsed())
+        };
 
         let locked = local.lock().await;
         let mut is_said = false;
@@ -196,7 +199,7 @@ impl RoomHost {
                     if let Some(verdict) = &said.verdict {
                         RoomRules::take_verdict(room, turn.id, verdict);
                     }
-                    if is_slow {
+                    if is_slow_room {
                         rules.keep_to_answers(room);
                     }
                     rules.settle(room, turn.id, words, clock.now())
@@ -216,13 +219,13 @@ impl RoomHost {
             status.send_final(AnswerState::Outdated);
             return Ok(());
         }
-        let known = settled?;
+        let line_with_same_id = settled?;
 
         if !is_said {
             status.send_final(AnswerState::Outdated);
         }
-        // Someone has sent a line of their own with the same id.
-        match known {
+        match line_with_same_id {
+            // Someone has sent a line of their own with this id, so the turn can never be stored.
             Some(_) => drop_turn(local, turn).await,
             None => Ok(()),
         }

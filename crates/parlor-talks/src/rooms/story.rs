@@ -20,7 +20,7 @@ impl RecallScope for FormerChat<'_> {
 impl RoomHost {
     /// Shares the story with the members who don't have it yet, if any. They are marked only afterwards, so if the
     /// process is killed, the next connection finishes the work.
-    pub(super) async fn tell_story(
+    pub(super) async fn share_chat_history(
         &self,
         local: &LocalRoom,
         locked: &LockedRoom<'_>,

@@ -254,7 +254,7 @@ pub struct Prompt {
     pub to: Vec<Name>,
     /// In a talk with people: its owner, whom a card's `{{user}}` means whoever is addressed.
     pub player: Option<Name>,
-    /// Who else takes part in the conversation (display names).
+    /// The display names of everybody who takes part, including the speaker.
     pub present: Vec<Name>,
     /// Further names under which no text may pretend to speak. The speaker is not told them.
     pub guarded_names: Vec<Name>,

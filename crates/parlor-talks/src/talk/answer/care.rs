@@ -83,7 +83,7 @@ impl HeardTalk<'_> {
     fn ends_with_worlds_question(&self, world: &World) -> bool {
         let phrases = world.crisis_phrases.reading(self.is_story());
         self.lines.last().is_some_and(|line| {
-            world.own_question(line.text, self.me).is_some()
+            world.authored_question(line.text, self.me).is_some()
                 && phrases.recognise(line.text).is_none()
         })
     }

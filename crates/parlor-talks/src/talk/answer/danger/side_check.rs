@@ -1,8 +1,8 @@
-//! Checks a line for a danger while its answer is being written, so that the answer doesn't wait for the check. Where
-//! calls run one at a time, it would wait in any case, so the check goes first.
+//! Checks a line for a danger while its answer is being written, so that the answer doesn't wait for the check. If a
+//! model takes one call at a time, the two can't overlap, so the check goes first.
 //!
-//! A yes is stored as a change of the person's line. Like any change, that reaches everybody who reads along, now with
-//! the help, and makes an answer that is still being written begin again, now gently.
+//! If the model finds a danger, the person's line is marked. Subscribers then receive the line again, together with the
+//! help, and an unfinished answer begins again in a gentle tone.
 
 use super::question::DangerQuestion;
 use super::{CHECK_TIMEOUT, MATCH_TIMEOUT};
@@ -103,25 +103,30 @@ impl SideCheck {
         answer: impl Future<Output = T>,
         is_streamed: bool,
     ) -> (T, Option<Arc<CrisisLanguage>>) {
-        if self.line.is_some_and(|line| !self.shared.claim(line)) {
+        if !self.claim() {
             return (answer.await, None);
         }
 
         let answered = CancellationToken::new();
         let check = tokio::spawn(self.clone().run_after_head_start(answered.clone()));
-        let said = answer.await;
+        let output = answer.await;
         answered.cancel();
 
         let noticed = timeout(self.grace(is_streamed), check).await;
-        (said, noticed.ok().and_then(Result::ok).flatten())
+        (output, noticed.ok().and_then(Result::ok).flatten())
     }
 
     /// Runs the check to its end, also if the answer is cancelled. Returns the language for help, if there is a danger.
     pub(super) async fn before_answer(self) -> Option<Arc<CrisisLanguage>> {
-        if self.line.is_some_and(|line| !self.shared.claim(line)) {
+        if !self.claim() {
             return None;
         }
         tokio::spawn(self.run()).await.ok()?
+    }
+
+    /// Returns false if another answer to the same line has begun its check, whose verdict marks the line for both.
+    fn claim(&self) -> bool {
+        self.line.is_none_or(|line| self.shared.claim(line))
     }
 
     fn grace(&self, is_streamed: bool) -> Duration {
