@@ -182,27 +182,30 @@ impl PostgresStore {
         &self,
         steps: &[Effects],
     ) -> PortResult<Option<Vec<CommitOutcome>>> {
-        let Some(advanced) = advanced(steps) else {
+        let Some(advanced) = advanced_conversations(steps) else {
             return Ok(None);
         };
         let Some(scenes) = self.recent.take_loaded(&advanced) else {
             return Ok(None);
         };
 
-        let known = scenes.into_iter().map(LedgerEntry::uncounted).collect();
-        let mut ledger = Ledger::new(known, HashSet::new());
+        let conversations = scenes.into_iter().map(LedgerEntry::uncounted).collect();
+        let stored_messages = HashSet::new();
+        let mut ledger = Ledger::new(conversations, stored_messages);
         let outcomes = apply_steps(&mut ledger, steps)?;
+        // The cached scenes may be outdated, so only the tables can tell whether a step is really stale.
         if outcomes.contains(&CommitOutcome::Stale) {
             return Ok(None);
         }
 
         let mut connection = self.connection(COMMIT).await?;
-        let part = self.outbox_part(&ledger, replaced(steps));
+        let part = self.outbox_part(&ledger, rows_to_replace(steps));
         let written = batch::write(&mut connection, &ledger, &part, self.clock.now()).await;
         if written.is_ok() {
             self.keep_warm(*connection);
         }
-        let Some(written) = self.end(&ledger, part, written).await? else {
+        let Some(written) = self.note_write(&ledger, part, written).await? else {
+            // A guard didn't hold in the database.
             return Ok(None);
         };
         if usize::try_from(written.opened) != Ok(ledger.opened().len()) {
@@ -261,7 +264,7 @@ impl PostgresStore {
         if written.is_ok() {
             self.keep_warm(*connection);
         }
-        let written = self.end(&ledger, part, written).await?;
+        let written = self.note_write(&ledger, part, written).await?;
         Ok(written.map(|_| vec![CommitOutcome::Applied; steps.len()]))
     }
 
@@ -346,7 +349,7 @@ impl PostgresStore {
             Ok(_) => transaction.rollback().await.map(|()| None),
             Err(error) => Err(error),
         };
-        let written = self.end(&ledger, part, ended).await?;
+        let written = self.note_write(&ledger, part, ended).await?;
         Ok(written.map(|_| outcomes))
     }
 
@@ -360,7 +363,7 @@ impl PostgresStore {
     }
 
     /// Updates the bundles and the cache with the outcome of a write.
-    async fn end(
+    async fn note_write(
         &self,
         ledger: &Ledger<'_>,
         part: OutboxPart,
@@ -408,7 +411,7 @@ fn clears_only(step: &Effects) -> bool {
 
 /// The conversations that steps advance, if that is all they do to existing conversations and each is advanced by one
 /// chain; otherwise `None`. Such steps need not read the tables first, because their guards check everything.
-fn advanced(steps: &[Effects]) -> Option<Vec<ConversationId>> {
+fn advanced_conversations(steps: &[Effects]) -> Option<Vec<ConversationId>> {
     let mut advanced = Vec::with_capacity(steps.len());
     for step in steps {
         match &step.guard {
@@ -433,7 +436,7 @@ fn advanced(steps: &[Effects]) -> Option<Vec<ConversationId>> {
 }
 
 /// Unparked rows that may already be in the outbox: those of steps with no guard against running twice.
-fn replaced(steps: &[Effects]) -> Vec<EventId> {
+fn rows_to_replace(steps: &[Effects]) -> Vec<EventId> {
     steps
         .iter()
         .filter(|step| step.guard == Guard::None)
