@@ -63,34 +63,37 @@ impl ReplayContext<'_> {
         let args = self.args;
         let clock = &*self.clock;
         let mut player = Player::new(self.recording);
-        let last = args.until.as_ref().or(args.fork.as_ref());
+        let stop_at = args.until.as_ref().or(args.fork.as_ref());
         let playback = Playback {
-            until: last.map(|text| player.find(text)).transpose()?,
+            until: stop_at.map(|text| player.find(text)).transpose()?,
             lenient: args.lenient,
         };
 
         let mut printer = Printer {
             play: PlayPrinter::new(args.format),
-            last: args.until.as_ref().and(playback.until),
+            // With `--fork`, printing continues after the replay has stopped.
+            print_until: args.until.as_ref().and(playback.until),
             end: &self.end,
-            over: false,
+            is_finished: false,
         };
         if args.resume {
             return self.resume(&mut player, &mut printer).await;
         }
 
         let runner = self.replaying(player.dialects(self.dialect_names()))?;
-        let said = FirstLines::default();
+        // A fork needs the replayed lines, so that its scripts do not repeat them.
+        let replayed = FirstLines::default();
         player
             .replay(&runner, clock, &playback, |change| {
-                said.note(change);
+                replayed.note(change);
                 printer.print(change);
             })
             .await?;
 
         if args.fork.is_some() {
             let seed = self.config.settings.seed;
-            let runner = self.speaking(seed.unwrap_or(self.recording.header.seed), &said, None)?;
+            let runner =
+                self.speaking(seed.unwrap_or(self.recording.header.seed), &replayed, None)?;
             player
                 .go_on(&runner, clock, |change| printer.print(change))
                 .await?;
@@ -123,16 +126,16 @@ impl ReplayContext<'_> {
             until: None,
             lenient: self.args.lenient,
         };
-        let said = FirstLines::default();
+        let replayed = FirstLines::default();
         player
             .replay(&runner, clock, &playback, |change| {
-                said.note(change);
+                replayed.note(change);
                 record_and_print(change);
             })
             .await?;
         parlor_os::files::rename(&new_file, file).with_context(|| unwritable(file))?;
 
-        let runner = self.speaking(header.seed, &said, Some(&listener))?;
+        let runner = self.speaking(header.seed, &replayed, Some(&listener))?;
         Ok(player.go_on(&runner, clock, record_and_print).await?)
     }
 
@@ -150,12 +153,12 @@ impl ReplayContext<'_> {
     fn speaking(
         &self,
         seed: u64,
-        said: &FirstLines,
+        replayed: &FirstLines,
         listener: Option<&PromptNotes>,
     ) -> anyhow::Result<StepRunner> {
         let models = models::for_play(self.config, self.store.clone(), &self.end)?;
         let runtime = wiring::runtime(self.world.clone(), seed, self.pace, models)?;
-        let mut runtime = said.avoid_in(runtime);
+        let mut runtime = replayed.avoid_in(runtime);
         if let Some(listener) = listener {
             runtime.dialects = listener.listen_to(runtime.dialects);
         }
@@ -170,18 +173,18 @@ impl ReplayContext<'_> {
 /// Prints what happens, up to a message.
 struct Printer<'a> {
     play: PlayPrinter,
-    last: Option<MessageId>,
+    print_until: Option<MessageId>,
     end: &'a EarlyEnd,
-    over: bool,
+    is_finished: bool,
 }
 
 impl Printer<'_> {
     fn print(&mut self, change: &Change) {
-        if !self.over {
+        if !self.is_finished {
             self.end.printed(self.play.print(&change.what));
         }
         if let Happening::Message(message) = &change.what {
-            self.over |= Some(message.id) == self.last;
+            self.is_finished |= Some(message.id) == self.print_until;
         }
     }
 }

@@ -116,6 +116,7 @@ impl YearReport {
                 match notice.kind.as_str() {
                     "runaway" => {
                         month.runaways += 1;
+                        // The notices come newest first, so the earliest is the last to be assigned.
                         first = Some(notice.created_at);
                     }
                     "recovered" => month.recovered += 1,
