@@ -302,6 +302,28 @@ async fn each_part_is_told_once_although_every_arrival_is_delivered_twice_to_a_n
     }
 }
 
+#[tokio::test]
+async fn an_arrival_ends_quietly_if_its_place_is_removed_after_it_was_received() {
+    let before = load(VILLAGE).unwrap();
+    let country = Country::new(&before, 7).await;
+    let runner = country.runner();
+    let runtime = runner.runtime(&before.name).unwrap();
+    let rules = runtime.engine.travel().unwrap();
+    let now = chrono::DateTime::UNIX_EPOCH;
+    let run = travel::begin(&before, rules, RunId(Uuid::max()), 7, now, Duration::ZERO);
+    let arrival = [run.sends[0].envelope.clone()];
+    country.store.begin_travel(run).await.unwrap();
+
+    let after = load(&VILLAGE.replace("Mill", "Barn").replace("mill", "barn")).unwrap();
+    let runtime = wiring::runtime(after.clone(), 7, Duration::ZERO, None).unwrap();
+    assert!(runner.process.recast(runtime));
+    let never_known = runner.perform(&arrival).await;
+    assert!(matches!(never_known[..], [StepResult::Refused(_)]));
+
+    runner.note_departures(&before, &after, [arrival[0].recipient.clone()]);
+    assert_eq!(runner.perform(&arrival).await, [StepResult::Nothing]);
+}
+
 /// The move by which an arrival's storyline goes on, in a world of which some places are `down`.
 fn continued(world: &Arc<World>, arrival: &Move, down: &[Slug]) -> Option<Move> {
     let runtime = wiring::runtime(world.clone(), 7, Duration::ZERO, None).unwrap();

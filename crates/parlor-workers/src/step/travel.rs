@@ -277,6 +277,10 @@ impl StepRunner {
         };
         let engine = &running.runtime.engine;
         let world = engine.world();
+        // The world's file may have changed since the arrival was taken from its inbox.
+        if world.place(&event.recipient).is_none() && self.has_departed(&event) {
+            return Progress::Commit(self.done_with(&arrival.delivered));
+        }
         let (Some(travel), Some(place), Some(made)) = (
             engine.travel(),
             world.place(&event.recipient),
