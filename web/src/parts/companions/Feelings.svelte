@@ -31,14 +31,18 @@
   const today = $derived(new Date(day).getTime());
   const until = new Intl.DateTimeFormat('en-GB', { hour: '2-digit', minute: '2-digit' });
 
-  const called = $derived(new Map(companions.map(({ creatureId, name }) => [creatureId, name])));
+  const BOND_KINDS = [
+    { areFriends: true, label: 'Friends with' },
+    { areFriends: false, label: 'At odds with' },
+  ];
+  const nameById = $derived(new Map(companions.map(({ creatureId, name }) => [creatureId, name])));
   /** Names of those who are friends (or else rivals) of a companion, the closest first. */
-  function bound(creature: Creature, friends: boolean): string[] {
+  function bondedNames(creature: Creature, areFriends: boolean): string[] {
     const theirs = (owned.moods?.bonds ?? [])
-      .filter((bond) => bond.friends === friends && bond.creatureIds.includes(creature.creatureId))
+      .filter((bond) => bond.friends === areFriends && bond.creatureIds.includes(creature.creatureId))
       .sort((a, b) => Math.abs(b.affinity) - Math.abs(a.affinity));
     const others = theirs.flatMap(({ creatureIds }) => creatureIds.filter((id) => id !== creature.creatureId));
-    return others.map((id) => called.get(id) ?? '').filter((name) => name !== '');
+    return others.map((id) => nameById.get(id) ?? '').filter((name) => name !== '');
   }
 
   const meditates = (creature: Creature): boolean =>
@@ -46,11 +50,11 @@
 
   const places = $derived(owned.moods?.teamPlaces ?? 0);
 
-  async function change(creature: Creature, how: (creature: Creature) => Promise<void>): Promise<void> {
+  async function change(creature: Creature, action: (creature: Creature) => Promise<void>): Promise<void> {
     busy = creature.creatureId;
     failure = null;
     try {
-      await how(creature);
+      await action(creature);
     } catch (error) {
       failure = describeError(error);
     } finally {
@@ -71,19 +75,19 @@
   <ul class="all">
     {#each companions as creature (creature.creatureId)}
       {const days = $derived(week(creature.trend, today))}
-      {const still = $derived(meditates(creature))}
+      {const isMeditating = $derived(meditates(creature))}
       {const dots = $derived(days.map(({ mood }, i) => (mood === null ? null : { x: 8 + i * STEP_X, y: 30 - LEVEL[mood] * STEP_Y, mood })))}
-      <li class={{ still }}>
-        <Avatar world={owned.world} character={creature.character} creature={creature.creatureId} mood={creature.mood} {still} size="3.25rem" />
+      <li class={{ still: isMeditating }}>
+        <Avatar world={owned.world} character={creature.character} creature={creature.creatureId} mood={creature.mood} still={isMeditating} size="3.25rem" />
         <div class="words">
           <h3 class="name">{creature.name}</h3>
           <p class="now">
             <MoodMark mood={creature.mood} />
             {#if creature.unhappyCount > 0}<span class="strikes"><Zap size={14} aria-hidden="true" />{plural(creature.unhappyCount, 'strike')}</span>{/if}
           </p>
-          {#each [true, false] as friends (friends)}
-            {const others = $derived(bound(creature, friends))}
-            {#if others.length > 0}<p class="soft bond">{friends ? 'Friends with' : 'At odds with'} {names(others)}</p>{/if}
+          {#each BOND_KINDS as { areFriends, label } (label)}
+            {const others = $derived(bondedNames(creature, areFriends))}
+            {#if others.length > 0}<p class="soft bond">{label} {names(others)}</p>{/if}
           {/each}
         </div>
         <svg class="trend" viewBox="0 0 136 38" role="img" aria-label="{creature.name} this week: {weekInWords(days)}">
@@ -94,7 +98,7 @@
           {/each}
         </svg>
         <div class="actions">
-          {#if still}
+          {#if isMeditating}
             <p class="soft small">Meditates{creature.busyUntil ? ` until ${until.format(new Date(creature.busyUntil))}` : ''}</p>
           {:else}
             <button type="button" class="button small" disabled={busy !== null} onclick={() => (meditating = creature)} aria-label="Let {creature.name} meditate">
@@ -109,7 +113,7 @@
               disabled={busy !== null || (!member && owned.team.length >= places)}
               aria-pressed={member}
               aria-label="{creature.name} in the team"
-              onclick={() => change(creature, (one) => owned.toggleTeam(one))}
+              onclick={() => change(creature, (chosen) => owned.toggleTeam(chosen))}
             >
               <Star size={16} fill={member ? 'currentColor' : 'none'} aria-hidden="true" /> Team
             </button>

@@ -1,1 +1,0 @@
-import{Pt as e}from"./index-DVZ_qa17.js";var t=e(()=>({left:null}));export{t};

@@ -1,0 +1,1 @@
+import{Pt as e}from"./index-DkAw2KHb.js";var t=e(()=>({left:null}));export{t};
