@@ -44,10 +44,11 @@ pub fn background_of(
         .topics
         .iter()
         .any(|topic| prompt.topic.as_ref() == Some(&topic.text));
+    let chosen_topic = prompt.topic.as_deref().filter(|_| !is_topic_drawn);
     let subject = prompt
         .heard()
         .map(|line| line.text.as_str())
-        .or(prompt.topic.as_deref().filter(|_| !is_topic_drawn));
+        .or(chosen_topic);
     let cue = RecallCue::new(subject.unwrap_or_default(), &prompt.present);
     let experiences = elsewhere
         .into_iter()

@@ -12,9 +12,13 @@ pub(crate) fn greeting(scene: &Scene, dice: Dice) -> Option<String> {
     let conversation = &scene.conversation;
     let to = conversation.others(&scene.me.name);
     let in_group = conversation.kind == ConversationKind::Group || to.len() > 1;
+    if !in_group {
+        return None;
+    }
+
     let mut filling = scene.me.macros(&to, Some(conversation.id.0), dice);
     filling.at = Some(scene.envelope.time.fixed_offset());
-    card.group_greeting(&filling).filter(|_| in_group)
+    card.group_greeting(&filling)
 }
 
 /// Adds the matching entries of each speaker's lorebook to the plan's prompts.

@@ -111,19 +111,18 @@ impl QuarrelBook {
                 .iter()
                 .any(|grudge| grudge.involves(speaker) && grudge.involves(&line.addressee))
         });
-        let known = found.map(|at| &self.0[at]);
-        let is_open = known.is_some_and(|quarrel| quarrel.apology.is_none());
-        let is_newer = known.is_none_or(|quarrel| is_after(&line.message, quarrel));
+        let previous = found.map(|at| &self.0[at]);
+        let is_open = previous.is_some_and(|quarrel| quarrel.apology.is_none());
+        let is_newer = previous.is_none_or(|quarrel| is_after(&line.message, quarrel));
         let is_apology = line.effect == QuarrelEffect::Apology;
         if !is_newer || (is_apology && !is_open) {
             return;
         }
 
-        let mut grudges = found
-            .map(|at| self.0.remove(at))
-            .filter(|_| is_open)
-            .map(|quarrel| quarrel.grudges)
-            .unwrap_or_default();
+        let mut grudges = match found.map(|at| self.0.remove(at)) {
+            Some(quarrel) if is_open => quarrel.grudges,
+            _ => Vec::new(),
+        };
         let mut apology = None;
         if is_apology {
             apology = Some(line.message);

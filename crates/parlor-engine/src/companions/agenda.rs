@@ -50,7 +50,7 @@ impl Agenda {
             }
             let index = categories
                 .iter()
-                .position(|one| one.name == topic.category)
+                .position(|category| category.name == topic.category)
                 .unwrap_or_else(|| {
                     categories.push(Category::new(generator, topic.category.as_deref()));
                     categories.len() - 1

@@ -36,7 +36,7 @@ pub fn first_companions(
     dice: Dice,
 ) -> Vec<NewCompanion> {
     let mut order = vec![chosen];
-    order.extend(candidates(world).filter(|one| one.slug != chosen.slug));
+    order.extend(candidates(world).filter(|candidate| candidate.slug != chosen.slug));
     let mut roll = dice.roll("come along");
     for index in 2..order.len() {
         order.swap(index, 1 + roll.below(index));

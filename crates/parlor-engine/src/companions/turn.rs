@@ -155,7 +155,9 @@ impl Generator {
 
         self.meditate(&mut after, now);
         let runaways = self.runaways(companions, &after, &free, dice, now);
-        after.retain(|one| *one != before(one.companion) && !runaways.contains(&one.companion));
+        after.retain(|state| {
+            *state != before(state.companion) && !runaways.contains(&state.companion)
+        });
         HouseholdTurn {
             conversation: conversation.map(|(conversation, _)| conversation),
             changes: after,
@@ -320,8 +322,8 @@ impl Generator {
             .map(|at| candidates[at])
             .collect();
 
-        if let Some(debutant) = household.debutant().filter(|one| free.contains(one)) {
-            match drawn.iter().position(|one| *one == debutant) {
+        if let Some(debutant) = household.debutant().filter(|index| free.contains(index)) {
+            match drawn.iter().position(|index| *index == debutant) {
                 Some(at) => drawn.swap(0, at),
                 None => drawn[0] = debutant,
             }
@@ -410,20 +412,28 @@ impl Generator {
     }
 
     /// The opinions after friends' influence, averaged over the other participants.
-    fn swayed(&self, household: &Household, taking_part: &[&Companion], own: &[f64]) -> Vec<f64> {
+    fn swayed(
+        &self,
+        household: &Household,
+        taking_part: &[&Companion],
+        opinions: &[f64],
+    ) -> Vec<f64> {
         let Some(friendship) = &self.rules.friendship else {
-            return own.to_vec();
+            return opinions.to_vec();
         };
-        let others = (own.len() - 1) as f64;
-        (0..own.len())
-            .map(|one| {
-                let moves = (0..own.len()).filter(|other| *other != one).map(|other| {
-                    let me = taking_part[one].number;
-                    let you = taking_part[other].number;
-                    let affinity = household.affinity(me, you);
-                    friendship.swayed(own[one], own[other], affinity) - own[one]
-                });
-                own[one] + moves.sum::<f64>() / others
+        let others = (opinions.len() - 1) as f64;
+        (0..opinions.len())
+            .map(|index| {
+                let moves = (0..opinions.len())
+                    .filter(|other| *other != index)
+                    .map(|other| {
+                        let me = taking_part[index].number;
+                        let you = taking_part[other].number;
+                        let affinity = household.affinity(me, you);
+                        friendship.swayed(opinions[index], opinions[other], affinity)
+                            - opinions[index]
+                    });
+                opinions[index] + moves.sum::<f64>() / others
             })
             .collect()
     }
@@ -460,7 +470,7 @@ fn past_conversations_after(
     let numbers = conversation
         .participants
         .iter()
-        .map(|one| household.companions[one.companion].number);
+        .map(|participant| household.companions[participant.companion].number);
     household.remember(PastConversation {
         topic: PastConversation::topic_number(&conversation.topic),
         day: PastConversation::day_of(now),

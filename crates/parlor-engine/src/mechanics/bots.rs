@@ -200,9 +200,9 @@ impl Bots {
                 // A few random tries are fairer to a crowd, and cheaper, than listing everyone who is free. If
                 // hardly anyone in a crowd is free, the next call may succeed.
                 for _ in 0..16 {
-                    let one = roll.pick(others)?;
-                    if conversations_of(one) == 0 {
-                        return Some(one);
+                    let candidate = roll.pick(others)?;
+                    if conversations_of(candidate) == 0 {
+                        return Some(candidate);
                     }
                 }
                 if others.len() > CROWD {
@@ -210,7 +210,7 @@ impl Bots {
                 }
                 let free: Vec<_> = others
                     .iter()
-                    .filter(|one| conversations_of(one) == 0)
+                    .filter(|candidate| conversations_of(candidate) == 0)
                     .collect();
                 roll.pick(&free).copied()
             }
@@ -218,7 +218,7 @@ impl Bots {
                 let least = others.iter().map(conversations_of).min()?;
                 let quietest: Vec<_> = others
                     .iter()
-                    .filter(|one| conversations_of(one) == least)
+                    .filter(|candidate| conversations_of(candidate) == least)
                     .collect();
                 roll.pick(&quietest).copied()
             }
@@ -272,7 +272,7 @@ mod tests {
                 .filter_map(|n| {
                     let mut roll = Dice::new(1, Uuid::from_u128(n)).roll("pick");
                     bots.pick(&others, busy, &mut roll)
-                        .map(|one| one.name.clone())
+                        .map(|picked| picked.name.clone())
                 })
                 .collect();
             seen.sort();

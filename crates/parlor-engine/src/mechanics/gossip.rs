@@ -92,7 +92,10 @@ impl Mechanic for Gossip {
 
         let strangers: Vec<_> = world
             .public_cast()
-            .filter(|one| !scene.conversation.has(&one.name) && !scene.partners.contains(&one.name))
+            .filter(|character| {
+                !scene.conversation.has(&character.name)
+                    && !scene.partners.contains(&character.name)
+            })
             .collect();
         if let Some(confidant) = roll.pick(&strangers) {
             let line = side_thread(world, scene, heard, &confidant.name, plan.dice);

@@ -161,7 +161,10 @@ impl Grudges {
         let may_apologise = is_old && is_offender && prompt.order >= apology_from;
         if may_apologise && prompt.dice.chance("grudges/apologise", self.make_up) {
             Some(QuarrelTurn::Apologise)
-        } else if let Some(own) = own.filter(|_| is_old && prompt.order < CONFRONTATION_LINES) {
+        } else if is_old
+            && prompt.order < CONFRONTATION_LINES
+            && let Some(own) = own
+        {
             Some(match own.began_with_accusation() {
                 true => QuarrelTurn::Remind,
                 false => QuarrelTurn::Reproach,

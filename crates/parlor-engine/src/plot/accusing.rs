@@ -26,7 +26,7 @@ impl PlayerCase {
         }
 
         let suspect = accused
-            .filter(|one| world.plot.is_suspect(one))
+            .filter(|character| world.plot.is_suspect(character))
             .ok_or(AccusationRefusal::NoSuspect)?;
 
         if evidence.len() != mystery.evidence.len() {

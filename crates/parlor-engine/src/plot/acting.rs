@@ -34,7 +34,10 @@ impl ActionOffer {
     /// that a person has created has none, because its creator writes its instructions.
     pub(super) fn of(mind: FactMind<'_>, allowed: Option<&[String]>) -> Self {
         let mut offer = Self::default();
-        let Some(asker) = mind.listeners.first().filter(|_| mind.me.owner.is_none()) else {
+        if mind.me.owner.is_some() {
+            return offer;
+        }
+        let Some(asker) = mind.listeners.first() else {
             return offer;
         };
 

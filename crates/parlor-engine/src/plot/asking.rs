@@ -205,9 +205,8 @@ impl Inquiry {
         {
             return Some(AskingWay::Confronting);
         }
-        self.run
-            .longest_of(&fact.asked_by)
-            .map(|_| AskingWay::Phrase)
+        let has_phrase = self.run.longest_of(&fact.asked_by).is_some();
+        has_phrase.then_some(AskingWay::Phrase)
     }
 
     fn way_by_words(&self, known: &KnownFact, mind: FactMind<'_>) -> Option<AskingWay> {

@@ -123,9 +123,9 @@ impl PlayerCase {
 
     /// The hearing by which a character got to know a fact.
     pub fn source_for(&self, character: &Slug, fact: FactId) -> Option<&FactHearing> {
-        self.hearings(fact)
-            .iter()
-            .find(|one| one.before.contains(character) || one.gossip_to.as_ref() == Some(character))
+        self.hearings(fact).iter().find(|hearing| {
+            hearing.before.contains(character) || hearing.gossip_to.as_ref() == Some(character)
+        })
     }
 
     /// The notes that their first accusation has named.

@@ -83,11 +83,10 @@ impl KnownFact {
 
     /// The speaker's own words for it, if its author has written any.
     pub(super) fn words(&self) -> &str {
-        self.fact
-            .says
-            .as_deref()
-            .filter(|_| self.kind != PromptFactKind::Hearsay)
-            .unwrap_or(&self.fact.text)
+        match &self.fact.says {
+            Some(says) if self.kind != PromptFactKind::Hearsay => says,
+            _ => &self.fact.text,
+        }
     }
 }
 
@@ -134,7 +133,7 @@ impl<'a> FactMind<'a> {
     fn is_on(self, fact: &Fact) -> bool {
         match self.listeners {
             [] => !fact.starts_off,
-            _ => self.all(|one| fact.is_on_in(&one.playthrough)),
+            _ => self.all(|listener| fact.is_on_in(&listener.playthrough)),
         }
     }
 
@@ -148,7 +147,8 @@ impl<'a> FactMind<'a> {
             return None;
         }
         if !fact.is_witnessed_by(self.me) {
-            let has_heard = self.all(|one| one.case.source_for(&self.me.slug, fact.id).is_some());
+            let has_heard =
+                self.all(|listener| listener.case.source_for(&self.me.slug, fact.id).is_some());
             return has_heard.then_some(PromptFactKind::Hearsay);
         }
         match &fact.secrecy {
@@ -156,7 +156,8 @@ impl<'a> FactMind<'a> {
             _ if self.is_known_to_all(fact.id) => Some(PromptFactKind::Admissible),
             FactSecrecy::Kept => (!self.listeners.is_empty()).then_some(PromptFactKind::Kept),
             FactSecrecy::Until(condition) => {
-                let is_earned = self.all(|one| one.case.knows(fact.id) || one.meets(condition));
+                let is_earned =
+                    self.all(|listener| listener.case.knows(fact.id) || listener.meets(condition));
                 is_earned.then_some(PromptFactKind::Admissible)
             }
         }
@@ -175,7 +176,7 @@ impl<'a> FactMind<'a> {
     }
 
     pub(super) fn is_known_to_all(self, fact: FactId) -> bool {
-        self.all(|one| one.case.knows(fact))
+        self.all(|listener| listener.case.knows(fact))
     }
 
     pub(super) fn fact(self, id: FactId) -> Option<&'a Arc<Fact>> {

@@ -57,7 +57,7 @@ impl SuspectNames {
 
 /// The words of the cast's names, and titles. Sharing one of them says little about what a line asks.
 pub(super) fn name_terms(world: &World) -> TermSet {
-    let cast = world.public_cast().map(|one| one.name.as_str());
+    let cast = world.public_cast().map(|character| character.name.as_str());
     TermSet::of(&cast.chain(TITLES).collect::<Vec<_>>().join(" "))
 }
 
@@ -95,7 +95,7 @@ fn titled_in_facts(world: &World, briefing: &str, surname: &str) -> Vec<String> 
         .plot
         .facts
         .all()
-        .map(|it| it.text.to_lowercase())
+        .map(|fact| fact.text.to_lowercase())
         .collect();
     TITLES
         .map(|title| format!("{title} {surname}"))
@@ -114,8 +114,10 @@ fn roles(me: &Character) -> Vec<String> {
             let mut role = plain_words(text.split(['.', ',', ';', ':']).next()?);
             let end = role.iter().position(|word| ROLE_ENDS.contains(&&**word));
             role.truncate(end.unwrap_or(role.len()));
-            let is_short = role.len() <= ROLE_WORDS_MAX;
-            let role = role.pop().filter(|_| is_short)?;
+            if role.len() > ROLE_WORDS_MAX {
+                return None;
+            }
+            let role = role.pop()?;
             (!is_filler(&role) && !name.contains(&role)).then_some(role)
         });
 

@@ -77,7 +77,7 @@ impl PlotOutlook {
             .iter()
             .filter(|fact| scene.is_news(fact))
             .map(|fact| scene.telling(fact, Some(&scene.me)));
-        // A remark is recorded so that it is made once. It tells the others at the table nothing.
+        // A remark is recorded so that it is made once. It tells the others in the room nothing.
         let remark = self.remarked.iter().map(|fact| Telling {
             before: Vec::new(),
             gossip_to: None,
@@ -123,7 +123,8 @@ impl PlotOutlook {
         let of_reply = TermSet::of(reply);
         let own_name = TermSet::of(&scene.me.name);
         let phrases = &scene.world.crisis_phrases;
-        let reply_language = LazyCell::new(|| phrases.language_of(&[reply]).map(|it| &it.tag));
+        let reply_language =
+            LazyCell::new(|| phrases.language_of(&[reply]).map(|language| &language.tag));
 
         let mut candidates = Vec::new();
         for known in self.tellable().filter(|known| scene.is_news(&known.fact)) {
@@ -175,7 +176,11 @@ impl PlotOutlook {
 
 /// An action that only has a condition on values gets an empty change, so that the lines on which it rests can't be undone.
 fn declared_change(world: &World, action: &str, arguments: &Value) -> Option<DeclaredChange> {
-    let declared = world.plot.actions.iter().find(|one| one.name == action)?;
+    let declared = world
+        .plot
+        .actions
+        .iter()
+        .find(|declared| declared.name == action)?;
     (!declared.change.is_empty() || world.plot.values.has_condition(action)).then(|| {
         DeclaredChange {
             values: declared.change.with_arguments(arguments),
@@ -190,11 +195,11 @@ impl TellingScene {
             || self
                 .people
                 .iter()
-                .all(|one| one.case.source_for(&character.slug, fact.id).is_some())
+                .all(|person| person.case.source_for(&character.slug, fact.id).is_some())
     }
 
     fn is_news(&self, fact: &Fact) -> bool {
-        self.people.iter().any(|one| !one.case.knows(fact.id))
+        self.people.iter().any(|person| !person.case.knows(fact.id))
             || self
                 .characters
                 .iter()
@@ -206,17 +211,17 @@ impl TellingScene {
         let others = self
             .characters
             .iter()
-            .filter(|(_, one)| Some(&one.slug) != by.as_ref());
+            .filter(|(_, character)| Some(&character.slug) != by.as_ref());
         Telling {
             fact: fact.id,
             name: fact.name.clone(),
             before: others
-                .map(|(seat, one)| (*seat, one.slug.clone()))
+                .map(|(seat, character)| (*seat, character.slug.clone()))
                 .collect(),
             gossip_to: by
                 .as_ref()
                 .and_then(|_| self.confidant(fact))
-                .map(|one| one.slug.clone()),
+                .map(|confidant| confidant.slug.clone()),
             by,
         }
     }

@@ -66,7 +66,7 @@ pub(super) fn is_requested(phrase: &TermRun, line: &str) -> bool {
         let clauses: Vec<_> = sentence
             .split(CLAUSE_ENDS)
             .map(TermRun::of)
-            .filter(|it| !is_courtesy(it))
+            .filter(|clause| !is_courtesy(clause))
             .collect();
         let is_question = sentence.ends_with('?');
         let is_polite = sentence.to_lowercase().contains("please");

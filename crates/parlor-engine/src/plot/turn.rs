@@ -46,10 +46,10 @@ impl PlotTurn<'_> {
         let mut known = self.in_mind(&witnessed, heard);
 
         // Somebody in pain is answered with care, and not with a clue.
-        let inquiry = self
-            .said
-            .filter(|_| !prompt.is_gentle())
-            .map(|said| Inquiry::of(said, mind));
+        let inquiry = match self.said {
+            Some(line) if !prompt.is_gentle() => Some(Inquiry::of(line, mind)),
+            _ => None,
+        };
         let interview = Interview {
             mind,
             witnessed: &witnessed,
@@ -69,7 +69,9 @@ impl PlotTurn<'_> {
         let (asked, owes_fact, reaction) = match answer {
             Some(SuspectAnswer::Tells { known, is_owed }) => (Some(known), is_owed, None),
             Some(SuspectAnswer::Repeats { known, .. }) => (Some(known), false, None),
-            Some(SuspectAnswer::Reacts(it)) => (None, false, Some(it.in_prompt(mind, prompt))),
+            Some(SuspectAnswer::Reacts(reaction)) => {
+                (None, false, Some(reaction.in_prompt(mind, prompt)))
+            }
             Some(SuspectAnswer::Introduces(_)) | None => (None, false, None),
         };
         let (reaction, words_of_reaction) = reaction.unzip();
@@ -78,15 +80,14 @@ impl PlotTurn<'_> {
         known.splice(..0, asked.clone());
 
         // Sadness alone does not block an action that the player asks for, but a crisis does.
-        let said = self
-            .event
-            .or(self.said)
-            .filter(|_| !prompt.crisis.is_mentioned());
-        let offer = said.map_or_else(ActionOffer::default, |_| {
-            ActionOffer::of(mind, self.allowed)
-        });
-        let rule = said.and_then(|said| {
-            let own_words = mind.world.own_words(said);
+        let (offer, rule_cause) = match self.event.or(self.said) {
+            Some(text) if !prompt.crisis.is_mentioned() => {
+                (ActionOffer::of(mind, self.allowed), Some(text))
+            }
+            _ => (ActionOffer::default(), None),
+        };
+        let rule = rule_cause.and_then(|text| {
+            let own_words = mind.world.own_words(text);
             offer.outcome_of(own_words, self.event.is_some())
         });
         let remarked = inquiry.as_ref().and_then(|_| self.fresh_gossip());
@@ -107,7 +108,7 @@ impl PlotTurn<'_> {
         prompt.plot = Some(Box::new(PromptPlot {
             facts: known
                 .iter()
-                .map(|one| one.in_prompt(Some(one.fact.id) == asked_id))
+                .map(|known| known.in_prompt(Some(known.fact.id) == asked_id))
                 .collect(),
             hides_more: witnessed.iter().any(|fact| {
                 fact.is_secret() && mind.kind_of(fact).is_none() && Some(fact.id) != asked_id
@@ -115,7 +116,7 @@ impl PlotTurn<'_> {
             has_all_authored: witnessed
                 .iter()
                 .filter(|fact| fact.at.is_none() && mind.kind_of(fact).is_some())
-                .all(|fact| known.iter().any(|one| one.fact.id == fact.id)),
+                .all(|fact| known.iter().any(|known| known.fact.id == fact.id)),
             remark: remarked.as_ref().and_then(|fact| fact.gossip.clone()),
             scripted_words: words_of_rule
                 .map(str::to_owned)

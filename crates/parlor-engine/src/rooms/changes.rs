@@ -14,7 +14,7 @@ pub const REPEATS_MAX: u32 = 6;
 
 /// True if a line has this text already, so that a scripted dialect should be asked again, in a chat or in a room.
 pub fn repeats_a_version(line: &TalkLine, text: &str) -> bool {
-    line.text == text || line.changes.versions.iter().any(|one| one == text)
+    line.text == text || line.changes.versions.iter().any(|version| version == text)
 }
 
 /// Who asks for a turn, and the process that is to take it.
@@ -71,7 +71,7 @@ impl RoomRules {
             && line
                 .audience
                 .iter()
-                .any(|seat| room.member(*seat).is_some_and(|one| !one.is_person()));
+                .any(|seat| room.member(*seat).is_some_and(|member| !member.is_person()));
 
         let state = &mut room.state;
         state.stopped = None;
@@ -195,12 +195,16 @@ impl RoomRules {
         room: &mut Talk,
         turn: MessageId,
         line: &TalkLine,
-        said: Rewording<'_>,
+        rewording: Rewording<'_>,
     ) -> Option<TalkLine> {
-        let Rewording { text, fallback, .. } = said;
-        let index = room.state.turns.iter().position(|one| one.id == turn)?;
+        let Rewording { text, fallback, .. } = rewording;
+        let index = room
+            .state
+            .turns
+            .iter()
+            .position(|pending| pending.id == turn)?;
         let again = &mut room.state.turns[index];
-        if said.is_scripted && repeats_a_version(line, text) && again.lines_left > 0 {
+        if rewording.is_scripted && repeats_a_version(line, text) && again.lines_left > 0 {
             again.id = MessageId::derive(turn.0, "again");
             again.lines_left -= 1;
             return None;

@@ -44,7 +44,11 @@ impl Meanwhile {
 
     /// Derives from the room's state what has happened to `turn` since it began.
     pub fn of(room: &Talk, turn: &RoomTurn) -> Self {
-        let mut later = room.state.turns.iter().skip_while(|one| *one != turn);
+        let mut later = room
+            .state
+            .turns
+            .iter()
+            .skip_while(|pending| *pending != turn);
         let is_pending = later.next().is_some();
         let is_stopped = !is_pending && room.state.stopped.as_ref() == Some(turn);
         Self {

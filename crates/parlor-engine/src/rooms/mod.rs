@@ -184,12 +184,10 @@ impl RoomRules {
     /// Returns the care that a line calls for. Lines from a store of an earlier format have no mark, so the text of an
     /// unmarked line is assessed, unless it was called a false alarm.
     fn care_of(&self, line: &TalkLine) -> Option<LineCare> {
-        line.care.clone().or_else(|| {
-            self.world
-                .crisis_phrases
-                .care_for(line)
-                .filter(|_| !line.changes.false_alarm)
-        })
+        if line.care.is_some() || line.changes.false_alarm {
+            return line.care.clone();
+        }
+        self.world.crisis_phrases.care_for(line)
     }
 
     /// True for a doubtful line in a story with a card. Only its answer shows whether it was meant.
@@ -249,13 +247,18 @@ impl RoomRules {
     /// Gives a pending turn, and the other answers to the same line, the mark that a model's verdict calls for. After a
     /// danger, nobody banters or gossips.
     pub fn take_verdict(room: &mut Talk, turn: MessageId, verdict: &CareVerdict) {
-        let Some(judged) = room.state.turns.iter().find(|one| one.id == turn) else {
+        let Some(judged) = room.state.turns.iter().find(|pending| pending.id == turn) else {
             return;
         };
         let RoomTurn { cause, asker, .. } = *judged;
 
         let mark = CareVerdict::mark_of_answer(Some(verdict), judged.care.clone());
-        for answer in room.state.turns.iter_mut().filter(|one| one.cause == cause) {
+        for answer in room
+            .state
+            .turns
+            .iter_mut()
+            .filter(|pending| pending.cause == cause)
+        {
             answer.care = match answer.id == turn {
                 true => mark.clone(),
                 false => mark.as_ref().map(LineCare::followed),
@@ -290,7 +293,11 @@ impl RoomRules {
         TurnText { text, is_fallback }: TurnText,
         now: DateTime<Utc>,
     ) -> Option<TalkLine> {
-        let index = room.state.turns.iter().position(|one| one.id == turn)?;
+        let index = room
+            .state
+            .turns
+            .iter()
+            .position(|pending| pending.id == turn)?;
         let is_gossip = room.state.turns[index].kind == RoomTurnKind::Gossip;
         let account = room.member(room.state.turns[index].asker)?.account;
         if !is_gossip && !is_awaited(room, &room.state.turns[index]) {
@@ -389,14 +396,16 @@ impl RoomRules {
     /// True if an answer must urge the call for help in an emergency that another person who hears this line may not know
     /// of, because the line doesn't report it.
     fn must_answer_in_whisper(&self, room: &Talk, line: &TalkLine) -> bool {
-        let care = line.crisis_care().filter(|_| self.world.crisis.is_some());
-        let Some(emergency) = care.and_then(|care| care.emergency) else {
+        if self.world.crisis.is_none() {
+            return false;
+        }
+        let Some(emergency) = line.crisis_care().and_then(|care| care.emergency) else {
             return false;
         };
         let mut others = line.audience.iter().filter(|seat| **seat != line.seat);
-        let own = self.world.crisis_phrases.care_for(line);
+        let care_for_text = self.world.crisis_phrases.care_for(line);
         others.any(|seat| room.member(*seat).is_some_and(TalkMember::is_person))
-            && own.and_then(|care| care.emergency) != Some(emergency)
+            && care_for_text.and_then(|care| care.emergency) != Some(emergency)
     }
 
     fn plan_going_on(&self, room: &mut Talk, line: &TalkLine, before: &RoomTurn) {

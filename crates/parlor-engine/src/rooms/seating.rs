@@ -276,20 +276,24 @@ fn first_names(room: &Talk) -> impl Iterator<Item = &str> {
 /// Returns the members whose names look like another's, each with a numbered name.
 fn namesakes(room: &Talk) -> Vec<(SeatNumber, Name)> {
     let mut members: Vec<_> = room.members.iter().collect();
-    members.sort_by_key(|one| (!is_undisguised(&one.name), one.seat));
+    members.sort_by_key(|member| (!is_undisguised(&member.name), member.seat));
     let (people, characters): (Vec<_>, Vec<_>) =
-        members.into_iter().partition(|one| one.is_person());
+        members.into_iter().partition(|member| member.is_person());
     let mut taken = NamesInTalk::of([]);
     let mut names: Vec<_> = characters
         .into_iter()
-        .map(|one| (one, taken.take(&one.name)))
+        .map(|member| (member, taken.take(&member.name)))
         .collect();
     let of_characters = names.iter().map(|(_, name)| name.as_str());
     let mut taken = NamesInTalk::of(of_characters.chain(first_names(room)));
-    names.extend(people.into_iter().map(|one| (one, taken.take(&one.name))));
+    names.extend(
+        people
+            .into_iter()
+            .map(|member| (member, taken.take(&member.name))),
+    );
     names
         .into_iter()
-        .filter(|(one, name)| one.name != *name)
-        .map(|(one, name)| (one.seat, name))
+        .filter(|(member, name)| member.name != *name)
+        .map(|(member, name)| (member.seat, name))
         .collect()
 }

@@ -61,10 +61,11 @@ pub fn past(arrival: &Move, recent: &[Move], window: u32) -> String {
 
 /// The scene of a move as the character called `me` has witnessed it. `None` if the move has none.
 pub fn scene_experience(made: &Move, me: &Name) -> Option<PromptExperience> {
-    let from = made
-        .from
-        .as_ref()
-        .filter(|_| !made.incident.text.is_empty())?;
+    if made.incident.text.is_empty() {
+        return None;
+    }
+
+    let from = made.from.as_ref()?;
     let who_left = made.characters.iter().map(|who| who.name.as_str().into());
     Some(PromptExperience {
         occasion: made.id.0,

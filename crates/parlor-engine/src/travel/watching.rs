@@ -7,12 +7,16 @@ use parlor_world::World;
 use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
 
-/// True if `who` was at the place of another group's scene when it happened. `own` holds moves, oldest first, among them the
+/// True if `who` was at the place of another group's scene when it happened. `moves` are oldest first and include the
 /// latest `limit` of that character.
-pub fn has_watched(who: &Slug, scene: &Move, own: &[Move], limit: u32) -> bool {
-    let journey: Vec<_> = own
+pub fn has_watched(who: &Slug, scene: &Move, moves: &[Move], limit: u32) -> bool {
+    let journey: Vec<_> = moves
         .iter()
-        .filter(|made| made.characters.iter().any(|one| one.slug == *who))
+        .filter(|made| {
+            made.characters
+                .iter()
+                .any(|traveller| traveller.slug == *who)
+        })
         .collect();
     // A journey that was cut doesn't tell where they were before it.
     let is_known =

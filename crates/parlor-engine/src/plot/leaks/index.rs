@@ -53,7 +53,7 @@ impl SecretIndex {
         let names: HashSet<_> = world
             .cast
             .iter()
-            .flat_map(|one| words::query(&one.name))
+            .flat_map(|character| words::query(&character.name))
             .chain(TITLES.map(str::to_owned))
             .collect();
         let mut passages = Vec::new();

@@ -18,8 +18,13 @@ const TRUTH: FactId = FactId(Uuid::nil());
 
 /// A sentence for each place in the world that gives a secret away.
 pub fn leaked_secrets(world: &World) -> Vec<String> {
-    let truth = (world.plot.mystery.as_ref())
-        .map(|it| Fact::new(TRUTH, unknown_part(&it.truth, world), CastCircle::default()));
+    let truth = (world.plot.mystery.as_ref()).map(|mystery| {
+        Fact::new(
+            TRUTH,
+            unknown_part(&mystery.truth, world),
+            CastCircle::default(),
+        )
+    });
     let secrets: Vec<_> = world
         .plot
         .facts
@@ -93,7 +98,7 @@ impl LeakSearch<'_> {
                 mystery
                     .questions
                     .iter()
-                    .chain(mystery.evidence.iter().map(|it| &it.question)),
+                    .chain(mystery.evidence.iter().map(|evidence| &evidence.question)),
                 &[TRUTH],
             );
         }

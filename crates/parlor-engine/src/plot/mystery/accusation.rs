@@ -91,7 +91,10 @@ impl<'a> LineAccusation<'a> {
 
         let found = world
             .public_cast()
-            .map(|one| (Self::Named(one), SuspectNames::of(world, one).0))
+            .map(|suspect| {
+                let SuspectNames(names) = SuspectNames::of(world, suspect);
+                (Self::Named(suspect), names)
+            })
             .chain([(Self::Addressee, YOU.to_vec())])
             .find(|(_, names)| {
                 clauses

@@ -50,7 +50,10 @@ impl<'a> Interview<'a, '_> {
                     .count_in(&inquiry.subjects.without(&beside.terms))
                     > 0
             });
-            return self.explanation_of([one, other]).filter(|_| has_both);
+            if !has_both {
+                return None;
+            }
+            return self.explanation_of([one, other]);
         }
 
         let first = self.closest_note(&inquiry.subjects)?;
@@ -120,7 +123,7 @@ impl<'a> Interview<'a, '_> {
             .needs()
             .iter()
             .all(|id| self.mind.known_to_asker().any(|note| note.id == *id));
-        has_notes && self.mind.all(|one| one.meets_rest_of(condition))
+        has_notes && self.mind.all(|listener| listener.meets_rest_of(condition))
     }
 
     fn is_opened_by(self, secret: &Fact, [one, other]: NotePair<'_>) -> bool {

@@ -156,7 +156,9 @@ impl<'a> Interview<'a, '_> {
             return Some(ReactionKind::Praised.into());
         }
         // One of the mystery's questions may share words with a note, but is never about it.
-        if let Some(note) = note.filter(|_| !self.is_general_question(line)) {
+        if let Some(note) = note
+            && !self.is_general_question(line)
+        {
             let answer = self.confronted(note, NoteReference::Alluded);
             let has_more = match &answer {
                 SuspectAnswer::Tells { .. } => true,
@@ -243,14 +245,16 @@ impl<'a> Interview<'a, '_> {
             _ => ReactionKind::News,
         };
 
-        // A reply that was written for a lie, or for a secret that was still hidden, no longer fits.
-        let is_outdated = matches!(kind, ReactionKind::ExposedLie | ReactionKind::NothingNew);
-        let reply = note.replies.get(&me.slug).filter(|_| !is_outdated);
-        // A note that has drawn an admission gets the same reply as that admission.
-        let admitted = needing.iter().filter(|_| kind == ReactionKind::NothingNew);
-        let reply = reply.or(admitted
-            .filter_map(|it| it.replies.get(&me.slug))
-            .next_back());
+        let reply = match kind {
+            // A reply that was written for a lie, or for a secret that was still hidden, no longer fits.
+            ReactionKind::ExposedLie => None,
+            // A note that has drawn an admission gets the same reply as that admission.
+            ReactionKind::NothingNew => needing
+                .iter()
+                .rev()
+                .find_map(|secret| secret.replies.get(&me.slug)),
+            _ => note.replies.get(&me.slug),
+        };
         SuspectAnswer::Reacts(SuspectReaction {
             kind,
             reply: reply.map(String::as_str),
@@ -301,6 +305,6 @@ impl<'a> Interview<'a, '_> {
             .first()
             .into_iter()
             .flat_map(|asker| asker.case.hearings(fact.id));
-        fact.is_witnessed_by(me) && hearings.any(|one| one.by.as_ref() == Some(&me.slug))
+        fact.is_witnessed_by(me) && hearings.any(|hearing| hearing.by.as_ref() == Some(&me.slug))
     }
 }

@@ -19,14 +19,17 @@ impl SuspectReaction<'_> {
             Some(_) if reply.is_none() => ReactionKind::NothingNew,
             _ => self.kind,
         };
-        let answers = answers_for(kind, mind).filter(|_| reply.is_none());
+        let answers = match reply {
+            Some(_) => None,
+            None => answers_for(kind, mind),
+        };
 
-        // Each suspect starts at another place in the list, so that they don't all say the same at one table.
+        // Each suspect starts at another place in the list, so that they don't all say the same in one room.
         let defaults = kind.defaults();
         let start = mind
             .world
             .public_cast()
-            .position(|one| one.slug == mind.me.slug)
+            .position(|character| character.slug == mind.me.slug)
             .unwrap_or(0);
         let default = defaults
             .iter()
@@ -36,7 +39,10 @@ impl SuspectReaction<'_> {
             .take(defaults.len())
             .min_by_key(|words| times_said(words, prompt));
 
-        let words = reply.or(default.filter(|_| answers.is_none()));
+        let words = match answers {
+            Some(_) => None,
+            None => reply.or(default),
+        };
         let reaction = PromptReaction {
             kind,
             reply: reply.map(str::to_owned),

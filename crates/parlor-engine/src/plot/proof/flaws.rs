@@ -270,8 +270,8 @@ pub(super) fn of_verdict(sleuth: &Sleuth<'_>, culprit: &Character) -> Vec<CaseFl
 
     let left = world
         .public_cast()
-        .filter(|one| one.slug != culprit.slug && world.plot.is_suspect(one))
-        .filter(|one| !sleuth.truths().any(|fact| one.is_in(&fact.clears)));
+        .filter(|character| character.slug != culprit.slug && world.plot.is_suspect(character))
+        .filter(|suspect| !sleuth.truths().any(|fact| suspect.is_in(&fact.clears)));
     flaws.extend(left.map(|suspect| still_suspected(world, suspect)));
     flaws
 }

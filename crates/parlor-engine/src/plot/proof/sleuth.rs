@@ -175,15 +175,16 @@ impl<'a> Sleuth<'a> {
     }
 
     fn pursue_once(&mut self, id: FactId, tried: &mut HashSet<FactId>) -> bool {
-        let Some(fact) = self
-            .world
-            .plot
-            .facts
-            .get(id)
-            .filter(|_| !self.knows(id) && tried.insert(id))
-        else {
+        let Some(fact) = self.world.plot.facts.get(id) else {
             return self.knows(id);
         };
+        if self.knows(id) {
+            return true;
+        }
+        if !tried.insert(id) {
+            return false;
+        }
+
         // The notes that its question waits for are only fetched if no other move gets it.
         [fact.needs(), &fact.question.after]
             .into_iter()

@@ -106,18 +106,23 @@ impl Addressing {
         let mut dismisses_next = false;
         for punctuated in clauses(text) {
             let clause = punctuated.trim_end_matches(ends_clause);
-            let said = words::words(clause);
-            let everyone = ToEveryone::of(clause, &said, is_question(punctuated), is_name);
+            let clause_words = words::words(clause);
+            let everyone = ToEveryone::of(clause, &clause_words, is_question(punctuated), is_name);
             self.everyone = self.everyone.max(everyone);
-            sentence.has_content |= !only_greets(&said, is_name);
-            sentence.has_other_words |= said.iter().any(|word| !is_name(&word.text));
-            sentence.is_request |= is_request(&said);
+            sentence.has_content |= !only_greets(&clause_words, is_name);
+            sentence.has_other_words |= clause_words.iter().any(|word| !is_name(&word.text));
+            sentence.is_request |= is_request(&clause_words);
 
-            let mentions = mentions(names, &name_words(names, clause, &said, has_capitals));
-            sentence.names.extend(name_uses(clause, &said, &mentions));
+            let mentions = mentions(
+                names,
+                &name_words(names, clause, &clause_words, has_capitals),
+            );
+            sentence
+                .names
+                .extend(name_uses(clause, &clause_words, &mentions));
 
-            dismisses_next |= dismisses(&said, is_name);
-            if let Some((seat, _)) = sentence.names.last().filter(|_| dismisses_next) {
+            dismisses_next |= dismisses(&clause_words, is_name);
+            if dismisses_next && let Some((seat, _)) = sentence.names.last() {
                 sentence.dismissed.push(*seat);
                 dismisses_next = false;
             }
@@ -172,10 +177,10 @@ impl Addressing {
         let question = self
             .sentences
             .iter()
-            .rposition(|one| one.is_question || one.is_request)?;
+            .rposition(|sentence| sentence.is_question || sentence.is_request)?;
         let mut calls = self.sentences[..=question]
             .iter()
-            .map(|one| Vec::from_iter(one.seats(NameUse::Called)));
+            .map(|sentence| Vec::from_iter(sentence.seats(NameUse::Called)));
         Some(calls.rfind(|seats| !seats.is_empty()).unwrap_or_default())
     }
 
@@ -230,12 +235,15 @@ pub(super) fn acted_on(room: &Talk, text: &str, speaker: SeatNumber) -> Option<S
         .collect();
     let mut named = Addressing::of(room, &actions.join("\n"), speaker).named;
     named.retain(|seat| can_answer(room, *seat));
-    named.first().copied().filter(|_| named.len() == 1)
+    match named[..] {
+        [only] => Some(only),
+        _ => None,
+    }
 }
 
 fn can_answer(room: &Talk, seat: SeatNumber) -> bool {
     room.member(seat)
-        .is_some_and(|one| one.is_present() && !one.is_person())
+        .is_some_and(|member| member.is_present() && !member.is_person())
 }
 
 pub(super) fn is_question(text: &str) -> bool {
