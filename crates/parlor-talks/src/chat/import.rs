@@ -29,7 +29,10 @@ impl ImportedChat<'_> {
         store: &dyn TalkRecords,
         lines: Vec<ImportedLine>,
     ) -> TalkResult<Talk> {
-        let lines: Vec<SessionLine> = lines.into_iter().map(|one| one.line.into()).collect();
+        let lines: Vec<SessionLine> = lines
+            .into_iter()
+            .map(|imported| imported.line.into())
+            .collect();
         let (created_at, updated_at) = match self.dates {
             Some(dates) => (dates.first, dates.last),
             None => (self.now, lines.last().map_or(self.now, |line| line.at)),

@@ -21,9 +21,9 @@ impl TurnRoute<'_> {
         prefetch: u16,
         wait: Duration,
     ) -> PortResult<Box<dyn Subscription>> {
-        let answers = self.world.routing.answers.as_ref();
-        let Some(answers) = answers.filter(|_| self.world.has_chat_inboxes()) else {
-            return Ok(self.relay.local().subscribe(&self.world.name, inbox));
+        let answers = match &self.world.routing.answers {
+            Some(answers) if self.world.has_chat_inboxes() => answers,
+            _ => return Ok(self.relay.local().subscribe(&self.world.name, inbox)),
         };
         let (role, inboxes) = match inbox {
             ChatInbox::Lines => ("mind", inboxes_of(self.world)),

@@ -390,9 +390,10 @@ fn answer_request<'a>(
 
 /// The character, if this account may talk with them.
 fn partner<'a>(world: &'a World, character: &Slug, account: Uuid) -> Option<&'a Arc<Character>> {
-    world
-        .partner(character, account)
-        .filter(|_| has_talks(world))
+    if !has_talks(world) {
+        return None;
+    }
+    world.partner(character, account)
 }
 
 /// Why a chat whose character can't be found doesn't go on. `running` is its world, if that runs.

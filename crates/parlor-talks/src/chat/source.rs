@@ -315,11 +315,11 @@ impl OpenTalk<ChatSource> {
         self.tell_line(&line);
         self.tell_early_lines();
 
-        let known = self.listeners.known_to_all().unwrap_or(u32::MAX);
+        let known_through = self.listeners.known_to_all().unwrap_or(u32::MAX);
         let early = &mut self.source.early;
-        early.retain(|one| one.line.order > known);
-        let is_kept = early.iter().any(|one| one.line.order == order);
-        if order > known && !is_kept && early.len() < EARLY_MAX {
+        early.retain(|buffered| buffered.line.order > known_through);
+        let is_kept = early.iter().any(|buffered| buffered.line.order == order);
+        if order > known_through && !is_kept && early.len() < EARLY_MAX {
             early.push(line);
         }
         self.note_pending();
@@ -327,9 +327,11 @@ impl OpenTalk<ChatSource> {
 
     /// Sends the buffered lines that are now next in order.
     fn tell_early_lines(&mut self) {
-        while let Some(known) = self.listeners.known_to_all()
+        while let Some(known_through) = self.listeners.known_to_all()
             && let early = &mut self.source.early
-            && let Some(at) = early.iter().position(|one| one.line.order == known + 1)
+            && let Some(at) = early
+                .iter()
+                .position(|buffered| buffered.line.order == known_through + 1)
         {
             let line = early.remove(at);
             self.tell_line(&line);

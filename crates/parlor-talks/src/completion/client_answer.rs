@@ -21,11 +21,11 @@ pub(super) async fn answer(
         return Err(CompletionError::NoModel(prompt.speaker.slug.clone()));
     }
 
-    let said = match greeting(prompt).filter(|_| !needs_model) {
-        Some(text) => Utterance::new(text),
-        None => speak(prepared, pieces).await?,
+    let answer = match greeting(prompt) {
+        Some(text) if !needs_model => Utterance::new(text),
+        _ => speak(prepared, pieces).await?,
     };
-    Ok(with_token_counts(said, prepared))
+    Ok(with_token_counts(answer, prepared))
 }
 
 async fn speak(

@@ -146,7 +146,9 @@ impl RoomService {
             Err(TalkError::UnknownInvitation) => None,
             invited => Some(invited?),
         };
-        if let Some(room) = invited.as_ref().filter(|_| visitor.is_guest()) {
+        if let Some(room) = &invited
+            && visitor.is_guest()
+        {
             guests::admit(&host.parts, account, &room.world, None).await?;
         }
 
@@ -462,7 +464,7 @@ pub(crate) fn find_seat(
             let members = Vec::from_iter(
                 several
                     .iter()
-                    .map(|one| format!("{} (seat {})", one.name, one.seat)),
+                    .map(|member| format!("{} (seat {})", member.name, member.seat)),
             )
             .join(" and ");
             Err(TalkError::AmbiguousMember { text, members })

@@ -23,7 +23,7 @@ impl RoomHub {
         let (new, changed): (Vec<_>, Vec<_>) = lines
             .into_iter()
             .map(|line| Arc::new(room.named(line)))
-            .partition(|one| one.line.order > before.state.lines);
+            .partition(|named| named.line.order > before.state.lines);
 
         self.with(room.id, |open| {
             let listeners = &mut open.listeners;

@@ -100,7 +100,7 @@ impl RoomHost {
 fn may_read((branch, copy): (&Talk, &TalkLine), (source, line): (&Talk, &TalkLine)) -> bool {
     branch
         .seated()
-        .filter(|one| copy.audience.contains(&one.seat))
+        .filter(|member| copy.audience.contains(&member.seat))
         .filter_map(|member| member.account)
         .all(|account| {
             source

@@ -212,7 +212,10 @@ impl RoomHost {
         let now = self.parts.clock().now();
         local.note_connections(room, self.id);
         RoomRules::end_old_lapses(room, now);
-        let connected = room.members.iter().filter(|one| !one.hosts.is_empty());
+        let connected = room
+            .members
+            .iter()
+            .filter(|member| !member.hosts.is_empty());
         for seat in connected.map(|member| member.seat).collect::<Vec<_>>() {
             RoomRules::strike_off(room, seat, |host| dead.contains(&host), now);
         }

@@ -63,16 +63,16 @@ impl Talks {
         case: &PlayerCase,
         accused: &Character,
     ) -> TalkResult<Talk> {
-        let mut theirs: Vec<_> = case
+        let mut hearings: Vec<_> = case
             .learned()
             .iter()
             .flat_map(|fact| case.hearings(*fact))
-            .filter(|one| one.by.as_ref() == Some(&accused.slug))
+            .filter(|hearing| hearing.by.as_ref() == Some(&accused.slug))
             .collect();
-        theirs.sort_by_key(|one| one.at);
-        theirs.dedup_by_key(|one| one.talk);
+        hearings.sort_by_key(|hearing| hearing.at);
+        hearings.dedup_by_key(|hearing| hearing.talk);
 
-        for hearing in theirs.into_iter().rev() {
+        for hearing in hearings.into_iter().rev() {
             if let Some(id) = hearing.talk
                 && let Some(talk) = self.load(id.into()).await?
                 && talk

@@ -107,8 +107,11 @@ impl AwaitedAnswer {
             },
         );
         // Later lines arrive through the connection.
-        for known in near.into_iter().filter(|one| one.order <= talk.state.lines) {
-            awaited.observe_line(&talk.named(known));
+        for line in near
+            .into_iter()
+            .filter(|line| line.order <= talk.state.lines)
+        {
+            awaited.observe_line(&talk.named(line));
         }
         Ok(awaited)
     }
@@ -221,7 +224,7 @@ impl AwaitedAnswer {
             // Nothing has gone wrong if a character who went on has given way to a person.
             let is_complete = expected
                 .iter()
-                .all(|turn| self.answers.iter().any(|one| one.line.id == *turn))
+                .all(|turn| self.answers.iter().any(|answer| answer.line.id == *turn))
                 || self.state == Some(AnswerState::Outdated);
             if *is_discarded && !self.answers.is_empty() && is_complete {
                 self.state = None;

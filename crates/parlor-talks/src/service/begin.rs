@@ -159,12 +159,15 @@ fn setup_of(
     world: &World,
     greeter: Option<&Character>,
 ) -> TalkResult<TalkSetup> {
-    let hello = greeter
-        .filter(|_| choices.wants_welcome)
-        .and_then(|me| world.hello_of(me));
+    let hello = match greeter {
+        Some(me) if choices.wants_welcome => world.hello_of(me),
+        _ => None,
+    };
 
     let mut setup = choices.checked(greeter)?;
-    if let Some(hello) = hello.filter(|_| setup.options.greeting == 0) {
+    if let Some(hello) = hello
+        && setup.options.greeting == 0
+    {
         setup.options.keep_greeting(hello);
     }
     Ok(setup)

@@ -97,10 +97,10 @@ impl CastView {
         let worlds = worlds.with_placeholders();
         worlds
             .iter()
-            .filter(|one| {
-                has_talks(one)
-                    && self.may_meet_cast(one)
-                    && world.is_none_or(|name| one.name.as_str() == name)
+            .filter(|candidate| {
+                has_talks(candidate)
+                    && self.may_meet_cast(candidate)
+                    && world.is_none_or(|name| candidate.name.as_str() == name)
             })
             .filter_map(|world| {
                 let found = self.find(world, character)?;

@@ -136,7 +136,7 @@ impl TalkDownload {
     fn speaker_in(&self, seat: SeatNumber) -> TranscriptSpeaker {
         self.characters
             .iter()
-            .position(|one| *one == seat)
+            .position(|character| *character == seat)
             .map_or(TranscriptSpeaker::Other, TranscriptSpeaker::Character)
     }
 

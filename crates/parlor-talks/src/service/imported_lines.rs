@@ -93,17 +93,19 @@ pub(super) fn earlier_personas(
 ) -> EarlierPersonas {
     let own_lines: Vec<_> = lines
         .iter()
-        .filter(|one| one.by == TranscriptSpeaker::Person)
+        .filter(|line| line.by == TranscriptSpeaker::Person)
         .collect();
     let mut earlier = EarlierPersonas::default();
-    for (index, one) in own_lines.iter().enumerate() {
+    for (index, imported) in own_lines.iter().enumerate() {
         let next = own_lines.get(index + 1);
-        let is_own = one.name == own_name || one.name == NAMELESS || !is_person_name(&one.name);
+        let is_own = imported.name == own_name
+            || imported.name == NAMELESS
+            || !is_person_name(&imported.name);
         let until = match next {
-            Some(next) if next.name == one.name => continue,
+            Some(next) if next.name == imported.name => continue,
             Some(next) => next.line.at - TICK,
             None if is_own => break,
-            None => lines.last().map_or(one.line.at, |last| last.line.at),
+            None => lines.last().map_or(imported.line.at, |last| last.line.at),
         };
 
         earlier.push(match is_own {
@@ -115,8 +117,8 @@ pub(super) fn earlier_personas(
             // Like the id of a deleted persona, this one leads nowhere.
             false => EarlierPersona {
                 until,
-                id: Some(Uuid::new_v5(&talk.0, one.name.as_bytes())),
-                name: one.name.as_str().into(),
+                id: Some(Uuid::new_v5(&talk.0, imported.name.as_bytes())),
+                name: imported.name.as_str().into(),
             },
         });
     }

@@ -79,17 +79,17 @@ impl Talks {
         let talk = recent.first();
         let lines = talk.map_or(&[][..], |talk| &talk.lines);
         if self
-            .needs_care(player.owner, talk.map(|it| &it.talk), lines)
+            .needs_care(player.owner, talk.map(|recent| &recent.talk), lines)
             .await?
         {
             topics.clear();
         }
 
-        let open = talk.filter(|_| case.accused().is_none());
-        Ok(CaseLeads {
-            topics,
-            accusing: open.and_then(|talk| talk.accusation(world)),
-        })
+        let accusing = match talk {
+            Some(talk) if case.accused().is_none() => talk.accusation(world),
+            _ => None,
+        };
+        Ok(CaseLeads { topics, accusing })
     }
 
     /// The latest talk in which both the player and this suspect have a seat.
@@ -127,7 +127,11 @@ impl Talks {
         talks.sort_by_key(|talk| Some(talk.id) != current);
         let needs_trust = OpenTopics::trust_needed(world).is_some();
 
-        let mut unmet: Vec<_> = world.public_cast().filter(|_| needs_trust).collect();
+        let mut unmet = if needs_trust {
+            world.public_cast().collect()
+        } else {
+            Vec::new()
+        };
         let mut recent = Vec::new();
         for talk in talks {
             let unmet_before = unmet.len();

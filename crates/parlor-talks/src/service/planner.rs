@@ -121,7 +121,11 @@ impl<'a> RoomPlanner<'a> {
 
     /// Who [`parlor_model::talks::talk::Talk::greeter`] will be.
     pub(crate) fn greeter(&self, room: &NewRoom) -> Option<Arc<Character>> {
-        let (first, _) = room.characters.first().filter(|_| room.joined.is_none())?;
+        if room.joined.is_some() {
+            return None;
+        }
+
+        let (first, _) = room.characters.first()?;
         self.talks
             .worlds
             .get(&room.world)?
@@ -319,11 +323,11 @@ impl<'a> RoomPlanner<'a> {
             .store
             .owned_conversation(self.account, conversation.id)
             .await?;
-        let (there, others): (Vec<_>, Vec<_>) = companions.iter().partition(|one| {
+        let (there, others): (Vec<_>, Vec<_>) = companions.iter().partition(|companion| {
             record
                 .iter()
                 .flat_map(|record| &record.participants)
-                .any(|other| other.companion == one.id)
+                .any(|other| other.companion == companion.id)
         });
         Ok((
             there.into_iter().map(of_companion).collect(),
@@ -347,8 +351,8 @@ impl<'a> RoomPlanner<'a> {
             .iter()
             .filter(|crowd| crowd.place == place.slug)
             .flat_map(|crowd| &crowd.people)
-            .filter(|one| one.state == MoveState::Arrived)
-            .filter_map(|one| world.character(&one.character));
+            .filter(|traveller| traveller.state == MoveState::Arrived)
+            .filter_map(|traveller| world.character(&traveller.character));
         // Before the first run everybody is at home.
         let at_home = world
             .public_cast()

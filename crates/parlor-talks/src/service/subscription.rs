@@ -244,7 +244,9 @@ impl TalkSubscription {
 
     /// Call this when the subscriber has sent something, because more may follow.
     pub fn put_off_confirming(&mut self) {
-        self.confirm_at = self.confirm_at.map(|_| Instant::now() + CONFIRM_AFTER);
+        if self.confirm_at.is_some() {
+            self.confirm_at = Some(Instant::now() + CONFIRM_AFTER);
+        }
     }
 
     /// Tells the room that the subscriber is still there, so that it sends the lines that it has withheld.

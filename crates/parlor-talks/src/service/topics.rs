@@ -86,8 +86,10 @@ impl Talks {
                 .await;
         }
 
-        let runtime = self.parts.runtime(&world.name);
-        let Some(runtime) = runtime.filter(|_| begins_with_small_talk(character)) else {
+        if !begins_with_small_talk(character) {
+            return Ok(Vec::new());
+        }
+        let Some(runtime) = self.parts.runtime(&world.name) else {
             return Ok(Vec::new());
         };
         if self.needs_care(account, None, &[]).await? {

@@ -220,7 +220,7 @@ impl Talks {
             let personas = self.store.personas(owner.account).await?;
             personas
                 .into_iter()
-                .find(|one| one.name == transcript.person)
+                .find(|persona| persona.name == transcript.person)
         };
         let choices = TalkChoices {
             changeable: TalkChange {

@@ -43,7 +43,11 @@ impl Talks {
         for (name, value) in &setting.values {
             check_setting(rules, name, *value)?;
         }
-        if let Some(name) = setting.expected.keys().find(|it| rules.get(it).is_none()) {
+        if let Some(name) = setting
+            .expected
+            .keys()
+            .find(|name| rules.get(name).is_none())
+        {
             return Err(unknown_value(rules, name));
         }
 

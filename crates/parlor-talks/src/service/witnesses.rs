@@ -56,11 +56,11 @@ impl Talks {
             let there = crowds
                 .into_iter()
                 .flat_map(|crowd| crowd.people)
-                .filter(|one| {
-                    one.state == MoveState::Arrived
-                        && places.contains(&CircleMember::Place(one.place.clone()))
+                .filter(|traveller| {
+                    traveller.state == MoveState::Arrived
+                        && places.contains(&CircleMember::Place(traveller.place.clone()))
                 });
-            members.extend(there.map(|one| CircleMember::Character(one.character)));
+            members.extend(there.map(|traveller| CircleMember::Character(traveller.character)));
         }
         Ok(CastCircle(members))
     }

@@ -40,11 +40,10 @@ impl HistoryReader {
 
         // A lorebook may search further back than the prompt reaches.
         let has_lore = me.card.as_ref().is_some_and(|card| card.has_book());
-        let lines = model
-            .context_tokens(me)
-            .await
-            .filter(|_| !has_lore)
-            .map_or(BLOCK_LINES_MAX, |tokens| tokens / CONTEXT_TOKENS_PER_LINE);
+        let lines = match model.context_tokens(me).await {
+            Some(tokens) if !has_lore => tokens / CONTEXT_TOKENS_PER_LINE,
+            _ => BLOCK_LINES_MAX,
+        };
         let others = u32::try_from(others).unwrap_or(u32::MAX);
         let block_lines = lines.saturating_mul(others);
         Self::Model {

@@ -128,8 +128,10 @@ pub(super) async fn mark_changed(
     line: &TalkLine,
     edit: &LineEdit,
 ) -> PortResult<Option<LineCare>> {
-    let author = line.account.filter(|_| line.role == SpeakerRole::User);
-    let (Some(account), Some(world)) = (author, parts.worlds().get(&talk.world)) else {
+    if line.role != SpeakerRole::User {
+        return Ok(line.care.clone());
+    }
+    let (Some(account), Some(world)) = (line.account, parts.worlds().get(&talk.world)) else {
         return Ok(line.care.clone());
     };
     let phrases = &world.crisis_phrases;

@@ -45,8 +45,15 @@ impl TalkParts {
         line: &TalkLine,
         edited: Option<&TalkLine>,
     ) -> TalkResult<()> {
-        let has_changes = line.changes.plot.actions().any(|it| it.change.is_some());
-        let Some(owner) = line.account.filter(|_| has_changes) else {
+        let has_changes = line
+            .changes
+            .plot
+            .actions()
+            .any(|action| action.change.is_some());
+        if !has_changes {
+            return Ok(());
+        }
+        let Some(owner) = line.account else {
             return Ok(());
         };
 

@@ -378,7 +378,11 @@ impl Responder {
 
 /// The content of the event that answers `said`.
 fn answer_event(said: &SessionEvent, history: SessionHistory, answer: Utterance) -> SessionEvent {
-    let changes_values = answer.marks.plot.actions().any(|it| it.change.is_some());
+    let changes_values = answer
+        .marks
+        .plot
+        .actions()
+        .any(|action| action.change.is_some());
     let conditional = changes_values.then(|| AnswerTask::Conditional {
         line: said.message_id,
         task: said.task.clone().map(Box::new),

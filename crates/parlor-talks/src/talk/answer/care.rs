@@ -125,7 +125,10 @@ fn crisis_of(help: &CrisisHelp, seat: SeatNumber, heard: &[AudibleLine<'_>]) -> 
         .take(GENTLE_LINES)
         .enumerate()
         .find_map(|(back, line)| {
-            let care = line.unworded_alarm.filter(|_| !line.is_false_alarm)?;
+            if line.is_false_alarm {
+                return None;
+            }
+            let care = line.unworded_alarm?;
             Some((back, help.language(&care.language).clone()))
         });
 

@@ -117,7 +117,11 @@ impl HeardTalk<'_> {
     /// What the character may recall of its world: its exchanges with the rest of the cast, or with the one addressed.
     /// Other people's lines stay private.
     pub(super) fn reminder(&self, world: &World, now: DateTime<Utc>) -> Option<Reminder> {
-        let heard = self.lines.last().filter(|_| world.memory.recall > 0)?;
+        if world.memory.recall == 0 {
+            return None;
+        }
+
+        let heard = self.lines.last()?;
         let words = Reminder::words_of(heard.text, &[&self.me.name, &self.to]);
         if words.is_empty() {
             return None;

@@ -55,7 +55,7 @@ impl Answerer {
         };
         // A person who has joined in has these lines in the talk itself.
         life.experiences
-            .retain(|one| history.iter().all(|line| line.text != one.text));
+            .retain(|experience| history.iter().all(|line| line.text != experience.text));
 
         let is_gentle = prompt.is_gentle();
         let heard = prompt.heard().filter(|_| !is_gentle);
@@ -63,7 +63,7 @@ impl Answerer {
         let others: BTreeSet<_> = life
             .experiences
             .iter()
-            .flat_map(|one| &one.others)
+            .flat_map(|experience| &experience.others)
             .collect();
         let named = others
             .into_iter()
@@ -110,7 +110,8 @@ async fn public_life(
                 .rev()
                 .filter_map(|made| scene_experience(made, &me.name)),
         );
-        life.experiences.sort_by_key(|one| Reverse(one.at));
+        life.experiences
+            .sort_by_key(|experience| Reverse(experience.at));
         life.whereabouts = world.place(&found.place).map(|place| match found.state {
             MoveState::Arrived => PromptWhereabouts::At(place.name.clone()),
             MoveState::Sent => PromptWhereabouts::OnTheWayTo(place.name.clone()),

@@ -42,10 +42,12 @@ impl AnswerPlot {
         prompt: &Prompt,
         said: &mut Utterance,
     ) -> LinePlot {
-        let Some(model) = model.filter(|_| !said.marks.fallback) else {
-            return self
-                .outlook
-                .outcome(&self.scene, said, &self.outlook.recited(&said.text));
+        let model = match model {
+            Some(model) if !said.marks.fallback => model,
+            _ => {
+                let recited = self.outlook.recited(&said.text);
+                return self.outlook.outcome(&self.scene, said, &recited);
+            }
         };
 
         let line = prompt.heard().map_or("", |line| &line.text);
@@ -68,7 +70,7 @@ impl AnswerPlot {
         }
 
         if let Some((fact, words)) = self.outlook.owed()
-            && told.iter().all(|one| one.id != fact.id)
+            && told.iter().all(|other| other.id != fact.id)
         {
             if !said.text.contains(words) {
                 said.text.push(' ');
@@ -217,8 +219,10 @@ impl Answerer {
         }
 
         let is_answer = context.turn.task.is_answer();
-        let mut events = lines.narration.iter().filter(|_| is_answer);
-        let event = events.rfind(|line| line.reaction_id() == history.answer);
+        let event = lines
+            .narration
+            .iter()
+            .rfind(|line| is_answer && line.reaction_id() == history.answer);
         let said = history
             .lines
             .last()
@@ -379,10 +383,10 @@ impl Answerer {
                 rules.gossip_chance(said, &context.me.name)
             });
 
-        let Some(person) = said.and_then(|line| line.account).filter(|_| chance > 0.0) else {
-            return Ok(0.0);
+        let account = match said.and_then(|line| line.account) {
+            Some(person) if chance > 0.0 => self.parts.store().account(AccountId(person)).await?,
+            _ => return Ok(0.0),
         };
-        let account = self.parts.store().account(AccountId(person)).await?;
         Ok(if account.is_some_and(|account| account.gossip) {
             chance
         } else {

@@ -66,8 +66,10 @@ impl PreparedAnswer {
 
     /// True if a script speaks, and its answer would be marked as unmatched.
     pub(crate) async fn is_unmatched(&self) -> bool {
-        let dialect = self.runtime.dialect_of(&self.prompt.speaker);
-        let Some(script) = dialect.filter(|_| self.model().is_none()) else {
+        if self.model().is_some() {
+            return false;
+        }
+        let Some(script) = self.runtime.dialect_of(&self.prompt.speaker) else {
             return false;
         };
         script
@@ -183,16 +185,18 @@ impl PreparedAnswer {
         if let Some(plot) = &self.plot {
             let shown = said.text.len();
             said.marks.plot = Box::pin(plot.outcome(self.model(), &self.prompt, &mut said)).await;
-            if let Some(pieces) = later_pieces.filter(|_| said.text.len() > shown) {
+            if said.text.len() > shown
+                && let Some(pieces) = later_pieces
+            {
                 // If nobody reads along, the whole line still has these words.
                 let _ = pieces.send(said.text[shown..].to_owned()).await;
             }
         }
         let is_answered = said.trouble.is_none() || said.is_cut;
-        if let Some(suspects) = self.suspects.as_ref().filter(|_| is_answered) {
+        if is_answered && let Some(suspects) = &self.suspects {
             suspects.acquit(&self.prompt);
         }
-        if let Some(trace) = self.trace.as_ref().filter(|_| is_answered) {
+        if is_answered && let Some(trace) = &self.trace {
             trace.answered(&self.runtime, &self.prompt);
         }
         Ok(said)

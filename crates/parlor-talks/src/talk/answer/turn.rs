@@ -121,11 +121,11 @@ pub(super) fn set_dates(
     world: &World,
     history: &TalkHistory,
 ) {
-    // A card has a time of its own, which today's date would contradict. Everybody at a table shares it.
+    // A card has a time of its own, which today's date would contradict. Everybody in a room shares it.
     let has_card = world
         .cast_in(context.room)
         .iter()
-        .any(|one| one.is_roleplay_card());
+        .any(|character| character.is_roleplay_card());
     calendar.begins_undated = has_card && !world.plot.is_date_chosen;
     calendar.changes.clone_from(&history.playthrough.dates);
     calendar.follow(&context.room.state.options.dates);

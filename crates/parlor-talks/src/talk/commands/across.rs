@@ -25,10 +25,10 @@ pub(super) async fn take_back(
     line: &TalkLine,
     edit: &LineEdit,
 ) -> TalkResult<bool> {
-    let followed = line
-        .edited(edit)
-        .filter(|_| edit.takes_back())
-        .and_then(|now| LineEdit::for_copies(&line.text, &now.text, &now.changes));
+    let followed = match line.edited(edit) {
+        Some(now) if edit.takes_back() => LineEdit::for_copies(&line.text, &now.text, &now.changes),
+        _ => None,
+    };
     match followed {
         Some(edit) if talk.is_chat() => in_rooms(parts, talk, line, &edit).await,
         Some(edit) if talk.is_from_chat(line) => in_chats(parts, talk, line, &edit).await,
@@ -69,7 +69,8 @@ async fn in_chats(
     let rules = rules_of(parts.worlds(), &room.world);
     for chat in branches_in_chats(store, room, line).await? {
         if let Some(copy) = store.talk_line(&chat, line.id).await?
-            && let Some(edited) = copy.edited(edit).filter(|_| copy.at == line.at)
+            && copy.at == line.at
+            && let Some(edited) = copy.edited(edit)
         {
             let replacement = LineReplacement {
                 session: chat.id,

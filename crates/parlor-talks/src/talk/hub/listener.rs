@@ -59,8 +59,8 @@ impl Listener {
         }
         let due: Vec<_> = lines
             .iter()
-            .filter(|one| {
-                one.line.order > self.known_through && one.line.audience.contains(&self.seat)
+            .filter(|named| {
+                named.line.order > self.known_through && named.line.audience.contains(&self.seat)
             })
             .cloned()
             .collect();

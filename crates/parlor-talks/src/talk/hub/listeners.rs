@@ -23,7 +23,8 @@ impl TalkListeners {
     }
 
     pub(super) fn remove(&mut self, slot: TalkSlot) {
-        self.0.retain(|one| one.permit.number != slot.number);
+        self.0
+            .retain(|listener| listener.permit.number != slot.number);
     }
 
     pub(crate) fn is_empty(&self) -> bool {
@@ -31,27 +32,28 @@ impl TalkListeners {
     }
 
     pub(crate) fn has_seat(&self, seat: SeatNumber) -> bool {
-        self.0.iter().any(|one| one.seat == seat)
+        self.0.iter().any(|listener| listener.seat == seat)
     }
 
     /// False once this connection has left, or gets nothing more.
     pub(crate) fn is_listening(&mut self, slot: TalkSlot) -> bool {
-        self.find(slot).is_some_and(|one| one.is_listening())
+        self.find(slot)
+            .is_some_and(|listener| listener.is_listening())
     }
 
     /// The order up to which all active connections have received their lines.
     pub(crate) fn known_to_all(&self) -> Option<u32> {
         self.0
             .iter()
-            .filter(|one| one.is_listening())
-            .map(|one| one.known_through)
+            .filter(|listener| listener.is_listening())
+            .map(|listener| listener.known_through)
             .min()
     }
 
     fn find(&mut self, slot: TalkSlot) -> Option<&mut Listener> {
         self.0
             .iter_mut()
-            .find(|one| one.permit.number == slot.number)
+            .find(|listener| listener.permit.number == slot.number)
     }
 }
 
@@ -69,7 +71,11 @@ impl TalkListeners {
 
     /// Sends an update other than new lines to the connections of these seats.
     pub(crate) fn tell(&mut self, seats: &[SeatNumber], update: &TalkUpdate) {
-        for listener in self.0.iter_mut().filter(|one| seats.contains(&one.seat)) {
+        for listener in self
+            .0
+            .iter_mut()
+            .filter(|listener| seats.contains(&listener.seat))
+        {
             listener.send(update.clone());
         }
     }
@@ -121,7 +127,9 @@ impl TalkListeners {
     }
 
     pub(crate) fn withholds_from(&self, seat: SeatNumber) -> bool {
-        self.0.iter().any(|one| one.seat == seat && one.is_withheld)
+        self.0
+            .iter()
+            .any(|listener| listener.seat == seat && listener.is_withheld)
     }
 
     /// The order after which lines are withheld from this connection, if they are.

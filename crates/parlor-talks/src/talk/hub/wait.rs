@@ -31,7 +31,7 @@ impl AnswerWait {
         }
         match update {
             TalkUpdate::Lines(lines)
-                if lines.iter().any(|one| one.line.role == SpeakerRole::Ai) =>
+                if lines.iter().any(|named| named.line.role == SpeakerRole::Ai) =>
             {
                 self.restart();
             }
