@@ -65,7 +65,10 @@ impl WorldDirector {
         let begin = async move { store.begin_travel(run).await };
         if self.relay.write_and_send(sends.clone(), begin).await? {
             // Each group of a run has its own trace, and the request that began the run belongs to none of them.
-            let _ = ActiveSpan::now().map(|here| here.place());
+            // Asking for the request's place fixes its trace, so that it can't join a group's.
+            if let Some(request) = ActiveSpan::now() {
+                request.place();
+            }
             for group in &sends {
                 let world = &group.envelope.world;
                 let trace = group.envelope.trace_id();

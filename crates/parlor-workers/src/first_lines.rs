@@ -108,7 +108,9 @@ impl FreshDialect {
             again.dice = prompt
                 .dice
                 .about(Uuid::new_v5(&prompt.dice.event(), &[draw]));
-            if let Some(heard) = again.memory.last_mut().filter(|_| draw == DRAWS) {
+            if draw == DRAWS
+                && let Some(heard) = again.memory.last_mut()
+            {
                 heard.text.clear();
             }
             let line = self.inner.speak(&again).await?;

@@ -115,8 +115,10 @@ impl DirectoryRole {
     async fn remove_stray_inboxes(&self, now: DateTime<Utc>) -> PortResult<()> {
         let departures = &self.runner.bot_departures;
         let mut departed = departures.older_than(&self.world, STRAY_AFTER, now);
-        let world = self.runner.worlds().get(&self.world);
-        let Some(world) = world.filter(|_| !departed.is_empty()) else {
+        if departed.is_empty() {
+            return Ok(());
+        }
+        let Some(world) = self.runner.worlds().get(&self.world) else {
             return Ok(());
         };
 
@@ -282,7 +284,7 @@ async fn close_conversations(
         // Feeds stay open: a bot that returns under the same name continues its feed.
         for conversation in page
             .into_iter()
-            .filter(|one| one.kind != ConversationKind::Feed)
+            .filter(|conversation| conversation.kind != ConversationKind::Feed)
         {
             let mut who = conversation.participants.iter();
             if who.any(|name| names.contains(name.as_str())) {

@@ -188,7 +188,10 @@ impl Listeners {
         let store = &**self.factory.runner.store();
         let mut pages = ConversationPages::new(store, world, ConversationStatus::Active);
         while let Some(page) = pages.next().await? {
-            for conversation in page.iter().filter(|one| one.kind != ConversationKind::Feed) {
+            for conversation in page
+                .iter()
+                .filter(|conversation| conversation.kind != ConversationKind::Feed)
+            {
                 let inbox = world.inbox_between(&conversation.participants);
                 if is_ours(world, &held, &conversation.participants) {
                     ours.insert(inbox.clone());

@@ -189,7 +189,8 @@ impl Producer {
             let dice = Dice::new(run.seed, event);
             let mut turn = self.generator.turn(agenda, household, dice, run.at);
             let mut companions = household.companions.iter();
-            if let Some(place) = companions.position(|one| Some(one.id) == self.runaway) {
+            if let Some(place) = companions.position(|companion| Some(companion.id) == self.runaway)
+            {
                 turn.send_away(place);
             }
             self.result(run, household, dice, turn, &mut tally)

@@ -110,7 +110,8 @@ impl StepRunner {
             ends.push((step.becomes, step.world, step.spans, step.skips_bus));
         }
 
-        let begun = trace::tracer().map(|_| (self.clock().now(), Instant::now()));
+        let is_traced = trace::tracer().is_some();
+        let begun = is_traced.then(|| (self.clock().now(), Instant::now()));
         let outcomes = self.write(&mut batch, first).await;
         let commit = begun.map(|(began, started)| CommitTiming {
             began,

@@ -56,7 +56,7 @@ impl StepRunner {
         let confidant = recorded.by_line.get(&MessageId::derive(event, "gossip"));
         let cast = running.runtime.engine.world().public_cast();
         Some(
-            cast.map(|one| one.name.clone())
+            cast.map(|character| character.name.clone())
                 .filter(|name| Some(name) != confidant)
                 .collect(),
         )
@@ -89,13 +89,13 @@ fn partners_among(latest: &[Conversation], current: &Conversation, me: &Name) ->
     let parents: HashMap<_, _> = latest
         .iter()
         .chain([current])
-        .filter_map(|one| Some((one.id, one.parent_id?)))
+        .filter_map(|conversation| Some((conversation.id, conversation.parent_id?)))
         .collect();
     let root = root_of(current.id, &parents);
     latest
         .iter()
-        .filter(|one| one.has(me) && root_of(one.id, &parents) == root)
-        .flat_map(|one| &one.participants)
+        .filter(|conversation| conversation.has(me) && root_of(conversation.id, &parents) == root)
+        .flat_map(|conversation| &conversation.participants)
         .filter(|name| *name != me)
         .cloned()
         .collect()

@@ -438,7 +438,10 @@ impl StepRunner {
 
     /// Describes what happened before an arrival. Empty on failure: a question without history is better than none.
     async fn history(&self, arrival: &ArrivalStep, past: &PastRequest) -> String {
-        let Some(made) = arrival.event.arriving().filter(|_| past.limit > 0) else {
+        if past.limit == 0 {
+            return String::new();
+        }
+        let Some(made) = arrival.event.arriving() else {
             return String::new();
         };
         let recent = witnessed::moves(&**self.store(), past)

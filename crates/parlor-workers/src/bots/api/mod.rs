@@ -150,7 +150,10 @@ impl BotService {
 
         let more = bots.len() > limit as usize;
         bots.truncate(limit as usize);
-        let next = bots.last().filter(|_| more).map(|bot| bot.name.to_string());
+        let next = match bots.last() {
+            Some(last) if more => Some(last.name.to_string()),
+            _ => None,
+        };
         Ok((world, bots, next))
     }
 
@@ -263,8 +266,12 @@ impl BotService {
         let conversation = store
             .conversation(ConversationId(conversation))
             .await?
-            .filter(|one| {
-                one.world == world.name && one.participants.iter().any(|p| *p == *bot.name.as_str())
+            .filter(|conversation| {
+                conversation.world == world.name
+                    && conversation
+                        .participants
+                        .iter()
+                        .any(|p| *p == *bot.name.as_str())
             })
             .ok_or_else(unknown)?;
 

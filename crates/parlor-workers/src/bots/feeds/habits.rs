@@ -127,7 +127,8 @@ impl FeedService {
     async fn say_something(&self, me: &Arc<Character>, key: Uuid) -> Result<(), BotError> {
         let dice = Dice::new(self.runtime.engine.seed(), key);
         let text = self.words(me, None, dice).await?;
-        self.post(me, key, text, None).await.map(|_| ())
+        self.post(me, key, text, None).await?;
+        Ok(())
     }
 
     /// Reads new posts, and reacts to each as the dice for that reader and post decide.
@@ -154,7 +155,9 @@ impl FeedService {
             match self.rules.react(dice, interest) {
                 Reaction::Ignore => {}
                 Reaction::Like => self.like(name, post).await?,
-                Reaction::Repost => self.repost(me, post).await.map(|_| ())?,
+                Reaction::Repost => {
+                    self.repost(me, post).await?;
+                }
                 Reaction::Reply => {
                     let text = self.words(me, Some(post), dice).await?;
                     self.post(me, dice.event(), text, Some(post)).await?;
