@@ -179,7 +179,7 @@ impl MemoryChoice<'_> {
             .iter()
             .rev()
             .flat_map(|talk| written.lines_of(talk.id))
-            .filter_map(|one| past.find_at(one.key, one.line.at))
+            .filter_map(|indexed| past.find_at(indexed.key, indexed.line.at))
             .collect();
 
         let mut latest: Vec<_> = past.latest().take(LATEST_LINES).collect();

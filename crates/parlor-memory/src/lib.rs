@@ -186,7 +186,9 @@ impl TalkMemory {
             .await?;
 
         let embedder = model.embedder().filter(|_| budget.tokens > 0);
-        if let Some(embedder) = embedder.as_ref().filter(|_| meaning.is_none()) {
+        if meaning.is_none()
+            && let Some(embedder) = &embedder
+        {
             let asked_at = Instant::now();
             *meaning = self.meaning(&recall, &**embedder).await?;
             began += asked_at.elapsed();
@@ -223,10 +225,10 @@ impl TalkMemory {
             } else {
                 0
             };
-        let first_kept = history
-            .lines
-            .get(dropped_next.saturating_sub(greetings))
-            .filter(|_| dropped_next > 0);
+        let first_kept = match dropped_next {
+            0 => None,
+            _ => history.lines.get(dropped_next.saturating_sub(greetings)),
+        };
         let chat = prompt.chat.get_or_insert_default();
         chat.memories = PromptMemories {
             tokens_max: chat.memories.tokens_max,
@@ -331,9 +333,8 @@ impl TalkMemory {
     ) -> PortResult<Arc<TurnRecall>> {
         let store = &**self.parts.store();
         let mut memory = PersonMemory::default();
-        if let Some(of) = search
-            .acquaintance()
-            .filter(|_| search.remembers_other_talks)
+        if search.remembers_other_talks
+            && let Some(of) = search.acquaintance()
         {
             memory = store.memory(&of).await?;
             if search.has_chats() {

@@ -23,7 +23,10 @@ impl OtherChats {
         store: &dyn PersonMemoryStore,
         search: &MemorySearch,
     ) -> PortResult<Self> {
-        let Some(of) = search.acquaintance().filter(|_| search.has_chats()) else {
+        if !search.has_chats() {
+            return Ok(Self::default());
+        }
+        let Some(of) = search.acquaintance() else {
             return Ok(Self::default());
         };
 

@@ -166,8 +166,9 @@ impl<'a> MemoryReach<'a> {
                 search
                     .person
                     .and_then(|person| room.person(person))
-                    .is_some_and(|one| {
-                        room.persona_in(one.seat).is_some() || !one.earlier_personas.is_empty()
+                    .is_some_and(|member| {
+                        room.persona_in(member.seat).is_some()
+                            || !member.earlier_personas.is_empty()
                     })
             })
     }

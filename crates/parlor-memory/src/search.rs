@@ -168,7 +168,10 @@ impl MemorySearch {
             .map(|current| &current.room)
             .filter(|room| room.is_chat());
         let is_needed = self.has_chats() || chat.is_some() && has_older_lines;
-        let Some(of) = self.acquaintance().filter(|_| is_needed) else {
+        if !is_needed {
+            return Ok(None);
+        }
+        let Some(of) = self.acquaintance() else {
             return Ok(None);
         };
 
@@ -181,9 +184,11 @@ impl MemorySearch {
     }
 
     async fn rooms(&self, parts: &MemoryParts) -> PortResult<Vec<PastSource>> {
-        let mut rooms = match self.acquaintance().filter(|_| self.remembers_other_talks) {
-            Some(of) => parts.store().shared_rooms(&of, ROOMS_MAX).await?,
-            None => Vec::new(),
+        let mut rooms = match self.acquaintance() {
+            Some(of) if self.remembers_other_talks => {
+                parts.store().shared_rooms(&of, ROOMS_MAX).await?
+            }
+            _ => Vec::new(),
         };
         let current = self.current_talk.as_ref().map(|current| &current.room);
         if let Some(current) = current

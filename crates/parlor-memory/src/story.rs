@@ -97,8 +97,10 @@ impl StoryWriter {
         }
 
         let under_way = self.writing.lock().get(&talk).cloned();
-        if let Some(work) =
-            under_way.filter(|_| plan.is_behind && need.may_wait && need.takes_one_call)
+        if let Some(work) = under_way
+            && plan.is_behind
+            && need.may_wait
+            && need.takes_one_call
         {
             work.paused.cancel();
             // If the time is up, the answer goes on with the summary that there is.

@@ -125,10 +125,10 @@ impl StoryPlan {
         }
         let mut candidates = valid.iter().chain(&outdated);
         let furthest = candidates.clone().next_back();
-        let usable = candidates
-            .find(|(count, _)| *count >= hidden)
-            .or(furthest)
-            .filter(|_| hidden > 0);
+        let usable = match hidden {
+            0 => None,
+            _ => candidates.find(|(count, _)| *count >= hidden).or(furthest),
+        };
         let summarized = usable.map_or(0, |(count, _)| *count);
 
         // The characters of a room drop lines at different places. A whole block at once serves them all.
@@ -179,13 +179,10 @@ fn story_steps<'a>(
     let mut steps = Vec::new();
 
     let was_there = first.line.order == 1 && first.line.audience.contains(&current.speaker);
-    let greeting = reach
-        .reading
-        .search
-        .world
-        .greeting_in(room)
-        .filter(|_| was_there && room.greeting_privacy(&current.audience).is_some());
-    if let Some((seat, text)) = greeting {
+    if was_there
+        && let Some((seat, text)) = reach.reading.search.world.greeting_in(room)
+        && room.greeting_privacy(&current.audience).is_some()
+    {
         let options = &room.state.options;
         digest.add_greeting(options.greeting, options.edited_greeting.as_deref());
         steps.push(StoryStep {

@@ -284,15 +284,17 @@ impl DueSummary {
         let elsewhere = others
             .into_iter()
             .flat_map(|(source, talk)| indexes[source].lines_of(talk))
-            .filter(|one| {
-                one.line.at > memory.through
-                    && one.line.account == Some(of.owner)
-                    && !one.line.fallback
+            .filter(|indexed| {
+                indexed.line.at > memory.through
+                    && indexed.line.account == Some(of.owner)
+                    && !indexed.line.fallback
             });
         // A story has a summary of its own, so this one can wait until another talk needs it.
         let is_due = (lacking.len() >= UNSUMMARIZED_MAX && !search.is_in_story())
             || elsewhere.count() >= UNSUMMARIZED_ELSEWHERE_MAX;
-        lacking.first().filter(|_| is_due)?;
+        if !is_due || lacking.is_empty() {
+            return None;
+        }
 
         let times = lacking
             .iter()

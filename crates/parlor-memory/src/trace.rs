@@ -75,7 +75,10 @@ impl AnswerTrace {
             .chat
             .as_ref()
             .is_some_and(|chat| !chat.memories.relevant.is_empty());
-        let Some(of) = self.of.clone().filter(|_| has_any || self.is_rewritten) else {
+        if !has_any && !self.is_rewritten {
+            return;
+        }
+        let Some(of) = self.of.clone() else {
             return;
         };
 

@@ -52,10 +52,10 @@ pub struct TalkHistory {
 impl TalkHistory {
     /// How private the greeting makes the answer, or `None` if no greeting comes before these lines.
     pub fn greeting_privacy(&self, context: &TurnContext<'_>) -> Option<Privacy> {
-        context
-            .room
-            .greeting_privacy(&context.audience)
-            .filter(|_| self.is_whole)
+        if !self.is_whole {
+            return None;
+        }
+        context.room.greeting_privacy(&context.audience)
     }
 }
 
@@ -147,8 +147,10 @@ pub fn chat_model<'a>(runtime: &'a WorldRuntime, me: &Character) -> Option<&'a d
 /// The model that is asked about dangers in the lines to this character, if its world asks one.
 pub fn danger_model<'a>(runtime: &'a WorldRuntime, me: &Character) -> Option<&'a dyn ChatModel> {
     let world = runtime.engine.world();
+    if world.crisis.is_none() || world.danger_check == DangerCheck::Never {
+        return None;
+    }
     chat_model(runtime, me)
-        .filter(|_| world.crisis.is_some() && world.danger_check != DangerCheck::Never)
 }
 
 /// True if a character's script needs memories to answer this line.

@@ -42,7 +42,11 @@ pub async fn withheld_reasons(
         let Some(character) = &member.character else {
             continue;
         };
-        let people = talk.members.iter().filter_map(|one| one.account).collect();
+        let people = talk
+            .members
+            .iter()
+            .filter_map(|member| member.account)
+            .collect();
         let forgetting = Forgetting::load(store, &talk.world, &character.slug, people).await?;
         // A script never brings up what a person missed, so sharing would change nothing for it.
         let has_model = runtime.as_ref().is_some_and(|runtime| {

@@ -236,8 +236,10 @@ async fn echoing_answers(
         .past
         .limits
         .off_thread(move || {
-            let indexes: Vec<_> = snapshots.iter().map(|one| &*one.index).collect();
-            let authored = characters.iter().flat_map(|one| one.authored_texts());
+            let indexes: Vec<_> = snapshots.iter().map(|snapshot| &*snapshot.index).collect();
+            let authored = characters
+                .iter()
+                .flat_map(|character| character.authored_texts());
             let given = GivenWords::of(authored.chain(of_members));
             let search = EchoSearch {
                 indexes: &indexes,

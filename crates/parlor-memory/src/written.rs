@@ -19,7 +19,10 @@ pub(crate) fn written_index(
     related: &RelatedTalks,
 ) -> LineIndex {
     let mut index = LineIndex::default();
-    let Some(person) = search.person.filter(|_| search.has_confidences()) else {
+    if !search.has_confidences() {
+        return index;
+    }
+    let Some(person) = search.person else {
         return index;
     };
 

@@ -89,11 +89,12 @@ impl EmbeddingRole {
             let mut has_failed = false;
             let worlds = self.parts.process.worlds().with_placeholders();
             for world in worlds.iter().map(|world| &world.name) {
-                let embedding = WorldEmbedding::of(&self.parts, world);
-                let Some(embedding) = embedding.filter(|_| self.done.lock().insert(world.clone()))
-                else {
+                let Some(embedding) = WorldEmbedding::of(&self.parts, world) else {
                     continue;
                 };
+                if !self.done.lock().insert(world.clone()) {
+                    continue;
+                }
 
                 let passed = self.pass(&embedding).await;
                 if let Err(error) = &passed {

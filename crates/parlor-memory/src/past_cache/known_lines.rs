@@ -104,7 +104,7 @@ impl KnownLines {
             .iter()
             .filter(|update| update.range.after == 0)
             .flat_map(|update| self.index.lines_of(update.range.talk))
-            .map(|one| LineIndex::bytes_for_line(&one.line.text))
+            .map(|indexed| LineIndex::bytes_for_line(&indexed.line.text))
             .sum();
         let bytes = self.index.bytes_without_embeddings() + read.bytes.saturating_sub(replaced);
         let slots = self.index.slots_used();
@@ -173,7 +173,10 @@ impl KnownLines {
             for stored in store.line_embeddings(model, &page).await? {
                 counter!(metric::RECALL_BYTES).increment(stored.bytes.len() as u64);
                 let mut embeddings = Embedding::unpack(&stored.bytes);
-                if embeddings.iter().any(|one| one.dimensions() != dimensions) {
+                if embeddings
+                    .iter()
+                    .any(|embedding| embedding.dimensions() != dimensions)
+                {
                     has_other_dimensions = true;
                     embeddings.clear();
                 }
