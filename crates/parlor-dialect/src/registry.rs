@@ -219,7 +219,8 @@ fn build_one(
                 warn_of_unknown_slugs(world, name, &grammar);
             }
             let cast = world.cast.iter().take(NAMES_MAX);
-            let grammar = Arc::new(grammar.with_cast(cast.map(|one| one.name.clone()).collect()));
+            let grammar =
+                Arc::new(grammar.with_cast(cast.map(|character| character.name.clone()).collect()));
             cues = Some(grammar.clone());
             grammar
         }

@@ -55,12 +55,10 @@ impl DialectWithFallback {
 
     /// The fallback's line. It is marked as a fallback if another dialect should have spoken and failed.
     async fn fall_back(&self, prompt: &Prompt, marked: bool) -> PortResult<Utterance> {
-        let gentle = gentle(prompt).filter(|_| {
-            !self
-                .fallback
-                .as_ref()
-                .is_some_and(|fallback| is_fit(&**fallback, prompt))
-        });
+        let gentle = match (gentle(prompt), &self.fallback) {
+            (Some(_), Some(fallback)) if is_fit(&**fallback, prompt) => None,
+            (gentle, _) => gentle,
+        };
         let said = match (gentle.or_else(|| discreet_gossip(prompt)), &self.fallback) {
             (Some(said), _) => said,
             (None, Some(fallback)) => fallback.speak(prompt).await?,

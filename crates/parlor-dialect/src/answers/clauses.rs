@@ -80,7 +80,7 @@ pub(super) fn clauses(line: &str, names: &NamesAround<'_>) -> Vec<TypedClause> {
         let words = without_address(words, &own);
         if words.is_empty() {
             // "You like jazz, Ross?"
-            if let Some(TypedClause { kind, .. }) = clauses.last_mut().filter(|_| is_asked) {
+            if is_asked && let Some(TypedClause { kind, .. }) = clauses.last_mut() {
                 *kind = ClauseKind::Asked;
             }
             continue;

@@ -148,7 +148,10 @@ fn likely_name(words: &[TypedWord], is_greeting: bool) -> Option<String> {
         || is_dark(first)
         || (first.plain.ends_with("ing") && first.plain.len() > "Ming".len())
         || (!has_capital(first) && is_stop_word(&first.plain));
-    name_in(words).filter(|_| (has_capital(first) || is_alone) && !is_other_word)
+    if is_other_word || !(has_capital(first) || is_alone) {
+        return None;
+    }
+    name_in(words)
 }
 
 pub(super) fn has_capital(word: &TypedWord) -> bool {

@@ -191,16 +191,16 @@ impl AnswerBook {
         }
     }
 
-    /// The name of somebody else who has `word` in their name: in the cast, or at the table.
+    /// The name of somebody else who has `word` in their name: in the cast, or in the room.
     fn name_with(&self, word: &str, prompt: &Prompt) -> Option<String> {
         let of_cast = self
             .by_word
             .get(word)
             .and_then(Option::as_ref)
-            .filter(|it| it.slug != prompt.speaker.slug);
+            .filter(|member| member.slug != prompt.speaker.slug);
         let mut present = prompt.present.iter();
-        let name = of_cast.map(|it| &it.name).or_else(|| {
-            present.find(|it| it.eq_ignore_ascii_case(word) && !prompt.to.contains(it))
+        let name = of_cast.map(|member| &member.name).or_else(|| {
+            present.find(|name| name.eq_ignore_ascii_case(word) && !prompt.to.contains(name))
         })?;
         (*name != prompt.speaker.name).then(|| name.to_string())
     }
@@ -208,8 +208,8 @@ impl AnswerBook {
     fn slug_of(&self, name: &str) -> Option<&Slug> {
         self.cast
             .values()
-            .find(|it| it.name == name)
-            .map(|it| &it.slug)
+            .find(|member| member.name == name)
+            .map(|member| &member.slug)
     }
 
     /// The first of the world's own questions that a clause asks and the speaker can answer.
@@ -276,7 +276,10 @@ impl AnswerBook {
         {
             values.push(("recalled", in_quotes(&grudge.cause.text).into_owned()));
         }
-        let values: Vec<_> = values.iter().map(|(it, words)| (*it, &**words)).collect();
+        let values: Vec<_> = values
+            .iter()
+            .map(|(name, words)| (*name, &**words))
+            .collect();
 
         let mut roll = prompt.dice.roll(&format!("answers/{}", point.question));
         let is_about_speaker = ABOUT_THE_SPEAKER.contains(&point.question.as_str());
@@ -371,7 +374,7 @@ impl AnswerBook {
         let common = self.answers.everybody.to(question);
         if prompt
             .reaction()
-            .is_some_and(|it| it.answers == Some(question))
+            .is_some_and(|reaction| reaction.answers == Some(question))
         {
             return vec![(own, 0), (common, 1)];
         }
@@ -404,13 +407,18 @@ fn is_whole(rule: &str, values: &[(&str, &str)], prompt: &Prompt) -> bool {
 
 /// How often the speaker has said `text`, or one of its sentences.
 fn times_said(text: &str, prompt: &Prompt) -> usize {
-    let own = prompt
+    let own_lines = prompt
         .memory
         .iter()
         .filter(|line| line.from == prompt.speaker.name);
     long_sentences(text)
         .chain([text])
-        .map(|it| own.clone().filter(|line| line.text.contains(it)).count())
+        .map(|sentence| {
+            own_lines
+                .clone()
+                .filter(|line| line.text.contains(sentence))
+                .count()
+        })
         .max()
         .unwrap_or(0)
 }
@@ -418,7 +426,7 @@ fn times_said(text: &str, prompt: &Prompt) -> usize {
 fn long_sentences(text: &str) -> impl Iterator<Item = &str> {
     text.split(ends_sentence)
         .map(str::trim)
-        .filter(|it| it.split(' ').count() >= SENTENCE_WORDS_MIN)
+        .filter(|sentence| sentence.split(' ').count() >= SENTENCE_WORDS_MIN)
 }
 
 /// A scripted dialect that answers people from its world's book first.

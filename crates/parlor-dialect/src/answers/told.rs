@@ -106,14 +106,22 @@ impl ToldByLine {
         let bare_name = match clauses {
             [only] if is_harmless && only.words.len() == 1 && only.kind == ClauseKind::Stated => {
                 let is_other_word = is_dark(&only.words[0]) || meaning(only, |_| true).is_some();
-                name_in(&only.words).filter(|_| !is_other_word)
+                if is_other_word {
+                    None
+                } else {
+                    name_in(&only.words)
+                }
             }
             _ => None,
         };
 
-        let stated = clauses.iter().filter(|it| it.kind == ClauseKind::Stated);
+        let stated = clauses
+            .iter()
+            .filter(|clause| clause.kind == ClauseKind::Stated);
         Self {
-            statements: stated.map(|it| ToldByClause::of(it, is_harmless)).collect(),
+            statements: stated
+                .map(|clause| ToldByClause::of(clause, is_harmless))
+                .collect(),
             bare_name,
         }
     }
@@ -160,7 +168,10 @@ impl ToldSoFar {
             }
         }
 
-        let name = line.bare_name.as_ref().filter(|_| is_name_wanted)?;
+        if !is_name_wanted {
+            return None;
+        }
+        let name = line.bare_name.as_ref()?;
         self.set_name(name.clone());
         Some(name.clone())
     }

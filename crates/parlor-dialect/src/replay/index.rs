@@ -198,7 +198,10 @@ fn each_term(text: &str, see: &mut dyn FnMut(&str)) {
     let mut before: Option<(usize, char)> = None;
     for (at, word) in text.unicode_word_indices().take(TERMS_MAX) {
         let mut chars = word.chars();
-        let single = chars.next().filter(|_| chars.next().is_none());
+        let single = match (chars.next(), chars.next()) {
+            (Some(only), None) => Some(only),
+            _ => None,
+        };
         lower.clear();
         if let Some(c) = single.filter(|c| !c.is_ascii()) {
             if let Some((end, last)) = before

@@ -42,7 +42,12 @@ fn strangers(sheet: &TemplateSheet, world: &World) -> Vec<String> {
     let mut warnings: Vec<String> = sheet
         .own
         .keys()
-        .filter(|slug| world.cast.iter().all(|one| one.slug.as_str() != *slug))
+        .filter(|slug| {
+            world
+                .cast
+                .iter()
+                .all(|character| character.slug.as_str() != *slug)
+        })
         .map(|slug| {
             format!(
                 "there are lines for '{slug}', who is not in the cast: check the slug after the @"

@@ -334,7 +334,10 @@ impl<'a> HeardLine<'a> {
                 is_about_person(clause) && clause.words.len() > PLAIN_QUESTION_WORDS_MAX
             }
         };
-        if let Some(own) = own.filter(|_| !says_more && !ABOUT_THE_PERSON.contains(&means)) {
+        if let Some(own) = own
+            && !says_more
+            && !ABOUT_THE_PERSON.contains(&means)
+        {
             return Some(LinePoint::of(own));
         }
 
@@ -396,17 +399,21 @@ impl<'a> HeardLine<'a> {
         let mut questions = std::iter::once(&form.means).chain(&form.otherwise);
         Some(LinePoint {
             is_further: form.is_further,
-            ..LinePoint::of(questions.find(|it| self.has(it))?)
+            ..LinePoint::of(questions.find(|question| self.has(question))?)
         })
     }
 
     /// The question of the person's line before, if the speaker has more to say to it.
     fn continued(&self) -> Option<LinePoint> {
         let before = self.clauses_before();
-        let asked = before.iter().rfind(|it| it.kind == ClauseKind::Asked)?;
+        let asked = before
+            .iter()
+            .rfind(|clause| clause.kind == ClauseKind::Asked)?;
         let question = &meaning(asked, |_| true)?.form.means;
-        let own = self.book.own(question, &self.prompt.speaker);
-        let has_more = own.iter().any(|it| times_said(it, self.prompt) == 0);
+        let answers = self.book.own(question, &self.prompt.speaker);
+        let has_more = answers
+            .iter()
+            .any(|answer| times_said(answer, self.prompt) == 0);
         let goes_on = has_more && ABOUT_THE_SPEAKER.contains(&question.as_str());
         goes_on.then(|| LinePoint::of(question))
     }
@@ -562,7 +569,10 @@ fn says_you(clause: &TypedClause) -> bool {
 
 /// Adds a point. Several details that are asked for are given in one answer.
 fn add(points: &mut Vec<LinePoint>, point: LinePoint) {
-    let Some(same) = points.iter_mut().find(|it| it.question == point.question) else {
+    let Some(same) = points
+        .iter_mut()
+        .find(|earlier| earlier.question == point.question)
+    else {
         return points.push(point);
     };
     if let (Some((TOLD, told)), Some((_, more))) = (&mut same.given, point.given)
