@@ -188,10 +188,10 @@ impl ScriptedAnswers {
 
     /// A character's own answers to a question. Only those of the world's file have any.
     pub fn own(&self, question: &str, me: &Character) -> &[String] {
-        self.by_character
-            .get(&me.slug)
-            .filter(|_| me.origin == Origin::World)
-            .map_or(&[], |table| table.to(question))
+        match self.by_character.get(&me.slug) {
+            Some(table) if me.origin == Origin::World => table.to(question),
+            _ => &[],
+        }
     }
 
     /// What a character's own answers say about their life, the most important first. Each entry is a subject and the

@@ -24,22 +24,22 @@ pub struct ListedCharacter<'a> {
 impl ListedCharacter<'_> {
     /// Its tags by their [`search_key`], each once.
     pub fn tags(&self) -> IndexMap<String, String> {
+        if !self.shows_tags {
+            return IndexMap::new();
+        }
         self.character
             .card
             .iter()
-            .filter(|_| self.shows_tags)
             .flat_map(|card| card.tags())
             .map(|tag| (search_key(&tag), tag))
             .collect()
     }
 
     pub fn creator(&self) -> String {
-        self.character
-            .card
-            .as_ref()
-            .filter(|_| self.shows_tags)
-            .map(|card| card.creator())
-            .unwrap_or_default()
+        match &self.character.card {
+            Some(card) if self.shows_tags => card.creator(),
+            _ => String::new(),
+        }
     }
 }
 
@@ -109,17 +109,17 @@ impl CastSearch {
         }
 
         match self.order {
-            CastOrder::Recent => found.sort_by_key(|(relevance, _, one)| {
-                (*relevance, Reverse(one.character.card_version))
+            CastOrder::Recent => found.sort_by_key(|(relevance, _, listed)| {
+                (*relevance, Reverse(listed.character.card_version))
             }),
-            CastOrder::Name => found.sort_by_cached_key(|(relevance, name, one)| {
-                (*relevance, name.clone(), one.character.since)
+            CastOrder::Name => found.sort_by_cached_key(|(relevance, name, listed)| {
+                (*relevance, name.clone(), listed.character.since)
             }),
         }
         let mut tags: Vec<_> = counts.into_values().collect();
         tags.sort_by_cached_key(|(tag, count)| (Reverse(*count), search_key(tag)));
         CastFindings {
-            characters: found.into_iter().map(|(_, _, one)| one).collect(),
+            characters: found.into_iter().map(|(_, _, listed)| listed).collect(),
             tags,
         }
     }

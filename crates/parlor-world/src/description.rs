@@ -46,8 +46,10 @@ impl Character {
         };
 
         let wants = Some(&self.wants).filter(|wants| !wants.is_empty());
-        let catchphrases =
-            listed(&self.catchphrases, " / ").filter(|_| reader != DescribedTo::GentleSpeaker);
+        let catchphrases = match reader {
+            DescribedTo::GentleSpeaker => None,
+            _ => listed(&self.catchphrases, " / "),
+        };
         let details = [
             notable_traits(&self.traits).map(|traits| format!("{are} {traits}.")),
             wants.map(|wants| format!("{want}: {wants}")),

@@ -109,18 +109,21 @@ impl World {
     /// The first character in a talk, whose greeting opens it. `None` if the person joined in, because the talk has
     /// begun without them, and if the talk was imported.
     pub fn greeter_in(&self, room: &Talk) -> Option<(SeatNumber, &Character)> {
-        let first = room
-            .members
-            .iter()
-            .find(|member| !member.is_person())
-            .filter(|_| !room.state.joined_in && !room.state.options.is_imported)?;
+        if room.state.joined_in || room.state.options.is_imported {
+            return None;
+        }
+
+        let first = room.members.iter().find(|member| !member.is_person())?;
         let character = self.character(&first.character.as_ref()?.slug)?;
         Some((first.seat, character))
     }
 
     /// The character among whose greetings the owner of a talk may choose.
     pub fn chosen_greeter(&self, talk: &Talk) -> Option<&Character> {
-        let slug = talk.first_character().filter(|_| !talk.state.joined_in)?;
+        if talk.state.joined_in {
+            return None;
+        }
+        let slug = talk.first_character()?;
         self.partner(slug, talk.owner).map(Arc::as_ref)
     }
 
@@ -155,11 +158,14 @@ impl World {
 /// A talk's greeting while its world is closed, if it has kept one.
 pub fn greeting_without_world(talk: &Talk) -> Option<String> {
     let options = &talk.state.options;
+    if options.is_imported {
+        return None;
+    }
+
     let text = options
         .edited_greeting
         .as_deref()
-        .or(options.kept_greeting.text())
-        .filter(|_| !options.is_imported)?;
+        .or(options.kept_greeting.text())?;
     let owner = talk.person(talk.owner)?.name.clone();
     GreetingMoment::of(&talk.lineage(), options, None).fill(
         text,

@@ -106,8 +106,9 @@ impl World {
     /// A character's name for `account`'s lists. If it is their own, and they can list an older character of the same name,
     /// it gets a number, as in "Luna (2)".
     pub fn label_of(&self, character: &Character, account: Option<Uuid>) -> String {
-        let Some(owner) = account.filter(|_| character.is_owned_by(account)) else {
-            return character.name.to_string();
+        let owner = match account {
+            Some(owner) if character.is_owned_by(account) => owner,
+            _ => return character.name.to_string(),
         };
 
         let public = self

@@ -158,9 +158,12 @@ impl World {
         cast.chain(owned)
             .chain(bots)
             .chain(mind)
-            .filter_map(|(task, dialect, own)| {
-                let dialect = self.dialects.get(dialect).filter(|it| it.takes_model())?;
-                let model = own
+            .filter_map(|(task, dialect, own_model)| {
+                let dialect = self
+                    .dialects
+                    .get(dialect)
+                    .filter(|spec| spec.takes_model())?;
+                let model = own_model
                     .or(dialect.model.as_deref())
                     .or(self.llm.model.as_deref());
                 Some(ModelUser { task, model })

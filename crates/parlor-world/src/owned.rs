@@ -169,10 +169,10 @@ impl World {
             .cast
             .iter()
             .filter(move |character| character.is_public() || character.is_owned_by(account));
-        let own = account
+        let owned = account
             .into_iter()
             .flat_map(|owner| self.owned.of(owner, &self.name));
-        cast.chain(own.filter(|one| self.cast_member(&one.slug).is_none()))
+        cast.chain(owned.filter(|character| self.cast_member(&character.slug).is_none()))
     }
 
     /// A person's characters that are at home in other worlds, as they would sit at a table here.

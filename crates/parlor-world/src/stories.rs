@@ -22,7 +22,10 @@ impl World {
     /// True if a story with these characters is not the world's own, but a card's. People also confide in cards, so a
     /// doubtful line counts as a danger there unless a model says that it isn't one.
     pub fn may_confide_in(&self, cast: &[impl Borrow<Character>]) -> bool {
-        !self.crisis_phrases.is_story() && cast.iter().any(|one| one.borrow().is_roleplay_card())
+        !self.crisis_phrases.is_story()
+            && cast
+                .iter()
+                .any(|character| character.borrow().is_roleplay_card())
     }
 
     /// What is stored with a person's line, as [`parlor_model::LineChanges::in_story`].
@@ -34,7 +37,7 @@ impl World {
     pub fn cast_in(&self, room: &Talk) -> Vec<Arc<Character>> {
         room.seated()
             .filter_map(|member| member.character.as_ref())
-            .filter_map(|one| self.character(&one.slug).cloned())
+            .filter_map(|character| self.character(&character.slug).cloned())
             .collect()
     }
 

@@ -39,7 +39,7 @@ impl Prompt {
             group: group.join(", "),
             at,
             persona: persona
-                .map(|one| one.description.clone())
+                .map(|persona| persona.description.clone())
                 .unwrap_or_default(),
             shared: self.macros.clone(),
             ..self.speaker.macros(to, conversation, self.dice)

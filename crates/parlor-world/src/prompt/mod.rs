@@ -108,7 +108,11 @@ impl PromptWitnessed {
     /// Ranks `experiences`, which are newest first, by their relevance to `cue`.
     pub fn new(experiences: Vec<PromptExperience>, cue: &RecallCue) -> Self {
         Self {
-            relevant: cue.rank(experiences.iter().map(|one| one.text.as_str())),
+            relevant: cue.rank(
+                experiences
+                    .iter()
+                    .map(|experience| experience.text.as_str()),
+            ),
             experiences,
         }
     }
