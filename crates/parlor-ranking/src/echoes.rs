@@ -203,14 +203,15 @@ impl<'a> EchoSearch<'a> {
                 .iter()
                 .flat_map(|word| index.postings(word.term))
                 .filter_map(|posting| index.line(posting.slot));
-            with_root.extend(lines.map(|one| one.key));
+            with_root.extend(lines.map(|indexed| indexed.key));
         }
 
         let has_words = !words.is_empty();
         let has_all_roots = self.indexes.iter().all(|index| index.has_all_roots());
         // A line that can't be recalled has no postings.
-        move |one| {
-            has_words && (!has_all_roots || !one.is_recallable || with_root.contains(&one.key))
+        move |indexed| {
+            has_words
+                && (!has_all_roots || !indexed.is_recallable || with_root.contains(&indexed.key))
         }
     }
 
@@ -221,7 +222,7 @@ impl<'a> EchoSearch<'a> {
         }
         let keys: HashSet<_> = sources.iter().map(|source| source.key).collect();
         self.lines()
-            .filter(|(_, one)| keys.contains(&one.key))
+            .filter(|(_, indexed)| keys.contains(&indexed.key))
             .map(|(talk, _)| talk)
             .collect()
     }
@@ -232,7 +233,7 @@ impl<'a> EchoSearch<'a> {
                 .talks()
                 .iter()
                 .map(|talk| talk.id)
-                .flat_map(|talk| index.lines_of(talk).map(move |one| (talk, one)))
+                .flat_map(|talk| index.lines_of(talk).map(move |indexed| (talk, indexed)))
         })
     }
 
@@ -245,10 +246,10 @@ impl<'a> EchoSearch<'a> {
             } => lines.clone(),
             TakenBack::Talk(_) | TakenBack::Person(_) => self
                 .lines()
-                .filter(|(talk, one)| {
-                    one.line.role == SpeakerRole::User && self.is_taken_back(*talk, one)
+                .filter(|(talk, indexed)| {
+                    indexed.line.role == SpeakerRole::User && self.is_taken_back(*talk, indexed)
                 })
-                .map(|(_, one)| TakenBackLine::of(&one.line, ""))
+                .map(|(_, indexed)| TakenBackLine::of(&indexed.line, ""))
                 .collect(),
         }
     }
@@ -333,7 +334,7 @@ impl<'a> EchoSearch<'a> {
                 .iter()
                 .filter(move |posting| posting.stem == term.stem)
                 .filter_map(|posting| index.line(posting.slot))
-                .map(|one| (index.talks[one.talk].id, one))
+                .map(|indexed| (index.talks[indexed.talk].id, indexed))
         })
     }
 }

@@ -305,7 +305,10 @@ impl LineIndex {
     fn withhold_earlier_parts(&mut self, talk: usize, last: &TalkLine) {
         let mut parts = last.crisis_care().map_or(0, |care| care.parts);
         for slot in self.talks[talk].slots.iter().rev() {
-            let Some(earlier) = self.lines[*slot as usize].as_mut().filter(|_| parts > 1) else {
+            if parts <= 1 {
+                return;
+            }
+            let Some(earlier) = &mut self.lines[*slot as usize] else {
                 return;
             };
             parts -= usize::from(earlier.line.seat == last.seat);
@@ -321,8 +324,8 @@ impl LineIndex {
             .iter()
             .rev()
             .filter_map(|slot| self.line(*slot))
-            .find(|one| one.line.id == passed_on)
-            .filter(|one| !one.is_painful && !one.line.changes.deleted)?;
+            .find(|indexed| indexed.line.id == passed_on)
+            .filter(|indexed| !indexed.is_painful && !indexed.line.changes.deleted)?;
         match heard.line.passes_on {
             Some(_) => heard.origin,
             None => Some(LineOrigin::of(&heard.line)),
@@ -393,7 +396,9 @@ impl LineIndex {
 
         let talk = &mut self.talks[number];
         talk.so_far = TalkSoFar::default();
-        talk.first_said = talk.first_said.filter(|_| kept > 0);
+        if kept == 0 {
+            talk.first_said = None;
+        }
         let remaining = talk
             .slots
             .iter()
@@ -433,7 +438,7 @@ impl LineIndex {
             .take(lines_max)
             .filter(|(_, slot)| self.embeddings[*slot as usize].is_none())
             .filter_map(|(_, slot)| self.line(*slot))
-            .map(|one| (self.talks[one.talk].id, one.line.order))
+            .map(|indexed| (self.talks[indexed.talk].id, indexed.line.order))
             .collect()
     }
 

@@ -59,14 +59,14 @@ impl<'a> Past<'a> {
                 group.retain(|later| seen.insert(later.indexed.key));
                 later_bytes += group
                     .iter()
-                    .map(|one| one.indexed.line.text.len())
+                    .map(|later| later.indexed.line.text.len())
                     .sum::<usize>();
                 if seen.insert(found.indexed.key) {
                     group.push(found);
                 }
                 bytes += group
                     .iter()
-                    .map(|one| one.indexed.line.text.len())
+                    .map(|member| member.indexed.line.text.len())
                     .sum::<usize>();
                 group
             })
@@ -146,25 +146,23 @@ impl<'a> Past<'a> {
         let lines_max = LINK_LINES.max(self.line_count() / LINK_SHARE);
         let mut links: HashMap<_, (f32, FoundLine<'a>)> = HashMap::default();
         for &term in &found.indexed.terms().all {
-            let with = self.lines_with_root(term);
-            let sources = self
-                .indexes
-                .iter()
-                .enumerate()
-                .filter(|_| with <= lines_max);
-            for (source, index) in sources {
+            let lines_with_root = self.lines_with_root(term);
+            if lines_with_root > lines_max {
+                continue;
+            }
+            for (source, index) in self.indexes.iter().enumerate() {
                 let same = index
                     .postings(term)
                     .iter()
-                    .filter(|one| one.stem == term.stem);
-                for later in self.later(found, source, same.map(|one| one.slot)) {
+                    .filter(|posting| posting.stem == term.stem);
+                for later in self.later(found, source, same.map(|posting| posting.slot)) {
                     let weight = match later.indexed.traits.has_change {
                         true => CHANGE_WEIGHT,
                         false if needs_change => continue,
                         false => 1.0,
                     };
                     links.entry(later.indexed.key).or_insert((0.0, later)).0 +=
-                        weight * self.rarity(with);
+                        weight * self.rarity(lines_with_root);
                 }
             }
         }
@@ -173,8 +171,9 @@ impl<'a> Past<'a> {
 
     /// Returns the later line that signals a change and is closest in meaning to `found`.
     fn later_by_meaning(&self, found: FoundLine<'a>) -> Option<FoundLine<'a>> {
-        let embeddings =
-            |one: FoundLine<'_>| self.indexes[one.source].embeddings[one.slot as usize].as_deref();
+        let embeddings = |line: FoundLine<'_>| {
+            self.indexes[line.source].embeddings[line.slot as usize].as_deref()
+        };
         let meaning = embeddings(found)?.first()?;
         let later =
             self.indexes.iter().enumerate().flat_map(|(source, index)| {

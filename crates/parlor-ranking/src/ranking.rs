@@ -138,14 +138,17 @@ impl<'a> Past<'a> {
 
     /// Returns the best lines that may be recalled. A repeated text is returned once.
     fn best(&self, mut scored: Vec<ScoredSlot>) -> Vec<(f32, FoundLine<'a>)> {
-        scored.retain(|one| self.scope.is_candidate(one.source, one.slot as usize));
+        scored.retain(|candidate| {
+            self.scope
+                .is_candidate(candidate.source, candidate.slot as usize)
+        });
         let mut heap = BinaryHeap::from(scored);
         let mut texts = HashSet::default();
         std::iter::from_fn(|| heap.pop())
-            .filter_map(|one| {
-                let found = self.recallable(one.source, one.slot)?;
+            .filter_map(|candidate| {
+                let found = self.recallable(candidate.source, candidate.slot)?;
                 let is_new = texts.insert(&found.indexed.line.text);
-                is_new.then_some((f32::from_bits(one.score_bits), found))
+                is_new.then_some((f32::from_bits(candidate.score_bits), found))
             })
             .take(MATCHES_MAX)
             .collect()

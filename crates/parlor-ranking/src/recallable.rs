@@ -58,7 +58,9 @@ impl TalkSoFar {
             let answered = self
                 .doubted
                 .take_if(|(doubted, _)| Some(*doubted) == person);
-            if let Some((_, protected_for)) = answered.filter(|_| line.care.is_none()) {
+            if line.care.is_none()
+                && let Some((_, protected_for)) = answered
+            {
                 self.protected_for = protected_for;
             }
             let is_plain_answer = person.is_none()
@@ -67,9 +69,12 @@ impl TalkSoFar {
             return !is_marked && !self.is_protected && is_plain_answer;
         }
 
-        self.doubted = person
-            .filter(|_| line.awaits_verdict())
-            .map(|person| (person, self.protected_for.saturating_sub(1)));
+        self.doubted = match person {
+            Some(person) if line.awaits_verdict() => {
+                Some((person, self.protected_for.saturating_sub(1)))
+            }
+            _ => None,
+        };
         self.is_protected = is_marked || self.protected_for > 0;
         self.protected_for = if line.changes.false_alarm {
             0
@@ -89,7 +94,11 @@ impl TalkSoFar {
 
     /// The line that a character's next line answers, if that one may be recalled.
     pub(crate) fn answered_by(&self, line: &TalkLine) -> Option<LineOrigin> {
-        let person = person_of(line).filter(|_| line.role == SpeakerRole::Ai)?;
+        if line.role != SpeakerRole::Ai {
+            return None;
+        }
+
+        let person = person_of(line)?;
         self.plain
             .iter()
             .find(|(other, _)| *other == person)
@@ -99,8 +108,10 @@ impl TalkSoFar {
 
 /// The person who said it or whom it answers.
 fn person_of(line: &TalkLine) -> Option<Uuid> {
+    if line.passes_on.is_some() || line.is_narration() {
+        return None;
+    }
     line.account
-        .filter(|_| line.passes_on.is_none() && !line.is_narration())
 }
 
 /// The word sequences that show that a line quotes a painful one.

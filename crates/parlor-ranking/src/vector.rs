@@ -43,7 +43,7 @@ impl Embedding {
             .map(|first| first.dimensions() as u16)
             .into_iter()
             .flat_map(u16::to_le_bytes);
-        let values = embeddings.iter().flat_map(|one| &one.values);
+        let values = embeddings.iter().flat_map(|embedding| &embedding.values);
         head.chain(values.map(|value| value.cast_unsigned()))
             .collect()
     }
