@@ -51,11 +51,10 @@ impl Card {
 
     /// Other programs' files are left out, because their readers list the unused fields themselves.
     fn unused_extensions(&self) -> Vec<String> {
-        let Some(extensions) = self
-            .data
-            .object("extensions")
-            .filter(|_| self.foreign.is_none())
-        else {
+        if self.foreign.is_some() {
+            return Vec::new();
+        }
+        let Some(extensions) = self.data.object("extensions") else {
             return Vec::new();
         };
 

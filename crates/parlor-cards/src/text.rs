@@ -122,23 +122,27 @@ impl Card {
             }
         }
 
-        if let Some(note) = text.note.as_ref().filter(|_| text.note != before.note) {
+        if text.note != before.note
+            && let Some(note) = &text.note
+        {
             check_length("character's note", note)?;
             card.put_note(note);
         }
-        if let Some(creator) = text
-            .creator
-            .as_ref()
-            .filter(|_| text.creator != before.creator)
+        if text.creator != before.creator
+            && let Some(creator) = &text.creator
         {
             check_length("creator", creator)?;
             card.data.put("creator", creator);
         }
-        if let Some(about) = text.about.as_ref().filter(|_| text.about != before.about) {
+        if text.about != before.about
+            && let Some(about) = &text.about
+        {
             check_length("public introduction", about)?;
             card.change_own(|own| own.put("about", about));
         }
-        if let Some(tags) = text.tags.as_ref().filter(|_| text.tags != before.tags) {
+        if text.tags != before.tags
+            && let Some(tags) = &text.tags
+        {
             check_count("tags", tags.len(), TAGS_MAX)?;
             card.data.put("tags", tags);
         }

@@ -28,7 +28,9 @@ pub fn active<'b>(book: &'b Book, talk: &LoreContext<'_>) -> Vec<ActiveEntry<'b>
         ))
     });
 
-    let has_priorities = found.iter().any(|one| one.entry.priority.is_some());
+    let has_priorities = found
+        .iter()
+        .any(|candidate| candidate.entry.priority.is_some());
     found.sort_by(|a, b| {
         by_worth(a, b, has_priorities).then_with(|| by_position(a.entry, b.entry, book))
     });
@@ -36,8 +38,8 @@ pub fn active<'b>(book: &'b Book, talk: &LoreContext<'_>) -> Vec<ActiveEntry<'b>
     let mut entries: Vec<_> = found
         .iter()
         .zip(0_u32..)
-        .map(|(one, rank)| ActiveEntry {
-            entry: one.entry,
+        .map(|(candidate, rank)| ActiveEntry {
+            entry: candidate.entry,
             priority: rank.into(),
         })
         .collect();

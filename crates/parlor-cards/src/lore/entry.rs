@@ -176,9 +176,11 @@ impl<'a> EntrySettings<'a> {
     /// From 0 to 1. Files store it as a percentage.
     pub(super) fn probability(&self) -> f64 {
         let is_used = self.flag("useProbability").unwrap_or(true);
+        if !is_used {
+            return 1.0;
+        }
         self.number("probability")
             .or_else(|| self.extensions.number("risu_activationPercent"))
-            .filter(|_| is_used)
             .map_or(1.0, |percent| (percent / 100.0).clamp(0.0, 1.0))
     }
 

@@ -317,10 +317,10 @@ impl<'a, 'b> LoreSearch<'a, 'b> {
 
     /// How many of the keys that an entry asks for are there.
     fn score(&self, entry: &LoreEntry) -> usize {
-        let secondary = entry
-            .secondary
-            .iter()
-            .filter(|_| matches!(entry.logic, Logic::AndAny | Logic::AndAll));
+        let secondary = match entry.logic {
+            Logic::AndAny | Logic::AndAll => &entry.secondary[..],
+            _ => &[],
+        };
         entry
             .keys
             .iter()

@@ -159,8 +159,8 @@ impl<'a> MacroExpansion<'a> {
             Macro::Person => &values.other,
             Macro::Persona => &values.persona,
             Macro::Original => self.original.unwrap_or_default(),
+            Macro::Part(part) if part == self.part => "",
             Macro::Part(part) => shared
-                .filter(|_| part != self.part)
                 .and_then(|shared| shared.parts.get(part))
                 .map_or("", String::as_str),
             Macro::Outlet(name) => {

@@ -127,7 +127,7 @@ pub(super) fn searchable(text: &str) -> String {
             continue;
         }
         out.push_str(&text[at..start]);
-        if let Some((_, keys)) = inner.split_once(':').filter(|_| hidden) {
+        if hidden && let Some((_, keys)) = inner.split_once(':') {
             out.push_str(keys);
         }
         at = end + 2;

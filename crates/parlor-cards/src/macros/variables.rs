@@ -155,11 +155,12 @@ impl<'a> PartVariables<'a> {
         }
         let values = self.prompt?.values.get(key)?;
         let earlier = values.range(..self.position).next_back();
-        let later = values
-            .range(self.position + 1..)
-            .next_back()
-            .filter(|_| !operation.is_update() && !values.contains_key(&self.position));
-        earlier.or(later)?.1.as_deref()
+        let may_look_ahead = !operation.is_update() && !values.contains_key(&self.position);
+        let (_, value) = match earlier {
+            None if may_look_ahead => values.range(self.position + 1..).next_back()?,
+            _ => earlier?,
+        };
+        value.as_deref()
     }
 
     /// How many bytes of its variable an operation may copy or compare. Appending to a value that this part has set reads
