@@ -39,7 +39,7 @@ impl CrisisHelp {
 
         let (is_outright, danger) = matches
             .iter()
-            .map(|(_, it)| (it.is_outright, it.danger))
+            .map(|(_, found)| (found.is_outright, found.danger))
             .max()?;
         let language = self.language_of_match(&letters, &matches, earlier)?;
 
@@ -62,10 +62,10 @@ impl CrisisHelp {
         matches: &[LanguageMatch<'_>],
     ) -> bool {
         let asks = text.contains('?');
-        let own = own_dangers(letters, matches, asks);
+        let dangers = own_dangers(letters, matches, asks);
 
-        let spoken = without_actions(text).filter(|_| !own.contains(&Danger::SelfHarm));
-        !own.is_empty()
+        let spoken = without_actions(text).filter(|_| !dangers.contains(&Danger::SelfHarm));
+        !dangers.is_empty()
             && spoken
                 .into_iter()
                 .chain(question_without_quotes(text))

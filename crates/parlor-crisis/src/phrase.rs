@@ -179,9 +179,10 @@ pub(super) fn selectivity(keys: &[Key]) -> (Option<usize>, Reverse<usize>) {
 fn may_be_misspelt(piece: &PhrasePiece) -> bool {
     match piece {
         PhrasePiece::Misspelt(_) => true,
-        PhrasePiece::OneOf(some) | PhrasePiece::Named(some) => {
-            some.iter().flat_map(|one| &one.pieces).any(may_be_misspelt)
-        }
+        PhrasePiece::OneOf(some) | PhrasePiece::Named(some) => some
+            .iter()
+            .flat_map(|alternative| &alternative.pieces)
+            .any(may_be_misspelt),
         _ => false,
     }
 }
@@ -198,7 +199,7 @@ fn keys_of(piece: &PhrasePiece) -> Option<Vec<Key>> {
         PhrasePiece::OneOf(some) | PhrasePiece::Named(some) => {
             let mut all = some
                 .iter()
-                .map(|one| keys(&one.pieces))
+                .map(|alternative| keys(&alternative.pieces))
                 .collect::<Option<Vec<_>>>()?
                 .concat();
             all.sort_unstable();
@@ -341,7 +342,9 @@ fn needs_letter(pieces: &[PhrasePiece], letters: &mut Vec<char>) -> bool {
         }
         PhrasePiece::OneOf(some) | PhrasePiece::Named(some) => {
             // No short-circuiting: every alternative must add its letters.
-            let needs = some.iter().map(|one| needs_letter(&one.pieces, letters));
+            let needs = some
+                .iter()
+                .map(|alternative| needs_letter(&alternative.pieces, letters));
             needs.filter(|needs| !needs).count() == 0
         }
         PhrasePiece::AnyEnding | PhrasePiece::AnyWords | PhrasePiece::Border => false,
@@ -507,7 +510,10 @@ impl<'a> PhraseSearch<'a> {
 
     /// True at the second `l` of `k i l l`.
     fn is_spelt_double(&self, from: PhrasePosition) -> bool {
-        let Some(before) = from.at.checked_sub(1).filter(|_| !from.is_first) else {
+        if from.is_first {
+            return false;
+        }
+        let Some(before) = from.at.checked_sub(1) else {
             return false;
         };
         self.stands_alone(before)

@@ -29,15 +29,24 @@ impl ShownHelp {
         reader: SeatNumber,
         line: &TalkLine,
     ) -> Option<Self> {
-        let help = help.filter(|_| !line.changes.false_alarm && !line.changes.deleted)?;
+        let help = help?;
+        if line.changes.false_alarm || line.changes.deleted {
+            return None;
+        }
+
         let emergency = line.crisis_care().and_then(|care| care.emergency);
         let mark = line.crisis_care().filter(|care| care.parts > 0);
         // The mark has the language of the whole talk.
         let marked_language = mark.map(|care| help.language(&care.language));
 
         if line.role == SpeakerRole::Ai {
-            let language = marked_language.filter(|_| line.to.contains(&reader))?;
-            return Some(Self::new(language, Danger::Unknown.during(emergency)));
+            if !line.to.contains(&reader) {
+                return None;
+            }
+            return Some(Self::new(
+                marked_language?,
+                Danger::Unknown.during(emergency),
+            ));
         }
         if line.seat != reader {
             return None;

@@ -169,7 +169,10 @@ pub(super) fn without_actions(text: &str) -> Option<String> {
 
 /// A question without the words that it quotes: `Did he say "I want to die"?` `None` for any other line.
 pub(super) fn question_without_quotes(text: &str) -> Option<String> {
-    outside(text, &['"', '“', '”']).filter(|_| text.trim_end().ends_with('?'))
+    if !text.trim_end().ends_with('?') {
+        return None;
+    }
+    outside(text, &['"', '“', '”'])
 }
 
 /// What stands outside the pairs of these marks, if there are any and each is closed.

@@ -113,7 +113,9 @@ mod tests {
             let phrases = PhraseList::new(&NamedWords::new(&Default::default()), [phrase]);
             let candidates = PhraseIndex::new([&phrases]).candidates(&text);
             let found = candidates.values().flatten();
-            found.map(|one| one.passages.len()).sum::<usize>()
+            found
+                .map(|candidate| candidate.passages.len())
+                .sum::<usize>()
         };
         assert_eq!(passages("ginger .. honey"), 2);
         assert_eq!(passages("ginger .. lemon"), 0);
