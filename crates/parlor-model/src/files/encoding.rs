@@ -474,7 +474,10 @@ fn add_utf_8(bytes: &[u8], is_last: bool, text: &mut String) -> (usize, bool) {
 /// Returns the bytes as text if they read the same in every supported encoding except UTF-16.
 fn plain_ascii(bytes: &[u8]) -> Option<&str> {
     let is_plain = bytes.is_ascii() && memchr::memchr2(0, 0x1b, bytes).is_none();
-    std::str::from_utf8(bytes).ok().filter(|_| is_plain)
+    if !is_plain {
+        return None;
+    }
+    std::str::from_utf8(bytes).ok()
 }
 
 impl<R: Read> Read for Utf8Reader<R> {

@@ -317,11 +317,15 @@ impl Household {
     /// The index of the companion that came first of the latest arrivals, if it has not talked yet. For a new owner,
     /// that is the one that they chose.
     pub fn debutant(&self) -> Option<usize> {
-        let latest = self.companions.iter().map(|one| one.added_at).max()?;
+        let latest = self
+            .companions
+            .iter()
+            .map(|companion| companion.added_at)
+            .max()?;
         let index = self
             .companions
             .iter()
-            .position(|one| one.added_at == latest)?;
+            .position(|companion| companion.added_at == latest)?;
         let number = self.companions[index].number;
         self.past_conversations
             .iter()

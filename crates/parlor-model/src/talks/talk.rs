@@ -444,7 +444,7 @@ impl Talk {
     /// seats.
     pub fn has_had_only(&self, account: Uuid) -> bool {
         let mut people = self.members.iter().filter_map(|member| member.account);
-        self.members.len() == self.state.seats as usize && people.all(|one| one == account)
+        self.members.len() == self.state.seats as usize && people.all(|person| person == account)
     }
 
     /// This character, whether or not they have a seat.

@@ -229,7 +229,9 @@ impl PlayerValues {
         let condition_of = rules
             .has_condition(&action.name)
             .then(|| action.name.clone());
-        if let Some(latest) = self.changes.last().filter(|_| condition_of.is_some()) {
+        if condition_of.is_some()
+            && let Some(latest) = self.changes.last()
+        {
             at = at.max(latest.at);
         }
         let place = self.changes.partition_point(|earlier| earlier.at <= at);

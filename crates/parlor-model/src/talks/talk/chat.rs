@@ -33,7 +33,10 @@ impl Talk {
 
     /// The character whom a chat is with. `None` for a room.
     pub fn partner(&self) -> Option<&Slug> {
-        self.first_character().filter(|_| self.is_chat())
+        if !self.is_chat() {
+            return None;
+        }
+        self.first_character()
     }
 
     /// The character with whom the talk began.
@@ -56,7 +59,8 @@ impl Talk {
 
     /// Gives the owner their account's name, if the talk lacks it.
     pub fn name_owner(&mut self, own_name: Option<&str>) {
-        if let Some(name) = own_name.filter(|_| self.lacks_owner_name())
+        if let Some(name) = own_name
+            && self.lacks_owner_name()
             && let Some(owner) = self.member_mut(PERSON_SEAT)
         {
             owner.name = name.into();

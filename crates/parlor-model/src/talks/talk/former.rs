@@ -17,7 +17,10 @@ impl Talk {
             .members
             .iter()
             .any(|member| member.is_person() && member.standing == MemberStanding::Removed);
-        self.state.invitation.as_deref().filter(|_| !is_ended)
+        if is_ended {
+            return None;
+        }
+        self.state.invitation.as_deref()
     }
 
     /// True if this number is that of a person who has no seat.
@@ -74,7 +77,12 @@ impl Talk {
             if let Some(name) = member.known_as.remove(&reader.seat) {
                 // The personas after the one that they knew last may have names that they never learned.
                 let earlier = &mut member.earlier_personas.0;
-                earlier.truncate(earlier.iter().position(|one| one.name == name).unwrap_or(0));
+                earlier.truncate(
+                    earlier
+                        .iter()
+                        .position(|persona| persona.name == name)
+                        .unwrap_or(0),
+                );
                 member.name = name;
             }
         }

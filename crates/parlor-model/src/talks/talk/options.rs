@@ -12,7 +12,9 @@ impl Talk {
             options.note.clear();
             options.kept_greeting.0 = None;
             // The card's text must not come back in place of the owner's, so such a branch has no greeting.
-            options.edited_greeting = options.edited_greeting.map(|_| String::new());
+            if let Some(greeting) = &mut options.edited_greeting {
+                greeting.clear();
+            }
             options.greeting_zone = None;
             options.shares_story = false;
         }
