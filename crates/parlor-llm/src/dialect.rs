@@ -103,7 +103,7 @@ impl LlmDialect {
         let has_own_size = world.llm.context_tokens_max.is_some();
         let size_setting = models.and_then(Models::context_tokens_max);
         let mut limits = PromptLimits::from(&world.llm);
-        if let Some(tokens) = size_setting.filter(|_| !has_own_size) {
+        if !has_own_size && let Some(tokens) = size_setting {
             limits.context_tokens_max = limits.context_tokens_max.min(tokens);
         }
 
@@ -479,8 +479,10 @@ impl ChatModel for LlmDialect {
 
     fn cache_needed_for(&self, speaker: &Character) -> Option<Duration> {
         let habits = self.habits_for(speaker);
-        let idle_for = habits.idle_for.filter(|_| habits.caches_one_prompt)?;
-        CACHE_KEPT_FOR.checked_sub(idle_for)
+        if !habits.caches_one_prompt {
+            return None;
+        }
+        CACHE_KEPT_FOR.checked_sub(habits.idle_for?)
     }
 
     async fn confirms(&self, prompt: &Prompt, question: MeaningQuestion<'_>) -> Option<bool> {

@@ -71,10 +71,11 @@ impl<'a> LineDraft<'a> {
 
     /// Sends the pending text without waiting for the watcher.
     fn send(&mut self) {
-        let Some(watcher) = self.watcher.filter(|_| !self.unsent.is_empty()) else {
-            return;
-        };
-        if let Err(TrySendError::Full(text)) = watcher.try_send(std::mem::take(&mut self.unsent)) {
+        if let Some(watcher) = self.watcher
+            && !self.unsent.is_empty()
+            && let Err(TrySendError::Full(text)) =
+                watcher.try_send(std::mem::take(&mut self.unsent))
+        {
             self.unsent = text;
         }
     }

@@ -169,8 +169,8 @@ impl ErrorContext<'_> {
             self.error(ModelFault::Timeout, TOO_SLOW)
         } else {
             let mut what = format!("can't be reached: {}", cause_of(error));
-            if let Some(advice) =
-                container::connection_advice(self.host).filter(|_| error.is_connect())
+            if error.is_connect()
+                && let Some(advice) = container::connection_advice(self.host)
             {
                 what = format!("{what}; {advice}");
             }
@@ -220,9 +220,12 @@ impl ErrorContext<'_> {
             .map(|word| format!(" ({word})"))
             .unwrap_or_default();
 
-        let quota_returns_at = reported
-            .quota_returns_at(self.now)
-            .filter(|_| matches!(kind, ModelFault::BudgetSpent | ModelFault::RateLimited));
+        let quota_returns_at = match kind {
+            ModelFault::BudgetSpent | ModelFault::RateLimited => {
+                reported.quota_returns_at(self.now)
+            }
+            _ => None,
+        };
         let waiting = quota_returns_at.map(|at| {
             format!(
                 "its daily quota is used up: wait until {}",

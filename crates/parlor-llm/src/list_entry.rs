@@ -49,7 +49,7 @@ impl ListEntry {
         }
 
         let mut latest = self.latest.lock().await;
-        if let Some(reading) = latest.as_ref().filter(|one| one.is_recent(age_max)) {
+        if let Some(reading) = latest.as_ref().filter(|reading| reading.is_recent(age_max)) {
             return Arc::clone(&reading.entry);
         }
 
@@ -93,7 +93,7 @@ impl ListEntry {
         let entry = self.get(model, http, TERMS_KNOWN_FOR).await;
         let supported = entry["supported_parameters"].as_array();
         // An entry that only routes to other models has an empty list.
-        supported.is_some_and(|all| !all.is_empty() && all.iter().all(|one| one != parameter))
+        supported.is_some_and(|all| !all.is_empty() && all.iter().all(|name| name != parameter))
     }
 }
 

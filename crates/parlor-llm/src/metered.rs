@@ -91,7 +91,7 @@ impl MeteredModel {
         };
 
         // Shorten the reply to what the person can afford, unless it is JSON, which is useless when truncated.
-        if let Some(person) = person.as_ref().filter(|_| !is_for_memory) {
+        if !is_for_memory && let Some(person) = &person {
             let left = people
                 .rules
                 .reply_tokens_max(self.name(), person.taken, tokens_in);

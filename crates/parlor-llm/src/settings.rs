@@ -459,7 +459,7 @@ impl AcceptedSettings {
             .iter()
             .copied()
             .map(RequestSetting::Effort)
-            .find(|one| !refused.contains(one));
+            .find(|setting| !refused.contains(setting));
         let budget = (answers.budget().tokens > 0).then_some(RequestSetting::ReasoningBudget);
         let mut next = effort.into_iter().chain(budget);
 

@@ -38,6 +38,6 @@ pub(super) fn call_tokens<'a>(calls: impl IntoIterator<Item = &'a ToolCall>) -> 
 /// An estimate of the tokens of tool calls and their results.
 pub(super) fn use_tokens(uses: &[ToolUse]) -> usize {
     uses.iter()
-        .map(|one| call_tokens([&one.call]) + estimate(&one.result))
+        .map(|tool_use| call_tokens([&tool_use.call]) + estimate(&tool_use.result))
         .sum()
 }

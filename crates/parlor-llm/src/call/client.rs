@@ -261,7 +261,9 @@ impl ReplyReader for JsonReplyReader<'_> {
 
     fn correct(&self, request: &mut ModelRequest) {
         before_results(request, |request| {
-            if let Some(last) = request.turns.last_mut().filter(|_| self.asks_again) {
+            if self.asks_again
+                && let Some(last) = request.turns.last_mut()
+            {
                 last.text.push_str(NOT_JSON_HINT);
             }
         });
@@ -302,7 +304,9 @@ impl ReplySink for JsonReplyReader<'_> {
             self.is_bare = piece.chars().next().map(|first| first == '{');
         }
 
-        if let Some(watcher) = self.watcher.filter(|_| self.is_bare == Some(true)) {
+        if self.is_bare == Some(true)
+            && let Some(watcher) = self.watcher
+        {
             self.unsent.push_str(piece);
             // A slow watcher receives larger pieces.
             if let Ok(place) = watcher.try_reserve() {

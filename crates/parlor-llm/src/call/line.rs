@@ -84,9 +84,9 @@ impl ReplyReader for SpeechReader<'_> {
         let Some(hint) = &self.hint else { return };
         // In a chat with a person, the hint goes at the end so that the prefix in the provider's cache stays valid.
         let is_chat = self.wanted.prompt.chat.is_some();
-        match request.turns.last_mut().filter(|_| is_chat) {
-            Some(last) => last.text.push_str(hint),
-            None => request.system.push_str(hint),
+        match request.turns.last_mut() {
+            Some(last) if is_chat => last.text.push_str(hint),
+            _ => request.system.push_str(hint),
         }
     }
 

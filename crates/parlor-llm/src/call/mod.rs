@@ -279,8 +279,9 @@ impl<'a> Call<'a> {
 
             let may_enlarge =
                 self.fixed_reasoning_budget.is_none() && progress.enlargements < ENLARGEMENTS_MAX;
-            if let Some(reasoning_budget) =
-                next_reasoning_budget.filter(|_| may_enlarge && reader.start_over())
+            if may_enlarge
+                && let Some(reasoning_budget) = next_reasoning_budget
+                && reader.start_over()
             {
                 progress.enlargements += 1;
                 request.reasoning_budget = reasoning_budget;

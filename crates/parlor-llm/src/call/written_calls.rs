@@ -111,8 +111,10 @@ impl<'a> WrittenCalls<'a> {
             .chain(&BRACKETS)
             .map(|text| (*text).to_owned())
             .collect();
-        for name in names.iter().filter(|_| client.is_none()) {
-            openers.extend(AROUND_NAME.map(|(before, after)| format!("{before}{name}{after}")));
+        if client.is_none() {
+            for name in &names {
+                openers.extend(AROUND_NAME.map(|(before, after)| format!("{before}{name}{after}")));
+            }
         }
 
         Self {

@@ -4,7 +4,7 @@ use super::beginning::{Beginning, Start};
 
 /// The prefix of a note in the prompt. No speaker's text starts with it.
 pub(crate) const NOTE_BEGINS: &str = "[Note:";
-/// How the marks at a table begin, inside their brackets: for a line's addressee, for a whisper, and for a missed line.
+/// How the marks in a room begin, inside their brackets: for a line's addressee, for a whisper, and for a missed line.
 pub(crate) const SAID_TO: &str = "to";
 pub(crate) const WHISPERS_TO: &str = "whispers to";
 pub(crate) const NOT_HEARD_BY: &str = "not heard by";
@@ -69,10 +69,11 @@ impl PromptMarks {
     }
 
     fn mark(&self, start: &Start<'_>) -> Option<Beginning> {
-        let inner = start
-            .text
-            .strip_prefix('(')
-            .filter(|_| !self.names.is_empty())?;
+        if self.names.is_empty() {
+            return None;
+        }
+
+        let inner = start.text.strip_prefix('(')?;
         let Some((inner, _)) = inner.split_once(')') else {
             let may_become_one = [SAID_TO, WHISPERS_TO, NOT_HEARD_BY]
                 .iter()

@@ -104,12 +104,13 @@ pub(super) fn read(text: &str) -> MarkerMatch {
     let mut name_end = None;
     for (at, c) in chars {
         if c == close {
-            let has_attributes = name_end.is_some_and(|end| text[end..at].contains('='));
-            let end = name_end.filter(|_| has_attributes).unwrap_or(at);
+            let end = match name_end {
+                // Only attributes may follow the name.
+                Some(end) if text[end..at].contains('=') => end,
+                Some(_) => return MarkerMatch::Words,
+                None => at,
+            };
             let name = &text[open.len_utf8()..end];
-            if name_end.is_some() && !has_attributes {
-                return MarkerMatch::Words;
-            }
             let marker = match open {
                 '[' => in_square(name),
                 '◁' => triangle(name),

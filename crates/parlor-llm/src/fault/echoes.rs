@@ -52,7 +52,9 @@ pub(super) fn for_operator(
 /// True if `word` begins like a key, or if it is long and the words `before` it mention a key.
 fn is_key(word: &str, before: &[&str]) -> bool {
     let word = word.trim_start_matches(|c: char| !c.is_alphanumeric());
-    let is_announced = before.iter().any(|one| one.to_lowercase().contains("key"));
+    let is_announced = before
+        .iter()
+        .any(|earlier| earlier.to_lowercase().contains("key"));
     KEY_PREFIXES.iter().any(|prefix| word.starts_with(prefix))
         || (is_announced && word.len() >= KEY_BYTES_MIN && !word.contains("://"))
 }
@@ -81,7 +83,7 @@ fn searchable(request: &ModelRequest) -> String {
         .turns
         .iter()
         .flat_map(|turn| &turn.uses)
-        .flat_map(|one| [&one.call.arguments, &one.result]);
+        .flat_map(|tool_use| [&tool_use.call.arguments, &tool_use.result]);
     let mut all = String::new();
     for text in turns.chain(uses).chain([&request.system]) {
         for word in words_in(text) {

@@ -67,7 +67,7 @@ fn is_described_as_other(entry: &Value) -> bool {
 
 fn lacks(list: &Value, item: &str) -> bool {
     list.as_array()
-        .is_some_and(|items| items.iter().all(|one| one != item))
+        .is_some_and(|items| items.iter().all(|listed| listed != item))
 }
 
 /// Only OpenAI's own names count, because other vendors use the same words for models that chat.

@@ -46,10 +46,12 @@ impl<'a> ClientLayout<'a> {
     /// truncation, so without a client this is the number of lines.
     pub(super) fn first_latest(self) -> usize {
         let lines = &self.prompt.memory;
+        if self.prompt.client().is_none() {
+            return lines.len();
+        }
         lines
             .iter()
             .rposition(|line| line.from != self.prompt.speaker.name)
-            .filter(|_| self.prompt.client().is_some())
             .unwrap_or(lines.len())
     }
 
@@ -75,7 +77,7 @@ impl<'a> ClientLayout<'a> {
     pub(super) fn round_tokens(self, index: usize) -> usize {
         self.at(index)
             .iter()
-            .map(|one| match &one.content {
+            .map(|interlude| match &interlude.content {
                 InterludeContent::ToolRound { text, uses } => {
                     TURN_TOKENS + estimate(text) + use_tokens(uses)
                 }
@@ -88,8 +90,13 @@ impl<'a> ClientLayout<'a> {
     pub(super) fn moving_depth(self) -> usize {
         self.interludes
             .iter()
-            .filter(|one| matches!(one.content, InterludeContent::Note(_)))
-            .map(|one| self.prompt.memory.len().saturating_sub(one.after_lines))
+            .filter(|interlude| matches!(interlude.content, InterludeContent::Note(_)))
+            .map(|interlude| {
+                self.prompt
+                    .memory
+                    .len()
+                    .saturating_sub(interlude.after_lines)
+            })
             .filter(|depth| *depth <= MOVING_NOTE_DEPTH_MAX)
             .max()
             .unwrap_or(0)
@@ -151,16 +158,16 @@ impl<'a> ClientLayout<'a> {
 
     fn at(self, index: usize) -> &'a [Interlude] {
         let all = self.interludes;
-        let from = all.partition_point(|one| one.after_lines < index);
-        let to = all.partition_point(|one| one.after_lines <= index);
+        let from = all.partition_point(|interlude| interlude.after_lines < index);
+        let to = all.partition_point(|interlude| interlude.after_lines <= index);
         &all[from..to]
     }
 
     fn notes(self, places: impl RangeBounds<usize>) -> impl Iterator<Item = String> {
         self.interludes
             .iter()
-            .filter_map(move |one| match &one.content {
-                InterludeContent::Note(text) if places.contains(&one.after_lines) => {
+            .filter_map(move |interlude| match &interlude.content {
+                InterludeContent::Note(text) if places.contains(&interlude.after_lines) => {
                     Some(note(text))
                 }
                 _ => None,

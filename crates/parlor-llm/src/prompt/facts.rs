@@ -108,7 +108,9 @@ fn under_headings(facts: &[&PromptFact], row: impl Fn(&PromptFact) -> String) ->
             .iter()
             .filter(|fact| FactSection::of(fact) == list)
             .peekable();
-        rows.extend(in_list.peek().map(|_| heading.to_owned()));
+        if in_list.peek().is_some() {
+            rows.push(heading.to_owned());
+        }
         rows.extend(in_list.map(|fact| row(fact)));
     }
     rows
@@ -142,7 +144,7 @@ pub(super) fn rows(
     // Narration that follows an action may say what has come of it, so it is repeated there.
     let first_deed_at = facts
         .iter()
-        .find(|it| it.kind == PromptFactKind::OwnDeed)
+        .find(|fact| fact.kind == PromptFactKind::OwnDeed)
         .and_then(|deed| deed.at);
     facts.retain(|fact| {
         fact.kind != PromptFactKind::HappenedHere
@@ -196,7 +198,9 @@ pub(super) fn rows(
 fn value_rows(plot: &PromptPlot, names: &SpeakerNames) -> Vec<String> {
     let values = &plot.values;
     let mut rows = Vec::new();
-    if let Some(player) = values.player.as_ref().filter(|_| !values.known.is_empty()) {
+    if !values.known.is_empty()
+        && let Some(player) = &values.player
+    {
         // Without its owner's name, a small model takes "fuel = 0" for its own stock.
         let player = data::name(player);
         let known: Vec<_> = values

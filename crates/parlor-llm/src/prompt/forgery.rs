@@ -64,7 +64,7 @@ impl SpeakerNames {
         let lines = prompt
             .memory
             .iter()
-            .chain(prompt.recalled.iter().map(|one| &one.line));
+            .chain(prompt.recalled.iter().map(|recalled| &recalled.line));
         let remembered = prompt
             .chat
             .iter()
@@ -142,7 +142,7 @@ impl SpeakerNames {
         let look = NameLook::of(text);
         self.labels()
             .iter()
-            .filter(|one| one.kind != LabelKind::Role)
+            .filter(|label| label.kind != LabelKind::Role)
             .any(|name| look.is_like(&name.look))
     }
 

@@ -341,7 +341,10 @@ impl<'a> PromptDraft<'a> {
     }
 
     fn cut_heard(&mut self, over: usize) {
-        let Some(line) = self.memory.last().filter(|_| over > 0) else {
+        if over == 0 {
+            return;
+        }
+        let Some(line) = self.memory.last() else {
             return;
         };
         let tokens = estimate(&line.text);
@@ -385,8 +388,11 @@ impl<'a> PromptDraft<'a> {
             let depth = lines.len() - i;
             add_lore(&mut turns, &self.deep, depth, lines.len(), self.prompt);
             let is_last = i + 1 == lines.len();
-            let cut = self.heard.as_deref().filter(|_| is_last);
-            self.add(&mut turns, line, cut.unwrap_or(&line.text));
+            let text = match self.heard.as_deref() {
+                Some(cut) if is_last => cut,
+                _ => &line.text,
+            };
+            self.add(&mut turns, line, text);
         }
         add_lore(&mut turns, &self.deep, 0, lines.len(), self.prompt);
 

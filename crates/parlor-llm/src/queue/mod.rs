@@ -168,11 +168,11 @@ impl QueueState {
         let next = self
             .models
             .values()
-            .filter_map(|one| one.next_call(now))
+            .filter_map(|queue| queue.next_call(now))
             .min();
-        let own = self.model(model);
-        let is_first = own.waiting.keys().next() == Some(&key);
-        let paused_until = own.rate.until(rank);
+        let queue = self.model(model);
+        let is_first = queue.waiting.keys().next() == Some(&key);
+        let paused_until = queue.rate.until(rank);
 
         if !is_first || next.is_some_and(|next| next < key) || under_way >= self.slots {
             return QueueAdmission::AfterAnother;

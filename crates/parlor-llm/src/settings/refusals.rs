@@ -48,11 +48,12 @@ impl RefusedParts {
     /// The effort that `request` can't be sent without: a study's, or none at all for a model that takes its tools
     /// only then.
     pub(super) fn required_effort(&self, request: &ModelRequest) -> Option<ReasoningEffort> {
-        let for_tools = self.is_reasoning_refused.then_some(ReasoningEffort::Off);
-        request
-            .fixed_effort
-            .filter(|_| request.kind == CallKind::Study)
-            .or(for_tools)
+        if request.kind == CallKind::Study
+            && let Some(effort) = request.fixed_effort
+        {
+            return Some(effort);
+        }
+        self.is_reasoning_refused.then_some(ReasoningEffort::Off)
     }
 }
 

@@ -74,7 +74,7 @@ fn remove_signed(turns: &mut [PromptTurn]) {
 fn reasoning_of(turn: &PromptTurn) -> impl Iterator<Item = CallReasoning> {
     turn.uses
         .iter()
-        .filter_map(|one| CallReasoning::of(&one.call))
+        .filter_map(|tool_use| CallReasoning::of(&tool_use.call))
 }
 
 /// A turn with calls, and its results, for requests whose messages the library can't write.

@@ -93,7 +93,7 @@ fn has_rounds(client: &ClientParts) -> bool {
     client
         .interludes
         .iter()
-        .any(|one| matches!(one.content, InterludeContent::ToolRound { .. }))
+        .any(|interlude| matches!(interlude.content, InterludeContent::ToolRound { .. }))
 }
 
 /// A client's prompt without its tools, for a model that has none. `None` unless the tools are merely offered: the client

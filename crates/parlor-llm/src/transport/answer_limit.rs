@@ -68,7 +68,10 @@ impl AnswerLimit {
     /// Corrects the limit by the provider's count of the tokens that the whole `text` says. Returns what that adds to the
     /// answer, which is nothing if the tokens are smaller than usual, because the answer has been shown already.
     pub(super) fn recount<'t>(&mut self, text: &'t str, spoken_tokens: u64) -> &'t str {
-        let Some(end) = self.end().filter(|_| spoken_tokens > 0) else {
+        if spoken_tokens == 0 {
+            return "";
+        }
+        let Some(end) = self.end() else {
             return "";
         };
         let spoken_bytes = without_reasoning(text).len() as u64;

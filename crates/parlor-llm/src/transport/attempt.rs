@@ -121,7 +121,9 @@ impl<'a> ModelAttempt<'a> {
             .filter(|limit| limit.end().is_some())
         {
             let more = limit.recount(&self.incoming.text, self.incoming.reported_spoken_tokens());
-            if let Some(sink) = streamed_to.filter(|_| !more.is_empty()) {
+            if !more.is_empty()
+                && let Some(sink) = streamed_to
+            {
                 // This is the last piece, so a request to stop changes nothing.
                 let _ = sink.take(more);
             }
@@ -368,8 +370,10 @@ impl<'a> ModelAttempt<'a> {
             Some(limit) => limit.admit(&self.incoming.text, start),
             None => piece,
         };
-        sink.filter(|_| !piece.is_empty())
-            .map_or(ControlFlow::Continue(()), |sink| sink.take(piece))
+        match sink {
+            Some(sink) if !piece.is_empty() => sink.take(piece),
+            _ => ControlFlow::Continue(()),
+        }
     }
 
     fn take_thought(&mut self, piece: &str) {

@@ -53,11 +53,12 @@ impl IncomingReply {
     pub(super) fn reported_spoken_tokens(&self) -> u64 {
         let mut watch = self.watch.lock();
         let facts = watch.facts();
-        facts
-            .stop
-            .as_ref()
-            .map(|_| facts.tokens.count())
-            .map_or(0, |tokens| tokens.written.saturating_sub(tokens.reasoning))
+        if facts.stop.is_none() {
+            return 0;
+        }
+
+        let tokens = facts.tokens.count();
+        tokens.written.saturating_sub(tokens.reasoning)
     }
 
     pub(super) fn add_other(&mut self, bytes: usize) {

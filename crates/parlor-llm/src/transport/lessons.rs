@@ -319,14 +319,16 @@ impl Transport {
         sizes: ReplySizes,
     ) -> Option<ReasoningBudget> {
         let request = &plan.request;
-        let larger = settings.reasoning(request.kind).ran_out(sizes).filter(|_| {
-            !plan.is_cramped
-                && !plan.is_at_clients_limit()
-                && settings.allow_reasoning_budget(request)
-        });
+        if let Some(larger) = settings.reasoning(request.kind).ran_out(sizes)
+            && !plan.is_cramped
+            && !plan.is_at_clients_limit()
+            && settings.allow_reasoning_budget(request)
+        {
+            return Some(larger);
+        }
 
         let has_other_effort = settings.effort(request, self.model.provider()) != sizes.effort;
-        larger.or(has_other_effort.then_some(request.reasoning_budget))
+        has_other_effort.then_some(request.reasoning_budget)
     }
 }
 

@@ -52,8 +52,10 @@ impl Call<'_> {
             rounds.push(turn_with_results(&said, &mut choice, number));
 
             let said = Some(said).filter(|said| !said.text.is_empty());
-            // Pieces can't be taken back. The whole line replaces them at the end.
-            streamed.watcher = streamed.watcher.filter(|_| said.is_none());
+            if said.is_some() {
+                // Pieces can't be taken back. The whole line replaces them at the end.
+                streamed.watcher = None;
+            }
             // A model that insists keeps its second words, which get the mark of a refused action.
             if choice.refusals().len() == refused_before || number == ROUNDS_WITH_TOOLS {
                 settled = said;
@@ -134,12 +136,14 @@ impl LineWanted<'_> {
     }
 
     /// Shows the words that were held back, as one piece.
-    fn release(self, said: Utterance) -> Utterance {
-        if let Some(watcher) = self.watcher.filter(|_| self.has_values_at_stake()) {
+    fn release(self, utterance: Utterance) -> Utterance {
+        if let Some(watcher) = self.watcher
+            && self.has_values_at_stake()
+        {
             // A watcher that has gone, or has no space, gets the whole line anyway.
-            let _ = watcher.try_send(said.text.clone());
+            let _ = watcher.try_send(utterance.text.clone());
         }
-        said
+        utterance
     }
 }
 

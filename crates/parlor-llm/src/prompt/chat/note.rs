@@ -145,7 +145,11 @@ impl ChatLayout<'_> {
 
     /// A client that sends its own conversation may have its own idea of the date, so none is added for it.
     pub(super) fn today(&self) -> Option<String> {
-        let now = self.prompt.at.filter(|_| self.prompt.client().is_none())?;
+        if self.prompt.client().is_some() {
+            return None;
+        }
+
+        let now = self.prompt.at?;
         let today = match self.chat.calendar.today() {
             StoryDate::Real => self.chat.memories.day_of(now),
             StoryDate::Day(day) => *day,

@@ -85,7 +85,7 @@ impl ChatLayout<'_> {
     /// The former has only what came before the talk was resumed, so that it stays the same while the world goes on.
     pub(super) fn witnessed(&self) -> (String, Vec<String>) {
         let all = &self.chat.witnessed.experiences;
-        let since = all.partition_point(|one| Some(one.at) > self.chat.resumed_at);
+        let since = all.partition_point(|experience| Some(experience.at) > self.chat.resumed_at);
         let share = self.memory_share() / 4;
 
         let system = self.context() - self.budget.beside_card;

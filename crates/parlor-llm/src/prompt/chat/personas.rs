@@ -13,7 +13,7 @@ const COMPANY_SHARE: usize = 10;
 pub(super) const INTRODUCTION_HEADING: &str = "What everybody knows of";
 
 impl ChatLayout<'_> {
-    /// Introduces the other characters at the table, and then those whom the speaker knows from elsewhere.
+    /// Introduces the other characters in the room, and then those whom the speaker knows from elsewhere.
     pub(super) fn company(&self) -> String {
         let company = &self.chat.company;
         let absent = &self.chat.absent_cast;
