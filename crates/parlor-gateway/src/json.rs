@@ -707,9 +707,9 @@ impl Character {
         // A card's description is for the model and may give the story away; its creator's notes are for people.
         match character.about.trim() {
             "" => (may_read || is_kind)
-                .then(|| match character.card.as_ref().filter(|_| !is_kind) {
-                    Some(card) => card.blurb(),
-                    None => character.description().trim().to_owned(),
+                .then(|| match &character.card {
+                    Some(card) if !is_kind => card.blurb(),
+                    _ => character.description().trim().to_owned(),
                 })
                 .filter(|text| !text.is_empty()),
             about => Some(about.to_owned()),

@@ -100,7 +100,10 @@ pub(crate) async fn page_beneath(
     };
     let taken = response.status() != StatusCode::NOT_FOUND
         || response.extensions().get::<RouteLabel>().is_some();
-    let Some(asset) = asset.filter(|_| !taken) else {
+    if taken {
+        return response;
+    }
+    let Some(asset) = asset else {
         return response;
     };
     let Some((mut found, route)) = asset.answer(&app).await else {

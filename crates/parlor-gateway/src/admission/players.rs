@@ -72,10 +72,10 @@ async fn world_in_path(
         .all()
         .iter()
         .any(|world| world.plot.players_only_play);
-    let Some(id) = crate::extract::parse_id::<ConversationId>(value)
-        .ok()
-        .filter(|_| is_talk && is_any_restricted)
-    else {
+    if !is_talk || !is_any_restricted {
+        return Ok(None);
+    }
+    let Ok(id) = crate::extract::parse_id::<ConversationId>(value) else {
         return Ok(None);
     };
     Ok(talks

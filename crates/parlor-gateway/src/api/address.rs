@@ -62,8 +62,8 @@ pub(crate) async fn shared_address(
 fn interfaces() -> Vec<(String, IpAddr)> {
     let all = if_addrs::get_if_addrs().unwrap_or_default();
     all.iter()
-        .filter(|one| one.is_oper_up() && !one.is_link_local())
-        .map(|one| (one.name.to_lowercase(), one.ip()))
+        .filter(|interface| interface.is_oper_up() && !interface.is_link_local())
+        .map(|interface| (interface.name.to_lowercase(), interface.ip()))
         .collect()
 }
 

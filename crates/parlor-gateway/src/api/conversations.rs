@@ -154,7 +154,7 @@ fn member<'a>(
         None => {
             let cast: Vec<_> = world
                 .public_cast()
-                .map(|one| one.address().to_string())
+                .map(|character| character.address().to_string())
                 .collect();
             let detail = format!(
                 "'{field}': there is no character '{}' in '{}'; its cast: {}",

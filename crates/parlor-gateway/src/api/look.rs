@@ -110,9 +110,9 @@ async fn start_or_replay(
         ..duets
     };
     let active = store.conversations(&active, None, 1).await?.items.pop();
-    if let Some(active) = active.filter(|_| !is_paused) {
-        let mut said = store.world_messages(&world.name, None, 1).await?;
-        let last_active_at = said.items.pop().map_or(active.created_at, |line| {
+    if !is_paused && let Some(active) = active {
+        let mut latest = store.world_messages(&world.name, None, 1).await?;
+        let last_active_at = latest.items.pop().map_or(active.created_at, |line| {
             line.created_at.max(active.created_at)
         });
         if now - last_active_at < STUCK_AFTER {

@@ -111,7 +111,8 @@ pub(crate) fn thumbnail_for(
 /// Finds a character whose picture the viewer may see.
 fn pictured<'a>(viewer: &Viewer, world: &'a World, slug: &str) -> Result<&'a Character, Problem> {
     let character = viewer.find(world, slug);
-    let has_face = character.is_some_and(|one| world.visiting.faces.contains_key(&one.slug));
+    let has_face =
+        character.is_some_and(|character| world.visiting.faces.contains_key(&character.slug));
     if !has_face && !viewer.may_meet_cast(world) {
         return Err(viewer.kept_out(world));
     }

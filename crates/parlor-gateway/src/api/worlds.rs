@@ -62,10 +62,8 @@ pub(crate) async fn worlds(
     }
 
     let mut built_in = None;
-    if let Some(world) = app
-        .worlds
-        .built_in()
-        .filter(|_| query.built_in == Some(true))
+    if query.built_in == Some(true)
+        && let Some(world) = app.worlds.built_in()
     {
         built_in = Some(app.standing(&viewer, &world).await?);
     }

@@ -41,8 +41,8 @@ impl MysteryShape {
                 .any(|fact| fact.contradiction().is_some()),
             not_suspects: world
                 .public_cast()
-                .filter(|one| !world.plot.is_suspect(one))
-                .map(|one| one.address().to_string())
+                .filter(|character| !world.plot.is_suspect(character))
+                .map(|character| character.address().to_string())
                 .collect(),
             secrets: world
                 .plot

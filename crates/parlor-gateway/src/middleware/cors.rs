@@ -71,7 +71,9 @@ pub(crate) async fn admit_game_pages(
     next: Next,
 ) -> Response {
     let headers = request.headers();
-    let origin = headers.get(header::ORIGIN).and_then(|it| it.to_str().ok());
+    let origin = headers
+        .get(header::ORIGIN)
+        .and_then(|value| value.to_str().ok());
     let is_admitted = origin.is_some_and(|origin| pages.origins.allow(origin))
         && !is_own_page(headers, &pages.allowed_hosts)
         && headers

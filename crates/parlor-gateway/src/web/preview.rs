@@ -40,10 +40,12 @@ pub(super) async fn of(app: &AppState, path: &str) -> Option<Preview> {
                 _ => None,
             };
             let may_meet = stranger.may_meet_cast(&world);
-            Some(match character.filter(|one| one.is_public() || may_meet) {
-                Some(character) => of_character(&world, character),
-                None => Preview::new(&world.title, &world.about),
-            })
+            Some(
+                match character.filter(|character| character.is_public() || may_meet) {
+                    Some(character) => of_character(&world, character),
+                    None => Preview::new(&world.title, &world.about),
+                },
+            )
         }
         ["chat", id, ..] => {
             let (world, character) = stranger.cast_view().find_partner(&app.worlds, None, id)?;

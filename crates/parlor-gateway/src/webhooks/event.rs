@@ -51,7 +51,9 @@ pub(super) async fn of(talks: &Talks, delivery: &WebhookDelivery) -> PortResult<
                 .map(NotifiedTalk::world)
                 .or(delivery.world.as_ref())
         );
-        if let Some(chat) = talk.filter(|_| !delivery.in_room) {
+        if !delivery.in_room
+            && let Some(chat) = talk
+        {
             chat.name_both(worlds, &mut data);
         }
         json!({ "type": format!("{kind}.{event}"), "timestamp": delivery.at, "data": data })
@@ -146,7 +148,10 @@ impl NotifiedTalk {
 
     /// Adds to a character's line the values of the person whom it answered, as they are now.
     async fn add_values(&self, talks: &Talks, line: &TalkLine, data: &mut Value) -> PortResult<()> {
-        let Some(player) = line.account.filter(|_| line.is_by_character()) else {
+        if !line.is_by_character() {
+            return Ok(());
+        }
+        let Some(player) = line.account else {
             return Ok(());
         };
         let values = talks.values(self.world(), player).await?;
@@ -192,8 +197,8 @@ fn name_witnesses(room: &Talk, line: &TalkLine, data: &mut Value) {
     let members = line.audience.iter().filter_map(|seat| room.member(*seat));
     // A branch also names people who were never in it.
     let people = members
-        .filter(|one| one.has_seat() || one.had_seat)
-        .filter_map(|one| one.account);
+        .filter(|member| member.has_seat() || member.had_seat)
+        .filter_map(|member| member.account);
 
     data["seat"] = json!(line.seat);
     data["from"] = json!(room.name_of(line.seat));

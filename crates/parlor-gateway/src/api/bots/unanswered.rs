@@ -44,8 +44,9 @@ impl BotTurn {
         let Ok(found) = store.conversation(self.conversation).await else {
             return false;
         };
-        found.is_none_or(|one| {
-            !one.is_active() || one.exchanges.saturating_sub(one.carried) > self.order
+        found.is_none_or(|conversation| {
+            !conversation.is_active()
+                || conversation.exchanges.saturating_sub(conversation.carried) > self.order
         })
     }
 }

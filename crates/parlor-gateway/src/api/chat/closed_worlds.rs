@@ -130,7 +130,9 @@ fn name_on_card(json: &str) -> Option<String> {
 /// The name of a character that has no card in the store; `None` if it was deleted.
 fn name_in_file(world: Option<&World>, who: &Slug, address: &Slug) -> Option<String> {
     if let Some(world) = world {
-        let character = world.character(who).filter(|one| one.is_for(None))?;
+        let character = world
+            .character(who)
+            .filter(|character| character.is_for(None))?;
         return Some(character.name.to_string());
     }
 

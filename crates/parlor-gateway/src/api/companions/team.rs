@@ -108,9 +108,10 @@ pub(crate) async fn choose_first(
     }
 
     let mut candidates = newcomers::candidates(&world.definition);
-    let Some(chosen) = candidates.find(|one| one.slug.as_str() == body.character) else {
+    let Some(chosen) = candidates.find(|candidate| candidate.slug.as_str() == body.character)
+    else {
         let cast: Vec<&str> = newcomers::candidates(&world.definition)
-            .map(|one| one.slug.as_str())
+            .map(|candidate| candidate.slug.as_str())
             .collect();
         let names = cast.join(", ");
         let detail = format!("there is no such companion to choose; there are: {names}");

@@ -241,7 +241,10 @@ pub(crate) async fn set_player_standing(
     JsonBody(body): JsonBody<PlayerStanding>,
 ) -> Result<StatusCode, Problem> {
     let (world, player) = player_in_path(&app, viewer, &headers, &(world, player)).await?;
-    let Some(character) = world.find(&character).filter(|one| one.is_public()) else {
+    let Some(character) = world
+        .find(&character)
+        .filter(|character| character.is_public())
+    else {
         return Err(Problem::not_found(
             "unknown_character",
             "the world has no such character: use a slug or name from its cast",

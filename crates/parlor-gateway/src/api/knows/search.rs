@@ -327,10 +327,10 @@ impl<'a> LineSearch<'a> {
     }
 
     fn has_words(&self, text: &str) -> bool {
-        let said = words::words(text);
+        let in_text = words::words(text);
         self.words
             .iter()
-            .all(|word| said.iter().any(|one| one.text == *word))
+            .all(|wanted| in_text.iter().any(|word| word.text == *wanted))
     }
 
     /// Returns false, and marks the result incomplete, once the limit on found lines is reached.

@@ -45,8 +45,8 @@ async fn of_conversations(app: &AppState, entered: &[Slug]) -> Result<Vec<InboxA
             .items;
         let names = open
             .iter()
-            .filter(|one| one.kind != ConversationKind::Feed)
-            .map(|one| world.inbox_between(&one.participants));
+            .filter(|conversation| conversation.kind != ConversationKind::Feed)
+            .map(|conversation| world.inbox_between(&conversation.participants));
         // Sort the names, so that the order is the same for every page.
         let names: BTreeSet<_> = names.collect();
         inboxes.extend(names.into_iter().map(|name| InboxAddress {

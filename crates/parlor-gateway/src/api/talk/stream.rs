@@ -66,14 +66,14 @@ impl TalkStream {
         };
 
         let known_through = self.connection.talk.state.lines;
-        let known: Vec<_> = Some(&awaited.line)
-            .filter(|one| one.line.role == SpeakerRole::User)
+        let earlier: Vec<_> = Some(&awaited.line)
+            .filter(|named| named.line.role == SpeakerRole::User)
             .into_iter()
             .chain(&awaited.answers)
-            .filter(|one| one.line.order <= known_through)
+            .filter(|named| named.line.order <= known_through)
             .cloned()
             .collect();
-        known.iter().map(|line| self.line_events(line)).collect()
+        earlier.iter().map(|line| self.line_events(line)).collect()
     }
 
     async fn next(&mut self) -> Option<String> {

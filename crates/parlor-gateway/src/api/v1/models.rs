@@ -83,7 +83,9 @@ pub(super) fn find(
         });
     }
     // A caller of this API writes the whole prompt.
-    if let Some(person) = viewer.person().filter(|_| !viewer.is_admin()) {
+    if !viewer.is_admin()
+        && let Some(person) = viewer.person()
+    {
         person.check_may_edit(&state.app.talks, &world.name)?;
     }
     let character = viewer.find(&world, character).ok_or_else(|| unknown(id))?;

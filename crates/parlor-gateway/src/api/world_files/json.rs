@@ -91,9 +91,9 @@ pub(crate) struct EarlierWorldFile {
 
 impl From<SavedWorld> for SavedWorldFile {
     fn from(saved: SavedWorld) -> Self {
-        let earlier = saved.earlier.into_iter().map(|one| EarlierWorldFile {
-            number: one.number,
-            replaced_at: one.replaced_at,
+        let earlier = saved.earlier.into_iter().map(|version| EarlierWorldFile {
+            number: version.number,
+            replaced_at: version.replaced_at,
         });
         Self {
             world: saved.world.into(),

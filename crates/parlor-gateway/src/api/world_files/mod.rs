@@ -441,7 +441,7 @@ impl From<EditorError> for Problem {
                     .replacing
                     .iter()
                     .flatten()
-                    .map(|one| one.message.as_str())
+                    .map(|consequence| consequence.message.as_str())
                     .collect();
                 Self::conflict("name_taken", detail)
                     .with("name", taken.name.as_str())

@@ -86,7 +86,9 @@ fn contents_of(world: &World, card: Card) -> CardContents {
         greeting: card.fields().first_mes.clone(),
         likes: card.own().likes,
         text: card.text().into(),
-        picture: card.picture().map(|it| STANDARD.encode(it.bytes())),
+        picture: card
+            .picture()
+            .map(|picture| STANDARD.encode(picture.bytes())),
         taken: parts_of(&card),
         warnings: card_warnings(world, &card),
         whole_card: card.into_v3_without_picture(),

@@ -59,7 +59,7 @@ pub(crate) async fn gallery_thumbnail(
     Ok(respond_with(file, &headers))
 }
 
-/// A private character whose owner has seated them at a table with this person, who may therefore see their face.
+/// A private character whose owner has seated them in a room with this person, who may therefore see their face.
 async fn met_at_table(
     app: &AppState,
     person: &Person,

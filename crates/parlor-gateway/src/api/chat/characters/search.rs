@@ -152,10 +152,12 @@ pub(crate) async fn search_characters(
         .await
         .map_err(|_| Problem::internal())??;
 
-    for item in found.items.iter_mut().filter(|_| viewer.may_moderate()) {
-        if let Some(account) = item.account {
-            let owner = app.store.account(AccountId(account)).await?;
-            item.owner = owner.map(|owner| owner.username.to_string());
+    if viewer.may_moderate() {
+        for item in &mut found.items {
+            if let Some(account) = item.account {
+                let owner = app.store.account(AccountId(account)).await?;
+                item.owner = owner.map(|owner| owner.username.to_string());
+            }
         }
     }
     Ok(Json(found))
@@ -177,9 +179,12 @@ impl CharacterQuery {
             .is_none_or(|words| words.trim().is_empty());
         if self.everybody == Some(true) && is_browsed && self.order != Some(CastOrder::Name) {
             // Publishing must not put a stranger's character ahead of the casts.
-            found
-                .characters
-                .sort_by_key(|one| (!viewer.owns(one.character), !one.character.is_featured));
+            found.characters.sort_by_key(|listed| {
+                (
+                    !viewer.owns(listed.character),
+                    !listed.character.is_featured,
+                )
+            });
         }
 
         let total = found.characters.len();
@@ -189,7 +194,7 @@ impl CharacterQuery {
                 .iter()
                 .take(end)
                 .skip(start)
-                .map(|one| CharacterSummary::of(viewer, *one))
+                .map(|listed| CharacterSummary::of(viewer, *listed))
                 .collect(),
             total,
             tags: found
@@ -218,7 +223,7 @@ impl CharacterQuery {
                     shows_texts: viewer.may_read_persona(world, character),
                 })
             })
-            .filter(|one| self.admits(one, viewer.owns(one.character)))
+            .filter(|listed| self.admits(listed, viewer.owns(listed.character)))
             .collect()
     }
 

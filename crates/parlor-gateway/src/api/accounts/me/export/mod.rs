@@ -183,21 +183,27 @@ impl ExportWriter {
             };
             households.push(ExportedHousehold::of(home, household.seen_at));
             let here = household.companions.into_iter();
-            companions.extend(here.map(|one| ExportedCompanion::of(home, one)));
+            companions.extend(here.map(|companion| ExportedCompanion::of(home, companion)));
             let ties = household.ties.into_iter();
             friendships.extend(ties.map(|tie| ExportedFriendship::of(world, owner, tie)));
             let records = store.runaways(world, owner).await?.into_iter();
-            runaways.extend(records.map(|one| ExportedRunaway::of(world, one)));
+            runaways.extend(records.map(|record| ExportedRunaway::of(world, record)));
         }
 
         self.begin("households");
-        households.iter().for_each(|one| self.out.item(one));
+        households
+            .iter()
+            .for_each(|household| self.out.item(household));
         self.begin("companions");
-        companions.iter().for_each(|one| self.out.item(one));
+        companions
+            .iter()
+            .for_each(|companion| self.out.item(companion));
         self.begin("friendships");
-        friendships.iter().for_each(|one| self.out.item(one));
+        friendships
+            .iter()
+            .for_each(|friendship| self.out.item(friendship));
         self.begin("runaways");
-        runaways.iter().for_each(|one| self.out.item(one));
+        runaways.iter().for_each(|runaway| self.out.item(runaway));
         self.out.flush_if_full().await
     }
 
