@@ -139,15 +139,14 @@ impl Model for CountedModel {
     ) -> Result<Completion, ModelError> {
         let own_max = self.model.attempts_max();
         let wanted = request.attempts_max.unwrap_or(own_max).min(own_max);
-        let allowed = self
-            .end
-            .allow(wanted)
-            .filter(|_| !self.end.over.is_cancelled());
-        let Some(allowed) = allowed else {
-            let max = self.end.calls_max.unwrap_or_default();
-            self.end.end(Reason::CallsSpent(max));
-            // The play ends here, and this call with it.
-            return std::future::pending().await;
+        let allowed = match self.end.allow(wanted) {
+            Some(allowed) if !self.end.over.is_cancelled() => allowed,
+            _ => {
+                let max = self.end.calls_max.unwrap_or_default();
+                self.end.end(Reason::CallsSpent(max));
+                // The play ends here, and this call with it.
+                return std::future::pending().await;
+            }
         };
 
         let request = ModelRequest {

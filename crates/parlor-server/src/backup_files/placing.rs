@@ -123,10 +123,12 @@ impl StagedFiles {
         let mut notes = Vec::new();
         for (name, outline) in outlines {
             let copy = self.dir.join(STARTED).join(name.as_str());
-            let original = whereabouts::started_file(name, outline);
-            let Some(original) = original.filter(|_| copy.is_dir()) else {
+            let Some(original) = whereabouts::started_file(name, outline) else {
                 continue;
             };
+            if !copy.is_dir() {
+                continue;
+            }
 
             let file_name = format!("{name}.toml");
             let own = files.get(name).cloned().or_else(|| {

@@ -65,7 +65,8 @@ impl Config {
         let embeddings = settings.embeddings.as_deref().and_then(model_without_key);
 
         let main = match settings.llm.as_str() {
-            AUTO => home.clone().filter(|_| provider == Provider::Gemini),
+            AUTO if provider == Provider::Gemini => home.clone(),
+            AUTO => None,
             text => model_without_key(text),
         };
         if let Some(main) = main {

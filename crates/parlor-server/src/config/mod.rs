@@ -742,7 +742,11 @@ fn setting_of(variable: &str) -> Option<String> {
             .iter()
             .any(|(_, name)| variable.trim_end_matches("_FILE") == *name)
         || NOT_SETTINGS_PREFIX.iter().any(|p| variable.starts_with(p));
-    let key = variable.strip_prefix("PARLOR_").filter(|_| !special)?;
+    if special {
+        return None;
+    }
+
+    let key = variable.strip_prefix("PARLOR_")?;
     Some(key.to_lowercase().replace("__", "."))
 }
 

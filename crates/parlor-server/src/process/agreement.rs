@@ -22,9 +22,10 @@ pub(super) async fn check_routing(
     loop {
         let mut is_undecided = false;
         for role in store.roles(ROLES_MAX).await? {
-            let may_run = matches!(role.status(clock.now()), RoleStatus::Up | RoleStatus::Late);
-            let refusal = worlds.iter().find_map(|world| refusal(&role, world));
-            let Some(refusal) = refusal.filter(|_| may_run) else {
+            if !matches!(role.status(clock.now()), RoleStatus::Up | RoleStatus::Late) {
+                continue;
+            }
+            let Some(refusal) = worlds.iter().find_map(|world| refusal(&role, world)) else {
                 continue;
             };
             if *first_seen.entry(role.id).or_insert(role.seen_at) != role.seen_at {

@@ -90,8 +90,10 @@ impl LiveConnector {
             .map(ProviderKey::new)
             .transpose()
             .map_err(|why| ConnectError::Invalid(format!("that is not a key: {why}")))?;
-        let variable = current.keys.origin(model.provider());
-        if let (Some(variable), Some(_)) = (variable.filter(|_| model.is_at_home()), &key) {
+        if key.is_some()
+            && model.is_at_home()
+            && let Some(variable) = current.keys.origin(model.provider())
+        {
             return Err(ConnectError::Invalid(format!(
                 "the key in {variable} wins: give none here, or start the server without it"
             )));

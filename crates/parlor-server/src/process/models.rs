@@ -222,9 +222,13 @@ fn called_by<'a>(
     settings: &Settings,
     keys: &ProviderKeys,
 ) -> Vec<NamedModel> {
+    if is_off(settings) {
+        return Vec::new();
+    }
+
     let default = spec(settings, keys).unwrap_or_default();
     let mut models: Vec<NamedModel> = Vec::new();
-    for user in users.filter(|_| !is_off(settings)) {
+    for user in users {
         let spec = match user.model {
             Some(text) => text.parse().unwrap_or_default(),
             None => default.clone(),

@@ -49,11 +49,9 @@ pub(crate) fn as_recorded(world: Arc<World>, version: u32) -> Arc<World> {
         let limit = world.mechanics.entry("exchange_limit".to_owned());
         limit.or_insert(json!({ "max": u32::MAX }));
     }
-    let gossip = world
-        .mechanics
-        .get_mut("gossip")
-        .filter(|_| version < ANGER_IS_AIMED);
-    if let Some(gossip) = gossip.and_then(Value::as_object_mut) {
+    if version < ANGER_IS_AIMED
+        && let Some(Value::Object(gossip)) = world.mechanics.get_mut("gossip")
+    {
         gossip.entry("anger_by").or_insert("words".into());
     }
     Arc::new(world)

@@ -88,9 +88,12 @@ impl WorldRole {
                 (true, format!("{inboxes:?}"))
             }
             Self::Places(names) => {
-                return Ok(named_places(world, names)?
+                let places = named_places(world, names)?;
+                if has_chat {
+                    return Ok(Vec::new());
+                }
+                return Ok(places
                     .into_iter()
-                    .filter(|_| !has_chat)
                     .map(|place| world.inbox_of_place(place))
                     .collect());
             }

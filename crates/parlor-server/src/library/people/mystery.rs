@@ -59,7 +59,7 @@ impl ParlorPerson {
         Ok(MysteryVerdict {
             is_solved: case.is_solved(mystery),
             culprit: culprit
-                .map_or(mystery.culprit.as_str(), |one| &one.name)
+                .map_or(mystery.culprit.as_str(), |character| &character.name)
                 .to_owned(),
             truth: mystery.truth.clone(),
             last_words: mystery.last_words.clone(),

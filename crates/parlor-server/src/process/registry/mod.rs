@@ -252,7 +252,7 @@ impl WorldRegistry {
         let pace = runtime::pace_of(&self.options.admission.settings, &world);
         let opens = !(world.has_chat() || world.has_bots() || world.travels());
         let mut runtime = runtime::runtime(world, seed, pace, self.options.models.models())?;
-        if let Some(first_lines) = self.options.first_lines.as_ref().filter(|_| opens) {
+        if opens && let Some(first_lines) = &self.options.first_lines {
             runtime = first_lines.avoid_in(runtime);
         }
         runtime.dialects.extend(self.options.own_dialects.clone());

@@ -74,10 +74,8 @@ impl WorldRegistry {
     fn share_owned(&self) -> anyhow::Result<()> {
         let owned = self.owned.lock().clone();
         for world in self.worlds().with_placeholders() {
-            if let Some(before) = self
-                .runner()
-                .runtime(&world.name)
-                .filter(|_| world.has_chat())
+            if world.has_chat()
+                && let Some(before) = self.runner().runtime(&world.name)
             {
                 let engine = &before.engine;
                 self.runner().process.recast(WorldRuntime {

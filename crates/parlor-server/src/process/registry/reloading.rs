@@ -71,7 +71,9 @@ impl WorldRegistry {
         }
 
         let problem = error.map(|error| format!("{error:#}"));
-        if let Some(problem) = problem.as_ref().filter(|_| problem != entry.file.problem) {
+        if problem != entry.file.problem
+            && let Some(problem) = &problem
+        {
             tracing::warn!(world.name = %entry.name(),
                 "the world's file has changed but can't be used, so its earlier version keeps running: {problem}");
         }
@@ -152,10 +154,10 @@ fn check_new_inboxes(world: &World, entries: &[RegistryEntry]) -> anyhow::Result
 /// The characters and places of the earlier version whose inboxes may still hold events that the new one refuses.
 fn former_recipients(before: &World, world: &World) -> Vec<Slug> {
     let moved = before.cast.iter().filter(|who| {
-        world
-            .character(&who.slug)
-            .filter(|_| who.origin == Origin::World)
-            .is_some_and(|now| world.inbox_of(now) != before.inbox_of(who))
+        who.origin == Origin::World
+            && world
+                .character(&who.slug)
+                .is_some_and(|now| world.inbox_of(now) != before.inbox_of(who))
     });
     let characters = departed(before, world)
         .filter(|who| who.origin != Origin::Registered)
