@@ -69,15 +69,19 @@ pub fn load(
 
 fn study(form: &mut LocatedFile<'_>, schema: &Value, files: &NamedFiles<'_>) -> Option<Study> {
     let json = form.json().clone();
-    let file = parse(json.clone()).map_err(|one| blame(form, one)).ok()?;
+    let file = parse(json.clone())
+        .map_err(|mistake| blame(form, mistake))
+        .ok()?;
     let name = Slug::new(file.experiment.name.as_str()).map_err(|invalid| {
         let help = Slug::of_name(&file.experiment.name).map(|slug| format!("for example '{slug}'"));
         form.blame("/experiment/name", invalid.to_string(), help);
     });
 
-    let base = Builder::new(&file, files)
-        .experiment()
-        .map_err(|mistakes| mistakes.into_iter().for_each(|one| blame(form, one)));
+    let base = Builder::new(&file, files).experiment().map_err(|mistakes| {
+        mistakes
+            .into_iter()
+            .for_each(|mistake| blame(form, mistake))
+    });
     let axes = sweep::axes(form, schema, &json, &file)?;
     let experiment = base.ok()?;
 
@@ -113,13 +117,14 @@ fn check_outcome(form: &mut LocatedFile<'_>, study: &Study) {
         return;
     }
 
-    let subjects: indexmap::IndexSet<_> = all.keys().map(|one| one.about.as_str()).collect();
+    let subjects: indexmap::IndexSet<_> =
+        all.keys().map(|measure| measure.about.as_str()).collect();
     let help = if subjects.contains(outcome.about.as_str()) {
-        let own = all.keys().filter(|one| one.about == outcome.about);
+        let measures = all.keys().filter(|measure| measure.about == outcome.about);
         suggest(
             &outcome.name,
             "its measures",
-            own.map(|one| one.name.as_str()),
+            measures.map(|measure| measure.name.as_str()),
         )
     } else {
         suggest(&outcome.about, "it can be about", subjects.iter().copied())

@@ -216,10 +216,13 @@ fn baselines(study: &Study, condition: usize) -> BTreeSet<usize> {
         .filter_map(|setting| {
             let mut values = own.clone();
             values[setting] = first[setting].clone();
-            study.conditions.iter().position(|one| one.values == values)
+            study
+                .conditions
+                .iter()
+                .position(|other| other.values == values)
         })
         .chain([0])
-        .filter(|one| *one != condition)
+        .filter(|index| *index != condition)
         .collect()
 }
 
@@ -242,16 +245,23 @@ fn of_posts(plan: &Experiment, outcome: &RunOutcome) -> impl Iterator<Item = (Me
 }
 
 fn of_crowd(outcome: &RunOutcome) -> impl Iterator<Item = (Measure, f64)> {
-    let seen = outcome.total(|one| one.seen) as f64;
-    let own_group = outcome.total(|one| one.own_group) as f64;
+    let seen = outcome.total(|exposure| exposure.seen) as f64;
+    let own_group = outcome.total(|exposure| exposure.own_group) as f64;
     let mut measures = vec![
         ("seen", seen),
-        ("liked", outcome.total(|one| one.liked) as f64),
-        ("replied", outcome.total(|one| one.replied) as f64),
-        ("reposted", outcome.total(|one| one.reposted) as f64),
+        ("liked", outcome.total(|exposure| exposure.liked) as f64),
+        ("replied", outcome.total(|exposure| exposure.replied) as f64),
+        (
+            "reposted",
+            outcome.total(|exposure| exposure.reposted) as f64,
+        ),
         ("own_group_share", own_group / seen.max(1.0)),
     ];
-    if let Some(last) = outcome.climate.iter().rfind(|one| one.group.is_none()) {
+    if let Some(last) = outcome
+        .climate
+        .iter()
+        .rfind(|sample| sample.group.is_none())
+    {
         measures.extend([("opinion", last.mean), ("opinion_sd", last.sd)]);
     }
     measures

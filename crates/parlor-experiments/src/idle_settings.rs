@@ -83,7 +83,13 @@ const REQUIREMENTS: &[Requirement] = &[
 
 fn has_recommender(plan: &Experiment) -> bool {
     plan.feed.by == By::Interest
-        || plan.interventions.iter().any(|one| matches!(&one.act, InterventionAction::Feed(changes) if changes["by"] == "interest"))
+        || plan
+            .interventions
+            .iter()
+            .any(|intervention| match &intervention.act {
+                InterventionAction::Feed(changes) => changes["by"] == "interest",
+                _ => false,
+            })
 }
 
 pub(super) fn refuse(form: &mut LocatedFile<'_>, study: &Study) {

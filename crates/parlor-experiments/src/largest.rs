@@ -200,7 +200,7 @@ impl<'a> WorstCase<'a> {
         self.plan
             .interventions
             .iter()
-            .filter_map(|one| match &one.act {
+            .filter_map(|intervention| match &intervention.act {
                 InterventionAction::Feed(changes) => changes[key].as_f64(),
                 _ => None,
             })

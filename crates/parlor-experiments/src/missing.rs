@@ -51,9 +51,14 @@ impl ConditionReplies {
             .add(run.outcome.decided_on_tracked);
 
         let mut by_question: BTreeMap<_, Vec<&SurveyAnswer>> = BTreeMap::new();
-        for one in run.outcome.answers.iter().filter(|one| one.by != "state") {
-            let key = (one.survey, one.question, one.at_ms);
-            by_question.entry(key).or_default().push(one);
+        for answer in run
+            .outcome
+            .answers
+            .iter()
+            .filter(|answer| answer.by != "state")
+        {
+            let key = (answer.survey, answer.question, answer.at_ms);
+            by_question.entry(key).or_default().push(answer);
         }
 
         for ((survey, question, at_ms), answers) in by_question {

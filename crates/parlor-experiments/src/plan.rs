@@ -47,7 +47,9 @@ impl Study {
 
     /// The experiment of each condition.
     pub fn plans(&self) -> impl Iterator<Item = &Experiment> + Clone {
-        self.conditions.iter().map(|one| &one.experiment)
+        self.conditions
+            .iter()
+            .map(|condition| &condition.experiment)
     }
 
     /// A label for a condition, like `feed.by = time, follows.degree = 4`; empty if nothing is swept.
@@ -273,7 +275,7 @@ impl Experiment {
     pub fn account_named(&self, name: &str) -> Option<u32> {
         let index = match (&self.roster, &self.follows.edges) {
             (Some(roster), _) => return roster.profiles.find(name),
-            (None, Some(edges)) => edges.names.iter().position(|one| one == name)?,
+            (None, Some(edges)) => edges.names.iter().position(|listed| listed == name)?,
             (None, None) => {
                 let number: usize = name.strip_prefix('a')?.parse().ok()?;
                 number.checked_sub(1)?

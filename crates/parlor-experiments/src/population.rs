@@ -102,11 +102,16 @@ impl Population {
         roll: &mut Roll,
     ) -> Vec<u32> {
         if !who.named.is_empty() {
-            return who.named.iter().copied().filter(|one| fits(*one)).collect();
+            return who
+                .named
+                .iter()
+                .copied()
+                .filter(|account| fits(*account))
+                .collect();
         }
         let mut among = self.members_of(who.group);
         let count = who.size(among.len());
-        among.retain(|one| fits(*one));
+        among.retain(|account| fits(*account));
         draw_first(&mut among, count, roll);
         among.truncate(count);
         among.sort_unstable();

@@ -11,7 +11,7 @@ impl Builder<'_> {
     /// Adds the interventions to the experiment. Corrections are added as posts.
     pub(super) fn interventions(&mut self, experiment: &mut Experiment) {
         let file = self.file;
-        let names = file.interventions.iter().map(|one| one.name.as_str());
+        let names = file.interventions.iter().map(|table| table.name.as_str());
         self.check_unique("interventions", names);
 
         let mut tables = Vec::with_capacity(file.interventions.len());

@@ -160,12 +160,12 @@ impl<'a> Builder<'a> {
         let corrections = file
             .interventions
             .iter()
-            .filter(|one| one.what == What::Correct);
+            .filter(|table| table.what == What::Correct);
         let names = file
             .posts
             .iter()
             .map(|post| post.name.as_str())
-            .chain(corrections.map(|one| one.name.as_str()));
+            .chain(corrections.map(|table| table.name.as_str()));
         self.check_unique("posts", names);
         for (index, table) in file.posts.iter().enumerate() {
             let post = self.post(experiment, table, &format!("/posts/{index}"));
@@ -241,7 +241,7 @@ impl<'a> Builder<'a> {
         let account = experiment.account_named(name);
         if account.is_none() {
             let names: Vec<String> = (0..experiment.accounts.min(10_000))
-                .map(|one| experiment.name_of(one))
+                .map(|account| experiment.name_of(account))
                 .collect();
             let names = names.iter().map(String::as_str);
             let candidates = others.iter().copied().chain(names);
@@ -370,7 +370,7 @@ impl<'a> Builder<'a> {
         names: impl Iterator<Item = &'n str> + Clone,
         is_same: fn(&str, &str) -> bool,
     ) -> Option<usize> {
-        let index = names.clone().position(|one| is_same(one, name));
+        let index = names.clone().position(|candidate| is_same(candidate, name));
         if index.is_none() {
             self.mistakes.push(Mistake {
                 pointer: format!("{at}/{kind}"),

@@ -17,8 +17,8 @@ pub(super) fn is_same_name(one: &str, other: &str) -> bool {
 fn index_of<'n>(name: &str, mut names: impl Iterator<Item = &'n String> + Clone) -> Option<usize> {
     names
         .clone()
-        .position(|one| one == name)
-        .or_else(|| names.position(|one| is_same_name(one, name)))
+        .position(|candidate| candidate == name)
+        .or_else(|| names.position(|candidate| is_same_name(candidate, name)))
 }
 
 impl Builder<'_> {
@@ -86,14 +86,19 @@ impl Builder<'_> {
     pub(super) fn topic(&mut self, pointer: String, name: &str) -> usize {
         let index = index_of(name, self.topics.iter());
         if index.is_none() {
-            let known = self
+            let topics = self
                 .topics
                 .iter()
                 .map(String::as_str)
                 .filter(|topic| !topic.is_empty());
             let add =
                 format!("add interests = {{ \"{name}\" = 0.5 }} to a group, or take 'topic' out");
-            let help = suggest(name, "the topics", known.clone()).filter(|_| known.count() > 0);
+            let has_topics = topics.clone().next().is_some();
+            let help = if has_topics {
+                suggest(name, "the topics", topics)
+            } else {
+                None
+            };
             let message = format!("nobody has an interest in '{name}'");
             self.report(pointer, message, help.unwrap_or(add));
         }

@@ -273,9 +273,12 @@ impl AnswerForm {
     /// # Errors
     /// What is wrong, and how to fix it.
     pub fn new(options: &[String], scale: &[i32]) -> Result<Self, (&'static str, &'static str)> {
-        let trimmed = options.iter().map(|one| one.trim().to_owned());
-        let distinct: BTreeSet<_> = trimmed.clone().map(|one| one.to_lowercase()).collect();
-        let length: usize = options.iter().map(|one| one.chars().count()).sum();
+        let trimmed = options.iter().map(|option| option.trim().to_owned());
+        let distinct: BTreeSet<_> = trimmed
+            .clone()
+            .map(|option| option.to_lowercase())
+            .collect();
+        let length: usize = options.iter().map(|option| option.chars().count()).sum();
         let problem = match (options, scale) {
             ([], []) => return Ok(Self::Free),
             ([], [least, most]) if least < most => return Ok(Self::Scale(*least, *most)),

@@ -20,13 +20,13 @@ impl Builder<'_> {
             match self.files.texts(file) {
                 Ok(texts) => {
                     let mut topics = HashMap::new();
-                    experiment.words.add(texts.iter().map(|one| {
-                        let topic = one.topic.as_ref().map(|name| {
+                    experiment.words.add(texts.iter().map(|entry| {
+                        let topic = entry.topic.as_ref().map(|name| {
                             *topics
                                 .entry(name)
                                 .or_insert_with(|| self.topic("/words/file".to_owned(), name))
                         });
-                        (Arc::clone(&one.text), topic, one.stance)
+                        (Arc::clone(&entry.text), topic, entry.stance)
                     }));
                 }
                 Err(reason) => self.unusable("/words/file", file, &reason),

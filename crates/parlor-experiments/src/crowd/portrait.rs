@@ -55,7 +55,7 @@ impl Crowd<'_> {
             // An author who repeats the words of their tracked post makes an ordinary post.
             let is_tracked = tracked
                 .iter()
-                .position(|one| *one == &**text)
+                .position(|words| *words == &**text)
                 .map(|place| tracked.swap_remove(place))
                 .is_some();
             texts.push((Arc::clone(text), is_tracked));

@@ -200,7 +200,9 @@ impl Crowd<'_> {
             .iter()
             .enumerate()
             .filter_map(move |(number, post)| {
-                let correction = post.corrects.filter(|one| one.post == index)?;
+                let correction = post
+                    .corrects
+                    .filter(|correction| correction.post == index)?;
                 Some((number, correction.chance))
             })
     }

@@ -42,7 +42,7 @@ pub fn read_texts(file: &str) -> Result<Vec<StockText>, String> {
             .collect(),
     };
 
-    texts.retain(|one| !one.text.is_empty());
+    texts.retain(|entry| !entry.text.is_empty());
     if texts.is_empty() {
         return Err("it has no texts: write one in each line".to_owned());
     }

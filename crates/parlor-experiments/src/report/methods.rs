@@ -53,7 +53,10 @@ pub(super) fn paragraph(
 
 fn population(plan: &Experiment) -> String {
     let count = plan.groups.len();
-    let has_own_groups = plan.roster.as_ref().is_some_and(|it| !it.groups.is_empty());
+    let has_own_groups = plan
+        .roster
+        .as_ref()
+        .is_some_and(|roster| !roster.groups.is_empty());
     let whole: f64 = plan.groups.iter().map(|group| group.share).sum();
     let names = plan.groups.iter().map(|group| {
         if has_own_groups {
@@ -77,7 +80,8 @@ fn population(plan: &Experiment) -> String {
 fn told_facts(study: &Study) -> Vec<String> {
     let mut told: Vec<(usize, &[String])> = Vec::new();
     for (condition, plan) in study.plans().enumerate() {
-        if let Some(roster) = plan.roster.as_ref().filter(|_| plan.asks_model())
+        if let Some(roster) = &plan.roster
+            && plan.asks_model()
             && told
                 .iter()
                 .all(|(_, facts)| *facts != roster.profiles.facts)
@@ -139,7 +143,8 @@ fn deciders(study: &Study) -> Vec<String> {
 
     let plan = &study.conditions[0].experiment;
     let people = plan.participants.iter();
-    sentences.extend(people.map(|it| format!("People decided for {}.", sample(plan, &it.who))));
+    sentences
+        .extend(people.map(|group| format!("People decided for {}.", sample(plan, &group.who))));
     if sentences.is_empty() {
         sentences.push("All accounts reacted by these rules.".to_owned());
     }
@@ -164,8 +169,8 @@ fn models(study: &Study, uses: &[ConditionModelUse]) -> Vec<String> {
     };
     let dates = uses
         .iter()
-        .flat_map(|one| &one.origins)
-        .filter_map(|one| one.date.as_ref());
+        .flat_map(|used| &used.origins)
+        .filter_map(|origin| origin.date.as_ref());
     let when = match dates.clone().min().zip(dates.max()) {
         Some((first, last)) if first == last => format!(" on {first}"),
         Some((first, last)) => format!(" between {first} and {last}"),
@@ -188,7 +193,7 @@ fn models(study: &Study, uses: &[ConditionModelUse]) -> Vec<String> {
 
 fn prompts(study: &Study, uses: &[ConditionModelUse]) -> Option<String> {
     uses.iter()
-        .find(|one| !one.origins.is_empty() || one.cuts.prompts_shortened > 0)?;
+        .find(|used| !used.origins.is_empty() || used.cuts.prompts_shortened > 0)?;
     let sizes: IndexSet<_> = study
         .plans()
         .map(|plan| plan.thinking.prompt_tokens_max)
@@ -206,7 +211,7 @@ fn replies(study: &Study, comparison: &Comparison) -> Option<String> {
     comparison
         .replies
         .values()
-        .find(|one| one.all().asked > 0)?;
+        .find(|counts| counts.all().asked > 0)?;
     Some(match unusable_replies(study, comparison) {
         Some(counts) => format!(
             "{} This includes replies that were only partly readable. What could not be read had no effect, and a survey's figures are among those who answered.",

@@ -33,7 +33,7 @@ pub fn unusable_replies(study: &Study, comparison: &Comparison) -> Option<String
     comparison
         .replies
         .values()
-        .find(|one| one.all().missing() > 0)?;
+        .find(|counts| counts.all().missing() > 0)?;
 
     let counts = comparison
         .replies

@@ -85,7 +85,12 @@ impl StudyReport {
             results.finding().unwrap_or_else(|| NO_FINDING.to_owned()),
             warnings
                 .iter()
-                .map(|one| format!("<p class=\"warning\"><b>Note:</b> {}.</p>\n", escape(one)))
+                .map(|warning| {
+                    format!(
+                        "<p class=\"warning\"><b>Note:</b> {}.</p>\n",
+                        escape(warning)
+                    )
+                })
                 .collect(),
             section("Results", &results.means()),
             section("Who answered", &results.turnout()),

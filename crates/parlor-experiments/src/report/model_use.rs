@@ -86,8 +86,8 @@ impl ConditionModelUse {
 
         let versions: IndexSet<_> = uses
             .iter()
-            .flat_map(|one| &one.origins)
-            .filter_map(|one| Some((&one.model, one.version.as_ref()?)))
+            .flat_map(|used| &used.origins)
+            .filter_map(|origin| Some((&origin.model, origin.version.as_ref()?)))
             .collect();
         let models: IndexSet<_> = versions.iter().map(|(model, _)| model).collect();
         if models.len() < versions.len() {
@@ -109,7 +109,7 @@ fn temperature_in_words(origin: &ReplyOrigin) -> String {
 /// Says which efforts of reasoning these replies were asked for; `None` if there are no replies.
 pub fn efforts_in_words<'a>(origins: impl Iterator<Item = &'a ReplyOrigin>) -> Option<String> {
     let efforts: IndexSet<_> = origins
-        .map(|one| one.reasoning_effort.as_deref().unwrap_or("not recorded"))
+        .map(|origin| origin.reasoning_effort.as_deref().unwrap_or("not recorded"))
         .collect();
     match Vec::from_iter(efforts).as_slice() {
         [] => None,
@@ -131,15 +131,15 @@ pub(super) fn changed_temperatures(study: &Study, uses: &[ConditionModelUse]) ->
         };
 
         // A model may take a temperature only at some efforts.
-        let mut all = uses.iter().flat_map(|one| &one.origins);
-        let place = match all.any(|one| one.temperature == Some(wanted)) {
+        let mut all = uses.iter().flat_map(|used| &used.origins);
+        let place = match all.any(|origin| origin.temperature == Some(wanted)) {
             true => format!(" with {}", condition_name(study, condition)),
             false => String::new(),
         };
 
         let origins = used.origins.iter();
-        for origin in
-            origins.filter(|one| one.temperature != Some(wanted) || one.temperature_ignored)
+        for origin in origins
+            .filter(|origin| origin.temperature != Some(wanted) || origin.temperature_ignored)
         {
             let model = &origin.model;
             changes.insert(match origin.temperature {
@@ -194,17 +194,18 @@ fn differ_only_in(study: &Study, conditions: [usize; 2], axis: usize) -> bool {
 
 /// A clause that counts what gave way under each condition, if anything did.
 pub(super) fn cuts_in_words(study: &Study, uses: &[ConditionModelUse]) -> Option<String> {
-    uses.iter().find(|one| one.cuts.prompts_shortened > 0)?;
+    uses.iter().find(|used| used.cuts.prompts_shortened > 0)?;
     let counts = uses
         .iter()
         .enumerate()
-        .filter(|(_, one)| one.cuts.prompts > 0).map(|(condition, one)| {
-        let [shortened, all, posts, left_out, personas] = figures(one.cuts);
-        let words = format!(
-            "{shortened} of {all} prompts (posts shortened: {posts}, posts left out: {left_out}, personas shortened: {personas})"
-        );
-        (condition, words)
-    });
+        .filter(|(_, used)| used.cuts.prompts > 0)
+        .map(|(condition, used)| {
+            let [shortened, all, posts, left_out, personas] = figures(used.cuts);
+            let words = format!(
+                "{shortened} of {all} prompts (posts shortened: {posts}, posts left out: {left_out}, personas shortened: {personas})"
+            );
+            (condition, words)
+        });
     Some(format!(
         "tracked posts and questions were shown whole, but other text gave way in {}",
         by_condition(study, counts)
@@ -263,7 +264,7 @@ fn cut_rows(
 /// Names each model with the versions that it reported and the settings that it was sent; `None` if none replied.
 pub(super) fn models_in_words(uses: &[ConditionModelUse]) -> Option<String> {
     let mut by_model: IndexMap<_, Vec<_>> = IndexMap::new();
-    for origin in uses.iter().flat_map(|one| &one.origins) {
+    for origin in uses.iter().flat_map(|used| &used.origins) {
         by_model.entry(&origin.model).or_default().push(origin);
     }
     let models = by_model

@@ -143,7 +143,7 @@ pub(super) fn cascade(run: &FinishedRun<'_>, post: usize) -> String {
         leaves[sharer.parent as usize] += leaves[place];
     }
 
-    let depth = sharers.iter().map(|one| one.depth).fold(1, u32::max);
+    let depth = sharers.iter().map(|sharer| sharer.depth).fold(1, u32::max);
     // For each node, where the sector of its next child starts.
     let mut free = vec![0.0; sharers.len()];
     let mut drawn = vec![DrawnAccount {
@@ -201,11 +201,15 @@ fn draw(
         lines.collect::<String>()
     );
 
-    drawing.extend(drawn.iter().rev().map(|one| {
-let [x, y] = in_pixels(one.at);
-        let colour = colour(run.outcome.groups[one.account as usize].into());
-        let name = run.plan.name_of(one.account);
-        format!(r#"<circle cx="{x:.0}" cy="{y:.0}" r="{:.1}" fill="{colour}"><title>{}</title></circle>"#, one.radius, escape(&name))
+    drawing.extend(drawn.iter().rev().map(|node| {
+        let [x, y] = in_pixels(node.at);
+        let colour = colour(run.outcome.groups[node.account as usize].into());
+        let name = run.plan.name_of(node.account);
+        format!(
+            r#"<circle cx="{x:.0}" cy="{y:.0}" r="{:.1}" fill="{colour}"><title>{}</title></circle>"#,
+            node.radius,
+            escape(&name)
+        )
     }));
 
     let legend: Vec<_> = run

@@ -59,8 +59,8 @@ impl<'a> StudyResults<'a> {
             .get(measure)
             .into_iter()
             .flatten()
-            .filter(|one| one.against == 0)
-            .map(|one| (one.condition, one.estimate))
+            .filter(|difference| difference.against == 0)
+            .map(|difference| (difference.condition, difference.estimate))
             .collect()
     }
 
@@ -114,7 +114,7 @@ impl<'a> StudyResults<'a> {
             Some(_) => format!("From {} repetitions of a simulated crowd.", estimate.n),
         };
         let but = caveat(self.study, self.comparison)
-            .map_or_else(String::new, |it| format!(", but {}", escape(it)));
+            .map_or_else(String::new, |caveat| format!(", but {}", escape(caveat)));
         let text = format!(
             "<div><p class=\"finding\">{sentence}{but}.</p><p class=\"soft\">{basis}</p></div>"
         );
@@ -190,23 +190,27 @@ impl<'a> StudyResults<'a> {
             .iter()
             .filter(|(measure, _)| self.is_main(measure) && self.differences.contains_key(measure));
         let all = grid(main.enumerate().map(|(index, (measure, title))| {
-            let rows = self.differences[measure].iter().map(|one| {
-                let p = match one.estimate.p() {
+            let rows = self.differences[measure].iter().map(|difference| {
+                let p = match difference.estimate.p() {
                     Some(p) if p < 0.001 => "<0.001".to_owned(),
                     Some(p) => format!("{p:.3}"),
                     None => "–".to_owned(),
                 };
                 let mut name = format!(
                     "{}, against {}",
-                    self.name(one.condition),
-                    self.name(one.against)
+                    self.name(difference.condition),
+                    self.name(difference.against)
                 );
-                if self.comparison.is_in_doubt(one) {
+                if self.comparison.is_in_doubt(difference) {
                     name += &format!(" ({IN_DOUBT})");
                 }
                 (
                     name,
-                    vec![one.estimate.in_words(), one.estimate.n.to_string(), p],
+                    vec![
+                        difference.estimate.in_words(),
+                        difference.estimate.n.to_string(),
+                        p,
+                    ],
                 )
             });
             let chart = (index < CHARTS_MAX).then(|| self.chart(measure, title));

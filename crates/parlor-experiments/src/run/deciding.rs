@@ -109,13 +109,7 @@ impl Simulation<'_> {
         };
 
         self.open(account, DecisionSubject::Timeline(acts), question);
-        if let Some(text) = self
-            .plan
-            .thinking
-            .opinion_question
-            .as_ref()
-            .filter(|_| has_opinions)
-        {
+        if has_opinions && let Some(text) = &self.plan.thinking.opinion_question {
             let question = self.question(account, CrowdTask::Answer(text.clone(), OPINION_SCALE));
             self.open(account, DecisionSubject::Opinion, question);
         }
@@ -238,9 +232,12 @@ impl Simulation<'_> {
     fn act(&mut self, decision: &DecisionRecord, acts: &[PostEvent], actions: Vec<ReaderAction>) {
         let mut done = Vec::with_capacity(actions.len());
         for ReaderAction { post, deed, text } in actions {
-            let Some(act) = acts.get(post).filter(|_| !done.contains(&(post, deed))) else {
+            let Some(act) = acts.get(post) else {
                 continue;
             };
+            if done.contains(&(post, deed)) {
+                continue;
+            }
             done.push((post, deed));
             let text = if deed == ReaderDeed::Reply {
                 text

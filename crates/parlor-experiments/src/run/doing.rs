@@ -42,8 +42,11 @@ impl Simulation<'_> {
                 .posts
                 .iter()
                 .zip(&self.crowd.outcome.posts)
-                .filter(|(one, _)| one.corrects.is_some_and(|it| it.post == index))
-                .filter_map(|(one, result)| match one.who.pick {
+                .filter(|(post, _)| {
+                    post.corrects
+                        .is_some_and(|correction| correction.post == index)
+                })
+                .filter_map(|(post, result)| match post.who.pick {
                     Pick::Account(account) => Some(account),
                     _ => result.author,
                 })
@@ -99,11 +102,11 @@ impl Simulation<'_> {
         let mut left = strangers.min(followers as usize);
         // Draw at random until few non-followers are left, then take them in order.
         let drawn = (0..left * 20).map(|_| u32::try_from(roll.below(all as usize)).unwrap_or(0));
-        for one in drawn.chain(0..all) {
+        for follower in drawn.chain(0..all) {
             if left == 0 {
                 break;
             }
-            left -= usize::from(self.crowd.set_follows(one, account, true, at_ms));
+            left -= usize::from(self.crowd.set_follows(follower, account, true, at_ms));
         }
     }
 

@@ -33,10 +33,10 @@ impl FinishedRun<'_> {
             whole(outcome.graph.count()),
             whole(outcome.chatter + launched.count() as u64),
             whole(outcome.reads),
-            whole(outcome.total(|one| one.seen)),
-            whole(outcome.total(|one| one.liked)),
-            whole(outcome.total(|one| one.replied)),
-            whole(outcome.total(|one| one.reposted)),
+            whole(outcome.total(|exposure| exposure.seen)),
+            whole(outcome.total(|exposure| exposure.liked)),
+            whole(outcome.total(|exposure| exposure.replied)),
+            whole(outcome.total(|exposure| exposure.reposted)),
         ];
         let after = [whole(self.condition + 1), hours(outcome.ended_ms)];
         with_settings(self.study, self.condition, &row, &after, take)
@@ -47,7 +47,9 @@ impl FinishedRun<'_> {
             let Some(author) = result.author else {
                 continue;
             };
-            let corrects = post.corrects.and_then(|one| self.plan.posts.get(one.post));
+            let corrects = post
+                .corrects
+                .and_then(|correction| self.plan.posts.get(correction.post));
             take(&[
                 whole(self.number),
                 Cell::Text(&post.name),

@@ -104,7 +104,7 @@ impl ColumnLayout {
         let by_name = choice.filter(|choice| {
             choice
                 .iter()
-                .any(|one| matches!(one, ColumnChoice::Heading(_)))
+                .any(|column| matches!(column, ColumnChoice::Heading(_)))
         });
         let known = top
             .iter()
@@ -220,7 +220,7 @@ impl ColumnLayout {
 
 /// The columns that the user has named, in a table that begins with `row`.
 fn chosen(choice: &[ColumnChoice], row: &StringRecord) -> Result<Vec<usize>, String> {
-    let columns: Option<Vec<usize>> = choice.iter().map(|one| one.among(row)).collect();
+    let columns: Option<Vec<usize>> = choice.iter().map(|column| column.among(row)).collect();
     columns.filter(|all| all.len() > 1 && !all[1..].contains(&all[0])).ok_or_else(|| {
         format!(
             "its first row is {}: give 'columns' two or more of these headings, or numbers from 1 to {}",

@@ -87,7 +87,9 @@ impl GraphDocument {
             }
             "key" => {
                 let name = attribute(element, "attr.name").unwrap_or_default();
-                let rank = LABELS.iter().position(|one| *one == name.to_lowercase());
+                let rank = LABELS
+                    .iter()
+                    .position(|label| *label == name.to_lowercase());
                 self.labels.extend(attribute(element, "id").zip(rank));
                 let is_of_edges = attribute(element, "for").as_deref() == Some("edge");
                 self.is_in_weight_key =

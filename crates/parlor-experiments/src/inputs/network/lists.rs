@@ -197,7 +197,9 @@ fn by_values(headings: &StringRecord, body: &[&StringRecord]) -> Option<Vec<usiz
         }
 
         let followed = (follower + 1..headings.len()).filter(|column| {
-            let count = names(body, *column).filter(|it| known.contains(it)).count();
+            let count = names(body, *column)
+                .filter(|name| known.contains(name))
+                .count();
             count > 0 && count * 4 >= names(body, *column).count()
         });
         let columns: Vec<usize> = std::iter::once(follower).chain(followed).collect();

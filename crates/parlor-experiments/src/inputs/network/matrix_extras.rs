@@ -40,7 +40,7 @@ pub(super) fn check(
     }
 
     // A single tie in each row may equal another one by chance.
-    if let Some(column) = total_columns.first().filter(|_| has_several_ties) {
+    if has_several_ties && let Some(column) = total_columns.first() {
         return Err(refusal(&format!(
             "its column '{}' holds totals",
             names[*column]

@@ -80,7 +80,7 @@ impl MatrixCandidate<'_> {
     /// Whether placeholders have been moved, and the diagonal does not show that the rows were moved with them.
     fn has_moved_columns(&self, headings: &[&str], labels: usize) -> bool {
         placeholder_numbers(headings)
-            .is_some_and(|numbers| !numbers.is_sorted_by_key(|it| it.parse::<u64>().ok()))
+            .is_some_and(|numbers| !numbers.is_sorted_by_key(|number| number.parse::<u64>().ok()))
             && !self.has_even_diagonal(|row| Some(row + labels))
     }
 
@@ -95,7 +95,11 @@ impl MatrixCandidate<'_> {
         };
 
         let body = &self.top[usize::from(has_headings)..];
-        let has_only_ties = body.iter().copied().flatten().all(|it| tie(it).is_some());
+        let has_only_ties = body
+            .iter()
+            .copied()
+            .flatten()
+            .all(|cell| tie(cell).is_some());
         if !has_only_ties || !self.is_matrix(body, 0) {
             return None;
         }

@@ -61,7 +61,7 @@ pub(super) fn read(
             "'{}' and '{}' are only in the first row",
             graph.names[0], graph.names[1]
         );
-        if let Some(row) = sample.get(layout.first).filter(|_| is_heading) {
+        if is_heading && let Some(row) = sample.get(layout.first) {
             let columns = [&layout.columns[..], &layout.more].concat();
             graph = read_as(&mut ColumnLayout::under(layout.first, row, &columns))?.graph;
             graph.notes.push(format!(

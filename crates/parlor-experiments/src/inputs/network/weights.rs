@@ -57,7 +57,9 @@ fn guess(layout: &mut ColumnLayout, body: &[&StringRecord]) -> Option<usize> {
         .collect::<Option<_>>()?;
     numbers.dedup();
     let number = column + 1;
-    if numbers.len() > 2 && numbers.is_sorted() || numbers.iter().any(|it| *it >= TIMESTAMP_MIN) {
+    if numbers.len() > 2 && numbers.is_sorted()
+        || numbers.iter().any(|value| *value >= TIMESTAMP_MIN)
+    {
         layout.notes.push(format!(
             "column {number} seems to hold times: write weights = {number} if a 0 there means no tie"
         ));

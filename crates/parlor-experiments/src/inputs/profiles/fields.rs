@@ -252,7 +252,8 @@ impl ProfileLayout {
 
     /// Whether a column of ids or row numbers distinguishes people with the same name.
     pub(super) fn tells_apart(&self, records: &[ProfileRecord]) -> bool {
-        let indexes = (0..self.roles.len()).filter(|it| self.roles[*it] == ColumnRole::Index);
+        let indexes =
+            (0..self.roles.len()).filter(|column| self.roles[*column] == ColumnRole::Index);
         let mut ids = self.ids.iter().copied().chain(indexes);
         self.name.is_some_and(|name| !self.ids.contains(&name))
             && ids.any(|column| is_unique(records, column))
@@ -260,8 +261,11 @@ impl ProfileLayout {
 
     /// Stops using the column of follows if it holds counts rather than accounts, and returns that column.
     pub(super) fn drop_counts(&mut self, records: &[ProfileRecord]) -> Option<usize> {
-        let column =
-            self.fields[ProfileField::Following as usize].filter(|_| !self.follows_by_number)?;
+        if self.follows_by_number {
+            return None;
+        }
+
+        let column = self.fields[ProfileField::Following as usize]?;
         let cells: Vec<&str> = records
             .iter()
             .map(|record| record.cell(column))

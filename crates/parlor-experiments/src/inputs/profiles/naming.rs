@@ -334,8 +334,8 @@ impl Profiles {
         let mut remedies: Vec<String> = all
             .iter()
             .chain([&by_position])
-            .filter(|it| it.misses == 0)
-            .map(|it| format!("{} to join by {}", it.setting, it.title))
+            .filter(|naming| naming.misses == 0)
+            .map(|naming| format!("{} to join by {}", naming.setting, naming.title))
             .collect();
         if remedies.is_empty() {
             remedies.push(format!(
@@ -417,7 +417,9 @@ fn complete_namings<'a>(all: &'a [AccountNaming], roles: &[ColumnRole]) -> Vec<&
 /// first is used, unless it merely numbers the remaining rows and an older one matches.
 fn take_index(all: &mut Vec<AccountNaming>) -> Option<AccountNaming> {
     let indexes: Vec<_> = all
-        .extract_if(.., |it| it.has_role(ColumnRole::Index) && it.is_by_id())
+        .extract_if(.., |naming| {
+            naming.has_role(ColumnRole::Index) && naming.is_by_id()
+        })
         .collect();
     let mut indexes = indexes.into_iter();
     let mut chosen = indexes.next()?;

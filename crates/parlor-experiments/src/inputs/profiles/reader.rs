@@ -73,7 +73,7 @@ impl ProfileReader {
         };
         layout
             .ids
-            .extend(chosen.filter(|it| !layout.names.contains(it)));
+            .extend(chosen.filter(|column| !layout.names.contains(column)));
 
         if layout.name.is_none() {
             layout.find_name(&table.records, chosen);

@@ -74,7 +74,7 @@ impl ModelDescription {
             .map(|(title, statements)| {
                 let items: String = statements
                     .iter()
-                    .map(|one| format!("<li>{}</li>\n", escape(one)))
+                    .map(|statement| format!("<li>{}</li>\n", escape(statement)))
                     .collect();
                 format!("<h3>{title}</h3>\n<ul>{items}</ul>\n")
             })
@@ -114,7 +114,7 @@ pub(super) fn varied(study: &Study) -> Vec<String> {
             let values: indexmap::IndexSet<_> = study
                 .conditions
                 .iter()
-                .map(|one| text_of(&one.values[index]))
+                .map(|condition| text_of(&condition.values[index]))
                 .collect();
             let values = Vec::from_iter(values).join(", ");
             format!("Varied: {path} over {values}.")
@@ -138,14 +138,17 @@ fn entities(plan: &Experiment) -> Vec<String> {
 }
 
 fn posting(plan: &Experiment, post: &TrackedPost) -> Option<String> {
-    let what = post.corrects.map(|it| {
-        let corrected = &plan.posts[it.post].name;
+    let what = post.corrects.map(|correction| {
+        let corrected = &plan.posts[correction.post].name;
         let readers = if plan.thinking.who.is_nobody() && plan.participants.is_none() {
             "its readers"
         } else {
             "those of its readers who follow the rules"
         };
-        format!(", a correction of {corrected} by somebody other than its author, which a share of {} of {readers} take to heart", it.chance)
+        format!(
+            ", a correction of {corrected} by somebody other than its author, which a share of {} of {readers} take to heart",
+            correction.chance
+        )
     });
     let others = if post.seeds_follow {
         "of its followers, if it has that many,"
@@ -211,7 +214,7 @@ pub(super) fn treatment(study: &Study) -> Vec<String> {
         let done = plan
             .interventions
             .iter()
-            .map(|one| ((false, &one.name), intervening(plan, one)));
+            .map(|intervention| ((false, &intervention.name), intervening(plan, intervention)));
         for (key, text) in posts.chain(done) {
             planned.entry(key).or_insert_with(|| match index {
                 0 => text,
