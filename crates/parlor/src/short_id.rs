@@ -41,7 +41,7 @@ pub(crate) async fn conversation(store: &dyn Store, text: &str) -> anyhow::Resul
             found.extend(
                 page.items
                     .into_iter()
-                    .filter(|one| has_prefix(one.id, text)),
+                    .filter(|conversation| has_prefix(conversation.id, text)),
             );
             after = page.next;
             if after.is_none() {

@@ -196,7 +196,9 @@ pub(crate) async fn run(
         && (roles.up().next().is_some() || !may_hide_roles)
     {
         for world in &worlds {
-            findings.extend(roles::routing(roles, world).filter(|_| config.settings.has_broker()));
+            if config.settings.has_broker() {
+                findings.extend(roles::routing(roles, world));
+            }
             findings.push(roles::finding(roles, world, &config.settings));
         }
     }
@@ -214,7 +216,9 @@ async fn worlds_to_examine(
 ) -> anyhow::Result<Vec<Arc<World>>> {
     let mut source = "running";
     let mut found = RunningWorlds::find(store, Some(url), SystemClock.now()).await;
-    if let Some(store) = store.filter(|_| found.is_empty()) {
+    if found.is_empty()
+        && let Some(store) = store
+    {
         source = "none runs; in the store";
         found = RunningWorlds::stored(store).await;
     }

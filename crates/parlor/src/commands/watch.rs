@@ -91,7 +91,9 @@ async fn full_id(url: &str, text: &str) -> anyhow::Result<ConversationId> {
         .await
         .with_context(|| no_server(url))?;
     let mut found = answer.error_for_status()?.json::<Latest>().await?.items;
-    found.retain(|one| short_id::could_be_id(text) && short_id::has_prefix(one.id, text));
+    found.retain(|conversation| {
+        short_id::could_be_id(text) && short_id::has_prefix(conversation.id, text)
+    });
     Ok(short_id::single_match(text, found)?.id)
 }
 
@@ -176,7 +178,10 @@ impl WatchTarget {
     fn moved(&mut self, data: &str) -> anyhow::Result<bool> {
         let moved: MoveEvent =
             serde_json::from_str(data).context("the server sent a move that can't be read")?;
-        let Some(from) = moved.from.filter(|_| moved.state == "sent") else {
+        if moved.state != "sent" {
+            return Ok(false);
+        }
+        let Some(from) = moved.from else {
             return Ok(false);
         };
         let who: Vec<_> = moved.characters.iter().map(String::as_str).collect();

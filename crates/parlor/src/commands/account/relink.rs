@@ -33,7 +33,7 @@ pub(super) async fn run(
         .issuers()
         .await?
         .into_iter()
-        .map(|one| one.url)
+        .map(|issuer| issuer.url)
         .collect();
     let is_known = known.iter().any(|url| url == from);
     if !is_known && (args.forget || !has_accounts(store, from).await?) {

@@ -112,7 +112,7 @@ impl StoredCards {
         if let Some(found) = self.pick(who)? {
             return Ok(found);
         }
-        let slugs = self.cards.iter().map(|one| one.listed.address.as_str());
+        let slugs = self.cards.iter().map(|card| card.listed.address.as_str());
         let help = suggest(who, "there are", slugs).unwrap_or_else(|| "it is empty".to_owned());
         bail!(
             "there is no '{who}' in the catalogue of '{}' ({help})",
@@ -123,7 +123,7 @@ impl StoredCards {
     /// The names with which the characters' owners sign in.
     async fn owners(&self, store: &dyn Store) -> anyhow::Result<HashMap<Uuid, String>> {
         let mut names = HashMap::new();
-        for owner in self.cards.iter().filter_map(|one| one.listed.owner) {
+        for owner in self.cards.iter().filter_map(|card| card.listed.owner) {
             if !names.contains_key(&owner)
                 && let Some(account) = store.account(AccountId(owner)).await?
             {

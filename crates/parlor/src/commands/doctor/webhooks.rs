@@ -14,7 +14,10 @@ const LOSS_FAILS_FOR: TimeDelta = TimeDelta::days(7);
 
 pub(super) async fn findings(store: &dyn Store, now: DateTime<Utc>) -> Vec<Finding> {
     match store.webhook_backlogs().await {
-        Ok(backlogs) => backlogs.iter().map(|one| finding(one, now)).collect(),
+        Ok(backlogs) => backlogs
+            .iter()
+            .map(|backlog| finding(backlog, now))
+            .collect(),
         Err(error) => vec![Finding::bad("webhook", error, "check the store")],
     }
 }

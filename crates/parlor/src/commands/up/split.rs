@@ -454,10 +454,10 @@ impl RolePlan {
                 }));
             } else {
                 let cast = with_inboxes(world);
-                plans.extend(cast.map(|one| Self::of_one("character", n, file, &one.slug)));
+                plans.extend(cast.map(|who| Self::of_one("character", n, file, &who.slug)));
 
                 // Where places have the inboxes, newcomers need no process.
-                let has_newcomers = world.cast.iter().any(|one| one.origin == Origin::Catalogue);
+                let has_newcomers = world.cast.iter().any(|who| who.origin == Origin::Catalogue);
                 if has_newcomers && world.routing.inbox != InboxKind::Place {
                     plans.push(Self::newcomers(world, n, file));
                 }
