@@ -87,16 +87,16 @@ fn choose(cast_size: usize, roll: &mut Roll) -> Vec<CastDevice> {
 
     for plain in unused
         .into_iter()
-        .filter(|one| one.device().twist().is_none())
+        .filter(|cast| cast.device().twist().is_none())
     {
         let cleared = chosen
             .iter()
-            .flat_map(|one| one.device().cleared_roles())
+            .flat_map(|cast| cast.device().cleared_roles())
             .count();
         let busy: usize = chosen
             .iter()
-            .filter(|one| one.device().rules_out == plain.device().rules_out)
-            .map(|one| one.roles.len())
+            .filter(|cast| cast.device().rules_out == plain.device().rules_out)
+            .map(|cast| cast.roles.len())
             .sum();
         if cleared < cast_size - 1 && busy + plain.roles.len() <= cast_size {
             chosen.push(plain);
@@ -110,8 +110,8 @@ fn deal(devices: &mut [CastDevice], cast_size: usize, roll: &mut Roll) {
     for element in GuiltElement::ALL {
         let roles = devices
             .iter_mut()
-            .filter(|one| one.device().rules_out == element)
-            .flat_map(|one| one.roles.values_mut());
+            .filter(|cast| cast.device().rules_out == element)
+            .flat_map(|cast| cast.roles.values_mut());
         for (role, suspect) in roles.zip(shuffled(cast_size, roll)) {
             *role = suspect;
         }
@@ -122,7 +122,7 @@ fn deal(devices: &mut [CastDevice], cast_size: usize, roll: &mut Roll) {
 fn leaves_only(culprit: usize, devices: &[CastDevice], cast_size: usize) -> bool {
     let shielded: Vec<_> = devices
         .iter()
-        .filter_map(|one| one.roles.get(&DeviceRole::Shielded).copied())
+        .filter_map(|cast| cast.roles.get(&DeviceRole::Shielded).copied())
         .collect();
     if shielded.first() != Some(&culprit) || BTreeSet::from_iter(&shielded).len() < shielded.len() {
         return false;
@@ -130,7 +130,7 @@ fn leaves_only(culprit: usize, devices: &[CastDevice], cast_size: usize) -> bool
 
     let cleared: BTreeSet<_> = devices
         .iter()
-        .flat_map(|one| one.device().cleared_roles().map(|role| one.roles[&role]))
+        .flat_map(|cast| cast.device().cleared_roles().map(|role| cast.roles[&role]))
         .collect();
     cleared.len() == cast_size - 1 && !cleared.contains(&culprit)
 }

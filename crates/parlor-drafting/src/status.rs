@@ -55,12 +55,10 @@ impl DraftedWorld {
         };
 
         let is_hidden = self.brief.hides_solution && !part.is_public();
-        let mut fields: Vec<_> = saved
-            .filter(|_| !is_hidden)
-            .map(|saved| saved.fields.clone())
-            .into_iter()
-            .flatten()
-            .collect();
+        let mut fields: Vec<_> = match saved {
+            Some(saved) if !is_hidden => saved.fields.clone().into_iter().collect(),
+            _ => Vec::new(),
+        };
         // The fields of one character stand together: "job1" and "name1" come before "job2".
         fields.sort_by_key(|(key, _)| {
             (

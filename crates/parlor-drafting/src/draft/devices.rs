@@ -33,8 +33,8 @@ impl DraftedWorld {
         earlier
             .iter()
             .flat_map(|draft| &draft.devices)
-            .filter(|one| one.device().twist().is_some())
-            .filter(|one| self.devices.iter().any(|own| own.name == one.name))
+            .filter(|cast| cast.device().twist().is_some())
+            .filter(|cast| self.devices.iter().any(|own| own.name == cast.name))
             .count()
     }
 
@@ -48,11 +48,11 @@ impl DraftedWorld {
 
     /// The phrases of its devices with their keys, in its language or else in English.
     pub(crate) fn device_phrases(&self) -> impl Iterator<Item = (String, &'static str)> {
-        self.devices.iter().flat_map(|one| {
-            one.device()
+        self.devices.iter().flat_map(|cast| {
+            cast.device()
                 .phrases(&self.brief.language)
                 .iter()
-                .map(|(id, phrase)| (one.key_of(id), phrase.as_str()))
+                .map(|(id, phrase)| (cast.key_of(id), phrase.as_str()))
         })
     }
 
@@ -77,13 +77,13 @@ impl DraftedWorld {
     pub(crate) fn devices_of(&self, element: GuiltElement) -> impl Iterator<Item = &CastDevice> {
         self.devices
             .iter()
-            .filter(move |one| one.device().rules_out == element)
+            .filter(move |cast| cast.device().rules_out == element)
     }
 
     /// The part that has a field of a device, and the field's key there.
     pub(crate) fn field_of(&self, cast: &CastDevice, name: &str) -> (DraftPart, String) {
         let element = cast.device().rules_out;
-        let position = self.devices_of(element).position(|one| one == cast);
+        let position = self.devices_of(element).position(|other| other == cast);
         (
             DraftPart::Clues(element as usize),
             numbered(name, position.unwrap_or_default()),

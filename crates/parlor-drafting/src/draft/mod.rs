@@ -85,7 +85,7 @@ impl DraftedWorld {
             || !draft
                 .devices
                 .iter()
-                .all(|one| one.is_valid(draft.brief.cast_size))
+                .all(|cast| cast.is_valid(draft.brief.cast_size))
         {
             return Err(
                 "it was begun by a newer version of Parlor: continue it with that one".to_owned(),
@@ -233,11 +233,10 @@ impl DraftedWorld {
                 continue;
             }
 
-            let old = earlier
-                .fields
-                .get(&field.key)
-                .filter(|_| !earlier.fallbacks.contains(&field.key));
-            if let Some(old) = old.and_then(|old| self.accept(part, field, old, &fields)) {
+            if !earlier.fallbacks.contains(&field.key)
+                && let Some(old) = earlier.fields.get(&field.key)
+                && let Some(old) = self.accept(part, field, old, &fields)
+            {
                 fields.insert(field.key.clone(), old);
                 kept.push(field.key.clone());
                 continue;

@@ -165,7 +165,10 @@ impl FormField {
         if let Some(inner) = inner.filter(|inner| !inner.contains(QUOTES)) {
             return inner;
         }
-        let Some(quoted) = quotation_in(text).filter(|_| self.kind == FieldKind::Speech) else {
+        if self.kind != FieldKind::Speech {
+            return text;
+        }
+        let Some(quoted) = quotation_in(text) else {
             return text;
         };
 

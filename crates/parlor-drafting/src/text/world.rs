@@ -114,7 +114,10 @@ fn news(out: &mut TomlLines, wording: &DraftWording<'_>) {
         let knowing = wording.plan.informers.iter().skip(number).step_by(NEWS);
         wording.begin_fact(out, &numbered("news", number));
         out.set("text", news.text).mark(news.is_fallback);
-        out.list("known_by", knowing.map(|one| &wording.slugs[*one]));
+        out.list(
+            "known_by",
+            knowing.map(|informer| &wording.slugs[*informer]),
+        );
         out.list("asked_by", wording.asking_words("news"));
     }
 }

@@ -141,7 +141,9 @@ impl<'a> CaseNotes<'a> {
             worded.says = worded.says.map(|says| format!("{cornered} {says}"));
             worded.accuses = shielded;
         }
-        if let Some(shielded) = shielded.filter(|_| !note.opened_by.is_empty()) {
+        if !note.opened_by.is_empty()
+            && let Some(shielded) = shielded
+        {
             worded.reply = Some((shielded, self.reaction_to_exposure(cast, shielded)));
         }
 
@@ -305,11 +307,11 @@ impl<'a> CaseNotes<'a> {
     fn bystander(&mut self, involved: &[usize]) -> usize {
         let quietest = shuffled(self.wording.slugs.len(), &mut self.roll)
             .into_iter()
-            .filter(|one| !involved.contains(one))
-            .min_by_key(|one| {
+            .filter(|suspect| !involved.contains(suspect))
+            .min_by_key(|suspect| {
                 self.notes
                     .iter()
-                    .filter(|note| note.teller == Some(*one) && note.topic.is_some())
+                    .filter(|note| note.teller == Some(*suspect) && note.topic.is_some())
                     .count()
             });
         quietest.or(involved.last().copied()).unwrap_or_default()
@@ -333,7 +335,9 @@ impl<'a> CaseNotes<'a> {
             } else {
                 rest.push(note.text.clone());
             }
-            if let Some(topic) = note.topic.filter(|_| note.question.is_none()) {
+            if note.question.is_none()
+                && let Some(topic) = note.topic
+            {
                 rest.push(self.question_of(note, topic));
             }
         }
@@ -403,7 +407,7 @@ impl<'a> CaseNotes<'a> {
         }
 
         if !note.clears.is_empty() {
-            out.list("clears", note.clears.iter().map(|one| &slugs[*one]));
+            out.list("clears", note.clears.iter().map(|suspect| &slugs[*suspect]));
         }
         if let Some(accused) = note.accuses {
             out.list("accuses", [&slugs[accused]]);
