@@ -228,7 +228,10 @@ pub(super) async fn run(args: &InterviewArgs, flags: &SettingsArgs) -> anyhow::R
     }
 
     let answers = outcome?.answers;
-    let rows: Vec<_> = answers.iter().map(|one| row(args, &plan, one)).collect();
+    let rows: Vec<_> = answers
+        .iter()
+        .map(|answer| row(args, &plan, answer))
+        .collect();
     append(&out.join(INTERVIEWS), &rows)?;
     print(args, &rows)?;
     for warning in ConditionModelUse::warnings(&study, &service.uses()) {

@@ -52,18 +52,18 @@ pub(super) fn posts(study: &Study, comparison: &Comparison) -> Vec<Value> {
 /// As JSON: an entry for each pair of conditions and each headline measure.
 pub(super) fn differences(study: &Study, comparison: &Comparison) -> Vec<Value> {
     let mut headlines = comparison.differences(study);
-    headlines.retain(|one| one.measure.is_headline());
+    headlines.retain(|difference| difference.measure.is_headline());
     headlines
         .into_iter()
-        .map(|one| {
+        .map(|difference| {
             json!({
-                "settings": settings(study, one.condition),
-                "against": settings(study, one.against),
-                "about": one.measure.about,
-                "measure": one.measure.name,
-                "difference": figure(one.estimate),
-                "p": one.estimate.p(),
-                "in_doubt": comparison.is_in_doubt(&one),
+                "settings": settings(study, difference.condition),
+                "against": settings(study, difference.against),
+                "about": difference.measure.about,
+                "measure": difference.measure.name,
+                "difference": figure(difference.estimate),
+                "p": difference.estimate.p(),
+                "in_doubt": comparison.is_in_doubt(&difference),
             })
         })
         .collect()
@@ -133,23 +133,23 @@ fn post_lines(study: &Study, comparison: &Comparison) -> Vec<String> {
 
 fn difference_lines(study: &Study, comparison: &Comparison) -> Vec<String> {
     let mut headlines = comparison.differences(study);
-    headlines.retain(|one| one.measure.is_headline() && one.estimate.n > 1);
+    headlines.retain(|difference| difference.measure.is_headline() && difference.estimate.n > 1);
     let mut lines = Vec::new();
     let mut last = None;
-    for one in headlines.iter().take(DIFFERENCES_MAX) {
+    for difference in headlines.iter().take(DIFFERENCES_MAX) {
         if last.is_none() {
             lines.push("paired differences [95% interval]".to_owned());
         }
-        let pair = (one.condition, one.against);
+        let pair = (difference.condition, difference.against);
         if last.replace(pair) != Some(pair) {
-            let condition = study.label_of(pair.0);
-            let against = study.label_of(pair.1);
+            let condition = study.label_of(difference.condition);
+            let against = study.label_of(difference.against);
             lines.push(format!("{condition} against {against}"));
         }
-        let about = &one.measure.about;
-        let name = &one.measure.name;
-        let mut line = format!("  {about} {name}: {}", one.estimate.in_words());
-        if comparison.is_in_doubt(one) {
+        let about = &difference.measure.about;
+        let name = &difference.measure.name;
+        let mut line = format!("  {about} {name}: {}", difference.estimate.in_words());
+        if comparison.is_in_doubt(difference) {
             line += &format!(" ({IN_DOUBT})");
         }
         lines.push(line);

@@ -9,7 +9,7 @@ pub(super) fn temperature_sent(model: &str, wanted: Option<f64>) -> Option<f64> 
     let name = model.split(':').next();
     Provider::ALL
         .into_iter()
-        .find(|one| Some(one.as_str()) == name)
+        .find(|provider| Some(provider.as_str()) == name)
         .map_or(wanted, |provider| provider.temperature_for(wanted))
 }
 

@@ -39,7 +39,9 @@ impl ReplyKey {
         seed: Option<u64>,
         prompt: &CrowdPrompt,
     ) -> Self {
-        let temperature = temperature.map(|it| it.to_string()).unwrap_or_default();
+        let temperature = temperature
+            .map(|value| value.to_string())
+            .unwrap_or_default();
         let mut hash = Sha256::new();
         let system = &prompt.system;
         let user = &prompt.user;
@@ -344,10 +346,11 @@ impl ReplyJournal {
         self.own
             .iter()
             .flat_map(|own| &own.wasted)
-            .filter(|one| one.no_reply_from == model)
-            .filter_map(|one| {
-                let tokens = one.next_reasoning_budget?;
-                let needed = u32::try_from(one.tokens_out).map_or(tokens, |used| used.min(tokens));
+            .filter(|attempt| attempt.no_reply_from == model)
+            .filter_map(|attempt| {
+                let tokens = attempt.next_reasoning_budget?;
+                let needed =
+                    u32::try_from(attempt.tokens_out).map_or(tokens, |used| used.min(tokens));
                 Some(ReasoningBudget { tokens, needed })
             })
             .max()
@@ -443,7 +446,10 @@ impl ReplyJournal {
         tokens: TokenCount,
         next_reasoning_budget: Option<ReasoningBudget>,
     ) -> anyhow::Result<()> {
-        let Some(own) = self.own.as_mut().filter(|_| tokens.total() > 0) else {
+        if tokens.total() == 0 {
+            return Ok(());
+        }
+        let Some(own) = &mut self.own else {
             return Ok(());
         };
         let stored = StoredTry {

@@ -215,7 +215,8 @@ fn in_form(words: &str, form: &AnswerForm) -> Option<String> {
 fn only_option_like<'a>(options: &'a [String], text: &str) -> Option<&'a String> {
     let wanted = comparable(text);
     let mut alike = options.iter().filter(|option| comparable(option) == wanted);
-    alike.next().filter(|_| alike.next().is_none())
+    let first = alike.next()?;
+    alike.next().is_none().then_some(first)
 }
 
 fn comparable(text: &str) -> String {

@@ -279,7 +279,7 @@ impl PromptWriter {
                     AnswerForm::Options(options) => {
                         let options: Vec<_> = options
                             .iter()
-                            .map(|one| format!("\"{}\"", whole(one)))
+                            .map(|option| format!("\"{}\"", whole(option)))
                             .collect();
                         format!("with one of {}", options.join(", "))
                     }

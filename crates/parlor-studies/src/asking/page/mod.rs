@@ -110,11 +110,13 @@ impl ParticipantPage {
     pub(crate) fn links(&self) -> impl Iterator<Item = String> {
         self.sessions
             .iter()
-            .map(|one| format!("http://{}/{}", self.address, one.secret))
+            .map(|session| format!("http://{}/{}", self.address, session.secret))
     }
 
     fn session(&self, secret: &str) -> Option<&ParticipantSession> {
-        self.sessions.iter().find(|one| one.secret == secret)
+        self.sessions
+            .iter()
+            .find(|session| session.secret == secret)
     }
 
     /// Asks a participant and returns the reply, which is empty if none came in time. Returns `None` after a stop.
