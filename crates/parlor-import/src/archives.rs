@@ -25,7 +25,10 @@ pub fn has_more_files_than(zip: &[u8], max: usize) -> bool {
 /// The number of files that a ZIP64 end record declares; `None` if its signature is there only by chance.
 fn claimed_files(record: &[u8]) -> Option<u64> {
     let record_bytes = u64_at(record, 4)?;
-    u64_at(record, 32).filter(|_| record_bytes <= record.len() as u64)
+    if record_bytes > record.len() as u64 {
+        return None;
+    }
+    u64_at(record, 32)
 }
 
 fn u64_at(bytes: &[u8], offset: usize) -> Option<u64> {

@@ -69,7 +69,7 @@ fn book_in(file: &Members) -> Option<Members> {
     }
 
     let is_story = file.has("scenarioVersion");
-    if let Some(book) = file.object("lorebook").filter(|_| is_story) {
+    if is_story && let Some(book) = file.object("lorebook") {
         return as_book(&book);
     }
 

@@ -114,7 +114,9 @@ impl Stamp {
             end = start + width;
         }
 
-        let separator = separator(gaps[1]).filter(|_| separator(gaps[2]).is_some())?;
+        let (Some(separator), Some(_)) = (separator(gaps[1]), separator(gaps[2])) else {
+            return None;
+        };
         let has_seconds = count == 6;
         let is_time = is_between_times(gaps[4]) && (!has_seconds || is_between_times(gaps[5]));
         if count < 5 || !is_time {

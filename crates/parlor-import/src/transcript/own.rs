@@ -150,7 +150,7 @@ fn speaker_of(
             let name = name_in(message, "name");
             chat.characters
                 .iter()
-                .position(|one| *one == name)
+                .position(|character| *character == name)
                 .map_or(TranscriptSpeaker::Other, TranscriptSpeaker::Character)
         }
         "ai" => TranscriptSpeaker::Character(0),

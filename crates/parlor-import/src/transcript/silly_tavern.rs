@@ -257,8 +257,8 @@ impl MessageReader {
 
 /// The index of a character among `characters`, to which it is added if it is new. A table has no nameless one.
 fn seat_of(name: String, characters: &mut Vec<String>) -> Option<usize> {
-    if let Some(known) = characters.iter().position(|one| *one == name) {
-        return Some(known);
+    if let Some(index) = characters.iter().position(|character| *character == name) {
+        return Some(index);
     }
     if name.is_empty() && !characters.is_empty() {
         return None;

@@ -72,7 +72,10 @@ impl SpeakerTally {
         name: String,
         appearance: Appearance,
     ) -> Result<usize, TranscriptError> {
-        let known = self.speakers.iter().position(|one| one.name == name);
+        let known = self
+            .speakers
+            .iter()
+            .position(|speaker| speaker.name == name);
         let index = known.unwrap_or(self.speakers.len());
         if index == SPEAKERS_MAX {
             return Err(TranscriptError::TooManySpeakers);
@@ -105,7 +108,7 @@ impl SpeakerTally {
         let mut characters: Vec<_> = found
             .iter()
             .filter_map(|aliases| aliases.last())
-            .map(|one| one.name.clone())
+            .map(|speaker| speaker.name.clone())
             .collect();
         if characters.is_empty() {
             characters.push(hints.in_header.to_owned());
@@ -133,24 +136,29 @@ impl SpeakerTally {
         let (marked, mut unmarked): (Vec<_>, Vec<_>) = self
             .speakers
             .iter()
-            .filter(|one| !one.name.is_empty() && (one.typed < one.lines || one.is_expected(hints)))
-            .partition(|one| 2 * one.with_avatar > one.lines - one.typed);
+            .filter(|speaker| {
+                !speaker.name.is_empty()
+                    && (speaker.typed < speaker.lines || speaker.is_expected(hints))
+            })
+            .partition(|speaker| 2 * speaker.with_avatar > speaker.lines - speaker.typed);
 
         // A card may be called Narrator too, but then it has most of the lines.
         let all_lines = lines_of(&marked) + lines_of(&unmarked);
-        unmarked.retain(|one| {
-            !is_narrator(&one.name) || one.is_called(hints.partner) || 2 * one.lines > all_lines
+        unmarked.retain(|speaker| {
+            !is_narrator(&speaker.name)
+                || speaker.is_called(hints.partner)
+                || 2 * speaker.lines > all_lines
         });
 
         let has_host = unmarked
             .iter()
-            .any(|one| one.typed < one.lines && one.is_expected(hints));
+            .any(|speaker| speaker.typed < speaker.lines && speaker.is_expected(hints));
         if !has_host && lines_of(&marked) > lines_of(&unmarked) {
             return by_avatar(&marked);
         }
         match only_character(&unmarked, hints) {
             Some(aliases) if hints.has_header => vec![aliases],
-            _ => unmarked.into_iter().map(|one| vec![one]).collect(),
+            _ => unmarked.into_iter().map(|speaker| vec![speaker]).collect(),
         }
     }
 }
@@ -206,7 +214,7 @@ pub(super) fn is_narrator(name: &str) -> bool {
 }
 
 fn lines_of(speakers: &[&Speaker]) -> usize {
-    speakers.iter().map(|one| one.lines).sum()
+    speakers.iter().map(|speaker| speaker.lines).sum()
 }
 
 /// The characters of a group. A speaker who takes over another's avatar is the same character under a new name.
@@ -230,11 +238,11 @@ fn only_character<'a>(
     hints: CastHints<'_>,
 ) -> Option<SpeakerAliases<'a>> {
     let mut ranked = speakers.to_vec();
-    ranked.sort_by_key(|one| {
+    ranked.sort_by_key(|speaker| {
         Reverse((
-            one.lines,
-            one.is_called(hints.partner),
-            one.is_expected(hints),
+            speaker.lines,
+            speaker.is_called(hints.partner),
+            speaker.is_expected(hints),
         ))
     });
     let (&main, others) = ranked.split_first()?;
@@ -249,6 +257,6 @@ fn only_character<'a>(
         }
     }
 
-    aliases.sort_by_key(|one| one.first_round);
+    aliases.sort_by_key(|speaker| speaker.first_round);
     Some(aliases)
 }
