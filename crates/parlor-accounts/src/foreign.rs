@@ -105,7 +105,9 @@ impl Auth {
         for source in linked.iter().map(String::as_str).chain([source]) {
             accounts.extend(self.store.account(account_id(source, subject)).await?);
         }
-        Ok(accounts.into_iter().min_by_key(|one| one.created_at))
+        Ok(accounts
+            .into_iter()
+            .min_by_key(|account| account.created_at))
     }
 
     async fn create_foreign(

@@ -303,7 +303,7 @@ impl Accounts {
             .passwords
             .check(password, hash, || self.throttled(&attempt))
             .await?;
-        if let Some(found) = found.filter(|_| fits) {
+        if fits && let Some(found) = found {
             self.throttle.succeeded(&attempt);
             return Ok(found);
         }
