@@ -92,7 +92,7 @@ pub fn check_bundle(bundle: &WorldBundle) -> anyhow::Result<()> {
     let document = located::readable_part(&bundle.text);
     for named in outside_names(&document) {
         let is_file = matches!(named.kind, OutsideKind::File | OutsideKind::Topics);
-        if let Some(bytes) = bundle.files.get(&named.value).filter(|_| is_file) {
+        if is_file && let Some(bytes) = bundle.files.get(&named.value) {
             let estimate = estimate(&document, &named.pointer, bytes);
             add(
                 estimate.with_context(|| format!("'{}'", shorten(&named.value)))?,

@@ -159,10 +159,10 @@ fn renaming(
             .or_else(|| slug_in_use(document, old))
             .filter(|slug| !belongs_to_another(document, &entry, slug))
             .or_else(|| {
-                let name = name
-                    .as_str()
-                    .filter(|_| entry.starts_with("/characters/"))?;
-                slug_for_successor(document, name, saved, former)
+                if !entry.starts_with("/characters/") {
+                    return None;
+                }
+                slug_for_successor(document, name.as_str()?, saved, former)
             })
             .map(Value::String);
         changes.extend(
@@ -337,9 +337,11 @@ fn fact_pin(
 ) -> Option<FormChange> {
     let (entry, _) = pointer.rsplit_once('/')?;
     let table = document.pointer(entry)?;
-    let text = table["text"]
-        .as_str()
-        .filter(|_| table.get("uid").is_none())?;
+    if table.get("uid").is_some() {
+        return None;
+    }
+
+    let text = table["text"].as_str()?;
     let world = saved()?;
     let id = table["id"].as_str();
     let fact = world

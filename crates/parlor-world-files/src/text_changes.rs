@@ -158,9 +158,9 @@ fn write(item: &mut Item, json: &Json, path: &[String], inline: bool) -> Result<
                 tables.remove(tables.len() - 1);
             }
             for (index, entry) in entries.iter().enumerate() {
-                match item.get_mut(index).filter(|_| entry.is_object()) {
-                    Some(table) => write_table(table, entry, path, false)?,
-                    None => append(item, entry, path, inline)?,
+                match item.get_mut(index) {
+                    Some(table) if entry.is_object() => write_table(table, entry, path, false)?,
+                    _ => append(item, entry, path, inline)?,
                 }
             }
             Ok(())
@@ -235,9 +235,9 @@ fn write_list(list: &mut Array, entries: &[Json]) -> Result<(), String> {
         remove_entry(list, start + changed.len());
     }
     for (offset, json) in changed.iter().enumerate() {
-        match list.get_mut(start + offset).filter(|_| offset < old_count) {
-            Some(value) => replace(value, json)?,
-            None => insert_entry(list, start + offset, to_value(json)?),
+        match list.get_mut(start + offset) {
+            Some(value) if offset < old_count => replace(value, json)?,
+            _ => insert_entry(list, start + offset, to_value(json)?),
         }
     }
     Ok(())

@@ -203,10 +203,10 @@ impl ComparedVersions<'_> {
     ) -> PortResult<Option<EditConsequence>> {
         let retention = self.world.retention;
         let takes_effect_at = now + NOTICE_PERIOD;
-        let Some(cutoff) = retention
-            .cutoff(takes_effect_at)
-            .filter(|_| store.keeps_lines())
-        else {
+        if !store.keeps_lines() {
+            return Ok(None);
+        }
+        let Some(cutoff) = retention.cutoff(takes_effect_at) else {
             return Ok(None);
         };
         let scope = RetentionScope::World(self.world.name.clone());
