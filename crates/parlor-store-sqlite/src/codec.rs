@@ -51,7 +51,7 @@ fn split(text: &str) -> Vec<Name> {
 
 /// True when `name` is one of the joined names.
 pub(crate) fn holds(names: &str, name: &str) -> bool {
-    !names.is_empty() && names.split(SEPARATOR).any(|one| one == name)
+    !names.is_empty() && names.split(SEPARATOR).any(|listed| listed == name)
 }
 
 /// Microseconds since 1970.

@@ -80,10 +80,10 @@ fn changes(conn: &Connection, after: i64, limit: u32) -> Result<Vec<Change>> {
     let mut changes = conn.rows(&messages_query(), params![after, limit], message)?;
 
     // If messages fill the page, a happening after the last of them would be decoded only to be cut off.
-    let before = changes
-        .last()
-        .filter(|_| changes.len() == page_size)
-        .map_or(i64::MAX, |last| last.cursor.major);
+    let before = match changes.last() {
+        Some(last) if changes.len() == page_size => last.cursor.major,
+        _ => i64::MAX,
+    };
     changes.extend(conn.rows(
         &happenings_query(),
         params![after, limit, before],

@@ -82,7 +82,10 @@ impl IndexBatch {
     /// Indexes the batch, unless another process has done so meanwhile. Returns the number of lines indexed.
     pub(crate) fn write(&self, tx: &mut Tx<'_>) -> Result<u32> {
         let done: i64 = tx.one_row(DONE, [], first)?;
-        let Some(last) = self.lines.last().filter(|_| done == self.after) else {
+        if done != self.after {
+            return Ok(0);
+        }
+        let Some(last) = self.lines.last() else {
             return Ok(0);
         };
 

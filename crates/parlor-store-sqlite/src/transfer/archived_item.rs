@@ -340,7 +340,12 @@ fn link_move(rows: &mut ItemRows) -> Option<()> {
         ("to_place", data["to"]["slug"].clone()),
         ("scene", json!(data["scene"].as_str().unwrap_or_default())),
         ("sent_at", data["sentAt"].clone()),
-        ("who", travellers.map(|one| one["slug"].clone()).collect()),
+        (
+            "who",
+            travellers
+                .map(|traveller| traveller["slug"].clone())
+                .collect(),
+        ),
     ];
     for (column, value) in added {
         set_all(rows, "moves", column, &value);

@@ -36,7 +36,10 @@ impl TravelStore for SqliteStore {
     async fn places(&self, requests: &[PlaceRequest]) -> PortResult<Vec<PlaceRecord>> {
         let requests = requests.to_vec();
         self.read("read places", move |conn| {
-            requests.iter().map(|one| place(conn, one)).collect()
+            requests
+                .iter()
+                .map(|request| place(conn, request))
+                .collect()
         })
         .await
     }
