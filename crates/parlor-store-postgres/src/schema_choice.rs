@@ -42,7 +42,10 @@ impl PostgresStore {
     ) -> PortResult<Self> {
         let (url, named) = without_schema(url);
         let store = Self::connect_plainly(&url, options.clone(), clock.clone()).await?;
-        let Some(schema) = named.filter(|_| options.schema.is_none()) else {
+        if options.schema.is_some() {
+            return Ok(store);
+        }
+        let Some(schema) = named else {
             return Ok(store);
         };
 
