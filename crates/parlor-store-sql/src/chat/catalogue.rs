@@ -299,7 +299,9 @@ async fn put_context(
         counted: CatalogueSize::default(),
         theirs: CatalogueSize::default(),
     };
-    if let Some(owner) = entry.owner.filter(|_| !quota.is_exempt()) {
+    if !quota.is_exempt()
+        && let Some(owner) = entry.owner
+    {
         context.counted = catalogue_quota::counted(tx, entry, owner).await?;
         context.theirs = catalogue_quota::theirs(tx, entry, owner).await?;
     }

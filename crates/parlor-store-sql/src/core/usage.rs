@@ -60,10 +60,10 @@ statements! {
 
 /// The world, if this is a world's budget for lines. Those are in `llm_budgets`, which earlier versions share.
 fn lines_of_world(of: &BudgetKey) -> Option<WorldKey<'_>> {
-    of.world
-        .as_ref()
-        .filter(|_| of.part == BudgetPart::Lines)
-        .map(WorldKey)
+    match of.part {
+        BudgetPart::Lines => of.world.as_ref().map(WorldKey),
+        _ => None,
+    }
 }
 
 /// The columns `world` and `part` of `llm_budget_parts`.

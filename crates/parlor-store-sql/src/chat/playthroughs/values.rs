@@ -109,7 +109,9 @@ impl ValueWrites for dyn Database {
             for RoomCommit { room, lines } in commits {
                 for line in lines {
                     let valued = ValuedLine::of(room.id, line);
-                    if let Some(owner) = line.account.filter(|_| valued.moves_values()) {
+                    if let Some(owner) = line.account
+                        && valued.moves_values()
+                    {
                         let player = (owner, room.world.clone());
                         by_player.entry(player).or_default().push(valued);
                     }
