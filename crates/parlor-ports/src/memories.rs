@@ -22,7 +22,10 @@ impl Acquaintance {
     pub fn all_in(talk: &Talk) -> Vec<Self> {
         let mut all = Vec::new();
         for owner in talk.members.iter().filter_map(|member| member.account) {
-            let characters = talk.members.iter().filter_map(|one| one.character.as_ref());
+            let characters = talk
+                .members
+                .iter()
+                .filter_map(|other| other.character.as_ref());
             all.extend(characters.map(|character| Self {
                 owner,
                 world: talk.world.clone(),

@@ -71,8 +71,8 @@ impl PersonLimits {
 
     /// True if the day's `usage` leaves something for summaries and embeddings, which together get an extra tenth.
     pub fn allow_memory(self, usage: &[PersonUsage]) -> bool {
-        let tokens: u64 = usage.iter().map(|one| one.for_memory.tokens).sum();
-        let cost: u64 = usage.iter().map(|one| one.for_memory.cost_micros).sum();
+        let tokens: u64 = usage.iter().map(|used| used.for_memory.tokens).sum();
+        let cost: u64 = usage.iter().map(|used| used.for_memory.cost_micros).sum();
         self.tokens_max
             .is_none_or(|max| tokens < summary_share(max))
             && self
