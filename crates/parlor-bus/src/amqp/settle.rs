@@ -183,7 +183,9 @@ impl AmqpSettler {
 
     fn is_full(&self, limit: usize) -> bool {
         let channel = self.channel.lock();
-        channel.as_ref().is_some_and(|it| it.unsettled() >= limit)
+        channel
+            .as_ref()
+            .is_some_and(|channel| channel.unsettled() >= limit)
     }
 
     /// Acknowledges and releases deliveries, and returns those that must be dead-lettered first. Frames are queued
