@@ -79,13 +79,13 @@ impl AcceptedSize {
         }
 
         // Whole tens keep the size of a talk's prompts steady, and leave a margin for the next lines.
-        let share = counted
+        let provider_percent = counted
             .saturating_mul(10)
             .div_ceil(prompt as u64)
             .saturating_mul(10);
-        let share = u32::try_from(share).unwrap_or(u32::MAX);
-        if share >= self.counted_percent(now) {
-            self.counted = Some((share.min(COUNTED_PERCENT_MAX), now + STATED_FOR));
+        let provider_percent = u32::try_from(provider_percent).unwrap_or(u32::MAX);
+        if provider_percent >= self.counted_percent(now) {
+            self.counted = Some((provider_percent.min(COUNTED_PERCENT_MAX), now + STATED_FOR));
         }
     }
 
@@ -93,11 +93,11 @@ impl AcceptedSize {
         self.worked > 0
     }
 
-    /// Never below 100.
+    /// The provider's count of tokens as a percentage of Parlor's estimate. It is 100 unless the provider recently counted more.
     fn counted_percent(&self, now: DateTime<Utc>) -> u32 {
         self.counted
             .filter(|(_, until)| now < *until)
-            .map_or(100, |(share, _)| share)
+            .map_or(100, |(provider_percent, _)| provider_percent)
     }
 
     /// The most that the provider is expected to count for a prompt of this estimate.
@@ -182,18 +182,18 @@ impl AcceptedSize {
         (now < until).then_some(tokens)
     }
 
-    /// Returns the context size by Parlor's estimate, given the size that was `known` before any refusal. A refusal never
-    /// makes prompts longer.
+    /// Returns the context size by Parlor's estimate, given the size that was `known` before any refusal.
     pub(super) fn context_tokens(&self, known: Option<u32>, now: DateTime<Utc>) -> Option<u32> {
-        let share = self.counted_percent(now) as usize;
-        let known = known.map(|tokens| bounded(tokens as usize * 100 / share));
+        let provider_percent = self.counted_percent(now) as usize;
+        let known = known.map(|tokens| bounded(tokens as usize * 100 / provider_percent));
         let Some(lesson) = self.lesson(now) else {
             return known;
         };
-        let taught = lesson.prompt.saturating_add(lesson.reply);
+        let learned = lesson.prompt.saturating_add(lesson.reply);
         match known {
-            Some(known) => Some(known.min(taught)),
-            None => (lesson.prompt < Llm::default().context_tokens()).then_some(taught),
+            Some(known) => Some(known.min(learned)),
+            // Prompts of an unknown size get the default limit, and a refusal must never make them longer than that.
+            None => (lesson.prompt < Llm::default().context_tokens()).then_some(learned),
         }
     }
 }

@@ -88,7 +88,7 @@ impl Call<'_> {
         let before = SaidBefore::of(wanted.prompt, wanted.speakers);
         let reader = CallingReader {
             line: SpeechReader::new(wanted, &before),
-            written: WrittenCalls::new(wanted.prompt),
+            calls_in_text: WrittenCalls::new(wanted.prompt),
             is_for_client: wanted.prompt.client().is_some(),
             form,
             has_client_limit: limit == ReplyLimit::Client,
@@ -138,7 +138,7 @@ fn before_results(request: &mut ModelRequest, correct: impl FnOnce(&mut ModelReq
 /// Reads an ordinary line, together with any tool calls that follow it or replace it.
 struct CallingReader<'a> {
     line: SpeechReader<'a>,
-    written: WrittenCalls<'a>,
+    calls_in_text: WrittenCalls<'a>,
     is_for_client: bool,
     form: &'a ReplyForm,
     has_client_limit: bool,
@@ -154,35 +154,37 @@ impl ReplyReader for CallingReader<'_> {
 
     fn begin(&mut self, model: &dyn Model) -> Option<&mut dyn ReplySink> {
         self.line.begin(model);
-        self.written.restart();
+        self.calls_in_text.restart();
         self.has_line_ended = false;
         Some(self)
     }
 
     fn read(&mut self, reply: &Completion) -> Result<Utterance, String> {
         let mut reply = reply.clone();
-        let is_at_limit = reply.is_cut && self.has_client_limit;
-        let mut are_whole = reply.calls.iter().all(has_readable_arguments);
-        if let Some((speech, calls)) = self.written.split(&reply.text) {
-            are_whole &= calls.iter().all(|call| self.written.is_whole(call));
+        let reply_hit_limit = reply.is_cut && self.has_client_limit;
+        let mut are_calls_readable = reply.calls.iter().all(has_readable_arguments);
+        if let Some((speech, calls)) = self.calls_in_text.split(&reply.text) {
+            are_calls_readable &= calls.iter().all(|call| self.calls_in_text.is_whole(call));
             reply.text = speech.to_owned();
             reply.calls.extend(calls);
             // The limit has ended the call, and not the speech before it.
             reply.is_cut = false;
         }
 
-        // An action that can't be read goes back to the model as a failed call, but a client must never get one.
-        if self.is_for_client && !are_whole {
-            if !is_at_limit && self.line.send_back(BROKEN_CALL_HINT) {
+        // An API client must never get an unreadable call, so the model is asked once more, or else all calls are dropped.
+        // A character's action needs neither, because it goes back to the model as a failed call.
+        if self.is_for_client && !are_calls_readable {
+            if !reply_hit_limit && self.line.send_back(BROKEN_CALL_HINT) {
                 return Err("wrote a tool call that can't be read".to_owned());
             }
             reply.calls.clear();
-            reply.is_cut = is_at_limit;
+            reply.is_cut = reply_hit_limit;
         }
 
         let line = self.line.read(&reply);
-        let is_used_up = reply.is_cut && self.has_client_limit;
-        if reply.calls.is_empty() && !is_used_up {
+        // With tool calls, or at the client's own limit of tokens, even an empty line is a valid answer.
+        let speech_hit_limit = reply.is_cut && self.has_client_limit;
+        if reply.calls.is_empty() && !speech_hit_limit {
             return line;
         }
 
@@ -207,9 +209,9 @@ impl ReplySink for CallingReader<'_> {
     fn take(&mut self, piece: &str) -> ControlFlow<()> {
         if !self.has_line_ended {
             let released = self
-                .written
+                .calls_in_text
                 .is_watching()
-                .then(|| self.written.release(piece));
+                .then(|| self.calls_in_text.release(piece));
             let piece = released.as_deref().unwrap_or(piece);
             let sink = self.line.sink();
             self.has_line_ended = sink.is_some_and(|sink| sink.take(piece).is_break());
@@ -223,7 +225,7 @@ impl ReplySink for CallingReader<'_> {
 
     fn restart(&mut self) -> bool {
         self.has_line_ended = false;
-        self.written.restart();
+        self.calls_in_text.restart();
         self.line.sink().is_none_or(|sink| sink.restart())
     }
 }

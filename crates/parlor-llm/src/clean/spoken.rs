@@ -14,7 +14,7 @@ const REPLY_BYTES_MAX: usize = 64 << 10;
 /// Maximum number of cleaning passes. A reply that is still changing after that is rejected.
 const PASSES_MAX: usize = 12;
 /// A line is cleaned again when it has grown by 1/n.
-const GROWTH_SHARE: usize = 4;
+const GROWTH_DIVISOR: usize = 4;
 /// How many bytes beyond the maximum line length are processed while streaming, to allow for text that cleaning
 /// removes. Anything later only appears in the final line.
 const CLEANED_AWAY_BYTES_MAX: usize = 1 << 10;
@@ -56,22 +56,22 @@ impl<'s> SpokenLine<'s> {
         }
     }
 
-    /// Catches up with the answer so far. Unless `is_sure` is set, the text may still turn out to be reasoning.
-    pub(super) fn follow(&mut self, said: &str, is_sure: bool) {
+    /// Catches up with the answer so far. Unless the model marks its reasoning, the text may still turn out to be some.
+    pub(super) fn catch_up(&mut self, said: &str, has_reasoning_markers: bool) {
         let bytes_max = self.chars_max.saturating_mul(CHAR_BYTES_MAX);
         let said = shape::prefix(said, bytes_max.saturating_add(CLEANED_AWAY_BYTES_MAX));
-        if said.len() <= self.cleaned_bytes + self.cleaned_bytes / GROWTH_SHARE {
+        if said.len() <= self.cleaned_bytes + self.cleaned_bytes / GROWTH_DIVISOR {
             return;
         }
 
         self.cleaned_bytes = said.len();
         self.bytes_reread += said.len();
-        if !is_sure && may_be_thought(said) {
+        if !has_reasoning_markers && may_be_thought(said) {
             return;
         }
 
-        // People rarely say their own name.
-        let is_speech = |line: &String| is_sure || !self.speakers.are_named_in(line);
+        // People rarely say their own name, so a line that has it is held back as possible reasoning.
+        let is_speech = |line: &String| has_reasoning_markers || !self.speakers.are_named_in(line);
         let stable = self.stable_prefix(said);
         let line = self.clean(stable).filter(is_speech);
         self.whole = self.final_line(said).filter(is_speech);

@@ -100,7 +100,7 @@ impl<'s> Stream<'s> {
         let more = match &mut self.form {
             Form::Answer(answer) => answer.showable().get(self.shown.len()..),
             Form::Line(line) => {
-                line.follow(said, has_markers);
+                line.catch_up(said, has_markers);
                 line.showable().strip_prefix(&self.shown)
             }
         };

@@ -83,19 +83,21 @@ impl ChatLayout<'_> {
         }
     }
 
-    fn day_heading(&self, day: MemoryDay) -> String {
+    /// The heading above one day's memories: its date, and how long ago that was. The latter is left out if the story has
+    /// since moved to an earlier date.
+    fn day_heading(&self, remembered: MemoryDay) -> String {
         let calendar = &self.chat.calendar;
         let today = match calendar.today() {
             StoryDate::Real => self
                 .prompt
                 .at
                 .map(|now| self.chat.memories.day_of(now))
-                .or(day.day),
+                .or(remembered.day),
             StoryDate::Day(today) => Some(*today),
             StoryDate::None | StoryDate::Words(_) => None,
         };
 
-        match (day.day, calendar.date_of(day.period)) {
+        match (remembered.day, calendar.date_of(remembered.period)) {
             (Some(day), _) => {
                 let date = day.format("%-d %b %Y");
                 let is_flashback =
