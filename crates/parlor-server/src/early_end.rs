@@ -86,8 +86,9 @@ impl EarlyEnd {
         Arc::new(CountedModel { model, end })
     }
 
-    /// How many requests the next call may make; `None` once the limit is used up.
-    fn allow(&self, wanted: u32) -> Option<u32> {
+    /// Counts the first request of a call, and returns how many requests the call may make. Returns `None` once the limit
+    /// is used up.
+    fn reserve_call(&self, wanted: u32) -> Option<u32> {
         let Some(max) = self.calls_max else {
             return Some(wanted);
         };
@@ -139,7 +140,7 @@ impl Model for CountedModel {
     ) -> Result<Completion, ModelError> {
         let own_max = self.model.attempts_max();
         let wanted = request.attempts_max.unwrap_or(own_max).min(own_max);
-        let allowed = match self.end.allow(wanted) {
+        let allowed = match self.end.reserve_call(wanted) {
             Some(allowed) if !self.end.over.is_cancelled() => allowed,
             _ => {
                 let max = self.end.calls_max.unwrap_or_default();
@@ -159,6 +160,7 @@ impl Model for CountedModel {
             Ok(completion) => completion.attempts,
             Err(error) => error.requests,
         };
+        // The first request was counted when the call was reserved.
         let retries = requests.saturating_sub(1);
         self.end.calls.fetch_add(retries.into(), Ordering::Relaxed);
         done

@@ -408,7 +408,7 @@ async fn a_storyline_goes_on_as_written_where_the_model_fails() {
     let model = Arc::new(Undecided::default());
     let runner = country.runner();
     let deciding: Arc<dyn DecisionModel> = model.clone();
-    runner.let_decide(
+    runner.set_travel_models(
         [(country.world.name.clone(), deciding)]
             .into_iter()
             .collect(),

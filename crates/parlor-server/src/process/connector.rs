@@ -62,6 +62,7 @@ impl LiveConnector {
 
     fn check_can_connect(&self) -> Result<(), ConnectObstacle> {
         self.check_can_rebuild()?;
+        // The page can't replace a model that a flag, a variable or a settings file has chosen.
         match self.slot.current().config.source_of_llm() {
             Some(source) => Err(ConnectObstacle::Setting(source)),
             None => Ok(()),
@@ -200,7 +201,8 @@ impl LiveConnector {
         let next = self.slot.prepare(config).map_err(invalid)?;
         check_worlds(&worlds, &next).map_err(invalid)?;
         self.slot.switches.forget_all().map_err(not_saved)?;
-        let deciders = runtime::decision_models(&worlds, next.models.clone()).map_err(invalid)?;
+        let travel_models =
+            runtime::decision_models(&worlds, next.models.clone()).map_err(invalid)?;
 
         if ends_recall {
             next.config.save_page_limits().map_err(not_saved)?;
@@ -210,7 +212,7 @@ impl LiveConnector {
         strangers::warn(&worlds, &next.config);
         self.slot.replace(next);
 
-        self.runner.let_decide(deciders);
+        self.runner.set_travel_models(travel_models);
         self.registry.rebuild().map_err(invalid)?;
         tracing::info!(model, "the operator changed the language model");
         Ok(())
@@ -227,11 +229,12 @@ impl LiveConnector {
         let worlds = self.runner.worlds().all();
         let config = change(&self.slot.current().config).map_err(invalid)?;
         let next = self.slot.prepare(config).map_err(invalid)?;
-        let deciders = runtime::decision_models(&worlds, next.models.clone()).map_err(invalid)?;
+        let travel_models =
+            runtime::decision_models(&worlds, next.models.clone()).map_err(invalid)?;
 
         next.config.save_page_limits().map_err(not_saved)?;
         self.slot.replace(next);
-        self.runner.let_decide(deciders);
+        self.runner.set_travel_models(travel_models);
         self.registry.rebuild().map_err(invalid)?;
         Ok(())
     }
@@ -272,9 +275,10 @@ impl ModelConnector for LiveConnector {
             .set(&world.name, uses_model, &current.config)
             .map_err(not_saved)?;
 
-        let deciders =
+        let travel_models =
             runtime::decision_models(&self.runner.worlds().all(), current.models.clone());
-        self.runner.let_decide(deciders.map_err(invalid)?);
+        self.runner
+            .set_travel_models(travel_models.map_err(invalid)?);
         tracing::info!(world.name = %world.name, uses_model, "the operator switched a world's own life");
         Ok(())
     }

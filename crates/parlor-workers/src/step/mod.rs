@@ -276,7 +276,7 @@ impl StepRunner {
     }
 
     /// Sets the models that decide where the characters of these worlds go. In all other worlds the rules decide.
-    pub fn let_decide(&self, decision_models: HashMap<Slug, Arc<dyn DecisionModel>>) {
+    pub fn set_travel_models(&self, decision_models: HashMap<Slug, Arc<dyn DecisionModel>>) {
         *self.decision_models.write() = decision_models;
     }
 

@@ -375,9 +375,9 @@ impl WorldRegistry {
     }
 
     fn renew_decision_models(&self) -> anyhow::Result<()> {
-        let deciders =
+        let travel_models =
             runtime::decision_models(&self.worlds().all(), self.options.models.models())?;
-        self.runner().let_decide(deciders);
+        self.runner().set_travel_models(travel_models);
         Ok(())
     }
 
