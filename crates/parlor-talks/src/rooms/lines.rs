@@ -137,7 +137,7 @@ impl TalkTables for RoomTables<'_> {
         instruction: Option<String>,
     ) -> Result<(), TalkError> {
         let room = self.local.room()?;
-        rules(&*self.host.runtime_for(&room)?)?;
+        self.host.check_world_has_rooms(&room)?;
 
         let task = match task {
             ChatTask::Answer if line.id == RoomRules::welcome_id(&room) => ChatTask::Welcome,
@@ -165,7 +165,7 @@ impl TalkTables for RoomTables<'_> {
     }
 
     async fn go_on(&self, further: FurtherLine<'_>) -> Result<(), TalkError> {
-        rules(&*self.host.runtime_for(&*self.local.room()?)?)?;
+        self.host.check_world_has_rooms(&*self.local.room()?)?;
         let id = further.asked.answer_id();
         self.plan(|room, request| {
             RoomRules::go_on(room, id, further.last, further.speaker, request)

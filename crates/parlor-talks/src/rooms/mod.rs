@@ -130,6 +130,13 @@ impl RoomHost {
             .filter(|runtime| runtime.engine.world().hosts(room))
             .ok_or_else(|| closed(&room.world))
     }
+
+    /// Fails if a room's world has been closed, or no longer has rooms.
+    fn check_world_has_rooms(&self, room: &Talk) -> Result<(), TalkError> {
+        let runtime = self.runtime_for(room)?;
+        rules(&runtime)?;
+        Ok(())
+    }
 }
 
 fn closed(world: &Slug) -> TalkError {

@@ -64,6 +64,7 @@ pub(crate) trait TalkTables: Sync {
         instruction: Option<String>,
     ) -> Result<(), TalkError>;
 
+    /// Has a character say another line, although the person has said nothing.
     async fn go_on(&self, further: FurtherLine<'_>) -> Result<(), TalkError>;
 
     async fn stop(&self) -> Result<(), TalkError>;
