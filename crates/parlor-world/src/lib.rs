@@ -445,9 +445,10 @@ impl World {
         own.into_iter()
             .chain(places)
             .chain(self.routing.answers.clone())
-            .filter(|name| {
-                let without = name.strip_prefix(&self.routing.prefix);
-                name != inbox && without.is_some_and(|name| inbox.ends_with(name))
+            // The old prefix is unknown, so names are matched by their ends, and the longest match is the most specific.
+            .filter(|current| {
+                let unprefixed = current.strip_prefix(&self.routing.prefix);
+                current != inbox && unprefixed.is_some_and(|suffix| inbox.ends_with(suffix))
             })
             .max_by_key(String::len)
     }
