@@ -187,10 +187,12 @@ impl Language {
         for (patterns, meaning, scope) in parts {
             for pattern in patterns {
                 let pattern = Pattern::parse(pattern, &file.lists, vocabulary)?;
+                let rule_index = rules.len();
                 for word in pattern.first_words() {
-                    let with_it = by_first_word.entry(word).or_default();
-                    if with_it.last() != Some(&rules.len()) {
-                        with_it.push(rules.len());
+                    let rule_indexes = by_first_word.entry(word).or_default();
+                    // Several alternatives of a pattern may begin with the same word.
+                    if rule_indexes.last() != Some(&rule_index) {
+                        rule_indexes.push(rule_index);
                     }
                 }
                 rules.push(TreatmentRule {
