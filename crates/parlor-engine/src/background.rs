@@ -19,7 +19,7 @@ pub fn background_of(
     prompt: &Prompt,
     witnessed: &[Message],
 ) -> PromptBackground {
-    let company = prompt
+    let addressees = prompt
         .to
         .iter()
         .filter_map(|name| world.named(name))
@@ -34,12 +34,14 @@ pub fn background_of(
     let (here, elsewhere): (Vec<_>, Vec<_>) = witnessed
         .iter()
         .partition(|line| line.conversation_id == scene.conversation.id);
-    let first_remembered = scene
+    // The prompt's memory already has the lines from this one on, so only those before it are added as `earlier`.
+    let first_remembered_order = scene
         .memory
         .iter()
         .find(|line| line.kind != MessageKind::Aside)
         .map_or(0, |line| line.order);
 
+    // A topic from the world's own list is taken to be drawn by the dice. Only another topic is a cue for recall.
     let is_topic_drawn = world
         .topics
         .iter()
@@ -56,12 +58,12 @@ pub fn background_of(
         .collect();
 
     PromptBackground {
-        company: company
+        company: addressees
             .filter(|other| !other.description.is_empty())
             .collect(),
         earlier: here
             .into_iter()
-            .filter(|line| line.order < first_remembered)
+            .filter(|line| line.order < first_remembered_order)
             .map(prompt_line)
             .collect(),
         witnessed: PromptWitnessed::new(experiences, &cue),

@@ -71,53 +71,62 @@ struct PairLine {
     sentiment: f64,
     treatment: Option<Treatment>,
     /// True if the second of the pair said it to the first.
-    is_back: bool,
+    is_reversed: bool,
 }
 
 /// Collects lines, which are added newest first.
 #[derive(Default)]
 pub struct BondGraph {
+    /// The lines between two names, newest first. The two names of a key are in sorted order.
     pairs: HashMap<(Name, Name), Vec<PairLine>>,
-    spoken: BTreeMap<Name, u32>,
+    lines_by_speaker: BTreeMap<Name, u32>,
 }
 
 impl BondGraph {
     /// Counts a line for each of its addressees. Asides have none.
     pub fn add(&mut self, message: &Message) {
-        *self.spoken.entry(message.from.clone()).or_default() += 1;
+        *self
+            .lines_by_speaker
+            .entry(message.from.clone())
+            .or_default() += 1;
         if message.kind != MessageKind::Line {
             return;
         }
         let treatment = Treatment::of_line(message);
         for to in message.to.iter().filter(|to| **to != message.from) {
-            self.spoken.entry(to.clone()).or_default();
+            // Somebody who was only spoken to is listed too, with zero lines.
+            self.lines_by_speaker.entry(to.clone()).or_default();
             let from = message.from.clone();
             let to = to.clone();
-            let is_back = to < from;
+            let is_reversed = to < from;
             let line = PairLine {
                 at: message.created_at,
                 sentiment: message.sentiment,
                 treatment,
-                is_back,
+                is_reversed,
             };
-            let pair = if is_back { (to, from) } else { (from, to) };
+            let pair = if is_reversed { (to, from) } else { (from, to) };
             self.pairs.entry(pair).or_default().push(line);
         }
     }
 
     /// Returns everyone's line count by name, and the edges, those with the most lines first.
-    pub fn finish(self, every: Option<BondPeriod>) -> (BTreeMap<Name, u32>, Vec<BondEdge>) {
+    pub fn finish(self, period: Option<BondPeriod>) -> (BTreeMap<Name, u32>, Vec<BondEdge>) {
         let mut edges = Vec::new();
         for (pair, mut lines) in self.pairs {
+            // The sort is stable, so reversing first keeps lines with the same time in the order in which they were
+            // said.
             lines.reverse();
             lines.sort_by_key(|line| line.at);
-            edges.extend(edges_of(&pair, &lines, every).into_iter().flatten());
+            edges.extend(edges_of(&pair, &lines, period).into_iter().flatten());
         }
         edges.sort_by(|a, b| (b.total.lines, &a.from, &a.to).cmp(&(a.total.lines, &b.from, &b.to)));
-        (self.spoken, edges)
+        (self.lines_by_speaker, edges)
     }
 }
 
+/// The edge from the pair's first name to its second, and the edge back. A direction without lines is `None`. `lines`
+/// are oldest first.
 fn edges_of(
     pair: &(Name, Name),
     lines: &[PairLine],
@@ -125,17 +134,18 @@ fn edges_of(
 ) -> [Option<BondEdge>; 2] {
     let mut edges = [None, None];
     let mut affinity = 0.0;
-    let mut before = None;
+    let mut previous_at = None;
     for line in lines {
-        let gap = line.at - before.replace(line.at).unwrap_or(line.at);
+        let gap = line.at - previous_at.unwrap_or(line.at);
+        previous_at = Some(line.at);
         affinity = affinity_after(affinity, gap, line.treatment, line.sentiment);
 
-        let (from, to) = if line.is_back {
+        let (from, to) = if line.is_reversed {
             (&pair.1, &pair.0)
         } else {
             (&pair.0, &pair.1)
         };
-        let edge = edges[usize::from(line.is_back)].get_or_insert_with(|| BondEdge {
+        let edge = edges[usize::from(line.is_reversed)].get_or_insert_with(|| BondEdge {
             from: from.clone(),
             to: to.clone(),
             total: BondFigures::new(line.at),
@@ -143,6 +153,7 @@ fn edges_of(
         });
         edge.total.add(line, affinity);
         if let Some(start) = every.map(|period| period.start(line.at)) {
+            // Continue the latest period if the line falls in it, and otherwise begin a new one.
             let mut period = edge
                 .periods
                 .pop_if(|period| period.start == start)

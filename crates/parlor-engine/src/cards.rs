@@ -16,9 +16,9 @@ pub(crate) fn greeting(scene: &Scene, dice: Dice) -> Option<String> {
         return None;
     }
 
-    let mut filling = scene.me.macros(&to, Some(conversation.id.0), dice);
-    filling.at = Some(scene.envelope.time.fixed_offset());
-    card.group_greeting(&filling)
+    let mut macros = scene.me.macros(&to, Some(conversation.id.0), dice);
+    macros.at = Some(scene.envelope.time.fixed_offset());
+    card.group_greeting(&macros)
 }
 
 /// Adds the matching entries of each speaker's lorebook to the plan's prompts.

@@ -38,7 +38,7 @@ impl Engine {
     /// The rules of `world`, with dice seeded by `seed` and a pause of `pace` between lines.
     pub fn new(world: Arc<World>, seed: u64, pace: Duration) -> Result<Self, EngineError> {
         Ok(Self {
-            mechanics: mechanics::of(&world)?,
+            mechanics: mechanics::acting_mechanics_of(&world)?,
             travel: settings::of(&world)?,
             bots: settings::of(&world)?,
             feed: settings::of(&world)?,
@@ -90,18 +90,20 @@ impl Engine {
             .any(|mechanic| mechanic.may_overhear(&self.world, conversation))
     }
 
+    /// Decides which lines the scene's event leads to. The lines have no words yet, unless those are given.
     pub fn decide(&self, scene: &Scene) -> Decision {
         let lines = match self.first_line(scene) {
             Ok(line) => Vec::from_iter(line),
             Err(decision) => return decision,
         };
-        if let Some(gone) = lines.first().and_then(|line| self.who_is_gone(line)) {
+        if let Some(missing_addressee) = lines.first().and_then(|line| self.missing_addressee(line))
+        {
             if self.bots.is_some() {
                 // Bots can leave at any time, so nobody is waiting for the answer.
                 return Decision::Unheard;
             }
             return Decision::Refuse(format!(
-                "'{gone}', to whom {} would speak, is not in the cast of '{}'",
+                "'{missing_addressee}', to whom {} would speak, is not in the cast of '{}'",
                 scene.me.slug, self.world.name
             ));
         }
@@ -135,8 +137,9 @@ impl Engine {
         let mut effects = Effects::none(scene.envelope.id);
         let dice = plan.dice;
         let exchanges_max = plan.exchanges_max;
-        for (i, (line, words)) in plan.lines.into_iter().zip(spoken).enumerate() {
-            if i == 0 {
+        for (index, (line, words)) in plan.lines.into_iter().zip(spoken).enumerate() {
+            // The first line's guard covers all the lines of the plan.
+            if index == 0 {
                 effects.guard = guard_of(&line, exchanges_max, now);
             }
             self.settle_line(scene, line, words, (dice, exchanges_max, now), &mut effects);
@@ -144,6 +147,8 @@ impl Engine {
         effects
     }
 
+    /// Adds one line to `effects`: its message, the envelopes that it causes, and the conversation that it opens, if
+    /// any.
     fn settle_line(
         &self,
         scene: &Scene,
@@ -182,7 +187,7 @@ impl Engine {
             }
         }
 
-        let mut said = SettledLine {
+        let mut settled_line = SettledLine {
             message: &message,
             conversation: &line.conversation,
             part: line.part,
@@ -194,7 +199,7 @@ impl Engine {
             sends,
         };
         for mechanic in &self.mechanics {
-            mechanic.said(&self.world, &mut said);
+            mechanic.said(&self.world, &mut settled_line);
         }
 
         effects.messages.push(NewMessage {
@@ -210,7 +215,7 @@ impl Engine {
     }
 
     /// The first addressee who is not in the cast. Sessions are exempt, because people are never in a cast.
-    fn who_is_gone<'a>(&self, line: &'a PlannedLine) -> Option<&'a str> {
+    fn missing_addressee<'a>(&self, line: &'a PlannedLine) -> Option<&'a str> {
         if line.conversation.kind == ConversationKind::Session {
             return None;
         }
@@ -224,7 +229,8 @@ impl Engine {
         Dice::new(self.seed, scene.envelope.id.0)
     }
 
-    /// The line that the event itself calls for, before the mechanics add theirs.
+    /// The line that the event itself calls for, if any, before the mechanics add theirs. `Err` holds the final
+    /// decision if the event is refused or needs no answer.
     fn first_line(&self, scene: &Scene) -> Result<Option<PlannedLine>, Decision> {
         let refusal = match &scene.envelope.body {
             EventBody::Opening(opening) => {
@@ -232,7 +238,7 @@ impl Engine {
             }
             EventBody::Said(_) => return self.answer_line(scene).map(Some),
             // A mechanic may still add a remark by the character who overheard.
-            EventBody::Overheard(_) => return heard(scene).map(|_| None),
+            EventBody::Overheard(_) => return heard_message(scene).map(|_| None),
             EventBody::Wrote(_) | EventBody::Answered(_) => {
                 "a chat event is for the role 'mind', not for a step"
             }
@@ -250,6 +256,7 @@ impl Engine {
             let why = format!("conversation {id} is not {me}'s to open");
             return Err(Decision::Refuse(why));
         }
+        // The conversation is over, or its first line has been said already.
         if !conversation.is_active() || conversation.lines() > 0 {
             return Err(Decision::Nothing);
         }
@@ -266,12 +273,13 @@ impl Engine {
     }
 
     fn answer_line(&self, scene: &Scene) -> Result<PlannedLine, Decision> {
-        let heard = heard(scene)?;
+        let heard = heard_message(scene)?;
         if heard.kind != MessageKind::Line || !heard.to.contains(&scene.me.name) {
             let why = format!("message {} was not said to {}", heard.id, scene.me.slug);
             return Err(Decision::Refuse(why));
         }
-        if !scene.conversation.is_active() || scene.conversation.lines() > heard.order {
+        let is_already_answered = scene.conversation.lines() > heard.order;
+        if !scene.conversation.is_active() || is_already_answered {
             return Err(Decision::Nothing);
         }
 
@@ -291,7 +299,7 @@ impl Engine {
 }
 
 /// The message that the event is about.
-fn heard(scene: &Scene) -> Result<&Message, Decision> {
+fn heard_message(scene: &Scene) -> Result<&Message, Decision> {
     scene.heard.as_deref().ok_or_else(|| {
         let id = scene.conversation.id;
         let why = format!("the store has no such message in conversation {id}");
@@ -311,13 +319,14 @@ fn apply_exchange_limit(plan: &mut Plan) {
     plan.lines.retain(|line| line.exchange() <= max);
 
     for line in &mut plan.lines {
-        let last = line.is_last(Some(max));
+        let is_last = line.is_last(Some(max));
         if let WordSource::Prompt(prompt) = &mut line.words {
-            prompt.last = last;
+            prompt.last = is_last;
         }
     }
 }
 
+/// The condition under which the store accepts a step whose first line is `line`.
 fn guard_of(line: &PlannedLine, exchanges_max: Option<u32>, now: DateTime<Utc>) -> Guard {
     let conversation = line.conversation.id;
     match line.kind {

@@ -40,6 +40,7 @@ pub struct WitnessedLine {
 }
 
 impl WitnessedLine {
+    /// Who said the line. `None` for a fact, a scene or the narrator, which nobody can be said to have heard it from.
     fn speaker(&self) -> Option<&Name> {
         let is_spoken = !matches!(self.talk, LineVenue::Fact | LineVenue::Scene);
         (is_spoken && self.from != NARRATOR).then_some(&self.from)
@@ -48,13 +49,15 @@ impl WitnessedLine {
 
 /// Links each line that has no source to the first line that its speaker heard. The lines must be in order.
 pub fn link_to_sources(lines: &mut [WitnessedLine]) {
-    let mut sources = HashMap::new();
+    let mut first_line_heard_by = HashMap::new();
     for line in lines {
-        line.passes_on = line
-            .passes_on
-            .or_else(|| sources.get(line.speaker()?).copied());
+        if line.passes_on.is_none()
+            && let Some(speaker) = line.speaker()
+        {
+            line.passes_on = first_line_heard_by.get(speaker).copied();
+        }
         for name in line.audience.iter().filter(|name| **name != line.from) {
-            sources.entry(name.clone()).or_insert(line.id);
+            first_line_heard_by.entry(name.clone()).or_insert(line.id);
         }
     }
 }
@@ -77,13 +80,17 @@ pub fn put_in_order(lines: &mut [WitnessedLine]) {
         .map(|line| (line.id, (line.passes_on, line.at)))
         .collect();
     lines.sort_by_cached_key(|line| {
-        let first = line.passes_on.and_then(|id| causes.get(&id));
-        let (at, depth) = std::iter::successors(first, |(cause, _)| causes.get(&(*cause)?))
-            .take(causes.len())
-            .fold((line.at, 0), |(at, depth), (_, then)| {
-                (at.max(*then), depth + 1)
-            });
-        (at, depth, line.conversation, line.order)
+        // A line sorts at the latest time in its chain of sources. If that ties, it sorts after them by its depth.
+        let mut latest_at = line.at;
+        let mut depth = 0;
+        let direct_source = line.passes_on.and_then(|id| causes.get(&id));
+        let sources = std::iter::successors(direct_source, |(cause, _)| causes.get(&(*cause)?));
+        // The limit ends the walk if the links form a cycle.
+        for (_, source_at) in sources.take(causes.len()) {
+            latest_at = latest_at.max(*source_at);
+            depth += 1;
+        }
+        (latest_at, depth, line.conversation, line.order)
     });
 }
 
@@ -91,17 +98,19 @@ pub fn put_in_order(lines: &mut [WitnessedLine]) {
 pub fn witnesses(lines: &[WitnessedLine]) -> Vec<Witness<'_>> {
     let by_id: HashMap<_, _> = lines.iter().map(|line| (line.id, line)).collect();
     let mut seen = HashSet::new();
-    let mut found = Vec::new();
+    let mut witnesses = Vec::new();
     for line in lines {
         for name in line.speaker().into_iter().chain(&line.audience) {
             if seen.insert(name) {
+                // Follow the gossip back to its origin. `take` ends a cycle, and `skip` leaves out a witness who
+                // is the speaker of this line.
                 let heard_from =
                     std::iter::successors(Some(line), |line| by_id.get(&line.passes_on?).copied())
                         .take(lines.len())
                         .filter_map(WitnessedLine::speaker)
                         .skip(usize::from(*name == line.from))
                         .collect();
-                found.push(Witness {
+                witnesses.push(Witness {
                     name,
                     line,
                     heard_from,
@@ -109,7 +118,7 @@ pub fn witnesses(lines: &[WitnessedLine]) -> Vec<Witness<'_>> {
             }
         }
     }
-    found
+    witnesses
 }
 
 #[cfg(test)]

@@ -27,12 +27,12 @@ use std::collections::BTreeMap;
 pub const MOOD_HALF_LIFE: TimeDelta = TimeDelta::minutes(10);
 pub const BOND_HALF_LIFE: TimeDelta = TimeDelta::days(14);
 
-/// The mood of `one` after the lines that they said or that were said to them. `None` if there are none.
-pub fn mood<'a>(one: &str, lines: impl IntoIterator<Item = &'a Message>) -> Option<f64> {
-    let own = lines
+/// The mood of `character` after the lines that they said or that were said to them. `None` if there are none.
+pub fn mood<'a>(character: &str, lines: impl IntoIterator<Item = &'a Message>) -> Option<f64> {
+    let own_lines = lines
         .into_iter()
-        .filter(|line| line.from == one || line.to.iter().any(|name| name == one));
-    feeling_from(own.collect(), LEFT_OF_MOOD, MOOD_HALF_LIFE)
+        .filter(|line| line.from == character || line.to.iter().any(|name| name == character));
+    feeling_from(own_lines.collect(), LEFT_OF_MOOD, MOOD_HALF_LIFE)
 }
 
 /// The bond of `one` with any of `others` (display names), from the lines between them that `one` knows. `None` if
@@ -42,10 +42,10 @@ pub fn bond<'a>(
     others: &[Name],
     lines: impl IntoIterator<Item = &'a Message>,
 ) -> Option<f64> {
-    let between = lines
+    let lines_between = lines
         .into_iter()
         .filter(|line| others.iter().any(|other| is_between(line, one, other)));
-    feeling_from(between.collect(), LEFT_OF_BOND, BOND_HALF_LIFE)
+    feeling_from(lines_between.collect(), LEFT_OF_BOND, BOND_HALF_LIFE)
 }
 
 /// The bond between two characters.
@@ -64,14 +64,14 @@ pub struct Bond {
 /// The bonds of `one` with everyone they exchanged lines with, among the lines that `one` knows. The most recent
 /// partner comes first.
 pub fn bonds(one: &str, lines: &[Message]) -> Vec<Bond> {
-    let mut between: BTreeMap<&str, Vec<&Message>> = BTreeMap::new();
+    let mut lines_by_partner: BTreeMap<&str, Vec<&Message>> = BTreeMap::new();
     for line in lines {
         let partners = std::iter::once(&line.from).chain(&line.to);
         for other in partners.filter(|other| is_between(line, one, other)) {
-            between.entry(other).or_default().push(line);
+            lines_by_partner.entry(other).or_default().push(line);
         }
     }
-    let mut bonds: Vec<_> = between
+    let mut bonds: Vec<_> = lines_by_partner
         .into_iter()
         .filter_map(|(with, lines)| {
             Some(Bond {
@@ -105,19 +105,19 @@ const LEFT_OF_RESENTMENT: f64 = 0.4;
 /// Kindness soothes but does not cheer up, because a kind person may be sad.
 pub fn treated(lines: impl IntoIterator<Item = Option<Treatment>>) -> Option<f64> {
     let lines = lines.into_iter().map(|line| (LEFT_OF_MOOD, line));
-    after(lines, |mood| (mood + WARMTH).min(0.0))
+    feeling_after_lines(lines, |mood| (mood + WARMTH).min(0.0))
 }
 
 /// A character's bond with a person, given how they treated it in each line, oldest first. `None` if no line has a
 /// treatment.
 pub fn bond_treated(lines: impl IntoIterator<Item = Option<Treatment>>) -> Option<f64> {
-    after(lines.into_iter().map(|line| (LEFT_OF_BOND, line)), warmed)
+    feeling_after_lines(lines.into_iter().map(|line| (LEFT_OF_BOND, line)), warmed)
 }
 
 /// The bond after one more line with this treatment, said `gap` after the previous one.
-pub fn bond_after(bond: f64, gap: TimeDelta, line: Option<Treatment>) -> f64 {
+pub fn bond_after(bond: f64, gap: TimeDelta, treatment: Option<Treatment>) -> f64 {
     let faded = bond * LEFT_OF_BOND * nearness(gap, BOND_HALF_LIFE);
-    next(faded, line, warmed)
+    feeling_after_line(faded, treatment, warmed)
 }
 
 /// The affinity after one more line, said `gap` after the previous one. A line that is aimed at nobody raises it in
@@ -125,11 +125,11 @@ pub fn bond_after(bond: f64, gap: TimeDelta, line: Option<Treatment>) -> f64 {
 pub fn affinity_after(
     affinity: f64,
     gap: TimeDelta,
-    line: Option<Treatment>,
+    treatment: Option<Treatment>,
     sentiment: f64,
 ) -> f64 {
-    let bond = bond_after(affinity, gap, line);
-    match line {
+    let bond = bond_after(affinity, gap, treatment);
+    match treatment {
         Some(_) => bond,
         None => bond + COMPANY * sentiment.max(0.0) * (1.0 - bond),
     }
@@ -138,45 +138,61 @@ pub fn affinity_after(
 /// The affinity that results from lines between two characters, given in any order. `None` if there are none.
 fn affinity_from(mut lines: Vec<&Message>) -> Option<f64> {
     lines.sort_by_key(|line| (line.created_at, line.id));
-    let mut before = lines.first()?.created_at;
+    let mut previous_at = lines.first()?.created_at;
     Some(lines.into_iter().fold(0.0, |affinity, line| {
-        let gap = line.created_at - std::mem::replace(&mut before, line.created_at);
+        let gap = line.created_at - std::mem::replace(&mut previous_at, line.created_at);
         affinity_after(affinity, gap, Treatment::of_line(line), line.sentiment)
     }))
 }
 
 /// The feeling that results from lines between characters, given in any order. `None` if there are none.
-fn feeling_from(mut lines: Vec<&Message>, left: f64, half_life: TimeDelta) -> Option<f64> {
+fn feeling_from(
+    mut lines: Vec<&Message>,
+    decay_per_line: f64,
+    half_life: TimeDelta,
+) -> Option<f64> {
     lines.sort_by_key(|line| (line.created_at, line.id));
-    let mut before = lines.first()?.created_at;
+    let mut previous_at = lines.first()?.created_at;
     let lines = lines.into_iter().map(|line| {
-        let gap = line.created_at - std::mem::replace(&mut before, line.created_at);
-        (left * nearness(gap, half_life), Treatment::of_line(line))
+        let gap = line.created_at - std::mem::replace(&mut previous_at, line.created_at);
+        (
+            decay_per_line * nearness(gap, half_life),
+            Treatment::of_line(line),
+        )
     });
-    Some(after(lines, warmed).unwrap_or(0.0))
+    Some(feeling_after_lines(lines, warmed).unwrap_or(0.0))
 }
 
 fn warmed(feeling: f64) -> f64 {
     feeling + WARMTH * (1.0 - feeling)
 }
 
-/// The feeling after the lines, oldest first. Each line comes with the decay factor to apply before it.
-fn after(
+/// The feeling after the lines, oldest first. Each line comes with the decay factor to apply before it. `warmed`
+/// computes the effect of a kind line. `None` if no line has a treatment.
+fn feeling_after_lines(
     lines: impl IntoIterator<Item = (f64, Option<Treatment>)>,
     warmed: impl Fn(f64) -> f64,
 ) -> Option<f64> {
     let mut feeling: Option<f64> = None;
-    for (left, line) in lines {
-        feeling = feeling.map(|feeling| feeling * left);
-        if line.is_some() {
-            feeling = Some(next(feeling.unwrap_or(0.0), line, &warmed));
+    for (decay, treatment) in lines {
+        feeling = feeling.map(|feeling| feeling * decay);
+        if treatment.is_some() {
+            feeling = Some(feeling_after_line(
+                feeling.unwrap_or(0.0),
+                treatment,
+                &warmed,
+            ));
         }
     }
     feeling
 }
 
-fn next(feeling: f64, line: Option<Treatment>, warmed: impl Fn(f64) -> f64) -> f64 {
-    match line {
+fn feeling_after_line(
+    feeling: f64,
+    treatment: Option<Treatment>,
+    warmed: impl Fn(f64) -> f64,
+) -> f64 {
+    match treatment {
         Some(Treatment::Hostile) => feeling - HURT * (1.0 + feeling),
         Some(Treatment::Polite) if feeling < 0.0 => feeling * LEFT_OF_RESENTMENT,
         Some(Treatment::Polite) | None => feeling,

@@ -57,8 +57,8 @@ impl Engine {
         now: DateTime<Utc>,
     ) -> Result<OpenedConversation, OpeningError> {
         let dice = Dice::new(self.seed(), key);
-        let (from, to) = self.pair(&request, dice)?;
-        let topic = self.topic(&request, dice)?;
+        let (from, to) = self.choose_pair(&request, dice)?;
+        let topic = self.choose_topic(&request, dice)?;
         if request.message.as_deref().map(str::trim) == Some("") {
             return Err(OpeningError::EmptyMessage);
         }
@@ -78,7 +78,7 @@ impl Engine {
             ended_at: None,
         };
         Ok(OpenedConversation {
-            effects: self.opening(conversation.clone(), &from, request.message),
+            effects: self.opening_effects(conversation.clone(), &from, request.message),
             conversation,
         })
     }
@@ -87,11 +87,11 @@ impl Engine {
     /// first speaker. `None` if that speaker is not in the cast.
     pub fn reopen(&self, conversation: Conversation, text: Option<String>) -> Option<Effects> {
         let from = self.world().named(conversation.participants.first()?)?;
-        Some(self.opening(conversation, from, text))
+        Some(self.opening_effects(conversation, from, text))
     }
 
     /// Creates the conversation, with the envelope that asks the first speaker to begin.
-    fn opening(
+    fn opening_effects(
         &self,
         conversation: Conversation,
         from: &Character,
@@ -113,7 +113,8 @@ impl Engine {
         }
     }
 
-    fn pair(
+    /// Returns the first speaker and the addressee. Whichever the request leaves out is drawn from the cast.
+    fn choose_pair(
         &self,
         request: &OpeningRequest,
         dice: Dice,
@@ -139,18 +140,23 @@ impl Engine {
         taken: Option<&Arc<Character>>,
         roll: &mut Roll,
     ) -> Result<Arc<Character>, OpeningError> {
-        let free: Vec<_> = self
+        let candidates: Vec<_> = self
             .world()
             .public_cast()
             .filter(|character| taken.is_none_or(|taken| taken.slug != character.slug))
             .collect();
-        roll.pick(&free)
+        roll.pick(&candidates)
             .map(|character| Arc::clone(character))
             .ok_or(OpeningError::CastTooSmall)
     }
 
-    /// A first line that is given says what the conversation is about, so no topic is drawn for it.
-    fn topic(&self, request: &OpeningRequest, dice: Dice) -> Result<Option<String>, OpeningError> {
+    /// The requested topic, or else one drawn from the world's. If the request gives the first line, no topic is drawn,
+    /// because that line says what the conversation is about.
+    fn choose_topic(
+        &self,
+        request: &OpeningRequest,
+        dice: Dice,
+    ) -> Result<Option<String>, OpeningError> {
         let topic = printable(request.topic.clone().unwrap_or_default())
             .trim()
             .to_owned();

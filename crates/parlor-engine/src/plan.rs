@@ -89,8 +89,10 @@ impl PlannedLine {
 
     /// The count of exchanges once the line is said; an aside doesn't count.
     pub fn exchange(&self) -> u32 {
-        let counts = self.kind != MessageKind::Aside;
-        self.conversation.exchanges.saturating_add(counts.into())
+        let is_exchange = self.kind != MessageKind::Aside;
+        self.conversation
+            .exchanges
+            .saturating_add(is_exchange.into())
     }
 
     /// True when the line is the last one under this limit.

@@ -16,8 +16,8 @@ use std::sync::Arc;
 /// With more quarrels than this, the one that changed longest ago is forgotten.
 const QUARRELS_MAX: usize = 256;
 
-/// What a line that has just been said does to a quarrel. If a dialect has found its words for a `prompt`, the turn that the
-/// dice chose decides. Only the words that a program or an author has supplied are read.
+/// What a line that has just been said does to a quarrel. For a line generated from a `prompt`, that is the quarrel
+/// turn which the dice chose for the prompt. Only text that a program or an author has supplied is analyzed.
 pub(crate) fn effect_of(message: &Message, prompt: Option<&Prompt>) -> QuarrelEffect {
     let Some(prompt) = prompt else {
         return effect_of_words(message);
@@ -62,9 +62,12 @@ impl QuarrelLine {
             return None;
         }
 
-        // A line that was stored without its effect keeps the meaning that it had then.
+        // If the line was stored without its effect, the effect is derived from its words.
         let effect = message.quarrel.unwrap_or_else(|| effect_of_words(message));
-        (effect != QuarrelEffect::Neutral).then(|| Self {
+        if effect == QuarrelEffect::Neutral {
+            return None;
+        }
+        Some(Self {
             message: message.clone(),
             addressee: addressee.clone(),
             effect,
@@ -105,21 +108,22 @@ impl QuarrelBook {
     /// twice is harmless.
     pub fn record(&mut self, line: QuarrelLine) {
         let speaker = &line.message.from;
-        let found = self.0.iter().position(|quarrel| {
+        let previous_index = self.0.iter().position(|quarrel| {
             quarrel
                 .grudges
                 .iter()
                 .any(|grudge| grudge.involves(speaker) && grudge.involves(&line.addressee))
         });
-        let previous = found.map(|at| &self.0[at]);
+        let previous = previous_index.map(|index| &self.0[index]);
         let is_open = previous.is_some_and(|quarrel| quarrel.apology.is_none());
         let is_newer = previous.is_none_or(|quarrel| is_after(&line.message, quarrel));
         let is_apology = line.effect == QuarrelEffect::Apology;
+        // An apology has no effect unless there is an open quarrel to end.
         if !is_newer || (is_apology && !is_open) {
             return;
         }
 
-        let mut grudges = match found.map(|at| self.0.remove(at)) {
+        let mut grudges = match previous_index.map(|index| self.0.remove(index)) {
             Some(quarrel) if is_open => quarrel.grudges,
             _ => Vec::new(),
         };
@@ -127,10 +131,13 @@ impl QuarrelBook {
         if is_apology {
             apology = Some(line.message);
         } else {
-            let new = line.into_grudge();
-            match grudges.iter_mut().find(|held| held.holder == new.holder) {
-                Some(held) => held.latest = new.latest,
-                None => grudges.push(new),
+            let new_grudge = line.into_grudge();
+            match grudges
+                .iter_mut()
+                .find(|grudge| grudge.holder == new_grudge.holder)
+            {
+                Some(existing_grudge) => existing_grudge.latest = new_grudge.latest,
+                None => grudges.push(new_grudge),
             }
         }
 
@@ -142,32 +149,33 @@ impl QuarrelBook {
 
     /// The quarrels with the grudges that are not older than `since`, the latest first.
     pub fn all(&self, since: DateTime<Utc>) -> Vec<Quarrel> {
-        let mut all: Vec<_> = self.0.iter().rev().cloned().collect();
-        all.retain_mut(|quarrel| {
+        let mut quarrels: Vec<_> = self.0.iter().rev().cloned().collect();
+        quarrels.retain_mut(|quarrel| {
             let grudges = &mut quarrel.grudges;
             grudges.retain(|grudge| grudge.latest.created_at >= since);
             !grudges.is_empty()
         });
-        all
+        quarrels
     }
 
     /// The quarrels of `name`, who is in the conversation `here`. Grudges older than `since` are forgotten.
     pub fn of(&self, name: &str, here: ConversationId, since: DateTime<Utc>) -> SceneQuarrels {
-        let mut own = SceneQuarrels::default();
+        let mut scene_quarrels = SceneQuarrels::default();
         for quarrel in self.0.iter().rev() {
             let mut grudges = quarrel
                 .grudges
                 .iter()
                 .filter(|grudge| grudge.involves(name) && grudge.latest.created_at >= since);
             match &quarrel.apology {
-                None => own.grudges.extend(grudges.cloned()),
+                None => scene_quarrels.grudges.extend(grudges.cloned()),
+                // A quarrel that has ended matters only in the conversation in which the apology was made.
                 Some(apology) if apology.conversation_id == here && grudges.next().is_some() => {
-                    own.apology = Some(apology.id);
+                    scene_quarrels.apology = Some(apology.id);
                 }
                 Some(_) => {}
             }
         }
-        own
+        scene_quarrels
     }
 }
 
@@ -178,5 +186,5 @@ fn is_after(line: &Message, quarrel: &Quarrel) -> bool {
         .iter()
         .map(|grudge| &grudge.latest)
         .chain(&quarrel.apology)
-        .all(|known| (known.created_at, known.order) < (line.created_at, line.order))
+        .all(|recorded| (recorded.created_at, recorded.order) < (line.created_at, line.order))
 }

@@ -10,7 +10,8 @@ use std::sync::atomic::{AtomicU64, Ordering};
 /// Two lines that share a slot evict each other at every step, so there are many more slots than lines in use.
 const SLOTS: usize = 1 << 18;
 
-/// A slot has a line's hash, with the rating in place of its lowest bits. The slot's position implies those bits.
+/// Selects the part of a slot that holds a line's hash. The lowest 16 bits hold the rating instead, which loses
+/// nothing, because the slot's index is taken from the hash's lowest bits.
 const HASH_BITS: u64 = !(u16::MAX as u64);
 
 static HASHER: LazyLock<RandomState> = LazyLock::new(RandomState::default);
@@ -24,7 +25,7 @@ impl RatingCache {
     }
 
     /// Returns the cached result of `rate` for a line. `rate` must be deterministic.
-    pub(crate) fn get_or(&self, line: impl Hash, rate: impl FnOnce() -> u16) -> u16 {
+    pub(crate) fn get_or_compute(&self, line: impl Hash, rate: impl FnOnce() -> u16) -> u16 {
         let hash = HASHER.hash_one(line);
         let slot = &self.0[hash as usize % SLOTS];
         let cached = slot.load(Ordering::Relaxed);
@@ -47,8 +48,8 @@ mod tests {
         static CACHE: RatingCache = RatingCache::new();
 
         for rating in [0, 1, u16::MAX] {
-            assert_eq!(CACHE.get_or(("Hello", rating), || rating), rating);
-            assert_eq!(CACHE.get_or(("Hello", rating), || 7), rating);
+            assert_eq!(CACHE.get_or_compute(("Hello", rating), || rating), rating);
+            assert_eq!(CACHE.get_or_compute(("Hello", rating), || 7), rating);
         }
     }
 }

@@ -45,12 +45,16 @@ impl Scene {
             present: self.conversation.participants.clone(),
             topic: self.conversation.topic.clone(),
             mood: self.mood(),
-            memory: self.memory.iter().map(|said| self.line(said)).collect(),
+            memory: self
+                .memory
+                .iter()
+                .map(|message| self.to_prompt_line(message))
+                .collect(),
             recalled: self
                 .recalled
                 .iter()
                 .map(|message| Recollection {
-                    line: self.line(message),
+                    line: self.to_prompt_line(message),
                     at: message.created_at,
                 })
                 .collect(),
@@ -76,10 +80,10 @@ impl Scene {
         bond(&self.me.name, others, remembered.chain(&self.recalled))
     }
 
-    fn line(&self, message: &Message) -> PromptLine {
+    fn to_prompt_line(&self, message: &Message) -> PromptLine {
         match self.shows_feelings {
             true => prompt_line(message),
-            false => line_with(message, message.sentiment),
+            false => line_with_sentiment(message, message.sentiment),
         }
     }
 }
@@ -87,13 +91,13 @@ impl Scene {
 /// A prompt line whose sentiment is how it treats its addressee. Session lines already store that.
 pub fn prompt_line(message: &Message) -> PromptLine {
     if message.conversation_kind == ConversationKind::Session {
-        return line_with(message, message.sentiment);
+        return line_with_sentiment(message, message.sentiment);
     }
     let treatment = Treatment::of_line(message);
-    line_with(message, treatment.map_or(0.0, Treatment::sentiment))
+    line_with_sentiment(message, treatment.map_or(0.0, Treatment::sentiment))
 }
 
-fn line_with(message: &Message, sentiment: f64) -> PromptLine {
+fn line_with_sentiment(message: &Message, sentiment: f64) -> PromptLine {
     PromptLine {
         from: message.from.clone(),
         text: message.text.clone(),

@@ -16,9 +16,9 @@ const SIGN_BIT: u16 = 1 << 15;
 /// -1.0 (all words negative) to 1.0, to four decimals as the paper's tool gives it. 0 for words
 /// that VADER's lexicon (English) doesn't know.
 pub fn score(text: &str) -> f64 {
-    static KNOWN: RatingCache = RatingCache::new();
+    static CACHE: RatingCache = RatingCache::new();
     let text = &text[..text.floor_char_boundary(SCORED_BYTES_MAX)];
-    from_bits(KNOWN.get_or(text, || to_bits(compound(text))))
+    from_bits(CACHE.get_or_compute(text, || to_bits(compound(text))))
 }
 
 fn compound(text: &str) -> f64 {
@@ -35,17 +35,20 @@ fn compound(text: &str) -> f64 {
 /// Rounds a score. The sign has a bit of its own, because stored lines tell -0.0 from 0.0.
 fn to_bits(score: f64) -> u16 {
     let steps = (score.abs() * STEPS).round() as u16;
-    steps
-        | if score.is_sign_negative() {
-            SIGN_BIT
-        } else {
-            0
-        }
+    if score.is_sign_negative() {
+        steps | SIGN_BIT
+    } else {
+        steps
+    }
 }
 
 fn from_bits(bits: u16) -> f64 {
-    let size = f64::from(bits & !SIGN_BIT) / STEPS;
-    if bits & SIGN_BIT == 0 { size } else { -size }
+    let magnitude = f64::from(bits & !SIGN_BIT) / STEPS;
+    if bits & SIGN_BIT == 0 {
+        magnitude
+    } else {
+        -magnitude
+    }
 }
 
 #[cfg(test)]

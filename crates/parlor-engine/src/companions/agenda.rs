@@ -17,9 +17,9 @@ pub struct Agenda {
 struct Category {
     name: Option<String>,
     /// Whether each member of the cast likes it.
-    liked: Vec<bool>,
+    is_liked_by_member: Vec<bool>,
     /// The sum of the topics' weights.
-    total: f64,
+    total_weight: f64,
     /// Each topic, with the cumulative weight up to and including it. Never empty.
     topics: Vec<(Topic, f64)>,
 }
@@ -32,8 +32,8 @@ impl Category {
             .map(|member| Taste::of(&member.character, name) == Taste::Liked);
         Self {
             name: name.map(str::to_owned),
-            liked: liked.collect(),
-            total: 0.0,
+            is_liked_by_member: liked.collect(),
+            total_weight: 0.0,
             topics: Vec::new(),
         }
     }
@@ -44,7 +44,7 @@ impl Agenda {
     pub fn new(generator: &Generator, topics: &[Topic], day: NaiveDate) -> Self {
         let mut categories: Vec<Category> = Vec::new();
         for topic in topics {
-            let weight = weight(generator, topic, day);
+            let weight = topic_weight(generator, topic, day);
             if weight <= 0.0 {
                 continue;
             }
@@ -56,8 +56,8 @@ impl Agenda {
                     categories.len() - 1
                 });
             let category = &mut categories[index];
-            category.total += weight;
-            category.topics.push((topic.clone(), category.total));
+            category.total_weight += weight;
+            category.topics.push((topic.clone(), category.total_weight));
         }
         Self { categories }
     }
@@ -72,29 +72,35 @@ impl Agenda {
         let weights = self.categories.iter().map(|category| {
             let fans = participants.clone().filter(|companion| {
                 generator
-                    .by_slug
+                    .cast_index_by_slug
                     .get(&companion.character)
-                    .is_some_and(|at| category.liked[*at])
+                    .is_some_and(|member_index| category.is_liked_by_member[*member_index])
             });
-            let pull = generator
+            let taste_factor = generator
                 .rules
                 .tastes
                 .as_ref()
                 .map(|tastes| tastes.pull(fans.count()));
-            category.total * pull.unwrap_or(1.0)
+            category.total_weight * taste_factor.unwrap_or(1.0)
         });
-        let chosen = weighted_index(roll.unit() * weights.clone().sum::<f64>(), weights)
-            .map_or(self.categories.last(), |index| self.categories.get(index))?;
+        let category_draw = roll.unit() * weights.clone().sum::<f64>();
+        let chosen = match weighted_index(category_draw, weights) {
+            Some(index) => self.categories.get(index)?,
+            // Rounding can put a draw past the last weight.
+            None => self.categories.last()?,
+        };
 
-        let at = roll.unit() * chosen.total;
-        let index = chosen.topics.partition_point(|(_, up_to)| *up_to <= at);
+        let topic_draw = roll.unit() * chosen.total_weight;
+        let index = chosen
+            .topics
+            .partition_point(|(_, cumulative_weight)| *cumulative_weight <= topic_draw);
         let (topic, _) = chosen.topics.get(index).or(chosen.topics.last())?;
         Some(topic)
     }
 }
 
 /// A topic's relative frequency; 0 if it has expired or is out of season.
-fn weight(generator: &Generator, topic: &Topic, day: NaiveDate) -> f64 {
+fn topic_weight(generator: &Generator, topic: &Topic, day: NaiveDate) -> f64 {
     let until = topic
         .until
         .as_deref()
@@ -102,9 +108,9 @@ fn weight(generator: &Generator, topic: &Topic, day: NaiveDate) -> f64 {
     if until.is_some_and(|until| until < day) {
         return 0.0;
     }
-    let season = match (&generator.rules.seasons, topic.season.as_deref()) {
+    let season_weight = match (&generator.rules.seasons, topic.season.as_deref()) {
         (Some(seasons), Some(season)) => seasons.weight(season, day),
         _ => 1.0,
     };
-    season * generator.rules.pool.weight(topic.category.as_deref())
+    season_weight * generator.rules.pool.weight(topic.category.as_deref())
 }

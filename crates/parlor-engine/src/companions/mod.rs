@@ -91,7 +91,8 @@ impl CompanionRules {
 pub struct Generator {
     rules: CompanionRules,
     cast: Vec<CastMember>,
-    by_slug: HashMap<Slug, usize>,
+    /// The index in `cast` of each character.
+    cast_index_by_slug: HashMap<Slug, usize>,
 }
 
 #[derive(Debug, Clone)]
@@ -113,11 +114,14 @@ impl Generator {
                 .cast
                 .iter()
                 .map(|character| CastMember {
+                    // A trait that the character does not set is average.
                     traits: TRAITS.map(|name| character.traits.get(name).copied().unwrap_or(0.5)),
                     character: Arc::clone(character),
                 })
                 .collect(),
-            by_slug: indexed.map(|(at, c)| (c.slug.clone(), at)).collect(),
+            cast_index_by_slug: indexed
+                .map(|(index, character)| (character.slug.clone(), index))
+                .collect(),
         }))
     }
 
@@ -131,7 +135,8 @@ impl Generator {
     }
 
     fn member(&self, companion: &Companion) -> Option<&CastMember> {
-        self.cast.get(*self.by_slug.get(&companion.character)?)
+        self.cast
+            .get(*self.cast_index_by_slug.get(&companion.character)?)
     }
 
     /// The companion's traits. They default to average if its character has left the cast.

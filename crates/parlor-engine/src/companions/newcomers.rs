@@ -38,9 +38,11 @@ pub fn first_companions(
     let mut order = vec![chosen];
     order.extend(candidates(world).filter(|candidate| candidate.slug != chosen.slug));
     let mut roll = dice.roll("come along");
+    // Shuffle all but the chosen character, which stays first.
     for index in 2..order.len() {
         order.swap(index, 1 + roll.below(index));
     }
+    // A conversation needs at least two companions.
     let count = rules.newcomers().companions.max(2) as usize;
     new_companions(order.into_iter().cycle().take(count), rules, dice)
 }

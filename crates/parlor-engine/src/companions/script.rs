@@ -4,8 +4,10 @@ use crate::settings::friendship::Friendship;
 use crate::settings::opinion::Side;
 use parlor_model::{Cue, Mood, Roll, SpeechAct};
 
-/// The probability that a quiet participant (extraversion 0) asks back, and the increase for a lively one.
-const ASKS: (f64, f64) = (0.08, 0.2);
+/// The probability that a quiet participant (extraversion 0) asks back.
+const ASK_CHANCE_MIN: f64 = 0.08;
+/// What full extraversion adds to that probability.
+const ASK_CHANCE_OF_EXTRAVERSION: f64 = 0.2;
 
 /// The properties of a participant that affect their lines.
 pub(super) struct ScriptSpeaker {
@@ -13,18 +15,19 @@ pub(super) struct ScriptSpeaker {
     pub(super) extraversion: f64,
 }
 
+/// Everything that decides the cues of one conversation. A participant is identified by their index in `speakers`.
 pub(super) struct ConversationScript<'a> {
-    pub(super) voices: &'a [ScriptSpeaker],
+    pub(super) speakers: &'a [ScriptSpeaker],
     /// Who says each line.
     pub(super) order: &'a [usize],
     /// The owner is missed.
-    pub(super) missing: bool,
+    pub(super) is_owner_missed: bool,
     pub(super) conflict: bool,
     pub(super) friendship: Option<&'a Friendship>,
     /// The bond between two participants.
     pub(super) affinity: &'a dyn Fn(usize, usize) -> f64,
     /// Whether two participants recently talked about the same topic.
-    pub(super) again: &'a dyn Fn(usize, usize) -> bool,
+    pub(super) has_discussed_topic: &'a dyn Fn(usize, usize) -> bool,
 }
 
 impl ConversationScript<'_> {
@@ -36,27 +39,29 @@ impl ConversationScript<'_> {
         cues
     }
 
+    /// Chooses the cue of the line that follows the `earlier` ones.
     fn cue(&self, speaker: usize, earlier: &[Cue], roll: &mut Roll) -> Cue {
-        let at = earlier.len();
-        let next = self.order.get(at + 1).copied();
+        let line_index = earlier.len();
+        let next_speaker = self.order.get(line_index + 1).copied();
         let cue = |to, act, tone| Cue {
             speaker,
             to,
             act,
             tone,
         };
-        let own = tone(self.voices[speaker].side);
-        let Some(before) = earlier.last() else {
-            let act = if self.missing {
+        let own_tone = tone(self.speakers[speaker].side);
+        let Some(previous) = earlier.last() else {
+            let act = if self.is_owner_missed {
                 SpeechAct::Missing
             } else {
                 SpeechAct::Opening
             };
-            return cue(next.unwrap_or(speaker), act, own);
+            return cue(next_speaker.unwrap_or(speaker), act, own_tone);
         };
 
-        let to = before.speaker;
-        let Some(next) = next else {
+        let to = previous.speaker;
+        // Without a next speaker, this is the last line.
+        let Some(next_speaker) = next_speaker else {
             let tone = if self.conflict {
                 Mood::Unhappy
             } else {
@@ -65,23 +70,24 @@ impl ConversationScript<'_> {
             return cue(to, SpeechAct::Closing, tone);
         };
 
-        if before.act == SpeechAct::Question {
-            return cue(to, SpeechAct::Answer, own);
+        if previous.act == SpeechAct::Question {
+            return cue(to, SpeechAct::Answer, own_tone);
         }
-        let reminded = earlier.iter().any(|cue| cue.act == SpeechAct::Again);
-        if !reminded && (self.again)(speaker, to) {
-            return cue(to, SpeechAct::Again, own);
+        let was_repeat_mentioned = earlier.iter().any(|cue| cue.act == SpeechAct::Again);
+        if !was_repeat_mentioned && (self.has_discussed_topic)(speaker, to) {
+            return cue(to, SpeechAct::Again, own_tone);
         }
+        // Only somebody who has already spoken mentions a bond or asks a question.
         if earlier.iter().any(|cue| cue.speaker == speaker) {
-            if let Some(act) = self.of_bond(speaker, to, roll) {
-                return cue(to, act, own);
+            if let Some(act) = self.roll_bond_remark(speaker, to, roll) {
+                return cue(to, act, own_tone);
             }
             // A question needs space for its answer before the closing line.
-            if at + 2 < self.order.len()
-                && !has_explained(next, earlier)
-                && self.asks(speaker, roll)
+            if line_index + 2 < self.order.len()
+                && !has_explained(next_speaker, earlier)
+                && self.roll_asks_back(speaker, roll)
             {
-                return cue(next, SpeechAct::Question, own);
+                return cue(next_speaker, SpeechAct::Question, own_tone);
             }
         }
 
@@ -91,13 +97,13 @@ impl ConversationScript<'_> {
         } else {
             SpeechAct::Answer
         };
-        cue(to, act, own)
+        cue(to, act, own_tone)
     }
 
     /// How a speaker reacts to another participant's opinion.
     fn reaction(&self, speaker: usize, to: usize) -> SpeechAct {
-        let own = self.voices[speaker].side;
-        let other = self.voices[to].side;
+        let own = self.speakers[speaker].side;
+        let other = self.speakers[to].side;
         match (own, other) {
             (Side::Neutral, _) => SpeechAct::Neutral,
             (own, other) if own == other => SpeechAct::Agree,
@@ -106,20 +112,23 @@ impl ConversationScript<'_> {
         }
     }
 
-    fn of_bond(&self, speaker: usize, to: usize, roll: &mut Roll) -> Option<SpeechAct> {
+    /// Rolls whether the speaker remarks on being a friend or a rival of `to`. `None` if the two are neither.
+    fn roll_bond_remark(&self, speaker: usize, to: usize, roll: &mut Roll) -> Option<SpeechAct> {
         let friendship = self.friendship?;
-        let friends = friendship.known((self.affinity)(speaker, to))?;
-        let mentions = roll.chance(friendship.mention);
-        mentions.then_some(if friends {
+        let are_friends = friendship.known((self.affinity)(speaker, to))?;
+        if !roll.chance(friendship.mention) {
+            return None;
+        }
+        Some(if are_friends {
             SpeechAct::Friend
         } else {
             SpeechAct::Rival
         })
     }
 
-    fn asks(&self, speaker: usize, roll: &mut Roll) -> bool {
-        let (quiet, more) = ASKS;
-        roll.chance(quiet + more * self.voices[speaker].extraversion)
+    fn roll_asks_back(&self, speaker: usize, roll: &mut Roll) -> bool {
+        let extraversion = self.speakers[speaker].extraversion;
+        roll.chance(ASK_CHANCE_MIN + ASK_CHANCE_OF_EXTRAVERSION * extraversion)
     }
 }
 

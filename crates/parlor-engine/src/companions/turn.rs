@@ -106,7 +106,7 @@ pub struct CompanionUpdate {
     /// The companion's index in the household.
     pub companion: usize,
     pub mood: Mood,
-    /// Its strikes.
+    /// The companion's strikes, which count toward running away.
     pub unhappy_count: u32,
     pub activity: Activity,
     /// When the activity ends.
@@ -135,32 +135,33 @@ impl Generator {
         now: DateTime<Utc>,
     ) -> HouseholdTurn {
         let companions = &household.companions;
-        let free: Vec<usize> = (0..companions.len())
+        let free_indexes: Vec<usize> = (0..companions.len())
             .filter(|index| !self.is_meditating(&companions[*index]))
             .collect();
-        let before = |index: usize| CompanionUpdate::of(index, &companions[index]);
-        let mut after: Vec<_> = (0..companions.len()).map(before).collect();
+        let state_before = |index: usize| CompanionUpdate::of(index, &companions[index]);
+        let mut updates: Vec<_> = (0..companions.len()).map(state_before).collect();
 
         let mut ties = None;
         let mut past_conversations = None;
-        let conversation = self.plan_conversation(agenda, household, &free, dice, now);
+        let conversation = self.plan_conversation(agenda, household, &free_indexes, dice, now);
         if let Ok((conversation, feelings)) = &conversation {
             for (participant, feeling) in conversation.participants.iter().zip(feelings) {
-                after[participant.companion].mood = feeling.mood;
-                after[participant.companion].unhappy_count = feeling.unhappy_count;
+                updates[participant.companion].mood = feeling.mood;
+                updates[participant.companion].unhappy_count = feeling.unhappy_count;
             }
             ties = self.ties_after(household, conversation);
             past_conversations = Some(past_conversations_after(household, conversation, now));
         }
 
-        self.meditate(&mut after, now);
-        let runaways = self.runaways(companions, &after, &free, dice, now);
-        after.retain(|state| {
-            *state != before(state.companion) && !runaways.contains(&state.companion)
+        self.meditate(&mut updates, now);
+        let runaways = self.roll_runaways(companions, &updates, &free_indexes, dice, now);
+        // Only real changes are reported, and runaways are reported separately.
+        updates.retain(|state| {
+            *state != state_before(state.companion) && !runaways.contains(&state.companion)
         });
         HouseholdTurn {
             conversation: conversation.map(|(conversation, _)| conversation),
-            changes: after,
+            changes: updates,
             runaways,
             ties,
             past_conversations,
@@ -172,26 +173,28 @@ impl Generator {
         self.rules.meditation.is_some() && companion.activity == Activity::Meditating
     }
 
-    fn meditate(&self, after: &mut [CompanionUpdate], now: DateTime<Utc>) {
-        for changed in after {
-            if changed.activity != Activity::Meditating {
+    /// Applies the effect of meditation to each companion who is meditating, and frees those whose time is up.
+    fn meditate(&self, updates: &mut [CompanionUpdate], now: DateTime<Utc>) {
+        for update in updates {
+            if update.activity != Activity::Meditating {
                 continue;
             }
             if let Some(meditation) = &self.rules.meditation {
-                let mended = meditation.mended(changed.mood, changed.unhappy_count);
-                (changed.mood, changed.unhappy_count) = mended;
+                let mended = meditation.mended(update.mood, update.unhappy_count);
+                (update.mood, update.unhappy_count) = mended;
             }
-            if changed.busy_until.is_some_and(|until| until <= now) {
-                changed.activity = Activity::Available;
-                changed.busy_until = None;
+            if update.busy_until.is_some_and(|until| until <= now) {
+                update.activity = Activity::Available;
+                update.busy_until = None;
             }
         }
     }
 
-    fn runaways(
+    /// Rolls which of the `free` companions run away, and returns their indexes in the household.
+    fn roll_runaways(
         &self,
         companions: &[Companion],
-        after: &[CompanionUpdate],
+        updates: &[CompanionUpdate],
         free: &[usize],
         dice: Dice,
         now: DateTime<Utc>,
@@ -200,16 +203,18 @@ impl Generator {
             return Vec::new();
         };
         let mut roll = dice.roll("runaway");
-        free.iter()
-            .copied()
-            .filter(|index| {
-                let changed = &after[*index];
-                now - companions[*index].added_at >= runaway.grace()
-                    && runaway.runs(changed.mood, changed.unhappy_count, &mut roll)
-            })
-            .collect()
+        let mut runaways = Vec::new();
+        for &index in free {
+            let update = &updates[index];
+            let is_past_grace = now - companions[index].added_at >= runaway.grace();
+            if is_past_grace && runaway.runs(update.mood, update.unhappy_count, &mut roll) {
+                runaways.push(index);
+            }
+        }
+        runaways
     }
 
+    /// Returns the conversation, and each participant's mood after it, in the order of its participants.
     fn plan_conversation(
         &self,
         agenda: &Agenda,
@@ -221,10 +226,14 @@ impl Generator {
         let companions = &household.companions;
         let indexes = self.draw_participants(household, free, dice)?;
         let size = indexes.len();
-        let taking_part: Vec<&Companion> = indexes.iter().map(|at| &companions[*at]).collect();
-        let subject = self.subject(agenda, household, &taking_part, dice, now)?;
+        let taking_part: Vec<&Companion> =
+            indexes.iter().map(|index| &companions[*index]).collect();
+        let subject = self.draw_subject(agenda, household, &taking_part, dice, now)?;
 
-        let traits: Vec<Traits> = taking_part.iter().map(|c| self.traits(c)).collect();
+        let traits: Vec<Traits> = taking_part
+            .iter()
+            .map(|companion| self.traits(companion))
+            .collect();
         let opinions = self.opinions(household, &taking_part, &traits, &subject, dice);
         let sides: Vec<Side> = opinions
             .iter()
@@ -232,29 +241,29 @@ impl Generator {
             .collect();
 
         let mut feelings: Vec<ParticipantMood> = (0..size)
-            .map(|at| ParticipantMood {
-                side: sides[at],
-                neuroticism: traits[at][NEUROTICISM],
-                mood: taking_part[at].mood,
-                unhappy_count: taking_part[at].unhappy_count,
+            .map(|index| ParticipantMood {
+                side: sides[index],
+                neuroticism: traits[index][NEUROTICISM],
+                mood: taking_part[index].mood,
+                unhappy_count: taking_part[index].unhappy_count,
             })
             .collect();
         let mut roll = dice.roll("moods");
         let conflict = self.rules.moods.settle(&mut feelings, &mut roll);
 
-        let voices: Vec<ScriptSpeaker> = (0..size)
-            .map(|at| ScriptSpeaker {
-                side: sides[at],
-                extraversion: traits[at][EXTRAVERSION],
+        let speakers: Vec<ScriptSpeaker> = (0..size)
+            .map(|index| ScriptSpeaker {
+                side: sides[index],
+                extraversion: traits[index][EXTRAVERSION],
             })
             .collect();
         let mut roll = dice.roll("script");
         let order = self.rules.group.order(size, &mut roll);
         let affinity =
             |a: usize, b: usize| household.affinity(taking_part[a].number, taking_part[b].number);
-        let is_remembered = self.rules.friendship.is_some();
+        let are_topics_remembered = self.rules.friendship.is_some();
         let has_discussed_topic = |a: usize, b: usize| {
-            is_remembered
+            are_topics_remembered
                 && household.talked_about(
                     subject.text,
                     taking_part[a].number,
@@ -263,22 +272,22 @@ impl Generator {
                 )
         };
         let cues = ConversationScript {
-            voices: &voices,
+            speakers: &speakers,
             order: &order,
-            missing: subject.about == About::Absence,
+            is_owner_missed: subject.about == About::Absence,
             conflict,
             friendship: self.rules.friendship.as_ref(),
             affinity: &affinity,
-            again: &has_discussed_topic,
+            has_discussed_topic: &has_discussed_topic,
         }
         .cues(&mut roll);
 
-        let participants = (0..size).map(|at| Participant {
-            companion: indexes[at],
-            opinion: opinions[at],
-            side: sides[at],
-            before: taking_part[at].mood,
-            after: feelings[at].mood,
+        let participants = (0..size).map(|index| Participant {
+            companion: indexes[index],
+            opinion: opinions[index],
+            side: sides[index],
+            before: taking_part[index].mood,
+            after: feelings[index].mood,
         });
         let conversation = PlannedConversation {
             topic: subject.text.to_owned(),
@@ -319,19 +328,20 @@ impl Generator {
         };
         let mut drawn: Vec<usize> = Group::draw(candidates.len(), size, &mut roll)
             .into_iter()
-            .map(|at| candidates[at])
+            .map(|position| candidates[position])
             .collect();
 
         if let Some(debutant) = household.debutant().filter(|index| free.contains(index)) {
             match drawn.iter().position(|index| *index == debutant) {
-                Some(at) => drawn.swap(0, at),
+                Some(position) => drawn.swap(0, position),
                 None => drawn[0] = debutant,
             }
         }
         Ok(drawn)
     }
 
-    fn subject<'a>(
+    /// Draws what the conversation is about: a rare event, the owner's absence, or else a topic from the agenda.
+    fn draw_subject<'a>(
         &'a self,
         agenda: &'a Agenda,
         household: &Household,
@@ -347,10 +357,13 @@ impl Generator {
             coins: 0,
         };
 
-        let event = self.rules.rare_events.as_ref();
-        if let Some(event) = event.and_then(|events| events.draw(&mut dice.roll("rare event"))) {
+        let rare_events = self.rules.rare_events.as_ref();
+        if let Some(event) =
+            rare_events.and_then(|events| events.draw(&mut dice.roll("rare event")))
+        {
             subject.coins = event.coins;
             subject.about = About::RareEvent;
+            // An event without a topic of its own keeps its coins, and gets a topic from the agenda below.
             if let Some(text) = event.topic {
                 subject.text = text;
                 subject.sentiment = 0.5;
@@ -374,6 +387,7 @@ impl Generator {
         Ok(subject)
     }
 
+    /// Each participant's opinion of the subject, from -1.0 to 1.0, after the influence of friends and of the team.
     fn opinions(
         &self,
         household: &Household,
@@ -383,20 +397,22 @@ impl Generator {
         dice: Dice,
     ) -> Vec<f64> {
         let mut roll = dice.roll("opinion");
-        let own: Vec<f64> = taking_part
+        let own_opinions: Vec<f64> = taking_part
             .iter()
             .zip(traits)
             .map(|(companion, traits)| {
                 let whim = 2.0 * roll.unit() - 1.0;
                 let rule = &self.rules.opinion;
                 rule.of(traits, subject.category, subject.sentiment, whim)
-                    + self.lean(companion, subject.category)
+                    + self.taste_bias(companion, subject.category)
             })
             .collect();
 
-        let mut opinions = self.swayed(household, taking_part, &own);
+        let mut opinions = self.swayed_opinions(household, taking_part, &own_opinions);
         if let Some(synergy) = &self.rules.synergy {
-            synergy.settle(&mut opinions, |at| taking_part[at].team_slot.is_some());
+            synergy.settle(&mut opinions, |index| {
+                taking_part[index].team_slot.is_some()
+            });
         }
         for opinion in &mut opinions {
             *opinion = opinion.clamp(-1.0, 1.0);
@@ -404,7 +420,8 @@ impl Generator {
         opinions
     }
 
-    fn lean(&self, companion: &Companion, category: Option<&str>) -> f64 {
+    /// How much the companion's taste for the category shifts its opinion.
+    fn taste_bias(&self, companion: &Companion, category: Option<&str>) -> f64 {
         match (&self.rules.tastes, self.character(companion)) {
             (Some(tastes), Some(character)) => tastes.lean(Taste::of(character, category)),
             _ => 0.0,
@@ -412,7 +429,7 @@ impl Generator {
     }
 
     /// The opinions after friends' influence, averaged over the other participants.
-    fn swayed(
+    fn swayed_opinions(
         &self,
         household: &Household,
         taking_part: &[&Companion],
@@ -421,10 +438,10 @@ impl Generator {
         let Some(friendship) = &self.rules.friendship else {
             return opinions.to_vec();
         };
-        let others = (opinions.len() - 1) as f64;
+        let other_count = (opinions.len() - 1) as f64;
         (0..opinions.len())
             .map(|index| {
-                let moves = (0..opinions.len())
+                let shifts = (0..opinions.len())
                     .filter(|other| *other != index)
                     .map(|other| {
                         let me = taking_part[index].number;
@@ -433,11 +450,12 @@ impl Generator {
                         friendship.swayed(opinions[index], opinions[other], affinity)
                             - opinions[index]
                     });
-                opinions[index] + moves.sum::<f64>() / others
+                opinions[index] + shifts.sum::<f64>() / other_count
             })
             .collect()
     }
 
+    /// All the household's bonds after the conversation. `None` if none has changed, or the world has no friendship.
     fn ties_after(
         &self,
         household: &Household,
@@ -445,17 +463,22 @@ impl Generator {
     ) -> Option<Vec<Tie>> {
         let friendship = self.rules.friendship.as_ref()?;
         let mut ties = household.ties.clone();
-        for (at, one) in conversation.participants.iter().enumerate() {
-            for other in &conversation.participants[at + 1..] {
+        for (position, one) in conversation.participants.iter().enumerate() {
+            for other in &conversation.participants[position + 1..] {
                 let me = household.companions[one.companion].number;
                 let you = household.companions[other.companion].number;
                 let agreed = match (one.side, other.side) {
                     (Side::Neutral, _) | (_, Side::Neutral) => None,
                     (own, other) => Some(own == other),
                 };
-                // -100 to 100, so it fits.
-                let before = (household.affinity(me, you) * 100.0).round() as i8;
-                Friendship::put(&mut ties, me, you, friendship.after(before, agreed));
+                // A tie stores its affinity in hundredths, from -100 to 100, so the cast is lossless.
+                let hundredths_before = (household.affinity(me, you) * 100.0).round() as i8;
+                Friendship::put(
+                    &mut ties,
+                    me,
+                    you,
+                    friendship.after(hundredths_before, agreed),
+                );
             }
         }
         (ties != household.ties).then_some(ties)
@@ -482,6 +505,7 @@ fn past_conversations_after(
 struct ConversationSubject<'a> {
     text: &'a str,
     category: Option<&'a str>,
+    /// How pleasant the subject is.
     sentiment: f64,
     about: About,
     coins: u32,

@@ -32,7 +32,7 @@ impl Engine {
         if let Some(about) = about {
             post.kind = PostKind::Reply;
             post.about = Some(about.original());
-            post.message.to = vec![said_by(about).clone()];
+            post.message.to = vec![original_author(about).clone()];
         }
         post
     }
@@ -41,12 +41,12 @@ impl Engine {
     pub fn repost(&self, author: &Character, about: &Post, now: DateTime<Utc>) -> NewPost {
         let original = about.original();
         let id = MessageId::derive(original.0, &format!("reposted by {}", author.slug));
-        let said = &about.message;
-        let mut post = self.plain_post(author, id, said.text.clone(), said.sentiment, now);
+        let message = &about.message;
+        let mut post = self.plain_post(author, id, message.text.clone(), message.sentiment, now);
         post.kind = PostKind::Repost;
         post.about = Some(original);
-        post.message.heard_from = vec![said_by(about).clone()];
-        post.message.fallback = said.fallback;
+        post.message.heard_from = vec![original_author(about).clone()];
+        post.message.fallback = message.fallback;
         post
     }
 
@@ -59,14 +59,17 @@ impl Engine {
         now: DateTime<Utc>,
     ) -> Prompt {
         let world = self.world();
-        let purpose = about.map_or(Purpose::Open, |_| Purpose::Reply);
+        let purpose = match about {
+            Some(_) => Purpose::Reply,
+            None => Purpose::Open,
+        };
         let topic = dice.roll("feed.topic").pick(&world.topics).cloned();
         Prompt {
             setting: world.setting(),
-            to: about.map(said_by).cloned().into_iter().collect(),
+            to: about.map(original_author).cloned().into_iter().collect(),
             topic: topic.filter(|_| about.is_none()).map(|topic| topic.text),
             note: Some(NOTE.to_owned()),
-            memory: about.map(heard).into_iter().collect(),
+            memory: about.map(prompt_line_of_post).into_iter().collect(),
             at: Some(now),
             ..Prompt::new(author.clone(), purpose, dice)
         }
@@ -126,13 +129,13 @@ impl Engine {
 }
 
 /// The display name of a post's author. For a repost, that is the original's author.
-fn said_by(post: &Post) -> &Name {
+fn original_author(post: &Post) -> &Name {
     post.message.heard_from.last().unwrap_or(&post.message.from)
 }
 
-fn heard(post: &Post) -> PromptLine {
+fn prompt_line_of_post(post: &Post) -> PromptLine {
     PromptLine {
-        from: said_by(post).clone(),
+        from: original_author(post).clone(),
         text: post.message.text.clone(),
         kind: MessageKind::Line,
         sentiment: Treatment::of_line(&post.message).map_or(0.0, Treatment::sentiment),

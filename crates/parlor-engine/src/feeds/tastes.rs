@@ -31,18 +31,18 @@ impl ReaderTastes {
     /// The result is the sum over the text's words, each between -1 and 1, divided by the square root of their count.
     /// That keeps long posts from leaving everyone cold, since the sum of n independent tastes spreads as √n.
     pub fn interest(self, text: &str) -> f64 {
-        WORDS.with_borrow_mut(|known| {
-            if let Some(words) = known.get(text) {
+        WORDS.with_borrow_mut(|cache| {
+            if let Some(words) = cache.get(text) {
                 return self.interest_in(words);
             }
-            if known.len() >= TEXTS_MAX {
-                known.clear();
+            if cache.len() >= TEXTS_MAX {
+                cache.clear();
             }
             let mut words = words::query(text);
             words.retain(|word| !words::is_filler(word));
             let interest = self.interest_in(&words);
             if text.len() <= TEXT_BYTES_MAX {
-                known.insert(text.into(), words);
+                cache.insert(text.into(), words);
             }
             interest
         })

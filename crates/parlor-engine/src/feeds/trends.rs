@@ -41,21 +41,24 @@ pub fn trends(
     let topics: Vec<_> = topics.iter().copied().map(TopicPhrase::of).collect();
     let now = WordCounts::of(now, &topics);
     let usual = WordCounts::of(usual, &topics);
-    let has_topics = now.words.values().any(|said| said.is_topic);
-    let ratio = f64::from(now.texts) / f64::from(usual.texts.max(1));
+    let has_topics = now.words.values().any(|count| count.is_topic);
+    let size_ratio = f64::from(now.texts) / f64::from(usual.texts.max(1));
 
     let mut trends: Vec<Trend> = now
         .words
         .into_iter()
-        .filter(|(_, said)| said.by.len() > 1)
-        .filter(|(_, said)| !has_topics || said.is_topic || said.wordings.len() > 1)
-        .map(|(word, said)| {
-            let before = usual.words.get(&word).map_or(0, |said| said.texts);
-            let expected = ratio * f64::from(before);
-            let score = (f64::from(said.texts) - expected) / (expected + 1.0).sqrt();
+        .filter(|(_, count)| count.texts_by_author.len() > 1)
+        .filter(|(_, count)| !has_topics || count.is_topic || count.wordings.len() > 1)
+        .map(|(word, count)| {
+            let usual_texts = usual
+                .words
+                .get(&word)
+                .map_or(0, |usual_count| usual_count.texts);
+            let expected = size_ratio * f64::from(usual_texts);
+            let score = (f64::from(count.texts) - expected) / (expected + 1.0).sqrt();
             Trend {
                 word,
-                texts: said.texts,
+                texts: count.texts,
                 score,
             }
         })
@@ -78,8 +81,9 @@ struct WordCounts<'a> {
 
 #[derive(Default)]
 struct WordCount<'a> {
+    /// How many texts contain the word, with each author counted at most [`TIMES_EACH_MAX`] times.
     texts: u32,
-    by: HashMap<&'a Slug, u32>,
+    texts_by_author: HashMap<&'a Slug, u32>,
     is_topic: bool,
     /// Each distinct combination of the word and its neighbours.
     wordings: HashSet<String>,
@@ -87,7 +91,7 @@ struct WordCount<'a> {
 
 impl<'a> WordCount<'a> {
     fn add(&mut self, author: &'a Slug) {
-        let times = self.by.entry(author).or_default();
+        let times = self.texts_by_author.entry(author).or_default();
         if *times < TIMES_EACH_MAX {
             *times += 1;
             self.texts += 1;
@@ -98,14 +102,15 @@ impl<'a> WordCount<'a> {
 impl<'a> WordCounts<'a> {
     fn of(texts: &'a [(Slug, String)], topics: &[TopicPhrase<'_>]) -> Self {
         let authors: HashSet<_> = texts.iter().map(|(author, _)| author.as_str()).collect();
-        let mut count = Self::default();
+        let mut counts = Self::default();
         for (author, text) in texts {
-            count.texts = count.texts.saturating_add(1);
-            if !count.add_topics(author, text, topics) {
-                count.add_words(author, text, &authors);
+            counts.texts = counts.texts.saturating_add(1);
+            let names_topic = counts.add_topics(author, text, topics);
+            if !names_topic {
+                counts.add_words(author, text, &authors);
             }
         }
-        count
+        counts
     }
 
     /// Counts the topics that `text` names. False if it names none.
@@ -113,9 +118,9 @@ impl<'a> WordCounts<'a> {
         let words = folded_words(text);
         let named: Vec<_> = topics.iter().filter(|topic| topic.is_in(&words)).collect();
         for topic in &named {
-            let said = self.words.entry(topic.text.to_owned()).or_default();
-            said.is_topic = true;
-            said.add(author);
+            let count = self.words.entry(topic.text.to_owned()).or_default();
+            count.is_topic = true;
+            count.add(author);
         }
         !named.is_empty()
     }
@@ -127,13 +132,14 @@ impl<'a> WordCounts<'a> {
             }
         }
 
+        // Record the wording of each counted word: the word with its two neighbours.
         for sentence in text.split(ends_sentence) {
             let mut words = folded_words(sentence);
             words.retain(|word| !authors.contains(word.as_str()));
-            for (at, word) in words.iter().enumerate() {
-                if let Some(said) = self.words.get_mut(word) {
-                    let around = &words[at.saturating_sub(1)..words.len().min(at + 2)];
-                    said.wordings.insert(around.join(" "));
+            for (index, word) in words.iter().enumerate() {
+                if let Some(count) = self.words.get_mut(word) {
+                    let around = &words[index.saturating_sub(1)..words.len().min(index + 2)];
+                    count.wordings.insert(around.join(" "));
                 }
             }
         }
@@ -164,6 +170,7 @@ fn folded_words(text: &str) -> Vec<String> {
         .collect()
 }
 
+/// True if a word can name what a text is about, unlike a contraction or a common word.
 fn is_subject(word: &str) -> bool {
     let ending = word.rsplit_once(['\'', '’']).map(|(_, ending)| ending);
     let is_contraction = matches!(ending, Some("t" | "m" | "d" | "ll" | "re" | "ve"));

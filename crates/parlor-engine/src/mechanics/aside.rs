@@ -52,31 +52,32 @@ impl Mechanic for Aside {
             && (self.all || conversation.parent_id.is_none())
     }
 
-    fn said(&self, world: &World, said: &mut SettledLine<'_>) {
+    fn said(&self, world: &World, line: &mut SettledLine<'_>) {
         let Some(commentator) = Slug::new(&self.by).ok().and_then(|by| world.character(&by)) else {
             return;
         };
-        let message = said.message;
-        if message.kind != MessageKind::Line || said.conversation.has(&commentator.name) {
+        let message = line.message;
+        if message.kind != MessageKind::Line || line.conversation.has(&commentator.name) {
             return;
         }
 
-        let is_exempt = said.closes || message.parent_id.is_some();
+        let is_exempt = line.closes || message.parent_id.is_some();
         let overhears = self.all
             || (!is_exempt
-                && said
+                && line
                     .dice
-                    .chance(&format!("{}/{}", Self::NAME, said.part), self.probability));
+                    .chance(&format!("{}/{}", Self::NAME, line.part), self.probability));
         if !overhears {
             return;
         }
 
-        said.audience.push(commentator.name.clone());
-        let envelope = Envelope::overheard(&world.name, message, &commentator.slug, said.trace_id);
-        said.sends.push(OutboxRow {
-            inbox: world.inbox_in(said.conversation, commentator),
+        line.audience.push(commentator.name.clone());
+        let envelope = Envelope::overheard(&world.name, message, &commentator.slug, line.trace_id);
+        line.sends.push(OutboxRow {
+            inbox: world.inbox_in(line.conversation, commentator),
             envelope: Arc::new(envelope),
-            due_at: message.created_at + said.pace / 2,
+            // The remark is due halfway through the pause before the next line.
+            due_at: message.created_at + line.pace / 2,
             parked: false,
         });
     }
@@ -91,6 +92,7 @@ impl Mechanic for Aside {
         }
 
         let prompt = Prompt {
+            // A remark has no number among the conversation's lines.
             order: 0,
             ..scene.prompt(world, Purpose::Aside, plan.dice)
         };

@@ -143,21 +143,23 @@ impl MechanicSettings for Bots {
 impl Mechanic for Bots {
     /// A bored bot says one last line.
     fn decide(&self, _world: &World, scene: &Scene, plan: &mut Plan) {
-        let answers = matches!(scene.envelope.body, EventBody::Said(_)) && !scene.speaks_itself;
-        if answers && plan.dice.chance("bots.bored", self.bored) {
-            let next = plan.lines.first().map(PlannedLine::exchange);
-            plan.exchanges_max = plan.exchanges_max.into_iter().chain(next).min();
+        let is_generated_reply =
+            matches!(scene.envelope.body, EventBody::Said(_)) && !scene.speaks_itself;
+        if is_generated_reply && plan.dice.chance("bots.bored", self.bored) {
+            // Lower the limit to the reply's own exchange, which makes the reply the last line.
+            let reply_exchange = plan.lines.first().map(PlannedLine::exchange);
+            plan.exchanges_max = plan.exchanges_max.into_iter().chain(reply_exchange).min();
         }
     }
 }
 
-const FIRST: [&str; 32] = [
+const ADJECTIVES: [&str; 32] = [
     "amber", "brave", "brisk", "calm", "clever", "copper", "cosy", "dapper", "dusky", "eager",
     "fancy", "gentle", "glad", "hasty", "humble", "jolly", "keen", "late", "lucky", "mellow",
     "merry", "misty", "nimble", "odd", "plain", "proud", "quiet", "rusty", "shy", "sleepy",
     "sunny", "witty",
 ];
-const SECOND: [&str; 32] = [
+const ANIMALS: [&str; 32] = [
     "badger", "bear", "beetle", "crane", "crow", "dormouse", "falcon", "ferret", "finch", "fox",
     "gull", "hare", "heron", "ibis", "jay", "kite", "lark", "lynx", "marten", "mole", "newt",
     "otter", "owl", "pike", "quail", "raven", "robin", "seal", "stoat", "swift", "toad", "wren",
@@ -174,9 +176,9 @@ impl Names {
                 format!("{name}{:03}", roll.below(1_000))
             }
             Self::Readable => {
-                let first = FIRST[roll.below(32)];
-                let second = SECOND[roll.below(32)];
-                format!("{first}-{second}-{}", roll.below(10_000))
+                let adjective = ADJECTIVES[roll.below(32)];
+                let animal = ANIMALS[roll.below(32)];
+                format!("{adjective}-{animal}-{}", roll.below(10_000))
             }
         };
         Slug::new(name).expect("lower-case letters, digits and single hyphens")
@@ -215,10 +217,10 @@ impl Bots {
                 roll.pick(&free).copied()
             }
             Choose::Quietest => {
-                let least = others.iter().map(conversations_of).min()?;
+                let fewest_conversations = others.iter().map(conversations_of).min()?;
                 let quietest: Vec<_> = others
                     .iter()
-                    .filter(|candidate| conversations_of(candidate) == least)
+                    .filter(|candidate| conversations_of(candidate) == fewest_conversations)
                     .collect();
                 roll.pick(&quietest).copied()
             }

@@ -104,6 +104,7 @@ impl Mechanic for Gossip {
     }
 }
 
+/// The line with which the scene's character opens a side thread, to pass `heard` on to `to`.
 fn side_thread(world: &World, scene: &Scene, heard: &Message, to: &str, dice: Dice) -> PlannedLine {
     let parent = &scene.conversation;
     let conversation = Conversation {
@@ -151,6 +152,7 @@ fn provenance(teller: &str, heard: &Message) -> Vec<Name> {
     let mut chain = vec![teller.into()];
     if heard.heard_from.is_empty() {
         chain.push(heard.from.clone());
+    // `heard` is gossip itself, so its chain already begins with its speaker.
     } else {
         chain.extend(heard.heard_from.iter().cloned());
     }

@@ -56,10 +56,10 @@ impl MechanicSettings for Grudges {
 
 impl Mechanic for Grudges {
     fn decide(&self, _world: &World, scene: &Scene, plan: &mut Plan) {
-        let last_but_two = plan
+        let third_last_line = plan
             .exchanges_max
             .map_or(u32::MAX, |max| max.saturating_sub(2));
-        let apology_from = APOLOGY_FROM_LINE.min(last_but_two);
+        let apology_from = APOLOGY_FROM_LINE.min(third_last_line);
         for line in &mut plan.lines {
             let is_last = line.is_last(plan.exchanges_max);
             let WordSource::Prompt(prompt) = &mut line.words else {
@@ -70,7 +70,7 @@ impl Mechanic for Grudges {
             grudges.sort_by_key(|grudge| relevance(grudge, prompt));
             prompt.quarrels.grudges = grudges;
             if matches!(prompt.purpose, Purpose::Open | Purpose::Reply) {
-                prompt.quarrels.turn = self.turn(scene, prompt, is_last, apology_from);
+                prompt.quarrels.turn = self.roll_turn(scene, prompt, is_last, apology_from);
             }
         }
     }
@@ -90,29 +90,36 @@ impl Grudges {
     }
 
     /// What a line does about the speaker's quarrels, which `prompt` lists by relevance.
-    fn turn(
+    fn roll_turn(
         &self,
         scene: &Scene,
         prompt: &Prompt,
         is_last: bool,
         apology_from: u32,
     ) -> Option<QuarrelTurn> {
-        let heard = scene.heard.as_ref().map(|heard| heard.id);
-        if heard.is_some() && heard == scene.quarrels.apology {
+        let heard_id = scene.heard.as_ref().map(|heard_id| heard_id.id);
+        if heard_id.is_some() && heard_id == scene.quarrels.apology {
             return Some(QuarrelTurn::Forgive);
         }
 
         let grudges = &prompt.quarrels.grudges;
         let addressee = prompt.to.first()?;
-        let shared = grudges.partition_point(|grudge| grudge.involves(addressee));
-        if shared > 0 {
-            return self.turn_in_quarrel(scene, prompt, &grudges[..shared], is_last, apology_from);
+        // The grudges that involve the addressee are sorted first.
+        let shared_count = grudges.partition_point(|grudge| grudge.involves(addressee));
+        if shared_count > 0 {
+            return self.turn_in_quarrel(
+                scene,
+                prompt,
+                &grudges[..shared_count],
+                is_last,
+                apology_from,
+            );
         }
 
         let dice = prompt.dice;
         if prompt.purpose == Purpose::Open {
-            let is_cross = grudges.first()?.holder == scene.me.name;
-            let complains = is_cross && dice.chance("grudges/complain", self.bring_up);
+            let holds_grudge = grudges.first()?.holder == scene.me.name;
+            let complains = holds_grudge && dice.chance("grudges/complain", self.bring_up);
             return complains.then_some(QuarrelTurn::Complain);
         }
 
@@ -131,49 +138,54 @@ impl Grudges {
         is_last: bool,
         apology_from: u32,
     ) -> Option<QuarrelTurn> {
-        let own = grudges.iter().find(|grudge| grudge.holder == scene.me.name);
+        let own_grudge = grudges.iter().find(|grudge| grudge.holder == scene.me.name);
         let is_offender = grudges.iter().any(|grudge| grudge.holder != scene.me.name);
-        let coldness = if own.is_some() {
+        let cold_turn = if own_grudge.is_some() {
             QuarrelTurn::Sulk
         } else {
             QuarrelTurn::Guilt
         };
         if is_last {
-            return Some(coldness);
+            return Some(cold_turn);
         }
 
         // An insult or an accusation that has just been said is answered like any angry line.
-        let heard = scene.heard.as_ref().map(|heard| heard.id);
-        if grudges.iter().any(|grudge| Some(grudge.latest.id) == heard) {
+        let heard_id = scene.heard.as_ref().map(|heard_id| heard_id.id);
+        if grudges
+            .iter()
+            .any(|grudge| Some(grudge.latest.id) == heard_id)
+        {
             return None;
         }
 
         let here = scene.conversation.id;
-        let flared_at = grudges
+        // The number of the latest line with which the quarrel has flared up in this conversation.
+        let flare_up_order = grudges
             .iter()
             .map(|grudge| &grudge.latest)
             .filter(|line| line.conversation_id == here)
             .map(|line| line.order)
             .max();
-        let is_old = flared_at.is_none();
-        let is_at_its_height = prompt.order <= flared_at.unwrap_or(0) + CONFRONTATION_LINES;
+        let is_from_earlier_conversation = flare_up_order.is_none();
+        let is_at_its_height = prompt.order <= flare_up_order.unwrap_or(0) + CONFRONTATION_LINES;
 
-        let may_apologise = is_old && is_offender && prompt.order >= apology_from;
+        let may_apologise =
+            is_from_earlier_conversation && is_offender && prompt.order >= apology_from;
         if may_apologise && prompt.dice.chance("grudges/apologise", self.make_up) {
             Some(QuarrelTurn::Apologise)
-        } else if is_old
+        } else if is_from_earlier_conversation
             && prompt.order < CONFRONTATION_LINES
-            && let Some(own) = own
+            && let Some(own_grudge) = own_grudge
         {
-            Some(match own.began_with_accusation() {
+            Some(match own_grudge.began_with_accusation() {
                 true => QuarrelTurn::Remind,
                 false => QuarrelTurn::Reproach,
             })
         } else if is_at_its_height {
-            Some(coldness)
+            Some(cold_turn)
         } else {
             let brings_up = prompt.dice.chance("grudges/bring up", self.bring_up);
-            brings_up.then_some(coldness)
+            brings_up.then_some(cold_turn)
         }
     }
 }

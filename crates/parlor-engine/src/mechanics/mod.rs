@@ -21,7 +21,7 @@ pub trait Mechanic: Send + Sync {
     fn decide(&self, _world: &World, _scene: &Scene, _plan: &mut Plan) {}
 
     /// Adds to a line's effects, once it has been put into words.
-    fn said(&self, _world: &World, _said: &mut SettledLine<'_>) {}
+    fn said(&self, _world: &World, _line: &mut SettledLine<'_>) {}
 
     /// True if it may let somebody outside hear a line of this conversation and remark on it.
     fn may_overhear(&self, _world: &World, _conversation: &Conversation) -> bool {
@@ -78,10 +78,15 @@ const fn entry<S: MechanicSettings>(build: BuildMechanic) -> MechanicRegistratio
         file: MechanicEntry {
             name: S::NAME,
             schema: || schemars::schema_for!(S).to_value(),
-            characters: |value| S::deserialize(value).map_or(Vec::new(), |s| s.characters()),
-            dialects: |value| S::deserialize(value).map_or(Vec::new(), |s| s.dialects()),
+            characters: |value| {
+                S::deserialize(value).map_or(Vec::new(), |settings| settings.characters())
+            },
+            dialects: |value| {
+                S::deserialize(value).map_or(Vec::new(), |settings| settings.dialects())
+            },
             problems: |world| match settings::of::<S>(world) {
                 Ok(Some(settings)) => settings.problems(world),
+                // Settings that can't be parsed are not reported here.
                 Ok(None) | Err(_) => Vec::new(),
             },
             needs_places: S::NEEDS_PLACES,
@@ -98,9 +103,9 @@ pub fn vocabulary() -> Vec<MechanicEntry> {
 }
 
 /// The mechanics that `world` switches on and that act. Never fails for a checked world.
-pub(crate) fn of(world: &World) -> Result<Vec<Box<dyn Mechanic>>, EngineError> {
+pub(crate) fn acting_mechanics_of(world: &World) -> Result<Vec<Box<dyn Mechanic>>, EngineError> {
     let mut names = world.mechanics.keys();
-    if let Some(unknown) = names.find(|name| !ALL.iter().any(|e| e.file.name == **name)) {
+    if let Some(unknown) = names.find(|name| !ALL.iter().any(|entry| entry.file.name == **name)) {
         return Err(EngineError::UnknownMechanic(unknown.clone()));
     }
 

@@ -19,10 +19,13 @@ impl PlayerCase {
             .mystery
             .as_ref()
             .ok_or(AccusationRefusal::NoMystery)?;
-        let notes = self.learned().len();
-        if !mystery.has_enough(notes) {
+        let note_count = self.learned().len();
+        if !mystery.has_enough(note_count) {
             let notes_min = mystery.facts_min;
-            return Err(AccusationRefusal::TooFewNotes { notes, notes_min });
+            return Err(AccusationRefusal::TooFewNotes {
+                notes: note_count,
+                notes_min,
+            });
         }
 
         let suspect = accused
@@ -33,7 +36,7 @@ impl PlayerCase {
             let questions: Vec<_> = mystery
                 .evidence
                 .iter()
-                .map(|asked| asked.question.as_str())
+                .map(|evidence_question| evidence_question.question.as_str())
                 .collect();
             return Err(match questions.is_empty() {
                 true => AccusationRefusal::UnaskedEvidence,
@@ -51,6 +54,6 @@ impl PlayerCase {
     pub fn is_solved(&self, mystery: &Mystery) -> bool {
         let mut answers = mystery.evidence.iter().zip(self.evidence());
         self.accused() == Some(&mystery.culprit)
-            && answers.all(|(asked, note)| asked.is_answered_by(*note))
+            && answers.all(|(question, note)| question.is_answered_by(*note))
     }
 }

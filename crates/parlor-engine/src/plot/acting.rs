@@ -11,13 +11,14 @@ use std::sync::Arc;
 /// A character's actions in one answer.
 #[derive(Default)]
 pub(super) struct ActionOffer {
+    /// The actions that the character may take now.
     pub(super) open: Vec<Arc<WorldAction>>,
     /// Those that would be open if they didn't break a bound.
     pub(super) barred: Vec<(Arc<WorldAction>, BrokenBound)>,
     /// Those whose `only_if` the person doesn't meet.
     unearned: Vec<Arc<WorldAction>>,
-    rules: ValueRules,
-    /// Those of the person who asks.
+    value_rules: ValueRules,
+    /// The values of the person who asks.
     values: ValueMap,
 }
 
@@ -30,8 +31,9 @@ pub(super) enum RuleOutcome<'a> {
 }
 
 impl ActionOffer {
-    /// Sorts the character's actions, restricted to `allowed` if the person's line came with such a list. A character
-    /// that a person has created has none, because its creator writes its instructions.
+    /// Sorts the character's actions into open, barred and unearned ones. Only those in `allowed` are considered, if
+    /// the person's line came with such a list. A character that a person has created has no actions, because its
+    /// creator writes its instructions.
     pub(super) fn of(mind: FactMind<'_>, allowed: Option<&[String]>) -> Self {
         let mut offer = Self::default();
         if mind.me.owner.is_some() {
@@ -42,13 +44,13 @@ impl ActionOffer {
         };
 
         let plot = &mind.world.plot;
-        offer.rules = plot.values.clone();
+        offer.value_rules = plot.values.clone();
         offer.values = asker.values.clone();
 
-        let own = plot.actions.iter().filter(|action| {
+        let own_actions = plot.actions.iter().filter(|action| {
             mind.me.is_in(&action.by) && allowed.is_none_or(|names| names.contains(&action.name))
         });
-        for action in own.cloned() {
+        for action in own_actions.cloned() {
             match plot
                 .values
                 .changed(&action.name, &asker.values, &action.change.smallest())
@@ -61,14 +63,18 @@ impl ActionOffer {
         offer
     }
 
-    /// An action is open if its smallest amount keeps the bounds, but a rule may ask for more.
+    /// Takes an open action, or refuses it if the rule's arguments break a bound. That can happen because an action is
+    /// open as soon as its smallest amount keeps the bounds. `None` if the rule has no words for a refusal.
     fn outcome_of_open<'a>(
         &self,
         action: &'a WorldAction,
         rule: &'a ActionRule,
     ) -> Option<RuleOutcome<'a>> {
         let change = action.change.with_arguments(&rule.arguments);
-        match self.rules.changed(&action.name, &self.values, &change) {
+        match self
+            .value_rules
+            .changed(&action.name, &self.values, &change)
+        {
             Ok(_) => Some(RuleOutcome::Takes(action, rule)),
             Err(_) => rule.refuses.as_deref().map(RuleOutcome::Refuses),
         }
@@ -90,20 +96,25 @@ impl ActionOffer {
             .chain(unearned.filter(|rule| rule.refuses.is_some()))
             .map(|rule| (rule, rule.refuses.as_deref().map(RuleOutcome::Refuses)));
 
-        taking
+        let matches = taking
             .chain(refusing)
             .filter(|(rule, _)| rule.on_event == is_event)
-            .filter_map(|(rule, outcome)| {
-                let meant = rule
-                    .when
-                    .iter()
-                    .filter(|phrase| match rule.on_mention || is_event {
-                        true => is_mentioned(phrase, line),
-                        false => is_requested(phrase, line),
-                    });
-                Some((meant.map(TermRun::word_count).max()?, outcome))
-            })
-            .min_by_key(|(words, _)| Reverse(*words))?
-            .1
+            .filter_map(|(rule, outcome)| Some((longest_match(rule, line, is_event)?, outcome)));
+        // Unlike `max_by_key`, this returns the first of several rules that tie.
+        let (_, outcome) = matches.min_by_key(|(word_count, _)| Reverse(*word_count))?;
+        outcome
     }
+}
+
+/// The word count of the rule's longest phrase that `line` matches, or `None` if it matches none.
+fn longest_match(rule: &ActionRule, line: &str, is_event: bool) -> Option<usize> {
+    let is_mention_enough = rule.on_mention || is_event;
+    rule.when
+        .iter()
+        .filter(|phrase| match is_mention_enough {
+            true => is_mentioned(phrase, line),
+            false => is_requested(phrase, line),
+        })
+        .map(TermRun::word_count)
+        .max()
 }

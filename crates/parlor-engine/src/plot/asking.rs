@@ -54,13 +54,14 @@ pub(super) enum AskingWay {
 /// The fact that a person repeats in a line, among those that they know.
 pub fn retold_in<'a>(
     text: &str,
-    known: impl Iterator<Item = &'a Arc<Fact>>,
+    known_facts: impl Iterator<Item = &'a Arc<Fact>>,
 ) -> Option<&'a Arc<Fact>> {
     let terms = TermSet::of(text);
+    // A mere question counts as telling a fact only if it has all the fact's terms.
     let is_only_asking = text.trim_end().ends_with('?') && !text.contains(['.', '!', ',', ':']);
     let share_min = if is_only_asking { 1.0 } else { RETOLD_SHARE };
 
-    let (_, fact) = known
+    let (_, fact) = known_facts
         .map(|fact| {
             // A fact's exact text means that fact, even if it has all the words of another.
             let share = if Quotations::is_quoted(&fact.text, text) {
@@ -71,7 +72,7 @@ pub fn retold_in<'a>(
             (share, fact)
         })
         .filter(|(share, _)| *share >= share_min)
-        .max_by(|one, other| one.0.total_cmp(&other.0))?;
+        .max_by(|(one_share, _), (other_share, _)| one_share.total_cmp(other_share))?;
     Some(fact)
 }
 
@@ -80,9 +81,10 @@ pub(super) struct Inquiry {
     pub(super) terms: TermSet,
     /// In a mystery, its terms without names; elsewhere, all of them.
     pub(super) subjects: TermSet,
+    /// The line's words in order, for matching phrases.
     run: TermRun,
     /// The fewest words that it must share with a fact.
-    shared_min: usize,
+    shared_terms_min: usize,
     /// A fact that the person has learned and repeats in this line.
     pub(super) retold: Option<Arc<Fact>>,
     /// Set if the line only tells something about the player of a mystery.
@@ -99,24 +101,25 @@ impl Inquiry {
             .without(&ASKING_WORDS);
         // Requests are recognised only in English, so in other languages any line with a verb and a subject counts as one.
         let may_request = terms.term_count() <= REQUEST_TERMS_MAX && is_foreign(text);
-        let requests = may_request || asks_something(text);
-        let asks = requests || has_phrase(&QUESTION_WORDS);
+        let is_request = may_request || asks_something(text);
+        let is_question = is_request || has_phrase(&QUESTION_WORDS);
         // A question word in a later clause leaves it a statement: "I have a rope, and I know where I'll do it."
-        let opening = text.split([',', '.', ';']).next().unwrap_or(text);
-        let opening = TermRun::of(opening.split(" and ").next().unwrap_or(opening));
-        let opens_with_question = opening.longest_of(&QUESTION_WORDS).is_some();
+        let first_clause = text.split([',', '.', ';']).next().unwrap_or(text);
+        let opening_words = TermRun::of(first_clause.split(" and ").next().unwrap_or(first_clause));
+        let opens_with_question = opening_words.longest_of(&QUESTION_WORDS).is_some();
         let is_statement =
-            mind.is_in_mystery() && !requests && !opens_with_question && !has_phrase(&PERSONAL);
+            mind.is_in_mystery() && !is_request && !opens_with_question && !has_phrase(&PERSONAL);
+
+        let own_statement = if is_statement {
+            OwnStatement::of(text, &terms, mind.world)
+        } else {
+            None
+        };
+        let is_one_term_enough = is_question && (!has_phrase(&PERSONAL) || has_phrase(&INQUIRING));
 
         Self {
-            own_statement: is_statement
-                .then(|| OwnStatement::of(text, &terms, mind.world))
-                .flatten(),
-            shared_min: if asks && (!has_phrase(&PERSONAL) || has_phrase(&INQUIRING)) {
-                1
-            } else {
-                2
-            },
+            own_statement,
+            shared_terms_min: if is_one_term_enough { 1 } else { 2 },
             retold: retold_in(text, mind.known_to_asker()).cloned(),
             subjects: match mind.is_in_mystery() {
                 true => terms.without(&name_terms(mind.world)),
@@ -170,8 +173,8 @@ impl Inquiry {
             let way = self.way_by_author(fact)?;
             // Once a lie is exposed, its question gets the truth.
             let known = mind
-                .known(fact)
-                .or_else(|| mind.known(mind.fact(fact.covers?)?))?;
+                .known_fact(fact)
+                .or_else(|| mind.known_fact(mind.fact(fact.covers?)?))?;
             Some((way, known))
         });
         let by_words = in_mind
@@ -197,6 +200,8 @@ impl Inquiry {
         candidates
     }
 
+    /// How the line asks for a fact in a way that its author has provided: by telling a fact that its condition names,
+    /// or with one of its phrases.
     fn way_by_author(&self, fact: &Fact) -> Option<AskingWay> {
         if self
             .retold
@@ -209,6 +214,7 @@ impl Inquiry {
         has_phrase.then_some(AskingWay::Phrase)
     }
 
+    /// How the line asks for a fact by sharing terms with its text, or by asking for any news.
     fn way_by_words(&self, known: &KnownFact, mind: FactMind<'_>) -> Option<AskingWay> {
         let fact = &known.fact;
         // If the person tells a fact, only that fact can match, and only if the character has witnessed it. Other
@@ -221,20 +227,20 @@ impl Inquiry {
             return None;
         }
 
-        let shared = fact.terms.count_in(&self.terms);
+        let shared_terms = fact.terms.count_in(&self.terms);
         let is_new_secret = fact.is_secret() && !mind.is_known_to_all(fact.id);
         // A secret whose author has said how to ask for it doesn't slip out over one word.
-        let least = if is_new_secret && !fact.asked_by.is_empty() {
+        let required_terms = if is_new_secret && !fact.asked_by.is_empty() {
             2
         } else {
-            self.shared_min
+            self.shared_terms_min
         };
         // In a mystery, a single word or a name asks for a fact only if the line is about nothing else.
         let is_coincidence = mind.is_in_mystery()
             && fact.terms.count_in(&self.subjects) < 2
             && !self.terms.is_within(&fact.terms);
-        if shared >= least && !is_coincidence {
-            return Some(AskingWay::Words(shared));
+        if shared_terms >= required_terms && !is_coincidence {
+            return Some(AskingWay::Words(shared_terms));
         }
 
         let is_news = !fact.is_secret() && !mind.is_known_to_all(fact.id);

@@ -15,6 +15,7 @@ pub struct FactHearing {
     pub by: Option<Slug>,
     /// The other characters who heard it.
     pub before: Vec<Slug>,
+    /// The absent character to whom the teller has passed the fact on.
     pub gossip_to: Option<Slug>,
 }
 
@@ -30,12 +31,13 @@ pub struct PlayerCase {
 impl PlayerCase {
     /// Builds the case from the lines that the person heard. A line and its copies count once.
     pub fn of(mut lines: Vec<CaseLine>) -> Self {
-        lines.retain(|found| found.line.audience.contains(&found.seat));
-        lines.sort_by_key(|found| (found.line.at, found.line.order, found.talk));
+        lines.retain(|case_line| case_line.line.audience.contains(&case_line.seat));
+        lines.sort_by_key(|case_line| (case_line.line.at, case_line.line.order, case_line.talk));
 
         let mut case = Self::default();
         let mut seen = HashSet::new();
         for CaseLine { talk, line, .. } in &lines {
+            // Only the first accusation counts.
             if case.accused.is_none() {
                 case.accused = line.changes.plot.accused().cloned();
                 case.evidence = line.changes.plot.evidence().unwrap_or_default().to_vec();
@@ -48,7 +50,7 @@ impl PlayerCase {
                     case.learned.push(telling.fact);
                 }
 
-                let heard = telling
+                let hearers = telling
                     .before
                     .iter()
                     .filter(|(seat, _)| line.audience.contains(seat));
@@ -59,7 +61,7 @@ impl PlayerCase {
                         talk: Some(*talk),
                         at: line.at,
                         by: telling.by.clone(),
-                        before: heard.map(|(_, slug)| slug.clone()).collect(),
+                        before: hearers.map(|(_, slug)| slug.clone()).collect(),
                         gossip_to: telling.gossip_to.clone(),
                     });
             }
@@ -69,7 +71,7 @@ impl PlayerCase {
 
     /// Like [`Self::of`], but with the facts that the game has given, and without the lines that the player has abandoned.
     pub fn in_playthrough(mut lines: Vec<CaseLine>, playthrough: &Playthrough) -> Self {
-        lines.retain(|found| !playthrough.has_abandoned(found.line.at));
+        lines.retain(|case_line| !playthrough.has_abandoned(case_line.line.at));
         let mut case = Self::of(lines);
 
         for fact in &playthrough.facts {
@@ -89,6 +91,7 @@ impl PlayerCase {
             hearings.insert(position, given);
         }
 
+        // The given facts were appended, so restore the order by each fact's first hearing.
         case.learned.sort_by_key(|fact| case.hearings[fact][0].at);
         case
     }

@@ -1,4 +1,4 @@
-//! Tells a player's statement about themselves from a request that is made in the first person.
+//! Distinguishes a player's statement about themselves from a request that is made in the first person.
 //!
 //! "I tried to end things last night" has a phrase that asks for an alibi, and must not be answered with one. "I found
 //! wet boots" and "I have some questions about last night" are part of the game.
@@ -17,17 +17,22 @@ pub(super) struct OwnStatement {
 }
 
 impl OwnStatement {
-    /// `text` is no question and doesn't mention its listener, and `terms` are its terms.
+    /// `None` unless the text is such a statement. The caller has checked that `text` is no question and doesn't
+    /// mention its listener. `terms` are its terms.
     pub(super) fn of(text: &str, terms: &TermSet, world: &World) -> Option<Self> {
         let names = name_terms(world).without(&TermSet::of(&TITLES.join(" ")));
-        let is_own = terms.count_in(&names) == 0
+        let is_about_player = terms.count_in(&names) == 0
             && !is_foreign(text)
             && world.crisis_phrases.mentions_writer(text);
 
+        if !is_about_player {
+            return None;
+        }
+
         let topic = text.rsplit_once(" about ");
-        is_own.then(|| Self {
+        Some(Self {
             terms: terms.clone(),
-            topic: topic.map(|(_, rest)| TermSet::of_subjects(rest)),
+            topic: topic.map(|(_, after_about)| TermSet::of_subjects(after_about)),
         })
     }
 

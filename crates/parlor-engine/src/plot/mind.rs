@@ -20,8 +20,9 @@ use std::sync::Arc;
 
 /// Maximum number of facts in a prompt. Facts that are relevant to the latest line are preferred, then the newest.
 const IN_MIND_MAX: usize = 60;
-/// However many secrets a character has, this many places are left for events and other facts.
+/// However many secrets a character has, there is space for this many events and other facts.
 const OTHERS_MIN: usize = 20;
+/// Of the facts that are relevant to the line, at most this many of the author's are preferred, and as many events.
 const RECALLED_MAX: usize = 20;
 
 /// A person who will hear the line.
@@ -41,11 +42,12 @@ pub struct PlotListener {
 impl PlotListener {
     /// A condition with a contradiction is never met by what a person knows, but only by a move.
     pub(super) fn meets(&self, condition: &PersonCondition) -> bool {
-        condition.contradiction.is_none() && self.meets_rest_of(condition)
+        condition.contradiction.is_none() && self.meets_except_contradiction(condition)
     }
 
     /// True if the person meets a condition apart from its contradiction.
-    pub(super) fn meets_rest_of(&self, condition: &PersonCondition) -> bool {
+    pub(super) fn meets_except_contradiction(&self, condition: &PersonCondition) -> bool {
+        // `None` is less than any `Some`, so a condition without trust passes, and unknown trust meets no minimum.
         condition.trust <= self.trust
             && condition.values.first_unmet(&self.values).is_none()
             && condition.knows.iter().all(|fact| {
@@ -74,7 +76,8 @@ impl KnownFact {
         }
     }
 
-    pub(super) fn scripted(&self) -> String {
+    /// What a scripted character says to tell the fact.
+    pub(super) fn scripted_line(&self) -> String {
         match self.kind {
             PromptFactKind::Hearsay => format!("I only know what I have heard: {}", self.words()),
             _ => self.words().to_owned(),
@@ -90,9 +93,11 @@ impl KnownFact {
     }
 }
 
+/// A character's view of the world's facts while certain people listen.
 #[derive(Debug, Clone, Copy)]
 pub struct FactMind<'a> {
     pub world: &'a World,
+    /// The facts that were posted to the running world, as opposed to those in its file.
     pub posted: &'a FactBook,
     pub me: &'a Character,
     /// The person who asks comes first. Empty when characters talk among themselves.
@@ -112,13 +117,17 @@ impl<'a> FactMind<'a> {
             me: &prompt.speaker,
             listeners: &[],
         };
-        let said = prompt
+        let subject = prompt
             .heard()
             .map(|line| line.text.as_str())
             .or(prompt.topic.as_deref())
             .unwrap_or_default();
-        let known = mind.in_mind(&mind.witnessed(), &RecallCue::new(said, &[]), Vec::new());
-        let facts = known.iter().map(|known| known.in_prompt(false)).collect();
+        let known_facts =
+            mind.select_for_prompt(&mind.witnessed(), &RecallCue::new(subject, &[]), Vec::new());
+        let facts = known_facts
+            .iter()
+            .map(|known| known.in_prompt(false))
+            .collect();
         prompt.plot = Some(Box::new(PromptPlot {
             facts,
             ..PromptPlot::default()
@@ -133,22 +142,23 @@ impl<'a> FactMind<'a> {
     fn is_on(self, fact: &Fact) -> bool {
         match self.listeners {
             [] => !fact.starts_off,
-            _ => self.all(|listener| fact.is_on_in(&listener.playthrough)),
+            _ => self.all_listeners(|listener| fact.is_on_in(&listener.playthrough)),
         }
     }
 
     /// `None` if the fact must not be in the prompt.
     pub(super) fn kind_of(self, fact: &Fact) -> Option<PromptFactKind> {
-        if !self.is_on(fact)
-            || fact
-                .covers
+        let is_exposed_lie = || {
+            fact.covers
                 .is_some_and(|secret| self.is_known_to_all(secret))
-        {
+        };
+        if !self.is_on(fact) || is_exposed_lie() {
             return None;
         }
         if !fact.is_witnessed_by(self.me) {
-            let has_heard =
-                self.all(|listener| listener.case.source_for(&self.me.slug, fact.id).is_some());
+            let has_heard = self.all_listeners(|listener| {
+                listener.case.source_for(&self.me.slug, fact.id).is_some()
+            });
             return has_heard.then_some(PromptFactKind::Hearsay);
         }
         match &fact.secrecy {
@@ -156,14 +166,16 @@ impl<'a> FactMind<'a> {
             _ if self.is_known_to_all(fact.id) => Some(PromptFactKind::Admissible),
             FactSecrecy::Kept => (!self.listeners.is_empty()).then_some(PromptFactKind::Kept),
             FactSecrecy::Until(condition) => {
-                let is_earned =
-                    self.all(|listener| listener.case.knows(fact.id) || listener.meets(condition));
+                let is_earned = self.all_listeners(|listener| {
+                    listener.case.knows(fact.id) || listener.meets(condition)
+                });
                 is_earned.then_some(PromptFactKind::Admissible)
             }
         }
     }
 
-    pub(super) fn known(self, fact: &Arc<Fact>) -> Option<KnownFact> {
+    /// The fact as the character knows it, or `None` if it must not be in the prompt.
+    pub(super) fn known_fact(self, fact: &Arc<Fact>) -> Option<KnownFact> {
         self.kind_of(fact).map(|kind| KnownFact {
             fact: fact.clone(),
             kind,
@@ -171,12 +183,12 @@ impl<'a> FactMind<'a> {
     }
 
     /// Whether `holds` is true for every listener. False if there are no listeners.
-    pub(super) fn all(self, holds: impl Fn(&PlotListener) -> bool) -> bool {
+    pub(super) fn all_listeners(self, holds: impl Fn(&PlotListener) -> bool) -> bool {
         !self.listeners.is_empty() && self.listeners.iter().all(holds)
     }
 
     pub(super) fn is_known_to_all(self, fact: FactId) -> bool {
-        self.all(|listener| listener.case.knows(fact))
+        self.all_listeners(|listener| listener.case.knows(fact))
     }
 
     pub(super) fn fact(self, id: FactId) -> Option<&'a Arc<Fact>> {
@@ -216,8 +228,9 @@ impl<'a> FactMind<'a> {
     /// the facts of the world file.
     pub(super) fn witnessed(self) -> Vec<&'a Arc<Fact>> {
         let mut facts = self.posted.witnessed_by(self.me);
-        if let Some(own) = self.own_book().filter(|own| !own.is_empty()) {
-            facts.extend(own.witnessed_by(self.me));
+        if let Some(own_book) = self.own_book().filter(|own_book| !own_book.is_empty()) {
+            facts.extend(own_book.witnessed_by(self.me));
+            // Only events have a time. The events of the two books are merged by it.
             facts.retain(|fact| fact.at.is_some());
             facts.sort_by_key(|fact| fact.at);
         }
@@ -231,7 +244,7 @@ impl<'a> FactMind<'a> {
     ///
     /// The author's facts that are relevant to the line come first, and then the character's secrets and lies, so that no
     /// number of events can push those out. `fresh` is what has just happened in the talk.
-    pub(super) fn in_mind(
+    pub(super) fn select_for_prompt(
         self,
         witnessed: &[&'a Arc<Fact>],
         cue: &RecallCue,
@@ -244,6 +257,7 @@ impl<'a> FactMind<'a> {
         let (recalled_authored, recalled_events) = authored_and_events(&recalled);
         let (authored, events) = authored_and_events(witnessed);
 
+        // A fact can come from several of the lists below, and is selected only the first time.
         let mut seen = HashSet::new();
         let guarded = authored
             .iter()
@@ -254,7 +268,7 @@ impl<'a> FactMind<'a> {
             .into_iter()
             .take(RECALLED_MAX)
             .chain(guarded)
-            .filter_map(|fact| self.known(fact))
+            .filter_map(|fact| self.known_fact(fact))
             .filter(|known| seen.insert(known.fact.id))
             .take(IN_MIND_MAX)
             .collect();
@@ -264,7 +278,7 @@ impl<'a> FactMind<'a> {
             .take(RECALLED_MAX)
             .chain(alternating(&events, &authored))
             .chain(self.known_to_asker())
-            .filter_map(|fact| self.known(fact))
+            .filter_map(|fact| self.known_fact(fact))
             .filter(|known| seen.insert(known.fact.id))
             .take(OTHERS_MIN.max(IN_MIND_MAX - selected.len()));
         selected.extend(fresh.into_iter().chain(others));

@@ -16,11 +16,11 @@ const ROLE_ENDS: [&str; 8] = ["of", "who", "to", "and", "at", "with", "from", "i
 pub(super) struct SuspectNames(pub(super) Vec<TermRun>);
 
 impl SuspectNames {
-    pub(super) fn of(world: &World, me: &Character) -> Self {
-        let parts = plain_words(&me.name);
+    pub(super) fn of(world: &World, suspect: &Character) -> Self {
+        let name_parts = plain_words(&suspect.name);
         let others: Vec<_> = world
             .public_cast()
-            .filter(|other| other.slug != me.slug)
+            .filter(|other| other.slug != suspect.slug)
             .collect();
         let briefing = world
             .plot
@@ -28,24 +28,25 @@ impl SuspectNames {
             .as_ref()
             .map_or("", |mystery| &mystery.briefing);
 
-        let mut names = vec![me.name.to_string()];
-        for part in parts.iter().filter(|part| is_proper(part)) {
-            let is_in_cast = others
+        let mut names = vec![suspect.name.to_string()];
+        // A part of the name stands for the suspect only if nobody else bears it.
+        for part in name_parts.iter().filter(|part| is_name_word(part)) {
+            let is_shared_with_cast = others
                 .iter()
                 .map(|other| plain_words(&other.name))
                 .any(|name| name.contains(part));
-            if !is_in_cast && !names_another(briefing, part, &parts) {
+            if !is_shared_with_cast && !names_another(briefing, part, &name_parts) {
                 names.push(part.clone());
                 names.extend(TITLES.map(|title| format!("{title} {part}")));
-            } else if !is_in_cast {
+            } else if !is_shared_with_cast {
                 names.extend(titled_in_facts(world, briefing, part));
             }
         }
 
-        let of_others: Vec<_> = others.iter().flat_map(|other| roles(other)).collect();
-        let own_roles = roles(me)
+        let roles_of_others: Vec<_> = others.iter().flat_map(|other| roles(other)).collect();
+        let own_roles = roles(suspect)
             .into_iter()
-            .filter(|role| !of_others.contains(role));
+            .filter(|role| !roles_of_others.contains(role));
         names.extend(own_roles.map(|role| format!("the {role}")));
         Self(names.iter().map(|name| TermRun::of(name)).collect())
     }
@@ -72,7 +73,7 @@ fn is_title(word: &str) -> bool {
     TITLES.contains(&word)
 }
 
-fn is_proper(word: &str) -> bool {
+fn is_name_word(word: &str) -> bool {
     !is_title(word) && !is_filler(word)
 }
 
@@ -80,11 +81,16 @@ fn is_proper(word: &str) -> bool {
 fn names_another(briefing: &str, part: &str, name: &[String]) -> bool {
     let has_title = name.iter().any(|word| is_title(word));
     words::words(briefing).windows(2).any(|pair| {
-        let before = &pair[0];
-        let is_capital = briefing[before.start..].starts_with(char::is_uppercase);
-        let is_adjacent = briefing.get(before.end..pair[1].start) == Some(" ");
-        let is_name = is_proper(&before.text) || (has_title && is_title(&before.text));
-        pair[1].text == part && is_capital && is_adjacent && is_name && !name.contains(&before.text)
+        let previous_word = &pair[0];
+        let is_capital = briefing[previous_word.start..].starts_with(char::is_uppercase);
+        let is_adjacent = briefing.get(previous_word.end..pair[1].start) == Some(" ");
+        let is_name =
+            is_name_word(&previous_word.text) || (has_title && is_title(&previous_word.text));
+        pair[1].text == part
+            && is_capital
+            && is_adjacent
+            && is_name
+            && !name.contains(&previous_word.text)
     })
 }
 
@@ -105,10 +111,10 @@ fn titled_in_facts(world: &World, briefing: &str, surname: &str) -> Vec<String> 
 }
 
 /// What a suspect is, by their title and by the start of their description: "The cook. She hears everything."
-fn roles(me: &Character) -> Vec<String> {
-    let name = plain_words(&me.name);
-    let description = me.description();
-    let described = [me.about.as_str(), &description]
+fn roles(suspect: &Character) -> Vec<String> {
+    let name = plain_words(&suspect.name);
+    let description = suspect.description();
+    let described = [suspect.about.as_str(), &description]
         .into_iter()
         .filter_map(|text| {
             let mut role = plain_words(text.split(['.', ',', ';', ':']).next()?);
@@ -117,6 +123,7 @@ fn roles(me: &Character) -> Vec<String> {
             if role.len() > ROLE_WORDS_MAX {
                 return None;
             }
+            // The role is the last word of the phrase, as in "the old gardener".
             let role = role.pop()?;
             (!is_filler(&role) && !name.contains(&role)).then_some(role)
         });

@@ -23,12 +23,16 @@ const CANDIDATES_MAX: usize = 3;
 /// The facts that were in the prompt, kept to work out afterwards what the answer has told.
 #[derive(Debug, Clone)]
 pub struct PlotOutlook {
-    pub(super) known: Vec<KnownFact>,
+    pub(super) known_facts: Vec<KnownFact>,
+    /// The fact that the person's line asks for.
     pub(super) asked: Option<FactId>,
     /// The fact that the answer must tell, because the player has made a move that can't be misread.
     pub(super) owed: Option<KnownFact>,
+    /// The terms of the person's line.
     pub(super) question: TermSet,
+    /// The fact that the person has repeated in their line.
     pub(super) retold: Option<Arc<Fact>>,
+    /// The fact on which the answer remarks unasked.
     pub(super) remarked: Option<Arc<Fact>>,
     /// True if the prompt has facts that exist only in the listener's playthrough.
     pub(super) has_own_facts: bool,
@@ -53,7 +57,7 @@ pub struct TellingScene {
 impl PlotOutlook {
     /// An answer that draws on facts that only these people may hear is hidden from people who join later.
     pub fn privacy(&self) -> Privacy {
-        let has_earned_facts = self.known.iter().any(|known| {
+        let has_earned_facts = self.known_facts.iter().any(|known| {
             matches!(
                 known.kind,
                 PromptFactKind::Admissible | PromptFactKind::Hearsay
@@ -66,14 +70,19 @@ impl PlotOutlook {
         }
     }
 
-    /// Returns the tellings and actions to store with the line. `told` lists the facts that the answer has told.
-    pub fn outcome(&self, scene: &TellingScene, said: &Utterance, told: &[Arc<Fact>]) -> LinePlot {
+    /// Returns the tellings and actions to store with the line. `told_facts` lists the facts that the answer has told.
+    pub fn outcome(
+        &self,
+        scene: &TellingScene,
+        answer: &Utterance,
+        told_facts: &[Arc<Fact>],
+    ) -> LinePlot {
         let by_person = self
             .retold
             .iter()
             .filter(|fact| scene.is_news(fact))
             .map(|fact| scene.telling(fact, None));
-        let by_speaker = told
+        let by_speaker = told_facts
             .iter()
             .filter(|fact| scene.is_news(fact))
             .map(|fact| scene.telling(fact, Some(&scene.me)));
@@ -88,7 +97,7 @@ impl PlotOutlook {
             .chain(remark)
             .map(PlotMark::Telling);
 
-        let actions = said.calls.iter().enumerate().map(|(number, call)| {
+        let actions = answer.calls.iter().enumerate().map(|(number, call)| {
             let arguments = serde_json::from_str(&call.arguments).unwrap_or_default();
             TakenAction {
                 id: ActionId::derive(scene.talk.0, &format!("{} {number}", scene.turn)),
@@ -111,7 +120,7 @@ impl PlotOutlook {
 
     /// The facts that a script has recited.
     pub fn recited(&self, answer: &str) -> Vec<Arc<Fact>> {
-        self.tellable()
+        self.tellable_facts()
             .filter(|known| answer.contains(known.words()) || answer.contains(&known.fact.text))
             .map(|known| known.fact.clone())
             .collect()
@@ -120,18 +129,21 @@ impl PlotOutlook {
     /// The facts that a model's reply may have told, and that would be news, likeliest first. The fact that it must
     /// tell is always among them.
     pub fn maybe_told(&self, scene: &TellingScene, reply: &str) -> Vec<Arc<Fact>> {
-        let of_reply = TermSet::of(reply);
+        let reply_terms = TermSet::of(reply);
         let own_name = TermSet::of(&scene.me.name);
         let phrases = &scene.world.crisis_phrases;
         let reply_language =
             LazyCell::new(|| phrases.language_of(&[reply]).map(|language| &language.tag));
 
         let mut candidates = Vec::new();
-        for known in self.tellable().filter(|known| scene.is_news(&known.fact)) {
+        for known in self
+            .tellable_facts()
+            .filter(|known| scene.is_news(&known.fact))
+        {
             let fact = &known.fact;
             let terms = fact.terms.without(&own_name);
             // "Yes, it did" tells a fact with the words of the question.
-            let unsaid = terms.without(&of_reply).without(&self.question);
+            let unsaid = terms.without(&reply_terms).without(&self.question);
             let shared = terms.without(&unsaid);
             let share = terms.share_in(&shared);
 
@@ -147,15 +159,22 @@ impl PlotOutlook {
                         .is_some_and(|language| language != tag)
                 });
             if is_suggested || may_be_translated {
-                candidates.push((is_suggested, share, fact.clone()));
+                candidates.push(ToldCandidate {
+                    is_suggested,
+                    share,
+                    fact: fact.clone(),
+                });
             }
         }
 
-        candidates.sort_by(|one, other| other.0.cmp(&one.0).then(other.1.total_cmp(&one.1)));
+        candidates.sort_by(|one, other| {
+            let suggested_first = other.is_suggested.cmp(&one.is_suggested);
+            suggested_first.then(other.share.total_cmp(&one.share))
+        });
         let owed = self.owed.as_ref().map(|known| &known.fact);
         let others = candidates
             .into_iter()
-            .map(|(.., fact)| fact)
+            .map(|candidate| candidate.fact)
             .filter(|fact| owed.is_none_or(|owed| owed.id != fact.id));
         owed.cloned()
             .into_iter()
@@ -164,8 +183,8 @@ impl PlotOutlook {
             .collect()
     }
 
-    fn tellable(&self) -> impl Iterator<Item = &KnownFact> {
-        self.known.iter().filter(|known| {
+    fn tellable_facts(&self) -> impl Iterator<Item = &KnownFact> {
+        self.known_facts.iter().filter(|known| {
             !matches!(
                 known.kind,
                 PromptFactKind::HappenedHere | PromptFactKind::OwnDeed
@@ -174,22 +193,34 @@ impl PlotOutlook {
     }
 }
 
-/// An action that only has a condition on values gets an empty change, so that the lines on which it rests can't be undone.
+/// A fact that a model's reply may have told.
+struct ToldCandidate {
+    /// False if the fact is a candidate only because the reply is in another language.
+    is_suggested: bool,
+    /// The share of the fact's terms that the reply or the question has.
+    share: f32,
+    fact: Arc<Fact>,
+}
+
+/// How an action changes the player's values, or `None` if it has nothing to do with them. An action that only has a
+/// condition on values gets an empty change, so that the lines on which it rests can't be undone.
 fn declared_change(world: &World, action: &str, arguments: &Value) -> Option<DeclaredChange> {
     let declared = world
         .plot
         .actions
         .iter()
         .find(|declared| declared.name == action)?;
-    (!declared.change.is_empty() || world.plot.values.has_condition(action)).then(|| {
-        DeclaredChange {
-            values: declared.change.with_arguments(arguments),
-            version: None,
-        }
+    if declared.change.is_empty() && !world.plot.values.has_condition(action) {
+        return None;
+    }
+    Some(DeclaredChange {
+        values: declared.change.with_arguments(arguments),
+        version: None,
     })
 }
 
 impl TellingScene {
+    /// True if the character has witnessed the fact, or has heard it in the case of every person present.
     fn knows(&self, character: &Character, fact: &Fact) -> bool {
         fact.is_witnessed_by(character)
             || self
@@ -198,6 +229,7 @@ impl TellingScene {
                 .all(|person| person.case.source_for(&character.slug, fact.id).is_some())
     }
 
+    /// True if any person or character who is present doesn't know the fact yet.
     fn is_news(&self, fact: &Fact) -> bool {
         self.people.iter().any(|person| !person.case.knows(fact.id))
             || self
@@ -206,27 +238,30 @@ impl TellingScene {
                 .any(|(_, character)| !self.knows(character, fact))
     }
 
-    fn telling(&self, fact: &Fact, by: Option<&Arc<Character>>) -> Telling {
-        let by = by.map(|me| me.slug.clone());
+    /// The record that a character has told the fact, or that a person has if `teller` is `None`. Only a character may
+    /// also pass it on as gossip.
+    fn telling(&self, fact: &Fact, teller: Option<&Arc<Character>>) -> Telling {
+        let teller_slug = teller.map(|character| character.slug.clone());
         let others = self
             .characters
             .iter()
-            .filter(|(_, character)| Some(&character.slug) != by.as_ref());
+            .filter(|(_, character)| Some(&character.slug) != teller_slug.as_ref());
         Telling {
             fact: fact.id,
             name: fact.name.clone(),
             before: others
                 .map(|(seat, character)| (*seat, character.slug.clone()))
                 .collect(),
-            gossip_to: by
+            gossip_to: teller_slug
                 .as_ref()
                 .and_then(|_| self.confidant(fact))
                 .map(|confidant| confidant.slug.clone()),
-            by,
+            by: teller_slug,
         }
     }
 
-    /// One of the speaker's friends, or of the whole cast if they name none.
+    /// Rolls to whom the speaker passes a fact on: an absent friend who doesn't know it, or any such member of the cast
+    /// if the speaker names no friends. A secret is never passed on.
     fn confidant(&self, fact: &Fact) -> Option<&Arc<Character>> {
         let mut roll = self.dice.about(fact.id.0).roll("gossip");
         if fact.is_secret() || !roll.chance(self.gossip_chance) {

@@ -44,10 +44,11 @@ pub(super) fn is_mentioned(phrase: &TermRun, line: &str) -> bool {
         .flat_map(|sentence| sentence.split(CLAUSE_ENDS))
         .any(|clause| {
             let clause = TermRun::of(clause);
-            clause
-                .position(phrase)
-                .map(|at| clause.split_at(at).0)
-                .is_some_and(|before| before.longest_of(&NEGATIONS).is_none())
+            let Some(position) = clause.position(phrase) else {
+                return false;
+            };
+            let (words_before, _) = clause.split_at(position);
+            words_before.longest_of(&NEGATIONS).is_none()
         })
 }
 
@@ -55,11 +56,11 @@ pub(super) fn is_mentioned(phrase: &TermRun, line: &str) -> bool {
 /// please". A request that the line retracts does not count.
 pub(super) fn is_requested(phrase: &TermRun, line: &str) -> bool {
     let words = TermRun::of(line);
-    let after = words
-        .position(phrase)
-        .map(|at| words.split_at(at + phrase.word_count()).1);
-    if after.is_some_and(|after| after.longest_of(&RETRACTIONS).is_some()) {
-        return false;
+    if let Some(position) = words.position(phrase) {
+        let (_, words_after) = words.split_at(position + phrase.word_count());
+        if words_after.longest_of(&RETRACTIONS).is_some() {
+            return false;
+        }
     }
 
     line.split_inclusive(ends_sentence_or_row).any(|sentence| {
@@ -90,24 +91,30 @@ enum RequestForm {
     BareThing,
 }
 
+/// How the clause requests the phrase. `None` if it lacks the phrase, or has words that are no part of a request.
 fn form_of(phrase: &TermRun, clause: &TermRun) -> Option<RequestForm> {
-    let (before, rest) = clause.split_at(clause.position(phrase)?);
-    let after = rest.split_at(phrase.word_count()).1;
+    let (before, from_phrase) = clause.split_at(clause.position(phrase)?);
+    let (_, after) = from_phrase.split_at(phrase.word_count());
 
     // What comes before the phrase: [courtesies] [a wish or a polite question] [a verb of taking] [a determiner].
     let before = without_courtesies(before);
-    let asked = before.strip_one_of(&POLITE_QUESTIONS);
-    let wished = before.strip_one_of(&WISHES);
-    let before = without_courtesies(asked.clone().or(wished.clone()).unwrap_or(before));
-    let taken = before.strip_one_of(&TAKING);
-    let before = taken.clone().unwrap_or(before);
-    let determined = before.strip_one_of(&DETERMINERS);
-    if determined.as_ref().unwrap_or(&before).word_count() > 0 {
+    let after_question = before.strip_one_of(&POLITE_QUESTIONS);
+    let after_wish = before.strip_one_of(&WISHES);
+    let before = without_courtesies(
+        after_question
+            .clone()
+            .or(after_wish.clone())
+            .unwrap_or(before),
+    );
+    let after_verb = before.strip_one_of(&TAKING);
+    let before = after_verb.clone().unwrap_or(before);
+    let after_determiner = before.strip_one_of(&DETERMINERS);
+    if after_determiner.as_ref().unwrap_or(&before).word_count() > 0 {
         return None;
     }
 
     // Only a command may go on with an object.
-    let is_thing = determined.is_some() || phrase.strip_one_of(&DETERMINERS).is_some();
+    let is_thing = after_determiner.is_some() || phrase.strip_one_of(&DETERMINERS).is_some();
     let after = without_courtesies(after);
     let is_object =
         after.word_count() <= OBJECT_WORDS_MAX && after.strip_one_of(&DETERMINERS).is_some();
@@ -116,9 +123,9 @@ fn form_of(phrase: &TermRun, clause: &TermRun) -> Option<RequestForm> {
     }
 
     let is_one_word = phrase.word_count() == 1 && !is_object;
-    Some(if asked.is_some() {
+    Some(if after_question.is_some() {
         RequestForm::PoliteQuestion
-    } else if (is_thing || is_one_word) && wished.is_none() && taken.is_none() {
+    } else if (is_thing || is_one_word) && after_wish.is_none() && after_verb.is_none() {
         RequestForm::BareThing
     } else {
         RequestForm::Command

@@ -40,10 +40,10 @@ impl PlotTurn<'_> {
     /// Adds facts and actions to the prompt. Returns what is needed to work out afterwards what the answer has told.
     pub fn add_to(self, prompt: &mut Prompt) -> PlotOutlook {
         let mind = self.mind;
-        let heard = prompt.heard().map_or("", |line| &line.text);
-        let heard = self.event.unwrap_or(heard);
+        let heard_text = prompt.heard().map_or("", |line| &line.text);
+        let subject = self.event.unwrap_or(heard_text);
         let witnessed = mind.witnessed();
-        let mut known = self.in_mind(&witnessed, heard);
+        let mut known_facts = self.facts_for_prompt(&witnessed, subject);
 
         // Somebody in pain is answered with care, and not with a clue.
         let inquiry = match self.said {
@@ -53,7 +53,7 @@ impl PlotTurn<'_> {
         let interview = Interview {
             mind,
             witnessed: &witnessed,
-            in_mind: &known,
+            in_mind: &known_facts,
         };
         let answer = self
             .said
@@ -66,7 +66,7 @@ impl PlotTurn<'_> {
             }
             _ => None,
         };
-        let (asked, owes_fact, reaction) = match answer {
+        let (asked_fact, owes_fact, reaction) = match answer {
             Some(SuspectAnswer::Tells { known, is_owed }) => (Some(known), is_owed, None),
             Some(SuspectAnswer::Repeats { known, .. }) => (Some(known), false, None),
             Some(SuspectAnswer::Reacts(reaction)) => {
@@ -75,22 +75,26 @@ impl PlotTurn<'_> {
             Some(SuspectAnswer::Introduces(_)) | None => (None, false, None),
         };
         let (reaction, words_of_reaction) = reaction.unzip();
-        let asked_id = asked.as_ref().map(|asked| asked.fact.id);
-        known.retain(|other| Some(other.fact.id) != asked_id);
-        known.splice(..0, asked.clone());
+        let asked_id = asked_fact.as_ref().map(|asked| asked.fact.id);
+        // Move the fact that was asked for to the front, where a short prompt doesn't drop it.
+        known_facts.retain(|other| Some(other.fact.id) != asked_id);
+        known_facts.splice(..0, asked_fact.clone());
 
         // Sadness alone does not block an action that the player asks for, but a crisis does.
-        let (offer, rule_cause) = match self.event.or(self.said) {
+        let (offer, rule_input) = match self.event.or(self.said) {
             Some(text) if !prompt.crisis.is_mentioned() => {
                 (ActionOffer::of(mind, self.allowed), Some(text))
             }
             _ => (ActionOffer::default(), None),
         };
-        let rule = rule_cause.and_then(|text| {
+        let rule = rule_input.and_then(|text| {
             let own_words = mind.world.own_words(text);
             offer.outcome_of(own_words, self.event.is_some())
         });
-        let remarked = inquiry.as_ref().and_then(|_| self.fresh_gossip());
+        let remarked = match inquiry {
+            Some(_) => self.fresh_gossip(),
+            None => None,
+        };
         let (words_of_rule, scripted_call) = match rule {
             Some(RuleOutcome::Takes(action, rule)) => {
                 let call = ToolCall {
@@ -98,6 +102,7 @@ impl PlotTurn<'_> {
                     arguments: rule.arguments.to_string(),
                     ..ToolCall::default()
                 };
+                // In reaction to an event, an action without words of its own is taken silently.
                 let words = rule.says.as_deref().or(self.event.map(|_| NO_WORDS));
                 (words, Some(call))
             }
@@ -106,7 +111,7 @@ impl PlotTurn<'_> {
         };
 
         prompt.plot = Some(Box::new(PromptPlot {
-            facts: known
+            facts: known_facts
                 .iter()
                 .map(|known| known.in_prompt(Some(known.fact.id) == asked_id))
                 .collect(),
@@ -116,11 +121,11 @@ impl PlotTurn<'_> {
             has_all_authored: witnessed
                 .iter()
                 .filter(|fact| fact.at.is_none() && mind.kind_of(fact).is_some())
-                .all(|fact| known.iter().any(|known| known.fact.id == fact.id)),
+                .all(|fact| known_facts.iter().any(|known| known.fact.id == fact.id)),
             remark: remarked.as_ref().and_then(|fact| fact.gossip.clone()),
             scripted_words: words_of_rule
                 .map(str::to_owned)
-                .or(asked.as_ref().map(KnownFact::scripted))
+                .or(asked_fact.as_ref().map(KnownFact::scripted_line))
                 .or(words_of_reaction.flatten())
                 .or(introduction),
             scripted_call,
@@ -132,23 +137,24 @@ impl PlotTurn<'_> {
             event: self.event.map(str::to_owned),
         }));
 
-        let has_own_facts = known.iter().any(|known| {
+        let has_own_facts = known_facts.iter().any(|known| {
             known.fact.starts_off
                 || mind
                     .own_book()
-                    .is_some_and(|own| own.get(known.fact.id).is_some())
+                    .is_some_and(|book| book.get(known.fact.id).is_some())
         });
         PlotOutlook {
             has_own_facts,
-            known,
+            known_facts,
             asked: asked_id,
-            owed: asked.filter(|_| owes_fact),
+            owed: asked_fact.filter(|_| owes_fact),
             retold: inquiry.as_ref().and_then(|inquiry| inquiry.retold.clone()),
             question: inquiry.map(|inquiry| inquiry.terms).unwrap_or_default(),
             remarked,
         }
     }
 
+    /// The values of the person who asks, as the prompt needs them.
     fn values(self) -> PromptValues {
         let plot = &self.mind.world.plot;
         let asker = self.mind.listeners.first();
@@ -160,13 +166,15 @@ impl PlotTurn<'_> {
         })
     }
 
-    fn in_mind(self, witnessed: &[&Arc<Fact>], heard: &str) -> Vec<KnownFact> {
-        let mut happened = self
+    /// The facts for the prompt, most important first. The talk's narration and the speaker's own actions count as
+    /// facts: the latest [`FRESH_MAX`] of each are preferred, and the older ones come last.
+    fn facts_for_prompt(self, witnessed: &[&Arc<Fact>], heard: &str) -> Vec<KnownFact> {
+        let mut narrated = self
             .narration
             .iter()
             .rev()
             .map(|line| fact_of_line(line, line.text.clone(), PromptFactKind::HappenedHere));
-        let mut done = self.deeds.iter().rev().filter_map(|line| {
+        let mut own_deeds = self.deeds.iter().rev().filter_map(|line| {
             let deeds = line.changes.plot.deeds()?;
             let text = format!(
                 "{deeds}, when you said: {}",
@@ -175,12 +183,12 @@ impl PlotTurn<'_> {
             Some(fact_of_line(line, text, PromptFactKind::OwnDeed))
         });
 
-        let mut fresh: Vec<_> = happened.by_ref().take(FRESH_MAX).collect();
-        fresh.extend(done.by_ref().take(FRESH_MAX));
+        let mut fresh: Vec<_> = narrated.by_ref().take(FRESH_MAX).collect();
+        fresh.extend(own_deeds.by_ref().take(FRESH_MAX));
         let cue = RecallCue::new(heard, std::slice::from_ref(&self.mind.me.name));
-        let mut known = self.mind.in_mind(witnessed, &cue, fresh);
-        known.extend(happened.chain(done));
-        known
+        let mut known_facts = self.mind.select_for_prompt(witnessed, &cue, fresh);
+        known_facts.extend(narrated.chain(own_deeds));
+        known_facts
     }
 
     /// A fact that has reached the speaker as gossip, and on which they have not remarked yet.

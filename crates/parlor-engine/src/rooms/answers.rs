@@ -4,7 +4,7 @@ use super::RoomRules;
 use parlor_model::MessageId;
 use parlor_model::talks::talk::{RoomTurn, RoomTurnKind, SeatNumber, Talk, TalkLine};
 
-/// What has come of a line at the table.
+/// The lines and turns that have come of a line in a room, apart from gossip.
 #[derive(Debug, Default)]
 pub struct LineAnswers {
     /// The answers, and what characters said to those; oldest first.
@@ -15,20 +15,21 @@ pub struct LineAnswers {
 
 impl RoomRules {
     /// Finds what follows from `line` among the `later` lines and the room's turns. `expected` are the ids of turns
-    /// that are known to follow: those that somebody has asked for by a command can't be told from the line.
+    /// that are known to follow. They are needed for turns that a command has asked for, whose ids don't derive from
+    /// `line`.
     pub fn answers_to(
         room: &Talk,
         line: &TalkLine,
         later: Vec<TalkLine>,
         expected: &[MessageId],
     ) -> LineAnswers {
-        let mut said = Vec::new();
+        let mut answers = Vec::new();
         for next in later {
             let is_answer = expected.contains(&next.id)
                 || follows_from(&next, line)
-                || said.iter().any(|cause| follows_from(&next, cause));
+                || answers.iter().any(|cause| follows_from(&next, cause));
             if is_answer {
-                said.push(next);
+                answers.push(next);
             }
         }
 
@@ -37,14 +38,18 @@ impl RoomRules {
             .turns
             .iter()
             .filter(|turn| {
-                said.iter()
+                answers
+                    .iter()
                     .chain([line])
                     .any(|cause| leads_on_from(turn, cause))
             })
             .map(|turn| turn.id)
             .collect();
-        said.retain(|answer| !answer.changes.deleted);
-        LineAnswers { said, pending }
+        answers.retain(|answer| !answer.changes.deleted);
+        LineAnswers {
+            said: answers,
+            pending,
+        }
     }
 
     /// True if `turn` is one of several answers to `cause`, and another among `lines` has already shown that a script
@@ -58,12 +63,12 @@ impl RoomRules {
     }
 }
 
-/// True if the turn adds a line at the table because of `cause`.
+/// True if the turn adds a new line to the room because of `cause`. Gossip and rewrites don't.
 pub(super) fn leads_on_from(turn: &RoomTurn, cause: &TalkLine) -> bool {
     turn.cause == cause.id && turn.kind != RoomTurnKind::Gossip && turn.rewrites.is_none()
 }
 
-/// True if a character said `line` at the table because of `cause`.
+/// True if a character said `line` in the room because of `cause`.
 fn follows_from(line: &TalkLine, cause: &TalkLine) -> bool {
     let kinds = [RoomTurnKind::Answer, RoomTurnKind::GoOn];
     kinds

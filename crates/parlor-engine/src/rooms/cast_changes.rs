@@ -8,17 +8,17 @@ use parlor_world::{Character, World};
 use uuid::Uuid;
 
 impl RoomRules {
-    /// Gives the characters their current names. One that has left the world leaves the table until it is back.
+    /// Gives the characters their current names. A character that has left the world leaves the room until it is back.
     pub fn follow_cast(room: &mut Talk, world: &World) {
         if !world.hosts(room) {
             return;
         }
         if let Some(slug) = room.partner() {
             // A chat has no other seat, so its character is never numbered and never leaves.
-            if let Some(me) = world.partner(slug, room.owner)
+            if let Some(character) = world.partner(slug, room.owner)
                 && let Some(member) = room.member_mut(CHARACTER_SEAT)
             {
-                member.name = me.name_in_talks();
+                member.name = character.name_in_talks();
             }
             return;
         }
@@ -37,26 +37,30 @@ fn slug_of(member: &TalkMember) -> Option<&Slug> {
     character.companion.is_none().then_some(&character.slug)
 }
 
-/// A person gives way to a character whom everybody can see, as they do when they sit down. Otherwise it is the renamed
-/// character who gets a number.
+/// Renames the members whose characters have a new name. If that name is taken, the renamed character gets a number,
+/// except that a person gives way to a public character, as they do when they sit down.
 fn follow_names(room: &mut Talk, world: &World) {
     let renamed: Vec<_> = (room.members.iter())
         .filter_map(|member| {
-            let me = world.character(slug_of(member)?)?;
-            let name = name_in(room, world, me);
-            (name != member.name && me.is_for(Some(room.owner))).then_some((member.seat, me, name))
+            let character = world.character(slug_of(member)?)?;
+            let name = name_in(room, world, character);
+            (name != member.name && character.is_for(Some(room.owner))).then_some((
+                member.seat,
+                character,
+                name,
+            ))
         })
         .collect();
     if renamed.is_empty() {
         return;
     }
 
-    // Characters who have swapped their names free them for each other in the first round.
-    for (seat, me, wanted) in renamed.iter().chain(&renamed) {
+    // The list is run twice, because characters who have swapped their names only free them in the first round.
+    for (seat, character, wanted) in renamed.iter().chain(&renamed) {
         let taken = room
             .members
             .iter()
-            .filter(|other| other.seat != *seat && !(other.is_person() && me.is_public()))
+            .filter(|other| other.seat != *seat && !(other.is_person() && character.is_public()))
             .map(|other| other.name.as_str());
         let name = NamesInTalk::of(taken).take(wanted);
         room.rename(*seat, name);
@@ -64,23 +68,29 @@ fn follow_names(room: &mut Talk, world: &World) {
     RoomRules::tell_apart(room);
 }
 
-/// Namesakes that belong to the room's owner keep the numbers that they have in the owner's lists.
-fn name_in(room: &Talk, world: &World, me: &Character) -> Name {
-    let has_namesake = me.owner == Some(room.owner)
+/// The name that a character should have in this room. Namesakes that belong to the room's owner keep the numbers that
+/// they have in the owner's lists.
+fn name_in(room: &Talk, world: &World, character: &Character) -> Name {
+    let has_namesake = character.owner == Some(room.owner)
         && room
             .members
             .iter()
             .filter_map(|member| world.character(slug_of(member)?))
-            .any(|other| other.name == me.name && other.owner == me.owner && other.slug != me.slug);
-    let name = me.name_in_talks();
-    if has_namesake && name == me.name {
-        world.label_of(me, me.owner).into()
+            .any(|other| {
+                other.name == character.name
+                    && other.owner == character.owner
+                    && other.slug != character.slug
+            });
+    let name = character.name_in_talks();
+    if has_namesake && name == character.name {
+        world.label_of(character, character.owner).into()
     } else {
         name
     }
 }
 
-/// Every departure can be undone, because a character that a person has just made may not have reached this process yet.
+/// Marks the characters that have left the world as absent, and seats those that are back. Every departure can be
+/// undone, because a character that a person has just made may not have reached this process yet.
 fn follow_departures(room: &mut Talk, world: &World) {
     let missing = &mut room.state.missing;
     for member in &mut room.members {
@@ -89,9 +99,10 @@ fn follow_departures(room: &mut Talk, world: &World) {
         };
         let is_gone = world
             .character(slug)
-            .is_none_or(|me| !me.is_for(Some(room.owner)));
+            .is_none_or(|character| !character.is_for(Some(room.owner)));
         let was_missing = missing.contains(&member.seat);
-        // A character of the world's file keeps its seat, since an edit may bring it back. A person's has an id for its slug.
+        // A character of the world's file keeps its seat, since an edit may bring it back. A character that a person
+        // has made, whose slug is a UUID, gives its seat up.
         let absence = if slug.as_str().parse::<Uuid>().is_ok() {
             MemberStanding::Outside
         } else {
@@ -100,7 +111,9 @@ fn follow_departures(room: &mut Talk, world: &World) {
 
         if is_gone && member.has_seat() && member.standing != absence {
             member.standing = absence;
-            missing.extend((!was_missing).then_some(member.seat));
+            if !was_missing {
+                missing.push(member.seat);
+            }
         } else if !is_gone && was_missing {
             missing.retain(|seat| *seat != member.seat);
             if member.standing == absence {

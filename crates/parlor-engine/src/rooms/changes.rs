@@ -1,7 +1,7 @@
 //! Regenerating and editing lines after they were said. Only those who heard a line learn of a change, and of those
 //! only the people who still have a seat.
 
-use super::{RoomRules, keep_gentle, queue, turn_after, withhold_gossip};
+use super::{RoomRules, keep_gentle, queue_turn, turn_after, withhold_gossip};
 use parlor_model::talks::talk::{RoomTurn, RoomTurnKind, SeatNumber, Talk, TalkLine};
 use parlor_model::text::printable;
 use parlor_model::{ChatTask, LineEdit, MessageId};
@@ -55,7 +55,7 @@ impl RoomRules {
         } else if let Some(care) = &line.care {
             withhold_gossip(room, line.seat);
             for turn in &mut room.state.turns {
-                if answers(turn, line) {
+                if is_answer_to(turn, line) {
                     turn.care = Some(care.followed());
                 }
             }
@@ -79,7 +79,9 @@ impl RoomRules {
             // Nobody else can put off the answer to somebody in pain.
             let may_restart = turn.care.is_none() || author == Some(turn.asker);
             let is_concerned = concerns_all || line.audience.contains(&turn.speaker);
-            turn.restarts += u32::from(may_restart && is_concerned);
+            if may_restart && is_concerned {
+                turn.restarts += 1;
+            }
         }
 
         state.changes += 1;
@@ -102,7 +104,7 @@ impl RoomRules {
 
     /// True if an answer to a person's line is pending.
     pub fn is_being_answered(room: &Talk, line: &TalkLine) -> bool {
-        room.state.turns.iter().any(|turn| answers(turn, line))
+        room.state.turns.iter().any(|turn| is_answer_to(turn, line))
     }
 
     /// Plans answers to a person's line that has none.
@@ -122,7 +124,7 @@ impl RoomRules {
             .state
             .turns
             .iter_mut()
-            .filter(|turn| answers(turn, &line))
+            .filter(|turn| is_answer_to(turn, &line))
         {
             turn.id = MessageId::derive(turn.id.0, &occasion);
         }
@@ -140,7 +142,7 @@ impl RoomRules {
             return;
         }
 
-        // It takes the place of what the characters would have said among themselves.
+        // The new turn replaces what the characters would have said among themselves.
         room.state
             .turns
             .retain(|turn| turn.kind != RoomTurnKind::GoOn || turn.cause != last.id);
@@ -150,7 +152,7 @@ impl RoomRules {
             asker: request.asker,
             ..turn_after(last, RoomTurnKind::Answer, speaker, request.host)
         };
-        queue(room, turn);
+        queue_turn(room, turn);
     }
 
     /// Queues a turn in which a character writes another version of their line, which answers `cause`, or continues
@@ -178,6 +180,7 @@ impl RoomRules {
             asker: request.asker,
             audience: line.audience.clone(),
             whisper: line.whisper,
+            // In a rewrite, this field counts the retries that are left.
             lines_left: REPEATS_MAX,
             rewrites: Some(line.id),
             // Its readers are those of the line, whoever is connected.
@@ -186,7 +189,7 @@ impl RoomRules {
             instruction,
             ..turn_after(cause, RoomTurnKind::Answer, line.seat, request.host)
         };
-        queue(room, turn);
+        queue_turn(room, turn);
     }
 
     /// Adds the version or the continuation that a turn produced. `None` if the turn is no longer pending, or is
@@ -203,10 +206,10 @@ impl RoomRules {
             .turns
             .iter()
             .position(|pending| pending.id == turn)?;
-        let again = &mut room.state.turns[index];
-        if rewording.is_scripted && repeats_a_version(line, text) && again.lines_left > 0 {
-            again.id = MessageId::derive(turn.0, "again");
-            again.lines_left -= 1;
+        let pending_turn = &mut room.state.turns[index];
+        if rewording.is_scripted && repeats_a_version(line, text) && pending_turn.lines_left > 0 {
+            pending_turn.id = MessageId::derive(turn.0, "again");
+            pending_turn.lines_left -= 1;
             return None;
         }
         let edit = match room.state.turns.remove(index).task {
@@ -219,12 +222,12 @@ impl RoomRules {
         }
         let edited = Self::edit(room, line, &edit)?;
         // The owner has not read the new words, so sharing ends before them.
-        let shared = &mut room.state.answers_shared_through;
-        *shared = (*shared).min(Some(line.order - 1));
+        let shared_through = &mut room.state.answers_shared_through;
+        *shared_through = (*shared_through).min(Some(line.order - 1));
         Some(TalkLine { fallback, ..edited })
     }
 }
 
-fn answers(turn: &RoomTurn, line: &TalkLine) -> bool {
+fn is_answer_to(turn: &RoomTurn, line: &TalkLine) -> bool {
     turn.kind == RoomTurnKind::Answer && turn.cause == line.id
 }

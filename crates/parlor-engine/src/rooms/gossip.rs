@@ -1,6 +1,6 @@
 //! When people join a conversation, what they say is passed on to characters outside the room.
 
-use super::{RoomRules, is_gentle, queue, turn_after};
+use super::{RoomRules, is_gentle, queue_turn, turn_after};
 use crate::treatment::Treatment;
 use parlor_model::Roll;
 use parlor_model::talks::talk::{
@@ -12,37 +12,39 @@ use uuid::Uuid;
 const CONFIDANTS_MAX: usize = 32;
 
 impl RoomRules {
-    /// Lets one of the line's listeners pass it on, if the person's line has any of its `times` left.
+    /// Lets one of the line's listeners pass it on. `asker` is the person whose words are passed on, and `times_left`
+    /// is how often that may still happen.
     pub(super) fn plan_gossip(
         &self,
         room: &mut Talk,
         line: &TalkLine,
-        (asker, times): (SeatNumber, u32),
+        (asker, times_left): (SeatNumber, u32),
         host: Uuid,
     ) {
-        if !room.state.joined_in || line.whisper || times == 0 || is_gentle(room) {
+        if !room.state.joined_in || line.whisper || times_left == 0 || is_gentle(room) {
             return;
         }
         if self.world.pain(line).is_some() {
             return;
         }
         let mut roll = self.dice(room, line).roll("gossip");
+        // The first listener whose roll succeeds is the teller.
         let mut listeners = self.listeners(room, line).into_iter();
         let Some((teller, _)) =
-            listeners.find(|(_, me)| roll.chance(self.gossip_chance(line, &me.name)))
+            listeners.find(|(_, listener)| roll.chance(self.gossip_chance(line, &listener.name)))
         else {
             return;
         };
-        if let Some(confidant) = self.confidant(room, line, &mut roll) {
+        if let Some(confidant) = self.pick_confidant(room, line, &mut roll) {
             let turn = RoomTurn {
                 to: confidant,
                 asker,
                 audience: vec![teller, confidant],
-                lines_left: times - 1,
+                lines_left: times_left - 1,
                 due_at: line.at + self.settings.pause.duration(),
                 ..turn_after(line, RoomTurnKind::Gossip, teller, host)
             };
-            queue(room, turn);
+            queue_turn(room, turn);
         }
     }
 
@@ -56,46 +58,56 @@ impl RoomRules {
         })
     }
 
-    /// Picks a character without a seat who has not heard the line. Companions only tell their owner's other
-    /// companions, who are members from the start.
-    fn confidant(&self, room: &mut Talk, line: &TalkLine, roll: &mut Roll) -> Option<SeatNumber> {
+    /// Picks a character without a seat who has not heard the line, and makes it an outside member if it is no member
+    /// yet. Companions only tell their owner's other companions, who are members from the start.
+    fn pick_confidant(
+        &self,
+        room: &mut Talk,
+        line: &TalkLine,
+        roll: &mut Roll,
+    ) -> Option<SeatNumber> {
         let characters: Vec<_> = room
             .members
             .iter()
             .filter_map(|member| member.character.as_ref())
             .collect();
-        let mut known: Vec<_> = room
+        let mut outside_members: Vec<_> = room
             .members
             .iter()
             .filter(|member| !member.has_seat() && !member.is_person())
             .map(|member| member.seat)
             .collect();
-        let is_closed = known.len() >= CONFIDANTS_MAX
+        let is_closed_to_strangers = outside_members.len() >= CONFIDANTS_MAX
             || characters.iter().any(|member| member.companion.is_some());
-        known.retain(|seat| !line.audience.contains(seat));
+        outside_members.retain(|seat| !line.audience.contains(seat));
         let strangers: Vec<_> = self
             .world
             .public_cast()
-            .filter(|me| !is_closed && characters.iter().all(|member| member.slug != me.slug))
+            .filter(|candidate| {
+                !is_closed_to_strangers
+                    && characters
+                        .iter()
+                        .all(|member| member.slug != candidate.slug)
+            })
             .collect();
-        if known.is_empty() && strangers.is_empty() {
+        if outside_members.is_empty() && strangers.is_empty() {
             return None;
         }
 
-        let drawn = roll.below(known.len() + strangers.len());
-        if let Some(seat) = known.get(drawn) {
+        let drawn = roll.below(outside_members.len() + strangers.len());
+        if let Some(seat) = outside_members.get(drawn) {
             return Some(*seat);
         }
 
-        let me = strangers[drawn - known.len()];
+        let stranger = strangers[drawn - outside_members.len()];
         let character = RoomCharacter {
-            slug: me.slug.clone(),
+            slug: stranger.slug.clone(),
             companion: None,
         };
         let seat = Self::add_character(
             room,
             character,
-            &me.name_in_talks(),
+            &stranger.name_in_talks(),
             MemberStanding::Outside,
         );
         Some(seat)

@@ -1,4 +1,4 @@
-//! Which of the lines that a character has witnessed at this table may be in its prompt, given who will hear the answer.
+//! Which of the lines that a character has witnessed in this room may be in its prompt, given who will hear the answer.
 //!
 //! Only the people who listen limit that: a line is left out if it is [`Privacy::Confided`] and one of them missed it. Any other
 //! line that a listener missed is marked. The exception is a line about a danger, which is kept from other characters too.
@@ -46,6 +46,7 @@ impl Hearers<'_> {
         }
     }
 
+    /// True if the line may be in a prompt for these hearers.
     pub fn may_hear(self, line: &TalkLine) -> bool {
         if line.crisis_care().is_some() {
             return self.who_missed(line).next().is_none();
@@ -57,7 +58,7 @@ impl Hearers<'_> {
     pub fn lack_unshared(self, line: &TalkLine) -> bool {
         let is_never_shared = line.whisper
             || line.crisis_care().is_some()
-            || self.room.state.options.shares_story && self.room.is_from_chat(line);
+            || (self.room.state.options.shares_story && self.room.is_from_chat(line));
         !is_never_shared && !self.may_hear(line)
     }
 
@@ -69,10 +70,12 @@ impl Hearers<'_> {
     /// Describes to whom a line was whispered and who missed it. Returns `None` if all the hearers heard it aloud.
     pub fn mark(self, line: &TalkLine) -> Option<HearingMark> {
         let missed: Vec<_> = self.who_missed(line).collect();
-        (line.whisper || !missed.is_empty()).then(|| HearingMark {
-            whispered_to: self
-                .room
-                .names_of(if line.whisper { &line.to } else { &[] }),
+        if !line.whisper && missed.is_empty() {
+            return None;
+        }
+        let whispered_to: &[SeatNumber] = if line.whisper { &line.to } else { &[] };
+        Some(HearingMark {
+            whispered_to: self.room.names_of(whispered_to),
             is_secret: line.whisper && !missed.is_empty(),
             missed_by: self.room.names_of(&missed),
         })

@@ -20,9 +20,9 @@ pub struct Meanwhile {
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Interruption {
-    /// Its words are void. It begins again, if there is still something to answer.
+    /// The answer's words are void. It begins again, if there is still something to answer.
     Outdated,
-    /// This much of it stays.
+    /// The answer was stopped. This is the part of it that stays, if any.
     Stopped(Option<String>),
     /// The answer to the person's next line covers both.
     Overtaken,
@@ -44,17 +44,18 @@ impl Meanwhile {
 
     /// Derives from the room's state what has happened to `turn` since it began.
     pub fn of(room: &Talk, turn: &RoomTurn) -> Self {
-        let mut later = room
+        let mut later_turns = room
             .state
             .turns
             .iter()
             .skip_while(|pending| *pending != turn);
-        let is_pending = later.next().is_some();
+        // The iterator starts at `turn` itself, if that is still queued unchanged.
+        let is_pending = later_turns.next().is_some();
         let is_stopped = !is_pending && room.state.stopped.as_ref() == Some(turn);
         Self {
             has_changed: !is_pending && !is_stopped,
             is_stopped,
-            next_line_after: later
+            next_line_after: later_turns
                 .find(|next| covers(next, turn))
                 .map(|next| next.due_at - turn.due_at),
         }
@@ -67,13 +68,14 @@ impl RoomRules {
         let is_stopped = |turn: &RoomTurn| {
             turn.audience.contains(&seat) && (turn.care.is_none() || turn.asker == seat)
         };
-        if let Some(written) = Self::next_turn(room).filter(|turn| is_stopped(turn)) {
-            room.state.stopped = Some(written.clone());
+        if let Some(current_turn) = Self::next_turn(room).filter(|turn| is_stopped(turn)) {
+            room.state.stopped = Some(current_turn.clone());
         }
         room.state.turns.retain(|turn| !is_stopped(turn));
     }
 
-    /// Runs `settle` if words that were written for `turn` still count. Nobody goes on after a stopped one.
+    /// Runs `settle` if words that were written for `turn` still count, which is when the turn is pending or has just
+    /// been stopped. No further lines follow a stopped turn.
     pub fn if_current<T>(
         room: &mut Talk,
         turn: &RoomTurn,
@@ -83,6 +85,7 @@ impl RoomRules {
             return settle(room);
         }
         let stopped = room.state.stopped.take_if(|stopped| stopped == turn)?;
+        // `settle` looks for the turn in the queue, so it is put back for the duration of the call.
         room.state.turns.push(RoomTurn {
             lines_left: 0,
             ..stopped
@@ -110,8 +113,12 @@ fn is_plain_answer(turn: &RoomTurn) -> bool {
     turn.kind == RoomTurnKind::Answer && turn.rewrites.is_none() && turn.task.is_answer()
 }
 
+/// The text to keep of a stopped answer, with an ellipsis if it ends in mid-sentence. `None` if nothing was shown.
 fn broken_off(shown: &str) -> Option<String> {
     let shown = shown.trim_end();
     let breaks_off = shown.ends_with(|c: char| c.is_alphanumeric() || c == ',');
-    (!shown.is_empty()).then(|| format!("{shown}{}", if breaks_off { "…" } else { "" }))
+    if shown.is_empty() {
+        return None;
+    }
+    Some(format!("{shown}{}", if breaks_off { "…" } else { "" }))
 }

@@ -14,11 +14,11 @@ use uuid::Uuid;
 
 /// A connection on which nothing has happened for this long is closed anyway.
 const LAPSE_KEPT_FOR: TimeDelta = TimeDelta::hours(1);
-/// Most lapses of one person; the oldest make way.
+/// The maximum number of lapses of one person. Beyond that, the oldest is dropped.
 const LAPSES_MAX: usize = 4;
 
 impl RoomRules {
-    /// Takes the hosts that seem to be gone off a member, without their say.
+    /// Removes the hosts that seem to be gone from a member, and begins a lapse for each, which records what they miss.
     pub fn strike_off(
         room: &mut Talk,
         seat: SeatNumber,
@@ -28,8 +28,8 @@ impl RoomRules {
         let Some(member) = room.member_mut(seat) else {
             return;
         };
-        let struck = member.hosts.extract_if(.., |host| seems_gone(*host));
-        for host in struck.collect::<Vec<_>>() {
+        let removed_hosts = member.hosts.extract_if(.., |host| seems_gone(*host));
+        for host in removed_hosts.collect::<Vec<_>>() {
             if room.lapse(seat, host).is_some() {
                 continue;
             }
@@ -75,23 +75,23 @@ impl RoomRules {
 
     /// Forgets what a person missed at this host. Returns false if nothing was noted.
     pub fn end_lapse(room: &mut Talk, seat: SeatNumber, host: Uuid) -> bool {
-        let had_one = room.lapse(seat, host).is_some();
+        let had_lapse = room.lapse(seat, host).is_some();
         room.state
             .lapses
             .retain(|lapse| lapse.seat != seat || lapse.host != host);
-        had_one
+        had_lapse
     }
 
     /// Gives up on the hosts that have not come back.
     pub fn end_old_lapses(room: &mut Talk, now: DateTime<Utc>) {
-        let old: Vec<_> = room
+        let expired: Vec<_> = room
             .state
             .lapses
             .iter()
             .filter(|lapse| now - lapse.since > LAPSE_KEPT_FOR)
             .cloned()
             .collect();
-        for lapse in old {
+        for lapse in expired {
             Self::end_lapse(room, lapse.seat, lapse.host);
             if !has_lapse(room, lapse.seat) {
                 reseat_if_unconnected(room, lapse.seat);
@@ -101,12 +101,12 @@ impl RoomRules {
 
     /// Lets a person hear the pending answers to the lines that they missed at this host.
     pub fn rejoin_turns(room: &mut Talk, seat: SeatNumber, host: Uuid) {
-        let owed = room
+        let owed_turns = room
             .lapse(seat, host)
             .map(|lapse| lapse.turns.clone())
             .unwrap_or_default();
         for turn in &mut room.state.turns {
-            if owed.contains(&turn.id) && !turn.audience.contains(&seat) {
+            if owed_turns.contains(&turn.id) && !turn.audience.contains(&seat) {
                 turn.audience.push(seat);
                 turn.audience.sort_unstable();
             }
@@ -115,8 +115,10 @@ impl RoomRules {
 
     /// Brings the lapses up to date with a change that `host` makes, from `before` to `room`, which stores `line`.
     pub fn follow_lapses(room: &mut Talk, before: &Talk, line: Option<&TalkLine>, host: Uuid) {
+        // Only a new line can be missed. An edit keeps its line's number.
         let line = line.filter(|line| line.order > before.state.lines);
         for mut lapse in std::mem::take(&mut room.state.lapses) {
+            // The lapse of somebody who has lost their seat is dropped.
             let Some(member) = room.member(lapse.seat).filter(|member| member.has_seat()) else {
                 continue;
             };
@@ -125,7 +127,8 @@ impl RoomRules {
                     note_missed(&mut lapse, room, line);
                 }
             } else if lapse.host == host && before.member(lapse.seat).is_some_and(is_seated) {
-                // Their `leave` has waited at the frozen process, and nobody knows since which line.
+                // The person's `leave` was delayed at the frozen process. It is unknown when they sent it, so they are
+                // owed nothing.
                 lapse.lines.clear();
                 lapse.turns.clear();
             }
@@ -169,9 +172,10 @@ fn is_missed(lapse: &RoomLapse, before: &Talk, line: &TalkLine) -> bool {
     is_meant && !line.audience.contains(&lapse.seat)
 }
 
+/// Adds the line to the lapse's ranges of missed lines, and its pending answers to the lapse's turns.
 fn note_missed(lapse: &mut RoomLapse, room: &Talk, line: &TalkLine) {
     match lapse.lines.last_mut() {
-        Some(run) if *run.end() + 1 == line.order => *run = *run.start()..=line.order,
+        Some(range) if *range.end() + 1 == line.order => *range = *range.start()..=line.order,
         _ => lapse.lines.push(line.order..=line.order),
     }
     let answers = room

@@ -1,6 +1,6 @@
 //! The rules of rooms, pure: who hears a line, and whose turn it is after it.
 //!
-//! A line of a person leads to at most `lines_max` lines at the table and [`GOSSIP_LINES_MAX`] outside. Each turn
+//! A line of a person leads to at most `lines_max` lines in the room and [`GOSSIP_LINES_MAX`] outside. Each turn
 //! carries how many may still follow from it, so no loop can cost more.
 
 mod addressing;
@@ -69,7 +69,7 @@ pub struct PersonLine {
     pub to: Vec<SeatNumber>,
     /// Only the addressees hear it.
     pub whisper: bool,
-    /// The mark of the stretch that the person is in.
+    /// The mark of the stretch of care that the person is in.
     pub care: Option<LineCare>,
     /// The process that generates the answers.
     pub host: Uuid,
@@ -116,33 +116,37 @@ impl RoomRules {
     }
 
     /// Adds a person's line, and the turns that it leads to.
-    pub fn say(&self, room: &mut Talk, said: PersonLine, now: DateTime<Utc>) -> TalkLine {
+    pub fn say(&self, room: &mut Talk, person_line: PersonLine, now: DateTime<Utc>) -> TalkLine {
         let audience = room
             .present()
             .map(|member| member.seat)
-            .filter(|seat| !said.whisper || *seat == said.seat || said.to.contains(seat))
+            .filter(|seat| {
+                !person_line.whisper || *seat == person_line.seat || person_line.to.contains(seat)
+            })
             .collect();
-        let is_inferred = said.to.is_empty();
+        let is_inferred = person_line.to.is_empty();
         let to = if is_inferred {
-            self.addressees(room, said.seat, &said.text)
+            self.addressees(room, person_line.seat, &person_line.text)
         } else {
-            said.to
+            person_line.to
         };
 
         let has_inferred_addressee = is_inferred && to.len() == 1 && !room.is_chat();
         let mut line = TalkLine {
-            id: said.id,
+            id: person_line.id,
             order: room.state.lines + 1,
-            seat: said.seat,
+            seat: person_line.seat,
             role: SpeakerRole::User,
-            care: said.care,
-            text: printable(said.text),
+            care: person_line.care,
+            text: printable(person_line.text),
             to,
             audience,
-            whisper: said.whisper,
+            whisper: person_line.whisper,
             fallback: false,
             passes_on: None,
-            account: room.member(said.seat).and_then(|member| member.account),
+            account: room
+                .member(person_line.seat)
+                .and_then(|member| member.account),
             at: now,
             changes: LineChanges {
                 in_story: self.world.story_mark(self.world.is_story(room)),
@@ -161,15 +165,15 @@ impl RoomRules {
             turn.kind != RoomTurnKind::GoOn || !line.audience.contains(&turn.speaker)
         });
 
-        self.plan_answers(room, &line, is_painful, said.host);
-        self.plan_gossip(room, &line, (line.seat, GOSSIP_LINES_MAX), said.host);
+        self.plan_answers(room, &line, is_painful, person_line.host);
+        self.plan_gossip(room, &line, (line.seat, GOSSIP_LINES_MAX), person_line.host);
         line
     }
 
-    /// Has the characters only answer for a while after a person's line that is painful. Returns true if it is.
+    /// If a person's line is painful, restricts the characters to answers for a while. Returns true if it is painful.
     fn note_pain(&self, room: &mut Talk, line: &TalkLine) -> bool {
         let care = self.care_of(line);
-        let lines = match &care {
+        let gentle_lines = match &care {
             None if self.world.pain(line).is_none() => return false,
             Some(care) if care.is_crisis() && care.parts > 0 => GENTLE_ROOM_LINES,
             _ => 1,
@@ -177,7 +181,7 @@ impl RoomRules {
         if care.is_some() {
             withhold_gossip(room, line.seat);
         }
-        room.state.gentle_until = room.state.gentle_until.max(line.order + lines);
+        room.state.gentle_until = room.state.gentle_until.max(line.order + gentle_lines);
         true
     }
 
@@ -206,7 +210,7 @@ impl RoomRules {
         text: &str,
     ) -> Option<SeatNumber> {
         let called = Addressing::of(room, text, person).called;
-        let at_table = room
+        let last_partner = room
             .state
             .partners
             .get(&person)
@@ -219,13 +223,13 @@ impl RoomRules {
         to.iter()
             .copied()
             .chain(called)
-            .chain(at_table)
+            .chain(last_partner)
             .chain(others)
             .find(|seat| room.member(*seat).is_some_and(|member| !member.is_person()))
     }
 
-    /// The next turn. An answer waits until a person who may hear it is present, and gossip waits until the table is
-    /// quiet.
+    /// The next turn. An answer waits until a person who may hear it is present, and gossip waits until no other turn
+    /// can be taken.
     pub fn next_turn(room: &Talk) -> Option<&RoomTurn> {
         let turns = &room.state.turns;
         turns
@@ -246,8 +250,13 @@ impl RoomRules {
 
     /// Gives a pending turn, and the other answers to the same line, the mark that a model's verdict calls for. After a
     /// danger, nobody banters or gossips.
-    pub fn take_verdict(room: &mut Talk, turn: MessageId, verdict: &CareVerdict) {
-        let Some(judged) = room.state.turns.iter().find(|pending| pending.id == turn) else {
+    pub fn take_verdict(room: &mut Talk, turn_id: MessageId, verdict: &CareVerdict) {
+        let Some(judged) = room
+            .state
+            .turns
+            .iter()
+            .find(|pending| pending.id == turn_id)
+        else {
             return;
         };
         let RoomTurn { cause, asker, .. } = *judged;
@@ -259,7 +268,7 @@ impl RoomRules {
             .iter_mut()
             .filter(|pending| pending.cause == cause)
         {
-            answer.care = match answer.id == turn {
+            answer.care = match answer.id == turn_id {
                 true => mark.clone(),
                 false => mark.as_ref().map(LineCare::followed),
             };
@@ -289,7 +298,7 @@ impl RoomRules {
     pub fn settle(
         &self,
         room: &mut Talk,
-        turn: MessageId,
+        turn_id: MessageId,
         TurnText { text, is_fallback }: TurnText,
         now: DateTime<Utc>,
     ) -> Option<TalkLine> {
@@ -297,7 +306,7 @@ impl RoomRules {
             .state
             .turns
             .iter()
-            .position(|pending| pending.id == turn)?;
+            .position(|pending| pending.id == turn_id)?;
         let is_gossip = room.state.turns[index].kind == RoomTurnKind::Gossip;
         let account = room.member(room.state.turns[index].asker)?.account;
         if !is_gossip && !is_awaited(room, &room.state.turns[index]) {
@@ -328,7 +337,8 @@ impl RoomRules {
             self.plan_gossip(room, &line, (turn.asker, turn.lines_left), turn.host);
         } else {
             room.state.spoke.insert(turn.speaker, line.order);
-            if !partners::note_line(room, &line) {
+            let asks_person = partners::update_partners(room, &line);
+            if !asks_person {
                 self.plan_going_on(room, &line, &turn);
                 let is_last_word = room
                     .state
@@ -343,6 +353,8 @@ impl RoomRules {
         Some(line)
     }
 
+    /// Queues the answers to a person's line. With `is_troubled`, a line without addressees is answered however little
+    /// stake the characters have in it.
     fn plan_answers(&self, room: &mut Talk, line: &TalkLine, is_troubled: bool, host: Uuid) {
         let care = self.care_of(line);
         let is_painful = care.is_some() || self.world.pain(line).is_some();
@@ -360,12 +372,12 @@ impl RoomRules {
         if line.to.is_empty() || (is_crisis && speakers.is_empty()) {
             let people = line.audience.iter().filter_map(|seat| room.member(*seat));
             let is_alone = people.filter(|member| member.is_person()).count() == 1;
-            let bar = match is_alone || is_troubled || may_be_confided {
+            let stake_min = match is_alone || is_troubled || may_be_confided {
                 true => f64::MIN,
                 false => stake::TO_ANSWER,
             };
             let dice = self.dice(room, line);
-            speakers.extend(stake::keenest(room, line, &listeners, bar, dice));
+            speakers.extend(stake::keenest(room, line, &listeners, stake_min, dice));
         }
         let lines_max = self.settings.lines_max.unwrap_or(LINES_MAX_DEFAULT);
         speakers.truncate(lines_max as usize);
@@ -375,13 +387,17 @@ impl RoomRules {
                 .partners
                 .retain(|person, _| *person != line.seat && !line.to.contains(person));
         }
-        // Nobody goes on after the answers to a painful line.
-        let last = speakers.last().copied().filter(|_| !is_painful);
+        // Only the last answer may be followed by further lines, and after a painful line none is.
+        let speaker_before_banter = speakers.last().copied().filter(|_| !is_painful);
         let lines_left = lines_max - u32::try_from(speakers.len()).unwrap_or(lines_max);
         let is_whispered = self.must_answer_in_whisper(room, line);
         for speaker in speakers {
             let mut turn = RoomTurn {
-                lines_left: if Some(speaker) == last { lines_left } else { 0 },
+                lines_left: if Some(speaker) == speaker_before_banter {
+                    lines_left
+                } else {
+                    0
+                },
                 ..turn_after(line, RoomTurnKind::Answer, speaker, host)
             };
             if is_whispered {
@@ -389,7 +405,7 @@ impl RoomRules {
                 turn.audience
                     .retain(|seat| [line.seat, speaker].contains(seat));
             }
-            queue(room, turn);
+            queue_turn(room, turn);
         }
     }
 
@@ -408,17 +424,22 @@ impl RoomRules {
             && care_for_text.and_then(|care| care.emergency) != Some(emergency)
     }
 
-    fn plan_going_on(&self, room: &mut Talk, line: &TalkLine, before: &RoomTurn) {
+    /// Queues a turn in which another character responds to `line`, unless the characters should stop now.
+    fn plan_going_on(&self, room: &mut Talk, line: &TalkLine, previous_turn: &RoomTurn) {
         let is_busy = room
             .state
             .turns
             .iter()
             .any(|turn| turn.kind != RoomTurnKind::Gossip && is_awaited(room, turn));
-        let has_company = room
+        let has_newcomer = room
             .present()
             .any(|member| !line.audience.contains(&member.seat));
         // Don't make a newcomer sit through a conversation that they can't hear.
-        if before.lines_left == 0 || is_busy || is_gentle(room) || (has_company && !line.whisper) {
+        if previous_turn.lines_left == 0
+            || is_busy
+            || is_gentle(room)
+            || (has_newcomer && !line.whisper)
+        {
             return;
         }
 
@@ -434,13 +455,13 @@ impl RoomRules {
         };
         if let Some(speaker) = speaker {
             let turn = RoomTurn {
-                asker: before.asker,
-                is_owed: before.is_owed,
-                lines_left: before.lines_left - 1,
+                asker: previous_turn.asker,
+                is_owed: previous_turn.is_owed,
+                lines_left: previous_turn.lines_left - 1,
                 due_at: line.at + self.settings.pause.duration(),
-                ..turn_after(line, RoomTurnKind::GoOn, speaker, before.host)
+                ..turn_after(line, RoomTurnKind::GoOn, speaker, previous_turn.host)
             };
-            queue(room, turn);
+            queue_turn(room, turn);
         }
     }
 
@@ -497,17 +518,18 @@ fn turn_after(line: &TalkLine, kind: RoomTurnKind, speaker: SeatNumber, host: Uu
 }
 
 /// Queues a turn. If the queue is full, the oldest turn that nobody present is waiting for is evicted.
-fn queue(room: &mut Talk, turn: RoomTurn) {
+fn queue_turn(room: &mut Talk, turn: RoomTurn) {
     if room.state.turns.len() >= TURNS_MAX {
         let mut turns = room.state.turns.iter();
-        let Some(idle) = turns.position(|turn| !is_awaited(room, turn)) else {
+        let Some(idle_index) = turns.position(|turn| !is_awaited(room, turn)) else {
             return;
         };
-        room.state.turns.remove(idle);
+        room.state.turns.remove(idle_index);
     }
     room.state.turns.push(turn);
 }
 
+/// True if a person in the turn's audience attends to it.
 fn is_awaited(room: &Talk, turn: &RoomTurn) -> bool {
     turn.audience.iter().any(|seat| {
         room.member(*seat).is_some_and(TalkMember::is_person) && attends(room, turn, *seat)
@@ -527,6 +549,7 @@ fn keep_gentle(room: &mut Talk, person: SeatNumber) {
     room.state.gentle_until = room.state.lines + GENTLE_ROOM_LINES;
 }
 
+/// True while characters only answer, because a recent line was painful.
 fn is_gentle(room: &Talk) -> bool {
     room.state.lines <= room.state.gentle_until
 }

@@ -5,7 +5,7 @@ use parlor_model::talks::plot::CastCircle;
 use parlor_model::talks::talk::{MemberStanding, Talk, TalkLine};
 
 impl RoomRules {
-    /// Adds narration, for the people at the table, connected or not, and those characters there who are among the
+    /// Adds narration, for the people in the room, connected or not, and those characters there who are among the
     /// `witnesses`. Nobody answers it.
     pub fn narrate(&self, room: &mut Talk, line: TalkLine, witnesses: &CastCircle) -> TalkLine {
         let audience = room
@@ -16,7 +16,7 @@ impl RoomRules {
                 member.is_person()
                     || self
                         .character(room, member)
-                        .is_some_and(|me| me.is_in(witnesses))
+                        .is_some_and(|character| character.is_in(witnesses))
             })
             .map(|member| member.seat)
             .collect();

@@ -2,7 +2,7 @@
 //! a check-in, a welcome, and all that follows from a line that came over HTTP.
 
 use super::answers::leads_on_from;
-use super::{RoomRules, queue, turn_after};
+use super::{RoomRules, queue_turn, turn_after};
 use chrono::{DateTime, Utc};
 use parlor_model::talks::talk::{
     CHARACTER_SEAT, MemberStanding, PERSON_SEAT, RoomTurn, RoomTurnKind, SeatNumber, Talk, TalkLine,
@@ -46,7 +46,8 @@ impl FirstLine {
 }
 
 impl RoomRules {
-    /// Has all that follows from a line said to its sender, even if they are not connected by then.
+    /// Marks the turns that follow from a line as owed, so that its sender gets them even if they are not connected by
+    /// then.
     pub fn owe_answers(room: &mut Talk, line: &TalkLine) {
         let turns = room.state.turns.iter_mut();
         for turn in turns.filter(|turn| leads_on_from(turn, line)) {
@@ -54,7 +55,7 @@ impl RoomRules {
         }
     }
 
-    /// The seats of a character and of a person, in this order, unless one of them has none or has left the table.
+    /// The seats of a character and of a person, in this order, unless one of them has none or has left the room.
     pub fn seats_for_check_in(
         room: &Talk,
         character: &Slug,
@@ -64,7 +65,7 @@ impl RoomRules {
             member
                 .character
                 .as_ref()
-                .is_some_and(|me| me.slug == *character)
+                .is_some_and(|seated| seated.slug == *character)
         })?;
         let person = room
             .person(account)
@@ -74,17 +75,17 @@ impl RoomRules {
 
     /// Plans a check-in, unless it is pending. Its reason is the person's own matter, so where others have a seat it
     /// is whispered.
-    pub fn plan_check_in(room: &mut Talk, first: FirstLine, now: DateTime<Utc>) {
-        if room.state.turns.iter().any(|turn| turn.id == first.id) {
+    pub fn plan_check_in(room: &mut Talk, first_line: FirstLine, now: DateTime<Utc>) {
+        if room.state.turns.iter().any(|turn| turn.id == first_line.id) {
             return;
         }
-        let mut audience = vec![first.character, first.person];
+        let mut audience = vec![first_line.character, first_line.person];
         audience.sort_unstable();
         let turn = RoomTurn {
             whisper: room.seated().count() > audience.len(),
-            ..first.into_turn(audience, now)
+            ..first_line.into_turn(audience, now)
         };
-        queue(room, turn);
+        queue_turn(room, turn);
     }
 
     /// The id of the line with which the owner of a room is welcomed.
@@ -111,7 +112,7 @@ impl RoomRules {
             host,
         };
         let audience = room.seated().map(|member| member.seat).collect();
-        queue(room, first.into_turn(audience, now));
+        queue_turn(room, first.into_turn(audience, now));
     }
 
     /// Makes a room of [`Talk::of_chat`] go on where the chat was. `latest` are the chat's last lines, oldest first.
@@ -139,12 +140,12 @@ impl RoomRules {
                 ..turn_after(line, RoomTurnKind::Answer, CHARACTER_SEAT, host)
             };
             room.state.confided_answer = Some(turn.id);
-            queue(room, turn);
+            queue_turn(room, turn);
         }
     }
 }
 
-/// True if the member in this seat is there for a turn's line. Somebody who has left the table is owed nothing.
+/// True if the member in this seat is there for a turn's line. Somebody who has left the room is owed nothing.
 pub(super) fn attends(room: &Talk, turn: &RoomTurn, seat: SeatNumber) -> bool {
     let is_owed = (turn.is_owed || turn.kind == RoomTurnKind::Answer) && turn.asker == seat;
     room.member(seat).is_some_and(|member| {
@@ -154,16 +155,19 @@ pub(super) fn attends(room: &Talk, turn: &RoomTurn, seat: SeatNumber) -> bool {
 
 /// The person's latest line, if nothing follows it but answers to earlier ones.
 fn unanswered(lines: &[TalkLine]) -> Option<&TalkLine> {
-    let (earlier, rest) = lines.split_at(
-        lines
-            .iter()
-            .rposition(|line| line.role == SpeakerRole::User)?,
-    );
-    let (line, later) = rest.split_first()?;
-    (!line.changes.deleted
-        && later.iter().all(|answer| {
-            let mut earlier = earlier.iter();
-            answer.is_narration() || earlier.any(|asked| asked.id.answer_id() == answer.id)
-        }))
-    .then_some(line)
+    let latest_index = lines
+        .iter()
+        .rposition(|line| line.role == SpeakerRole::User)?;
+    let (earlier, from_latest) = lines.split_at(latest_index);
+    let (latest, later) = from_latest.split_first()?;
+    if latest.changes.deleted {
+        return None;
+    }
+
+    let answers_earlier_line =
+        |answer: &TalkLine| earlier.iter().any(|line| line.id.answer_id() == answer.id);
+    let is_unanswered = later
+        .iter()
+        .all(|line| line.is_narration() || answers_earlier_line(line));
+    is_unanswered.then_some(latest)
 }

@@ -5,10 +5,10 @@ use super::addressing::Addressing;
 use parlor_model::talks::talk::{SeatNumber, Talk, TalkLine, TalkMember};
 
 impl RoomRules {
-    /// Lets the character who said the last line of a branch or of an import go on.
+    /// Makes the character who said the last line of a branch or of an import the partner of those whom it addressed.
     pub fn resume_after(room: &mut Talk, last: &TalkLine) {
         if last.is_by_character() && last.passes_on.is_none() {
-            note_line(room, last);
+            update_partners(room, last);
         }
     }
 
@@ -23,14 +23,14 @@ impl RoomRules {
 
 /// Makes a line's speaker the partner of the people whom it answers or calls. Returns true if it asks a person something,
 /// so that the others should wait for the reply.
-pub(super) fn note_line(room: &mut Talk, line: &TalkLine) -> bool {
+pub(super) fn update_partners(room: &mut Talk, line: &TalkLine) -> bool {
     let is_listening_person = |seat: &SeatNumber| {
         line.audience.contains(seat) && room.member(*seat).is_some_and(TalkMember::is_person)
     };
     let addressing = Addressing::of(room, &line.text, line.seat);
-    let asks_person = addressing.asked().is_some_and(|called| {
-        let asked = if called.is_empty() { &line.to } else { &called };
-        asked.iter().any(is_listening_person)
+    let asks_person = addressing.question_addressees().is_some_and(|called| {
+        let asked_seats = if called.is_empty() { &line.to } else { &called };
+        asked_seats.iter().any(is_listening_person)
     });
 
     let addressed: Vec<_> = line
@@ -46,9 +46,10 @@ pub(super) fn note_line(room: &mut Talk, line: &TalkLine) -> bool {
     asks_person
 }
 
-/// A question that names nobody, and that no character takes up, is left to the person who set them talking.
+/// Makes the speaker of the characters' last line the partner of `person`, if that line is a question that calls
+/// nobody. No character has taken it up, so it is left to the person who set them talking.
 pub(super) fn note_last_word(room: &mut Talk, line: &TalkLine, person: SeatNumber) {
-    let asked = Addressing::of(room, &line.text, line.seat).asked();
+    let asked = Addressing::of(room, &line.text, line.seat).question_addressees();
     if asked.is_some_and(|called| called.is_empty()) && line.audience.contains(&person) {
         room.state.partners.insert(person, line.seat);
     }

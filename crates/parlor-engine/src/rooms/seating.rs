@@ -1,4 +1,4 @@
-//! Who has a seat in a room, under which name, and who is at the table.
+//! Who has a seat in a room, under which name, and who is present.
 
 use super::RoomRules;
 use parlor_model::talks::earlier_personas::EarlierPersonas;
@@ -39,18 +39,18 @@ impl RoomRules {
     /// The room as characters see it. If its only person chose no name, their placeholder needs no number, so they
     /// are not addressed by name, as in a chat.
     pub fn for_prompts(room: &Talk) -> Cow<'_, Talk> {
-        let mut known = Cow::Borrowed(room);
+        let mut prompt_room = Cow::Borrowed(room);
         if !namesakes(room).is_empty() {
-            Self::tell_apart(known.to_mut());
+            Self::tell_apart(prompt_room.to_mut());
         }
         let mut people = room.members.iter().filter(|member| member.is_person());
         if let (Some(only), None) = (people.next(), people.next())
             && only.name.strip_prefix(NAMELESS) == Some(" 1")
-            && let Some(member) = known.to_mut().member_mut(only.seat)
+            && let Some(member) = prompt_room.to_mut().member_mut(only.seat)
         {
             member.name = NAMELESS.into();
         }
-        known
+        prompt_room
     }
 
     /// Numbers those whose names can pass for another member's, as they can in a room that an earlier release
@@ -66,15 +66,15 @@ impl RoomRules {
     /// Names the members of `other` for a prompt in `room`: a member of both rooms gets their name in `room`, and
     /// nobody else gets a name that could be mistaken for one of its members.
     pub fn name_as_in(other: &mut Talk, room: &Talk) {
-        let mut taken = NamesInTalk::of(room.members.iter().map(|member| member.name.as_str()));
+        let mut taken_names =
+            NamesInTalk::of(room.members.iter().map(|member| member.name.as_str()));
         for member in &mut other.members {
-            let same = room
-                .members
-                .iter()
-                .find(|same| same.account == member.account && same.character == member.character);
-            member.name = match same {
-                Some(same) => same.name.clone(),
-                None => taken.take(&member.name),
+            let counterpart = room.members.iter().find(|candidate| {
+                candidate.account == member.account && candidate.character == member.character
+            });
+            member.name = match counterpart {
+                Some(counterpart) => counterpart.name.clone(),
+                None => taken_names.take(&member.name),
             };
         }
     }
@@ -86,32 +86,32 @@ impl RoomRules {
         account: Uuid,
         name: Option<&str>,
     ) -> Result<SeatNumber, SeatRefusal> {
-        let people = room.seated().filter(|member| member.is_person()).count();
-        if room.seat_of(account).is_none() && people >= self.settings.people_max {
+        let people_count = room.seated().filter(|member| member.is_person()).count();
+        if room.seat_of(account).is_none() && people_count >= self.settings.people_max {
             return Err(SeatRefusal::People(self.settings.people_max));
         }
         Self::tell_apart(room);
         let seat = match room.person(account) {
             Some(member) => member.seat,
-            None => add(room, Some(account), None, MemberStanding::Seated),
+            None => add_member(room, Some(account), None, MemberStanding::Seated),
         };
-        let before = room
+        let people_up_to_seat = room
             .members
             .iter()
             .filter(|member| member.is_person() && member.seat <= seat);
-        let guest = format!("{NAMELESS} {}", before.count());
+        let guest_name = format!("{NAMELESS} {}", people_up_to_seat.count());
         // A person must not be mistaken for one of the world's characters, who may join or be mentioned later.
         let cast = self
             .world
             .public_cast()
-            .flat_map(|me| [me.name.as_str(), me.address().as_str()]);
+            .flat_map(|character| [character.name.as_str(), character.address().as_str()]);
         let reserved = RESERVED_NAMES
             .into_iter()
             .chain(cast)
             .chain(first_names(room))
             .chain(earlier_names(room, seat))
             .collect();
-        let name = free_name(room, seat, name.unwrap_or(&guest), reserved);
+        let name = free_name(room, seat, name.unwrap_or(&guest_name), reserved);
         room.rename(seat, name);
         if let Some(member) = room.member_mut(seat).filter(|member| !member.has_seat()) {
             member.standing = MemberStanding::Seated;
@@ -119,7 +119,7 @@ impl RoomRules {
         Ok(seat)
     }
 
-    /// Brings a character to the table.
+    /// Gives a character a seat in the room.
     pub fn seat_character(
         &self,
         room: &mut Talk,
@@ -145,7 +145,7 @@ impl RoomRules {
         if let Some(member) = room.character(&character) {
             return member.seat;
         }
-        let seat = add(room, None, Some(character), standing);
+        let seat = add_member(room, None, Some(character), standing);
         let name = free_name(room, seat, name, Vec::new());
         if let Some(member) = room.member_mut(seat) {
             member.name = name;
@@ -154,7 +154,7 @@ impl RoomRules {
         seat
     }
 
-    /// Changes a member's standing. A character who leaves the table loses their pending turns there.
+    /// Changes a member's standing. A character who is no longer seated loses their pending turns, except for gossip.
     pub fn set_standing(room: &mut Talk, seat: SeatNumber, standing: MemberStanding) {
         let Some(member) = room.member_mut(seat) else {
             return;
@@ -170,7 +170,7 @@ impl RoomRules {
         }
     }
 
-    /// Stops characters talking among themselves if someone has come to the table since `before`.
+    /// Stops characters talking among themselves if someone has become present since `before`.
     pub fn yield_to_newcomers(room: &mut Talk, before: &Talk) {
         let has_newcomer = room.present().any(|member| {
             !before
@@ -197,37 +197,39 @@ impl RoomRules {
             let slugs = self
                 .character(room, member)
                 .into_iter()
-                .flat_map(|me| [&me.slug, me.address()]);
+                .flat_map(|character| [&character.slug, character.address()]);
             is_wanted(&member.name) || slugs.map(Slug::as_str).any(is_wanted)
         };
-        let mut found: Vec<_> = room
+        let mut matches: Vec<_> = room
             .seated()
             .filter(|member| is_called(member) || member.name.split_whitespace().any(is_wanted))
             .collect();
 
-        // The world's own characters intercept nothing, and companions may be copies of one: "Biscuit", "Biscuit 2".
-        let are_all_of_world = found.iter().all(|member| {
+        // Among the world's own characters, which can't have chosen a name to intercept anything, an exact name does
+        // win. Companions may be copies of one character: "Biscuit", "Biscuit 2".
+        let are_all_of_world = matches.iter().all(|member| {
             self.character(room, member)
-                .is_some_and(|me| me.owner.is_none())
+                .is_some_and(|character| character.owner.is_none())
         });
         if are_all_of_world {
-            if found.iter().any(|member| is_wanted(&member.name)) {
-                found.retain(|member| is_wanted(&member.name));
-            } else if found.iter().any(is_called) {
-                found.retain(is_called);
+            if matches.iter().any(|member| is_wanted(&member.name)) {
+                matches.retain(|member| is_wanted(&member.name));
+            } else if matches.iter().any(is_called) {
+                matches.retain(is_called);
             }
         }
-        found
+        matches
     }
 }
 
-fn add(
+/// Adds a member, as yet without a name, and returns their seat.
+fn add_member(
     room: &mut Talk,
     account: Option<Uuid>,
     character: Option<RoomCharacter>,
     standing: MemberStanding,
 ) -> SeatNumber {
-    // Until somebody takes the invitation, the two of a former chat are still among themselves.
+    // Everything that the two of a former chat have said before the first other member joins stays confided.
     if room.state.confided_through > 0 && room.state.seats == PERSON_SEAT {
         room.state.confided_through = room.state.lines;
     }
@@ -270,12 +272,14 @@ fn first_names(room: &Talk) -> impl Iterator<Item = &str> {
     room.members
         .iter()
         .filter(|member| !member.is_person())
-        .filter_map(|member| Some(member.name.split_once(' ')?.0))
+        .filter_map(|member| member.name.split_once(' '))
+        .map(|(first_name, _)| first_name)
 }
 
 /// Returns the members whose names look like another's, each with a numbered name.
 fn namesakes(room: &Talk) -> Vec<(SeatNumber, Name)> {
     let mut members: Vec<_> = room.members.iter().collect();
+    // Whoever comes first in this order keeps their name: characters before people, then undisguised names, then seats.
     members.sort_by_key(|member| (!is_undisguised(&member.name), member.seat));
     let (people, characters): (Vec<_>, Vec<_>) =
         members.into_iter().partition(|member| member.is_person());
@@ -284,8 +288,8 @@ fn namesakes(room: &Talk) -> Vec<(SeatNumber, Name)> {
         .into_iter()
         .map(|member| (member, taken.take(&member.name)))
         .collect();
-    let of_characters = names.iter().map(|(_, name)| name.as_str());
-    let mut taken = NamesInTalk::of(of_characters.chain(first_names(room)));
+    let character_names = names.iter().map(|(_, name)| name.as_str());
+    let mut taken = NamesInTalk::of(character_names.chain(first_names(room)));
     names.extend(
         people
             .into_iter()

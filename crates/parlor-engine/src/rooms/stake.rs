@@ -26,43 +26,43 @@ const WHIM: f64 = 0.25;
 /// Words that share a prefix of this many letters count as forms of the same word.
 const STEM_CHARS: usize = 5;
 
-/// The listener with the highest stake, if it reaches `bar`.
+/// The listener with the highest stake, if it reaches `stake_min`.
 pub(super) fn keenest(
     room: &Talk,
     line: &TalkLine,
     listeners: &[(SeatNumber, &Character)],
-    bar: f64,
+    stake_min: f64,
     dice: Dice,
 ) -> Option<SeatNumber> {
-    let said: Vec<_> = stems(&line.text).collect();
+    let line_stems: Vec<_> = stems(&line.text).collect();
     let named = Addressing::of(room, &line.text, line.seat).named;
     let state = &room.state;
     let mut roll = dice.roll("stake");
-    let stakes = listeners.iter().map(|(seat, me)| {
-        let mut interests = me
+    let stakes = listeners.iter().map(|(seat, listener)| {
+        let mut interests = listener
             .likes
             .iter()
-            .chain(&me.dislikes)
+            .chain(&listener.dislikes)
             .flat_map(|text| stems(text));
-        let is_touched = named.contains(seat) || interests.any(|stem| said.contains(&stem));
+        let is_touched = named.contains(seat) || interests.any(|stem| line_stems.contains(&stem));
         let bond = state.bonds.get(seat).and_then(|with| with.get(&line.seat));
-        let silent = state
+        let silent_lines = state
             .spoke
             .get(seat)
             .map_or(LONG_SILENCE, |last| line.order.saturating_sub(*last));
         let is_partner = line.to.contains(seat);
         let stake = TOPIC * f64::from(is_touched)
             + BOND * bond.map_or(0.0, |bond| bond.abs())
-            + SILENCE * f64::from(silent.min(LONG_SILENCE)) / f64::from(LONG_SILENCE)
+            + SILENCE * f64::from(silent_lines.min(LONG_SILENCE)) / f64::from(LONG_SILENCE)
             + PARTNER * f64::from(is_partner)
             + QUESTION * f64::from(is_question(&line.text))
-            + TEMPER * me.traits.get("extraversion").copied().unwrap_or(0.5)
+            + TEMPER * listener.traits.get("extraversion").copied().unwrap_or(0.5)
             + WHIM * roll.unit();
         (*seat, stake)
     });
     stakes
-        .max_by(|a, b| a.1.total_cmp(&b.1))
-        .filter(|(_, stake)| *stake >= bar)
+        .max_by(|(_, one), (_, other)| one.total_cmp(other))
+        .filter(|(_, stake)| *stake >= stake_min)
         .map(|(seat, _)| seat)
 }
 

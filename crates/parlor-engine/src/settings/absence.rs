@@ -45,8 +45,8 @@ impl Absence {
         now: DateTime<Utc>,
         roll: &mut Roll,
     ) -> Option<&str> {
-        let away = now - seen_at? >= TimeDelta::days(i64::from(self.days));
-        if !away || !roll.chance(self.chance) {
+        let is_away = now - seen_at? >= TimeDelta::days(i64::from(self.days));
+        if !is_away || !roll.chance(self.chance) {
             return None;
         }
         roll.pick(&self.topics).map(String::as_str)

@@ -63,6 +63,7 @@ impl Period {
     }
 
     fn length_around(self, day: NaiveDate) -> Option<i64> {
+        // A period that includes `day` may have begun in the year before.
         let years = [day.year() - 1, day.year()];
         let (from, to) = years
             .into_iter()
@@ -74,6 +75,7 @@ impl Period {
     /// The period's first and last day, if it starts in `year`.
     fn begun_in(self, year: i32) -> Option<(NaiveDate, NaiveDate)> {
         let from = self.from.of_year(year)?;
+        // If the end comes before the start in the same year, the period runs into the next year.
         let to = match self.to {
             Day::Dated(to) => to,
             to => to
@@ -117,15 +119,16 @@ impl Day {
 fn easter(year: i32) -> Option<NaiveDate> {
     let golden = year % 19;
     let century = year / 100;
-    let of_century = year % 100;
+    let year_of_century = year % 100;
     let leaps = century / 4;
     let moon = (century - (century + 8) / 25 + 1) / 3;
     let epact = (19 * golden + century - leaps - moon + 15) % 30;
-    let weekday = (32 + 2 * (century % 4) + 2 * (of_century / 4) - epact - of_century % 4) % 7;
+    let weekday =
+        (32 + 2 * (century % 4) + 2 * (year_of_century / 4) - epact - year_of_century % 4) % 7;
     let late = (golden + 11 * epact + 22 * weekday) / 451;
-    let place = epact + weekday - 7 * late + 114;
-    let month = u32::try_from(place / 31);
-    let day = u32::try_from(place % 31 + 1);
+    let month_and_day = epact + weekday - 7 * late + 114;
+    let month = u32::try_from(month_and_day / 31);
+    let day = u32::try_from(month_and_day % 31 + 1);
     NaiveDate::from_ymd_opt(year, month.ok()?, day.ok()?)
 }
 

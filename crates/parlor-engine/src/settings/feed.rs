@@ -152,10 +152,10 @@ impl Feed {
         let weights = &self.weights;
         let age_minutes = post.age_seconds.max(0.0) / 60.0;
         let recency = libm::exp2(-age_minutes / weights.half_life_minutes.max(1.0));
-        let taken_up = f64::from(post.likes) + f64::from(post.replies) + f64::from(post.reposts);
+        let reactions = f64::from(post.likes) + f64::from(post.replies) + f64::from(post.reposts);
         weights.recency * recency
             + weights.interest * post.interest.clamp(-1.0, 1.0)
-            + weights.popularity * libm::log10(1.0 + taken_up)
+            + weights.popularity * libm::log10(1.0 + reactions)
             + weights.closeness * f64::from(post.followed)
     }
 
@@ -171,7 +171,7 @@ impl Feed {
             })
             .enumerate()
             .collect();
-        ranked.sort_by(|one, other| other.1.total_cmp(&one.1));
+        ranked.sort_by(|(_, one_rank), (_, other_rank)| other_rank.total_cmp(one_rank));
         ranked.into_iter().map(|(index, _)| index).collect()
     }
 
@@ -181,7 +181,7 @@ impl Feed {
     #[inline]
     pub fn react(&self, dice: Dice, interest: f64) -> Reaction {
         let warmth = warmth(interest);
-        let mut left = dice.roll("feed.react").unit();
+        let mut remaining_draw = dice.roll("feed.react").unit();
         let reactions = [
             (Reaction::Repost, self.repost),
             (Reaction::Reply, self.reply),
@@ -189,17 +189,17 @@ impl Feed {
         ];
         for (reaction, chance) in reactions {
             let chance = chance * warmth;
-            if left < chance {
+            if remaining_draw < chance {
                 return reaction;
             }
-            left -= chance;
+            remaining_draw -= chance;
         }
         Reaction::Ignore
     }
 
-    /// Whether a reader follows a post's author after reading it, given whether they did `before`.
-    pub fn follows_after(&self, dice: Dice, interest: f64, before: bool) -> bool {
-        if before {
+    /// Whether a reader follows a post's author after reading it, given whether they did `was_following`.
+    pub fn follows_after(&self, dice: Dice, interest: f64, was_following: bool) -> bool {
+        if was_following {
             !dice.chance("feed.unfollow", self.unfollow * warmth(-interest))
         } else {
             dice.chance("feed.follow", self.follow * warmth(interest))

@@ -60,13 +60,13 @@ impl Friendship {
 
     /// True for friends, false for rivals, `None` for neither. `affinity` is -1 to 1.
     pub fn known(&self, affinity: f64) -> Option<bool> {
-        let line = f64::from(self.known_from) / 100.0;
-        (affinity.abs() >= line).then_some(affinity > 0.0)
+        let threshold = f64::from(self.known_from) / 100.0;
+        (affinity.abs() >= threshold).then_some(affinity > 0.0)
     }
 
     /// An opinion after hearing a friend's. Rivals have no influence.
-    pub fn swayed(&self, own: f64, friends: f64, affinity: f64) -> f64 {
-        own + self.pull * affinity.max(0.0) * (friends - own)
+    pub fn swayed(&self, own_opinion: f64, friends_opinion: f64, affinity: f64) -> f64 {
+        own_opinion + self.pull * affinity.max(0.0) * (friends_opinion - own_opinion)
     }
 
     /// Inserts or updates a bond in the sorted list.

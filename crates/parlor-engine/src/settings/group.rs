@@ -62,58 +62,59 @@ impl Group {
     /// Draws `size` values from `0..free` uniformly, in draw order (a partial Fisher-Yates shuffle).
     #[must_use]
     pub fn draw(free: usize, size: usize, roll: &mut Roll) -> Vec<usize> {
-        let mut all: Vec<usize> = (0..free).collect();
+        let mut indexes: Vec<usize> = (0..free).collect();
         for index in 0..size.min(free) {
             let other = index + roll.below(free - index);
-            all.swap(index, other);
+            indexes.swap(index, other);
         }
-        all.truncate(size);
-        all
+        indexes.truncate(size);
+        indexes
     }
 
     /// The speaker of each line, as an index among `size` participants. The first is 0.
     #[must_use]
     pub fn order(&self, size: usize, roll: &mut Roll) -> Vec<usize> {
-        let mut left = self.shares(size, roll);
-        let mut total: usize = left.iter().sum();
-        let mut order = Vec::with_capacity(total);
-        let mut next = 0;
-        while total > 0 {
-            left[next] -= 1;
-            total -= 1;
-            order.push(next);
-            if total > 0 {
-                next = next_speaker(next, &left, total, roll);
+        let mut lines_left = self.draw_line_counts(size, roll);
+        let mut total_left: usize = lines_left.iter().sum();
+        let mut order = Vec::with_capacity(total_left);
+        let mut speaker = 0;
+        while total_left > 0 {
+            lines_left[speaker] -= 1;
+            total_left -= 1;
+            order.push(speaker);
+            if total_left > 0 {
+                speaker = next_speaker(speaker, &lines_left, total_left, roll);
             }
         }
         order
     }
 
     /// How many lines each participant says.
-    fn shares(&self, size: usize, roll: &mut Roll) -> Vec<usize> {
+    fn draw_line_counts(&self, size: usize, roll: &mut Roll) -> Vec<usize> {
         let min = self.lines_min as usize;
         let max = self.lines_max as usize;
         let span = max.saturating_sub(min) + 1;
-        let mut shares: Vec<usize> = (0..size).map(|_| min + roll.below(span)).collect();
-        if let [first, second] = shares.as_mut_slice() {
+        let mut line_counts: Vec<usize> = (0..size).map(|_| min + roll.below(span)).collect();
+        if let [first, second] = line_counts.as_mut_slice() {
             // Two participants take turns, so the opener says as many lines as the other, or one more.
             let more = (*first).max(*second);
             let less = (*first).min(*second);
             (*first, *second) = (more, less.max(more - 1));
         }
-        shares
+        line_counts
     }
 }
 
 /// Picks the speaker after `last` from the others, weighted by their remaining lines. Someone with more lines left
 /// than all others together must be next, or they would later speak twice in a row.
-fn next_speaker(last: usize, left: &[usize], total: usize, roll: &mut Roll) -> usize {
-    let must = (0..left.len()).find(|who| *who != last && left[*who] * 2 > total);
-    if let Some(who) = must {
+fn next_speaker(last: usize, lines_left: &[usize], total_left: usize, roll: &mut Roll) -> usize {
+    let forced_speaker =
+        (0..lines_left.len()).find(|who| *who != last && lines_left[*who] * 2 > total_left);
+    if let Some(who) = forced_speaker {
         return who;
     }
-    let weights = (0..left.len()).map(|who| if who == last { 0 } else { left[who] });
-    weighted_index(roll.below(total - left[last]), weights).unwrap_or(last)
+    let weights = (0..lines_left.len()).map(|who| if who == last { 0 } else { lines_left[who] });
+    weighted_index(roll.below(total_left - lines_left[last]), weights).unwrap_or(last)
 }
 
 #[cfg(test)]

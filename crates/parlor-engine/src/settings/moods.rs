@@ -71,15 +71,15 @@ pub struct ParticipantMood {
 impl Moods {
     /// True when these sides make a conflict.
     pub fn is_conflict(&self, sides: impl Iterator<Item = Side>) -> bool {
-        let (fors, againsts, all) = count(sides);
-        let share = fors.min(againsts) as f64 / all.max(1) as f64;
+        let counts = SideCounts::of(sides);
+        let share = counts.in_favor.min(counts.against) as f64 / counts.total.max(1) as f64;
         share >= self.conflict
     }
 
     /// Updates moods and strikes. Returns whether it was a conflict.
     pub fn settle(&self, feelings: &mut [ParticipantMood], roll: &mut Roll) -> bool {
         if self.is_conflict(feelings.iter().map(|feeling| feeling.side)) {
-            self.quarrel(feelings, roll);
+            self.apply_conflict(feelings, roll);
             return true;
         }
         for feeling in feelings {
@@ -91,11 +91,12 @@ impl Moods {
         false
     }
 
-    fn quarrel(&self, feelings: &mut [ParticipantMood], roll: &mut Roll) {
-        let (fors, againsts, _) = count(feelings.iter().map(|feeling| feeling.side));
+    /// Applies a conflict to the participants' moods and strikes, as the module's documentation describes.
+    fn apply_conflict(&self, feelings: &mut [ParticipantMood], roll: &mut Roll) {
+        let counts = SideCounts::of(feelings.iter().map(|feeling| feeling.side));
         let loses = |side: Side| match side {
-            Side::For => fors <= againsts,
-            Side::Against => againsts <= fors,
+            Side::For => counts.in_favor <= counts.against,
+            Side::Against => counts.against <= counts.in_favor,
             Side::Neutral => false,
         };
 
@@ -104,7 +105,7 @@ impl Moods {
             if feeling.mood == Mood::Unhappy {
                 feeling.unhappy_count = feeling.unhappy_count.saturating_add(1);
                 is_anyone_hurt = true;
-            } else if loses(feeling.side) && roll.chance(self.hurts(feeling.neuroticism)) {
+            } else if loses(feeling.side) && roll.chance(self.hurt_chance(feeling.neuroticism)) {
                 feeling.mood = feeling.mood.down(self.fall);
                 is_anyone_hurt = true;
             }
@@ -113,27 +114,42 @@ impl Moods {
             return;
         }
 
-        let anxious = feelings
+        // A conflict always hurts somebody.
+        let most_anxious = feelings
             .iter_mut()
             .filter(|feeling| loses(feeling.side))
             .max_by(|a, b| a.neuroticism.total_cmp(&b.neuroticism));
-        if let Some(feeling) = anxious {
+        if let Some(feeling) = most_anxious {
             feeling.mood = feeling.mood.down(self.fall);
         }
     }
 
-    fn hurts(&self, neuroticism: f64) -> f64 {
+    fn hurt_chance(&self, neuroticism: f64) -> f64 {
         self.hurt_min + (self.hurt_max - self.hurt_min) * neuroticism
     }
 }
 
-/// Counts the participants for, against, and in total.
-fn count(sides: impl Iterator<Item = Side>) -> (usize, usize, usize) {
-    sides.fold((0, 0, 0), |(fors, againsts, all), side| match side {
-        Side::For => (fors + 1, againsts, all + 1),
-        Side::Against => (fors, againsts + 1, all + 1),
-        Side::Neutral => (fors, againsts, all + 1),
-    })
+/// How many participants are on each side. The total includes the neutral ones.
+#[derive(Default)]
+struct SideCounts {
+    in_favor: usize,
+    against: usize,
+    total: usize,
+}
+
+impl SideCounts {
+    fn of(sides: impl Iterator<Item = Side>) -> Self {
+        let mut counts = Self::default();
+        for side in sides {
+            counts.total += 1;
+            match side {
+                Side::For => counts.in_favor += 1,
+                Side::Against => counts.against += 1,
+                Side::Neutral => {}
+            }
+        }
+        counts
+    }
 }
 
 #[cfg(test)]

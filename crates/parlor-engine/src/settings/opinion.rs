@@ -67,7 +67,7 @@ pub struct TraitWeights {
 
 impl TraitWeights {
     /// The weighted sum of the traits, each centered on its midpoint.
-    fn of(&self, traits: &Traits) -> f64 {
+    fn weighted_sum(&self, traits: &Traits) -> f64 {
         let weights = [
             self.openness,
             self.conscientiousness,
@@ -143,8 +143,10 @@ impl Side {
 impl Opinion {
     /// The opinion of someone with these traits on a topic, before other mechanics. `whim` is -1 to 1.
     pub fn of(&self, traits: &Traits, category: Option<&str>, sentiment: f64, whim: f64) -> f64 {
-        let interest = category.map_or(0.0, |category| self.interest(category).of(traits));
-        self.feeling * sentiment + self.character.of(traits) + interest + self.whim * whim
+        let interest = category.map_or(0.0, |category| {
+            self.interest_weights(category).weighted_sum(traits)
+        });
+        self.feeling * sentiment + self.character.weighted_sum(traits) + interest + self.whim * whim
     }
 
     pub fn side(&self, opinion: f64) -> Side {
@@ -157,7 +159,7 @@ impl Opinion {
         }
     }
 
-    fn interest(&self, category: &str) -> TraitWeights {
+    fn interest_weights(&self, category: &str) -> TraitWeights {
         self.categories
             .get(category)
             .copied()

@@ -58,6 +58,7 @@ impl MechanicSettings for Pool {
 }
 
 impl Pool {
+    /// The relative frequency of a category's topics: 1 unless the world sets another.
     pub fn weight(&self, category: Option<&str>) -> f64 {
         category
             .and_then(|category| self.weights.get(category))
@@ -71,20 +72,21 @@ impl Pool {
         let Some(at_once) = self.at_once else {
             return topics;
         };
-        let (mut part, mut others): (Vec<_>, Vec<_>) =
+        let (mut selected, mut others): (Vec<_>, Vec<_>) =
             topics.into_iter().partition(|topic| topic.season.is_some());
         let at_once = at_once as usize;
         if others.len() > at_once {
             // Sort by hash, so that each subset is a mix whatever the source's order.
             others.sort_by_cached_key(|topic| (hash(&topic.text), topic.text.clone()));
-            let period = i64::from(self.refresh_hours.max(1)) * 3_600;
-            let turn = usize::try_from(now.timestamp() / period).unwrap_or(0);
-            let start = turn % others.len() * at_once % others.len();
+            let period_seconds = i64::from(self.refresh_hours.max(1)) * 3_600;
+            // Each refresh takes the next `at_once` topics, wrapping around at the end.
+            let refresh_number = usize::try_from(now.timestamp() / period_seconds).unwrap_or(0);
+            let start = refresh_number % others.len() * at_once % others.len();
             others.rotate_left(start);
             others.truncate(at_once);
         }
-        part.append(&mut others);
-        part
+        selected.append(&mut others);
+        selected
     }
 }
 

@@ -53,10 +53,10 @@ impl RareEvents {
             return None;
         }
         let span = self.coins_max.saturating_sub(self.coins_min) as usize + 1;
-        let more = u32::try_from(roll.below(span)).unwrap_or(0);
+        let extra_coins = u32::try_from(roll.below(span)).unwrap_or(0);
         Some(RareEvent {
             topic: roll.pick(&self.topics).map(String::as_str),
-            coins: self.coins_min + more,
+            coins: self.coins_min + extra_coins,
         })
     }
 }

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 /// Built-in seasons and holidays, which a world need not define.
-const KNOWN: [(&str, &str); 12] = [
+const BUILT_IN: [(&str, &str); 12] = [
     ("spring", "03-01..05-31"),
     ("summer", "06-01..08-31"),
     ("autumn", "09-01..11-30"),
@@ -48,7 +48,7 @@ pub struct Seasons {
 impl Default for Seasons {
     fn default() -> Self {
         Self {
-            days: KNOWN
+            days: BUILT_IN
                 .map(|(name, days)| (name.to_owned(), days.to_owned()))
                 .into(),
             draw: 3.0,
@@ -72,9 +72,10 @@ impl Seasons {
         }
     }
 
+    /// The days of a season that the world or [`BUILT_IN`] names. Any other `season` is read as days itself.
     fn days_of(&self, season: &str) -> Option<Days> {
         let days = self.days.get(season).map(String::as_str).or_else(|| {
-            KNOWN
+            BUILT_IN
                 .iter()
                 .find(|(name, _)| *name == season)
                 .map(|(_, days)| *days)

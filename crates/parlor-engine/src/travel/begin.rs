@@ -27,19 +27,19 @@ pub fn begin(
     let groups = u32::try_from(places.len()).unwrap_or(u32::MAX);
 
     for (n, place) in (0..).zip(places) {
-        let left = travel.max_moves.map(|max| share(max, groups, n));
-        if left == Some(0) {
+        let moves_left = travel.max_moves.map(|max| share(max, groups, n));
+        if moves_left == Some(0) {
             break;
         }
 
         let event = EventId::derive(id.0, &format!("group {n}"));
-        let made = Move {
+        let first_move = Move {
             id: event,
             world: world.name.clone(),
             run: id,
             group: ConversationId::derive(event.0, "group"),
             hop: 0,
-            left,
+            left: moves_left,
             from: None,
             to: place.named(),
             bound_for: None,
@@ -47,7 +47,7 @@ pub fn begin(
             characters: Vec::new(),
             tired: Vec::new(),
             incident: Incident {
-                deck: deck::dealt(travel, n, groups),
+                deck: deck::initial_deck(travel, n, groups),
                 ..Incident::default()
             },
             by: MovedBy::Start,
@@ -55,8 +55,8 @@ pub fn begin(
             sent_at: now,
             arrived_at: None,
         };
-        run.sends.push(row(&made, pace * n / groups));
-        run.starts.push(made);
+        run.sends.push(row(&first_move, pace * n / groups));
+        run.starts.push(first_move);
     }
     run
 }
@@ -69,29 +69,30 @@ fn starting_places<'w>(
     run: &NewTravelRun,
     mut roll: Roll,
 ) -> Vec<&'w Arc<Place>> {
-    let mut people: HashMap<&Slug, u32> = HashMap::new();
+    let mut residents_by_place: HashMap<&Slug, u32> = HashMap::new();
     for (_, place) in &run.cast {
-        *people.entry(place).or_default() += 1;
+        *residents_by_place.entry(place).or_default() += 1;
     }
     let groups_at = |place: &Place| {
-        let residents = people.get(&place.slug).copied().unwrap_or(0);
+        let residents = residents_by_place.get(&place.slug).copied().unwrap_or(0);
         // A place with fewer residents than a full group still starts one, unless it is empty.
         (residents / travel.group_max.max(1)).max(residents.min(1))
     };
 
     let groups = usize::try_from(travel.groups).unwrap_or(usize::MAX);
     let mut starting_places = Vec::new();
+    // Each round gives one more group to every place that has residents for it.
     for round in 0.. {
-        let mut open: Vec<_> = world
+        let mut candidates: Vec<_> = world
             .places
             .iter()
             .filter(|place| groups_at(place) > round)
             .collect();
-        if open.is_empty() {
+        if candidates.is_empty() {
             break;
         }
-        while !open.is_empty() && starting_places.len() < groups {
-            starting_places.push(open.swap_remove(roll.below(open.len())));
+        while !candidates.is_empty() && starting_places.len() < groups {
+            starting_places.push(candidates.swap_remove(roll.below(candidates.len())));
         }
     }
     starting_places
@@ -105,7 +106,12 @@ pub fn at_home(world: &World, id: RunId, now: DateTime<Utc>) -> NewTravelRun {
         at: now,
         cast: world
             .public_cast()
-            .filter_map(|c| Some((c.slug.clone(), world.home_of(c)?.slug.clone())))
+            .filter_map(|character| {
+                Some((
+                    character.slug.clone(),
+                    world.home_of(character)?.slug.clone(),
+                ))
+            })
             .collect(),
         starts: Vec::new(),
         sends: Vec::new(),

@@ -9,12 +9,12 @@ use std::sync::Arc;
 /// How many characters are tried for one role, which bounds the search.
 const AUDITIONS_MAX: usize = 8;
 
-/// A different character for each role, in the order of the roles, such that `suits` accepts them all. Those who come
-/// earlier in `people` are preferred.
+/// A different character for each role, in the order of the roles, such that `is_suitable` accepts them all. Those who
+/// come earlier in `people` are preferred.
 pub(super) fn cast_roles<'p>(
     roles: &SceneRoles,
     people: &[&'p Arc<Character>],
-    suits: &dyn Fn(&[&Arc<Character>]) -> bool,
+    is_suitable: &dyn Fn(&[&Arc<Character>]) -> bool,
 ) -> Option<Vec<&'p Arc<Character>>> {
     let mut candidates = Vec::with_capacity(roles.len());
     for words in roles.values() {
@@ -31,24 +31,24 @@ pub(super) fn cast_roles<'p>(
     }
 
     let mut cast = Vec::with_capacity(roles.len());
-    complete_cast(&mut cast, &candidates, suits).then_some(cast)
+    complete_cast(&mut cast, &candidates, is_suitable).then_some(cast)
 }
 
 /// Adds characters for the remaining roles to `cast`. Returns false, and leaves it as it was, if that is impossible.
 fn complete_cast<'p>(
     cast: &mut Vec<&'p Arc<Character>>,
     candidates: &[Vec<&'p Arc<Character>>],
-    suits: &dyn Fn(&[&Arc<Character>]) -> bool,
+    is_suitable: &dyn Fn(&[&Arc<Character>]) -> bool,
 ) -> bool {
     let Some(able) = candidates.get(cast.len()) else {
-        return suits(cast);
+        return is_suitable(cast);
     };
     for who in able {
         if cast.iter().any(|other| other.slug == who.slug) {
             continue;
         }
         cast.push(who);
-        if complete_cast(cast, candidates, suits) {
+        if complete_cast(cast, candidates, is_suitable) {
             return true;
         }
         cast.pop();
@@ -82,7 +82,7 @@ impl SceneNames<'_> {
 
     /// The position of a role in the cast.
     pub(super) fn index_of(&self, role: &str) -> Option<usize> {
-        self.roles.keys().position(|known| known == role)
+        self.roles.keys().position(|name| name == role)
     }
 }
 

@@ -12,11 +12,12 @@ const SHARES_MAX: u32 = 8;
 /// The set of used cards is written in hexadecimal digits.
 const CARDS_PER_DIGIT: usize = 4;
 
-/// The deck of a group at one arrival.
+/// The deck of a group at one arrival. It holds `None` if moves carry no deck, and every card then counts as owned and
+/// unused.
 pub(super) struct DeckInHand(Option<GroupDeck>);
 
 /// The deck with which the `share`-th of `shares` groups starts.
-pub(super) fn dealt(travel: &Travel, share: u32, shares: u32) -> Option<GroupDeck> {
+pub(super) fn initial_deck(travel: &Travel, share: u32, shares: u32) -> Option<GroupDeck> {
     let has_lines = !(travel.incidents.is_empty() && travel.storylines.is_empty());
     (has_lines && travel.groups <= SHARES_MAX).then(|| GroupDeck {
         share,
@@ -43,6 +44,7 @@ pub(super) fn first_of_storyline(travel: &Travel, index: usize) -> usize {
         .flat_map(|table| &table.scenes)
         .map(|scene| scene.lines.len())
         .sum();
+    // The cards of all the incidents come before those of the storylines.
     first_of_incident(travel, usize::MAX) + things + lines
 }
 
@@ -50,12 +52,14 @@ impl DeckInHand {
     pub(super) fn of(travel: &Travel, arrival: &Move) -> Self {
         // A group that set out before its world had any lines takes the whole deck.
         let carried = arrival.incident.deck.clone();
-        let Some(mut deck) = carried.or_else(|| dealt(travel, 0, 1)) else {
+        let Some(mut deck) = carried.or_else(|| initial_deck(travel, 0, 1)) else {
             return Self(None);
         };
 
-        // Many lines wait for a character or a place that doesn't come, so a share is never used up entirely.
-        let share = first_of_storyline(travel, usize::MAX) / deck.shares.max(1) as usize;
+        // Many lines wait for a character or a place that doesn't come, so a share is never used up entirely. The used
+        // cards are therefore forgotten after half as many moves as the share has cards.
+        let card_count = first_of_storyline(travel, usize::MAX);
+        let share = card_count / deck.shares.max(1) as usize;
         if arrival.hop.saturating_sub(deck.since) as usize >= share.div_ceil(2) {
             deck.since = arrival.hop;
             deck.used.clear();
@@ -78,10 +82,13 @@ impl DeckInHand {
 
     pub(super) fn mark_used(&mut self, card: usize) {
         let Some(deck) = &mut self.0 else { return };
-        let at = card / CARDS_PER_DIGIT;
-        deck.used = (0..deck.used.len().max(at + 1))
-            .map(|n| {
-                let digit = digit_of(&deck.used, n) | if n == at { bit_of(card) } else { 0 };
+        let card_digit = card / CARDS_PER_DIGIT;
+        deck.used = (0..deck.used.len().max(card_digit + 1))
+            .map(|index| {
+                let mut digit = digit_of(&deck.used, index);
+                if index == card_digit {
+                    digit |= bit_of(card);
+                }
                 char::from_digit(digit, 16).unwrap_or('0')
             })
             .collect();
@@ -92,9 +99,10 @@ impl DeckInHand {
     }
 }
 
-fn digit_of(used: &str, at: usize) -> u32 {
+/// The value of one hexadecimal digit of the set of used cards. Digits beyond its end are zero.
+fn digit_of(used: &str, index: usize) -> u32 {
     used.as_bytes()
-        .get(at)
+        .get(index)
         .and_then(|byte| char::from(*byte).to_digit(16))
         .unwrap_or(0)
 }

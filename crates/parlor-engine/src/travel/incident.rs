@@ -38,14 +38,21 @@ pub fn incident_of(place: &Place, departure: &Departure, words: Option<String>) 
     let narration = words
         .map(one_line)
         .filter(|text| !text.is_empty())
-        .unwrap_or_else(|| plain(place, departure));
-    let text = fit(narration).unwrap_or_else(|| plain(place, departure));
+        .unwrap_or_else(|| plain_sentence(place, departure));
+    let text = shorten_to_fit(narration).unwrap_or_else(|| plain_sentence(place, departure));
     let (event, consequence) = match text.rsplit_once("; ") {
         Some((event, consequence)) => (event, consequence.trim_end_matches('.').to_owned()),
         None => (text.as_str(), format!("off to {}", departure.to.name)),
     };
-    let named = departure.stay.iter().filter(|c| mentions(event, &c.name));
-    let took_part = departure.go.iter().chain(named).map(|c| c.name.clone());
+    let named_bystanders = departure
+        .stay
+        .iter()
+        .filter(|character| mentions(event, &character.name));
+    let took_part = departure
+        .go
+        .iter()
+        .chain(named_bystanders)
+        .map(|character| character.name.clone());
     Incident {
         took_part: took_part.collect(),
         consequence,
@@ -54,12 +61,13 @@ pub fn incident_of(place: &Place, departure: &Departure, words: Option<String>) 
     }
 }
 
+/// True if the text is short enough for a scene.
 pub(super) fn fits(text: &str) -> bool {
     text.split_whitespace().count() <= SCENE_WORDS_MAX && text.chars().count() <= SCENE_CHARS_MAX
 }
 
 /// The sentence, without its last clause if it is too long. `None` if it is still too long.
-fn fit(text: String) -> Option<String> {
+fn shorten_to_fit(text: String) -> Option<String> {
     if fits(&text) {
         return Some(text);
     }
@@ -68,22 +76,27 @@ fn fit(text: String) -> Option<String> {
     fits(&event).then_some(event)
 }
 
-fn plain(place: &Place, departure: &Departure) -> String {
+/// A sentence that only says who leaves. It has fewer names if they make it too long.
+fn plain_sentence(place: &Place, departure: &Departure) -> String {
     let who = list(&names(&departure.go));
     let count = departure.go.len();
     let verb = if count == 1 { "leaves" } else { "leave" };
     let text = format!("{who} {verb} {} for {}.", place.name, departure.to.name);
-    let all = format!("{count} of them leave for {}.", departure.to.name);
-    [text, all]
+    let without_travellers = format!("{count} of them leave for {}.", departure.to.name);
+    [text, without_travellers]
         .into_iter()
         .find(|text| fits(text))
         .unwrap_or_else(|| format!("{count} of them leave."))
 }
 
 pub(super) fn names(characters: &[Arc<Character>]) -> Vec<Name> {
-    characters.iter().map(|c| c.name.clone()).collect()
+    characters
+        .iter()
+        .map(|character| character.name.clone())
+        .collect()
 }
 
+/// Joins names as in "A, B and C".
 pub(super) fn list(names: &[Name]) -> String {
     match names {
         [] => "Nobody".to_owned(),
@@ -93,9 +106,9 @@ pub(super) fn list(names: &[Name]) -> String {
 }
 
 fn mentions(text: &str, name: &str) -> bool {
-    text.match_indices(name).any(|(at, found)| {
-        !text[..at].ends_with(char::is_alphanumeric)
-            && !text[at + found.len()..].starts_with(char::is_alphanumeric)
+    text.match_indices(name).any(|(start, found)| {
+        !text[..start].ends_with(char::is_alphanumeric)
+            && !text[start + found.len()..].starts_with(char::is_alphanumeric)
     })
 }
 

@@ -82,7 +82,7 @@ pub struct Departure {
 
 impl Departure {
     /// The final destination.
-    pub(crate) fn aim(&self) -> &Arc<Place> {
+    pub(crate) fn destination(&self) -> &Arc<Place> {
         self.bound_for.as_ref().unwrap_or(&self.to)
     }
 }
@@ -102,6 +102,7 @@ impl Stop<'_> {
         if state == MoveState::Arrived || self.record.run != Some(self.arrival.run) {
             return ArrivalOutcome::Nothing;
         }
+        // `relieved` means that the group has already continued from another place.
         if !self.arrival.leads_on() || self.record.relieved || self.world.places.len() < 2 {
             return ArrivalOutcome::Stay;
         }
@@ -113,16 +114,22 @@ impl Stop<'_> {
 
     /// Sends arrivals who are bound for another place onward, if there is a route.
     pub(crate) fn pass_through(&self) -> Option<Departure> {
-        let aim = self.arrival.bound_for.as_ref()?;
-        let aim = self.world.place(&aim.slug)?;
-        if aim.slug == self.place.slug || !self.has_space(aim) {
+        let bound_for = self.arrival.bound_for.as_ref()?;
+        let destination = self.world.place(&bound_for.slug)?;
+        if destination.slug == self.place.slug || !self.has_space(destination) {
             return None;
         }
-        let to = self.way_to(aim)?;
-        let arriving = self.people().into_iter().filter(|(here, _)| here.arriving);
+        let to = self.way_to(destination)?;
+        let arriving = self
+            .people()
+            .into_iter()
+            .filter(|(occupant, _)| occupant.arriving);
         let space = self.space_at(&to).unwrap_or(usize::MAX);
-        let go: Vec<_> = arriving.map(|(_, who)| who.clone()).take(space).collect();
-        (!go.is_empty()).then(|| self.departure(go, to, aim))
+        let travellers: Vec<_> = arriving.map(|(_, who)| who.clone()).take(space).collect();
+        if travellers.is_empty() {
+            return None;
+        }
+        Some(self.departure(travellers, to, destination))
     }
 
     /// The characters here, in the record's order, excluding any who have left the cast.
@@ -130,26 +137,26 @@ impl Stop<'_> {
         self.record
             .here
             .iter()
-            .filter_map(|here| Some((here, self.world.character(&here.slug)?)))
+            .filter_map(|occupant| Some((occupant, self.world.character(&occupant.slug)?)))
             .collect()
     }
 
-    /// The next stop on the way to `aim`. An intermediate place that is down or full is bypassed. `None` if there is
-    /// no route at all.
-    pub(crate) fn way_to(&self, aim: &Arc<Place>) -> Option<Arc<Place>> {
-        let next = self.world.next_stop(self.place, aim);
-        [next, aim]
+    /// The next stop on the way to `destination`. An intermediate place that is down or full is bypassed. `None` if
+    /// there is no route at all.
+    pub(crate) fn way_to(&self, destination: &Arc<Place>) -> Option<Arc<Place>> {
+        let next = self.world.next_stop(self.place, destination);
+        [next, destination]
             .into_iter()
             .find(|place| self.has_space(place))
             .cloned()
     }
 
-    /// A departure in which `go` leave for `to`, bound for `aim`.
+    /// A departure in which `go` leave for `to`, bound for `destination`.
     pub(crate) fn departure(
         &self,
         go: Vec<Arc<Character>>,
         to: Arc<Place>,
-        aim: &Arc<Place>,
+        destination: &Arc<Place>,
     ) -> Departure {
         let stay = self
             .people()
@@ -158,7 +165,7 @@ impl Stop<'_> {
             .filter(|who| !go.iter().any(|leaver| leaver.slug == who.slug));
         Departure {
             stay: stay.cloned().collect(),
-            bound_for: (aim.slug != to.slug).then(|| aim.clone()),
+            bound_for: (destination.slug != to.slug).then(|| destination.clone()),
             go,
             to,
         }
@@ -175,12 +182,12 @@ impl Stop<'_> {
             return Some(0);
         }
         let capacity = place.capacity?;
-        let n = self
+        let place_index = self
             .world
             .places
             .iter()
-            .position(|p| p.slug == place.slug)?;
-        let crowd = self.record.crowds.get(n).copied().unwrap_or(0);
+            .position(|other| other.slug == place.slug)?;
+        let crowd = self.record.crowds.get(place_index).copied().unwrap_or(0);
         Some(usize::try_from(capacity.saturating_sub(crowd)).unwrap_or(usize::MAX))
     }
 
@@ -219,12 +226,12 @@ impl Stop<'_> {
                     .record
                     .here
                     .iter()
-                    .find(|here| here.slug == who.slug)
-                    .map_or(0, |here| here.tired);
+                    .find(|occupant| occupant.slug == who.slug)
+                    .map_or(0, |occupant| occupant.tired);
                 traveller(self.world, who, tired, &departure.to.slug)
             })
             .collect();
-        let made = Move {
+        let onward_move = Move {
             id: Move::onward_id(arrival.id),
             world: self.world.name.clone(),
             run: arrival.run,
@@ -235,7 +242,11 @@ impl Stop<'_> {
             to: departure.to.named(),
             bound_for: departure.bound_for.as_ref().map(|aim| aim.named()),
             inbox: self.world.inbox_of_place(&departure.to),
-            characters: departure.go.iter().map(|c| c.named()).collect(),
+            characters: departure
+                .go
+                .iter()
+                .map(|character| character.named())
+                .collect(),
             tired: travellers.iter().map(|who| who.tired).collect(),
             incident,
             by,
@@ -244,9 +255,9 @@ impl Stop<'_> {
             arrived_at: None,
         };
 
-        effects.sends.push(row(&made, pace));
+        effects.sends.push(row(&onward_move, pace));
         effects.moves.push(NewMove {
-            made,
+            made: onward_move,
             travellers,
             capacity: departure.to.capacity,
         });
@@ -268,11 +279,11 @@ fn is_home(world: &World, who: &Character, place: &Slug) -> bool {
 }
 
 /// The envelope of a move, on its way to the place, due one pace later.
-pub fn row(made: &Move, pace: Duration) -> OutboxRow {
+pub fn row(sent_move: &Move, pace: Duration) -> OutboxRow {
     OutboxRow {
-        inbox: made.inbox.clone(),
-        envelope: Arc::new(Envelope::arrival(made)),
-        due_at: made.sent_at + pace,
+        inbox: sent_move.inbox.clone(),
+        envelope: Arc::new(Envelope::arrival(sent_move)),
+        due_at: sent_move.sent_at + pace,
         parked: false,
     }
 }

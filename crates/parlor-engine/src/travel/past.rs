@@ -19,21 +19,24 @@ pub fn past(arrival: &Move, recent: &[Move], window: u32) -> String {
         return text;
     }
 
-    if let (Some(from), false) = (&arrival.from, arrival.characters.is_empty()) {
+    if let Some(from) = &arrival.from
+        && !arrival.characters.is_empty()
+    {
         let who = travellers(arrival);
         let _ = writeln!(
             text,
             "{who} came here from {}, where this happened: {}",
             from.name,
-            told(arrival)
+            scene_with_outcome(arrival)
         );
     }
 
     let (here, elsewhere): (Vec<&Move>, Vec<&Move>) = recent
         .iter()
-        .filter(|made| made.id != arrival.id)
-        .partition(|made| {
-            made.from
+        .filter(|past_move| past_move.id != arrival.id)
+        .partition(|past_move| {
+            past_move
+                .from
                 .as_ref()
                 .is_some_and(|from| from.slug == arrival.to.slug)
         });
@@ -42,58 +45,71 @@ pub fn past(arrival: &Move, recent: &[Move], window: u32) -> String {
     if !here.is_empty() {
         text.push_str("What happened here lately, the latest last:\n");
     }
-    for made in here {
-        let _ = writeln!(text, "* {}", told(made));
+    for past_move in here {
+        let _ = writeln!(text, "* {}", scene_with_outcome(past_move));
     }
 
-    let left = SCENES_MAX.saturating_sub(here.len());
-    let elsewhere = latest(&elsewhere, window.saturating_mul(ELSEWHERE).min(left));
+    let scenes_left = SCENES_MAX.saturating_sub(here.len());
+    let elsewhere = latest(
+        &elsewhere,
+        window.saturating_mul(ELSEWHERE).min(scenes_left),
+    );
     if !elsewhere.is_empty() {
         text.push_str("What they did or saw elsewhere lately, the latest last:\n");
     }
-    for made in elsewhere {
-        let place = made.from.as_ref().map_or("", |from| from.name.as_str());
-        let who = travellers(made);
-        let _ = writeln!(text, "* {who} at {place}: {}", told(made));
+    for past_move in elsewhere {
+        let place = past_move
+            .from
+            .as_ref()
+            .map_or("", |from| from.name.as_str());
+        let who = travellers(past_move);
+        let _ = writeln!(
+            text,
+            "* {who} at {place}: {}",
+            scene_with_outcome(past_move)
+        );
     }
     text
 }
 
 /// The scene of a move as the character called `me` has witnessed it. `None` if the move has none.
-pub fn scene_experience(made: &Move, me: &Name) -> Option<PromptExperience> {
-    if made.incident.text.is_empty() {
+pub fn scene_experience(past_move: &Move, me: &Name) -> Option<PromptExperience> {
+    if past_move.incident.text.is_empty() {
         return None;
     }
 
-    let from = made.from.as_ref()?;
-    let who_left = made.characters.iter().map(|who| who.name.as_str().into());
+    let from = past_move.from.as_ref()?;
+    let who_left = past_move
+        .characters
+        .iter()
+        .map(|who| who.name.as_str().into());
     Some(PromptExperience {
-        occasion: made.id.0,
+        occasion: past_move.id.0,
         others: who_left
-            .chain(made.incident.took_part.iter().cloned())
+            .chain(past_move.incident.took_part.iter().cloned())
             .filter(|name| name != me)
             .collect(),
         kind: ExperienceKind::Scene {
             place: from.name.clone(),
         },
-        text: match made.by {
+        text: match past_move.by {
             // The scene of a move by hand says only who leaves, and for where.
-            MovedBy::Hand => told(made),
+            MovedBy::Hand => scene_with_outcome(past_move),
             _ => format!(
                 "{} Then {} left for {}.",
-                told(made),
-                travellers(made),
-                made.to.name
+                scene_with_outcome(past_move),
+                travellers(past_move),
+                past_move.to.name
             ),
         },
-        at: made.sent_at,
+        at: past_move.sent_at,
     })
 }
 
 /// The scene of a move, and what came of it.
-pub(super) fn told(made: &Move) -> String {
-    let scene = &made.incident.text;
-    made.outcome().map_or_else(
+pub(super) fn scene_with_outcome(past_move: &Move) -> String {
+    let scene = &past_move.incident.text;
+    past_move.outcome().map_or_else(
         || scene.clone(),
         |outcome| format!("{scene} What came of it: {outcome}"),
     )
@@ -104,8 +120,8 @@ fn latest<'a, 'm>(moves: &'a [&'m Move], count: usize) -> &'a [&'m Move] {
     &moves[moves.len().saturating_sub(count)..]
 }
 
-fn travellers(made: &Move) -> String {
-    let names: Vec<Name> = made
+fn travellers(past_move: &Move) -> String {
+    let names: Vec<Name> = past_move
         .characters
         .iter()
         .map(|who| who.name.as_str().into())

@@ -32,6 +32,7 @@ pub struct TravelChoice {
 pub struct TravelQuestion {
     /// The background: the world, the place and any directions.
     pub setting: String,
+    /// Who is at the place.
     here: String,
     /// Where one can go, and what is to be decided.
     task: String,
@@ -54,8 +55,9 @@ const FRIENDS_MAX: usize = 8;
 const DESCRIPTIONS_CHARS_MAX: usize = 3_000;
 const DESCRIPTION_CHARS_MAX: usize = 500;
 
-/// Only those in the record of `stop` may leave. `present` also has those whom another question may send on meanwhile.
-/// With a `storyline`, its next move is settled, and the model only tells the scene.
+/// Builds the question for an arrival. Only those in the record of `stop` may leave. `present` also has those whom
+/// another question may send on meanwhile. With a `storyline`, its next move is settled, and the model only tells the
+/// scene.
 pub fn question_of(
     stop: &Stop<'_>,
     present: &PlaceRecord,
@@ -65,8 +67,8 @@ pub fn question_of(
     let settled = storyline
         .map(|(departure, _)| departure.clone())
         .or_else(|| stop.pass_through());
-    let aim = settled.as_ref().map(Departure::aim);
-    let open: Vec<_> = stop
+    let aim = settled.as_ref().map(Departure::destination);
+    let destinations: Vec<_> = stop
         .world
         .places
         .iter()
@@ -84,25 +86,28 @@ pub fn question_of(
     };
     let everybody = whole_place.people();
     let chars_max = (DESCRIPTIONS_CHARS_MAX / everybody.len().max(1)).min(DESCRIPTION_CHARS_MAX);
-    for (found, character) in &everybody {
-        describe(&mut here, stop, travel, found, character);
+    for (occupant, character) in &everybody {
+        describe(&mut here, stop, travel, occupant, character);
         let description = stop.world.description_within(character, chars_max);
         if !description.is_empty() {
             let _ = writeln!(here, "  {description}");
         }
     }
 
-    let free: Vec<Name> = match &settled {
+    let may_leave: Vec<Name> = match &settled {
         Some(settled) => names(&settled.go),
-        None => people.iter().map(|(_, c)| c.name.clone()).collect(),
+        None => people
+            .iter()
+            .map(|(_, character)| character.name.clone())
+            .collect(),
     };
-    let mut task = task(stop, travel, &open, settled.as_ref());
+    let mut task = task(stop, travel, &destinations, settled.as_ref());
     task.extend(storyline.and_then(|(_, scene)| storyline_note(scene)));
     if settled.is_none() && people.len() < everybody.len() {
         let _ = write!(
             task,
             " Anybody can be in the scene, but only these can go on: {}.",
-            list(&free)
+            list(&may_leave)
         );
     }
 
@@ -110,8 +115,8 @@ pub fn question_of(
         setting: setting(stop, travel),
         here,
         task,
-        schema: schema(travel, &free, &open),
-        people: free.into_iter().map(Into::into).collect(),
+        schema: schema(travel, &may_leave, &destinations),
+        people: may_leave.into_iter().map(Into::into).collect(),
     }
 }
 
@@ -120,12 +125,12 @@ pub fn question_of(
 fn task(
     stop: &Stop<'_>,
     travel: &Travel,
-    open: &[&Arc<Place>],
+    destinations: &[&Arc<Place>],
     settled: Option<&Departure>,
 ) -> String {
     let mut task = "Other places:\n".to_owned();
-    for place in open {
-        let way = way(stop, place);
+    for place in destinations {
+        let way = route_note(stop, place);
         let _ = writeln!(task, "- {}: {}{way}", place.name, place.about);
     }
 
@@ -143,7 +148,7 @@ fn task(
         Some(settled) => format!(
             "It is settled who goes on: {}, to {}.",
             list(&names(&settled.go)),
-            settled.aim().name
+            settled.destination().name
         ),
         None => format!(
             "Choose who goes on together (1 to {}), and to which place. Friends travel together; \
@@ -157,16 +162,16 @@ fn task(
 
 /// Tells the model which part of a storyline its scene is. `None` on a detour, where the scene is free.
 fn storyline_note(scene: &Incident) -> Option<String> {
-    let told = scene.part_of()?;
-    let duty = match told.part {
-        part if part == told.parts => "It ends that story",
+    let progress = scene.part_of()?;
+    let duty = match progress.part {
+        part if part == progress.parts => "It ends that story",
         1 => "It begins that story, which may grow out of what has happened",
         _ => "That story goes on after it",
     };
     Some(format!(
         "\nThis scene is part {} of {} of the story \"{}\". {duty}. The author's draft for it: {}\n\
          Tell it in your own words, and change whatever contradicts what has happened.",
-        told.part, told.parts, told.title, scene.text
+        progress.part, progress.parts, progress.title, scene.text
     ))
 }
 
@@ -183,19 +188,24 @@ fn setting(stop: &Stop<'_>, travel: &Travel) -> String {
     setting
 }
 
+/// Appends a line about a character who is here to `text`.
 fn describe(
     text: &mut String,
     stop: &Stop<'_>,
     travel: &Travel,
-    here: &Occupant,
+    occupant: &Occupant,
     character: &Character,
 ) {
     let home = stop
         .world
         .home_of(character)
         .map_or("nowhere", |home| home.name.as_str());
-    let news = if here.arriving { ", just arrived" } else { "" };
-    let is_tired = here.tired >= travel.tired_after;
+    let news = if occupant.arriving {
+        ", just arrived"
+    } else {
+        ""
+    };
+    let is_tired = occupant.tired >= travel.tired_after;
     let tired = if is_tired { ", tired" } else { "" };
     let name = &character.name;
     let _ = write!(text, "- {name} (home: {home}{news}{tired})");
@@ -216,7 +226,7 @@ fn describe(
 }
 
 /// A note on the route to a place, if there is anything to say.
-fn way(stop: &Stop<'_>, place: &Place) -> String {
+fn route_note(stop: &Stop<'_>, place: &Place) -> String {
     let via = place.via.as_ref().filter(|via| **via != stop.place.slug);
     match via.and_then(|via| stop.world.place(via)) {
         Some(via) => format!(" One goes there by way of {}.", via.name),
@@ -265,7 +275,7 @@ impl TravelChoice {
         let are_all_here = departure
             .go
             .iter()
-            .all(|who| people.iter().any(|(here, _)| here.slug == who.slug));
+            .all(|who| people.iter().any(|(occupant, _)| occupant.slug == who.slug));
         let has_space = stop.group_max(travel, &departure.to) >= departure.go.len();
         if !has_space || !are_all_here {
             return None;
@@ -291,26 +301,28 @@ impl TravelChoice {
 
         let people = stop.people();
         let group_max = stop.group_max(travel, &to);
-        let mut go: Vec<Arc<Character>> = Vec::with_capacity(self.go.len().min(group_max));
+        let mut travellers: Vec<Arc<Character>> = Vec::with_capacity(self.go.len().min(group_max));
         for name in &self.go {
-            let found = people.iter().find(|(_, c)| c.name == *name);
-            if let Some((_, character)) = found
-                && go.len() < group_max
-                && !go.iter().any(|c| c.slug == character.slug)
+            let present = people.iter().find(|(_, character)| character.name == *name);
+            if let Some((_, character)) = present
+                && travellers.len() < group_max
+                && !travellers
+                    .iter()
+                    .any(|traveller| traveller.slug == character.slug)
             {
-                go.push((*character).clone());
+                travellers.push((*character).clone());
             }
         }
-        if go.is_empty() {
+        if travellers.is_empty() {
             return None;
         }
 
         let incident = Incident {
             text: one_line(self.scene.clone()),
-            took_part: names(&go),
+            took_part: names(&travellers),
             consequence: one_line(self.consequence.clone()),
             ..Incident::default()
         };
-        Some((stop.departure(go, to, aim), incident))
+        Some((stop.departure(travellers, to, aim), incident))
     }
 }

@@ -65,11 +65,9 @@ impl Stop<'_> {
     /// Continues the storyline that the arriving group is in. `None` if there is none, or it can't go on.
     pub fn continue_storyline(&self, travel: &Travel) -> Option<(Departure, Incident)> {
         let story = OpenStoryline::resume(self, travel)?;
-        if story
-            .lines_at(story.progress.part + 1, self.place)
-            .next()
-            .is_some()
-        {
+        let next_part = story.progress.part + 1;
+        let can_happen_here = story.lines_at(next_part, self.place).next().is_some();
+        if can_happen_here {
             story.tell_part()
         } else {
             story.make_detour()
@@ -102,11 +100,11 @@ impl<'a> OpenStoryline<'a> {
         let rested = stop
             .people()
             .into_iter()
-            .filter(|(here, who)| !choose::wants_home(stop, travel, here, who))
+            .filter(|(occupant, who)| !choose::wants_home(stop, travel, occupant, who))
             .map(|(_, who)| who)
             .collect();
         let rested: Vec<_> = in_random_order(rested, &mut story.roll).collect();
-        story.cast = cast_roles(&table.who, &rested, &|cast| has_sides(table, cast))?;
+        story.cast = cast_roles(&table.who, &rested, &|cast| has_valid_sides(table, cast))?;
         story.draw_thing();
         Some(story)
     }
@@ -128,7 +126,7 @@ impl<'a> OpenStoryline<'a> {
             .map(|traveller| {
                 people
                     .iter()
-                    .find(|(here, _)| here.slug == traveller.slug)
+                    .find(|(occupant, _)| occupant.slug == traveller.slug)
                     .map(|(_, who)| *who)
             })
             .collect::<Option<_>>()?;
@@ -139,10 +137,13 @@ impl<'a> OpenStoryline<'a> {
             && progress.parts == table.parts()
             && cast.len() == table.who.len()
             && roles.all(|(who, words)| can_play(who, words))
-            && has_sides(table, &cast)
+            && has_valid_sides(table, &cast)
             && (table.things.is_empty()
                 || things.any(|thing| Some(thing) == progress.thing.as_ref()));
-        still_fits.then(|| Self::new(stop, travel, index, cast, progress.clone()))?
+        if !still_fits {
+            return None;
+        }
+        Self::new(stop, travel, index, cast, progress.clone())
     }
 
     fn new(
@@ -165,6 +166,8 @@ impl<'a> OpenStoryline<'a> {
         })
     }
 
+    /// Draws the storyline's `{thing}`, preferably an unused one. The things' cards come just before those of the
+    /// lines.
     fn draw_thing(&mut self) {
         let things = (self.first_card - self.table.things.len()..).zip(&self.table.things);
         let things = in_random_order(things.collect(), &mut self.roll);
@@ -184,15 +187,15 @@ impl<'a> OpenStoryline<'a> {
             .table
             .scenes
             .iter()
-            .scan(self.first_card, |next, scene| {
-                let first = *next;
-                *next += scene.lines.len();
-                Some((first, scene))
+            .scan(self.first_card, |next_card, scene| {
+                let first_card = *next_card;
+                *next_card += scene.lines.len();
+                Some((first_card, scene))
             });
         numbered
             .filter(move |(_, scene)| scene.part == part && happens_at(&scene.at, place))
-            .flat_map(|(first, scene)| {
-                (first..)
+            .flat_map(|(first_card, scene)| {
+                (first_card..)
                     .zip(&scene.lines)
                     .map(move |(card, line)| (card, scene, line))
             })
@@ -211,6 +214,7 @@ impl<'a> OpenStoryline<'a> {
 
         let lines = self.lines_at(self.progress.part, self.stop.place).collect();
         let mut lines: Vec<_> = in_random_order(lines, &mut self.roll).collect();
+        // Unused lines are tried first. The first whose placeholders can all be filled is told.
         lines.sort_by_key(|(card, ..)| !self.deck.is_unused(*card));
         let scorer = self.roll.below(2);
 
@@ -276,17 +280,17 @@ impl<'a> OpenStoryline<'a> {
             .filter(|(_, to)| stop.group_max(self.travel, to) >= self.cast.len());
         let ways: Vec<_> = in_random_order(ways.collect(), &mut self.roll).collect();
 
-        let next = self.progress.part + 1;
-        let is_over = next > self.progress.parts;
+        let next_part = self.progress.part + 1;
+        let is_over = next_part > self.progress.parts;
         let home = self.cast.first().and_then(|who| stop.world.home_of(who));
         let (aim, to) = ways.into_iter().max_by_key(|(aim, to)| {
             let is_wanted = if is_over {
                 home.is_some_and(|home| home.slug == aim.slug)
             } else {
-                self.lines_at(next, aim).next().is_some()
+                self.lines_at(next_part, aim).next().is_some()
             };
             let is_near = aim.slug == to.slug;
-            (is_wanted, self.has_unused_line(next, aim), is_near)
+            (is_wanted, self.has_unused_line(next_part, aim), is_near)
         })?;
 
         let go = self.cast.iter().copied().cloned().collect();
@@ -295,10 +299,17 @@ impl<'a> OpenStoryline<'a> {
 }
 
 /// True if the storyline has no sides, or its two characters are on different ones.
-fn has_sides(table: &StorylineTable, cast: &[&Arc<Character>]) -> bool {
-    let mut sides = cast.iter().map(|who| table.side_of(who));
-    table.sides.is_empty()
-        || matches!((sides.next(), sides.next()), (Some(Some(one)), Some(Some(other))) if one != other)
+fn has_valid_sides(table: &StorylineTable, cast: &[&Arc<Character>]) -> bool {
+    if table.sides.is_empty() {
+        return true;
+    }
+    let [one, other, ..] = cast else {
+        return false;
+    };
+    match (table.side_of(one), table.side_of(other)) {
+        (Some(one_side), Some(other_side)) => one_side != other_side,
+        _ => false,
+    }
 }
 
 /// What a storyline's line can name.
@@ -348,6 +359,7 @@ impl StorylineNames<'_> {
         }
     }
 
+    /// The side of the character at this position in the cast. A character without a side stands for itself.
     fn side(&self, index: usize) -> Option<&str> {
         let who = self.scene.cast.get(index)?;
         Some(self.table.side_of(who).unwrap_or(who.name.as_str()))

@@ -1,6 +1,6 @@
 //! Who has seen a scene. That is not stored, but follows from everybody's moves.
 
-use super::past::told;
+use super::past::scene_with_outcome;
 use crate::knowledge::{LineVenue, WitnessedLine};
 use parlor_model::{ConversationId, MessageId, Move, Name, NameAndSlug, Slug};
 use parlor_world::World;
@@ -12,26 +12,31 @@ use uuid::Uuid;
 pub fn has_watched(who: &Slug, scene: &Move, moves: &[Move], limit: u32) -> bool {
     let journey: Vec<_> = moves
         .iter()
-        .filter(|made| {
-            made.characters
+        .filter(|past_move| {
+            past_move
+                .characters
                 .iter()
                 .any(|traveller| traveller.slug == *who)
         })
         .collect();
-    // A journey that was cut doesn't tell where they were before it.
-    let is_known =
-        journey.len() < limit as usize || journey.iter().any(|made| made.sent_at <= scene.sent_at);
+    // A journey that `limit` has cut off doesn't show where the character was before its first move.
+    let is_known = journey.len() < limit as usize
+        || journey
+            .iter()
+            .any(|past_move| past_move.sent_at <= scene.sent_at);
     is_known && was_present(&journey, scene)
 }
 
 /// True if somebody was at the place of a scene. `journey` holds their moves, oldest first, and lacks none since that scene.
 fn was_present(journey: &[&Move], scene: &Move) -> bool {
-    let begun = journey.partition_point(|made| made.sent_at <= scene.sent_at);
-    match journey[..begun].last() {
-        Some(came) => {
-            Some(&came.to) == scene.from.as_ref()
-                && came.arrived_at.is_some_and(|at| at <= scene.sent_at)
+    let moves_before_scene =
+        journey.partition_point(|past_move| past_move.sent_at <= scene.sent_at);
+    match journey[..moves_before_scene].last() {
+        Some(last_move) => {
+            Some(&last_move.to) == scene.from.as_ref()
+                && last_move.arrived_at.is_some_and(|at| at <= scene.sent_at)
         }
+        // They had not moved yet, so they were at the place from which their first move started.
         None => journey
             .first()
             .is_some_and(|first| first.from == scene.from),
@@ -49,10 +54,10 @@ impl<'a> RunJourneys<'a> {
     /// `moves` are the latest of one run, oldest first.
     pub fn new(world: Option<&'a World>, moves: impl IntoIterator<Item = &'a Move>) -> Self {
         let mut journeys = BTreeMap::new();
-        for made in moves {
-            for who in &made.characters {
+        for past_move in moves {
+            for who in &past_move.characters {
                 let (_, journey) = journeys.entry(&who.slug).or_insert((who, Vec::new()));
-                journey.push(made);
+                journey.push(past_move);
             }
         }
         Self { world, journeys }
@@ -80,7 +85,7 @@ impl<'a> RunJourneys<'a> {
             order: 0,
             from: place.name.as_str().into(),
             audience: audience.into_iter().collect(),
-            text: told(scene),
+            text: scene_with_outcome(scene),
             at: scene.sent_at,
             passes_on: None,
         })
@@ -93,10 +98,14 @@ impl<'a> RunJourneys<'a> {
         };
         world
             .public_cast()
-            .filter(|me| !self.journeys.contains_key(&me.slug))
-            .filter(|me| world.home_of(me).is_some_and(|home| home.slug == *place))
-            .filter(|me| me.since.is_none_or(|since| since <= scene.sent_at))
-            .map(|me| me.name.clone())
+            .filter(|character| !self.journeys.contains_key(&character.slug))
+            .filter(|character| {
+                world
+                    .home_of(character)
+                    .is_some_and(|home| home.slug == *place)
+            })
+            .filter(|character| character.since.is_none_or(|since| since <= scene.sent_at))
+            .map(|character| character.name.clone())
             .collect()
     }
 }

@@ -58,9 +58,9 @@ impl Stop<'_> {
         let mut line_roll = self.dice.roll("line");
         let tables = travel.incidents.iter().enumerate().collect();
         in_random_order(tables, roll).find_map(|(index, table)| {
-            let mut roles = table.who.values();
-            if !happens_at(&table.at, self.place)
-                || !roles.any(|words| departure.go.iter().any(|who| can_play(who, words)))
+            let has_role_for_traveller =
+                |words: &Vec<String>| departure.go.iter().any(|who| can_play(who, words));
+            if !happens_at(&table.at, self.place) || !table.who.values().any(has_role_for_traveller)
             {
                 return None;
             }
@@ -73,11 +73,11 @@ impl Stop<'_> {
                 to: &departure.to,
             };
 
-            let wanted = (first_of_incident(travel, index)..)
+            let wanted_lines = (first_of_incident(travel, index)..)
                 .zip(&table.lines)
                 .filter(|(card, _)| is_wanted(*card))
                 .collect();
-            in_random_order(wanted, &mut line_roll).find_map(|(card, line)| {
+            in_random_order(wanted_lines, &mut line_roll).find_map(|(card, line)| {
                 Some((card, sentence_of(line, |name| names.value_of(name))?))
             })
         })

@@ -85,9 +85,12 @@ pub(super) struct Language {
     by_first_word: HashMap<WordId, Vec<usize>>,
     /// The first words of the rules that match the end of a clause, whatever precedes them.
     endings: HashSet<WordId>,
+    /// Phrases that may surround a pattern without changing its meaning.
     around: PhraseSet,
+    /// Phrases that mark reported speech, and the exceptions to them.
     reported: PhraseSet,
     not_reported: PhraseSet,
+    /// Phrases that make a clause conditional.
     unless: PhraseSet,
     excuses: PhraseSet,
 }
@@ -119,6 +122,7 @@ impl Languages {
 
         let mut beginnings = vec![0; vocabulary.len()];
         let mut endings = beginnings.clone();
+        // A clause in any language may begin with the listener's name.
         beginnings[LISTENER as usize] = u32::MAX;
         for (number, language) in languages.iter().enumerate() {
             let first_words = [&language.around, &language.unless]
@@ -141,26 +145,34 @@ impl Languages {
     }
 
     /// The languages that a clause may be in, with their indexes.
-    pub(super) fn of(&self, words: &[WordId]) -> impl Iterator<Item = (usize, &Language)> {
-        let first = words.first().map_or(0, |w| self.beginnings[*w as usize]);
-        let ends = words.iter().map(|word| self.endings[*word as usize]);
-        self.numbered(ends.fold(first, |bits, more| bits | more))
+    pub(super) fn candidates_for(
+        &self,
+        words: &[WordId],
+    ) -> impl Iterator<Item = (usize, &Language)> {
+        let mut language_bits = words
+            .first()
+            .map_or(0, |word| self.beginnings[*word as usize]);
+        for word in words {
+            language_bits |= self.endings[*word as usize];
+        }
+        self.in_bit_set(language_bits)
     }
 
     /// The subset of the bit set `languages` in which the words are reported speech.
     pub(super) fn that_report(&self, words: &[WordId], languages: u32) -> u32 {
-        self.numbered(languages)
+        self.in_bit_set(languages)
             .filter(|(_, language)| language.reports(words))
             .fold(0, |bits, (number, _)| bits | 1 << number)
     }
 
     /// True if the words contain a "but" in one of the bit set `languages`.
     pub(super) fn have_excuse(&self, words: &[WordId], languages: u32) -> bool {
-        self.numbered(languages)
+        self.in_bit_set(languages)
             .any(|(_, language)| language.excuses.are_in(words))
     }
 
-    fn numbered(&self, bits: u32) -> impl Iterator<Item = (usize, &Language)> {
+    /// The languages whose bits are set, with their indexes.
+    fn in_bit_set(&self, bits: u32) -> impl Iterator<Item = (usize, &Language)> {
         self.languages
             .iter()
             .enumerate()
@@ -223,30 +235,31 @@ impl Language {
 
     /// The rules that together cover a clause. `None` if part of it is not understood.
     pub(super) fn read_clause(&self, words: &[WordId]) -> Option<Vec<&TreatmentRule>> {
-        let mut found = Vec::new();
-        let mut at = 0;
-        while at < words.len() {
-            let rest = &words[at..];
-            if let Some((rule, length)) = self.longest(rest) {
-                found.push(rule);
-                at += length;
-            } else if let Some(length) = self.around(rest) {
-                at += length;
+        let mut rules = Vec::new();
+        let mut position = 0;
+        while position < words.len() {
+            let rest = &words[position..];
+            if let Some((rule, length)) = self.longest_rule(rest) {
+                rules.push(rule);
+                position += length;
+            } else if let Some(length) = self.surrounding_length(rest) {
+                position += length;
             } else {
-                return self.at_the_end(words).map(|rule| vec![rule]);
+                return self.rule_at_end(words).map(|rule| vec![rule]);
             }
         }
-        Some(found)
+        Some(rules)
     }
 
     /// The rule with the longest match at the start of `words`, and the number of words it covers.
-    fn longest(&self, words: &[WordId]) -> Option<(&TreatmentRule, usize)> {
+    fn longest_rule(&self, words: &[WordId]) -> Option<(&TreatmentRule, usize)> {
         let (rule, length) = self
             .by_first_word
             .get(words.first()?)?
             .iter()
             .map(|rule| &self.rules[*rule])
             .filter_map(|rule| Some((rule, rule.pattern.length(words)?)))
+            // A rule that anything may follow doesn't count if what follows is a condition.
             .filter(|(rule, length)| {
                 !rule.pattern.is_open_behind || !self.unless.are_in(&words[*length..])
             })
@@ -255,7 +268,8 @@ impl Language {
         Some((rule, if is_open { words.len() } else { length }))
     }
 
-    fn around(&self, words: &[WordId]) -> Option<usize> {
+    /// The length of the phrase at the start of `words` that may surround a pattern, such as the listener's name.
+    fn surrounding_length(&self, words: &[WordId]) -> Option<usize> {
         match words {
             [LISTENER, ..] => Some(1),
             _ => self.around.longest(words),
@@ -263,14 +277,17 @@ impl Language {
     }
 
     /// The rule that matches the end of a clause, whatever precedes it.
-    fn at_the_end(&self, words: &[WordId]) -> Option<&TreatmentRule> {
+    fn rule_at_end(&self, words: &[WordId]) -> Option<&TreatmentRule> {
         (1..words.len())
-            .filter(|at| self.endings.contains(&words[*at]))
-            .find_map(|at| {
-                let (rule, length) = self.longest(&words[at..])?;
-                let mut end = at + length;
-                while let Some(more) = words.get(end..).and_then(|rest| self.around(rest)) {
-                    end += more;
+            .filter(|start| self.endings.contains(&words[*start]))
+            .find_map(|start| {
+                let (rule, length) = self.longest_rule(&words[start..])?;
+                let mut end = start + length;
+                while let Some(extra_length) = words
+                    .get(end..)
+                    .and_then(|rest| self.surrounding_length(rest))
+                {
+                    end += extra_length;
                 }
                 (rule.pattern.is_open_before && end == words.len()).then_some(rule)
             })
@@ -280,7 +297,7 @@ impl Language {
     pub(super) fn is_condition(&self, words: &[WordId]) -> bool {
         let mut rest = words;
         while self.unless.longest(rest).is_none() {
-            match self.around(rest) {
+            match self.surrounding_length(rest) {
                 Some(length) => rest = &rest[length..],
                 None => return false,
             }
@@ -290,13 +307,13 @@ impl Language {
 
     /// True if the words are reported speech.
     fn reports(&self, words: &[WordId]) -> bool {
-        let mut at = 0;
-        while at < words.len() {
-            let rest = &words[at..];
+        let mut position = 0;
+        while position < words.len() {
+            let rest = &words[position..];
             match self.not_reported.longest(rest) {
-                Some(length) => at += length,
+                Some(length) => position += length,
                 None if self.reported.longest(rest).is_some() => return true,
-                None => at += 1,
+                None => position += 1,
             }
         }
         false

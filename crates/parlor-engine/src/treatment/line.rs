@@ -1,6 +1,6 @@
 //! A line as patterns see it: word ids in clauses and sentences, with quotations removed.
 
-use super::pattern::{LISTENER, Lexicon, WordId};
+use super::pattern::{LISTENER, Lexicon, UNKNOWN_WORD, WordId};
 use parlor_model::text::words::{TextToken, TextTokenKind, plain_spelling, tokens};
 use std::borrow::Cow;
 use std::ops::Range;
@@ -42,7 +42,7 @@ impl TokenizedLine {
             .map(str::to_lowercase)
             .collect();
 
-        let mut reader = Tokenizer {
+        let mut tokenizer = Tokenizer {
             vocabulary,
             names,
             line: Self {
@@ -50,15 +50,15 @@ impl TokenizedLine {
                 clauses: Vec::new(),
             },
             lowered: String::with_capacity(32),
-            begins_at: 0,
+            clause_start: 0,
             sentence: 0,
             capitals: 0,
         };
         for token in tokens(&plain_spelling(&unquoted(text))) {
-            reader.take(token);
+            tokenizer.push_token(token);
         }
-        reader.end_clause();
-        reader.line
+        tokenizer.end_clause();
+        tokenizer.line
     }
 }
 
@@ -69,14 +69,15 @@ struct Tokenizer<'a> {
     line: TokenizedLine,
     /// The latest word in lower case. It is a field so that its allocation is reused.
     lowered: String,
-    begins_at: usize,
+    /// The index in the line's words at which the current clause begins.
+    clause_start: usize,
     sentence: usize,
     /// The number of capitalized words in the current clause.
     capitals: usize,
 }
 
 impl Tokenizer<'_> {
-    fn take_word(&mut self, word: &str) {
+    fn push_word(&mut self, word: &str) {
         if TITLES.iter().any(|title| word.eq_ignore_ascii_case(title)) {
             return;
         }
@@ -92,15 +93,18 @@ impl Tokenizer<'_> {
             self.lowered = word.to_lowercase();
         }
 
-        let known = self.vocabulary.word(&self.lowered);
-        let is_name = known.is_none() && self.names.contains(&self.lowered);
-        let number = if is_name { Some(LISTENER) } else { known };
-        self.line.words.push(number.unwrap_or_default());
+        // A word of the lexicon keeps its meaning even if it is part of the listener's name.
+        let word_id = match self.vocabulary.word(&self.lowered) {
+            Some(word_id) => word_id,
+            None if self.names.contains(&self.lowered) => LISTENER,
+            None => UNKNOWN_WORD,
+        };
+        self.line.words.push(word_id);
     }
 
-    fn take(&mut self, token: TextToken<'_>) {
+    fn push_token(&mut self, token: TextToken<'_>) {
         match token.kind {
-            TextTokenKind::Word => token.parts().for_each(|part| self.take_word(part)),
+            TextTokenKind::Word => token.parts().for_each(|part| self.push_word(part)),
             TextTokenKind::Joiner => {}
             TextTokenKind::Dense => {
                 let run = token.text;
@@ -108,7 +112,9 @@ impl Tokenizer<'_> {
                     .names
                     .iter()
                     .find_map(|name| run.strip_prefix(name.as_str()));
-                self.line.words.extend(after_name.map(|_| LISTENER));
+                if after_name.is_some() {
+                    self.line.words.push(LISTENER);
+                }
                 let rest = after_name.unwrap_or(run);
                 self.line.words.extend(self.vocabulary.split(rest));
             }
@@ -128,10 +134,10 @@ impl Tokenizer<'_> {
     }
 
     fn end_clause(&mut self) {
-        let words = self.begins_at..self.line.words.len();
+        let words = self.clause_start..self.line.words.len();
         let capitals = std::mem::take(&mut self.capitals);
         if !words.is_empty() {
-            self.begins_at = words.end;
+            self.clause_start = words.end;
             self.line.clauses.push(Clause {
                 may_be_name: words.len() == capitals && capitals <= NAME_WORDS_MAX,
                 words,
@@ -148,38 +154,38 @@ fn unquoted(text: &str) -> Cow<'_, str> {
         return Cow::Borrowed(text);
     }
 
-    let mut own = String::with_capacity(text.len());
+    let mut own_words = String::with_capacity(text.len());
     let mut rest = text;
-    let mut before = '\n';
+    let mut previous = '\n';
     // If one single quote is never closed, no later one can be.
-    let mut may_end = true;
+    let mut single_quote_may_close = true;
     while let Some(c) = rest.chars().next() {
-        let quoted = match c {
-            '\'' | '‘' | '‚' if may_end && !before.is_alphanumeric() => {
-                let quoted = single_quotation(rest, c);
-                may_end = quoted.is_some();
-                quoted
+        let quotation_length = match c {
+            '\'' | '‘' | '‚' if single_quote_may_close && !previous.is_alphanumeric() => {
+                let length = single_quotation(rest, c);
+                single_quote_may_close = length.is_some();
+                length
             }
-            '>' if before == '\n' => rest.find('\n').or(Some(rest.len())),
+            '>' if previous == '\n' => rest.find('\n').or(Some(rest.len())),
             _ => quotation(rest, c),
         };
-        if quoted.is_some() {
-            own.push_str(" , ");
+        if quotation_length.is_some() {
+            own_words.push_str(" , ");
         } else {
-            own.push(c);
+            own_words.push(c);
         }
-        rest = &rest[quoted.unwrap_or(c.len_utf8())..];
-        before = c;
+        rest = &rest[quotation_length.unwrap_or(c.len_utf8())..];
+        previous = c;
     }
-    Cow::Owned(own)
+    Cow::Owned(own_words)
 }
 
 /// A quick check that rules out most texts, whose only quote marks are apostrophes inside words.
 fn may_quote(text: &str) -> bool {
     let bytes = text.as_bytes();
-    bytes.iter().enumerate().any(|(at, byte)| match byte {
+    bytes.iter().enumerate().any(|(index, byte)| match byte {
         b'"' | b'>' => true,
-        b'\'' => at == 0 || !bytes[at - 1].is_ascii_alphanumeric(),
+        b'\'' => index == 0 || !bytes[index - 1].is_ascii_alphanumeric(),
         // Any non-ASCII byte could be another script's quotation mark.
         _ => !byte.is_ascii(),
     })

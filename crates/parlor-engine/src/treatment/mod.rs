@@ -61,8 +61,10 @@ impl Conduct {
     }
 
     fn cached(text: &str, listener: &str) -> Self {
-        static KNOWN: RatingCache = RatingCache::new();
-        Self::from_bits(KNOWN.get_or((text, listener), || Self::of(text, listener).to_bits()))
+        static CACHE: RatingCache = RatingCache::new();
+        Self::from_bits(
+            CACHE.get_or_compute((text, listener), || Self::of(text, listener).to_bits()),
+        )
     }
 
     fn to_bits(self) -> u16 {
@@ -120,12 +122,12 @@ pub fn anger(line: &Message) -> f64 {
 /// With an exclamation mark, or in capitals.
 fn is_shouted(text: &str) -> bool {
     let mut capitals = 0;
-    let mut small = 0;
+    let mut lowercase_letters = 0;
     for letter in text.chars().filter(|letter| letter.is_alphabetic()) {
         capitals += usize::from(letter.is_uppercase());
-        small += usize::from(letter.is_lowercase());
+        lowercase_letters += usize::from(letter.is_lowercase());
     }
-    text.contains(['!', '！']) || capitals > small.max(1)
+    text.contains(['!', '！']) || capitals > lowercase_letters.max(1)
 }
 
 #[cfg(test)]

@@ -4,8 +4,9 @@ use foldhash::HashMap;
 use parlor_model::text::words::{TextTokenKind, plain_spelling, tokens};
 use std::collections::BTreeMap;
 
-/// A word's id. 0 is any word that no file contains.
 pub(super) type WordId = u32;
+/// Stands for any word that no file contains.
+pub(super) const UNKNOWN_WORD: WordId = 0;
 /// Stands for the listener's name.
 pub(super) const LISTENER: WordId = 1;
 /// Maximum number of words that a pattern examines.
@@ -43,9 +44,8 @@ impl Lexicon {
             let (end, word) = ends
                 .iter()
                 .rev()
-                .filter_map(|end| Some((*end, self.word(&rest[..*end])?)))
-                .next()
-                .unwrap_or((ends[0], 0));
+                .find_map(|end| Some((*end, self.word(&rest[..*end])?)))
+                .unwrap_or((ends[0], UNKNOWN_WORD));
             words.push(word);
             rest = &rest[end..];
         }
@@ -60,9 +60,10 @@ impl Lexicon {
                 self.dense_max = self.dense_max.max(token.text.chars().count());
             }
             for word in token.parts() {
-                let next = u32::try_from(self.numbers.len()).unwrap_or(u32::MAX - 2) + LISTENER + 1;
+                let next_id =
+                    u32::try_from(self.numbers.len()).unwrap_or(u32::MAX - 2) + LISTENER + 1;
                 let number = self.numbers.entry(word.to_lowercase().into());
-                words.push(*number.or_insert(next));
+                words.push(*number.or_insert(next_id));
             }
         }
         words.into()
@@ -85,32 +86,34 @@ impl PhraseSet {
         phrases: impl IntoIterator<Item = &'a str>,
         vocabulary: &mut Lexicon,
     ) -> Result<Self, String> {
-        let mut read = Vec::new();
+        let mut parsed = Vec::new();
         for phrase in phrases {
             let words = vocabulary.add(phrase);
             if words.is_empty() {
                 return Err(format!("'{phrase}' has no words"));
             }
-            read.push(words);
+            parsed.push(words);
         }
-        read.sort_unstable();
-        read.dedup();
+        parsed.sort_unstable();
+        parsed.dedup();
         Ok(Self {
-            first_words: read.iter().map(|phrase| phrase[0]).collect(),
-            phrases: read,
+            first_words: parsed.iter().map(|phrase| phrase[0]).collect(),
+            phrases: parsed,
         })
     }
 
     /// The lengths of the phrases that `words` starts with.
     fn lengths(&self, words: &[WordId]) -> impl Iterator<Item = usize> {
-        let first = words.first().copied().unwrap_or_default();
+        let first = words.first().copied().unwrap_or(UNKNOWN_WORD);
         // Most words of a line are in no file.
         let from = match first {
-            0 => self.first_words.len(),
+            UNKNOWN_WORD => self.first_words.len(),
             _ => self.first_words.partition_point(|word| *word < first),
         };
-        let alike = self.first_words[from..].iter().take_while(|w| **w == first);
-        self.phrases[from..from + alike.count()]
+        let same_start = self.first_words[from..]
+            .iter()
+            .take_while(|word| **word == first);
+        self.phrases[from..from + same_start.count()]
             .iter()
             .filter(|phrase| words.starts_with(phrase))
             .map(|phrase| phrase.len())
@@ -156,13 +159,13 @@ impl Pattern {
         vocabulary: &mut Lexicon,
     ) -> Result<Self, String> {
         let inner = text.trim();
-        let (inner, is_open_before) = without(inner, inner.strip_prefix(".. "));
-        let (inner, is_open_behind) = without(inner, inner.strip_suffix(" .."));
+        let (inner, is_open_before) = split_affix(inner, inner.strip_prefix(".. "));
+        let (inner, is_open_behind) = split_affix(inner, inner.strip_suffix(" .."));
 
         let mut elements = Vec::new();
         for position in inner.split_whitespace() {
-            let (position, may_repeat) = without(position, position.strip_suffix('*'));
-            let (position, may_be_missing) = without(position, position.strip_suffix('?'));
+            let (position, may_repeat) = split_affix(position, position.strip_suffix('*'));
+            let (position, may_be_missing) = split_affix(position, position.strip_suffix('?'));
             let mut phrases = Vec::new();
             for choice in position.split('|') {
                 match choice.strip_prefix('$') {
@@ -194,37 +197,48 @@ impl Pattern {
 
     /// The words that the pattern can start with.
     pub(super) fn first_words(&self) -> impl Iterator<Item = WordId> {
-        let needed = self.elements.iter().position(|e| !e.may_be_missing);
-        let first = &self.elements[..=needed.unwrap_or(0)];
-        first.iter().flat_map(|e| e.phrases.first_words())
+        let first_required = self
+            .elements
+            .iter()
+            .position(|element| !element.may_be_missing);
+        let leading_elements = &self.elements[..=first_required.unwrap_or(0)];
+        leading_elements
+            .iter()
+            .flat_map(|element| element.phrases.first_words())
     }
 
     /// The length of the longest match at the start of `words`, or `None` if there is none.
     pub(super) fn length(&self, words: &[WordId]) -> Option<usize> {
-        furthest(&self.elements, &words[..words.len().min(WORDS_MAX)])
+        longest_match(&self.elements, &words[..words.len().min(WORDS_MAX)])
     }
 }
 
-fn without<'a>(text: &'a str, stripped: Option<&'a str>) -> (&'a str, bool) {
+/// Takes the result of stripping an affix from `text`, and returns the remaining text and whether the affix was there.
+fn split_affix<'a>(text: &'a str, stripped: Option<&'a str>) -> (&'a str, bool) {
     (stripped.unwrap_or(text), stripped.is_some())
 }
 
-fn furthest(elements: &[Element], words: &[WordId]) -> Option<usize> {
+/// The length of the longest match of `elements` at the start of `words`, found by backtracking.
+fn longest_match(elements: &[Element], words: &[WordId]) -> Option<usize> {
     let Some((element, rest)) = elements.split_first() else {
         return Some(0);
     };
-    let without_element = element.may_be_missing.then(|| furthest(rest, words));
+    let without_element = if element.may_be_missing {
+        longest_match(rest, words)
+    } else {
+        None
+    };
     let with_element = if element.may_repeat {
         element
             .phrases
             .longest(words)
-            .and_then(|length| Some(length + furthest(elements, &words[length..])?))
+            .and_then(|length| Some(length + longest_match(elements, &words[length..])?))
     } else {
         element
             .phrases
             .lengths(words)
-            .filter_map(|length| Some(length + furthest(rest, &words[length..])?))
+            .filter_map(|length| Some(length + longest_match(rest, &words[length..])?))
             .max()
     };
-    without_element.flatten().max(with_element)
+    without_element.max(with_element)
 }

@@ -40,23 +40,25 @@ pub(super) struct LineReading {
 
 impl LineReading {
     pub(super) fn new(line: &TokenizedLine, languages: &Languages) -> Self {
-        let nothing = Sentence {
+        let empty_sentence = Sentence {
             is_understood: true,
             calls_others: false,
             last_unknown: None,
             conditional: 0,
         };
-        let count = line.clauses.last().map_or(0, |clause| clause.sentence + 1);
-        let mut sentences = vec![nothing; count];
+        let sentence_count = line.clauses.last().map_or(0, |clause| clause.sentence + 1);
+        let mut sentences = vec![empty_sentence; sentence_count];
         let mut findings = Vec::new();
 
         for (index, clause) in line.clauses.iter().enumerate() {
             let words = &line.words[clause.words.clone()];
             let sentence = &mut sentences[clause.sentence];
             let mut is_understood = false;
-            for (number, language) in languages.of(words) {
+            for (number, language) in languages.candidates_for(words) {
                 let bit = 1 << number;
-                sentence.conditional |= Bits::from(language.is_condition(words)) * bit;
+                if language.is_condition(words) {
+                    sentence.conditional |= bit;
+                }
                 let rules = language.read_clause(words);
                 is_understood |= rules.is_some();
                 findings.extend(rules.into_iter().flatten().map(|rule| ClauseFinding {
@@ -74,13 +76,16 @@ impl LineReading {
             }
         }
 
-        let found = findings.iter().fold(0, |bits, found| bits | found.language);
-        let elsewhere = findings
-            .iter()
-            .filter(|found| found.meaning == PatternMeaning::Elsewhere);
+        let mut matched_languages = 0;
+        let mut addressing_others = 0;
+        for finding in &findings {
+            matched_languages |= finding.language;
+            if finding.meaning == PatternMeaning::Elsewhere {
+                addressing_others |= finding.language;
+            }
+        }
         Self {
-            not_aimed: elsewhere.fold(0, |bits, found| bits | found.language)
-                | languages.that_report(&line.words, found),
+            not_aimed: addressing_others | languages.that_report(&line.words, matched_languages),
             sentences,
             findings,
         }
@@ -91,15 +96,17 @@ impl LineReading {
     pub(super) fn treatment(&self) -> Option<Treatment> {
         use Treatment::{Hostile, Kind, Polite};
         let is_whole = self.sentences.iter().all(|sentence| sentence.is_understood);
-        let counting = self
+        let treatments = self
             .findings
             .iter()
-            .filter_map(|found| match found.meaning {
+            .filter_map(|finding| match finding.meaning {
                 PatternMeaning::Treatment(Polite) | PatternMeaning::Apology => Some(Polite),
-                PatternMeaning::Treatment(other) => self.is_aimed(found, is_whole).then_some(other),
+                PatternMeaning::Treatment(other) => {
+                    self.is_aimed(finding, is_whole).then_some(other)
+                }
                 PatternMeaning::Elsewhere => None,
             });
-        counting.fold(None, |before, next| match (before, next) {
+        treatments.fold(None, |before, next| match (before, next) {
             (Some(Hostile), Kind) | (Some(Kind), Hostile) => None,
             (Some(Kind), Polite) => before,
             _ => Some(next),
@@ -112,33 +119,36 @@ impl LineReading {
         let mut apologies = self
             .findings
             .iter()
-            .filter(|found| found.meaning == PatternMeaning::Apology);
-        apologies.any(|found| {
-            let sentence = self.sentences[found.sentence];
-            let first = &line.clauses[found.clause];
-            let last = line
+            .filter(|finding| finding.meaning == PatternMeaning::Apology);
+        apologies.any(|finding| {
+            let sentence = self.sentences[finding.sentence];
+            let apology_clause = &line.clauses[finding.clause];
+            let last_clause = line
                 .clauses
                 .iter()
                 .rev()
-                .find(|clause| clause.sentence == found.sentence)
-                .unwrap_or(first);
+                .find(|clause| clause.sentence == finding.sentence)
+                .unwrap_or(apology_clause);
 
-            let words = &line.words[first.words.start..last.words.end];
-            !last.ends_question
-                && sentence.last_unknown.is_none_or(|at| at < found.clause)
-                && !languages.have_excuse(words, found.language)
+            let words = &line.words[apology_clause.words.start..last_clause.words.end];
+            !last_clause.ends_question
+                && sentence
+                    .last_unknown
+                    .is_none_or(|unknown_clause| unknown_clause < finding.clause)
+                && !languages.have_excuse(words, finding.language)
         })
     }
 
     /// True if as much of the line is understood as the finding's scope requires, and nothing suggests that someone
     /// else is meant. `is_whole` means that the whole line is understood.
-    fn is_aimed(&self, found: &ClauseFinding, is_whole: bool) -> bool {
-        let sentence = self.sentences[found.sentence];
-        let is_understood = match found.scope {
+    fn is_aimed(&self, finding: &ClauseFinding, is_whole: bool) -> bool {
+        let sentence = self.sentences[finding.sentence];
+        let is_understood = match finding.scope {
             Scope::Clause => !sentence.calls_others,
             Scope::Sentence => sentence.is_understood,
             Scope::Line => is_whole,
         };
-        is_understood && (self.not_aimed | sentence.conditional) & found.language == 0
+        let doubtful_languages = self.not_aimed | sentence.conditional;
+        is_understood && doubtful_languages & finding.language == 0
     }
 }

@@ -30,6 +30,7 @@ pub(super) enum TextOwner<'a> {
 
 /// A secret or one of its sentences, as the words that give it away.
 struct SecretPassage {
+    /// The secret's index in the list from which the [`SecretIndex`] was built.
     secret: usize,
     words: Vec<String>,
     /// The words of the names that the secret has.
@@ -37,6 +38,7 @@ struct SecretPassage {
 }
 
 impl SecretPassage {
+    /// How many of its words may be missing from a text that gives it away.
     fn misses_max(&self) -> usize {
         usize::from(self.words.len() >= LENIENT_WORDS_MIN)
     }
@@ -59,11 +61,13 @@ impl SecretIndex {
         let mut passages = Vec::new();
         for (secret, fact) in secrets.iter().enumerate() {
             // Single sentences of what a character says are often turns of phrase, which others use too.
-            let said = fact
+            let spoken_words = fact
                 .says
                 .iter()
                 .filter_map(|says| words_of_whole(says, &names));
-            let parts = telling_words(&fact.text, &names).into_iter().chain(said);
+            let parts = revealing_word_sets(&fact.text, &names)
+                .into_iter()
+                .chain(spoken_words);
             let mut subjects = content_words(&fact.text);
             subjects.retain(|word| names.contains(word) && !TITLES.contains(&word.as_str()));
             passages.extend(parts.map(|words| SecretPassage {
@@ -89,8 +93,8 @@ impl SecretIndex {
         Self { passages, by_word }
     }
 
-    /// The secrets that any of these texts gives away.
-    pub(super) fn found_in(
+    /// The indexes of the secrets that any of these texts gives away.
+    pub(super) fn secrets_in(
         &self,
         owner: TextOwner<'_>,
         texts: impl IntoIterator<Item = impl AsRef<str>>,
@@ -100,31 +104,35 @@ impl SecretIndex {
             TextOwner::Nobody | TextOwner::Anybody => Vec::new(),
         };
 
-        let mut found = BTreeSet::new();
+        let mut secrets = BTreeSet::new();
         for text in texts {
             let sentences: Vec<_> = sentences(text.as_ref()).map(content_words).collect();
+            // A short text is a single window. `windows` panics on a size of zero.
             for neighbours in sentences.windows(NEIGHBOURS.min(sentences.len()).max(1)) {
                 let window: HashSet<_> =
                     speaker.iter().chain(neighbours.iter().flatten()).collect();
 
-                let listed = window.iter().filter_map(|word| self.by_word.get(*word));
-                for passage in listed.flatten().map(|number| &self.passages[*number]) {
+                let candidate_lists = window.iter().filter_map(|word| self.by_word.get(*word));
+                for passage in candidate_lists
+                    .flatten()
+                    .map(|number| &self.passages[*number])
+                {
                     let missing = passage.words.iter().filter(|word| !window.contains(word));
                     let has_subject = matches!(owner, TextOwner::Anybody)
                         || passage.subjects.is_empty()
                         || passage.subjects.iter().any(|name| window.contains(name));
                     if has_subject && missing.count() <= passage.misses_max() {
-                        found.insert(passage.secret);
+                        secrets.insert(passage.secret);
                     }
                 }
             }
         }
-        found
+        secrets
     }
 }
 
 /// The sets of words that give a secret away: those of its whole text, and those of each longer sentence.
-fn telling_words(text: &str, names: &HashSet<String>) -> Vec<Vec<String>> {
+fn revealing_word_sets(text: &str, names: &HashSet<String>) -> Vec<Vec<String>> {
     let mut sets: Vec<_> = sentences(text)
         .map(|sentence| nameless_words(sentence, names))
         .filter(|words| words.len() >= SENTENCE_WORDS_MIN)
@@ -134,10 +142,15 @@ fn telling_words(text: &str, names: &HashSet<String>) -> Vec<Vec<String>> {
     sets
 }
 
+/// The words that identify a whole text: without its names if enough words remain, and otherwise with them. `None` if
+/// it has fewer than two words.
 fn words_of_whole(text: &str, names: &HashSet<String>) -> Option<Vec<String>> {
-    Some(nameless_words(text, names))
-        .filter(|words| words.len() >= NAMELESS_WORDS_MIN)
-        .or_else(|| Some(content_words(text)).filter(|words| words.len() > 1))
+    let without_names = nameless_words(text, names);
+    if without_names.len() >= NAMELESS_WORDS_MIN {
+        return Some(without_names);
+    }
+    let with_names = content_words(text);
+    (with_names.len() > 1).then_some(with_names)
 }
 
 fn nameless_words(text: &str, names: &HashSet<String>) -> Vec<String> {

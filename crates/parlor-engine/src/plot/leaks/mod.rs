@@ -16,7 +16,7 @@ const WARNINGS_MAX: usize = 50;
 /// The id under which a mystery's truth counts as a secret.
 const TRUTH: FactId = FactId(Uuid::nil());
 
-/// A sentence for each place in the world that gives a secret away.
+/// Returns a warning for each part of the world that gives a secret away.
 pub fn leaked_secrets(world: &World) -> Vec<String> {
     let truth = (world.plot.mystery.as_ref()).map(|mystery| {
         Fact::new(
@@ -42,19 +42,21 @@ pub fn leaked_secrets(world: &World) -> Vec<String> {
         secrets,
         warnings: Vec::new(),
     };
-    search.in_setting(world);
-    search.in_scripts(world);
+    search.search_setting(world);
+    search.search_scripts(world);
     for character in &world.cast {
-        search.in_character(world, character);
+        search.search_character(world, character);
     }
     for fact in world.plot.facts.all() {
-        search.in_fact(fact);
+        search.search_fact(fact);
     }
 
     let mut warnings = search.warnings;
     if warnings.len() > WARNINGS_MAX {
-        let more = warnings.split_off(WARNINGS_MAX).len();
-        warnings.push(format!("secrets are given away in {more} more places"));
+        let omitted_count = warnings.split_off(WARNINGS_MAX).len();
+        warnings.push(format!(
+            "secrets are given away in {omitted_count} more places"
+        ));
     }
     warnings
 }
@@ -76,23 +78,24 @@ struct LeakSearch<'a> {
 }
 
 impl LeakSearch<'_> {
-    /// The truth of a mystery repeats what is known from the start, so it is not looked for here, nor in facts.
-    fn in_setting(&mut self, world: &World) {
-        self.look(
+    /// Searches the texts that describe the world. A mystery's truth repeats what is known from the start, so it
+    /// doesn't count as a leak here, nor in facts.
+    fn search_setting(&mut self, world: &World) {
+        self.warn_of_leaks(
             "the world's 'about'",
             Nobody,
             [&world.title, &world.about],
             &[TRUTH],
         );
-        self.look(
+        self.warn_of_leaks(
             "a topic",
             Nobody,
             world.topics.iter().map(|topic| &topic.text),
             &[TRUTH],
         );
         if let Some(mystery) = &world.plot.mystery {
-            self.look("the briefing", Nobody, [&mystery.briefing], &[TRUTH]);
-            self.look(
+            self.warn_of_leaks("the briefing", Nobody, [&mystery.briefing], &[TRUTH]);
+            self.warn_of_leaks(
                 "one of the mystery's questions",
                 Anybody,
                 mystery
@@ -104,8 +107,8 @@ impl LeakSearch<'_> {
         }
     }
 
-    fn in_scripts(&mut self, world: &World) {
-        self.look(
+    fn search_scripts(&mut self, world: &World) {
+        self.warn_of_leaks(
             "one of the [answers]",
             Anybody,
             answers_in(&world.visiting.answers.everybody),
@@ -115,11 +118,11 @@ impl LeakSearch<'_> {
         for (name, dialect) in &world.dialects {
             let mut lines = Vec::new();
             if let Some(rules) = &dialect.rules {
-                strings_in(rules, &mut lines);
+                collect_strings(rules, &mut lines);
             }
             let file = dialect.text().and_then(Result::ok);
             lines.extend(file.into_iter().flat_map(str::lines));
-            self.look(
+            self.warn_of_leaks(
                 &format!("a line of the dialect '{name}'"),
                 Anybody,
                 lines,
@@ -133,7 +136,7 @@ impl LeakSearch<'_> {
                 .iter()
                 .filter_map(|rule| rule.says.as_ref())
                 .chain([&action.description]);
-            self.look(
+            self.warn_of_leaks(
                 &format!("the action '{}'", action.name),
                 Anybody,
                 texts,
@@ -142,11 +145,12 @@ impl LeakSearch<'_> {
         }
     }
 
-    fn in_character(&mut self, world: &World, character: &Character) {
+    fn search_character(&mut self, world: &World, character: &Character) {
         let greetings = character.greetings(&[], GreetingMoment::default());
         let answers = world.visiting.answers.by_character.get(&character.slug);
+        // An `about` that only repeats the persona would be reported twice.
         let about = Some(&character.about).filter(|about| **about != character.persona);
-        let places: [(&str, Vec<&String>); 7] = [
+        let sections: [(&str, Vec<&String>); 7] = [
             ("the persona", vec![&character.persona, &character.wants]),
             ("the 'life'", vec![&character.life]),
             ("the 'about'", Vec::from_iter(about)),
@@ -166,27 +170,27 @@ impl LeakSearch<'_> {
         ];
 
         let name = character.name.as_str();
-        for (what, texts) in places {
-            self.look(&format!("{what} of {name}"), Named(name), texts, &[]);
+        for (section, texts) in sections {
+            self.warn_of_leaks(&format!("{section} of {name}"), Named(name), texts, &[]);
         }
     }
 
-    fn in_fact(&mut self, fact: &Fact) {
+    fn search_fact(&mut self, fact: &Fact) {
         let label = fact.label();
         // A lie may deny its secret in so many words, and whoever gets a reply has heard the fact and those that it needs.
         let mut allowed = vec![TRUTH, fact.id];
         allowed.extend(fact.covers.iter().chain(fact.needs()));
 
         if !fact.is_secret() {
-            let own = [fact.says.as_ref(), fact.gossip.as_ref(), Some(&fact.text)];
-            self.look(
+            let own_texts = [fact.says.as_ref(), fact.gossip.as_ref(), Some(&fact.text)];
+            self.warn_of_leaks(
                 &format!("the fact {label}"),
                 Nobody,
-                own.into_iter().flatten(),
+                own_texts.into_iter().flatten(),
                 &allowed,
             );
         }
-        self.look(
+        self.warn_of_leaks(
             &format!("a reply to {label}"),
             Anybody,
             fact.replies.values(),
@@ -194,7 +198,7 @@ impl LeakSearch<'_> {
         );
 
         allowed.extend(&fact.question.after);
-        self.look(
+        self.warn_of_leaks(
             &format!("the question of {label}"),
             Anybody,
             &fact.question.text,
@@ -202,31 +206,34 @@ impl LeakSearch<'_> {
         );
     }
 
-    fn look(
+    /// Adds a warning for each secret that `texts` give away, except the `allowed` ones. `location` says where the
+    /// texts are.
+    fn warn_of_leaks(
         &mut self,
-        place: &str,
+        location: &str,
         owner: TextOwner<'_>,
         texts: impl IntoIterator<Item = impl AsRef<str>>,
         allowed: &[FactId],
     ) {
-        let mut found: Vec<_> = self
+        let mut leaked: Vec<_> = self
             .index
-            .found_in(owner, texts)
+            .secrets_in(owner, texts)
             .into_iter()
-            .map(|secret| self.secrets[secret])
+            .map(|secret_index| self.secrets[secret_index])
             .collect();
-        found.retain(|secret| !allowed.contains(&secret.id));
-        if found.len() > 1 {
-            found.retain(|secret| secret.id != TRUTH);
+        leaked.retain(|secret| !allowed.contains(&secret.id));
+        // The truth is reported only if no more specific secret was found.
+        if leaked.len() > 1 {
+            leaked.retain(|secret| secret.id != TRUTH);
         }
 
-        for secret in found {
-            let what = match secret.id {
+        for secret in leaked {
+            let secret_name = match secret.id {
                 TRUTH => "the mystery's truth".to_owned(),
                 _ => format!("the secret {}", secret.label()),
             };
             self.warnings.push(format!(
-                "{place} has the words of {what}, so they can be read before they are earned: take them out"
+                "{location} has the words of {secret_name}, so they can be read before they are earned: take them out"
             ));
         }
     }
@@ -236,11 +243,13 @@ fn answers_in(table: &AnswersTable) -> impl Iterator<Item = &String> {
     table.0.values().flatten()
 }
 
-fn strings_in<'a>(value: &'a Value, strings: &mut Vec<&'a str>) {
+fn collect_strings<'a>(value: &'a Value, strings: &mut Vec<&'a str>) {
     match value {
         Value::String(text) => strings.push(text),
-        Value::Array(items) => items.iter().for_each(|item| strings_in(item, strings)),
-        Value::Object(table) => table.values().for_each(|item| strings_in(item, strings)),
+        Value::Array(items) => items.iter().for_each(|item| collect_strings(item, strings)),
+        Value::Object(table) => table
+            .values()
+            .for_each(|item| collect_strings(item, strings)),
         _ => {}
     }
 }

@@ -82,14 +82,14 @@ impl<'a> LineAccusation<'a> {
                 !sentence.ends_with('?') && TermRun::of(sentence).longest_of(&DOUBTS).is_none()
             })
             .flat_map(|sentence| sentence.split([',', ';', ':', '—']))
-            .map(|clause| without(TermRun::of(clause), &OPENINGS))
+            .map(|clause| without_leading(TermRun::of(clause), &OPENINGS))
             .filter(may_accuse)
             .collect();
         if clauses.is_empty() {
             return None;
         }
 
-        let found = world
+        let accused = world
             .public_cast()
             .map(|suspect| {
                 let SuspectNames(names) = SuspectNames::of(world, suspect);
@@ -101,7 +101,7 @@ impl<'a> LineAccusation<'a> {
                     .iter()
                     .any(|clause| accuses(clause, names, &mystery.briefing))
             });
-        found.map(|(accusation, _)| accusation)
+        accused.map(|(accusation, _)| accusation)
     }
 }
 
@@ -112,6 +112,7 @@ fn may_accuse(clause: &TermRun) -> bool {
         .any(|list| clause.longest_of(list).is_some())
 }
 
+/// True if the clause accuses somebody who goes by one of these names.
 fn accuses(clause: &TermRun, names: &[TermRun], briefing: &str) -> bool {
     // "I accuse you of lying" is about something else.
     let is_about_crime =
@@ -120,40 +121,43 @@ fn accuses(clause: &TermRun, names: &[TermRun], briefing: &str) -> bool {
         return after_name(&charged, names).is_some_and(|rest| is_about_crime(&rest));
     }
 
-    let Some(rest) = after_name(clause, names).map(|rest| without(rest, &LINKS)) else {
+    let Some(rest) = after_name(clause, names).map(|rest| without_leading(rest, &LINKS)) else {
         return false;
     };
-    let is_verdict = rest.strip_one_of(&VERDICTS);
-    let victim = rest.strip_one_of(&DEEDS);
-    is_verdict.is_some_and(|rest| is_about_crime(&rest))
-        || victim.is_some_and(|rest| is_victim(&without(rest, &BEFORE_VICTIM), briefing))
+    let after_verdict = rest.strip_one_of(&VERDICTS);
+    let after_deed = rest.strip_one_of(&DEEDS);
+    after_verdict.is_some_and(|rest| is_about_crime(&rest))
+        || after_deed
+            .is_some_and(|rest| is_victim(&without_leading(rest, &BEFORE_VICTIM), briefing))
 }
 
 /// The words after the name that a text begins with. A name may come in parts: "Dr Felix" and "Quill".
 fn after_name(text: &TermRun, names: &[TermRun]) -> Option<TermRun> {
-    text.strip_one_of(names).map(|rest| without(rest, names))
+    text.strip_one_of(names)
+        .map(|rest| without_leading(rest, names))
 }
 
 /// True if the words begin with somebody or something that the case could be about.
 fn is_victim(words: &TermRun, briefing: &str) -> bool {
-    let known: Vec<_> = words::query(briefing)
+    let victim_words: Vec<_> = words::query(briefing)
         .iter()
         .filter(|word| !is_filler(word))
         .map(String::as_str)
         .chain(TITLES)
         .map(TermRun::of)
         .collect();
-    words.strip_one_of(&VICTIMS).is_some() || words.strip_one_of(&known).is_some()
+    words.strip_one_of(&VICTIMS).is_some() || words.strip_one_of(&victim_words).is_some()
 }
 
-fn without(mut words: TermRun, leading: &[TermRun]) -> TermRun {
+/// Removes any of the `leading` phrases from the start of `words`, as often as one is there.
+fn without_leading(mut words: TermRun, leading: &[TermRun]) -> TermRun {
     while let Some(rest) = words.strip_one_of(leading).filter(|rest| *rest != words) {
         words = rest;
     }
     words
 }
 
-/// The stop in "Dr. Quill" ends no sentence.
+/// Lower-cases a line and removes the full stops after titles, so that "Dr. Quill" doesn't end a sentence.
 fn without_stops_after_titles(line: &str) -> String {
     ["dr", "mr", "mrs", "ms"]
         .into_iter()

@@ -76,7 +76,9 @@ impl From<ReactionKind> for SuspectAnswer<'_> {
 #[derive(Clone, Copy)]
 pub(super) struct Interview<'a, 'b> {
     pub(super) mind: FactMind<'a>,
+    /// All the facts that the suspect has witnessed, including those that they may not tell.
     pub(super) witnessed: &'b [&'a Arc<Fact>],
+    /// The facts that were selected for the prompt.
     pub(super) in_mind: &'b [KnownFact],
 }
 
@@ -85,36 +87,40 @@ impl<'a> Interview<'a, '_> {
     pub(super) fn answer(self, line: &str, inquiry: &Inquiry) -> Option<SuspectAnswer<'a>> {
         let mut notes = self.mind.known_to_asker();
         if let Some(note) = notes.find(|note| Quotations::is_quoted(&note.text, line)) {
-            return Some(self.confronted(note, NoteReference::Quoted));
+            return Some(self.answer_to_note(note, NoteReference::Quoted));
         }
-        if let Some(answer) = self.to_quoted_pair(line) {
+        if let Some(answer) = self.answer_to_quoted_pair(line) {
             return Some(answer);
         }
 
-        let offered = self.offered(line);
-        if let Some(known) = offered.iter().find(|known| self.is_news(known)) {
+        let offered_facts = self.facts_offered_by(line);
+        if let Some(known) = offered_facts.iter().find(|known| self.is_news(known)) {
             return Some(SuspectAnswer::Tells {
                 known: known.clone(),
                 is_owed: true,
             });
         }
 
+        // A line that quotes a text of the mystery is not in the player's own words.
         if self.mind.world.own_words(line) == line
-            && let Some(answer) = self.to_retold_pair(inquiry)
+            && let Some(answer) = self.answer_to_retold_pair(inquiry)
         {
             return Some(answer);
         }
         if let Some(accusation) = LineAccusation::of(self.mind.world, line) {
-            return Some(self.accused(accusation));
+            return Some(self.answer_to_accusation(accusation));
         }
-        match self.by_words(line, inquiry) {
+        match self.answer_by_words(line, inquiry) {
             answer @ Some(SuspectAnswer::Tells { .. }) => answer,
-            _ if !offered.is_empty() => Some(self.asked_again(offered.first())),
+            _ if !offered_facts.is_empty() => {
+                Some(self.answer_to_repeated_question(offered_facts.first()))
+            }
             answer => answer,
         }
     }
 
-    fn by_words(self, line: &str, inquiry: &Inquiry) -> Option<SuspectAnswer<'a>> {
+    /// The answer to a line that is matched only by its words.
+    fn answer_by_words(self, line: &str, inquiry: &Inquiry) -> Option<SuspectAnswer<'a>> {
         let mut firsthand = inquiry.candidates(self.mind, self.witnessed, self.in_mind);
         firsthand.retain(|(_, known)| known.kind != PromptFactKind::Hearsay);
 
@@ -130,14 +136,14 @@ impl<'a> Interview<'a, '_> {
         if has_own_answer {
             firsthand.retain(|(way, known)| *way >= AskingWay::Phrase || known.fact.is_secret());
         }
-        let best = firsthand.first();
-        let note = self.alluded(inquiry);
+        let clearest_fact = firsthand.first();
+        let note = self.alluded_note(inquiry);
         let words_shared_with_note = note.map_or(0, |note| note.terms.count_in(&inquiry.subjects));
 
         let news = firsthand.iter().find(|(way, known)| {
             // A question whose subject is used up gets no unrelated news instead.
             let is_specific = matches!(way, AskingWay::Words(words) if *words > 1);
-            let is_as_clear = best.is_some_and(|(clearest, _)| way == clearest);
+            let is_as_clear = clearest_fact.is_some_and(|(clearest, _)| way == clearest);
             // "Cora says that you owed him four hundred pounds" doesn't ask about Cora.
             let is_beside_note = words_shared_with_note > ALLUDING_WORDS_MIN
                 && words_shared_with_note > known.fact.terms.count_in(&inquiry.subjects)
@@ -159,14 +165,16 @@ impl<'a> Interview<'a, '_> {
         if let Some(note) = note
             && !self.is_general_question(line)
         {
-            let answer = self.confronted(note, NoteReference::Alluded);
-            let has_more = match &answer {
+            let answer = self.answer_to_note(note, NoteReference::Alluded);
+            let has_specific_answer = match &answer {
                 SuspectAnswer::Tells { .. } => true,
                 SuspectAnswer::Reacts(reaction) => reaction.reply.is_some(),
                 SuspectAnswer::Repeats { .. } | SuspectAnswer::Introduces(_) => false,
             };
-            let is_used_up = best.is_some_and(|(_, known)| !self.is_news(known));
-            if has_more || !(has_own_answer || is_question && is_used_up) {
+            let is_used_up = clearest_fact.is_some_and(|(_, known)| !self.is_news(known));
+            // Without a specific answer, the note gives way to the world's own answer, or to a repeated question.
+            let gives_way = has_own_answer || (is_question && is_used_up);
+            if has_specific_answer || !gives_way {
                 return Some(answer);
             }
         }
@@ -174,8 +182,8 @@ impl<'a> Interview<'a, '_> {
             return None;
         }
 
-        if best.is_some() || inquiry.asks_for_any_news() {
-            return Some(self.asked_again(best.map(|(_, known)| known)));
+        if clearest_fact.is_some() || inquiry.asks_for_any_news() {
+            return Some(self.answer_to_repeated_question(clearest_fact.map(|(_, known)| known)));
         }
         self.asked_about(line, inquiry)
             .map(SuspectAnswer::Introduces)
@@ -185,14 +193,15 @@ impl<'a> Interview<'a, '_> {
     fn asked_about(self, line: &str, inquiry: &Inquiry) -> Option<&'a Character> {
         let world = self.mind.world;
         world.public_cast().map(Arc::as_ref).find(|other| {
-            let rest = inquiry.subjects.without(&TermSet::of(&other.about));
+            let other_subjects = inquiry.subjects.without(&TermSet::of(&other.about));
             other.slug != self.mind.me.slug
                 && !other.about.is_empty()
-                && rest.term_count() == 0
+                && other_subjects.term_count() == 0
                 && SuspectNames::of(world, other).are_in(line)
         })
     }
 
+    /// True if the line is one of the questions that the mystery offers for every suspect.
     fn is_general_question(self, line: &str) -> bool {
         self.mind
             .world
@@ -204,7 +213,7 @@ impl<'a> Interview<'a, '_> {
     }
 
     /// The answer to a question that has nothing new left. `asked` is the fact that it asks for most clearly.
-    fn asked_again(self, asked: Option<&KnownFact>) -> SuspectAnswer<'a> {
+    fn answer_to_repeated_question(self, asked: Option<&KnownFact>) -> SuspectAnswer<'a> {
         match asked.filter(|known| !self.is_news(known)) {
             Some(known) => SuspectAnswer::Repeats {
                 known: known.clone(),
@@ -215,13 +224,15 @@ impl<'a> Interview<'a, '_> {
     }
 
     /// The answer to a note that is put to the suspect.
-    fn confronted(self, note: &'a Arc<Fact>, reference: NoteReference) -> SuspectAnswer<'a> {
-        let needing: Vec<_> = self
+    fn answer_to_note(self, note: &'a Arc<Fact>, reference: NoteReference) -> SuspectAnswer<'a> {
+        let dependent_secrets: Vec<_> = self
             .witnessed
             .iter()
             .filter(|secret| secret.needs().contains(&note.id))
             .collect();
-        let mut opened = needing.iter().filter_map(|secret| self.tellable(secret));
+        let mut opened = dependent_secrets
+            .iter()
+            .filter_map(|secret| self.tellable(secret));
         if let Some(known) = opened.find(|known| self.is_news(known)) {
             return SuspectAnswer::Tells {
                 known,
@@ -231,13 +242,16 @@ impl<'a> Interview<'a, '_> {
 
         let me = self.mind.me;
         let is_witness = note.is_witnessed_by(me);
-        let covered = note.covers.filter(|_| is_witness);
-        let kind = match covered {
+        let covered_secret = note.covers.filter(|_| is_witness);
+        let kind = match covered_secret {
             Some(secret) if self.mind.is_known_to_all(secret) => ReactionKind::ExposedLie,
-            _ if needing.iter().any(|secret| self.tellable(secret).is_none()) => {
+            _ if dependent_secrets
+                .iter()
+                .any(|secret| self.tellable(secret).is_none()) =>
+            {
                 ReactionKind::NotEnough
             }
-            _ if !needing.is_empty() => ReactionKind::NothingNew,
+            _ if !dependent_secrets.is_empty() => ReactionKind::NothingNew,
             Some(_) if self.has_told(note) => ReactionKind::StandingLie,
             _ if self.has_told(note) => ReactionKind::OwnNote,
             _ if is_witness => ReactionKind::Witnessed,
@@ -249,7 +263,7 @@ impl<'a> Interview<'a, '_> {
             // A reply that was written for a lie, or for a secret that was still hidden, no longer fits.
             ReactionKind::ExposedLie => None,
             // A note that has drawn an admission gets the same reply as that admission.
-            ReactionKind::NothingNew => needing
+            ReactionKind::NothingNew => dependent_secrets
                 .iter()
                 .rev()
                 .find_map(|secret| secret.replies.get(&me.slug)),
@@ -262,7 +276,7 @@ impl<'a> Interview<'a, '_> {
         })
     }
 
-    fn accused(self, accusation: LineAccusation<'a>) -> SuspectAnswer<'a> {
+    fn answer_to_accusation(self, accusation: LineAccusation<'a>) -> SuspectAnswer<'a> {
         match accusation {
             LineAccusation::Named(other) if other.slug != self.mind.me.slug => {
                 SuspectAnswer::Reacts(SuspectReaction {
@@ -276,7 +290,7 @@ impl<'a> Interview<'a, '_> {
     }
 
     /// The note that a line refers to in the player's own words.
-    fn alluded(self, inquiry: &Inquiry) -> Option<&'a Arc<Fact>> {
+    fn alluded_note(self, inquiry: &Inquiry) -> Option<&'a Arc<Fact>> {
         inquiry
             .retold
             .as_ref()
@@ -288,7 +302,7 @@ impl<'a> Interview<'a, '_> {
     /// The fact as the suspect has it in mind, if they may tell it to these listeners.
     fn tellable(self, fact: &Arc<Fact>) -> Option<KnownFact> {
         self.mind
-            .known(fact)
+            .known_fact(fact)
             .filter(|known| known.kind != PromptFactKind::Kept)
     }
 
@@ -299,12 +313,10 @@ impl<'a> Interview<'a, '_> {
     /// True if the suspect has told the player this fact.
     fn has_told(self, fact: &Fact) -> bool {
         let me = self.mind.me;
-        let mut hearings = self
-            .mind
-            .listeners
-            .first()
-            .into_iter()
-            .flat_map(|asker| asker.case.hearings(fact.id));
+        let Some(asker) = self.mind.listeners.first() else {
+            return false;
+        };
+        let mut hearings = asker.case.hearings(fact.id).iter();
         fact.is_witnessed_by(me) && hearings.any(|hearing| hearing.by.as_ref() == Some(&me.slug))
     }
 }

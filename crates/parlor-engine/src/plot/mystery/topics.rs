@@ -32,6 +32,7 @@ pub struct OpenTopics<'a> {
 impl OpenTopics<'_> {
     /// The suspect's bond with the player when the next line is answered, given how the player has treated them.
     pub fn next_trust(treatments: &[Option<Treatment>]) -> f64 {
+        // The next line itself has no treatment, but the bond fades with it.
         mood::bond_treated(treatments.iter().copied().chain([None])).unwrap_or_default()
     }
 
@@ -54,18 +55,19 @@ impl OpenTopics<'_> {
         let witnessed = mind.witnessed();
 
         let mut topics = Vec::new();
-        let mut reached = Vec::new();
+        let mut reached_facts = Vec::new();
         for question in &mystery.questions {
-            if let Some(known) = self.told_for(question, &witnessed) {
+            if let Some(known) = self.fact_told_for(question, &witnessed) {
                 topics.push(question.clone());
-                reached.push(known.fact.id);
+                reached_facts.push(known.fact.id);
             }
         }
 
-        let general: Vec<_> = topics.iter().map(|text| TermRun::of(text)).collect();
+        let general_questions: Vec<_> = topics.iter().map(|text| TermRun::of(text)).collect();
+        // A fact that a general question gets needs no question of its own, unless its author has written one.
         let is_reached = |fact: &Fact| {
-            reached.contains(&fact.id)
-                || general
+            reached_facts.contains(&fact.id)
+                || general_questions
                     .iter()
                     .any(|question| question.longest_of(&fact.asked_by).is_some())
         };
@@ -74,13 +76,13 @@ impl OpenTopics<'_> {
             witnessed: &witnessed,
             in_mind: &[],
         };
-        let open = interview.with_questions().filter(|(known, _)| {
+        let open_questions = interview.with_questions().filter(|(known, _)| {
             let fact = &known.fact;
             interview.is_news(known)
                 && interview.is_due(fact)
                 && (fact.question.is_authored || !is_reached(fact))
         });
-        for (_, question) in open.take(FACT_QUESTIONS_MAX) {
+        for (_, question) in open_questions.take(FACT_QUESTIONS_MAX) {
             if !topics.iter().any(|topic| topic == question) {
                 topics.push(question.to_owned());
             }
@@ -91,13 +93,13 @@ impl OpenTopics<'_> {
     }
 
     /// The fact that the suspect would tell in answer to a line.
-    fn told_for(self, line: &str, witnessed: &[&Arc<Fact>]) -> Option<KnownFact> {
+    fn fact_told_for(self, line: &str, witnessed: &[&Arc<Fact>]) -> Option<KnownFact> {
         let mind = self.mind;
         let cue = RecallCue::new(line, std::slice::from_ref(&mind.me.name));
         let interview = Interview {
             mind,
             witnessed,
-            in_mind: &mind.in_mind(witnessed, &cue, Vec::new()),
+            in_mind: &mind.select_for_prompt(witnessed, &cue, Vec::new()),
         };
         match interview.answer(line, &Inquiry::of(line, mind))? {
             SuspectAnswer::Tells { known, .. } => Some(known),
@@ -107,19 +109,20 @@ impl OpenTopics<'_> {
         }
     }
 
-    /// Where any secret needs trust, a compliment is offered for every suspect alike, so it doesn't show who has one.
+    /// A compliment to offer, while the suspect's trust is below the highest that any secret needs. It is offered for
+    /// every suspect alike, so that it doesn't show who has such a secret.
     fn compliment(self, lines_said: usize) -> Option<&'static str> {
-        let needed = Self::trust_needed(self.mind.world)?;
+        let trust_needed = Self::trust_needed(self.mind.world)?;
         let player = self.mind.listeners.first()?;
         let can_be_won = player.playthrough.standing(&self.mind.me.slug).is_none();
-        (can_be_won && player.trust.unwrap_or_default() < needed)
+        (can_be_won && player.trust.unwrap_or_default() < trust_needed)
             .then_some(COMPLIMENTS[lines_said % COMPLIMENTS.len()])
     }
 }
 
 impl<'a> Interview<'a, '_> {
     /// The facts for which this line is the offered question. Those that are due come first.
-    pub(super) fn offered(self, line: &str) -> Vec<KnownFact> {
+    pub(super) fn facts_offered_by(self, line: &str) -> Vec<KnownFact> {
         let mut facts: Vec<_> = self
             .with_questions()
             .filter(|(_, question)| Quotations::is_quoted(question, line))
@@ -144,6 +147,7 @@ impl<'a> Interview<'a, '_> {
         })
     }
 
+    /// True if the player has all the notes that the fact's question waits for.
     fn is_due(self, fact: &Fact) -> bool {
         fact.question
             .after

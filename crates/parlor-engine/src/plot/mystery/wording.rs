@@ -14,24 +14,26 @@ impl SuspectReaction<'_> {
         mind: FactMind<'_>,
         prompt: &Prompt,
     ) -> (PromptReaction, Option<String>) {
+        // The author's reply is used once. After that, the suspect has nothing new to say.
         let reply = self.reply.filter(|reply| times_said(reply, prompt) == 0);
         let kind = match self.reply {
             Some(_) if reply.is_none() => ReactionKind::NothingNew,
             _ => self.kind,
         };
-        let answers = match reply {
+        let answers_key = match reply {
             Some(_) => None,
             None => answers_for(kind, mind),
         };
 
-        // Each suspect starts at another place in the list, so that they don't all say the same in one room.
+        // The least used default is chosen. Each suspect starts at another position in the list, so that they don't all
+        // say the same in one room.
         let defaults = kind.defaults();
         let start = mind
             .world
             .public_cast()
             .position(|character| character.slug == mind.me.slug)
             .unwrap_or(0);
-        let default = defaults
+        let default_words = defaults
             .iter()
             .copied()
             .cycle()
@@ -39,14 +41,14 @@ impl SuspectReaction<'_> {
             .take(defaults.len())
             .min_by_key(|words| times_said(words, prompt));
 
-        let words = match answers {
+        let words = match answers_key {
             Some(_) => None,
-            None => reply.or(default),
+            None => reply.or(default_words),
         };
         let reaction = PromptReaction {
             kind,
             reply: reply.map(str::to_owned),
-            answers,
+            answers: answers_key,
             other: self.other.map(|other| other.name.to_string()),
         };
         (reaction, words.map(str::to_owned))

@@ -14,7 +14,7 @@ const NAMED_MAX: usize = 5;
 /// A reason why a mystery can't be solved.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CaseFlaw {
-    /// The JSON pointer of its place in the world file.
+    /// The JSON pointer to the flawed part of the world file.
     pub pointer: String,
     pub message: String,
     pub help: String,
@@ -35,17 +35,18 @@ impl CaseFlaw {
 }
 
 /// The flaw of a world in which the server would refuse to begin a talk.
-pub(super) fn of_setting(world: &World) -> Option<CaseFlaw> {
-    (!has_talks(world)).then(|| {
-        CaseFlaw::new(
-            "/mechanics/rooms/allowed",
-            "no player can begin a talk with a suspect",
-            "remove allowed = false",
-        )
-    })
+pub(super) fn flaw_of_setting(world: &World) -> Option<CaseFlaw> {
+    if has_talks(world) {
+        return None;
+    }
+    Some(CaseFlaw::new(
+        "/mechanics/rooms/allowed",
+        "no player can begin a talk with a suspect",
+        "remove allowed = false",
+    ))
 }
 
-/// The places where the chain of clues breaks. A secret that only waits for a broken link is named with that link.
+/// The links at which the chain of clues breaks. A secret that only waits for a broken link is named with that link.
 pub(super) fn of_chain(sleuth: &Sleuth<'_>, mystery: &Mystery) -> Vec<CaseFlaw> {
     let book = &sleuth.world.plot.facts;
     let needed: HashSet<_> = book.all().flat_map(|fact| fact.needs()).collect();
@@ -63,6 +64,7 @@ pub(super) fn of_chain(sleuth: &Sleuth<'_>, mystery: &Mystery) -> Vec<CaseFlaw> 
         }
     }
 
+    // Each further check is reported only if the earlier ones have found nothing.
     if flaws.is_empty() {
         flaws.extend(missable_questions(sleuth, &matters));
     }
@@ -90,10 +92,10 @@ fn missing_evidence(sleuth: &Sleuth<'_>, mystery: &Mystery) -> Vec<CaseFlaw> {
         .evidence
         .iter()
         .enumerate()
-        .filter(|(_, asked)| {
-            !sleuth
-                .notes()
-                .any(|note| asked.notes.contains(&note.id) && exposed_early(book, note).is_none())
+        .filter(|(_, evidence)| {
+            !sleuth.notes().any(|note| {
+                evidence.notes.contains(&note.id) && exposed_early(book, note).is_none()
+            })
         })
         .map(|(index, _)| {
             CaseFlaw::new(
@@ -105,6 +107,7 @@ fn missing_evidence(sleuth: &Sleuth<'_>, mystery: &Mystery) -> Vec<CaseFlaw> {
         .collect()
 }
 
+/// The flaw of a mystery in which a player can't be sure to collect enough notes for an accusation.
 fn too_few_notes(sleuth: &Sleuth<'_>, mystery: &Mystery) -> Option<CaseFlaw> {
     let book = &sleuth.world.plot.facts;
     if sleuth.notes().next().is_none() {
@@ -120,13 +123,18 @@ fn too_few_notes(sleuth: &Sleuth<'_>, mystery: &Mystery) -> Option<CaseFlaw> {
         .notes()
         .filter(|fact| exposed_early(book, fact).is_none())
         .count();
-    (!mystery.has_enough(certain)).then(|| {
-        let message = format!(
-            "a player may never be allowed to accuse: they can count on only {certain} notes, since a lie isn't told \
+    if mystery.has_enough(certain) {
+        return None;
+    }
+    let message = format!(
+        "a player may never be allowed to accuse: they can count on only {certain} notes, since a lie isn't told \
              once it is exposed"
-        );
-        CaseFlaw::new("/mystery/facts_min", message, "ask for fewer")
-    })
+    );
+    Some(CaseFlaw::new(
+        "/mystery/facts_min",
+        message,
+        "ask for fewer",
+    ))
 }
 
 /// The flaws of questions that wait for a lie. They show when a player exposes every lie before hearing it.
@@ -242,14 +250,14 @@ fn missable_lie(book: &FactBook, index: usize, lie: &Fact) -> Option<CaseFlaw> {
 
 /// All the facts that a player must know before this one, directly or not.
 fn prerequisites(book: &FactBook, fact: &Fact) -> HashSet<FactId> {
-    let mut found = HashSet::new();
-    let mut waiting = fact.needs().to_vec();
-    while let Some(id) = waiting.pop() {
-        if found.insert(id) {
-            waiting.extend(book.get(id).into_iter().flat_map(|needed| needed.needs()));
+    let mut required = HashSet::new();
+    let mut to_visit = fact.needs().to_vec();
+    while let Some(id) = to_visit.pop() {
+        if required.insert(id) {
+            to_visit.extend(book.get(id).into_iter().flat_map(|needed| needed.needs()));
         }
     }
-    found
+    required
 }
 
 /// The reasons why the facts that a player can hear don't leave exactly the culprit.
@@ -268,14 +276,15 @@ pub(super) fn of_verdict(sleuth: &Sleuth<'_>, culprit: &Character) -> Vec<CaseFl
         })
         .collect();
 
-    let left = world
+    let uncleared = world
         .public_cast()
         .filter(|character| character.slug != culprit.slug && world.plot.is_suspect(character))
         .filter(|suspect| !sleuth.truths().any(|fact| suspect.is_in(&fact.clears)));
-    flaws.extend(left.map(|suspect| still_suspected(world, suspect)));
+    flaws.extend(uncleared.map(|suspect| still_suspected(world, suspect)));
     flaws
 }
 
+/// The flaw of an innocent suspect whom nothing that a player can hear rules out.
 fn still_suspected(world: &World, suspect: &Character) -> CaseFlaw {
     let (lies, unheard): (Vec<_>, Vec<_>) = world
         .plot
@@ -304,6 +313,7 @@ fn still_suspected(world: &World, suspect: &Character) -> CaseFlaw {
     CaseFlaw::new("/mystery/culprit", message, help)
 }
 
+/// Lists the facts for a message: the first [`NAMED_MAX`] by label, and the others as a count.
 pub(super) fn labels(facts: &[&Arc<Fact>]) -> String {
     let named = facts
         .iter()

@@ -52,7 +52,7 @@ impl CaseProof {
 
         let behind_values: Vec<_> = facts.all().filter(|fact| fact.needs_values()).collect();
         if !behind_values.is_empty() {
-            proof.flaws.extend(flaws::of_setting(world));
+            proof.flaws.extend(flaws::flaw_of_setting(world));
             proof.notes.push(format!(
                 "the mystery is not proved to be solvable, because the proof can't follow values, which decide about {}",
                 flaws::labels(&behind_values)
@@ -62,7 +62,7 @@ impl CaseProof {
 
         let mut sleuth = Sleuth::new(world);
         sleuth.ask_everything();
-        proof.flaws.extend(flaws::of_setting(world));
+        proof.flaws.extend(flaws::flaw_of_setting(world));
         proof.flaws.extend(flaws::of_chain(&sleuth, mystery));
         proof.is_attempted = facts.all().any(|fact| fact.names_suspects());
         if !proof.is_attempted {

@@ -25,6 +25,7 @@ impl CaseSolution {
         culprit: &Arc<Character>,
         mystery: &Mystery,
     ) -> Self {
+        // The thorough player's moves are the first solution, which the search tries to shorten.
         let mut longest = thorough.clone();
         longest.meet(culprit);
 
@@ -36,7 +37,7 @@ impl CaseSolution {
             best: longest.steps,
             choices_left: CHOICES_MAX,
         };
-        search.extend(Sleuth::new(thorough.world));
+        search.search_from(Sleuth::new(thorough.world));
 
         Self {
             steps: search.best,
@@ -87,16 +88,20 @@ impl CaseSolution {
     /// The last move, with a line for each piece of evidence.
     fn accusation(&self, world: &World) -> String {
         let mut words = format!("Accuse {}.", self.culprit.name);
-        for asked in world
+        for evidence in world
             .plot
             .mystery
             .iter()
             .flat_map(|mystery| &mystery.evidence)
         {
-            let found = world.plot.facts.all().filter(|fact| fact.is_found_by_game);
-            let mut notes = self.steps.iter().flat_map(|step| &step.told).chain(found);
-            if let Some(note) = notes.find(|note| asked.notes.contains(&note.id)) {
-                words += &format!("\n{} Name {}.", asked.question, self.source_of(note));
+            let found_by_game = world.plot.facts.all().filter(|fact| fact.is_found_by_game);
+            let mut notes = self
+                .steps
+                .iter()
+                .flat_map(|step| &step.told)
+                .chain(found_by_game);
+            if let Some(note) = notes.find(|note| evidence.notes.contains(&note.id)) {
+                words += &format!("\n{} Name {}.", evidence.question, self.source_of(note));
             }
         }
         words
@@ -160,7 +165,7 @@ fn goals(thorough: &Sleuth<'_>, culprit: &Character) -> Vec<Vec<FactId>> {
         .mystery
         .iter()
         .flat_map(|mystery| &mystery.evidence);
-    goals.extend(evidence.map(|asked| asked.notes.clone()));
+    goals.extend(evidence.map(|question| question.notes.clone()));
 
     goals.retain(|facts| !facts.is_empty());
     goals
@@ -185,7 +190,8 @@ struct MoveSearch<'a, 'b> {
 }
 
 impl<'a> MoveSearch<'a, '_> {
-    fn extend(&mut self, sleuth: Sleuth<'a>) {
+    /// Tries each way of meeting the first goal that `sleuth` has not met yet, and continues from there.
+    fn search_from(&mut self, sleuth: Sleuth<'a>) {
         let Some(goal) = self
             .goals
             .iter()
@@ -202,18 +208,21 @@ impl<'a> MoveSearch<'a, '_> {
             }
             self.choices_left = self.choices_left.saturating_sub(1);
             let mut choice = sleuth.clone();
-            choices.extend(choice.pursue(*fact).then_some(choice));
+            if choice.pursue(*fact) {
+                choices.push(choice);
+            }
         }
 
         choices.sort_by_key(|choice| choice.steps.len());
         for (rank, choice) in choices.into_iter().enumerate() {
             if choice.steps.len() < self.best.len() && (rank == 0 || self.choices_left > 0) {
-                self.extend(choice);
+                self.search_from(choice);
             }
         }
     }
 
-    /// Collects the notes that an accusation still needs, first those that take a single move.
+    /// Collects the notes that an accusation still needs, first those that take a single move. Keeps the result if it
+    /// is no longer than the best solution so far.
     fn finish(&mut self, mut sleuth: Sleuth<'a>) {
         for moves_max in [1, usize::MAX] {
             for fact in self.thorough.notes() {

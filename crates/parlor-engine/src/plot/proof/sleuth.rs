@@ -28,6 +28,7 @@ pub enum SleuthMove {
 #[derive(Debug, Clone)]
 pub struct SolutionStep {
     pub suspect: Arc<Character>,
+    /// The move that the player has made.
     pub made: SleuthMove,
     pub told: Vec<Arc<Fact>>,
 }
@@ -35,6 +36,7 @@ pub struct SolutionStep {
 #[derive(Clone)]
 pub(super) struct Sleuth<'a> {
     pub(super) world: &'a World,
+    /// The player. It is an array because [`FactMind`] takes a slice of listeners.
     listeners: [PlotListener; 1],
     /// How the latest lines have treated each suspect.
     treatments: HashMap<Slug, Vec<Option<Treatment>>>,
@@ -63,8 +65,8 @@ impl<'a> Sleuth<'a> {
             treatments: HashMap::new(),
             steps: Vec::new(),
         };
-        let found = world.plot.facts.all().filter(|fact| fact.is_found_by_game);
-        sleuth.assume(found.map(|fact| fact.id));
+        let found_by_game = world.plot.facts.all().filter(|fact| fact.is_found_by_game);
+        sleuth.assume(found_by_game.map(|fact| fact.id));
 
         Arc::make_mut(&mut sleuth.listeners[0].playthrough).switched = world
             .plot
@@ -109,11 +111,11 @@ impl<'a> Sleuth<'a> {
     /// Goes round the suspects until none of them has anything new to say.
     pub(super) fn ask_everything(&mut self) {
         loop {
-            let before = self.notes().count();
+            let note_count_before = self.notes().count();
             for suspect in self.world.public_cast() {
                 self.interview(suspect);
             }
-            if self.notes().count() == before {
+            if self.notes().count() == note_count_before {
                 return;
             }
         }
@@ -121,37 +123,44 @@ impl<'a> Sleuth<'a> {
 
     /// Asks the open questions first, because a lie is only told until its secret is out.
     fn interview(&mut self, suspect: &Arc<Character>) {
-        let mut open = self.world.plot.facts.witnessed_by(suspect);
-        open.retain(|fact| !self.knows(fact.id) && self.has_notes_for(fact));
-        if open.is_empty() {
+        let mut obtainable_facts = self.world.plot.facts.witnessed_by(suspect);
+        obtainable_facts.retain(|fact| !self.knows(fact.id) && self.has_notes_for(fact));
+        if obtainable_facts.is_empty() {
             return;
         }
         self.ask_questions(suspect);
 
-        for secret in open.into_iter().filter(|fact| fact.is_secret()) {
+        for secret in obtainable_facts.into_iter().filter(|fact| fact.is_secret()) {
             if self.knows(secret.id) {
                 continue;
             }
-            let better = self.ways_with(suspect, secret).next();
-            if let Some(better) = better {
-                *self = better;
+            let state_with_secret = self.ways_with(suspect, secret).next();
+            if let Some(state_with_secret) = state_with_secret {
+                *self = state_with_secret;
             }
         }
     }
 
     fn ask_questions(&mut self, suspect: &Arc<Character>) {
         for question in self.questions(suspect) {
-            while self.make(suspect, &question) {}
+            // Repeat the question for as long as it gets new notes.
+            while self.make_move(suspect, &question) {}
         }
     }
 
     /// Begins a talk with a suspect unless there is one, because an accusation needs it.
     pub(super) fn meet(&mut self, suspect: &Arc<Character>) {
-        let made = SleuthMove::Ask(LAST_QUESTION.to_owned());
-        if !self.treatments.contains_key(&suspect.slug) && !self.make(suspect, &made) {
+        if self.treatments.contains_key(&suspect.slug) {
+            return;
+        }
+
+        let question = SleuthMove::Ask(LAST_QUESTION.to_owned());
+        let got_note = self.make_move(suspect, &question);
+        // A move that gets no note is not recorded by `make_move`, but this one is part of the solution.
+        if !got_note {
             self.steps.push(SolutionStep {
                 suspect: suspect.clone(),
-                made,
+                made: question,
                 told: Vec::new(),
             });
         }
@@ -162,7 +171,13 @@ impl<'a> Sleuth<'a> {
         let evidence: Vec<_> = mystery
             .evidence
             .iter()
-            .filter_map(|asked| asked.notes.iter().copied().find(|note| self.knows(*note)))
+            .filter_map(|question| {
+                question
+                    .notes
+                    .iter()
+                    .copied()
+                    .find(|note| self.knows(*note))
+            })
             .collect();
         let case = &self.listeners[0].case;
         case.check_accusation(self.world, Some(suspect), &evidence)
@@ -174,6 +189,7 @@ impl<'a> Sleuth<'a> {
         self.pursue_once(fact, &mut HashSet::new())
     }
 
+    /// Like [`Self::pursue`], but gives up on a fact that is in `tried`, so that a cycle of conditions ends.
     fn pursue_once(&mut self, id: FactId, tried: &mut HashSet<FactId>) -> bool {
         let Some(fact) = self.world.plot.facts.get(id) else {
             return self.knows(id);
@@ -186,12 +202,13 @@ impl<'a> Sleuth<'a> {
         }
 
         // The notes that its question waits for are only fetched if no other move gets it.
-        [fact.needs(), &fact.question.after]
-            .into_iter()
-            .any(|leads| {
-                leads.iter().all(|lead| self.pursue_once(*lead, tried))
-                    && (self.knows(id) || self.hear(fact))
-            })
+        for leads in [fact.needs(), &fact.question.after] {
+            let has_leads = leads.iter().all(|lead| self.pursue_once(*lead, tried));
+            if has_leads && (self.knows(id) || self.hear(fact)) {
+                return true;
+            }
+        }
+        false
     }
 
     /// Hears a fact in the fewest moves. Returns false if no move gets it now.
@@ -211,7 +228,11 @@ impl<'a> Sleuth<'a> {
                 break;
             }
         }
-        best.map(|best| *self = best).is_some()
+        let Some(best) = best else {
+            return false;
+        };
+        *self = best;
+        true
     }
 
     /// The states after each way of getting a fact from a suspect. A move may have to be repeated, since other facts can
@@ -233,15 +254,22 @@ impl<'a> Sleuth<'a> {
                 .filter_map(|id| self.world.plot.facts.get(*id));
             moves.extend(notes.cloned().map(SleuthMove::Confront));
 
+            // The fact's own question is tried first.
             let mut questions = trusted.questions(suspect);
             questions.sort_by_key(|question| fact.question.text != Some(question.line()));
             moves.extend(questions);
         }
 
-        moves.into_iter().filter_map(move |made| {
+        moves.into_iter().filter_map(move |next_move| {
             let mut way = trusted.clone();
             while !way.knows(fact.id) {
-                (way.win_trust(suspect, fact) && way.make(suspect, &made)).then_some(())?;
+                if !way.win_trust(suspect, fact) {
+                    return None;
+                }
+                let got_note = way.make_move(suspect, &next_move);
+                if !got_note {
+                    return None;
+                }
             }
             Some(way)
         })
@@ -263,18 +291,18 @@ impl<'a> Sleuth<'a> {
             if OpenTopics::next_trust(self.treatments_of(suspect)) >= needed {
                 return true;
             }
-            self.make(suspect, &SleuthMove::Compliment);
+            self.make_move(suspect, &SleuthMove::Compliment);
         }
         false
     }
 
     /// The treatments that still count when the next line is answered.
     fn treatments_of(&self, suspect: &Character) -> &[Option<Treatment>] {
-        let all = self
+        let treatments = self
             .treatments
             .get(&suspect.slug)
             .map_or(&[][..], Vec::as_slice);
-        &all[all.len().saturating_sub(TREATED_LINES_MAX - 1)..]
+        &treatments[treatments.len().saturating_sub(TREATED_LINES_MAX - 1)..]
     }
 
     /// The questions that the page offers for a suspect now.
@@ -294,33 +322,33 @@ impl<'a> Sleuth<'a> {
     }
 
     /// Makes a move. Returns true if it got a new note. A question or a note that got none counts as never said.
-    fn make(&mut self, suspect: &Arc<Character>, made: &SleuthMove) -> bool {
-        let treatment = Treatment::of(&made.line(), &suspect.name);
+    fn make_move(&mut self, suspect: &Arc<Character>, player_move: &SleuthMove) -> bool {
+        let treatment = Treatment::of(&player_move.line(), &suspect.name);
         let treatments = self.treatments_of(suspect).iter().copied();
         self.listeners[0].trust = bond_treated(treatments.chain([treatment])).or(Some(0.0));
 
-        let mut told = self.told_for(suspect, &made.line());
-        told.retain(|fact| !self.knows(fact.id));
-        let has_news = !told.is_empty();
-        if !has_news && !matches!(made, SleuthMove::Compliment) {
+        let mut new_facts = self.facts_told_for(suspect, &player_move.line());
+        new_facts.retain(|fact| !self.knows(fact.id));
+        let has_news = !new_facts.is_empty();
+        if !has_news && !matches!(player_move, SleuthMove::Compliment) {
             return false;
         }
 
-        for fact in &told {
+        for fact in &new_facts {
             self.listeners[0].case.hear(fact.id, Some(&suspect.slug));
         }
         let treatments = self.treatments.entry(suspect.slug.clone()).or_default();
         treatments.push(treatment);
         self.steps.push(SolutionStep {
             suspect: suspect.clone(),
-            made: made.clone(),
-            told,
+            made: player_move.clone(),
+            told: new_facts,
         });
         has_news
     }
 
     /// The facts that a scripted suspect recites in answer to a line.
-    fn told_for(&self, suspect: &Arc<Character>, line: &str) -> Vec<Arc<Fact>> {
+    fn facts_told_for(&self, suspect: &Arc<Character>, line: &str) -> Vec<Arc<Fact>> {
         let mut prompt = Prompt::new(suspect.clone(), Purpose::Reply, Dice::new(0, Uuid::nil()));
         let turn = PlotTurn {
             mind: FactMind {

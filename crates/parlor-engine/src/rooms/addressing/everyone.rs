@@ -1,9 +1,9 @@
-//! Recognises a clause that turns to the whole table.
+//! Recognises a clause that turns to everyone in the room.
 
 use super::plain_words::{is_among, only_greets};
 use parlor_model::text::words::Word;
 
-/// These mean the table wherever they stand, folded as [`Word::text`] is.
+/// These phrases mean everyone in the room, wherever they stand in a clause. They are folded as [`Word::text`] is.
 const EVERYONE: [&str; 13] = [
     "everyone",
     "everybody",
@@ -19,7 +19,7 @@ const EVERYONE: [&str; 13] = [
     "ihr alle",
     "tout le monde",
 ];
-/// These do only as a call: "hi all", but not "that is all".
+/// These phrases mean everyone only as a call: "hi all", but not "that is all".
 const CALLS: [&str; 12] = [
     "all",
     "guys",
@@ -34,17 +34,17 @@ const CALLS: [&str; 12] = [
     "ребята",
     "всем привет",
 ];
-/// The same in scripts without spaces, where they begin the clause.
+/// Calls to everyone in scripts without spaces, where they begin the clause.
 const DENSE_CALLS: [&str; 6] = ["大家", "各位", "みんな", "みなさん", "皆さん", "여러분"];
-/// Most letters after one of those: 大家好.
+/// The maximum number of characters that may follow one of the [`DENSE_CALLS`], as in 大家好.
 const AFTER_DENSE_CHARS_MAX: usize = 2;
 /// A clause with one of these asks for something.
 const REQUESTS: &str = "please yourself yourselves";
-/// So does one in which one of these follows "everyone".
+/// A clause in which one of these follows "everyone" asks for something.
 const IMPERATIVES: &str =
     "to answer come describe give introduce listen look name pick say share speak take tell";
 
-/// How a clause turns to the whole table. "Everyone knows that" doesn't.
+/// How a clause turns to everyone in the room. "Everyone knows that" doesn't.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum ToEveryone {
     /// "What does everyone think?"
@@ -54,40 +54,45 @@ pub(super) enum ToEveryone {
 }
 
 impl ToEveryone {
-    /// Recognises a clause that calls on everyone or asks them something. `said` holds the words of the clause, and
-    /// `is_name` tells whether a word is part of a member's name.
+    /// Recognises a clause that calls on everyone or asks them something. `clause_words` holds the words of the clause,
+    /// and `is_name` tells whether a word is part of a member's name.
     pub(super) fn of(
         clause: &str,
-        said: &[Word],
+        clause_words: &[Word],
         is_question: bool,
         is_name: impl Fn(&str) -> bool,
     ) -> Option<Self> {
-        let is_call = find_phrases(said, &EVERYONE)
-            .chain(find_phrases(said, &CALLS))
+        let is_call = find_phrases(clause_words, &EVERYONE)
+            .chain(find_phrases(clause_words, &CALLS))
             .any(|(start, end)| {
-                let is_tagged = clause[..said[start].start].ends_with('@');
-                is_tagged || (end == said.len() && only_greets(&said[..start], &is_name))
+                let is_tagged = clause[..clause_words[start].start].ends_with('@');
+                is_tagged
+                    || (end == clause_words.len() && only_greets(&clause_words[..start], &is_name))
             });
         if is_call || is_dense_call(clause) {
             return Some(Self::Called);
         }
 
-        let is_asked = find_phrases(said, &EVERYONE).any(|(_, end)| {
+        let is_asked = find_phrases(clause_words, &EVERYONE).any(|(_, end)| {
             is_question
-                || said
+                || clause_words
                     .get(end)
                     .is_some_and(|next| is_among(IMPERATIVES, next))
-                || said.iter().any(|word| is_among(REQUESTS, word))
+                || clause_words.iter().any(|word| is_among(REQUESTS, word))
         });
         is_asked.then_some(Self::Asked)
     }
 }
 
-/// Finds these phrases in `said`. Yields the index of each match's first word, and the index after its last.
-fn find_phrases<'a>(said: &'a [Word], phrases: &'a [&str]) -> impl Iterator<Item = (usize, usize)> {
+/// Finds these phrases in `clause_words`. Yields the index of each match's first word, and the index after its last.
+fn find_phrases<'a>(
+    clause_words: &'a [Word],
+    phrases: &'a [&str],
+) -> impl Iterator<Item = (usize, usize)> {
     phrases.iter().flat_map(move |phrase| {
         let length = phrase.split(' ').count();
-        said.windows(length)
+        clause_words
+            .windows(length)
             .enumerate()
             .filter(move |(_, words)| words.iter().map(|word| &*word.text).eq(phrase.split(' ')))
             .map(move |(start, _)| (start, start + length))

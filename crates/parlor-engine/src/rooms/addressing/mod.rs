@@ -39,16 +39,33 @@ struct AddressedSentence {
 
 impl AddressedSentence {
     /// The members whose names have this use or a stronger one.
-    fn seats(&self, least: NameUse) -> impl DoubleEndedIterator<Item = SeatNumber> {
+    fn seats(&self, weakest_use: NameUse) -> impl DoubleEndedIterator<Item = SeatNumber> {
         self.names
             .iter()
-            .filter(move |(seat, used)| *used >= least && !self.dismissed.contains(seat))
+            .filter(move |(seat, name_use)| {
+                *name_use >= weakest_use && !self.dismissed.contains(seat)
+            })
             .map(|(seat, _)| *seat)
     }
 }
 
-/// A name in a clause: the member's seat, and the start and end byte offsets.
-type Mention = (SeatNumber, usize, usize);
+/// A member's name in a clause.
+#[derive(Clone, Copy)]
+struct NameMention {
+    seat: SeatNumber,
+    /// The byte offsets at which the name begins and ends.
+    start: usize,
+    end: usize,
+}
+
+impl NameMention {
+    /// True if `other` covers this mention and is longer.
+    fn is_inside(self, other: Self) -> bool {
+        other.start <= self.start
+            && self.end <= other.end
+            && other.end - other.start > self.end - self.start
+    }
+}
 
 /// A member's name as it is looked for.
 struct SeatName {
@@ -75,22 +92,24 @@ impl Addressing {
     pub(super) fn of(room: &Talk, text: &str, speaker: SeatNumber) -> Self {
         let names: Vec<_> = room.seated().map(SeatName::of).collect();
         let has_capitals = text.contains(char::is_uppercase);
-        let mut found = Self::default();
+        let mut addressing = Self::default();
         let sentences = text.split_inclusive(ends_sentence_or_row);
         for sentence in sentences.filter(|text| text.contains(char::is_alphanumeric)) {
-            let mut sentence = found.read_sentence(&names, sentence, has_capitals);
+            let mut sentence = addressing.read_sentence(&names, sentence, has_capitals);
             sentence.names.retain(|(seat, _)| *seat != speaker);
-            for (seat, used) in &sentence.names {
-                add_once(&mut found.named, *seat);
-                if *used >= NameUse::Called {
-                    add_once(&mut found.called, *seat);
+            for (seat, name_use) in &sentence.names {
+                add_once(&mut addressing.named, *seat);
+                if *name_use >= NameUse::Called {
+                    add_once(&mut addressing.called, *seat);
                 }
             }
-            found.sentences.push(sentence);
+            addressing.sentences.push(sentence);
         }
-        found
+        addressing
     }
 
+    /// Analyzes one sentence. If it turns to everyone, that is recorded in `self`. `has_capitals` tells whether the
+    /// whole line has any capital letter.
     fn read_sentence(
         &mut self,
         names: &[SeatName],
@@ -103,7 +122,7 @@ impl Addressing {
             ..AddressedSentence::default()
         };
 
-        let mut dismisses_next = false;
+        let mut has_pending_dismissal = false;
         for punctuated in clauses(text) {
             let clause = punctuated.trim_end_matches(ends_clause);
             let clause_words = words::words(clause);
@@ -121,10 +140,11 @@ impl Addressing {
                 .names
                 .extend(name_uses(clause, &clause_words, &mentions));
 
-            dismisses_next |= dismisses(&clause_words, is_name);
-            if dismisses_next && let Some((seat, _)) = sentence.names.last() {
+            // A dismissal applies to the latest name so far ("Bob, hush"), or else waits for a name ("Hush, Bob").
+            has_pending_dismissal |= dismisses(&clause_words, is_name);
+            if has_pending_dismissal && let Some((seat, _)) = sentence.names.last() {
                 sentence.dismissed.push(*seat);
-                dismisses_next = false;
+                has_pending_dismissal = false;
             }
         }
         sentence
@@ -173,7 +193,7 @@ impl Addressing {
 
     /// Whom the line's last question is put to: those whom it calls, or else those who were called last before it. The
     /// list is empty if that is nobody. `None` if the line asks nothing.
-    pub(super) fn asked(&self) -> Option<Vec<SeatNumber>> {
+    pub(super) fn question_addressees(&self) -> Option<Vec<SeatNumber>> {
         let question = self
             .sentences
             .iter()
@@ -226,6 +246,7 @@ impl Addressing {
 
 /// The character who is named inside a line's actions, if only one is: "*I hand Joren the map.*"
 pub(super) fn acted_on(room: &Talk, text: &str, speaker: SeatNumber) -> Option<SeatNumber> {
+    // Every second piece lies between a pair of asterisks.
     let actions: Vec<_> = text
         .split('*')
         .skip(1)
@@ -268,19 +289,24 @@ fn add_once(seats: &mut Vec<SeatNumber>, seat: SeatNumber) {
     }
 }
 
-fn name_uses(clause: &str, said: &[Word], mentions: &[Mention]) -> Vec<(SeatNumber, NameUse)> {
-    let only_calls = only_calls(clause, said, mentions);
+/// How each of the clause's mentions uses its name.
+fn name_uses(
+    clause: &str,
+    clause_words: &[Word],
+    mentions: &[NameMention],
+) -> Vec<(SeatNumber, NameUse)> {
+    let only_calls = only_calls(clause, clause_words, mentions);
     mentions
         .iter()
-        .map(|&(seat, start, end)| {
+        .map(|&NameMention { seat, start, end }| {
             if clause[..start].ends_with('@') {
                 return (seat, NameUse::Tagged);
             }
             if only_calls {
                 return (seat, NameUse::Called);
             }
-            let before = &said[..said.partition_point(|word| word.start < start)];
-            let after = &said[said.partition_point(|word| word.start < end)..];
+            let before = &clause_words[..clause_words.partition_point(|word| word.start < start)];
+            let after = &clause_words[clause_words.partition_point(|word| word.start < end)..];
             (seat, NameUse::between(before, after))
         })
         .collect()
@@ -290,21 +316,22 @@ fn name_uses(clause: &str, said: &[Word], mentions: &[Mention]) -> Vec<(SeatNumb
 fn name_words<'a>(
     names: &[SeatName],
     clause: &str,
-    said: &'a [Word],
+    clause_words: &'a [Word],
     has_capitals: bool,
 ) -> Vec<&'a Word> {
-    said.iter()
+    clause_words
+        .iter()
         .enumerate()
-        .filter(|&(at, word)| {
+        .filter(|&(index, word)| {
             names
                 .iter()
                 .filter(|name| name.has(&word.text))
                 .any(|name| {
                     let namesake = Namesake {
                         clause,
-                        before: &said[..at],
+                        before: &clause_words[..index],
                         word,
-                        next: said.get(at + 1),
+                        next: clause_words.get(index + 1),
                         expects_capital: has_capitals && name.has_capital,
                     };
                     is_meant_as_name(&namesake, name, names)
@@ -326,35 +353,30 @@ fn is_meant_as_name(namesake: &Namesake<'_>, name: &SeatName, names: &[SeatName]
 }
 
 /// The members whom these words name, by all the words of their name or by one that no other name has.
-fn mentions(names: &[SeatName], said: &[&Word]) -> Vec<Mention> {
-    let mut found = Vec::new();
-    for SeatName {
-        seat, words: name, ..
-    } in names
-    {
+fn mentions(names: &[SeatName], name_words: &[&Word]) -> Vec<NameMention> {
+    let mut mentions = Vec::new();
+    for name in names {
+        let seat = name.seat;
         let parts: Vec<_> = name
+            .words
             .iter()
-            .filter_map(|part| said.iter().find(|word| word.text == *part))
+            .filter_map(|part| name_words.iter().find(|word| word.text == *part))
             .collect();
-        if parts.len() == name.len()
-            || parts
-                .iter()
-                .any(|word| identifies(&word.text, *seat, names))
+        let is_named = parts.len() == name.words.len()
+            || parts.iter().any(|word| identifies(&word.text, seat, names));
+        if is_named
+            && let Some(start) = parts.iter().map(|word| word.start).min()
+            && let Some(end) = parts.iter().map(|word| word.end).max()
         {
-            let start = parts.iter().map(|word| word.start).min();
-            let end = parts.iter().map(|word| word.end).max();
-            found.extend(start.zip(end).map(|(start, end)| (*seat, start, end)));
+            mentions.push(NameMention { seat, start, end });
         }
     }
 
     // "Biscuit 2" does not name "Biscuit".
-    let all = found.clone();
-    found.retain(|(_, start, end)| {
-        !all.iter()
-            .any(|(_, from, to)| from <= start && end <= to && to - from > end - start)
-    });
-    found.sort_by_key(|(_, start, _)| *start);
-    found
+    let all_mentions = mentions.clone();
+    mentions.retain(|mention| !all_mentions.iter().any(|other| mention.is_inside(*other)));
+    mentions.sort_by_key(|mention| mention.start);
+    mentions
 }
 
 /// True if this part of a member's name is enough to name them. "Will" names Will Turner, but "The" does not name
@@ -370,17 +392,18 @@ fn identifies(part: &str, seat: SeatNumber, names: &[SeatName]) -> bool {
 }
 
 /// True if a clause consists of names, with at most a greeting before each.
-fn only_calls(clause: &str, said: &[Word], mentions: &[Mention]) -> bool {
-    let mut from = 0;
-    for (_, start, end) in mentions {
-        let before = &said[..said.partition_point(|word| word.start < *start)];
-        let since = before.partition_point(|word| word.start < from);
-        if !only_greets(&before[since..], |_| false) {
+fn only_calls(clause: &str, clause_words: &[Word], mentions: &[NameMention]) -> bool {
+    let mut previous_end = 0;
+    for mention in mentions {
+        let before =
+            &clause_words[..clause_words.partition_point(|word| word.start < mention.start)];
+        let since_previous = &before[before.partition_point(|word| word.start < previous_end)..];
+        if !only_greets(since_previous, |_| false) {
             return false;
         }
-        from = from.max(*end);
+        previous_end = previous_end.max(mention.end);
     }
-    let after = clause[from..].trim_end();
+    let after = clause[previous_end..].trim_end();
     // A suffix such as "さん" counts as part of the name.
     !after.contains(' ') && after.chars().filter(|c| c.is_alphabetic()).count() <= 2
 }

@@ -54,14 +54,14 @@ impl NameUse {
             return Self::Called;
         }
 
-        let turns = match before {
+        let is_turned_to = match before {
             [.., verb] if is_among(ASKING_VERBS, verb) => true,
             [.., verb, direction] => {
                 is_among(TURNING_VERBS, verb) && is_among(DIRECTIONS, direction)
             }
             _ => false,
         };
-        if turns && !before.iter().any(|word| is_among(NOT_DOING, word)) {
+        if is_turned_to && !before.iter().any(|word| is_among(NOT_DOING, word)) {
             Self::TurnedTo
         } else {
             Self::Mentioned
@@ -70,8 +70,8 @@ impl NameUse {
 }
 
 /// True if a clause, apart from its names, only tells somebody not to answer.
-pub(super) fn dismisses(said: &[Word], is_name: impl Fn(&str) -> bool) -> bool {
-    let words = said
+pub(super) fn dismisses(clause_words: &[Word], is_name: impl Fn(&str) -> bool) -> bool {
+    let words = clause_words
         .iter()
         .map(|word| &*word.text)
         .filter(|word| !is_name(word));
@@ -80,11 +80,11 @@ pub(super) fn dismisses(said: &[Word], is_name: impl Fn(&str) -> bool) -> bool {
 }
 
 /// True if a clause asks for an answer without being a question: "Tell me who has the key."
-pub(super) fn is_request(said: &[Word]) -> bool {
-    said.windows(2).enumerate().any(|(at, pair)| {
+pub(super) fn is_request(clause_words: &[Word]) -> bool {
+    clause_words.windows(2).enumerate().any(|(index, pair)| {
         is_among("tell show give answer", &pair[0])
             && is_among("me us", &pair[1])
-            && said[..at]
+            && clause_words[..index]
                 .iter()
                 .all(|word| is_among("now so then please just and but", word))
     })

@@ -1,4 +1,4 @@
-//! Tells a name from the plain word that is spelt like it: Will from "will", Rose from "a rose".
+//! Distinguishes a name from the plain word that is spelt like it: Will from "will", Rose from "a rose".
 //!
 //! Capitals and the words beside it decide for any name. A list helps where they say nothing: at the start of a
 //! clause, and in a line without capitals. All lists are folded as [`Word::text`] is.
@@ -44,24 +44,28 @@ pub(super) struct Namesake<'a> {
 impl Namesake<'_> {
     /// True if it is meant as the plain word. `is_name` knows the words of all members' names.
     pub(super) fn is_plain(&self, is_name: impl Fn(&str) -> bool) -> bool {
-        let written = &self.clause[self.word.start..self.word.end];
-        let is_small = written.starts_with(char::is_lowercase);
+        let spelling = &self.clause[self.word.start..self.word.end];
+        let is_lowercase = spelling.starts_with(char::is_lowercase);
         let is_capitalised =
-            written.starts_with(char::is_uppercase) && written.contains(char::is_lowercase);
-        let is_marked = self.clause[..self.word.start].ends_with('@');
-        if is_marked || (is_capitalised && !self.before.is_empty()) {
+            spelling.starts_with(char::is_uppercase) && spelling.contains(char::is_lowercase);
+        let is_tagged = self.clause[..self.word.start].ends_with('@');
+        // A capital in the middle of a clause marks a name.
+        if is_tagged || (is_capitalised && !self.before.is_empty()) {
             return false;
         }
         let previous = self.before.last();
         if previous.is_some_and(|word| is_among(BEFORE_WORDS, word)) {
             return true;
         }
-        let opens = only_greets(self.before, is_name);
+        let opens_clause = only_greets(self.before, is_name);
         if is_also_name(&self.word.text) || is_filler(&self.word.text) {
-            return !(opens && self.next.is_none_or(|next| is_among(AFTER_NAMES, next)));
+            let is_used_as_name =
+                opens_clause && self.next.is_none_or(|next| is_among(AFTER_NAMES, next));
+            return !is_used_as_name;
         }
-        // People who call somebody at the start or the end of a clause often save the capital.
-        is_small && self.expects_capital && !opens && self.next.is_some()
+        // A missing capital marks the plain word only in the middle of a clause, because people who call somebody at
+        // its start or end often leave the capital out.
+        is_lowercase && self.expects_capital && !opens_clause && self.next.is_some()
     }
 }
 
@@ -71,8 +75,8 @@ pub(super) fn is_also_name(word: &str) -> bool {
 
 /// True if these words do no more than greet, thank, or call those whom `is_name` knows.
 pub(super) fn only_greets(words: &[Word], is_name: impl Fn(&str) -> bool) -> bool {
-    words.iter().enumerate().all(|(at, word)| {
-        let is_thanked = word.text == "you" && at > 0 && words[at - 1].text == "thank";
+    words.iter().enumerate().all(|(index, word)| {
+        let is_thanked = word.text == "you" && index > 0 && words[index - 1].text == "thank";
         is_thanked || is_among(GREETINGS, word) || is_name(&word.text)
     })
 }

@@ -27,24 +27,25 @@ pub(super) fn problems(
         problems: Vec::new(),
     };
     for (n, incident) in incidents.iter().enumerate() {
-        let at = format!("/incidents/{n}");
-        check.roles(&at, &incident.who);
-        check.places(&at, &incident.at);
-        check.lines(&at, &incident.lines, &placeholders_of(&incident.who));
+        let pointer = format!("/incidents/{n}");
+        check.check_roles(&pointer, &incident.who);
+        check.check_places(&pointer, &incident.at);
+        check.check_lines(&pointer, &incident.lines, &placeholders_of(&incident.who));
     }
 
     let mut titles = BTreeSet::new();
     for (n, storyline) in storylines.iter().enumerate() {
-        let at = format!("/storylines/{n}");
+        let pointer = format!("/storylines/{n}");
         if !titles.insert(&storyline.title) {
             let message = "an earlier storyline has the same title";
-            check.report(format!("{at}/title"), message, "change one of the two");
+            check.report(format!("{pointer}/title"), message, "change one of the two");
         }
-        check.storyline(&at, storyline);
+        check.check_storyline(&pointer, storyline);
     }
     check.problems
 }
 
+/// Collects the problems. Each check takes the JSON pointer of what it checks, within the mechanic's settings.
 struct ScriptCheck<'w> {
     world: &'w World,
     problems: Vec<SettingsProblem>,
@@ -59,30 +60,36 @@ impl ScriptCheck<'_> {
         });
     }
 
-    fn storyline(&mut self, at: &str, storyline: &StorylineTable) {
-        self.roles(at, &storyline.who);
-        self.sides(at, storyline);
+    fn check_storyline(&mut self, pointer: &str, storyline: &StorylineTable) {
+        self.check_roles(pointer, &storyline.who);
+        self.check_sides(pointer, storyline);
 
         // The title is shown with every part, also while nobody is ahead.
-        let mut known = placeholders_in(storyline, &PartTable::default());
-        known.retain(|name| !matches!(name.trim_end_matches(".side"), "winner" | "loser"));
-        self.line(format!("{at}/title"), &storyline.title, &known);
+        let mut placeholders = placeholders_in(storyline, &PartTable::default());
+        placeholders.retain(|name| !matches!(name.trim_end_matches(".side"), "winner" | "loser"));
+        self.check_line(format!("{pointer}/title"), &storyline.title, &placeholders);
 
         let mut parts = 1..=storyline.parts();
-        if let Some(part) = parts.find(|n| storyline.scenes.iter().all(|scene| scene.part != *n)) {
+        if let Some(part) =
+            parts.find(|number| storyline.scenes.iter().all(|scene| scene.part != *number))
+        {
             let message = format!("this storyline has no scene for part {part}");
             let help = "number its parts from 1, without a gap";
-            self.report(format!("{at}/title"), message, help);
+            self.report(format!("{pointer}/title"), message, help);
         }
 
         for (n, scene) in storyline.scenes.iter().enumerate() {
-            let at = format!("{at}/scenes/{n}");
-            self.places(&at, &scene.at);
-            self.lines(&at, &scene.lines, &placeholders_in(storyline, scene));
+            let scene_pointer = format!("{pointer}/scenes/{n}");
+            self.check_places(&scene_pointer, &scene.at);
+            self.check_lines(
+                &scene_pointer,
+                &scene.lines,
+                &placeholders_in(storyline, scene),
+            );
             if scene.points > 0 && storyline.who.len() != 2 {
                 let message = "points need a storyline with exactly two roles";
                 self.report(
-                    format!("{at}/points"),
+                    format!("{scene_pointer}/points"),
                     message,
                     "change 'who', or leave 'points' out",
                 );
@@ -90,11 +97,11 @@ impl ScriptCheck<'_> {
         }
     }
 
-    fn sides(&mut self, at: &str, storyline: &StorylineTable) {
+    fn check_sides(&mut self, pointer: &str, storyline: &StorylineTable) {
         if !storyline.sides.is_empty() && (storyline.who.len() != 2 || storyline.sides.len() < 2) {
             let message = "sides need a storyline with exactly two roles, and at least two groups";
             self.report(
-                format!("{at}/sides"),
+                format!("{pointer}/sides"),
                 message,
                 "change them, or leave 'sides' out",
             );
@@ -103,43 +110,44 @@ impl ScriptCheck<'_> {
             if !self.world.cast.iter().any(|who| is_in_group(who, side)) {
                 let message = format!("nobody is in the group '{}'", shorten(side));
                 let help = "add it to the 'groups' of some characters";
-                self.report(format!("{at}/sides/{n}"), message, help);
+                self.report(format!("{pointer}/sides/{n}"), message, help);
             }
         }
     }
 
-    fn roles(&mut self, at: &str, roles: &SceneRoles) {
+    fn check_roles(&mut self, pointer: &str, roles: &SceneRoles) {
         if !(1..=SCENE_ROLES_MAX).contains(&roles.len()) {
             let message = format!("'who' must have 1 to {SCENE_ROLES_MAX} roles");
             let help = "write them like this: who = { cook = [\"adult\"] }";
-            self.report(format!("{at}/who"), message, help);
+            self.report(format!("{pointer}/who"), message, help);
         }
 
         for (role, words) in roles {
-            let at = format!("{at}/who/{}", escape(role));
+            let role_pointer = format!("{pointer}/who/{}", escape(role));
             if BUILT_IN_PLACEHOLDERS.contains(&role.as_str()) || role.contains(['.', '{', '}']) {
                 let message = format!("a role can't be called '{}'", shorten(role));
                 let taken = BUILT_IN_PLACEHOLDERS.join(", ");
                 self.report(
-                    at.clone(),
+                    role_pointer.clone(),
                     message,
                     format!("use a plain word other than {taken}"),
                 );
             }
             for (n, word) in words.iter().enumerate() {
-                self.player(format!("{at}/{n}"), word);
+                self.check_role_word(format!("{role_pointer}/{n}"), word);
             }
         }
     }
 
-    fn player(&mut self, at: String, word: &String) {
+    /// Checks that one of a role's words is a character's slug, or a group that has members.
+    fn check_role_word(&mut self, pointer: String, word: &String) {
         let mut cast = self.world.cast.iter();
         if cast.any(|who| can_play(who, std::slice::from_ref(word))) {
             return;
         }
 
         let cast = self.world.cast.iter();
-        let known: BTreeSet<_> = cast
+        let valid_words: BTreeSet<_> = cast
             .clone()
             .flat_map(|who| &who.groups)
             .map(String::as_str)
@@ -149,46 +157,52 @@ impl ScriptCheck<'_> {
             "'{}' is neither a group nor a character's slug",
             shorten(word)
         );
-        let help = suggest(word, "the groups and slugs", known.iter().copied());
-        self.report(at, message, help.unwrap_or_default());
+        let help = suggest(word, "the groups and slugs", valid_words.iter().copied());
+        self.report(pointer, message, help.unwrap_or_default());
     }
 
-    fn places(&mut self, at: &str, slugs: &[String]) {
-        let known = self.world.places.iter().map(|place| place.slug.as_str());
+    fn check_places(&mut self, pointer: &str, slugs: &[String]) {
+        let place_slugs = self.world.places.iter().map(|place| place.slug.as_str());
         for (n, slug) in slugs.iter().enumerate() {
-            if known.clone().all(|known| known != slug) {
+            if place_slugs.clone().all(|place_slug| place_slug != slug) {
                 let message = format!("no place has the slug '{}'", shorten(slug));
-                let help = suggest(slug, "the places", known.clone());
-                self.report(format!("{at}/at/{n}"), message, help.unwrap_or_default());
+                let help = suggest(slug, "the places", place_slugs.clone());
+                self.report(
+                    format!("{pointer}/at/{n}"),
+                    message,
+                    help.unwrap_or_default(),
+                );
             }
         }
     }
 
-    fn lines(&mut self, at: &str, lines: &[String], known: &[String]) {
+    fn check_lines(&mut self, pointer: &str, lines: &[String], placeholders: &[String]) {
         for (n, line) in lines.iter().enumerate() {
-            self.line(format!("{at}/lines/{n}"), line, known);
+            self.check_line(format!("{pointer}/lines/{n}"), line, placeholders);
         }
     }
 
-    fn line(&mut self, at: String, line: &str, known: &[String]) {
-        let filled = fill_line(line, |name| known.iter().find(|known| *known == name));
+    fn check_line(&mut self, pointer: String, line: &str, placeholders: &[String]) {
+        let filled = fill_line(line, |name| {
+            placeholders.iter().find(|placeholder| *placeholder == name)
+        });
         match filled.map(|text| text.split_whitespace().count()) {
             Ok(1..=SCENE_WORDS_MAX) => {}
             Ok(words) => {
                 let message = format!("this line has {words} words");
-                self.report(at, message, format!("write 1 to {SCENE_WORDS_MAX}"));
+                self.report(pointer, message, format!("write 1 to {SCENE_WORDS_MAX}"));
             }
             Err(name) if !line.contains(&format!("{{{name}}}")) => {
-                self.report(at, "this line has a { that is not closed", "add the }");
+                self.report(pointer, "this line has a { that is not closed", "add the }");
             }
             Err(name) => {
                 let message = format!("{{{}}} has no value here", shorten(name));
                 let help = suggest(
                     name,
                     "the placeholders here",
-                    known.iter().map(String::as_str),
+                    placeholders.iter().map(String::as_str),
                 );
-                self.report(at, message, help.unwrap_or_default());
+                self.report(pointer, message, help.unwrap_or_default());
             }
         }
     }
@@ -202,25 +216,25 @@ fn placeholders_of(roles: &SceneRoles) -> Vec<String> {
 
 /// The placeholders that a scene of a storyline can use.
 fn placeholders_in(storyline: &StorylineTable, scene: &PartTable) -> Vec<String> {
-    let mut known = placeholders_of(&storyline.who);
+    let mut placeholders = placeholders_of(&storyline.who);
     if !storyline.things.is_empty() {
-        known.push("thing".to_owned());
+        placeholders.push("thing".to_owned());
     }
     if storyline.who.len() != 2 {
-        return known;
+        return placeholders;
     }
 
     let mut contestants = Vec::new();
     if storyline.scenes.iter().any(|scene| scene.points > 0) {
-        known.push("score".to_owned());
+        placeholders.push("score".to_owned());
         contestants.extend(["winner", "loser"]);
     }
     if scene.points > 0 {
         contestants.extend(["scorer", "rival"]);
     }
-    known.extend(contestants.iter().map(|name| (*name).to_owned()));
+    placeholders.extend(contestants.iter().map(|name| (*name).to_owned()));
 
     contestants.extend(storyline.who.keys().map(String::as_str));
-    known.extend(contestants.iter().map(|name| format!("{name}.side")));
-    known
+    placeholders.extend(contestants.iter().map(|name| format!("{name}.side")));
+    placeholders
 }

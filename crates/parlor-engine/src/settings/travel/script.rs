@@ -121,7 +121,7 @@ pub(crate) fn is_in_group(character: &Character, group: &str) -> bool {
         character
             .groups
             .iter()
-            .any(|own| own.eq_ignore_ascii_case(group))
+            .any(|own_group| own_group.eq_ignore_ascii_case(group))
     } else {
         character.groups.contains(&group.to_lowercase())
     }
@@ -140,8 +140,8 @@ pub(crate) fn fill_line<V: AsRef<str>>(
 ) -> Result<String, &str> {
     let mut text = String::with_capacity(line.len());
     let mut rest = line;
-    while let Some((before, opened)) = rest.split_once('{') {
-        let (name, after) = opened.split_once('}').ok_or(opened)?;
+    while let Some((before, after_brace)) = rest.split_once('{') {
+        let (name, after) = after_brace.split_once('}').ok_or(after_brace)?;
         text.push_str(before);
         text.push_str(value_of(name).ok_or(name)?.as_ref());
         rest = after;
