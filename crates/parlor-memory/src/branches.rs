@@ -22,7 +22,7 @@ pub(crate) struct RelatedTalks {
 
 impl RelatedTalks {
     pub(crate) fn of(room: &Talk, indexes: &[Arc<LineIndex>]) -> Self {
-        let first: foldhash::HashSet<_> = lines_of(indexes, room.id)
+        let first_keys: foldhash::HashSet<_> = lines_of(indexes, room.id)
             .take(FIRST_LINES)
             .map(|indexed| indexed.key)
             .collect();
@@ -34,7 +34,7 @@ impl RelatedTalks {
             .flat_map(|index| index.talks())
             .filter(|talk| talk.id != room.id)
             .filter(|talk| {
-                let is_copy = talk.first_said.is_some_and(|key| first.contains(&key));
+                let is_copy = talk.first_said.is_some_and(|key| first_keys.contains(&key));
                 is_family(&talk.id) || talk.branched_from.iter().any(is_family) || is_copy
             })
             .collect();
@@ -42,19 +42,20 @@ impl RelatedTalks {
             return Self::default();
         }
 
-        let own: foldhash::HashSet<_> = lines_of(indexes, room.id)
+        let own_keys: foldhash::HashSet<_> = lines_of(indexes, room.id)
             .map(|indexed| indexed.key)
             .collect();
-        let lacking = related
+        let first_lacking_lines = related
             .iter()
             .filter(|talk| talk.branched_from.is_empty())
             .filter_map(|talk| {
-                lines_of(indexes, talk.id)
-                    .find(|indexed| !own.contains(&indexed.key) && !indexed.line.changes.deleted)
+                lines_of(indexes, talk.id).find(|indexed| {
+                    !own_keys.contains(&indexed.key) && !indexed.line.changes.deleted
+                })
             });
 
         Self {
-            branched_off_at: lacking.map(|indexed| indexed.line.at).min(),
+            branched_off_at: first_lacking_lines.map(|indexed| indexed.line.at).min(),
             talks: related.iter().map(|talk| talk.id).collect(),
         }
     }

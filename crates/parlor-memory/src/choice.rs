@@ -19,9 +19,9 @@ const DEEDS_MAX: usize = 8;
 /// A script receives this many of the latest lines, plus a quarter as many that are relevant to the
 /// question.
 const SCRIPT_LINES_MAX: usize = 600;
-/// An upper bound on the bytes per token, and a lower bound on the bytes that a line needs in
-/// addition to its text.
+/// An upper bound on the bytes per token.
 const TOKEN_BYTES_MAX: usize = 5;
+/// A lower bound on the bytes that a line needs in the prompt in addition to its text.
 const ROW_BYTES: usize = 25;
 
 /// The lines of the current talk that are already in the prompt.
@@ -72,6 +72,7 @@ impl MemoryChoice<'_> {
         let mut bytes = 0;
         Past::new(&indexes, self).latest().all(|found| {
             bytes += ROW_BYTES + found.indexed.line.text.len();
+            // A token has at least one byte, so this holds for every tokenizer.
             bytes <= self.budget.tokens
         })
     }
@@ -100,9 +101,10 @@ impl MemoryChoice<'_> {
         // once.
         let relevant_tokens = self.budget.tokens.min(2 * self.budget.relevant_tokens);
         PromptMemories {
-            whole: self.whole(&past),
-            standing: self.fitting(standing, self.budget.tokens, |found| found.first_passage()),
-            relevant: self.fitting(relevant, relevant_tokens, |found| {
+            whole: self.whole_past(&past),
+            standing: self
+                .lines_within(standing, self.budget.tokens, |found| found.first_passage()),
+            relevant: self.lines_within(relevant, relevant_tokens, |found| {
                 past.quote(found, self.cue)
             }),
             ..self.chosen.take()
@@ -136,27 +138,32 @@ impl MemoryChoice<'_> {
             );
 
         PromptMemories {
-            whole: self.fitting(lines, usize::MAX / TOKEN_BYTES_MAX, |found| {
+            whole: self.lines_within(lines, usize::MAX / TOKEN_BYTES_MAX, |found| {
                 found.first_passage()
             }),
             ..self.chosen.take()
         }
     }
 
-    fn whole(&self, past: &Past<'_>) -> Vec<RecalledLine> {
+    /// All the lines, latest first, if they may fit into the budget together. Otherwise none.
+    fn whole_past(&self, past: &Past<'_>) -> Vec<RecalledLine> {
         let mut bytes = 0;
-        past.latest()
-            .map(|found| {
-                bytes += ROW_BYTES + found.indexed.line.text.len();
-                (bytes <= self.budget.tokens * TOKEN_BYTES_MAX).then_some(found)
-            })
-            .collect::<Option<Vec<_>>>()
+        let mut lines = Vec::new();
+        for found in past.latest() {
+            bytes += ROW_BYTES + found.indexed.line.text.len();
+            if bytes > self.budget.tokens * TOKEN_BYTES_MAX {
+                return Vec::new();
+            }
+            lines.push(found);
+        }
+
+        lines
             .into_iter()
-            .flatten()
-            .map(|found| self.recalled(found, found.indexed.line.text.clone()))
+            .map(|found| self.recall_line(found, found.indexed.line.text.clone()))
             .collect()
     }
 
+    /// The lines that the person who asks has pinned in their notebook, latest first.
     fn pinned<'p>(&self, past: &Past<'p>) -> Vec<FoundLine<'p>> {
         let reading = self.reach.reading;
         reading
@@ -173,12 +180,12 @@ impl MemoryChoice<'_> {
     /// Returns the person's notebook entries, the latest gossip, events and actions, and what the person who asks has
     /// said about themselves.
     fn always_in_mind<'p>(&self, past: &Past<'p>, indexes: &[&LineIndex]) -> Vec<FoundLine<'p>> {
-        let written = indexes[MemoryReach::WRITTEN];
-        let mut lines: Vec<_> = written
+        let notebook_index = indexes[MemoryReach::WRITTEN];
+        let mut lines: Vec<_> = notebook_index
             .talks()
             .iter()
             .rev()
-            .flat_map(|talk| written.lines_of(talk.id))
+            .flat_map(|talk| notebook_index.lines_of(talk.id))
             .filter_map(|indexed| past.find_at(indexed.key, indexed.line.at))
             .collect();
 
@@ -214,7 +221,7 @@ impl MemoryChoice<'_> {
     }
 
     /// Returns the lines without duplicates, up to a generous estimate of how many fit in `tokens`.
-    fn fitting<'p>(
+    fn lines_within<'p>(
         &self,
         lines: impl Iterator<Item = FoundLine<'p>>,
         tokens: usize,
@@ -224,7 +231,7 @@ impl MemoryChoice<'_> {
         let mut bytes = 0;
         lines
             .filter(|found| seen.insert(found.indexed.key))
-            .map(|found| self.recalled(found, quote(found)))
+            .map(|found| self.recall_line(found, quote(found)))
             .take_while(|line| {
                 bytes += ROW_BYTES + line.text.len();
                 bytes <= tokens * TOKEN_BYTES_MAX
@@ -232,7 +239,8 @@ impl MemoryChoice<'_> {
             .collect()
     }
 
-    fn recalled(&self, found: FoundLine<'_>, text: String) -> RecalledLine {
+    /// Converts a line for the prompt, and records its privacy and its hearing mark in `chosen`.
+    fn recall_line(&self, found: FoundLine<'_>, text: String) -> RecalledLine {
         let (privacy, mark) = self.reach.hearing_of(found);
         let mut chosen = self.chosen.borrow_mut();
         chosen.privacy = chosen.privacy.max(Some(privacy));

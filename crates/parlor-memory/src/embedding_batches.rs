@@ -25,6 +25,8 @@ impl BatchLimits {
         self.embed_part(embedder, texts, &mut false).await
     }
 
+    /// Like [`Self::embed`], for one part of the batch. `is_known_to_work` is set once the model has been checked with
+    /// [`HARMLESS_TEXT`].
     async fn embed_part(
         &self,
         embedder: &dyn Embedder,
@@ -36,9 +38,9 @@ impl BatchLimits {
         }
 
         let limit = self.0.lock().get(embedder.name()).copied();
-        let is_tried = limit.is_none_or(|limit| texts.len() <= limit);
+        let is_within_limit = limit.is_none_or(|limit| texts.len() <= limit);
         let mut is_refused = false;
-        if is_tried {
+        if is_within_limit {
             let refusal = match embedder.embed(texts, None).await {
                 Ok(embeddings) => return Ok(embeddings.into_iter().map(Some).collect()),
                 Err(error) if asks_to_wait(&error) => return Err(error),
@@ -47,7 +49,8 @@ impl BatchLimits {
 
             // Some servers fail on a certain text as if they were down, so each such failure needs a new check.
             is_refused = !refusal.is_retryable();
-            if !std::mem::replace(is_known_to_work, true) || !is_refused {
+            let was_checked = std::mem::replace(is_known_to_work, true);
+            if !was_checked || !is_refused {
                 embedder.embed(&[HARMLESS_TEXT.to_owned()], None).await?;
             }
             if texts.len() == 1 {
@@ -61,17 +64,18 @@ impl BatchLimits {
         }
 
         let half = texts.len().div_ceil(2);
-        let mut all = Vec::with_capacity(texts.len());
+        let mut embeddings = Vec::with_capacity(texts.len());
         for part in texts.chunks(half) {
-            all.extend(Box::pin(self.embed_part(embedder, part, is_known_to_work)).await?);
+            embeddings.extend(Box::pin(self.embed_part(embedder, part, is_known_to_work)).await?);
         }
 
-        if is_refused && all.iter().all(Option::is_some) {
+        // If the model refused the batch but accepts every text in it, the batch was too large.
+        if is_refused && embeddings.iter().all(Option::is_some) {
             let mut limits = self.0.lock();
             let limit = limits.entry(embedder.name().to_owned()).or_insert(half);
             *limit = half.min(*limit);
         }
-        Ok(all)
+        Ok(embeddings)
     }
 }
 

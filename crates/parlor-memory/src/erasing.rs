@@ -11,20 +11,24 @@ const CHANGE_TRIES_MAX: usize = 5;
 
 /// Makes a character forget all that a person has said so far, and remember only `notes`. That includes what it has
 /// heard in other worlds. A talk that the person continues still has its own lines.
-pub async fn forget_person(parts: &MemoryParts, of: &Acquaintance, notes: &str) -> PortResult<()> {
-    for elsewhere in in_other_worlds(parts, of).await? {
+pub async fn forget_person(
+    parts: &MemoryParts,
+    acquaintance: &Acquaintance,
+    notes: &str,
+) -> PortResult<()> {
+    for elsewhere in in_other_worlds(parts, acquaintance).await? {
         forget_in_world(parts, &elsewhere, "").await?;
     }
-    forget_in_world(parts, of, notes).await
+    forget_in_world(parts, acquaintance, notes).await
 }
 
 /// Replaces a character's summary of a person with their own text, and forgets no line.
 pub async fn replace_summary(
     parts: &MemoryParts,
-    of: &Acquaintance,
+    acquaintance: &Acquaintance,
     notes: &str,
 ) -> PortResult<()> {
-    change_memory(parts, of, |memory| PersonMemory {
+    change_memory(parts, acquaintance, |memory| PersonMemory {
         notes: notes.to_owned(),
         summary: String::new(),
         pinned: String::new(),
@@ -33,36 +37,43 @@ pub async fn replace_summary(
     .await
 }
 
-/// The same character in the other worlds in which it may know the person: its home, and those of its tables.
-async fn in_other_worlds(parts: &MemoryParts, of: &Acquaintance) -> PortResult<Vec<Acquaintance>> {
-    let id = character_id(&of.world, &of.character);
+/// The same character in the other worlds in which it may know the person: its home, and those of its rooms.
+async fn in_other_worlds(
+    parts: &MemoryParts,
+    acquaintance: &Acquaintance,
+) -> PortResult<Vec<Acquaintance>> {
+    let id = character_id(&acquaintance.world, &acquaintance.character);
 
     let mut by_world = BTreeMap::new();
-    for (world, me) in parts.store().room_characters(of.owner).await? {
-        if character_id(&world, &me.slug) == id {
-            by_world.insert(world, me.slug);
+    for (world, character) in parts.store().room_characters(acquaintance.owner).await? {
+        if character_id(&world, &character.slug) == id {
+            by_world.insert(world, character.slug);
         }
     }
     for world in parts.process.worlds().with_placeholders() {
-        if let Some(me) = world.character_of_id(id) {
-            by_world.insert(world.name.clone(), me.slug.clone());
+        if let Some(character) = world.character_of_id(id) {
+            by_world.insert(world.name.clone(), character.slug.clone());
         }
     }
-    by_world.remove(&of.world);
+    by_world.remove(&acquaintance.world);
 
     Ok(by_world
         .into_iter()
         .map(|(world, character)| Acquaintance {
-            owner: of.owner,
+            owner: acquaintance.owner,
             world,
             character,
         })
         .collect())
 }
 
-async fn forget_in_world(parts: &MemoryParts, of: &Acquaintance, notes: &str) -> PortResult<()> {
+async fn forget_in_world(
+    parts: &MemoryParts,
+    acquaintance: &Acquaintance,
+    notes: &str,
+) -> PortResult<()> {
     let now = parts.clock().now();
-    change_memory(parts, of, |memory| PersonMemory {
+    change_memory(parts, acquaintance, |memory| PersonMemory {
         notes: notes.to_owned(),
         since: now,
         through: now,
@@ -74,27 +85,35 @@ async fn forget_in_world(parts: &MemoryParts, of: &Acquaintance, notes: &str) ->
     // The marks that withhold answers are kept, so that those stay out of the talks that the person continues.
     let store = parts.store();
     let keys: Vec<_> = store
-        .notebook_marks(&of.world, &of.character, &[of.owner])
+        .notebook_marks(
+            &acquaintance.world,
+            &acquaintance.character,
+            &[acquaintance.owner],
+        )
         .await?
         .into_iter()
         .filter(|(_, mark)| !mark.is_withholding())
         .map(|(_, mark)| mark.key)
         .collect();
     if !keys.is_empty() {
-        store.change_notebook(of, &[], &keys).await?;
+        store.change_notebook(acquaintance, &[], &keys).await?;
     }
     Ok(())
 }
 
+/// Applies `change` to the stored memory. If another writer has changed the memory meanwhile, it is read again.
 async fn change_memory(
     parts: &MemoryParts,
-    of: &Acquaintance,
+    acquaintance: &Acquaintance,
     change: impl Fn(PersonMemory) -> PersonMemory,
 ) -> PortResult<()> {
     let store = parts.store();
     for _ in 0..CHANGE_TRIES_MAX {
-        let memory = change(store.memory(of).await?);
-        if store.keep_memory(of, &memory, ReplacedText::Erase).await? {
+        let memory = change(store.memory(acquaintance).await?);
+        if store
+            .keep_memory(acquaintance, &memory, ReplacedText::Erase)
+            .await?
+        {
             return Ok(());
         }
     }

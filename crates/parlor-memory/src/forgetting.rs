@@ -17,8 +17,9 @@ use uuid::Uuid;
 #[derive(Default)]
 pub struct Forgetting {
     /// For each person, the time up to which everything is forgotten.
-    until: HashMap<Uuid, DateTime<Utc>>,
-    hidden: HashSet<(Uuid, LineKey)>,
+    forgotten_until: HashMap<Uuid, DateTime<Utc>>,
+    /// The lines that each person has removed from their notebook.
+    removed_lines: HashSet<(Uuid, LineKey)>,
     /// The wordings of the answers that drew on a line that was taken back, by their time in microseconds.
     withheld: HashMap<i64, Vec<LineKey>>,
     /// The people's notebook marks that have not themselves been forgotten, oldest first.
@@ -55,8 +56,8 @@ impl Forgetting {
             .map(|(person, mark)| (*person, mark.key))
             .collect();
         Ok(Self {
-            until,
-            hidden,
+            forgotten_until: until,
+            removed_lines: hidden,
             withheld,
             marks,
         })
@@ -106,9 +107,10 @@ impl Forgetting {
     fn is_removed(&self, line: &TalkLine) -> bool {
         let key = LineKey::of(line.id, line.at);
         line.account
-            .is_some_and(|person| self.hidden.contains(&(person, key)))
+            .is_some_and(|person| self.removed_lines.contains(&(person, key)))
     }
 
+    /// True if the line's current wording has a mark that withholds it. `key_of` selects the kind of mark.
     fn is_withheld(&self, line: &TalkLine, key_of: fn(&TalkLine) -> LineKey) -> bool {
         self.withheld
             .get(&line.at.timestamp_micros())
@@ -118,12 +120,14 @@ impl Forgetting {
     /// Like [`Self::covers`], but checks the line that this one derives from.
     pub(crate) fn covers_origin(&self, line: &TalkLine, origin: LineOrigin) -> bool {
         line.account.is_some_and(|person| {
-            origin.at <= self.until(person) || self.hidden.contains(&(person, origin.key))
+            origin.at <= self.forgotten_until(person)
+                || self.removed_lines.contains(&(person, origin.key))
         })
     }
 
-    pub(crate) fn until(&self, person: Uuid) -> DateTime<Utc> {
-        self.until
+    /// The time up to which the person has had everything forgotten, or the earliest possible time if they never have.
+    pub(crate) fn forgotten_until(&self, person: Uuid) -> DateTime<Utc> {
+        self.forgotten_until
             .get(&person)
             .copied()
             .unwrap_or(DateTime::<Utc>::MIN_UTC)

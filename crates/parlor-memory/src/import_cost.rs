@@ -13,7 +13,8 @@ use parlor_world::{Character, PeopleMemory, Prompt, PromptLine, Purpose};
 use std::sync::Arc;
 use uuid::Uuid;
 
-/// The partner's model stands for those of all the characters in a group chat.
+/// Estimates the cost of summarizing a transcript. In a group chat, the partner's model stands for those of all the
+/// characters.
 pub async fn import_cost(
     runtime: &WorldRuntime,
     partner: &Arc<Character>,
@@ -47,12 +48,12 @@ pub async fn import_cost(
 }
 
 /// The lines that go into this character's summary of the person.
-fn lines_with(character: usize, transcript: &ChatTranscript, name: &Name) -> Vec<PromptLine> {
+fn lines_with(character_index: usize, transcript: &ChatTranscript, name: &Name) -> Vec<PromptLine> {
     let between_them =
         latest_first(transcript)
             .take(SUMMARIZED_LINES_MAX)
             .filter(|line| match line.by {
-                TranscriptSpeaker::Character(speaker) => speaker == character,
+                TranscriptSpeaker::Character(speaker) => speaker == character_index,
                 TranscriptSpeaker::Person
                 | TranscriptSpeaker::Other
                 | TranscriptSpeaker::Narrator => true,
@@ -60,7 +61,7 @@ fn lines_with(character: usize, transcript: &ChatTranscript, name: &Name) -> Vec
     oldest_first(between_them, name)
 }
 
-/// The story has the lines that no longer fit into the talk's prompt.
+/// The cost of the story summary, which covers the lines that no longer fit into the talk's prompt.
 async fn story_cost(
     model: &dyn ChatModel,
     mut prompt: Prompt,
@@ -86,7 +87,7 @@ fn latest_first(transcript: &ChatTranscript) -> impl Iterator<Item = &Transcript
     transcript.lines.iter().rev().filter(|line| !line.is_hidden)
 }
 
-/// All lines get one name, because only its length matters here.
+/// Reverses the lines and converts them for a prompt. All get the same name, because only its length matters here.
 fn oldest_first<'a>(
     latest_first: impl Iterator<Item = &'a TranscriptLine>,
     name: &Name,

@@ -87,25 +87,26 @@ struct TurnRecall {
     reading: MemoryReading,
     sources: Vec<PastSource>,
     in_sight: LinesInSight,
-    said: String,
+    /// The text for which memories are wanted: what was just said, or the event that the character reacts to.
+    cue_text: String,
     present: Vec<Name>,
     budget: MemoryBudget,
 }
 
 impl TurnRecall {
-    /// Runs `look` on a current snapshot of the indexes, on another thread.
-    async fn look<T: Send + 'static>(
+    /// Runs `inspect` on a current snapshot of the indexes, on another thread. `meaning` is the embedding of the cue.
+    async fn with_choice<T: Send + 'static>(
         self: &Arc<Self>,
         meaning: Option<Embedding>,
-        look: impl FnOnce(&MemoryChoice<'_>) -> T + Send + 'static,
+        inspect: impl FnOnce(&MemoryChoice<'_>) -> T + Send + 'static,
     ) -> PortResult<T> {
         let snapshots = snapshots(&self.sources).await;
         let recall = self.clone();
         self.limits
             .off_thread(move || {
-                let mut cue = RecallCue::new(&recall.said, &recall.present);
+                let mut cue = RecallCue::new(&recall.cue_text, &recall.present);
                 cue.meaning = meaning;
-                look(&MemoryChoice {
+                inspect(&MemoryChoice {
                     reach: &MemoryReach::new(&recall.reading, snapshots),
                     in_sight: &recall.in_sight,
                     cue: &cue,
@@ -155,11 +156,11 @@ impl TalkMemory {
             let trace = self
                 .add_within_budget(turn, budget, &mut meaning, prompt)
                 .await?;
-            let left = model.memory_budget(prompt).await;
-            if left.lines_out_of_sight <= budget.lines_out_of_sight {
+            let new_budget = model.memory_budget(prompt).await;
+            if new_budget.lines_out_of_sight <= budget.lines_out_of_sight {
                 return Ok(trace);
             }
-            budget = left;
+            budget = new_budget;
         }
     }
 
@@ -178,11 +179,12 @@ impl TalkMemory {
         prompt: &mut Prompt,
     ) -> PortResult<AnswerTrace> {
         let mut began = Instant::now();
+        // The prompt's lines are any greeting followed by the history.
         let greetings = prompt.memory.len() - history.lines.len();
         let in_sight = &history.lines[budget.lines_out_of_sight.saturating_sub(greetings)..];
         let search = MemorySearch::for_turn(runtime.engine.world(), context, history);
         let recall = self
-            .read(search, context, history, in_sight, budget, prompt.event())
+            .load_recall(search, context, history, in_sight, budget, prompt.event())
             .await?;
 
         let embedder = model.embedder().filter(|_| budget.tokens > 0);
@@ -190,7 +192,8 @@ impl TalkMemory {
             && let Some(embedder) = &embedder
         {
             let asked_at = Instant::now();
-            *meaning = self.meaning(&recall, &**embedder).await?;
+            *meaning = self.embed_cue(&recall, &**embedder).await?;
+            // The wait for the embedding model doesn't count toward the time that recall takes.
             began += asked_at.elapsed();
         }
 
@@ -201,7 +204,7 @@ impl TalkMemory {
         // Saying hello shouldn't cost a summary of the whole past, so that waits for the next line.
         let is_greeting = prompt.has_heard_only_hello();
         let (memories, due_summary) = recall
-            .look(meaning.clone(), move |choice| {
+            .with_choice(meaning.clone(), move |choice| {
                 let mut memories = choice.choose();
                 memories.summary = summary::for_talk(choice.reach).to_owned();
                 memories.has_personas = choice.reach.has_personas();
@@ -215,16 +218,20 @@ impl TalkMemory {
                 if !memories.summary.is_empty() {
                     memories.privacy = Some(Privacy::Confided);
                 }
-                let due_summary = (!is_greeting).then(|| DueSummary::of(choice.reach));
-                (memories, due_summary.flatten())
+                let due_summary = if is_greeting {
+                    None
+                } else {
+                    DueSummary::of(choice.reach)
+                };
+                (memories, due_summary)
             })
             .await?;
-        let dropped_next = budget.lines_out_of_sight
-            + if budget.are_leaving_next {
-                budget.lines_leaving
-            } else {
-                0
-            };
+
+        // Note where the history of the next answer will begin, which `first_budget` reads back.
+        let mut dropped_next = budget.lines_out_of_sight;
+        if budget.are_leaving_next {
+            dropped_next += budget.lines_leaving;
+        }
         let first_kept = match dropped_next {
             0 => None,
             _ => history.lines.get(dropped_next.saturating_sub(greetings)),
@@ -283,7 +290,7 @@ impl TalkMemory {
                 talk == recall.in_sight.talk
                     || match &room {
                         Some(room) => !room.state.options.is_separate,
-                        None => search.has_chats() && !chats.is_separate(talk),
+                        None => search.searches_chats() && !chats.is_separate(talk),
                     }
             };
             parts
@@ -310,7 +317,7 @@ impl TalkMemory {
     ) -> PortResult<PromptMemories> {
         let search = MemorySearch::for_turn(world, context, history);
         let recall = self
-            .read(
+            .load_recall(
                 search,
                 context,
                 history,
@@ -319,10 +326,13 @@ impl TalkMemory {
                 None,
             )
             .await?;
-        recall.look(None, |choice| choice.choose_for_script()).await
+        recall
+            .with_choice(None, |choice| choice.choose_for_script())
+            .await
     }
 
-    async fn read(
+    /// Loads what one answer recalls from. `in_sight` are the lines that the prompt already has.
+    async fn load_recall(
         &self,
         search: MemorySearch,
         context: &TurnContext<'_>,
@@ -334,16 +344,16 @@ impl TalkMemory {
         let store = &**self.parts.store();
         let mut memory = PersonMemory::default();
         if search.remembers_other_talks
-            && let Some(of) = search.acquaintance()
+            && let Some(acquaintance) = search.acquaintance()
         {
-            memory = store.memory(&of).await?;
-            if search.has_chats() {
+            memory = store.memory(&acquaintance).await?;
+            if search.searches_chats() {
                 let first_in_sight = in_sight.iter().map(|line| line.order).min().unwrap_or(0);
                 self.summaries
                     .pin(
                         &search.world,
                         context.room,
-                        &of,
+                        &acquaintance,
                         first_in_sight,
                         &mut memory,
                     )
@@ -362,7 +372,7 @@ impl TalkMemory {
                 talk: context.room.id,
                 ids: in_sight.iter().map(|line| line.id).collect(),
             },
-            said: event.map_or_else(|| said_last(context, &history.lines), str::to_owned),
+            cue_text: event.map_or_else(|| said_last(context, &history.lines), str::to_owned),
             present: context.room.names_of(&context.audience),
             budget,
         }))
@@ -370,21 +380,23 @@ impl TalkMemory {
 
     /// Embeds what was just said. The call is skipped if every line fits in the prompt anyway, or
     /// if the text is painful.
-    async fn meaning(
+    async fn embed_cue(
         &self,
         recall: &Arc<TurnRecall>,
         embedder: &dyn Embedder,
     ) -> PortResult<Option<Embedding>> {
         let search = &recall.reading.search;
-        if !is_recallable(&search.world.crisis_phrases, &recall.said)
-            || recall.look(None, |choice| choice.surely_fits()).await?
+        if !is_recallable(&search.world.crisis_phrases, &recall.cue_text)
+            || recall
+                .with_choice(None, |choice| choice.surely_fits())
+                .await?
         {
             return Ok(None);
         }
 
         Ok(self
             .cue_embedder
-            .embed(embedder, &recall.said, &recall.present, search.person)
+            .embed(embedder, &recall.cue_text, &recall.present, search.person)
             .await)
     }
 }
@@ -392,28 +404,30 @@ impl TalkMemory {
 /// What the character remembers when it is alone with the person.
 pub async fn notebook(
     parts: &MemoryParts,
-    of: &Acquaintance,
+    acquaintance: &Acquaintance,
     query: NotebookQuery,
 ) -> PortResult<Vec<NotebookEntry>> {
-    let Some(world) = parts.process.worlds().get(&of.world) else {
+    let Some(world) = parts.process.worlds().get(&acquaintance.world) else {
         return Ok(Vec::new());
     };
 
     let store = &**parts.store();
-    let playthrough = parts
-        .process
-        .facts
-        .playthrough(&of.world, Some(of.owner), store);
+    let playthrough =
+        parts
+            .process
+            .facts
+            .playthrough(&acquaintance.world, Some(acquaintance.owner), store);
     let search = MemorySearch {
         playthrough: Arc::new(playthrough.await?),
-        ..MemorySearch::for_notebook(world, of)
+        ..MemorySearch::for_notebook(world, acquaintance)
     };
     // The notebook is read outside any talk.
     let has_older_lines = false;
     let sources = search.sources(parts, has_older_lines).await?;
-    let reading = MemoryReading::load(store, search, store.memory(of).await?, &sources).await?;
+    let reading =
+        MemoryReading::load(store, search, store.memory(acquaintance).await?, &sources).await?;
     let snapshots = snapshots(&sources).await;
-    let person = of.owner;
+    let person = acquaintance.owner;
     parts
         .past
         .limits
@@ -432,14 +446,14 @@ async fn first_budget(
     prompt: &mut Prompt,
 ) -> MemoryBudget {
     let lines = &history.lines;
-    let previous = lines
+    let previous_answer = lines
         .iter()
         .rfind(|line| line.seat == context.turn.speaker && !line.fallback);
 
-    if let Some(mark) = previous.and_then(|line| line.changes.history_from) {
+    if let Some(mark) = previous_answer.and_then(|line| line.changes.history_from) {
         let greetings = prompt.memory.len() - lines.len();
-        let first = greetings + lines.partition_point(|line| line.order < mark.order);
-        prompt.chat.get_or_insert_default().memories.history_start = first;
+        let history_start = greetings + lines.partition_point(|line| line.order < mark.order);
+        prompt.chat.get_or_insert_default().memories.history_start = history_start;
         let budget = model.memory_budget(prompt).await;
         if budget.context_tokens <= mark.context_tokens {
             return budget;
@@ -457,7 +471,7 @@ fn said_last(context: &TurnContext<'_>, lines: &[TalkLine]) -> String {
     let lines = lines
         .iter()
         .rposition(|line| line.id == context.turn.cause)
-        .map_or(lines, |cause| &lines[..=cause]);
+        .map_or(lines, |cause_index| &lines[..=cause_index]);
     lines
         .chunk_by(|one, next| one.seat == next.seat)
         .rfind(|run| run[0].seat != context.turn.speaker)

@@ -27,11 +27,11 @@ impl CueEmbedder {
         present: &[Name],
         payer: Option<Uuid>,
     ) -> Option<Embedding> {
-        if self
+        let has_just_failed = self
             .failed_at
             .lock()
-            .is_some_and(|at| at.elapsed() < PAUSE_AFTER_FAILURE)
-        {
+            .is_some_and(|at| at.elapsed() < PAUSE_AFTER_FAILURE);
+        if has_just_failed {
             return None;
         }
 

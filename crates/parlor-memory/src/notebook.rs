@@ -45,7 +45,7 @@ pub(crate) fn entries(
                 .take(LATEST_LINES)
                 .filter(|found| found.source != MemoryReach::WRITTEN)
                 .collect();
-            let told = Past::disclosures(latest, person, LISTED_LINES_MAX)
+            let disclosures = Past::disclosures(latest, person, LISTED_LINES_MAX)
                 .into_iter()
                 .map(entry_of);
             // People always see what they wrote themselves, even if it is too painful to be recalled.
@@ -56,7 +56,7 @@ pub(crate) fn entries(
                     mark.as_entry()
                         .or_else(|| past.find_at(mark.key, mark.at).map(entry_of))
                 })
-                .chain(told)
+                .chain(disclosures)
                 .collect()
         }
         NotebookQuery::Search(words) => {
@@ -70,14 +70,14 @@ pub(crate) fn entries(
                 .collect()
         }
         NotebookQuery::Keys(keys) => {
-            let mut found: Vec<_> = past.find(keys).into_iter().map(entry_of).collect();
-            found.extend(
+            let mut matches: Vec<_> = past.find(keys).into_iter().map(entry_of).collect();
+            matches.extend(
                 marks
                     .iter()
                     .filter(|mark| keys.contains(&mark.key))
                     .filter_map(|mark| mark.as_entry()),
             );
-            found
+            matches
         }
     };
 

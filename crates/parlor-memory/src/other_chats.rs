@@ -23,19 +23,23 @@ impl OtherChats {
         store: &dyn PersonMemoryStore,
         search: &MemorySearch,
     ) -> PortResult<Self> {
-        if !search.has_chats() {
+        if !search.searches_chats() {
             return Ok(Self::default());
         }
-        let Some(of) = search.acquaintance() else {
+        let Some(acquaintance) = search.acquaintance() else {
             return Ok(Self::default());
         };
 
         let account = match search.persona() {
-            Some(_) => store.account(AccountId(of.owner)).await?,
+            Some(_) => store.account(AccountId(acquaintance.owner)).await?,
             None => None,
         };
         Ok(Self {
-            by_chat: store.chat_options(&of).await?.into_iter().collect(),
+            by_chat: store
+                .chat_options(&acquaintance)
+                .await?
+                .into_iter()
+                .collect(),
             own_name: account.and_then(|account| account.called()),
         })
     }

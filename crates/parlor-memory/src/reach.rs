@@ -192,8 +192,8 @@ impl<'a> MemoryReach<'a> {
         }
 
         // A name from another talk must not pass for that of somebody else who is here.
-        let mut known = self.persona_names.borrow_mut();
-        let name = known
+        let mut persona_names = self.persona_names.borrow_mut();
+        let name = persona_names
             .entry((account, name))
             .or_insert_with_key(|(_, name)| {
                 let others = here
@@ -202,10 +202,10 @@ impl<'a> MemoryReach<'a> {
                     .filter(|member| member.account != Some(account));
                 NamesInTalk::of(others.map(|member| member.name.as_str())).take(name)
             });
-        let is_same = here
+        let is_current_name = here
             .person(account)
             .is_some_and(|member| member.name == *name);
-        (!is_same).then(|| name.clone())
+        (!is_current_name).then(|| name.clone())
     }
 
     /// Returns who said a line. A person has the name of the persona that they played then.
@@ -276,13 +276,14 @@ impl<'a> MemoryReach<'a> {
                 .is_none()
     }
 
+    /// True if the speaker has heard this line of the current talk, and may use it before those who listen now.
     fn is_known_here(&self, current: &CurrentTalk, line: &TalkLine) -> bool {
         let is_shared = hearers(current).may_hear(line);
         let is_gossip_about_absent = line.passes_on.is_some()
             && !line
                 .account
                 .is_some_and(|person| self.reading.search.listeners.contains(&person));
-        line.order < current.before
+        line.order < current.too_late_from
             && line.audience.contains(&current.speaker)
             && is_shared
             && !is_gossip_about_absent
@@ -295,13 +296,15 @@ impl<'a> MemoryReach<'a> {
         } = self.reading;
         let is_after_forgetting = search
             .person
-            .is_some_and(|person| found.indexed.line.at > forgetting.until(person));
+            .is_some_and(|person| found.indexed.line.at > forgetting.forgotten_until(person));
         is_after_forgetting && !self.related.contains(found.talk.id)
     }
 
+    /// True if the character has heard this line of another room, and may use it before those who listen now.
     fn is_known_from(&self, other: &OtherRoom, line: &TalkLine) -> bool {
         let search = &self.reading.search;
         let may_hear = match line.passes_on {
+            // Gossip is recalled only if the person whom it is about is the only listener.
             Some(_) => search.listeners == line.account.as_slice(),
             None => other
                 .listeners
@@ -352,7 +355,7 @@ impl RecallScope for MemoryReach<'_> {
             (SourceKind::Written, _) => return true,
             (_, Some(current)) => self.is_known_here(current, line),
             (SourceKind::Chats, None) => {
-                search.has_chats()
+                search.searches_chats()
                     && !self.reading.chats.is_separate(found.talk.id)
                     && self.may_cross_talks(found)
             }
@@ -362,15 +365,16 @@ impl RecallScope for MemoryReach<'_> {
             (SourceKind::Here, None) => false,
         };
 
+        let has_forgotten_origin = || {
+            let origin = found.indexed.origin;
+            origin.is_some_and(|origin| forgetting.covers_origin(line, origin))
+        };
         is_known
             && !search.playthrough.has_abandoned(line.at)
             && search.character_since.is_none_or(|since| since <= line.at)
             && !forgetting.covers(line)
             && !forgetting.hides_from_recall(line)
-            && !found
-                .indexed
-                .origin
-                .is_some_and(|origin| forgetting.covers_origin(line, origin))
+            && !has_forgotten_origin()
     }
 }
 
@@ -400,7 +404,7 @@ impl SourceKind {
                 None => member
                     .character
                     .as_ref()
-                    .is_some_and(|me| me.slug == search.character),
+                    .is_some_and(|character| character.slug == search.character),
             })?;
 
         let listeners = search

@@ -46,7 +46,7 @@ pub(crate) struct CurrentTalk {
     pub(crate) asker: Name,
     /// The order of the first line that is too late to be recalled, because it came after the line that is being
     /// written.
-    pub(crate) before: u32,
+    pub(crate) too_late_from: u32,
 }
 
 impl CurrentTalk {
@@ -92,19 +92,21 @@ impl MemorySearch {
                 audience: context.audience.clone(),
                 to: context.turn.to,
                 asker: context.room.name_of(context.turn.asker),
-                before: history.before,
+                too_late_from: history.before,
             }),
         }
     }
 
-    pub(crate) fn for_notebook(world: Arc<World>, of: &Acquaintance) -> Self {
+    pub(crate) fn for_notebook(world: Arc<World>, acquaintance: &Acquaintance) -> Self {
         Self {
-            character: of.character.clone(),
-            character_since: world.character(&of.character).and_then(|me| me.since),
+            character: acquaintance.character.clone(),
+            character_since: world
+                .character(&acquaintance.character)
+                .and_then(|character| character.since),
             world,
-            person: Some(of.owner),
+            person: Some(acquaintance.owner),
             playthrough: Arc::default(),
-            listeners: vec![of.owner],
+            listeners: vec![acquaintance.owner],
             remembers_other_talks: true,
             current_talk: None,
         }
@@ -136,12 +138,12 @@ impl MemorySearch {
     /// Returns true if the person's other chats are searched. They are not for a person's own
     /// companion, because those chats were with its kind of character and not with the companion
     /// itself.
-    pub(crate) fn has_chats(&self) -> bool {
-        let me = self
+    pub(crate) fn searches_chats(&self) -> bool {
+        let character = self
             .current_talk
             .as_ref()
             .and_then(|current| current.character.as_ref());
-        self.has_confidences() && me.is_none_or(|me| me.companion.is_none())
+        self.has_confidences() && character.is_none_or(|character| character.companion.is_none())
     }
 
     /// Updates the indexes and returns them. `has_older_lines` says whether the current talk has
@@ -151,13 +153,15 @@ impl MemorySearch {
         parts: &MemoryParts,
         has_older_lines: bool,
     ) -> PortResult<Vec<PastSource>> {
-        let (chats, mut sources) =
-            tokio::try_join!(self.chats(parts, has_older_lines), self.rooms(parts))?;
+        let (chats, mut sources) = tokio::try_join!(
+            self.chat_source(parts, has_older_lines),
+            self.room_sources(parts)
+        )?;
         sources.extend(chats);
         Ok(sources)
     }
 
-    async fn chats(
+    async fn chat_source(
         &self,
         parts: &MemoryParts,
         has_older_lines: bool,
@@ -167,41 +171,48 @@ impl MemorySearch {
             .as_ref()
             .map(|current| &current.room)
             .filter(|room| room.is_chat());
-        let is_needed = self.has_chats() || chat.is_some() && has_older_lines;
+        let is_needed = self.searches_chats() || (chat.is_some() && has_older_lines);
         if !is_needed {
             return Ok(None);
         }
-        let Some(of) = self.acquaintance() else {
+        let Some(acquaintance) = self.acquaintance() else {
             return Ok(None);
         };
 
         let phrases = &self.world.crisis_phrases;
         parts
             .past
-            .chats(parts.store(), phrases, &of, chat.map(|chat| chat.id))
+            .chats(
+                parts.store(),
+                phrases,
+                &acquaintance,
+                chat.map(|chat| chat.id),
+            )
             .await
             .map(Some)
     }
 
-    async fn rooms(&self, parts: &MemoryParts) -> PortResult<Vec<PastSource>> {
+    async fn room_sources(&self, parts: &MemoryParts) -> PortResult<Vec<PastSource>> {
         let mut rooms = match self.acquaintance() {
-            Some(of) if self.remembers_other_talks => {
-                parts.store().shared_rooms(&of, ROOMS_MAX).await?
+            Some(acquaintance) if self.remembers_other_talks => {
+                parts.store().shared_rooms(&acquaintance, ROOMS_MAX).await?
             }
             _ => Vec::new(),
         };
         let current = self.current_talk.as_ref().map(|current| &current.room);
+        // The current room is always searched, even if it is not among the shared ones.
         if let Some(current) = current
-            .filter(|current| !current.is_chat() && rooms.iter().all(|(id, _)| *id != current.id))
+            && !current.is_chat()
+            && rooms.iter().all(|(id, _)| *id != current.id)
         {
             rooms.push((current.id, current.revision));
         }
 
         let phrases = &self.world.crisis_phrases;
-        let current = current.map(|room| room.id);
+        let current_id = current.map(|room| room.id);
         parts
             .past
-            .rooms(parts.store(), phrases, rooms, current)
+            .rooms(parts.store(), phrases, rooms, current_id)
             .await
     }
 }
@@ -211,12 +222,12 @@ impl MemorySearch {
 pub(crate) async fn all_sources(
     parts: &MemoryParts,
     phrases: &Arc<CrisisHelp>,
-    of: &Acquaintance,
+    acquaintance: &Acquaintance,
     current: Option<ConversationId>,
 ) -> PortResult<Vec<PastSource>> {
     let store = parts.store();
-    let rooms = store.shared_rooms(of, ROOMS_MAX).await?;
+    let rooms = store.shared_rooms(acquaintance, ROOMS_MAX).await?;
     let mut sources = parts.past.rooms(store, phrases, rooms, current).await?;
-    sources.push(parts.past.chats(store, phrases, of, None).await?);
+    sources.push(parts.past.chats(store, phrases, acquaintance, None).await?);
     Ok(sources)
 }

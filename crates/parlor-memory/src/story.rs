@@ -22,8 +22,8 @@ use tokio_util::sync::CancellationToken;
 
 /// The longest that an answer waits for a missing or outdated summary.
 const STORY_WAIT_MAX: Duration = Duration::from_secs(15);
-/// Where calls run one at a time, it then waits for the call that is under way, because it would only queue behind it. This
-/// limit is for a call that other people's answers keep from running.
+/// If the model takes one call at a time, an answer also waits for the summary call that is under way, because it would
+/// only queue behind that call. This limit applies when other people's answers keep that call from running.
 const CALL_WAIT_MAX: Duration = Duration::from_secs(600);
 /// The number of talks whose setbacks are remembered.
 const SETBACKS_MAX: usize = 10_000;
@@ -83,14 +83,18 @@ impl StoryWriter {
 
         // The first round may only wait for work that was begun for other listeners.
         for _ in 0..2 {
-            let waits =
+            let should_wait =
                 plan.is_behind && need.may_wait && !self.setbacks.lock().contains_key(&talk);
-            let Some(due) = plan.due.take_if(|_| waits) else {
+            if !should_wait {
+                break;
+            }
+            let Some(due) = plan.due.take() else {
                 break;
             };
             self.store.begin_story(due.goal()).await?;
             let work = self.start(Arc::new(due), need.runtime, need.prompt);
             if timeout_at(deadline, work.ended.cancelled()).await.is_err() {
+                // Even an empty setback keeps later answers from waiting.
                 self.note_setback(talk, |_| ());
             }
             plan = self.plan(&need).await?;
@@ -120,7 +124,8 @@ impl StoryWriter {
         Ok(plan)
     }
 
-    /// A branch can use the summaries of the talks that it comes from, as far as it has their lines.
+    /// Works out the plan from the stored summaries. A branch can use those of the talks that it comes from, as far as
+    /// it has their lines.
     async fn plan(&self, need: &StoryNeed<'_>) -> PortResult<StoryPlan> {
         let mut talks = Vec::new();
         if let Some(current) = &need.recall.reading.search.current_talk {
@@ -137,7 +142,7 @@ impl StoryWriter {
             .map(|chat| chat.calendar.clone())
             .unwrap_or_default();
         need.recall
-            .look(None, move |choice| {
+            .with_choice(None, move |choice| {
                 StoryPlan::of(choice.reach, bounds, &calendar, &stored)
             })
             .await
@@ -168,7 +173,9 @@ impl StoryWriter {
             {
                 tracing::warn!(%error, %talk, "a story was not summarized; this is tried again after its next answer");
                 writer.note_setback(talk, |setback| {
-                    setback.timeouts += u32::from(error.state() == AnswerState::TooSlow)
+                    if error.state() == AnswerState::TooSlow {
+                        setback.timeouts += 1;
+                    }
                 });
             }
             writer.writing.lock().remove(&talk);
@@ -177,6 +184,7 @@ impl StoryWriter {
         work
     }
 
+    /// Summarizes the due lines with at most [`CALLS_MAX`] calls, and stores the summary after each.
     async fn write(
         &self,
         due: &DueStory,
@@ -187,37 +195,39 @@ impl StoryWriter {
         let goal = due.goal();
         let stored = self.store.story_points(&[goal.talk]).await?;
         // Earlier work may have got further since these lines were found due.
-        let mut done = due
+        let mut summarized_count = due
             .points
             .iter()
             .rposition(|point| stored.contains(point))
             .map_or(0, |last| last + 1);
-        let summary = match due.points[..done].last().or(due.base.as_ref()) {
+        let summary = match due.points[..summarized_count].last().or(due.base.as_ref()) {
             Some(base) => self.store.story_summary(*base).await?,
             None => Some(String::new()),
         };
+        // The summary that these lines were to extend is no longer stored.
         let Some(mut summary) = summary else {
             return Ok(());
         };
 
         for _ in 0..CALLS_MAX {
-            if done == due.lines.len() || paused.is_cancelled() {
+            if summarized_count == due.lines.len() || paused.is_cancelled() {
                 break;
             }
-            let Some(count) = self.extend(&mut summary, due, done, model, prompt).await? else {
+            let Some(count) = self
+                .extend_summary(&mut summary, due, summarized_count, model, prompt)
+                .await?
+            else {
                 return Ok(());
             };
-            done += count;
-            if !self
-                .store
-                .keep_story(goal, due.points[done - 1], &summary)
-                .await?
-            {
+            summarized_count += count;
+            let reached = due.points[summarized_count - 1];
+            let was_stored = self.store.keep_story(goal, reached, &summary).await?;
+            if !was_stored {
                 return Ok(());
             }
         }
 
-        if done == due.lines.len() {
+        if summarized_count == due.lines.len() {
             self.setbacks.lock().remove(&goal.talk);
         } else {
             self.note_setback(goal.talk, |_| ());
@@ -225,29 +235,30 @@ impl StoryWriter {
         Ok(())
     }
 
-    /// Adds the next lines after the first `done` to a summary, with one call. Returns how many, or `None` if the model
-    /// has refused and is to be asked again later.
-    async fn extend(
+    /// Adds the next lines after the first `summarized_count` to a summary, with one call. Returns how many, or `None`
+    /// if the model has refused and is to be asked again later.
+    async fn extend_summary(
         &self,
         summary: &mut String,
         due: &DueStory,
-        done: usize,
+        summarized_count: usize,
         model: &dyn ChatModel,
         prompt: &Prompt,
     ) -> PortResult<Option<usize>> {
         let talk = due.goal().talk;
         let setback = self.setbacks.lock().get(&talk).copied().unwrap_or_default();
-        let left = &due.lines[done..];
-        let fitting = model
-            .summary_capacity(prompt, SummarySubject::Story, left)
+        let remaining_lines = &due.lines[summarized_count..];
+        let capacity = model
+            .summary_capacity(prompt, SummarySubject::Story, remaining_lines)
             .await;
-        let lines = &left[..fitting.unbounded_shr(setback.timeouts).max(1)];
+        // Each timeout halves the number of lines.
+        let lines = &remaining_lines[..capacity.unbounded_shr(setback.timeouts).max(1)];
 
-        let written = model
+        let result = model
             .summarize(prompt, SummarySubject::Story, summary, lines)
             .await;
-        match written {
-            Ok(written) => *summary = written,
+        match result {
+            Ok(new_summary) => *summary = new_summary,
             Err(error) if error.state().general() != AnswerState::Refused => return Err(error),
             Err(_) if setback.refusals + 1 < REFUSALS_MAX => {
                 self.note_setback(talk, |setback| setback.refusals += 1);
@@ -273,6 +284,7 @@ impl StoryWriter {
         ))
     }
 
+    /// Records that a talk has a setback, and applies `change` to its counts.
     fn note_setback(&self, talk: ConversationId, change: impl FnOnce(&mut StorySetback)) {
         let mut setbacks = self.setbacks.lock();
         if setbacks.len() >= SETBACKS_MAX {

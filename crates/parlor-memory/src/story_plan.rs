@@ -42,6 +42,7 @@ impl StoryBounds {
         budget: MemoryBudget,
         is_roleplay: bool,
     ) -> Option<Self> {
+        // The order of the first line that remains once `dropped` lines have left the prompt.
         let order_after = |dropped: usize| match (dropped, history.unread) {
             (0, 0) => 0,
             (0, unread) => unread + 1,
@@ -103,52 +104,60 @@ impl StoryPlan {
             return Self::default();
         };
         let steps = story_steps(reach, current, bounds.is_roleplay);
-        let hidden = steps.partition_point(|step| step.point.through < bounds.in_sight_from);
-        let soon_hidden = steps.partition_point(|step| step.point.through < bounds.staying_from);
+        // Each count below is a number of steps from the start of the story.
+        let out_of_sight = steps.partition_point(|step| step.point.through < bounds.in_sight_from);
+        let soon_out_of_sight =
+            steps.partition_point(|step| step.point.through < bounds.staying_from);
 
-        let (own, inherited): (Vec<_>, Vec<_>) = stored
+        let (own_points, inherited_points): (Vec<_>, Vec<_>) = stored
             .iter()
             .partition(|point| point.talk == current.room.id);
-        let own_valid = matching(&steps, &own, |point| point.digest);
+        let own_valid = matching_summaries(&steps, &own_points, |point| point.digest);
         // A branch's own summary may have been corrected, so later ones of its source don't replace it.
         let first_own = own_valid.first().map_or(usize::MAX, |(count, _)| *count);
-        let mut valid = matching(&steps, &inherited, |point| point.digest);
+        let mut valid = matching_summaries(&steps, &inherited_points, |point| point.digest);
         valid.retain(|(count, _)| *count < first_own);
         valid.extend(own_valid);
         let covered = valid.last().map_or(0, |(count, _)| *count);
 
-        // Only the one that reaches furthest may serve, because the others can be from before earlier edits.
+        // A summary from before an edit may serve in a solo story. Only the one that reaches furthest does, because the
+        // others can be from before earlier edits.
         let mut outdated = None;
-        if covered < hidden && reach.reading.search.world.is_solo_story(&current.room) {
-            outdated = matching(&steps, &own, |point| point.outline).pop();
+        if covered < out_of_sight && reach.reading.search.world.is_solo_story(&current.room) {
+            outdated = matching_summaries(&steps, &own_points, |point| point.outline).pop();
             outdated.take_if(|(count, _)| *count <= covered);
         }
+        // Use the shortest summary that covers all the lines that are out of sight, or else the one that reaches
+        // furthest.
         let mut candidates = valid.iter().chain(&outdated);
         let furthest = candidates.clone().next_back();
-        let usable = match hidden {
+        let usable = match out_of_sight {
             0 => None,
-            _ => candidates.find(|(count, _)| *count >= hidden).or(furthest),
+            _ => candidates
+                .find(|(count, _)| *count >= out_of_sight)
+                .or(furthest),
         };
         let summarized = usable.map_or(0, |(count, _)| *count);
 
-        // The characters of a room drop lines at different places. A whole block at once serves them all.
-        let goal = (covered + soon_hidden - hidden).clamp(soon_hidden, steps.len());
+        // The characters of a room drop lines at different points. Summarizing a whole block at once serves them all.
+        let goal =
+            (covered + soon_out_of_sight - out_of_sight).clamp(soon_out_of_sight, steps.len());
         let base = valid.last().map(|(_, point)| *point);
         Self {
             usable: usable.map(|(_, point)| *point),
             story: PromptStory {
-                has_gap: summarized < hidden,
+                has_gap: summarized < out_of_sight,
                 ..hearing_of(current, &steps[..summarized])
             },
-            is_behind: covered < hidden,
-            due: (covered < soon_hidden)
+            is_behind: covered < out_of_sight,
+            due: (covered < soon_out_of_sight)
                 .then(|| DueStory::of(&current.room, calendar, base, &steps[covered..goal])),
         }
     }
 }
 
 /// The summaries that have the same `key` as one of the steps, each with the number of steps that it covers.
-fn matching(
+fn matching_summaries(
     steps: &[StoryStep<'_>],
     stored: &[&StoryPoint],
     key: fn(&StoryPoint) -> Uuid,
@@ -160,6 +169,7 @@ fn matching(
         .collect()
 }
 
+/// The greeting and the lines of the current talk that a summary for this prompt may cover, oldest first.
 fn story_steps<'a>(
     reach: &'a MemoryReach<'_>,
     current: &CurrentTalk,
@@ -178,8 +188,8 @@ fn story_steps<'a>(
     let mut digest = StoryDigest::default();
     let mut steps = Vec::new();
 
-    let was_there = first.line.order == 1 && first.line.audience.contains(&current.speaker);
-    if was_there
+    let heard_first_line = first.line.order == 1 && first.line.audience.contains(&current.speaker);
+    if heard_first_line
         && let Some((seat, text)) = reach.reading.search.world.greeting_in(room)
         && room.greeting_privacy(&current.audience).is_some()
     {
@@ -263,6 +273,7 @@ impl DueStory {
         }
     }
 
+    /// The summary that covers all these lines.
     pub(crate) fn goal(&self) -> StoryPoint {
         self.points[self.points.len() - 1]
     }
@@ -270,13 +281,15 @@ impl DueStory {
 
 /// Writes the story's date before the first line of each of its days.
 fn add_dates(lines: &mut [PromptLine], steps: &[StoryStep<'_>], calendar: &StoryCalendar) {
-    let mut latest = None;
+    let mut previous_date = None;
     for (line, step) in lines.iter_mut().zip(steps) {
-        if let StoryWords::Line(said) = step.words
-            && let date @ (StoryDate::Day(_) | StoryDate::Words(_)) =
-                calendar.date_at(said.said_at())
-            && latest.replace(date) != Some(date)
-        {
+        let StoryWords::Line(talk_line) = step.words else {
+            continue;
+        };
+        let date = calendar.date_at(talk_line.said_at());
+        let has_date = matches!(date, StoryDate::Day(_) | StoryDate::Words(_));
+        if has_date && previous_date != Some(date) {
+            previous_date = Some(date);
             line.text = format!("(on {date}) {}", line.text);
         }
     }

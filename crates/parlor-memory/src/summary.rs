@@ -42,7 +42,8 @@ async fn until_cache_is_free(model: &dyn ChatModel, speaker: &Character) {
     }
 }
 
-fn is_pinned(room: &Talk) -> bool {
+/// True if the talk is long enough for its prompts to use the pinned summary instead of the latest.
+fn uses_pinned_summary(room: &Talk) -> bool {
     room.state.lines > UNPINNED_LINES
 }
 
@@ -50,13 +51,13 @@ fn is_pinned(room: &Talk) -> bool {
 /// said in its source after it branched off.
 pub(crate) fn for_talk<'a>(reach: &MemoryReach<'a>) -> &'a str {
     let MemoryReading { search, memory, .. } = reach.reading;
-    let is_of_source = reach
+    let covers_source_after_branch = reach
         .related
         .branched_off_at
         .is_some_and(|at| at <= memory.through);
     match &search.current_talk {
-        _ if !search.has_chats() || is_of_source => "",
-        Some(current) if is_pinned(&current.room) => &memory.pinned,
+        _ if !search.searches_chats() || covers_source_after_branch => "",
+        Some(current) if uses_pinned_summary(&current.room) => &memory.pinned,
         _ => &memory.summary,
     }
 }
@@ -85,7 +86,7 @@ impl Summaries {
         &self,
         world: &World,
         room: &Talk,
-        of: &Acquaintance,
+        acquaintance: &Acquaintance,
         first_in_sight: u32,
         memory: &mut PersonMemory,
     ) -> PortResult<()> {
@@ -94,19 +95,22 @@ impl Summaries {
             memory.void_summary();
         }
 
-        let stretch = is_pinned(room).then(|| format!("{}/{first_in_sight}", room.id));
-        let has_moved = stretch
+        let prompt_start =
+            uses_pinned_summary(room).then(|| format!("{}/{first_in_sight}", room.id));
+        let has_moved = prompt_start
             .as_ref()
-            .is_some_and(|now| *now != memory.pinned_for);
+            .is_some_and(|start| *start != memory.pinned_for);
+        // A memory with the revision 0 has never been stored.
         if memory.revision == 0 || has_moved {
             memory.pinned.clone_from(&memory.summary);
-            memory.pinned_for = stretch.unwrap_or_default();
+            memory.pinned_for = prompt_start.unwrap_or_default();
             // A new revision would discard the summary that is being written, so a later answer stores the pin.
-            let waits = memory.revision > 0 && self.renewing.lock().contains_key(of);
-            if !waits
+            let defers_storing =
+                memory.revision > 0 && self.renewing.lock().contains_key(acquaintance);
+            if !defers_storing
                 && self
                     .store
-                    .keep_memory(of, memory, ReplacedText::Overwrite)
+                    .keep_memory(acquaintance, memory, ReplacedText::Overwrite)
                     .await?
             {
                 memory.revision += 1;
@@ -122,12 +126,13 @@ impl Summaries {
         runtime: Arc<WorldRuntime>,
         prompt: Prompt,
     ) {
-        if self
+        // If a renewal is already under way, only its lines are replaced by these.
+        let is_already_renewing = self
             .renewing
             .lock()
-            .insert(due.of.clone(), due.clone())
-            .is_some()
-        {
+            .insert(due.acquaintance.clone(), due.clone())
+            .is_some();
+        if is_already_renewing {
             return;
         }
         tokio::spawn(async move {
@@ -136,11 +141,16 @@ impl Summaries {
                 let _ = timeout(POSTPONED_MAX, until_cache_is_free(model, &prompt.speaker)).await;
             }
 
-            let latest = self.renewing.lock().get(&due.of).cloned().unwrap_or(due);
+            let latest = self
+                .renewing
+                .lock()
+                .get(&due.acquaintance)
+                .cloned()
+                .unwrap_or(due);
             if let Err(error) = self.summarize(&latest, &runtime, &prompt).await {
                 tracing::debug!(%error, "a summary was not renewed");
             }
-            self.renewing.lock().remove(&latest.of);
+            self.renewing.lock().remove(&latest.acquaintance);
         });
     }
 
@@ -161,12 +171,12 @@ impl Summaries {
         }
 
         // A summary of an outdated revision could not be stored, so it is not paid for.
-        if store.memory(&due.of).await?.revision != due.memory.revision {
+        if store.memory(&due.acquaintance).await?.revision != due.memory.revision {
             return Ok(());
         }
 
         let mut memory = due.memory.clone();
-        let mut done = 0;
+        let mut summarized_count = 0;
         if due.lines.len() > 2 * UNSUMMARIZED_MAX && memory.through == memory.since {
             // The summary is being written from scratch and lacks many lines, so don't wait for the
             // start of the prompt to change before using it.
@@ -174,46 +184,47 @@ impl Summaries {
         }
 
         for _ in 0..CALLS_MAX {
-            let left = &due.lines[done..];
-            let lines = &left[..model
-                .summary_capacity(prompt, SummarySubject::Person, left)
-                .await];
-            let written = model
+            let remaining_lines = &due.lines[summarized_count..];
+            let capacity = model
+                .summary_capacity(prompt, SummarySubject::Person, remaining_lines)
+                .await;
+            let lines = &remaining_lines[..capacity];
+            let result = model
                 .summarize(prompt, SummarySubject::Person, &memory.summary, lines)
                 .await;
             // The model has just answered the person, so a failure is probably about these lines, and would recur after
             // every answer.
-            let tries_max = match written.as_ref().err().map(PortError::state) {
+            let tries_max = match result.as_ref().err().map(PortError::state) {
                 None
                 | Some(AnswerState::Refused | AnswerState::Filtered | AnswerState::BadRequest) => {
                     REFUSALS_MAX
                 }
                 Some(AnswerState::Unavailable | AnswerState::TooSlow) => FAILURES_MAX,
-                Some(_) => return written.map(drop),
+                Some(_) => return result.map(drop),
             };
 
-            let tries = 1 + self.failures.lock().remove(&due.of).unwrap_or(0);
-            match written {
+            let tries = 1 + self.failures.lock().remove(&due.acquaintance).unwrap_or(0);
+            match result {
                 Ok(summary) if is_recallable(&runtime.engine.world().crisis_phrases, &summary) => {
                     memory.summary = summary;
                 }
+                // A summary that may not be recalled is discarded, and its lines are skipped.
                 Ok(_) => {}
                 Err(_) if tries < tries_max => {
-                    self.failures.lock().insert(due.of.clone(), tries);
+                    self.failures.lock().insert(due.acquaintance.clone(), tries);
                     break;
                 }
                 Err(error) => {
                     tracing::warn!(%error, lines = lines.len(), "lines are left out of a character's summary of a person");
                 }
             }
-            done += lines.len();
-            memory.through = due.times[done - 1];
-            if !self
+            summarized_count += lines.len();
+            memory.through = due.times[summarized_count - 1];
+            let was_stored = self
                 .store
-                .keep_memory(&due.of, &memory, ReplacedText::Overwrite)
-                .await?
-                || done == due.lines.len()
-            {
+                .keep_memory(&due.acquaintance, &memory, ReplacedText::Overwrite)
+                .await?;
+            if !was_stored || summarized_count == due.lines.len() {
                 break;
             }
             memory.revision += 1;
@@ -222,6 +233,7 @@ impl Summaries {
     }
 }
 
+/// The text of a line, followed by the actions that were taken with it.
 pub(crate) fn with_deeds(line: &TalkLine) -> String {
     match line.changes.plot.deeds() {
         Some(deeds) => format!("{} (Action taken: {deeds})", line.text),
@@ -231,7 +243,7 @@ pub(crate) fn with_deeds(line: &TalkLine) -> String {
 
 /// A summary that lacks enough lines to be renewed.
 pub(crate) struct DueSummary {
-    of: Acquaintance,
+    acquaintance: Acquaintance,
     /// The talk whose answer has found it due.
     talk: ConversationId,
     memory: PersonMemory,
@@ -245,48 +257,48 @@ impl DueSummary {
     pub(crate) fn of(reach: &MemoryReach<'_>) -> Option<Self> {
         let MemoryReading { search, memory, .. } = reach.reading;
         // A branch can't see all the lines that the summary covers, so it never renews it.
-        let current = search
-            .current_talk
-            .as_ref()
-            .filter(|current| search.has_chats() && current.room.state.branched_from.is_empty())?;
+        let current = search.current_talk.as_ref().filter(|current| {
+            search.searches_chats() && current.room.state.branched_from.is_empty()
+        })?;
         // The request names whoever is addressed as its subject.
-        let of = search
+        let acquaintance = search
             .acquaintance()
-            .filter(|of| search.addressed_person() == Some(of.owner))?;
+            .filter(|acquaintance| search.addressed_person() == Some(acquaintance.owner))?;
 
         let indexes = reach.indexes();
         let past = Past::new(&indexes, reach);
-        let new = past
+        let new_lines = past
             .latest()
             .take_while(|found| found.indexed.line.at > memory.through);
 
         // Only the person's lines, the character's answers to them, and the narration of their chats count, because the
         // person can't take back any others.
-        let lacking = new.take(SUMMARIZED_LINES_MAX).filter_map(|found| {
+        let lacking = new_lines.take(SUMMARIZED_LINES_MAX).filter_map(|found| {
             let line = &found.indexed.line;
             let from = match reach.source_of(found) {
                 MemorySource::Own => current.room.name_of(current.speaker),
                 MemorySource::Heard(name) if !line.is_by_character() => name,
                 MemorySource::Heard(_) | MemorySource::Notebook => return None,
             };
-            let is_between_them = line.account == Some(of.owner) && line.passes_on.is_none();
+            let is_between_them =
+                line.account == Some(acquaintance.owner) && line.passes_on.is_none();
             let is_wanted = found.talk.branched_from.is_empty() && !line.changes.skips_summaries;
             (is_between_them && is_wanted).then_some((found, from))
         });
         let lacking: Vec<_> = lacking.collect();
 
-        let others: HashSet<_> = lacking
+        let other_talks: HashSet<_> = lacking
             .iter()
             .map(|(found, _)| (found.source, found.talk.id))
             .filter(|(_, talk)| *talk != current.room.id)
             .collect();
         // Lines that are never recalled count too, since they still add to the length of the talk.
-        let elsewhere = others
+        let elsewhere = other_talks
             .into_iter()
             .flat_map(|(source, talk)| indexes[source].lines_of(talk))
             .filter(|indexed| {
                 indexed.line.at > memory.through
-                    && indexed.line.account == Some(of.owner)
+                    && indexed.line.account == Some(acquaintance.owner)
                     && !indexed.line.fallback
             });
         // A story has a summary of its own, so this one can wait until another talk needs it.
@@ -309,7 +321,7 @@ impl DueSummary {
         });
         Some(Self {
             lines: lines.collect(),
-            of,
+            acquaintance,
             talk: current.room.id,
             memory: memory.clone(),
             times,

@@ -28,7 +28,7 @@ pub struct AnswerTrace {
     talk: ConversationId,
     answer: MessageId,
     is_rewritten: bool,
-    of: Option<Acquaintance>,
+    acquaintance: Option<Acquaintance>,
     to_embed: Option<UnembeddedLines>,
     pub(crate) due_summary: Option<(Arc<Summaries>, Arc<DueSummary>)>,
     /// The summary of the talk's earlier lines that the prompt has.
@@ -58,7 +58,7 @@ impl AnswerTrace {
             talk: room.id,
             answer: history.answer,
             is_rewritten: context.turn.rewrites.is_some(),
-            of: context
+            acquaintance: context
                 .account_at(context.turn.asker)
                 .map(|person| context.acquaintance(person)),
             to_embed,
@@ -71,26 +71,27 @@ impl AnswerTrace {
     /// Stores the list of recalled lines. Call this while the model writes, so that the list is
     /// ready when the answer is. A failure is only logged.
     pub async fn keep_recalled(&self, model: &dyn ChatModel, prompt: &Prompt) {
-        let has_any = prompt
+        let has_recalled_lines = prompt
             .chat
             .as_ref()
             .is_some_and(|chat| !chat.memories.relevant.is_empty());
-        if !has_any && !self.is_rewritten {
+        // A rewritten answer stores even an empty list, to replace that of its earlier version.
+        if !has_recalled_lines && !self.is_rewritten {
             return;
         }
-        let Some(of) = self.of.clone() else {
+        let Some(of) = self.acquaintance.clone() else {
             return;
         };
 
         let mut keys = model.relevant_in_sight(prompt).await;
         keys.truncate(SHOWN_LINES_MAX);
         let recall = AnswerRecall { of, keys };
-        let keeping = self
+        let result = self
             .parts
             .store()
             .keep_recall(self.talk, self.answer, self.parts.clock().now(), &recall)
             .await;
-        if let Err(error) = keeping {
+        if let Err(error) = result {
             tracing::debug!(%error, "what was recalled for an answer is not kept");
         }
     }

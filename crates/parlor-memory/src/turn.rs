@@ -45,7 +45,7 @@ pub struct TalkHistory {
     pub is_only_viewed: bool,
     /// The care that the answer must show, regardless of what `lines` contain.
     pub care: Option<LineCare>,
-    /// That of the person who asks.
+    /// The playthrough of the person who asks.
     pub playthrough: Arc<Playthrough>,
 }
 

@@ -50,7 +50,8 @@ pub async fn withheld_reasons(
         let forgetting = Forgetting::load(store, &talk.world, &character.slug, people).await?;
         // A script never brings up what a person missed, so sharing would change nothing for it.
         let has_model = runtime.as_ref().is_some_and(|runtime| {
-            character_at(runtime, talk, member).is_some_and(|me| chat_model(runtime, &me).is_some())
+            character_at(runtime, talk, member)
+                .is_some_and(|speaker| chat_model(runtime, &speaker).is_some())
         });
 
         for (reason, NamedTalkLine { line, .. }) in reasons.iter_mut().zip(lines) {
@@ -73,12 +74,12 @@ pub async fn return_to_notebooks(
     line: &TalkLine,
 ) -> PortResult<()> {
     let key = LineKey::of(line.id, line.at);
-    for of in Acquaintance::all_in(talk)
+    for acquaintance in Acquaintance::all_in(talk)
         .iter()
-        .filter(|of| of.owner == person)
+        .filter(|acquaintance| acquaintance.owner == person)
     {
         let marks = store
-            .notebook_marks(&of.world, &of.character, &[person])
+            .notebook_marks(&acquaintance.world, &acquaintance.character, &[person])
             .await?;
         let Some((_, mut mark)) = marks
             .into_iter()
@@ -87,11 +88,12 @@ pub async fn return_to_notebooks(
             continue;
         };
 
+        // The correction gets a key of its own, because the line's key stands for the line again.
         mark.key = LineKey(Uuid::new_v5(&key.0, &line.changes.revision.to_le_bytes()));
         mark.hides_line = false;
         let correction = mark.text.is_some().then_some(mark);
         store
-            .change_notebook(of, correction.as_slice(), &[key])
+            .change_notebook(acquaintance, correction.as_slice(), &[key])
             .await?;
     }
     Ok(())

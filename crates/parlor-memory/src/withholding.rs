@@ -29,11 +29,11 @@ pub async fn withhold_for_line(
     replacement: &str,
 ) -> PortResult<()> {
     let taken_back = TakenBack::Lines(vec![TakenBackLine::of(line, replacement)]);
-    for of in Acquaintance::all_in(talk) {
+    for acquaintance in Acquaintance::all_in(talk) {
         // A model also draws on what was said aloud while a person was away, when it answers them later.
-        let seat = talk.person(of.owner).map(|person| person.seat);
+        let seat = talk.person(acquaintance.owner).map(|person| person.seat);
         if seat.is_some_and(|seat| !line.whisper || line.audience.contains(&seat)) {
-            withhold(parts, &of, taken_back.clone(), Some(talk)).await?;
+            withhold(parts, &acquaintance, taken_back.clone(), Some(talk)).await?;
         }
     }
     Ok(())
@@ -46,21 +46,22 @@ pub async fn withhold_for_line(
 /// never fewer.
 pub async fn withhold(
     parts: &MemoryParts,
-    of: &Acquaintance,
+    acquaintance: &Acquaintance,
     taken_back: TakenBack,
     said_in: Option<&Talk>,
 ) -> PortResult<()> {
     let store = &**parts.store();
     if let (TakenBack::Talk(_), Some(talk)) = (&taken_back, said_in)
-        && !has_talked_elsewhere_since(store, of, talk).await?
+        && !has_talked_elsewhere_since(store, acquaintance, talk).await?
     {
         return Ok(());
     }
 
-    let world = parts.process.worlds().get(&of.world);
-    let marking = EchoMarking::of(world.as_deref(), of, &taken_back, said_in);
-    let (answers, lines) = echoing_answers(parts, world.clone(), of, taken_back, said_in).await?;
-    let mut hearers = marking.mark(store, of, answers).await?;
+    let world = parts.process.worlds().get(&acquaintance.world);
+    let marking = EchoMarking::of(world.as_deref(), acquaintance, &taken_back, said_in);
+    let (answers, lines) =
+        echoing_answers(parts, world.clone(), acquaintance, taken_back, said_in).await?;
+    let mut hearers = marking.store_marks(store, acquaintance, answers).await?;
 
     // A change of a notebook concerns only that notebook's character.
     let Some(talk) = said_in else {
@@ -76,12 +77,12 @@ pub async fn withhold(
         if searched.insert(character.clone()) {
             let hearer = Acquaintance {
                 character,
-                ..of.clone()
+                ..acquaintance.clone()
             };
             let words = TakenBack::Lines(lines.clone());
             let (answers, _) =
                 echoing_answers(parts, world.clone(), &hearer, words, said_in).await?;
-            hearers.extend(marking.mark(store, &hearer, answers).await?);
+            hearers.extend(marking.store_marks(store, &hearer, answers).await?);
         }
     }
     Ok(())
@@ -90,15 +91,16 @@ pub async fn withhold(
 /// Decides which mark an answer gets for having drawn on something that is taken back.
 struct EchoMarking<'a> {
     world: Option<&'a World>,
-    /// Deleting one talk never changes the history of another.
+    /// True if a whole talk is taken back. Deleting one talk never changes the history of another.
     is_of_talk: bool,
+    /// True if what is taken back is the person's own fiction: lines of a solo story, or their persona.
     is_own_fiction: bool,
 }
 
 impl<'a> EchoMarking<'a> {
     fn of(
         world: Option<&'a World>,
-        of: &Acquaintance,
+        acquaintance: &Acquaintance,
         taken_back: &TakenBack,
         said_in: Option<&Talk>,
     ) -> Self {
@@ -107,17 +109,17 @@ impl<'a> EchoMarking<'a> {
             is_of_talk: matches!(taken_back, TakenBack::Talk(_)),
             is_own_fiction: match taken_back {
                 TakenBack::Lines(_) => is_solo_story(world, said_in),
-                TakenBack::Persona { owner, .. } => *owner == of.owner,
+                TakenBack::Persona { owner, .. } => *owner == acquaintance.owner,
                 TakenBack::Talk(_) | TakenBack::Person(_) => false,
             },
         }
     }
 
     /// Stores the marks in one notebook, and returns the characters who have heard a marked answer.
-    async fn mark(
+    async fn store_marks(
         &self,
         store: &dyn PersonMemoryStore,
-        of: &Acquaintance,
+        acquaintance: &Acquaintance,
         answers: Vec<EchoingAnswer>,
     ) -> PortResult<Vec<Slug>> {
         let recalls_other_talks = self
@@ -131,18 +133,20 @@ impl<'a> EchoMarking<'a> {
         // A line and its copies share one mark.
         let mut by_key = HashMap::new();
         let mut hearers = HashSet::new();
-        for (talk, mut answers) in by_talk {
-            let talk = store.talk(talk, None).await?;
-            let stays_in_its_talk =
-                self.is_of_talk || self.is_own_fiction && is_solo_story(self.world, talk.as_ref());
+        for (talk_id, mut answers) in by_talk {
+            let talk = store.talk(talk_id, None).await?;
+            let stays_in_its_talk = self.is_of_talk
+                || (self.is_own_fiction && is_solo_story(self.world, talk.as_ref()));
             let (options, members) = talk
                 .map(|talk| (talk.state.options, talk.members))
                 .unwrap_or_default();
 
             let note = GivenWords::of([options.note.as_str()]);
             answers.retain(|answer| {
-                (answer.shares_talk || recalls_other_talks && !options.is_blank)
-                    && !note.explain(answer)
+                // An answer is spared if it can't have seen the words, or if the talk's note accounts for them.
+                let could_see_words =
+                    answer.shares_talk || (recalls_other_talks && !options.is_blank);
+                could_see_words && !note.explain(answer)
             });
             for EchoingAnswer { line, .. } in &answers {
                 let mark = match stays_in_its_talk {
@@ -161,7 +165,7 @@ impl<'a> EchoMarking<'a> {
 
         if !by_key.is_empty() {
             let marks: Vec<_> = by_key.into_values().collect();
-            store.change_notebook(of, &marks, &[]).await?;
+            store.change_notebook(acquaintance, &marks, &[]).await?;
         }
         Ok(hearers.into_iter().collect())
     }
@@ -177,36 +181,38 @@ fn is_solo_story(world: Option<&World>, talk: Option<&Talk>) -> bool {
 /// read.
 async fn has_talked_elsewhere_since(
     store: &dyn PersonMemoryStore,
-    of: &Acquaintance,
+    acquaintance: &Acquaintance,
     talk: &Talk,
 ) -> PortResult<bool> {
-    let first = LineRange {
+    let first_range = LineRange {
         talk: talk.id,
         after: 0,
         through: 1,
     };
-    let Some((_, first)) = store.past_lines(talk.kind, &[first]).await?.pop() else {
+    let Some((_, first_line)) = store.past_lines(talk.kind, &[first_range]).await?.pop() else {
         return Ok(talk.state.lines > 0);
     };
 
-    for (id, _) in store.shared_rooms(of, ROOMS_MAX).await? {
+    for (id, _) in store.shared_rooms(acquaintance, ROOMS_MAX).await? {
         if id != talk.id
             && store
                 .room(id)
                 .await?
-                .is_some_and(|room| room.updated_at >= first.at)
+                .is_some_and(|room| room.updated_at >= first_line.at)
         {
             return Ok(true);
         }
     }
-    store.has_chatted_since(of, first.at, talk.id).await
+    store
+        .has_chatted_since(acquaintance, first_line.at, talk.id)
+        .await
 }
 
 /// The answers that drew on what is taken back, and the lines that it consists of.
 async fn echoing_answers(
     parts: &MemoryParts,
     world: Option<Arc<World>>,
-    of: &Acquaintance,
+    acquaintance: &Acquaintance,
     taken_back: TakenBack,
     said_in: Option<&Talk>,
 ) -> PortResult<(Vec<EchoingAnswer>, Vec<TakenBackLine>)> {
@@ -215,11 +221,11 @@ async fn echoing_answers(
         .iter()
         .flat_map(|talk| &talk.members)
         .filter_map(|member| Some(&member.character.as_ref()?.slug))
-        .filter(|slug| **slug != of.character)
-        .chain([&of.character])
+        .filter(|slug| **slug != acquaintance.character)
+        .chain([&acquaintance.character])
         .filter_map(|slug| world.as_ref()?.character(slug).cloned())
         .collect();
-    let of_members = match said_in {
+    let member_texts = match said_in {
         Some(talk) => names_and_personas(store, talk, &taken_back).await?,
         None => Vec::new(),
     };
@@ -228,9 +234,11 @@ async fn echoing_answers(
         .map(|world| world.crisis_phrases.clone())
         .unwrap_or_default();
     let snapshots =
-        snapshots(&all_sources(parts, &phrases, of, said_in.map(|talk| talk.id)).await?).await;
-    let people = people_in(&snapshots).chain([of.owner]).collect();
-    let forgetting = Forgetting::load(store, &of.world, &of.character, people).await?;
+        snapshots(&all_sources(parts, &phrases, acquaintance, said_in.map(|talk| talk.id)).await?)
+            .await;
+    let people = people_in(&snapshots).chain([acquaintance.owner]).collect();
+    let forgetting =
+        Forgetting::load(store, &acquaintance.world, &acquaintance.character, people).await?;
 
     parts
         .past
@@ -240,7 +248,7 @@ async fn echoing_answers(
             let authored = characters
                 .iter()
                 .flat_map(|character| character.authored_texts());
-            let given = GivenWords::of(authored.chain(of_members));
+            let given = GivenWords::of(authored.chain(member_texts));
             let search = EchoSearch {
                 indexes: &indexes,
                 taken_back: &taken_back,

@@ -41,7 +41,8 @@ impl<'a> WorldEmbedding<'a> {
     pub(super) fn of(parts: &'a MemoryParts, world: &Slug) -> Option<Self> {
         let runtime = parts.process.runtime(world)?;
         let world = runtime.engine.world();
-        let owned = world.has_chat().then(|| Character {
+        // A stand-in for the characters that people create, which speak the world's default dialect.
+        let own_character = world.has_chat().then(|| Character {
             dialect: world.default_dialect().to_owned(),
             ..Character::new(world.name.clone(), "")
         });
@@ -49,8 +50,8 @@ impl<'a> WorldEmbedding<'a> {
             .cast
             .iter()
             .map(Arc::as_ref)
-            .chain(&owned)
-            .find_map(|me| chat_model(&runtime, me))?
+            .chain(&own_character)
+            .find_map(|character| chat_model(&runtime, character))?
             .embedder()?;
         Some(Self {
             parts,
@@ -67,16 +68,17 @@ impl<'a> WorldEmbedding<'a> {
         self.embedder.name()
     }
 
-    /// Embeds the lines in `ranges` that lack embeddings. Calls `count` with the number of lines stored by each batch.
+    /// Embeds the lines in `ranges` that lack embeddings. Calls `report_stored` with the number of lines stored by each
+    /// batch.
     pub(super) async fn embed(
         &self,
         kind: TalkKind,
         ranges: &[LineRange],
-        mut count: impl FnMut(u32),
+        mut report_stored: impl FnMut(u32),
     ) -> PortResult<()> {
         let store = self.parts.store();
         let mut batch: Vec<LineToEmbed> = Vec::new();
-        let mut texts = 0;
+        let mut batch_texts = 0;
         for mut range in ranges.iter().copied() {
             let names = self.names(kind, range.talk).await?;
             loop {
@@ -86,6 +88,7 @@ impl<'a> WorldEmbedding<'a> {
                 let Some(oldest) = orders.last() else {
                     break;
                 };
+                // The orders come latest first, so the next round reads the lines before these.
                 range.through = oldest - 1;
 
                 let wanted: Vec<_> = orders
@@ -98,18 +101,19 @@ impl<'a> WorldEmbedding<'a> {
                     .collect();
                 for (talk, line) in store.past_lines(kind, &wanted).await? {
                     let line = self.to_embed(talk, &line, &names);
-                    if texts + line.texts.len().max(1) > BATCH_TEXTS {
-                        count(self.store_batch(kind, std::mem::take(&mut batch)).await?);
-                        texts = 0;
+                    // A line without texts counts as one, so that a batch of such lines is bounded too.
+                    if batch_texts + line.texts.len().max(1) > BATCH_TEXTS {
+                        report_stored(self.store_batch(kind, std::mem::take(&mut batch)).await?);
+                        batch_texts = 0;
                     }
-                    texts += line.texts.len().max(1);
+                    batch_texts += line.texts.len().max(1);
                     batch.push(line);
                 }
             }
         }
 
         if !batch.is_empty() {
-            count(self.store_batch(kind, batch).await?);
+            report_stored(self.store_batch(kind, batch).await?);
         }
         Ok(())
     }
@@ -146,8 +150,9 @@ impl<'a> WorldEmbedding<'a> {
         }
     }
 
+    /// Embeds the lines and stores the result. Returns how many lines were stored.
     async fn store_batch(&self, kind: TalkKind, lines: Vec<LineToEmbed>) -> PortResult<u32> {
-        let embeddings = self.ask(&lines).await?;
+        let embeddings = self.request_embeddings(&lines).await?;
         let packed = lines.iter().zip(embeddings).map(|(line, bytes)| {
             (
                 LineEmbeddings {
@@ -166,14 +171,14 @@ impl<'a> WorldEmbedding<'a> {
 
     /// Requests embeddings from the model, and returns the packed embeddings of each line. A line keeps those before the
     /// first of its passages that the model refuses.
-    async fn ask(&self, lines: &[LineToEmbed]) -> PortResult<Vec<Vec<u8>>> {
+    async fn request_embeddings(&self, lines: &[LineToEmbed]) -> PortResult<Vec<Vec<u8>>> {
         let texts: Vec<_> = lines.iter().flat_map(|line| line.texts.clone()).collect();
         let limits = &self.parts.embedding_limits;
         let mut embeddings = limits.embed(&*self.embedder, &texts).await?.into_iter();
 
         let packed = lines.iter().map(|line| {
-            let of_line: Vec<_> = embeddings.by_ref().take(line.texts.len()).collect();
-            let accepted = of_line.into_iter().map_while(|embedding| embedding);
+            let line_embeddings: Vec<_> = embeddings.by_ref().take(line.texts.len()).collect();
+            let accepted = line_embeddings.into_iter().map_while(|embedding| embedding);
             Embedding::pack(&Vec::from_iter(accepted))
         });
         Ok(packed.collect())

@@ -39,7 +39,7 @@ pub async fn run(parts: Arc<MemoryParts>, process: Uuid, cancel: CancellationTok
     let role = EmbeddingRole {
         parts,
         process,
-        done: Mutex::default(),
+        finished_worlds: Mutex::default(),
     };
     let work = async { tokio::join!(role.embed_new(), role.embed_old(), role.drop_idle()) };
     cancel.run_until_cancelled(work).await;
@@ -49,7 +49,7 @@ struct EmbeddingRole {
     parts: Arc<MemoryParts>,
     process: Uuid,
     /// The worlds that need no pass.
-    done: Mutex<HashSet<Slug>>,
+    finished_worlds: Mutex<HashSet<Slug>>,
 }
 
 impl EmbeddingRole {
@@ -63,21 +63,21 @@ impl EmbeddingRole {
     async fn embed_new(&self) {
         loop {
             sleep(GATHER_FOR).await;
-            let mut wanted: BTreeMap<_, Vec<_>> = BTreeMap::new();
+            let mut ranges_by_world: BTreeMap<_, Vec<_>> = BTreeMap::new();
             for lines in self.parts.past.to_embed.take() {
-                wanted
+                ranges_by_world
                     .entry((lines.world, lines.kind))
                     .or_default()
                     .push(lines.range);
             }
 
             sleep(SETTLE_FOR).await;
-            for ((world, kind), ranges) in wanted {
+            for ((world, kind), ranges) in ranges_by_world {
                 if let Some(embedding) = WorldEmbedding::of(&self.parts, &world)
                     && let Err(error) = embedding.embed(kind, &ranges, |_| {}).await
                 {
                     tracing::debug!(%error, "new lines are left to the next pass");
-                    self.done.lock().remove(&world);
+                    self.finished_worlds.lock().remove(&world);
                 }
             }
         }
@@ -92,17 +92,20 @@ impl EmbeddingRole {
                 let Some(embedding) = WorldEmbedding::of(&self.parts, world) else {
                     continue;
                 };
-                if !self.done.lock().insert(world.clone()) {
+                // The world counts as finished from now on, so that a failure in `embed_new` during the pass can undo
+                // that.
+                let needs_pass = self.finished_worlds.lock().insert(world.clone());
+                if !needs_pass {
                     continue;
                 }
 
-                let passed = self.pass(&embedding).await;
-                if let Err(error) = &passed {
+                let pass_result = self.run_pass(&embedding).await;
+                if let Err(error) = &pass_result {
                     has_failed = true;
                     tracing::warn!(world.name = %world, %error, "lines can't be embedded for now, and are found by their words");
                 }
-                if !passed.is_ok_and(|is_done| is_done) {
-                    self.done.lock().remove(world);
+                if !pass_result.is_ok_and(|is_done| is_done) {
+                    self.finished_worlds.lock().remove(world);
                 }
             }
 
@@ -116,16 +119,17 @@ impl EmbeddingRole {
     }
 
     /// Makes a pass over a world. Returns false if another process holds the lease for it.
-    async fn pass(&self, embedding: &WorldEmbedding<'_>) -> PortResult<bool> {
+    async fn run_pass(&self, embedding: &WorldEmbedding<'_>) -> PortResult<bool> {
         let term = LeaseTerm::EMBEDDING;
         let parts = &self.parts;
+        // No other process uses this store, so no lease is needed.
         if !parts.store().is_shared() {
             return self.embed_world(embedding).await.map(|()| true);
         }
-        if !self
+        let has_lease = self
             .take_lease(embedding, term.until(parts.clock().now()))
-            .await?
-        {
+            .await?;
+        if !has_lease {
             return Ok(false);
         }
 
@@ -153,6 +157,7 @@ impl EmbeddingRole {
             .await
     }
 
+    /// Embeds all the lines of a world that lack embeddings. They are counted first, so that progress can be reported.
     async fn embed_world(&self, embedding: &WorldEmbedding<'_>) -> PortResult<()> {
         let world = embedding.world();
         let mut total = 0;
@@ -161,8 +166,8 @@ impl EmbeddingRole {
             total += page.iter().map(|(_, lines)| u64::from(*lines)).sum::<u64>();
         }
 
-        let left = gauge!(metric::LINES_TO_EMBED, "world" => world.to_string());
-        left.set(total as f64);
+        let lines_left_gauge = gauge!(metric::LINES_TO_EMBED, "world" => world.to_string());
+        lines_left_gauge.set(total as f64);
         if total == 0 {
             return Ok(());
         }
@@ -172,7 +177,7 @@ impl EmbeddingRole {
         let mut reported_at = Instant::now();
         let mut report_progress = |lines: u32| {
             done = total.min(done + u64::from(lines));
-            left.set((total - done) as f64);
+            lines_left_gauge.set((total - done) as f64);
             if reported_at.elapsed() >= REPORT_EVERY {
                 reported_at = Instant::now();
                 tracing::info!(world.name = %world, "{done} of {total} old lines are embedded");
@@ -193,7 +198,7 @@ impl EmbeddingRole {
             embedding.embed(kind, &ranges, &mut report_progress).await?;
         }
 
-        left.set(0.0);
+        lines_left_gauge.set(0.0);
         tracing::info!(world.name = %world, lines = total, "all old lines are embedded");
         Ok(())
     }
@@ -204,6 +209,7 @@ struct TalksToEmbed<'a> {
     parts: &'a MemoryParts,
     embedding: &'a WorldEmbedding<'a>,
     kinds_left: &'static [TalkKind],
+    /// The next page begins after this talk.
     after: ConversationId,
 }
 
@@ -222,6 +228,7 @@ impl<'a> TalksToEmbed<'a> {
         }
     }
 
+    /// `None` once all kinds are exhausted. Each kind ends with an empty page.
     async fn next_page(&mut self) -> PortResult<Option<TalkPageToEmbed>> {
         let Some((&kind, others)) = self.kinds_left.split_first() else {
             return Ok(None);

@@ -19,22 +19,24 @@ impl KnownLines {
         &mut self,
         store: &dyn PersonMemoryStore,
         limits: &RecallLimits,
-        of: &Acquaintance,
+        acquaintance: &Acquaintance,
         current: Option<ConversationId>,
     ) -> PortResult<IndexUpdate> {
         let (mut chats, totals) = tokio::try_join!(
-            store.chat_progress(of, LATEST_CHATS, current),
-            store.chat_totals(of)
+            store.chat_progress(acquaintance, LATEST_CHATS, current),
+            store.chat_totals(acquaintance)
         )?;
-        let mut gone = Vec::new();
+        let mut deleted_chats = Vec::new();
         if self.totals_with(&chats) != totals {
-            chats = store.chat_progress(of, u32::MAX, None).await?;
+            chats = store.chat_progress(acquaintance, u32::MAX, None).await?;
             let listed: HashSet<_> = chats.iter().map(|chat| chat.id).collect();
-            gone.extend(self.chats.keys().filter(|id| !listed.contains(id)));
+            deleted_chats.extend(self.chats.keys().filter(|id| !listed.contains(id)));
         }
 
+        // Only the chats that have changed need an update.
         chats.retain(|chat| self.chats.get(&chat.id) != Some(chat));
-        let dropped = gone.iter().map(|&talk| TalkUpdateNeeded {
+        // An empty range from 0 replaces all of a deleted chat's lines with none.
+        let dropped = deleted_chats.iter().map(|&talk| TalkUpdateNeeded {
             range: LineRange {
                 talk,
                 after: 0,
@@ -54,23 +56,25 @@ impl KnownLines {
         self.totals = self.totals_with(&chats);
         self.chats
             .extend(chats.into_iter().map(|chat| (chat.id, chat)));
-        for chat in gone.iter().filter_map(|id| self.chats.remove(id)) {
-            subtract(&mut self.totals, &chat);
+        for id in &deleted_chats {
+            if let Some(chat) = self.chats.remove(id) {
+                subtract(&mut self.totals, &chat);
+            }
         }
         Ok(IndexUpdate::Applied)
     }
 
     fn update_for(&self, chat: &ChatProgress) -> TalkUpdateNeeded {
         // What is indexed stays valid only if the chat has done nothing but grow.
-        let known = self.chats.get(&chat.id).filter(|known| {
-            known.number == chat.number
-                && known.changes == chat.changes
-                && known.lines <= chat.lines
+        let indexed_progress = self.chats.get(&chat.id).filter(|indexed_progress| {
+            indexed_progress.number == chat.number
+                && indexed_progress.changes == chat.changes
+                && indexed_progress.lines <= chat.lines
         });
         TalkUpdateNeeded {
             range: LineRange {
                 talk: chat.id,
-                after: known.map_or(0, |known| known.lines),
+                after: indexed_progress.map_or(0, |known| known.lines),
                 through: chat.lines,
             },
             branched_from: chat.branched_from.clone(),

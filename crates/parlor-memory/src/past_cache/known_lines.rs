@@ -21,7 +21,7 @@ const INDEX_BYTES_MAX: usize = READ_BYTES_MAX / 2 * 3;
 /// meaning.
 const EMBEDDING_BYTES_MAX: usize = 48 << 20;
 /// Maximum number of ranges of lines that one answer queues for embedding.
-const ASKED_TALKS_MAX: usize = 64;
+const QUEUED_RANGES_MAX: usize = 64;
 
 #[derive(Clone)]
 pub struct PastSnapshot {
@@ -97,41 +97,48 @@ impl KnownLines {
             return Ok(IndexUpdate::Applied);
         }
         let ranges: Vec<_> = updates.iter().map(|update| update.range).collect();
-        let read = latest_lines(store, limits, kind, &ranges).await?;
+        let reading = latest_lines(store, limits, kind, &ranges).await?;
 
         // Lines that are read again mostly replace themselves.
-        let replaced: usize = updates
+        let replaced_bytes: usize = updates
             .iter()
             .filter(|update| update.range.after == 0)
             .flat_map(|update| self.index.lines_of(update.range.talk))
             .map(|indexed| LineIndex::bytes_for_line(&indexed.line.text))
             .sum();
-        let bytes = self.index.bytes_without_embeddings() + read.bytes.saturating_sub(replaced);
+        let bytes =
+            self.index.bytes_without_embeddings() + reading.bytes.saturating_sub(replaced_bytes);
         let slots = self.index.slots_used();
+        // An empty index never starts over, so that the caller's loop ends.
         if slots > 0 && (slots > SLOTS_MAX || bytes > INDEX_BYTES_MAX) {
             self.start_over();
             return Ok(IndexUpdate::StartedOver);
         }
 
+        // The index is moved to a blocking thread and back.
         let mut known = std::mem::take(self);
         *self = limits
             .off_thread(move || {
-                let _permit = read.permit;
-                known.add_lines(&updates, read.lines);
+                let _permit = reading.permit;
+                known.add_lines(&updates, reading.lines);
                 known
             })
             .await?;
         Ok(IndexUpdate::Applied)
     }
 
-    fn add_lines(&mut self, updates: &[TalkUpdateNeeded], read: Vec<(ConversationId, TalkLine)>) {
+    fn add_lines(
+        &mut self,
+        updates: &[TalkUpdateNeeded],
+        read_lines: Vec<(ConversationId, TalkLine)>,
+    ) {
         let index = Arc::make_mut(&mut self.index);
         let mut by_talk: HashMap<_, Vec<_>> = HashMap::new();
-        for (talk, line) in read {
+        for (talk, line) in read_lines {
             by_talk.entry(talk).or_default().push(line);
         }
 
-        let mut new = Vec::new();
+        let mut new_lines = Vec::new();
         for TalkUpdateNeeded {
             range,
             branched_from,
@@ -144,9 +151,9 @@ impl KnownLines {
             if !lines.is_empty() {
                 index.add_talk(range.talk, branched_from);
             }
-            new.extend(lines.into_iter().map(|line| (range.talk, line)));
+            new_lines.extend(lines.into_iter().map(|line| (range.talk, line)));
         }
-        index.append(&self.phrases.clone().unwrap_or_default(), new);
+        index.append(&self.phrases.clone().unwrap_or_default(), new_lines);
     }
 
     /// Loads missing embeddings from the store. Returns the latest ranges of lines for which the store has none either,
@@ -163,13 +170,13 @@ impl KnownLines {
             model.clone_into(&mut self.model);
         }
 
-        let mut wanted = self
+        let mut unloaded_lines = self
             .index
             .without_embeddings(EMBEDDING_BYTES_MAX / dimensions.max(1));
-        wanted.retain(|(talk, _)| is_recalled(*talk));
-        let mut lacking: HashSet<_> = wanted.iter().copied().collect();
+        unloaded_lines.retain(|(talk, _)| is_recalled(*talk));
+        let mut lacking: HashSet<_> = unloaded_lines.iter().copied().collect();
         let mut has_other_dimensions = false;
-        for page in pages(&as_ranges(wanted.iter().copied()), PAGE_LINES) {
+        for page in pages(&as_ranges(unloaded_lines.iter().copied()), PAGE_LINES) {
             for stored in store.line_embeddings(model, &page).await? {
                 counter!(metric::RECALL_BYTES).increment(stored.bytes.len() as u64);
                 let mut embeddings = Embedding::unpack(&stored.bytes);
@@ -196,8 +203,12 @@ impl KnownLines {
             );
         }
 
-        let mut ranges = as_ranges(wanted.into_iter().filter(|line| lacking.contains(line)));
-        ranges.truncate(ASKED_TALKS_MAX);
+        let mut ranges = as_ranges(
+            unloaded_lines
+                .into_iter()
+                .filter(|line| lacking.contains(line)),
+        );
+        ranges.truncate(QUEUED_RANGES_MAX);
         Ok(ranges)
     }
 }

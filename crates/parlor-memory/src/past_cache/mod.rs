@@ -45,7 +45,8 @@ enum PastKey {
 #[derive(Clone)]
 pub struct PastSource {
     key: PastKey,
-    place: Arc<Cached<CachedIndex>>,
+    /// The index's entry in the cache, through which its size is accounted for.
+    cache_entry: Arc<Cached<CachedIndex>>,
     index: Arc<CachedIndex>,
 }
 
@@ -61,7 +62,8 @@ impl PastSource {
     }
 
     fn record_size(&self, known: &KnownLines) {
-        self.place.set(&self.index, EMPTY_BYTES + known.bytes());
+        self.cache_entry
+            .set(&self.index, EMPTY_BYTES + known.bytes());
     }
 
     fn kind(&self) -> TalkKind {
@@ -92,18 +94,21 @@ impl PastCache {
         &self,
         store: &Arc<dyn PersonMemoryStore>,
         phrases: &Arc<CrisisHelp>,
-        of: &Acquaintance,
+        acquaintance: &Acquaintance,
         current: Option<ConversationId>,
     ) -> PortResult<PastSource> {
-        let source = self.source(PastKey::Chats(of.clone()));
+        let source = self.source(PastKey::Chats(acquaintance.clone()));
         let mut known = source.index.known.clone().lock_owned().await;
         let store = store.clone();
         let limits = self.limits.clone();
         let phrases = phrases.clone();
-        let of = of.clone();
+        let acquaintance = acquaintance.clone();
         Self::update(source, async move {
             known.classify_with(phrases);
-            while known.refresh_chats(&*store, &limits, &of, current).await?
+            // An index that has grown too large is emptied, and the second round fills it again.
+            while known
+                .refresh_chats(&*store, &limits, &acquaintance, current)
+                .await?
                 == IndexUpdate::StartedOver
             {}
             Ok(known)
@@ -128,6 +133,7 @@ impl PastCache {
         let store = store.clone();
         let limits = self.limits.clone();
         Self::update(source, async move {
+            // An index that has grown too large is emptied, and the second round fills it again.
             while known.refresh_room(&*store, &limits, id).await? == IndexUpdate::StartedOver {}
             Ok(known)
         })
@@ -186,9 +192,10 @@ impl PastCache {
             .retain(|index| index.used_at.lock().elapsed() < IDLE_MAX);
     }
 
+    /// The cached index for `key`, or a new, empty one. It is not brought up to date.
     fn source(&self, key: PastKey) -> PastSource {
-        let place = self.indexes.place(key.clone());
-        let index = place.get_or(|| {
+        let cache_entry = self.indexes.place(key.clone());
+        let index = cache_entry.get_or(|| {
             let empty = CachedIndex {
                 known: Arc::default(),
                 used_at: Mutex::new(Instant::now()),
@@ -196,7 +203,11 @@ impl PastCache {
             (empty, EMPTY_BYTES)
         });
         *index.used_at.lock() = Instant::now();
-        PastSource { key, place, index }
+        PastSource {
+            key,
+            cache_entry,
+            index,
+        }
     }
 
     /// Runs `change` on its own task, so that it finishes even if the answer is cancelled and the next answer does not

@@ -44,14 +44,14 @@ pub(super) async fn latest_lines(
     kind: TalkKind,
     ranges: &[LineRange],
 ) -> PortResult<ReadLines> {
-    let mut unread = pages(ranges, PAGE_LINES);
-    unread.truncate(PAST_LINES_MAX / PAGE_LINES as usize);
-    let all = unread.concat();
+    let mut unread_pages = pages(ranges, PAGE_LINES);
+    unread_pages.truncate(PAST_LINES_MAX / PAGE_LINES as usize);
+    let all_ranges = unread_pages.concat();
 
     let mut is_long = false;
     let mut permit = None;
-    if count_lines(&all) > FEW_LINES {
-        is_long = store.past_bytes(kind, &all).await? > PAGE_BYTES_MAX;
+    if count_lines(&all_ranges) > FEW_LINES {
+        is_long = store.past_bytes(kind, &all_ranges).await? > PAGE_BYTES_MAX;
         let readings = if is_long {
             &limits.long_readings
         } else {
@@ -64,15 +64,17 @@ pub(super) async fn latest_lines(
         reserved: limits.cache.place(),
     };
 
-    let mut read = Vec::new();
+    let mut read_pages = Vec::new();
     let mut bytes = 0;
-    unread.reverse();
+    // The pages now form a stack with the latest on top.
+    unread_pages.reverse();
     while bytes < READ_BYTES_MAX
-        && let Some(mut page) = unread.pop()
+        && let Some(mut page) = unread_pages.pop()
     {
         let count = count_lines(&page);
+        // A page with too many bytes is put back as two halves.
         if is_long && count > 1 && store.past_bytes(kind, &page).await? > PAGE_BYTES_MAX {
-            unread.extend(pages(&page, count.div_ceil(2)).into_iter().rev());
+            unread_pages.extend(pages(&page, count.div_ceil(2)).into_iter().rev());
             continue;
         }
 
@@ -82,10 +84,10 @@ pub(super) async fn latest_lines(
         counter!(metric::RECALL_BYTES).increment(texts.clone().map(str::len).sum::<usize>() as u64);
         bytes += texts.map(LineIndex::bytes_for_line).sum::<usize>();
         permit.reserved.set(&Arc::new(()), bytes);
-        read.push(lines);
+        read_pages.push(lines);
     }
 
-    let lines = read.into_iter().rev().flatten().collect();
+    let lines = read_pages.into_iter().rev().flatten().collect();
     Ok(ReadLines {
         lines,
         bytes,
@@ -100,15 +102,15 @@ fn count_lines(ranges: &[LineRange]) -> u32 {
 /// Splits ranges into pages of this many lines. The ranges keep their order, and each is split from its end.
 pub(super) fn pages(ranges: &[LineRange], page_lines: u32) -> Vec<Vec<LineRange>> {
     let mut pages: Vec<Vec<LineRange>> = Vec::new();
-    let mut free = 0;
+    let mut lines_free = 0;
     for range in ranges {
         let mut through = range.through;
         while through > range.after {
-            if free == 0 {
+            if lines_free == 0 {
                 pages.push(Vec::new());
-                free = page_lines;
+                lines_free = page_lines;
             }
-            let after = range.after.max(through.saturating_sub(free));
+            let after = range.after.max(through.saturating_sub(lines_free));
             if let Some(page) = pages.last_mut() {
                 page.push(LineRange {
                     after,
@@ -116,7 +118,7 @@ pub(super) fn pages(ranges: &[LineRange], page_lines: u32) -> Vec<Vec<LineRange>
                     ..*range
                 });
             }
-            free -= through - after;
+            lines_free -= through - after;
             through = after;
         }
     }

@@ -27,14 +27,14 @@ impl KnownLines {
             return Ok(IndexUpdate::Applied);
         };
 
-        let known = self
+        let indexed_room = self
             .room
             .as_ref()
             .filter(|known| has_only_grown(known, &room));
         let update = TalkUpdateNeeded {
             range: LineRange {
                 talk: id,
-                after: known.map_or(0, |known| known.state.lines),
+                after: indexed_room.map_or(0, |known| known.state.lines),
                 through: room.state.lines,
             },
             branched_from: room.state.branched_from.clone(),

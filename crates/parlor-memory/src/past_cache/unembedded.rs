@@ -21,10 +21,10 @@ pub(crate) struct EmbeddingQueue(Mutex<HashMap<ConversationId, UnembeddedLines>>
 impl EmbeddingQueue {
     pub(crate) fn add(&self, lines: UnembeddedLines) {
         let mut talks = self.0.lock();
-        if let Some(known) = talks.get_mut(&lines.range.talk) {
-            known.kind = lines.kind;
-            known.range.after = known.range.after.min(lines.range.after);
-            known.range.through = known.range.through.max(lines.range.through);
+        if let Some(queued) = talks.get_mut(&lines.range.talk) {
+            queued.kind = lines.kind;
+            queued.range.after = queued.range.after.min(lines.range.after);
+            queued.range.through = queued.range.through.max(lines.range.through);
         } else if talks.len() < TALKS_MAX {
             talks.insert(lines.range.talk, lines);
         }
