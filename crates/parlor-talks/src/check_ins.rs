@@ -25,7 +25,7 @@ use tokio_util::sync::CancellationToken;
 
 const POLL_EVERY: Duration = Duration::from_secs(2);
 /// Maximum number of a world's check-ins handled per poll.
-const AT_ONCE: u32 = 200;
+const CHECK_INS_PER_POLL: u32 = 200;
 /// How many of the latest chats are considered when choosing one.
 const CHATS_MAX: u32 = 50;
 /// After this many unanswered lines, the character waits for the person.
@@ -33,6 +33,7 @@ const UNANSWERED_MAX: u32 = 4;
 /// How many of a talk's latest lines are searched for unanswered ones. Others may speak there too.
 const LINES_MAX: u32 = 200;
 
+/// Polls for check-ins that are due, and asks their characters to write.
 pub struct CheckInWatch {
     pub chats: ChatParts,
     pub rooms: RoomService,
@@ -72,9 +73,14 @@ impl CheckInWatch {
         }
         let store = self.store();
         let now = self.chats.runner.clock().now();
-        for mut due in store.due_check_ins(&world.name, now, AT_ONCE).await? {
+        for mut due in store
+            .due_check_ins(&world.name, now, CHECK_INS_PER_POLL)
+            .await?
+        {
             let due_at = due.due_at;
-            if now - due_at <= LATE_MAX && self.ask(world, &due).await? {
+            // A check-in that is too late is skipped, but still rescheduled.
+            let is_in_time = now - due_at <= LATE_MAX;
+            if is_in_time && self.ask_to_write(world, &due).await? {
                 due.allowed.note_sent(due_at);
             }
             due.due_at = due.allowed.next_after(now);
@@ -84,21 +90,24 @@ impl CheckInWatch {
     }
 
     /// Asks the character to write. Returns false if the character should not write.
-    async fn ask(&self, world: &World, due: &KeptCheckIn) -> PortResult<bool> {
+    async fn ask_to_write(&self, world: &World, due: &KeptCheckIn) -> PortResult<bool> {
         let store = self.store();
-        let of = &due.of;
-        let me = world.partner(&of.character, of.owner);
+        let acquaintance = &due.of;
+        let me = world.partner(&acquaintance.character, acquaintance.owner);
         let account = store
-            .account(AccountId(of.owner))
+            .account(AccountId(acquaintance.owner))
             .await?
             .filter(|account| account.suspended_at.is_none());
         let (Some(me), Some(account)) = (me, account) else {
             return Ok(false);
         };
 
-        let cause = format!("check-in/{}/{}/{}", of.world, of.character, due.due_at);
-        let line = MessageId::derive(of.owner, &cause);
-        let shared = match latest_talk(store, of).await? {
+        let cause = format!(
+            "check-in/{}/{}/{}",
+            acquaintance.world, acquaintance.character, due.due_at
+        );
+        let line = MessageId::derive(acquaintance.owner, &cause);
+        let shared = match latest_talk(store, acquaintance).await? {
             Some(shared) => shared,
             None => SharedTalk {
                 talk: self
@@ -109,7 +118,7 @@ impl CheckInWatch {
                 person: PERSON_SEAT,
             },
         };
-        if shared.unanswered(store).await? >= UNANSWERED_MAX as usize {
+        if shared.count_unanswered(store).await? >= UNANSWERED_MAX as usize {
             return Ok(false);
         }
 
@@ -122,26 +131,40 @@ impl CheckInWatch {
                     .await?;
                 Ok(true)
             }
-            TalkKind::Room => self.rooms.write_first(talk.id, of, line, reason).await,
+            TalkKind::Room => {
+                self.rooms
+                    .write_first(talk.id, acquaintance, line, reason)
+                    .await
+            }
         }
     }
 }
 
 /// The talk that the person is in, or else the one in which they talked last.
-async fn latest_talk(store: &dyn TalkStore, of: &Acquaintance) -> PortResult<Option<SharedTalk>> {
-    let chats = store.talks(of.owner, &of.into(), None, CHATS_MAX).await?;
+async fn latest_talk(
+    store: &dyn TalkStore,
+    acquaintance: &Acquaintance,
+) -> PortResult<Option<SharedTalk>> {
+    let chats = store
+        .talks(acquaintance.owner, &acquaintance.into(), None, CHATS_MAX)
+        .await?;
     let rooms = store
-        .talks(of.owner, &TalkSelection::Rooms, None, ROOMS_LISTED_MAX)
+        .talks(
+            acquaintance.owner,
+            &TalkSelection::Rooms,
+            None,
+            ROOMS_LISTED_MAX,
+        )
         .await?;
 
     Ok(chats
         .items
         .into_iter()
         .chain(rooms.items)
-        .filter(|talk| talk.world == of.world)
+        .filter(|talk| talk.world == acquaintance.world)
         .filter_map(|talk| {
             let (character, person) =
-                RoomRules::seats_for_check_in(&talk, &of.character, of.owner)?;
+                RoomRules::seats_for_check_in(&talk, &acquaintance.character, acquaintance.owner)?;
             Some(SharedTalk {
                 talk,
                 character,
@@ -169,7 +192,7 @@ impl SharedTalk {
     }
 
     /// Counts the lines that the character has said to the person since the person's latest line.
-    async fn unanswered(&self, store: &dyn TalkStore) -> PortResult<usize> {
+    async fn count_unanswered(&self, store: &dyn TalkStore) -> PortResult<usize> {
         let latest = TalkLineFilter::latest_of(self.talk.id, self.person, LINES_MAX).in_pieces();
         Ok(store
             .talk_lines(&self.talk, latest)

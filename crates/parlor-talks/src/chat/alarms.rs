@@ -40,6 +40,7 @@ impl ChatParts {
 #[async_trait]
 #[outlined]
 impl ChatMarks for ChatParts {
+    /// Applies the edit to a stored line. Returns false if it was not stored, and true also if it changes nothing.
     async fn mark(
         &self,
         chat: ConversationId,
@@ -52,10 +53,12 @@ impl ChatMarks for ChatParts {
         };
         // A mark changes no value.
         let no_rules = ValueRules::default();
-        let is_stored = self
-            .replace(chat, line, edit, EditScope::ThisTalk, &edited, &no_rules)
-            .await?
-            == Ok(true);
+        let replaced = self
+            .replace_and_notify(chat, line, edit, EditScope::ThisTalk, &edited, &no_rules)
+            .await?;
+        let is_stored = replaced == Ok(true);
+
+        // The chat's title may repeat the painful line.
         if *edit == LineEdit::NoticeDanger {
             self.drop_title(chat, std::slice::from_ref(&line.text))
                 .await?;

@@ -30,6 +30,7 @@ impl ArrivedAnswer {
     }
 }
 
+/// Rebuilds the request that led to this answer. `None` unless the answer changes values.
 fn request_for(answered: &Envelope) -> Option<Envelope> {
     let EventBody::Answered(answer) = &answered.body else {
         return None;
@@ -58,16 +59,20 @@ impl ChatParts {
         let runner = &self.runner;
         let store = runner.store();
         let mut appended = Vec::with_capacity(answers.len());
-        for run in answers.chunk_by(|one, next| one.request.is_none() && next.request.is_none()) {
-            if let Some(request) = &run[0].request {
+        // An answer that changes values is a batch by itself. Consecutive other answers are stored together.
+        let batches = answers.chunk_by(|one, next| one.request.is_none() && next.request.is_none());
+        for batch in batches {
+            if let Some(request) = &batch[0].request {
                 let result = runner
-                    .retry_forever("append", || self.store_or_ask_again(&run[0].line, request))
+                    .retry_forever("append", || {
+                        self.store_or_ask_again(&batch[0].line, request)
+                    })
                     .await;
                 appended.push(result);
             } else {
                 let results = runner
                     .retry_forever("append", || {
-                        store.append_lines(run.iter().map(|answer| answer.line.clone()).collect())
+                        store.append_lines(batch.iter().map(|answer| answer.line.clone()).collect())
                     })
                     .await;
                 appended.extend(results);
@@ -76,7 +81,8 @@ impl ChatParts {
         appended
     }
 
-    /// An answer that is discarded counts as one for which there is no session.
+    /// Stores an answer that changes values. If the values no longer allow that, it discards the answer, sends
+    /// `request` and returns [`AppendResult::NoSession`].
     async fn store_or_ask_again(
         &self,
         line: &NewLine,

@@ -9,6 +9,7 @@ use tokio::sync::mpsc;
 /// Maximum number of unread progress reports per turn.
 const UNREAD_MAX: usize = 1_024;
 
+/// For the address of each awaited turn, the channel that takes its progress reports.
 #[derive(Default)]
 pub struct AwaitedTurns(Mutex<HashMap<ConversationId, mpsc::Sender<TurnNews>>>);
 
@@ -30,7 +31,7 @@ impl AwaitedTurns {
         }
     }
 
-    pub(super) fn tell(&self, address: ConversationId, news: TurnNews) {
+    pub(super) fn deliver(&self, address: ConversationId, news: TurnNews) {
         if let Some(sender) = self.0.lock().get(&address) {
             // A lost piece is covered by the complete line, and if the end is lost, the turn is requested again.
             let _ = sender.try_send(news);

@@ -48,11 +48,11 @@ impl ChatParts {
         line: MessageId,
         reason: &str,
     ) -> PortResult<()> {
-        let own_name = person.called();
+        let account_name = person.called();
         let chat = self.runner.store().session(session).await?;
         let name = chat
             .as_ref()
-            .and_then(|chat| chat.person_name(own_name.as_deref()));
+            .and_then(|chat| chat.person_name(account_name.as_deref()));
         let request = AnswerRequest {
             world,
             me,
@@ -63,6 +63,6 @@ impl ChatParts {
             reason: reason.to_owned(),
         };
         let id = EventId::derive(line.0, "wrote");
-        self.ask(&request, id, line, task).await
+        self.send_task(&request, id, line, task).await
     }
 }

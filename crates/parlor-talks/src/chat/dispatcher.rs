@@ -2,7 +2,7 @@
 //! closes sessions whose process is gone.
 
 use super::arrived::ArrivedAnswer;
-use super::pace::{BatchSpacing, GATHER};
+use super::pace::{BatchSpacing, GATHER_WAIT};
 use super::parts::ChatParts;
 use super::route::TurnRoute;
 use super::writer::{cache_lines, push_to_holders};
@@ -83,24 +83,24 @@ impl DispatcherRole {
             subscription.settler(),
         );
 
-        let (stored, pending) = mpsc::channel(PENDING_BATCHES_MAX);
+        let (to_notifier, pending) = mpsc::channel(PENDING_BATCHES_MAX);
         let notifier = tokio::spawn(notify(self.parts.clone(), pending));
-        let mut close = tokio::time::interval(CLOSE_EVERY);
-        close.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
-        let mut not_before = Instant::now();
+        let mut close_ticks = tokio::time::interval(CLOSE_EVERY);
+        close_ticks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+        let mut next_batch_at = Instant::now();
 
         let ended = loop {
             tokio::select! {
                 () = cancel.cancelled() => break Ok(()),
-                _ = close.tick() => self.close_ended().await,
+                _ = close_ticks.tick() => self.close_expired_sessions().await,
                 deliveries = async {
-                    tokio::time::sleep_until(not_before).await;
+                    tokio::time::sleep_until(next_batch_at).await;
                     subscription.next(load.batch_max.max(1)).await
                 } => match deliveries {
                     Ok(mut deliveries) => {
                         fill_batch(&mut *subscription, &mut deliveries, load.batch_max).await;
-                        not_before = Instant::now() + BatchSpacing::ANSWERS.after(deliveries.len());
-                        self.dispatch(&lane, deliveries, &stored).await;
+                        next_batch_at = Instant::now() + BatchSpacing::ANSWERS.after(deliveries.len());
+                        self.dispatch(&lane, deliveries, &to_notifier).await;
                     }
                     Err(_) if cancel.is_cancelled() => break Ok(()),
                     Err(error) => break Err(error),
@@ -108,14 +108,15 @@ impl DispatcherRole {
             }
         };
 
-        drop(stored);
+        // Closing the channel lets the notifier finish.
+        drop(to_notifier);
         if let Err(error) = notifier.await {
             tracing::error!(%error, "the notifier failed; clients will get their answers from the store");
         }
         ended
     }
 
-    async fn close_ended(&self) {
+    async fn close_expired_sessions(&self) {
         let runner = &self.parts.runner;
         let expired_before = runner
             .process
@@ -145,27 +146,31 @@ impl DispatcherRole {
             .store()
             .session_line(new.session, new.id)
             .await?;
-        if let Some(before) = before.filter(|line| task.rewrites() == Some(line.changes.revision))
-            && let Some(mut line) = before.edited(&edit)
-        {
-            line.changes.plot.drop_copied_actions(new.session);
-            new.marks.record_in(&mut line.changes);
-            let rules = rules_of(self.parts.talks.worlds(), &self.options.world);
-            let replaced = self
-                .parts
-                .replace(
-                    new.session,
-                    &before,
-                    &edit,
-                    EditScope::ThisTalk,
-                    &line,
-                    &rules,
-                )
-                .await?;
-            if replaced.is_err() {
-                let state = AnswerState::OutOfBounds;
-                self.parts.notify_final_status(new.session, state).await;
-            }
+        let Some(before) = before.filter(|line| task.rewrites() == Some(line.changes.revision))
+        else {
+            return Ok(());
+        };
+        let Some(mut line) = before.edited(&edit) else {
+            return Ok(());
+        };
+
+        line.changes.plot.drop_copied_actions(new.session);
+        new.marks.record_in(&mut line.changes);
+        let rules = rules_of(self.parts.talks.worlds(), &self.options.world);
+        let replaced = self
+            .parts
+            .replace_and_notify(
+                new.session,
+                &before,
+                &edit,
+                EditScope::ThisTalk,
+                &line,
+                &rules,
+            )
+            .await?;
+        if replaced.is_err() {
+            let state = AnswerState::OutOfBounds;
+            self.parts.notify_final_status(new.session, state).await;
         }
         Ok(())
     }
@@ -197,14 +202,14 @@ impl DispatcherRole {
         &self,
         lane: &Lane,
         deliveries: Vec<Delivery>,
-        stored: &mpsc::Sender<LinesBySession>,
+        to_notifier: &mpsc::Sender<LinesBySession>,
     ) {
         lane.count_received(&deliveries);
         let runner = &self.parts.runner;
 
         let mut lines = Vec::with_capacity(deliveries.len());
-        let mut ends = Vec::with_capacity(deliveries.len());
-        let mut rows = Vec::with_capacity(deliveries.len());
+        let mut verdicts = Vec::with_capacity(deliveries.len());
+        let mut handled_events = Vec::with_capacity(deliveries.len());
         let mut rewritten = Vec::new();
         for delivery in deliveries {
             if let Some((address, words)) = room_words(&delivery) {
@@ -216,32 +221,34 @@ impl DispatcherRole {
                     runner
                         .retry_forever("rewrite", || self.rewrite(&line, &task))
                         .await;
-                    rows.extend(delivery.content.as_ref().ok().map(|event| event.id));
+                    handled_events.extend(delivery.content.as_ref().ok().map(|event| event.id));
                     rewritten.push((delivery, Verdict::Ack));
                 }
                 Ok((line, None)) => {
                     lines.push(ArrivedAnswer::new(line, &delivery));
-                    rows.extend(delivery.content.as_ref().ok().map(|event| event.id));
-                    ends.push((delivery, Verdict::Ack));
+                    handled_events.extend(delivery.content.as_ref().ok().map(|event| event.id));
+                    verdicts.push((delivery, Verdict::Ack));
                 }
-                Err(reason) => ends.push((delivery, Verdict::DeadLetter(reason))),
+                Err(reason) => verdicts.push((delivery, Verdict::DeadLetter(reason))),
             }
         }
 
         let sessions: Vec<_> = lines.iter().map(|answer| answer.line.session).collect();
-        let characters: Vec<_> = ends.iter().filter_map(answering_character).collect();
-        let appended = self.append(&lines, &ends).await;
+        let characters: Vec<_> = verdicts.iter().filter_map(answering_character).collect();
+        let appended = self.append(&lines, &verdicts).await;
 
+        // On a bus that is not durable, an event stays in the outbox until it has been handled.
         if runner.outbox_is_the_durability() {
-            runner.sent(rows);
+            runner.sent(handled_events);
         }
-        ends.extend(rewritten);
-        lane.end([], ends).await;
+        // Rewrites are added only now, because the lists above must match the appended lines.
+        verdicts.extend(rewritten);
+        lane.end([], verdicts).await;
 
         let by_session = self.record_stored(sessions, characters, appended);
         if !by_session.is_empty() {
             // Storing never waits for delivery: a holder that misses lines finds them in the store.
-            let _ = stored.try_send(by_session);
+            let _ = to_notifier.try_send(by_session);
         }
     }
 
@@ -249,13 +256,13 @@ impl DispatcherRole {
     async fn append(
         &self,
         lines: &[ArrivedAnswer],
-        ends: &[(Delivery, Verdict)],
+        verdicts: &[(Delivery, Verdict)],
     ) -> Vec<AppendResult> {
         let began = self.parts.runner.clock().now();
         let started = Instant::now();
         let appended = self.parts.store_answers(lines).await;
         let took = started.elapsed();
-        record_spans(ends, &CommitTiming { began, took });
+        record_spans(verdicts, &CommitTiming { began, took });
         appended
     }
 
@@ -332,24 +339,24 @@ async fn fill_batch(
     if deliveries.len() >= batch_max {
         return;
     }
-    tokio::time::sleep(GATHER).await;
-    let left = batch_max - deliveries.len();
+    tokio::time::sleep(GATHER_WAIT).await;
+    let free_slots = batch_max - deliveries.len();
     // An error can be ignored here: an ended subscription returns it again on the next call.
-    if let Some(Ok(more)) = subscription.next(left).now_or_never() {
+    if let Some(Ok(more)) = subscription.next(free_slots).now_or_never() {
         deliveries.extend(more);
     }
 }
 
 /// Records in each answer's trace that it was stored.
-fn record_spans(ends: &[(Delivery, Verdict)], written: &CommitTiming) {
+fn record_spans(verdicts: &[(Delivery, Verdict)], commit: &CommitTiming) {
     if trace::tracer().is_none() {
         return;
     }
-    for (delivery, verdict) in ends {
+    for (delivery, verdict) in verdicts {
         if let (Ok(answer), Verdict::Ack) = (&delivery.content, verdict)
-            && let Some(spans) = StepSpans::begin(answer, || delivery.inbox.clone(), written.began)
+            && let Some(spans) = StepSpans::begin(answer, || delivery.inbox.clone(), commit.began)
         {
-            spans.stored(written);
+            spans.stored(commit);
         }
     }
 }
@@ -367,7 +374,8 @@ async fn notify(parts: ChatParts, mut pending: mpsc::Receiver<LinesBySession>) {
     }
 }
 
-/// Extracts a delivery's line, and its task if it rewrites an existing line. Otherwise returns the reason.
+/// Extracts a delivery's line, and its task if it rewrites an existing line. The error is the reason why the delivery
+/// is a dead letter.
 fn line_of(delivery: &Delivery, world: &Slug) -> Result<(NewLine, Option<AnswerTask>), String> {
     let event = envelope_of(world, delivery)?.event();
     match &event.body {

@@ -30,7 +30,7 @@ pub(super) struct AnswerRequest<'a> {
 
 impl AnswerRequest<'_> {
     /// The event that delivers a line to the character, or gives it a task about one.
-    pub(super) fn row(
+    pub(super) fn outbox_row(
         &self,
         id: EventId,
         (line, content): (MessageId, String),
@@ -69,7 +69,7 @@ impl AnswerRequest<'_> {
 
 impl ChatParts {
     /// Gives a character a task about a line; it is on disk when this returns.
-    pub(super) async fn ask(
+    pub(super) async fn send_task(
         &self,
         request: &AnswerRequest<'_>,
         id: EventId,
@@ -77,7 +77,7 @@ impl ChatParts {
         task: AnswerTask,
     ) -> PortResult<()> {
         let now = self.runner.clock().now();
-        self.send_request(request.row(id, (line, String::new()), Some(task), now))
+        self.send_request(request.outbox_row(id, (line, String::new()), Some(task), now))
             .await
     }
 
@@ -149,8 +149,8 @@ impl ChatParts {
     }
 
     /// Replaces a line with its edited version and notifies the session, and the branches whose copies change with
-    /// it. Returns false if the line has changed meanwhile.
-    pub(super) async fn replace(
+    /// it. Returns false if the line has changed meanwhile. The inner error means that a value would leave its bounds.
+    pub(super) async fn replace_and_notify(
         &self,
         session: ConversationId,
         before: &SessionLine,
@@ -167,7 +167,8 @@ impl ChatParts {
         };
         let copies = match self.talks.replace_line(&replacement, rules).await? {
             Ok(Some(copies)) => copies,
-            unchanged => return Ok(unchanged.map(|_| false)),
+            Ok(None) => return Ok(Ok(false)),
+            Err(out_of_bounds) => return Ok(Err(out_of_bounds)),
         };
 
         for LineReplacement { session, line, .. } in [replacement].into_iter().chain(copies) {

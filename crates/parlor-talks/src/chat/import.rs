@@ -23,7 +23,7 @@ pub(crate) struct ImportedChat<'a> {
 }
 
 impl ImportedChat<'_> {
-    /// Stores it with all these lines, or not at all.
+    /// Stores the chat with all these lines, or not at all.
     pub(crate) async fn store(
         self,
         store: &dyn TalkRecords,
@@ -57,7 +57,10 @@ impl ImportedChat<'_> {
         let mut chat = Talk::from(&session);
         chat.name_owner(self.owner.name.as_deref());
         let is_stored = store.import_session(session, lines).await?;
-        is_stored.then_some(chat).ok_or(TalkError::NoAccount)
+        if !is_stored {
+            return Err(TalkError::NoAccount);
+        }
+        Ok(chat)
     }
 }
 

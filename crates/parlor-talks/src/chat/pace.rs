@@ -6,10 +6,10 @@
 use std::time::Duration;
 
 /// How long the first of a batch waits for others.
-pub(super) const GATHER: Duration = Duration::from_millis(2);
+pub(super) const GATHER_WAIT: Duration = Duration::from_millis(2);
 
-/// The minimum time between starting one batch and the next. It grows with the size of the first, which shows the load.
-/// At a moderate load a long wait only delays people, and at a high one it saves processor time that is needed.
+/// The minimum time between starting one batch and the next. It grows with the size of the earlier batch, which shows
+/// the load. At a moderate load a long wait only delays people, while at a high load it saves scarce processor time.
 pub(super) struct BatchSpacing {
     per_line: Duration,
     longest: Duration,
@@ -28,6 +28,7 @@ impl BatchSpacing {
         longest: Duration::from_millis(12),
     };
 
+    /// The time to wait after starting a batch of this many lines.
     pub(super) fn after(&self, lines: usize) -> Duration {
         let lines = u32::try_from(lines).unwrap_or(u32::MAX);
         self.per_line.saturating_mul(lines).min(self.longest)

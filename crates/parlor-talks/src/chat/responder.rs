@@ -18,7 +18,7 @@ mod writing;
 
 use self::answer::Responder;
 use self::under_way::AnswersUnderWay;
-use super::pace::{BatchSpacing, GATHER};
+use super::pace::{BatchSpacing, GATHER_WAIT};
 use super::parts::ChatParts;
 use super::route::TurnRoute;
 use crate::talk::answer::Answerer;
@@ -53,8 +53,8 @@ enum ResponseOutcome {
     Publish(OutboxRow),
     /// Commit this step.
     Commit(Box<PreparedStep>),
-    /// There is nothing to do.
-    Over(Verdict),
+    /// There is nothing to send or store, so the delivery is settled with this verdict.
+    Settle(Verdict),
 }
 
 impl ResponderWorker {
@@ -89,15 +89,16 @@ impl ResponderWorker {
         let batch_max = load.batch_max.max(1);
         let (to_commit, uncommitted) = mpsc::channel(batch_max);
         let is_durable = route.is_durable();
-        let (to_publish, publisher) = is_durable
-            .then(|| {
-                let (to_publish, answers) = mpsc::channel(batch_max);
-                let lane = lane.clone();
-                let parts = self.parts.clone();
-                let publish = publish(lane, parts, answers, to_commit.clone(), batch_max);
-                (to_publish, tokio::spawn(publish))
-            })
-            .unzip();
+        let (to_publish, publisher) = if is_durable {
+            let (to_publish, answers) = mpsc::channel(batch_max);
+            let lane = lane.clone();
+            let parts = self.parts.clone();
+            let publisher =
+                tokio::spawn(publish(lane, parts, answers, to_commit.clone(), batch_max));
+            (Some(to_publish), Some(publisher))
+        } else {
+            (None, None)
+        };
         let writer = tokio::spawn(lane.clone().write_spoken(uncommitted, batch_max, |_, _| {}));
 
         let responder = Arc::new(Responder {
@@ -114,14 +115,14 @@ impl ResponderWorker {
             lane,
             to_commit,
             to_publish,
-            busy: HashMap::new(),
+            busy_sessions: HashMap::new(),
             tasks: JoinSet::new(),
             in_flight: HashMap::new(),
         };
 
         let ended = queue.run(&mut *subscription, batch_max, &cancel).await;
 
-        queue.end().await;
+        queue.shut_down().await;
         if let Some(Err(error)) = OptionFuture::from(publisher).await {
             tracing::error!(%error, "the publisher of answers failed; the lines will be redelivered");
         }
@@ -140,7 +141,7 @@ struct SessionQueue {
     /// The channel for answers that are published without being stored.
     to_publish: Option<mpsc::Sender<UnpublishedAnswer>>,
     /// Sessions in which a line is being answered, each with the lines queued behind it.
-    busy: HashMap<ConversationId, VecDeque<Delivery>>,
+    busy_sessions: HashMap<ConversationId, VecDeque<Delivery>>,
     tasks: JoinSet<()>,
     /// The session and line that each task is answering.
     in_flight: HashMap<Id, (ConversationId, Delivery)>,
@@ -161,9 +162,9 @@ impl SessionQueue {
             }
             tokio::select! {
                 () = cancel.cancelled() => return Ok(()),
-                Some(done) = self.tasks.join_next_with_id() => self.next(done).await,
+                Some(done) = self.tasks.join_next_with_id() => self.on_task_done(done).await,
                 deliveries = subscription.next(batch_max) => match deliveries {
-                    Ok(deliveries) => self.take(deliveries).await,
+                    Ok(deliveries) => self.start_or_queue(deliveries).await,
                     Err(_) if cancel.is_cancelled() => return Ok(()),
                     Err(error) => return Err(error),
                 },
@@ -171,12 +172,12 @@ impl SessionQueue {
         }
     }
 
-    async fn take(&mut self, deliveries: Vec<Delivery>) {
+    async fn start_or_queue(&mut self, deliveries: Vec<Delivery>) {
         self.lane.count_received(&deliveries);
         let mut refused = Vec::new();
         for delivery in deliveries {
             match session_of(&delivery) {
-                Ok(session) => match self.busy.get_mut(&session) {
+                Ok(session) => match self.busy_sessions.get_mut(&session) {
                     Some(waiting) => waiting.push_back(delivery),
                     None => self.start(session, delivery),
                 },
@@ -189,7 +190,8 @@ impl SessionQueue {
     }
 
     fn start(&mut self, session: ConversationId, delivery: Delivery) {
-        self.busy.entry(session).or_default();
+        // The entry marks the session as busy, even while no line is queued.
+        self.busy_sessions.entry(session).or_default();
         let responder = self.responder.clone();
         let lane = self.lane.clone();
         let to_commit = self.to_commit.clone();
@@ -204,13 +206,14 @@ impl SessionQueue {
                         let _ = to_publish.send((delivery, row)).await;
                         return;
                     }
+                    // The bus is not durable, so the answer goes through the outbox.
                     (None, Ok(delivered)) => lane.runner.done_with_send(delivered, row),
                     (None, Err(_)) => {
                         return lane.end([], vec![(delivery, Verdict::Release)]).await;
                     }
                 },
                 ResponseOutcome::Commit(step) => *step,
-                ResponseOutcome::Over(verdict) => {
+                ResponseOutcome::Settle(verdict) => {
                     return lane.end([], vec![(delivery, verdict)]).await;
                 }
             };
@@ -227,7 +230,7 @@ impl SessionQueue {
     }
 
     /// Handles a finished answer and starts on the next line of its session.
-    async fn next(&mut self, done: Result<(Id, ()), JoinError>) {
+    async fn on_task_done(&mut self, done: Result<(Id, ()), JoinError>) {
         let task = done.as_ref().map_or_else(JoinError::id, |(task, ())| *task);
         let Some((session, delivery)) = self.in_flight.remove(&task) else {
             return;
@@ -239,16 +242,20 @@ impl SessionQueue {
             self.lane.end([], vec![(delivery, verdict)]).await;
         }
 
-        match self.busy.get_mut(&session).and_then(VecDeque::pop_front) {
+        match self
+            .busy_sessions
+            .get_mut(&session)
+            .and_then(VecDeque::pop_front)
+        {
             Some(delivery) => self.start(session, delivery),
-            None => drop(self.busy.remove(&session)),
+            None => drop(self.busy_sessions.remove(&session)),
         }
     }
 
     /// Gives answers in progress a moment to finish.
-    async fn end(mut self) {
-        let all = async { while self.tasks.join_next().await.is_some() {} };
-        if tokio::time::timeout(GRACE, all).await.is_err() {
+    async fn shut_down(mut self) {
+        let all_finished = async { while self.tasks.join_next().await.is_some() {} };
+        if tokio::time::timeout(GRACE, all_finished).await.is_err() {
             self.tasks.shutdown().await;
         }
     }
@@ -268,49 +275,51 @@ async fn publish(
     batch_max: usize,
 ) {
     let mut waiting: VecDeque<UnpublishedAnswer> = VecDeque::new();
-    let mut more = Vec::with_capacity(batch_max);
-    let mut not_before = Instant::now();
+    let mut received = Vec::with_capacity(batch_max);
+    let mut next_batch_at = Instant::now();
     loop {
-        tokio::time::sleep_until(not_before.into()).await;
+        tokio::time::sleep_until(next_batch_at.into()).await;
 
         if waiting.is_empty() {
-            if answers.recv_many(&mut more, batch_max).await == 0 {
+            if answers.recv_many(&mut received, batch_max).await == 0 {
                 return;
             }
-            tokio::time::sleep(GATHER).await;
+            tokio::time::sleep(GATHER_WAIT).await;
         }
-        while waiting.len() + more.len() < batch_max
+        while waiting.len() + received.len() < batch_max
             && let Ok(answer) = answers.try_recv()
         {
-            more.push(answer);
+            received.push(answer);
         }
-        waiting.extend(more.drain(..));
-        not_before = Instant::now() + BatchSpacing::ANSWERS.after(waiting.len());
+        waiting.extend(received.drain(..));
+        next_batch_at = Instant::now() + BatchSpacing::ANSWERS.after(waiting.len());
 
         let batch = one_of_each_session(&mut waiting, batch_max);
         let rows = batch.iter().map(|(_, row)| row.clone()).collect();
         let results = parts.relay.send_unwritten(rows).await;
 
-        let mut ends = Vec::with_capacity(batch.len());
-        let mut refused = Vec::new();
+        let mut verdicts = Vec::with_capacity(batch.len());
+        let mut to_retry = Vec::new();
         for ((delivery, row), result) in batch.into_iter().zip(results) {
             match (&delivery.content, result) {
-                (Ok(_), Err(error)) if error.is_retryable() => refused.push((delivery, row)),
+                (Ok(_), Err(error)) if error.is_retryable() => to_retry.push((delivery, row)),
                 (Ok(delivered), Err(_)) => {
                     let step = parts.runner.done_with_send(delivered, row);
-                    // The writer outlives the last sender.
+                    // The bus refuses this answer for good, so it goes through the outbox. Sending to the writer can't
+                    // fail, because the writer outlives the last sender.
                     let _ = to_commit.send((delivery, step)).await;
                 }
-                _ => ends.push((delivery, Verdict::Ack)),
+                _ => verdicts.push((delivery, Verdict::Ack)),
             }
         }
-        lane.end([], ends).await;
+        lane.end([], verdicts).await;
 
-        if !refused.is_empty() {
+        if !to_retry.is_empty() {
+            // At shutdown nothing is retried, since the unsettled lines are redelivered.
             if answers.is_closed() && answers.is_empty() {
                 return;
             }
-            for answer in refused.into_iter().rev() {
+            for answer in to_retry.into_iter().rev() {
                 waiting.push_front(answer);
             }
             tokio::time::sleep(RETRY_AFTER).await;
@@ -325,17 +334,18 @@ fn one_of_each_session(
     batch_max: usize,
 ) -> Vec<UnpublishedAnswer> {
     let mut batch = Vec::new();
-    let mut left = VecDeque::new();
+    let mut deferred = VecDeque::new();
     let mut sessions = HashSet::new();
     for answer in waiting.drain(..) {
-        let is_first = sessions.insert(answer.1.envelope.conversation);
+        let (_, row) = &answer;
+        let is_first = sessions.insert(row.envelope.conversation);
         if is_first && batch.len() < batch_max {
             batch.push(answer);
         } else {
-            left.push_back(answer);
+            deferred.push_back(answer);
         }
     }
-    *waiting = left;
+    *waiting = deferred;
     batch
 }
 

@@ -25,6 +25,7 @@ pub(super) const SILENCE_MAX: Duration = Duration::from_secs(120);
 const OFFER_EVERY: Duration = Duration::from_millis(250);
 const OFFER_FOR: Duration = Duration::from_secs(60);
 
+/// The address for a turn's progress reports. It has the type of a session's id, but belongs to no session.
 pub(super) fn address_of(turn: &RoomTurn) -> ConversationId {
     let content = serde_json::to_string(turn).expect("it has only texts and numbers");
     ConversationId::derive(turn.id.0, &content)
@@ -50,9 +51,10 @@ impl ChatParts {
             session: room.id,
             name: None,
         };
-        self.ask(&request, event, turn.id, AnswerTask::RoomTurn)
+        self.send_task(&request, event, turn.id, AnswerTask::RoomTurn)
             .await?;
 
+        // Renewing never ends, so the call ends when reading does.
         let renewing = async {
             loop {
                 sleep(RENEW_EVERY).await;
@@ -75,8 +77,8 @@ impl ChatParts {
         }
     }
 
-    /// Delivers a report to the process that is waiting for it. Returns false if there is none, or it can't be reached.
-    pub(super) async fn tell_turn(&self, address: ConversationId, news: TurnNews) -> bool {
+    /// Delivers a report to the process that is waiting for it. Returns false if none waits, or it can't be reached.
+    pub(super) async fn report_turn_news(&self, address: ConversationId, news: TurnNews) -> bool {
         let holders = self.cache.holders(&[address]).await.unwrap_or_default();
         let Some(holder) = holders.iter().flatten().next() else {
             return false;
@@ -88,7 +90,10 @@ impl ChatParts {
     /// Delivers the result of a turn, retrying through a short outage of the registry.
     pub(super) async fn end_turn(&self, address: ConversationId, end: TurnEnd) {
         let offering = async {
-            while !self.tell_turn(address, TurnNews::Ended(end.clone())).await {
+            while !self
+                .report_turn_news(address, TurnNews::Ended(end.clone()))
+                .await
+            {
                 sleep(OFFER_EVERY).await;
             }
         };

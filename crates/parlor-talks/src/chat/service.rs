@@ -116,14 +116,15 @@ impl ChatService {
     }
 
     /// Renews the leases of the sessions in this group. After a lapse, all are renewed at once, which reopens the
-    /// sessions that were closed and reveals which lines were missed.
+    /// sessions that were closed and reveals which lines were missed. Always returns true, which tells
+    /// [`HeldLease::keep`] that the lease is in use.
     async fn renew(&self, group: u32, renewal: LeaseRenewal) -> PortResult<bool> {
-        let mut held = self.parts.hub.session_ids();
+        let mut sessions = self.parts.hub.session_ids();
         if !renewal.has_lapsed {
-            held.retain(|id| id.0.as_u128() % u128::from(RENEW_GROUPS) == u128::from(group));
+            sessions.retain(|id| id.0.as_u128() % u128::from(RENEW_GROUPS) == u128::from(group));
         }
-        for chunk in held.chunks(RENEW_MAX) {
-            self.hold(chunk).await;
+        for chunk in sessions.chunks(RENEW_MAX) {
+            self.register_as_holder(chunk).await;
             let counts = self.store().renew_sessions(chunk, renewal.until).await?;
             self.parts.hub.update_line_counts(&counts);
             self.drop_deleted(chunk, &counts);
@@ -133,7 +134,7 @@ impl ChatService {
 
     /// Tells the cache that answers in these sessions are to be pushed here. If that fails, which the cache logs, they
     /// come through the store until the next renewal.
-    async fn hold(&self, sessions: &[ConversationId]) {
+    async fn register_as_holder(&self, sessions: &[ConversationId]) {
         let length = self.options.session_lease.length;
         let _ = self
             .parts
@@ -142,14 +143,15 @@ impl ChatService {
             .await;
     }
 
-    /// Drops the clients of sessions that were deleted.
-    fn drop_deleted(&self, asked: &[ConversationId], found: &[(ConversationId, u32)]) {
-        let found: HashSet<_> = found.iter().map(|(id, _)| id).collect();
-        for id in asked.iter().filter(|id| !found.contains(id)) {
+    /// Drops the clients of the sessions that the store did not renew, because those were deleted.
+    fn drop_deleted(&self, requested: &[ConversationId], renewed: &[(ConversationId, u32)]) {
+        let existing: HashSet<_> = renewed.iter().map(|(id, _)| id).collect();
+        for id in requested.iter().filter(|id| !existing.contains(id)) {
             self.parts.hub.publish(&SessionPush::Gone(*id));
         }
     }
 
+    /// Reads from the store the rewritten lines and new lines whose pushes may have been lost, and passes them on.
     async fn catch_up(&self) {
         for (session, line, revision) in self.parts.hub.check_waits(SLOW_AFTER) {
             if let Ok(Some(line)) = self.store().session_line(session, line).await
@@ -160,7 +162,12 @@ impl ChatService {
             }
         }
 
-        for chunk in self.parts.hub.behind(ANSWER_OVERDUE_AFTER).chunks(CALL_MAX) {
+        for chunk in self
+            .parts
+            .hub
+            .sessions_behind(ANSWER_OVERDUE_AFTER)
+            .chunks(CALL_MAX)
+        {
             let lines = match self.store().lines_since(chunk).await {
                 Ok(lines) => lines,
                 Err(error) => {
@@ -199,11 +206,11 @@ impl ChatService {
             options: setup.options,
         };
 
-        let begun = self
+        let is_begun = self
             .store()
             .begin_session(&session, self.lease_until())
             .await?;
-        if !begun {
+        if !is_begun {
             return Err(TalkError::NoAccount);
         }
         span.started("start session", &session.world, id.0, &[]);
@@ -219,8 +226,10 @@ impl ChatService {
     ) -> Result<OpenedSession, TalkError> {
         let store = self.store();
         let owner = join.visitor.account;
-        let is_requested_session = store.session(id).await?.is_some_and(|found| {
-            found.owner == owner && found.world == join.world && found.character == join.character
+        let is_requested_session = store.session(id).await?.is_some_and(|session| {
+            session.owner == owner
+                && session.world == join.world
+                && session.character == join.character
         });
         if !is_requested_session {
             return Err(TalkError::UnknownSession(id));
@@ -231,7 +240,8 @@ impl ChatService {
             .resume_session(id, owner, now, self.lease_until())
             .await?
             .ok_or(TalkError::UnknownSession(id))?;
-        let from = match after {
+        // The client gets the lines after this order, but at most `MISSED_MAX`. Without `after` it gets none.
+        let known_through = match after {
             Some(after) => store
                 .session_line(id, after)
                 .await?
@@ -241,7 +251,7 @@ impl ChatService {
         };
 
         // Always read the latest line, to see whether it is unanswered.
-        let read_from = from.min(session.lines.saturating_sub(1));
+        let read_from = known_through.min(session.lines.saturating_sub(1));
         let latest = TalkLineFilter {
             limit: MISSED_MAX,
             ..TalkLineFilter::last_piece(id, read_from, session.lines)
@@ -257,13 +267,17 @@ impl ChatService {
                 .await?
                 .is_some_and(|state| state.stopped_after < session.lines);
 
-        let missed = if lines.first().is_some_and(|line| line.order > from + 1) {
+        // The piece is limited in size, so it may not reach back to the first missed line.
+        let has_gap = lines
+            .first()
+            .is_some_and(|line| line.order > known_through + 1);
+        let missed = if has_gap {
             MissedChatLines::Unread(TalkLineFilter {
                 before: latest.before,
-                ..TalkLineFilter::piece_after(id, from)
+                ..TalkLineFilter::piece_after(id, known_through)
             })
         } else {
-            lines.retain(|line| line.order > from);
+            lines.retain(|line| line.order > known_through);
             MissedChatLines::Read(lines)
         };
         Ok(OpenedSession {
@@ -307,6 +321,7 @@ impl Chat for ChatService {
             .as_ref()
             .and_then(|world| partner(world, &join.character, account))
             .ok_or_else(|| match partner_missing(&join.world, world.as_deref()) {
+                // Somebody who is joining asked for the character by name, so it is reported as unknown.
                 TalkError::CharacterLeft => TalkError::UnknownCharacter(join.character.to_string()),
                 closed => closed,
             })?;
@@ -340,7 +355,7 @@ impl Chat for ChatService {
         };
         let ChatSubscriber { joined, is_first } = hub.subscribe(permit, &join, found);
         if is_first {
-            self.hold(&[joined.session.id]).await;
+            self.register_as_holder(&[joined.session.id]).await;
         }
         Ok(joined)
     }
@@ -374,7 +389,7 @@ impl Chat for ChatService {
     }
 }
 
-/// The character that a person is asking in a session; `None` if they can no longer talk with it.
+/// Describes whom a person's requests in a session go to; `None` if they can no longer talk with the character.
 fn answer_request<'a>(
     world: &'a World,
     session: &'a Session,

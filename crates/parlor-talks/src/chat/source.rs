@@ -29,16 +29,16 @@ pub struct ChatSource {
     /// The same session as a room, with its seats.
     room: Arc<Talk>,
     /// The order of its latest line, as far as this process knows.
-    lines: u32,
+    latest_order: u32,
     /// Since when a person's line has been waiting for an answer.
     unanswered_since: Option<Instant>,
     /// The line being regenerated or continued, and its revision until that finishes.
     rewriting: Option<(MessageId, u32)>,
     /// The line and revision of the latest change that clients were notified of. The same change may be both pushed and
     /// found in the store.
-    changed: Option<(MessageId, u32)>,
+    last_change: Option<(MessageId, u32)>,
     /// Lines that arrived out of order for some client.
-    early: Vec<Arc<NamedTalkLine>>,
+    early_lines: Vec<Arc<NamedTalkLine>>,
 }
 
 /// The stored state of a chat at the time when a client joins it.
@@ -61,12 +61,12 @@ pub(crate) struct ChatSubscriber {
 pub(crate) enum MissedChatLines {
     /// Oldest first.
     Read(Vec<SessionLine>),
-    /// They are too large to be held at once, so they are read as the client takes them.
+    /// The lines are too large to be held at once, so they are read as the client takes them.
     Unread(TalkLineFilter),
 }
 
 impl ChatHub {
-    /// Subscribes a client to what follows `found`.
+    /// Subscribes a client to everything that happens in the chat after the state in `found`.
     pub(crate) fn subscribe(
         &self,
         permit: ConnectionPermit,
@@ -107,7 +107,7 @@ impl ChatHub {
         match found.missed {
             MissedChatLines::Read(lines) => missed
                 .latest
-                .extend(lines.into_iter().map(|line| named(&room, line))),
+                .extend(lines.into_iter().map(|line| named_line(&room, line))),
             MissedChatLines::Unread(filter) => missed.earlier = Some(filter),
         }
         let connection = TalkConnection {
@@ -139,8 +139,8 @@ impl ChatHub {
         self.survey(|id, _| Some(id))
     }
 
-    /// Passes a push on to everybody in its session. An early line waits for those before it, or until
-    /// `ChatHub::behind` has been acted on.
+    /// Passes a push on to everybody in its session. An early line waits until those before it are pushed too, or are
+    /// read from the store because `ChatHub::sessions_behind` has listed the session.
     pub fn publish(&self, push: &SessionPush) {
         match push {
             SessionPush::Line(id, line) => {
@@ -159,7 +159,7 @@ impl ChatHub {
     }
 
     /// Notifies everybody in the session that the character is typing.
-    pub(super) fn typing(&self, session: ConversationId) {
+    pub(super) fn announce_typing(&self, session: ConversationId) {
         self.with(session, |open| {
             let name = open.source.room.name_of(CHARACTER_SEAT);
             let typing = TalkUpdate::Typing(CHARACTER_SEAT, name);
@@ -171,7 +171,7 @@ impl ChatHub {
     pub(crate) fn update_line_counts(&self, counts: &[(ConversationId, u32)]) {
         for (id, lines) in counts {
             self.with(*id, |open| {
-                open.source.lines = open.source.lines.max(*lines)
+                open.source.latest_order = open.source.latest_order.max(*lines)
             });
         }
     }
@@ -194,33 +194,33 @@ impl ChatHub {
 
     /// Sessions in which a client may have missed lines, each with the latest line sent to all its clients: those
     /// known to have more lines, and those that have waited longer than `patience` for an answer.
-    pub(crate) fn behind(&self, patience: Duration) -> Vec<(ConversationId, u32)> {
+    pub(crate) fn sessions_behind(&self, patience: Duration) -> Vec<(ConversationId, u32)> {
         let now = Instant::now();
         self.survey(|id, open| {
-            let known = open.listeners.known_to_all()?;
+            let known_through = open.listeners.known_to_all()?;
             let is_overdue = open
                 .source
                 .unanswered_since
                 .is_some_and(|since| now - since > patience);
-            (known < open.source.lines || is_overdue).then_some((id, known))
+            (known_through < open.source.latest_order || is_overdue).then_some((id, known_through))
         })
     }
 }
 
-fn named(room: &Talk, line: SessionLine) -> NamedTalkLine {
+fn named_line(room: &Talk, line: SessionLine) -> NamedTalkLine {
     room.named(TalkLine::of_chat(line, room.owner))
 }
 
 impl ChatSource {
     fn new(session: Arc<Session>, room: Arc<Talk>) -> Self {
         Self {
-            lines: session.lines,
+            latest_order: session.lines,
             session,
             room,
             unanswered_since: None,
             rewriting: None,
-            changed: None,
-            early: Vec::new(),
+            last_change: None,
+            early_lines: Vec::new(),
         }
     }
 
@@ -229,12 +229,13 @@ impl ChatSource {
     }
 
     /// Updates the state of the pending answer from a notice, and returns the update for the clients.
-    fn follow(&mut self, notice: SessionNotice) -> TalkUpdate {
+    fn apply_notice(&mut self, notice: SessionNotice) -> TalkUpdate {
         match notice {
             SessionNotice::Changed(line) => {
+                // A newer revision of the line ends its rewrite.
                 self.rewriting
                     .take_if(|(id, revision)| *id == line.id && *revision < line.changes.revision);
-                TalkUpdate::Changed(Arc::new(named(&self.room, line)))
+                TalkUpdate::Changed(Arc::new(named_line(&self.room, line)))
             }
             SessionNotice::Rewriting {
                 line,
@@ -270,12 +271,12 @@ impl OpenTalk<ChatSource> {
             self.listeners.tell_one(slot, writing);
         }
         // If the hub already knows a later line, the client's reading is outdated and that line may be the answer.
-        if awaits_answer && lines >= self.source.lines {
+        if awaits_answer && lines >= self.source.latest_order {
             self.source
                 .unanswered_since
                 .get_or_insert_with(Instant::now);
         }
-        self.source.lines = self.source.lines.max(lines);
+        self.source.latest_order = self.source.latest_order.max(lines);
         self.note_pending();
     }
 
@@ -292,11 +293,12 @@ impl OpenTalk<ChatSource> {
     fn take_notice(&mut self, notice: SessionNotice) {
         if let SessionNotice::Changed(line) = &notice {
             let change = (line.id, line.changes.revision);
-            if self.source.changed.replace(change) == Some(change) {
+            let previous_change = self.source.last_change.replace(change);
+            if previous_change == Some(change) {
                 return;
             }
         }
-        let update = self.source.follow(notice);
+        let update = self.source.apply_notice(notice);
         self.note_pending();
         self.listeners.tell_all(&update);
     }
@@ -304,22 +306,24 @@ impl OpenTalk<ChatSource> {
     fn take_line(&mut self, line: SessionLine) {
         let order = line.order;
         let source = &mut self.source;
-        if order >= source.lines {
-            source.lines = order;
+        // Only the latest line decides whether an answer is awaited.
+        if order >= source.latest_order {
+            source.latest_order = order;
             if !line.changes.plot.is_narration() {
                 source.unanswered_since = (line.role == SpeakerRole::User).then(Instant::now);
             }
         }
 
-        let line = Arc::new(named(&source.room, line));
+        let line = Arc::new(named_line(&source.room, line));
         self.tell_line(&line);
         self.tell_early_lines();
 
+        // Buffer the line if some client can't take it yet. Without any client, nothing is buffered.
         let known_through = self.listeners.known_to_all().unwrap_or(u32::MAX);
-        let early = &mut self.source.early;
+        let early = &mut self.source.early_lines;
         early.retain(|buffered| buffered.line.order > known_through);
-        let is_kept = early.iter().any(|buffered| buffered.line.order == order);
-        if order > known_through && !is_kept && early.len() < EARLY_MAX {
+        let is_buffered = early.iter().any(|buffered| buffered.line.order == order);
+        if order > known_through && !is_buffered && early.len() < EARLY_MAX {
             early.push(line);
         }
         self.note_pending();
@@ -327,13 +331,15 @@ impl OpenTalk<ChatSource> {
 
     /// Sends the buffered lines that are now next in order.
     fn tell_early_lines(&mut self) {
-        while let Some(known_through) = self.listeners.known_to_all()
-            && let early = &mut self.source.early
-            && let Some(at) = early
+        while let Some(known_through) = self.listeners.known_to_all() {
+            let early = &mut self.source.early_lines;
+            let next_index = early
                 .iter()
-                .position(|buffered| buffered.line.order == known_through + 1)
-        {
-            let line = early.remove(at);
+                .position(|buffered| buffered.line.order == known_through + 1);
+            let Some(next_index) = next_index else {
+                break;
+            };
+            let line = early.remove(next_index);
             self.tell_line(&line);
         }
     }
@@ -344,9 +350,10 @@ impl OpenTalk<ChatSource> {
             .tell_lines(std::slice::from_ref(named), order..=order);
     }
 
+    /// Tells the listeners whether they are waiting for an answer.
     fn note_pending(&mut self) {
         let is_pending = self.source.is_answer_pending();
-        self.listeners.await_answer(|_| is_pending);
+        self.listeners.set_answer_pending(|_| is_pending);
     }
 }
 
@@ -365,9 +372,9 @@ pub struct LocalCourier {
 impl Courier for LocalCourier {
     async fn hand(&self, to: &SessionHolder, push: Vec<SessionPush>) -> PortResult<()> {
         if to.instance == self.here.instance {
-            for one in push {
-                match one {
-                    SessionPush::Turn(address, news) => self.turns.tell(address, news),
+            for update in push {
+                match update {
+                    SessionPush::Turn(address, news) => self.turns.deliver(address, news),
                     other => self.hub.publish(&other),
                 }
             }

@@ -81,22 +81,22 @@ impl MessageWriter {
     /// # Errors
     /// Fails if the task that sends notifications has died.
     pub(super) async fn run(mut self) -> PortResult<()> {
-        let (written, pending) = mpsc::channel(PENDING_BATCHES_MAX);
+        let (to_notifier, pending) = mpsc::channel(PENDING_BATCHES_MAX);
         let notifier = tokio::spawn(notify(self.parts.clone(), pending));
 
-        let writing = TaskTracker::new();
+        let transactions = TaskTracker::new();
         let permits = Arc::new(Semaphore::new(WRITING_MAX as usize));
-        let mut not_before = Instant::now();
+        let mut next_batch_at = Instant::now();
 
-        while !written.is_closed() {
+        while !to_notifier.is_closed() {
             let Some(first) = self.waiting.recv().await else {
                 break;
             };
 
-            if not_before > Instant::now() {
-                sleep_until(not_before).await;
+            if next_batch_at > Instant::now() {
+                sleep_until(next_batch_at).await;
             }
-            // All permits are free when no transaction is under way.
+            // Wait a moment for the running transactions to end, which is when all permits are free.
             drop(timeout(GATHER_MAX, permits.acquire_many(WRITING_MAX)).await);
             let Ok(permit) = permits.clone().acquire_owned().await else {
                 break;
@@ -104,23 +104,23 @@ impl MessageWriter {
 
             let more = std::iter::from_fn(|| self.waiting.try_recv().ok());
             let batch: Vec<_> = std::iter::once(first).chain(more).take(BATCH_MAX).collect();
-            not_before = Instant::now() + BatchSpacing::WRITES.after(batch.len());
+            next_batch_at = Instant::now() + BatchSpacing::WRITES.after(batch.len());
 
             let parts = self.parts.clone();
-            let written = written.clone();
-            writing.spawn(async move {
+            let to_notifier = to_notifier.clone();
+            transactions.spawn(async move {
                 let appended = write(&parts, batch).await;
                 if !appended.is_empty() {
                     // Fails if the notification task has ended, in which case the service ends too.
-                    let _ = written.send(appended).await;
+                    let _ = to_notifier.send(appended).await;
                 }
                 drop(permit);
             });
         }
 
-        writing.close();
-        writing.wait().await;
-        drop(written);
+        transactions.close();
+        transactions.wait().await;
+        drop(to_notifier);
         notifier
             .await
             .flatten()
@@ -128,7 +128,7 @@ impl MessageWriter {
     }
 }
 
-/// Writes a batch and notifies the sessions' members in this process.
+/// Writes a batch and notifies the sessions' members in this process. Returns no results if the write fails.
 async fn write(
     parts: &ChatParts,
     batch: Vec<(NewLine, WriteReply)>,
@@ -155,8 +155,9 @@ async fn write(
             let push = SessionPush::Line(*session, line.clone());
             parts.hub.publish(&push);
         }
+        // The line has an event that asks for an answer.
         if let AppendResult::Added(_, Some(_)) = appended {
-            parts.hub.typing(*session);
+            parts.hub.announce_typing(*session);
         }
     }
     appended
@@ -189,7 +190,7 @@ async fn append(parts: &ChatParts, lines: Vec<NewLine>) -> PortResult<Vec<Append
                     })
                     .collect());
             }
-            Err(again) => error = again,
+            Err(latest_error) => error = latest_error,
         }
     }
     Err(error)
@@ -201,16 +202,16 @@ async fn notify(
     parts: ChatParts,
     mut pending: mpsc::Receiver<Vec<(ConversationId, AppendResult)>>,
 ) -> Result<(), JoinError> {
-    let (written, unsent) = mpsc::channel(UNSENT_MAX);
-    let sending = tokio::spawn(send(parts.clone(), unsent));
+    let (to_sender, unsent) = mpsc::channel(UNSENT_MAX);
+    let sending = tokio::spawn(send_to_responder(parts.clone(), unsent));
     let mut batches = Vec::with_capacity(PENDING_BATCHES_MAX);
-    let mut not_before = Instant::now();
-    while !written.is_closed() {
-        sleep_until(not_before).await;
+    let mut next_round_at = Instant::now();
+    while !to_sender.is_closed() {
+        sleep_until(next_round_at).await;
         if pending.recv_many(&mut batches, PENDING_BATCHES_MAX).await == 0 {
             break;
         }
-        not_before = Instant::now() + NOTIFY_INTERVAL;
+        next_round_at = Instant::now() + NOTIFY_INTERVAL;
 
         let mut rows = Vec::new();
         let mut lines: BTreeMap<ConversationId, Vec<SessionLine>> = BTreeMap::new();
@@ -229,36 +230,37 @@ async fn notify(
             );
         } else {
             // People's lines never wait for an unavailable bus: rows that don't fit here are still in the outbox.
-            let _ = written.try_send(parts.relay.local().take_own(rows));
+            let _ = to_sender.try_send(parts.relay.local().take_own(rows));
             push_to_holders(&parts, lines, holders).await;
         }
     }
-    drop(written);
+    drop(to_sender);
     sending.await
 }
 
 /// Sends lines to the responder in order: lines that the bus did not accept are retried before later ones. Lines
 /// still unsent at shutdown are in the outbox.
-async fn send(parts: ChatParts, mut unsent: mpsc::Receiver<Vec<OutboxRow>>) {
+async fn send_to_responder(parts: ChatParts, mut unsent: mpsc::Receiver<Vec<OutboxRow>>) {
     let mut rows = Vec::new();
     loop {
         if rows.is_empty() {
-            let Some(written) = unsent.recv().await else {
+            let Some(more_rows) = unsent.recv().await else {
                 return;
             };
-            rows = written;
+            rows = more_rows;
             continue;
         }
 
         while rows.len() < RETRY_ROWS_MAX
-            && let Ok(written) = unsent.try_recv()
+            && let Ok(more_rows) = unsent.try_recv()
         {
-            rows.extend(written);
+            rows.extend(more_rows);
         }
 
         let mut results = parts.relay.send_unwritten(rows.clone()).await.into_iter();
         let mut sent = Vec::with_capacity(rows.len());
-        let mut refused = None;
+        let mut last_error = None;
+        // Keep only the rows that are worth retrying.
         rows.retain(|row| match results.next() {
             Some(Ok(())) => {
                 sent.push(row.envelope.id);
@@ -266,14 +268,14 @@ async fn send(parts: ChatParts, mut unsent: mpsc::Receiver<Vec<OutboxRow>>) {
             }
             Some(Err(error)) => {
                 let is_retryable = error.is_retryable();
-                refused = Some(error);
+                last_error = Some(error);
                 is_retryable
             }
             None => false,
         });
         parts.runner.sent(sent);
 
-        if let Some(error) = refused {
+        if let Some(error) = last_error {
             tracing::warn!(lines = rows.len(), %error, "lines not sent to the responder yet; they are in the outbox");
             if unsent.is_closed() {
                 return;
@@ -301,11 +303,11 @@ pub(super) async fn push_to_holders(
     lines: BTreeMap<ConversationId, Vec<SessionLine>>,
     holders: Vec<Vec<SessionHolder>>,
 ) {
-    let mut push: HashMap<_, Vec<SessionPush>> = HashMap::new();
+    let mut by_holder: HashMap<_, Vec<SessionPush>> = HashMap::new();
     for ((session, lines), holders) in lines.into_iter().zip(holders) {
         for holder in holders {
-            let of_holder = push.entry(holder).or_default();
-            of_holder.extend(
+            let pushes = by_holder.entry(holder).or_default();
+            pushes.extend(
                 lines
                     .iter()
                     .map(|line| SessionPush::Line(session, line.clone())),
@@ -313,7 +315,7 @@ pub(super) async fn push_to_holders(
         }
     }
 
-    let pushes = push.into_iter().map(|(holder, push)| async move {
+    let pushes = by_holder.into_iter().map(|(holder, push)| async move {
         if let Err(error) = parts.courier.hand(&holder, push).await {
             tracing::debug!(%error, address = %holder.address, "can't push lines to a process");
         }

@@ -43,33 +43,38 @@ async fn speak(
 
 /// Builds the answer with its token counts. A model observes the length limit and counts its tokens itself; for any
 /// other line, both rely on an estimate.
-fn with_token_counts(mut said: Utterance, prepared: &PreparedAnswer) -> CharacterAnswer {
+fn with_token_counts(mut utterance: Utterance, prepared: &PreparedAnswer) -> CharacterAnswer {
     let prompt = &prepared.prompt;
-    let is_scripted = said.marks.fallback || said.tokens.is_none();
+    let is_scripted = utterance.marks.fallback || utterance.tokens.is_none();
     let sampling = prompt.chat.as_ref().map(|chat| chat.sampling);
-    if let Some(tokens_max) = sampling.and_then(|asked| asked.reply_tokens_max)
+    if let Some(tokens_max) = sampling.and_then(|sampling| sampling.reply_tokens_max)
         && is_scripted
     {
-        let end = fitting_len(&said.text, tokens_max as usize);
-        said.is_cut |= end < said.text.len();
-        said.text.truncate(end);
+        let end = fitting_len(&utterance.text, tokens_max as usize);
+        utterance.is_cut |= end < utterance.text.len();
+        utterance.text.truncate(end);
     }
 
     CharacterAnswer {
-        tokens: said.tokens.unwrap_or_else(|| {
-            TokenCount::new(prompt_tokens(prompt) as u64, estimate(&said.text) as u64)
+        tokens: utterance.tokens.unwrap_or_else(|| {
+            TokenCount::new(
+                prompt_tokens(prompt) as u64,
+                estimate(&utterance.text) as u64,
+            )
         }),
-        ending: match &said {
-            said if said.is_filtered => AnswerEnding::Filtered,
-            said if said.is_cut => AnswerEnding::Cut,
-            _ => AnswerEnding::Complete,
+        ending: if utterance.is_filtered {
+            AnswerEnding::Filtered
+        } else if utterance.is_cut {
+            AnswerEnding::Cut
+        } else {
+            AnswerEnding::Complete
         },
-        text: said.text,
-        calls: said.calls,
-        fallback: said.marks.fallback,
-        is_unmatched: said.marks.is_unmatched,
+        text: utterance.text,
+        calls: utterance.calls,
+        fallback: utterance.marks.fallback,
+        is_unmatched: utterance.marks.is_unmatched,
         help: prepared
-            .help_after(said.verdict.as_ref())
+            .help_after(utterance.verdict.as_ref())
             .map(|help| help.text),
     }
 }
@@ -78,7 +83,7 @@ fn with_token_counts(mut said: Utterance, prepared: &PreparedAnswer) -> Characte
 fn fitting_len(text: &str, tokens_max: usize) -> usize {
     let ends: Vec<_> = text
         .char_indices()
-        .map(|(at, c)| at + c.len_utf8())
+        .map(|(start, c)| start + c.len_utf8())
         .collect();
     let fitting = ends.partition_point(|end| estimate(&text[..*end]) <= tokens_max);
     ends[..fitting].last().copied().unwrap_or(0)
@@ -90,9 +95,11 @@ fn greeting(prompt: &Prompt) -> Option<String> {
     let has_begun = prompt
         .client()
         .is_some_and(|client| !client.interludes.is_empty());
-    let opens = prompt.purpose == Purpose::Open && !has_begun;
-    let greeting = opens.then(|| card.greeting(&prompt.macro_values()));
-    Some(said_to(&prompt.to, greeting.flatten()?))
+    if prompt.purpose != Purpose::Open || has_begun {
+        return None;
+    }
+    let greeting = card.greeting(&prompt.macro_values())?;
+    Some(said_to(&prompt.to, greeting))
 }
 
 /// An estimate of the prompt's tokens, for no model in particular.

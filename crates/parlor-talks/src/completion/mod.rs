@@ -59,15 +59,15 @@ impl CompletionService {
         let me = &in_cast.called(&in_cast.name_in_talks());
 
         let cast = std::slice::from_ref(me);
-        let chosen = request.client.as_ref().and_then(|client| client.is_story);
-        let is_story = world.is_story_with(cast, chosen);
+        let client_choice = request.client.as_ref().and_then(|client| client.is_story);
+        let is_story = world.is_story_with(cast, client_choice);
         let talk = heard_talk(request, me, is_story);
         let dice = match request.seed {
             Some(seed) => Dice::new(seed, talk.id.0),
             None => Dice::new(runtime.engine.seed(), request.id),
         };
 
-        let mut prompt = self.answerer.prompt(world, &talk, dice).await?;
+        let mut prompt = self.answerer.base_prompt(world, &talk, dice).await?;
         prompt.note = request.note.clone();
         prompt.payer = request.payer;
         let chat = prompt.chat.get_or_insert_default();
@@ -117,6 +117,7 @@ impl CharacterCompletion for CompletionService {
     ) -> Option<PersonaOverflow> {
         let runtime = self.parts.runtime(world)?;
         let mut prompt = Prompt::new(character, Purpose::Reply, Dice::new(0, Uuid::nil()));
+        // Only the prompt's size matters here, so it is built like an ordinary chat's, without any lines.
         prompt.to = vec![NAMELESS.into()];
         prompt.crisis = Crisis::Unspoken;
         prompt.chat = Some(Box::default());
@@ -141,11 +142,12 @@ fn heard_talk<'a>(
         .unwrap_or(NAMELESS);
     let speakers = speakers(request, me, person);
 
+    // If the client reports a false alarm, that covers the lines that had already been answered.
     let is_dismissed = request
         .client
         .as_ref()
         .is_some_and(|client| client.is_false_alarm);
-    let dismissed = if is_dismissed {
+    let dismissed_count = if is_dismissed {
         answered_lines(&request.lines)
     } else {
         0
@@ -167,7 +169,7 @@ fn heard_talk<'a>(
                 is_own,
                 person: (!is_own).then_some(PERSON_SEAT),
                 to: &[PERSON_SEAT],
-                is_false_alarm: index < dismissed,
+                is_false_alarm: index < dismissed_count,
                 is_story,
                 unworded_alarm: None,
             }
@@ -210,6 +212,7 @@ fn speakers<'a>(
     me: &Character,
     person: &'a str,
 ) -> HashMap<&'a str, Name> {
+    // The requester may appear under the name in the request, or under the name that replaced it.
     let mut speakers: HashMap<_, _> = request
         .person
         .as_deref()
@@ -217,11 +220,12 @@ fn speakers<'a>(
         .chain([person])
         .map(|name| (name, Name::from(person)))
         .collect();
-    let mut taken = None;
+    // This is built only if another speaker turns up.
+    let mut names_in_use = None;
     for line in &request.lines {
         if let HistorySpeaker::Person(Some(name)) = &line.by {
             speakers.entry(name.as_str()).or_insert_with(|| {
-                taken
+                names_in_use
                     .get_or_insert_with(|| NamesInTalk::of([me.name.as_str(), person]))
                     .take(name)
             });

@@ -45,6 +45,7 @@ impl RoomHost {
             room: self.branch_of(&source, &new)?,
             lines: new.lines,
         };
+        // The source is committed unchanged, only so that the commit fails if its revision has moved on.
         source.revision += 1;
         let source = RoomCommit {
             room: source,
@@ -100,8 +101,10 @@ impl RoomHost {
 
         let now = self.parts.clock().now();
         let lineage = source.lineage().branch(new.id, last.at, now);
-        let mut before = source.state.clone();
-        before.personas.retain(|of, _| *of == seat);
+        let mut source_state = source.state.clone();
+        source_state
+            .personas
+            .retain(|persona_seat, _| *persona_seat == seat);
         let mut room = Talk {
             id: new.id,
             owner: new.owner,
@@ -109,20 +112,20 @@ impl RoomHost {
             created_at: lineage.created_at,
             updated_at: lineage.created_at,
             state: TalkState {
-                title: before.title,
+                title: source_state.title,
                 titled_by: source.title_giver(),
                 branched_from: lineage.branched_from,
                 options: source.options_for(new.owner),
-                personas: before.personas,
-                confided_through: before.confided_through.min(last.order),
-                confided_answer: before.confided_answer,
+                personas: source_state.personas,
+                confided_through: source_state.confided_through.min(last.order),
+                confided_answer: source_state.confided_answer,
                 was_chat: source.began_as_chat(),
-                place: before.place,
-                topic: before.topic,
-                joined_in: before.joined_in,
-                seats: before.seats,
+                place: source_state.place,
+                topic: source_state.topic,
+                joined_in: source_state.joined_in,
+                seats: source_state.seats,
                 lines: last.order,
-                gentle_until: before.gentle_until,
+                gentle_until: source_state.gentle_until,
                 ..TalkState::default()
             },
             ..source.clone()
@@ -155,6 +158,6 @@ fn has_same_past(room: &Talk, seen: &Talk) -> bool {
         && room.state.admissions == seen.state.admissions
         && seen.members.iter().all(|member| {
             room.member(member.seat)
-                .is_some_and(|now| now.account == member.account)
+                .is_some_and(|current| current.account == member.account)
         })
 }

@@ -13,25 +13,29 @@ impl RoomService {
     pub(crate) async fn write_first(
         &self,
         room: ConversationId,
-        of: &Acquaintance,
+        acquaintance: &Acquaintance,
         line: MessageId,
         reason: &str,
     ) -> PortResult<bool> {
         let host = &self.0;
+        // The check-in has already been written.
         if host.store().room_line(room, line).await?.is_some() {
             return Ok(true);
         }
 
         // The watcher only tracks pauses for the worlds of rooms that this process already holds.
-        if host.store().is_paused(&of.world).await? {
-            host.paused.lock().insert(of.world.clone());
+        if host.store().is_paused(&acquaintance.world).await? {
+            host.paused.lock().insert(acquaintance.world.clone());
         }
 
         let planned = host
             .change_afresh(room, |room| {
-                let (character, person) =
-                    RoomRules::seats_for_check_in(room, &of.character, of.owner)
-                        .ok_or(TalkError::UnknownRoom)?;
+                let (character, person) = RoomRules::seats_for_check_in(
+                    room,
+                    &acquaintance.character,
+                    acquaintance.owner,
+                )
+                .ok_or(TalkError::UnknownRoom)?;
                 let first = FirstLine {
                     id: line,
                     character,

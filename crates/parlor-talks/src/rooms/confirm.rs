@@ -3,7 +3,7 @@
 
 use super::RoomHost;
 use super::local::{LocalRoom, LockedRoom};
-use crate::talk::commands::{CHANGE_TRIES_MAX, busy};
+use crate::talk::commands::{CHANGE_TRIES_MAX, too_many_changes};
 use parlor_engine::rooms::RoomRules;
 use parlor_model::talks::talk::{SeatNumber, Talk};
 use parlor_services::talk::connection::TalkSlot;
@@ -14,28 +14,28 @@ impl RoomHost {
     pub(super) async fn confirm(self: &Arc<Self>, slot: TalkSlot) -> Result<(), TalkError> {
         let local = self.local_room(slot.talk).await?;
         let locked = local.lock().await;
-        let after = self
+        let withheld_after = self
             .hub
             .with(slot.talk, |open| open.listeners.withheld_after(slot));
-        let Some(after) = after.flatten() else {
+        let Some(withheld_after) = withheld_after.flatten() else {
             return Ok(());
         };
 
         self.admit_to_missed(&local, &locked, slot.seat).await?;
         let room = local.room()?;
         let lines: Vec<_> = locked
-            .lines_between(after, room.state.lines)
+            .lines_between(withheld_after, room.state.lines)
             .await?
             .into_iter()
             .map(|line| Arc::new(room.named(line)))
             .collect();
         self.hub
             .with(slot.talk, |open| open.listeners.release(slot, room, &lines));
-        self.speak_in(&local);
+        self.start_speaking(&local);
         Ok(())
     }
 
-    /// Brings a person back to the table, and adds them to the audience of the lines that their lapse lists.
+    /// Brings a person back into the room, and adds them to the audience of the lines that their lapse lists.
     async fn admit_to_missed(
         &self,
         local: &LocalRoom,
@@ -50,6 +50,7 @@ impl RoomHost {
             local.note_connections(room, self.id);
             RoomRules::rejoin_turns(room, seat, self.id);
         };
+        // Only a round that finds no lapse returns, so the round after a successful one confirms it.
         for _ in 0..CHANGE_TRIES_MAX {
             locked.update(come_back).await?;
             let seen = local.room()?;
@@ -76,6 +77,6 @@ impl RoomHost {
                 })
                 .await?;
         }
-        Err(busy())
+        Err(too_many_changes())
     }
 }

@@ -1,9 +1,9 @@
 //! Turns a chat into a room with the same id, lines and orders. Members who join later are not in the audience of its
 //! lines, unless the owner shares the story.
 
-use super::{RoomHost, full, rules};
+use super::{RoomHost, room_full_error, rules};
 use crate::chat::partner_missing;
-use crate::talk::commands::{CHANGE_TRIES_MAX, busy};
+use crate::talk::commands::{CHANGE_TRIES_MAX, too_many_changes};
 use crate::talk::guests;
 use crate::talk::title::is_titled_by_a_line;
 use parlor_engine::rooms::RoomRules;
@@ -25,34 +25,39 @@ impl RoomHost {
         id: ConversationId,
         newcomer: Option<(RoomCharacter, Name)>,
     ) -> Result<Arc<Talk>, TalkError> {
-        let (chat, _) = self.own_chat(owner, id).await?;
-        self.may_have_another_room(owner.account).await?;
+        let (chat, _) = self.read_owned_chat(owner, id).await?;
+        self.admit_another_room(owner.account).await?;
         if owner.is_guest() {
             guests::admit(&self.parts, owner.account, &chat.world, None).await?;
         }
 
         for _ in 0..CHANGE_TRIES_MAX {
-            let (chat, seen) = self.own_chat(owner, id).await?;
+            let (chat, seen) = self.read_owned_chat(owner, id).await?;
             let runtime = self.runtime(&chat.world)?;
             let rules = rules(&runtime)?;
             let world = runtime.engine.world();
-            chat.partner()
-                .and_then(|slug| world.partner(slug, owner.account))
-                .ok_or_else(|| partner_missing(&chat.world, Some(world)))?;
+            let partner = chat
+                .partner()
+                .and_then(|slug| world.partner(slug, owner.account));
+            if partner.is_none() {
+                return Err(partner_missing(&chat.world, Some(world)));
+            }
 
             let mut room = chat.clone();
             RoomRules::follow_cast(&mut room, world);
-            let name = match room.lacks_owner_name() {
-                true => owner.name.clone(),
-                false => Some(room.name_of(PERSON_SEAT).to_string()),
+            let name = if room.lacks_owner_name() {
+                owner.name.clone()
+            } else {
+                Some(room.name_of(PERSON_SEAT).to_string())
             };
+            // The owner gets their name back when they are seated below, under the rules of rooms.
             room.rename(PERSON_SEAT, NAMELESS.into());
             room.kind = TalkKind::Room;
             room.chat_details = None;
             room.revision = 1;
             room.state.lines = seen.lines;
             room.state.was_chat = true;
-            seat(rules, &mut room, name.as_deref(), newcomer.clone())?;
+            seat_members(rules, &mut room, name.as_deref(), newcomer.clone())?;
             // A branch's title may come from a line that is gone.
             if room.state.title.is_empty()
                 || !room.state.branched_from.is_empty()
@@ -70,16 +75,16 @@ impl RoomHost {
             if self.store().chat_to_room(&room, seen).await? {
                 let local = self.local_room(id).await?;
                 self.share_chat_history(&local, &local.lock().await).await?;
-                self.speak_in(&local);
+                self.start_speaking(&local);
                 return local.room();
             }
         }
-        Err(busy())
+        Err(too_many_changes())
     }
 
     /// Reads a chat and its counts. The counts are read first, so if a later read misses a change, storing the room
     /// fails.
-    async fn own_chat(
+    async fn read_owned_chat(
         &self,
         owner: &Visitor,
         id: ConversationId,
@@ -95,19 +100,21 @@ impl RoomHost {
 }
 
 /// Names the owner according to the rules of rooms, and seats the newcomer.
-fn seat(
+fn seat_members(
     rules: &RoomRules,
     room: &mut Talk,
     owner_name: Option<&str>,
     newcomer: Option<(RoomCharacter, Name)>,
 ) -> Result<(), TalkError> {
     if let Some((character, name)) = newcomer {
-        rules.seat_character(room, character, &name).map_err(full)?;
+        rules
+            .seat_character(room, character, &name)
+            .map_err(room_full_error)?;
     }
     rules
         .seat_person(room, room.owner, owner_name)
         .map(drop)
-        .map_err(full)
+        .map_err(room_full_error)
 }
 
 fn title_of_characters(room: &Talk) -> String {

@@ -54,7 +54,7 @@ struct RoomTables<'a> {
 
 impl RoomTables<'_> {
     /// Changes the pending turns on behalf of the person, and starts those that are assigned to this process.
-    async fn plan(
+    async fn change_turns(
         &self,
         plan: impl Fn(&mut Talk, TurnRequest) + Send + Sync,
     ) -> Result<(), TalkError> {
@@ -69,7 +69,7 @@ impl RoomTables<'_> {
                 Ok(None)
             })
             .await?;
-        self.host.speak_in(&self.local);
+        self.host.start_speaking(&self.local);
         Ok(())
     }
 }
@@ -126,7 +126,7 @@ impl TalkTables for RoomTables<'_> {
     async fn answer(&self, line: &TalkLine) -> Result<(), TalkError> {
         let runtime = self.host.runtime_for(&*self.local.room()?)?;
         let rules = rules(&runtime)?;
-        self.plan(|room, request| rules.answer_again(room, line, request.host))
+        self.change_turns(|room, request| rules.answer_again(room, line, request.host))
             .await
     }
 
@@ -144,14 +144,14 @@ impl TalkTables for RoomTables<'_> {
             task => task,
         };
         let earlier;
-        let cause = if !task.is_answer() {
-            line
-        } else {
+        let cause = if task.is_answer() {
             earlier = self.heard_before(line.seat, line.order, NEAR_LINES).await?;
             cause_of(&room, line, &earlier)
                 .ok_or_else(|| impossible("this line answers nothing: edit it instead"))?
+        } else {
+            line
         };
-        self.plan(|room, request| {
+        self.change_turns(|room, request| {
             RoomRules::rewrite(
                 room,
                 line,
@@ -167,14 +167,14 @@ impl TalkTables for RoomTables<'_> {
     async fn go_on(&self, further: FurtherLine<'_>) -> Result<(), TalkError> {
         self.host.check_world_has_rooms(&*self.local.room()?)?;
         let id = further.asked.answer_id();
-        self.plan(|room, request| {
+        self.change_turns(|room, request| {
             RoomRules::go_on(room, id, further.last, further.speaker, request)
         })
         .await
     }
 
     async fn stop(&self) -> Result<(), TalkError> {
-        self.plan(|room, request| RoomRules::stop(room, request.asker))
+        self.change_turns(|room, request| RoomRules::stop(room, request.asker))
             .await
     }
 
@@ -205,7 +205,7 @@ impl TalkTables for RoomTables<'_> {
         last: &TalkLine,
     ) -> Result<(Vec<TalkLine>, u64), TalkError> {
         let seat = talk.seat_of(self.account).ok_or(TalkError::UnknownRoom)?;
-        self.host.check_rooms_of(self.account).await?;
+        self.host.check_room_limit(self.account).await?;
         Ok(self.host.copies(talk.id, seat, last.order).await?)
     }
 

@@ -1,7 +1,7 @@
 //! A room as one process holds it: its latest state, and the only way to change it.
 
 use super::source::RoomHub;
-use crate::talk::commands::{CHANGE_TRIES_MAX, busy};
+use crate::talk::commands::{CHANGE_TRIES_MAX, too_many_changes};
 use crate::talk::hub::NewListener;
 use crate::talk::parts::TalkParts;
 use crate::talk::values::{moves_values, rules_of};
@@ -27,7 +27,7 @@ pub(super) struct LocalRoom {
     host: Uuid,
     store: Arc<dyn TalkRecords>,
     worlds: Worlds,
-    /// `None` once it is gone.
+    /// The room's latest known state; `None` once the room is deleted.
     room: watch::Sender<Option<Arc<Talk>>>,
     /// Held from reading the room until all local listeners are notified of the change, so that they get lines in
     /// order.
@@ -73,13 +73,14 @@ impl LocalRoom {
         }
     }
 
+    /// Whether anybody is connected here. The hub has an entry for a room only while that is so.
     pub(super) fn has_listeners(&self) -> bool {
         self.hub.with(self.id, |_| ()).is_some()
     }
 
     /// Records in the room which members are connected to `host`, based on the local listeners.
     pub(super) fn note_connections(&self, room: &mut Talk, host: Uuid) {
-        self.hub.note_in(room, host);
+        self.hub.record_connections(room, host);
     }
 
     /// Sends an update to the local connections of these seats.
@@ -119,24 +120,25 @@ impl LockedRoom<'_> {
             }
 
             room.revision += 1;
-            let changed: Vec<_> = room
+            let changed_members: Vec<_> = room
                 .members
                 .iter()
                 .filter(|member| before.member(member.seat) != Some(*member))
                 .collect();
-            if self.commit(&room, &changed, line.as_ref()).await? {
+            if self.commit(&room, &changed_members, line.as_ref()).await? {
                 self.publish(&before, Some(room), Vec::from_iter(line));
                 return Ok(None);
             }
 
             self.refresh().await?;
+            // The commit may have failed because this new line was stored before, for example by an earlier send.
             if let Some(line) = line.filter(|line| line.changes.is_none())
-                && let Some(known) = store.room_line(room.id, line.id).await?
+                && let Some(stored) = store.room_line(room.id, line.id).await?
             {
-                return Ok(Some(known));
+                return Ok(Some(stored));
             }
         }
-        Err(busy())
+        Err(too_many_changes())
     }
 
     /// Stores the room's next revision. Returns false if another change came first.
@@ -156,7 +158,7 @@ impl LockedRoom<'_> {
             room: room.clone(),
             lines: vec![line.clone()],
         };
-        let members = members.iter().copied().cloned().collect();
+        let members = members.iter().map(|&member| member.clone()).collect();
         let rules = rules_of(&self.local.worlds, &room.world);
         Ok(store
             .commit_with_values(vec![commit], members, &rules)
@@ -188,19 +190,25 @@ impl LockedRoom<'_> {
                 .await?
                 .ok_or(TalkError::UnknownLine(id))?;
 
+            // This stays `None` if a line or an audience has changed since `line` was read, which means another try.
             let mut outcome = None;
             self.change(|room| {
                 let is_current = room.state.changes == seen.state.changes
                     && room.state.admissions == seen.state.admissions;
-                outcome = is_current.then(|| change(room, &line)).transpose()?;
-                Ok(outcome.clone().flatten())
+                if !is_current {
+                    outcome = None;
+                    return Ok(None);
+                }
+                let changed = change(room, &line)?;
+                outcome = Some(changed.clone());
+                Ok(changed)
             })
             .await?;
             if let Some(changed) = outcome {
                 return Ok(changed);
             }
         }
-        Err(busy())
+        Err(too_many_changes())
     }
 
     /// Loads other processes' changes to the room and notifies local listeners.
@@ -212,11 +220,12 @@ impl LockedRoom<'_> {
         };
 
         let room = store.room(id).await?;
-        let last = room.as_ref().map_or(0, |room| room.state.lines);
-        let mut lines = self.lines_between(before.state.lines, last).await?;
+        let last_order = room.as_ref().map_or(0, |room| room.state.lines);
+        let mut lines = self.lines_between(before.state.lines, last_order).await?;
+        // Also read the older lines that were edited since. The room lists the ids of its most recently edited lines.
         if let Some(state) = room.as_ref().map(|room| &room.state) {
-            let unseen = state.changes.saturating_sub(before.state.changes) as usize;
-            for changed in &state.changed[state.changed.len().saturating_sub(unseen)..] {
+            let unseen_edits = state.changes.saturating_sub(before.state.changes) as usize;
+            for changed in &state.changed[state.changed.len().saturating_sub(unseen_edits)..] {
                 let line = store.room_line(id, *changed).await?;
                 lines.extend(line.filter(|line| line.order <= before.state.lines));
             }
@@ -247,6 +256,7 @@ impl LockedRoom<'_> {
         Ok(lines)
     }
 
+    /// Makes `room` the known state, and notifies local listeners. `None` means that the room was deleted.
     fn publish(&self, before: &Talk, room: Option<Talk>, lines: Vec<TalkLine>) {
         let room = room.map(Arc::new);
         match &room {

@@ -120,7 +120,9 @@ impl RoomHost {
     }
 
     fn runtime(&self, world: &Slug) -> Result<Arc<WorldRuntime>, TalkError> {
-        self.parts.runtime(world).ok_or_else(|| closed(world))
+        self.parts
+            .runtime(world)
+            .ok_or_else(|| closed_world_error(world))
     }
 
     /// The runtime in which an existing room goes on.
@@ -128,7 +130,7 @@ impl RoomHost {
         self.parts
             .runtime(&room.world)
             .filter(|runtime| runtime.engine.world().hosts(room))
-            .ok_or_else(|| closed(&room.world))
+            .ok_or_else(|| closed_world_error(&room.world))
     }
 
     /// Fails if a room's world has been closed, or no longer has rooms.
@@ -139,7 +141,7 @@ impl RoomHost {
     }
 }
 
-fn closed(world: &Slug) -> TalkError {
+fn closed_world_error(world: &Slug) -> TalkError {
     TalkError::TalkInClosedWorld {
         world: world.clone(),
         is_room: true,
@@ -151,7 +153,7 @@ fn impossible(why: &'static str) -> TalkError {
     TalkError::Impossible(why)
 }
 
-fn full(refusal: SeatRefusal) -> TalkError {
+fn room_full_error(refusal: SeatRefusal) -> TalkError {
     TalkError::RoomFull(refusal.to_string())
 }
 

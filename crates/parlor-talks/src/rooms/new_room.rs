@@ -1,6 +1,6 @@
 //! Builds a new room, with the lines that it begins with.
 
-use super::{RoomHost, full, impossible, rules};
+use super::{RoomHost, impossible, room_full_error, rules};
 use crate::talk::guests;
 use crate::talk::imported::ImportedLine;
 use parlor_engine::rooms::RoomRules;
@@ -21,24 +21,24 @@ impl RoomHost {
         &self,
         owner: &Visitor,
         id: ConversationId,
-        new: &NewRoom,
+        request: &NewRoom,
     ) -> Result<(Talk, Vec<SeatNumber>), TalkError> {
-        let runtime = self.runtime(&new.world)?;
+        let runtime = self.runtime(&request.world)?;
         let rules = rules(&runtime)?;
-        self.check_rooms_of(owner.account).await?;
+        self.check_room_limit(owner.account).await?;
         if owner.is_guest() {
-            guests::admit(&self.parts, owner.account, &new.world, None).await?;
+            guests::admit(&self.parts, owner.account, &request.world, None).await?;
         }
 
         let now = self.parts.clock().now();
-        let mut setup = new.setup.clone();
+        let mut setup = request.setup.clone();
         let persona = setup.options.persona.take();
         let earlier_personas = std::mem::take(&mut setup.options.earlier_personas);
         let mut room = Talk {
             id,
             kind: TalkKind::Room,
             chat_details: None,
-            world: new.world.clone(),
+            world: request.world.clone(),
             owner: owner.account,
             revision: 1,
             created_at: now,
@@ -51,9 +51,9 @@ impl RoomHost {
         };
 
         let mut seats = Vec::new();
-        for (character, name) in &new.characters {
+        for (character, name) in &request.characters {
             let seat = rules.seat_character(&mut room, character.clone(), name);
-            seats.push(seat.map_err(full)?);
+            seats.push(seat.map_err(room_full_error)?);
         }
         RoomRules::follow_cast(&mut room, runtime.engine.world());
         let names: Vec<_> = room
@@ -66,7 +66,7 @@ impl RoomHost {
         let name = persona.as_ref().map(|persona| persona.name.as_str());
         let seat = rules
             .seat_person(&mut room, owner.account, name.or(owner.name.as_deref()))
-            .map_err(full)?;
+            .map_err(room_full_error)?;
         room.choose_persona(seat, persona.map(|persona| persona.id));
         if let Some(member) = room.member_mut(seat) {
             member.earlier_personas = earlier_personas;
@@ -76,12 +76,18 @@ impl RoomHost {
 }
 
 /// Fills a new room from the conversation or the place that its owner is joining. Returns the room's first lines.
-pub(super) fn join_in(room: &mut Talk, seats: &[SeatNumber], talk: JoinedTalk) -> Vec<TalkLine> {
+pub(super) fn fill_from_joined_talk(
+    room: &mut Talk,
+    seats: &[SeatNumber],
+    talk: JoinedTalk,
+) -> Vec<TalkLine> {
     let audience: Vec<_> = room.members.iter().map(|member| member.seat).collect();
     for (companion, name) in talk.companions {
         RoomRules::add_character(room, companion, &name, MemberStanding::Outside);
     }
-    (room.state.joined_in, room.state.place, room.state.topic) = (true, talk.place, talk.topic);
+    room.state.joined_in = true;
+    room.state.place = talk.place;
+    room.state.topic = talk.topic;
 
     let mut lines = Vec::new();
     if let Some((text, at)) = talk.scene {
@@ -121,7 +127,7 @@ pub(super) fn join_in(room: &mut Talk, seats: &[SeatNumber], talk: JoinedTalk) -
 }
 
 /// Fills a new room from an imported group chat. Returns the room's lines.
-pub(super) fn take_over(
+pub(super) fn fill_from_import(
     room: &mut Talk,
     seats: &[SeatNumber],
     imported: Vec<ImportedLine>,

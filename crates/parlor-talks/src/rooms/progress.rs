@@ -16,11 +16,13 @@ pub(super) struct TurnProgress<'a> {
     pub(super) turn: &'a RoomTurn,
     pub(super) began: Instant,
     so_far: Mutex<WrittenSoFar>,
+    /// Makes `until_interrupted` check again, even though the room has not changed.
     check_now: Notify,
 }
 
 #[derive(Default)]
 struct WrittenSoFar {
+    /// The text that has been streamed to the audience.
     shown: String,
     /// Stays at the strictest level if the report that sets it is lost.
     privacy: Privacy,
@@ -47,12 +49,15 @@ impl<'a> TurnProgress<'a> {
             return Some(Interruption::Outdated);
         };
         let so_far = self.so_far.lock();
-        Meanwhile::of(&room, self.turn)
-            .interruption(&so_far.shown)
-            .filter(|why| so_far.has_model || *why != Interruption::Overtaken)
+        let interruption = Meanwhile::of(&room, self.turn).interruption(&so_far.shown)?;
+        // Only a model's answer gives way to a newer line. Other dialects answer every line.
+        if interruption == Interruption::Overtaken && !so_far.has_model {
+            return None;
+        }
+        Some(interruption)
     }
 
-    pub(super) async fn interrupted(&self) {
+    pub(super) async fn until_interrupted(&self) {
         let mut changes = self.local.changes();
         while self.interruption().is_none() {
             tokio::select! {
@@ -62,7 +67,8 @@ impl<'a> TurnProgress<'a> {
         }
     }
 
-    pub(super) fn take(&self, news: TurnNews) {
+    /// Records a progress report and shows it to the audience, unless the turn has been interrupted.
+    pub(super) fn handle_news(&self, news: TurnNews) {
         if let TurnNews::Prompted {
             privacy,
             is_scripted,
@@ -85,9 +91,10 @@ impl<'a> TurnProgress<'a> {
     }
 
     fn show(&self, news: TurnNews) {
-        let (Ok(room), turn) = (self.local.room(), self.turn) else {
+        let Ok(room) = self.local.room() else {
             return;
         };
+        let turn = self.turn;
 
         let update = match (news, turn.rewrites) {
             (TurnNews::Begun, None) => TalkUpdate::Typing(turn.speaker, room.name_of(turn.speaker)),

@@ -4,9 +4,9 @@ mod destination;
 mod port;
 
 use super::local::LocalRoom;
-use super::new_room::{join_in, take_over};
-use super::{RoomHost, RoomService, full, impossible, rules};
-use crate::talk::commands::busy;
+use super::new_room::{fill_from_import, fill_from_joined_talk};
+use super::{RoomHost, RoomService, impossible, room_full_error, rules};
+use crate::talk::commands::too_many_changes;
 use crate::talk::guests;
 use crate::talk::hub::{MISSED_MAX, NewListener};
 use crate::talk::imported::{ImportedDates, ImportedLine};
@@ -36,24 +36,27 @@ impl RoomService {
         host.quota.take(owner.account).await?;
         let id = ConversationId((host.ids)());
         let (mut room, seats) = host.new_room(owner, id, &new).await?;
-        let code = host.invitation_to(room.id);
+        let code = host.new_invitation_code(room.id);
         room.state.invitation = Some(digest(&code));
 
         let has_welcome = new.joined.as_ref().is_some_and(|talk| talk.has_welcome);
-        let lines = new
-            .joined
-            .map_or_else(Vec::new, |talk| join_in(&mut room, &seats, talk));
+        let lines = match new.joined {
+            Some(talk) => fill_from_joined_talk(&mut room, &seats, talk),
+            None => Vec::new(),
+        };
         let members: Vec<_> = room.members.iter().collect();
         host.store().commit_room(&room, &members, &lines).await?;
         if !has_welcome {
             return Ok((Arc::new(room), code));
         }
 
-        let welcomed = host.change_afresh(id, |room| {
-            RoomRules::plan_welcome(room, host.id, host.parts.clock().now());
-            Ok(())
-        });
-        Ok((welcomed.await?, code))
+        let room = host
+            .change_afresh(id, |room| {
+                RoomRules::plan_welcome(room, host.id, host.parts.clock().now());
+                Ok(())
+            })
+            .await?;
+        Ok((room, code))
     }
 
     /// Creates a room with lines that were said earlier, whole or not at all. Nothing answers them, and the
@@ -67,7 +70,7 @@ impl RoomService {
         dates: Option<ImportedDates>,
     ) -> Result<Talk, TalkError> {
         let (mut room, seats) = self.0.new_room(owner, id, &new).await?;
-        let lines = take_over(&mut room, &seats, lines)?;
+        let lines = fill_from_import(&mut room, &seats, lines)?;
         if let Some(dates) = dates {
             room.created_at = dates.first;
             room.updated_at = dates.last;
@@ -78,7 +81,10 @@ impl RoomService {
             lines,
         };
         let is_stored = self.0.store().import_room(commit).await?;
-        is_stored.then_some(room).ok_or_else(busy)
+        if !is_stored {
+            return Err(too_many_changes());
+        }
+        Ok(room)
     }
 
     /// Atomically turns one of the owner's chats into a room with the same id and gives `newcomer` a seat in it. An
@@ -98,18 +104,21 @@ impl RoomService {
         owner: Uuid,
         room: ConversationId,
     ) -> Result<(Arc<Talk>, String), TalkError> {
-        let code = self.0.invitation_to(room);
-        let changed = self.0.change_afresh(room, |room| {
-            check_owner(room, owner)?;
-            room.state.invitation = Some(digest(&code));
-            for member in &mut room.members {
-                if member.standing == MemberStanding::Removed {
-                    member.standing = MemberStanding::Outside;
+        let code = self.0.new_invitation_code(room);
+        let changed = self
+            .0
+            .change_afresh(room, |room| {
+                check_owner(room, owner)?;
+                room.state.invitation = Some(digest(&code));
+                for member in &mut room.members {
+                    if member.standing == MemberStanding::Removed {
+                        member.standing = MemberStanding::Outside;
+                    }
                 }
-            }
-            Ok(())
-        });
-        Ok((changed.await?, code))
+                Ok(())
+            })
+            .await?;
+        Ok((changed, code))
     }
 
     /// The room to which an invitation, given by its code or link, currently admits people.
@@ -139,7 +148,8 @@ impl RoomService {
         let host = &self.0;
         let account = visitor.account;
         let code = code_of(invitation);
-        let has_space = host.may_have_another_room(account).await;
+        // A failed check or an outdated code is reported only further down, since neither affects a seated person.
+        let quota_check = host.admit_another_room(account).await;
         let id = room_of(code)?;
 
         let invited = match self.invited_to(code).await {
@@ -159,7 +169,7 @@ impl RoomService {
             if invited.is_none() || room.invitation() != Some(digest(code).as_str()) {
                 return Err(TalkError::UnknownInvitation);
             }
-            has_space.clone()?;
+            quota_check.clone()?;
             let runtime = host.runtime_for(room)?;
             // Somebody who had left comes back as themselves.
             if let Some(seat) = room.person(account).map(|member| member.seat) {
@@ -168,7 +178,7 @@ impl RoomService {
             rules(&runtime)?
                 .seat_person(room, account, visitor.name.as_deref())
                 .map(drop)
-                .map_err(full)
+                .map_err(room_full_error)
         })
         .await
         .map_err(|error| match error {
@@ -190,7 +200,7 @@ impl RoomService {
             .await
     }
 
-    /// Connects a person to the room's table. With `pieces`, lines are also sent as they are generated.
+    /// Connects a person to the room. With `pieces`, lines are also sent as they are generated.
     pub async fn connect(
         &self,
         visitor: &Visitor,
@@ -213,8 +223,8 @@ impl RoomService {
         let runtime = host.runtime_for(&room)?;
         let rules = rules(&runtime)?;
 
-        let chosen = room.persona_of(account);
-        let persona = match chosen {
+        let persona_id = room.persona_of(account);
+        let persona = match persona_id {
             Some(id) => host.store().persona(account, id).await?,
             None => None,
         };
@@ -223,9 +233,9 @@ impl RoomService {
             .map(|persona| persona.name.as_str())
             .or(visitor.name.as_deref());
 
-        let missed = host.missed(&local, seat, after).await?;
+        let missed = host.missed_lines(&local, seat, after).await?;
         let known_through = room.state.lines;
-        let dead = host.dead_hosts(&[room]).await?;
+        let dead_hosts = host.dead_hosts(&[room]).await?;
 
         let slot = TalkSlot {
             talk: id,
@@ -244,13 +254,17 @@ impl RoomService {
         let room = locked
             .change(|room| {
                 room.seat_of(account).ok_or(TalkError::UnknownRoom)?;
-                let is_deleted = persona.is_none() && room.persona_of(account) == chosen;
-                if is_deleted {
+                let is_persona_deleted =
+                    persona.is_none() && room.persona_of(account) == persona_id;
+                if is_persona_deleted {
                     room.choose_persona(seat, None);
                 }
-                rules.seat_person(room, account, name).map_err(full)?;
+                rules
+                    .seat_person(room, account, name)
+                    .map_err(room_full_error)?;
                 RoomRules::connect(room, seat, host.id, host.parts.clock().now());
-                host.note_hosts(&local, room, &dead);
+                host.note_hosts(&local, room, &dead_hosts);
+                // This process takes over the turns that the person has asked for.
                 for turn in &mut room.state.turns {
                     if turn.asker == seat {
                         turn.host = host.id;
@@ -264,7 +278,7 @@ impl RoomService {
                 host.hub.leave(slot);
             })?;
 
-        host.speak_in(&local);
+        host.start_speaking(&local);
         Ok(TalkConnection {
             slot,
             room,
@@ -287,7 +301,7 @@ impl RoomHost {
         locked.refresh().await?;
         locked.change(|room| change(room).map(|()| None)).await?;
         self.share_chat_history(&local, &locked).await?;
-        self.speak_in(&local);
+        self.start_speaking(&local);
         local.room()
     }
 
@@ -297,16 +311,17 @@ impl RoomHost {
         account: Uuid,
         command: &RoomCommand,
     ) -> Result<(), TalkError> {
-        let own = room.seat_of(account).ok_or(TalkError::UnknownRoom)?;
+        let own_seat = room.seat_of(account).ok_or(TalkError::UnknownRoom)?;
+        // Only the commands that need the world's rules fail if the world is closed.
         let runtime = self.runtime_for(room);
 
         match command {
             RoomCommand::SetPresent(who, is_present) => {
                 let seat = match who {
                     Some(who) => find_seat(rules(&*runtime?)?, room, who)?,
-                    None => own,
+                    None => own_seat,
                 };
-                if seat != own && room.member(seat).is_some_and(TalkMember::is_person) {
+                if seat != own_seat && room.member(seat).is_some_and(TalkMember::is_person) {
                     return Err(impossible("people come and go by themselves"));
                 }
                 let standing = if *is_present {
@@ -317,24 +332,24 @@ impl RoomHost {
                 RoomRules::set_standing(room, seat, standing);
             }
             RoomCommand::Appear { persona, name } => {
-                room.choose_persona(own, *persona);
+                room.choose_persona(own_seat, *persona);
                 rules(&*runtime?)?
                     .seat_person(room, account, name.as_deref())
-                    .map_err(full)?;
+                    .map_err(room_full_error)?;
             }
             RoomCommand::Bring(character, name) => {
                 check_owner(room, account)?;
                 rules(&*runtime?)?
                     .seat_character(room, character.clone(), name)
-                    .map_err(full)?;
+                    .map_err(room_full_error)?;
             }
-            RoomCommand::Remove(seat) if *seat == own => {
+            RoomCommand::Remove(seat) if *seat == own_seat => {
                 if room.owner == account {
                     let why = "a room's owner keeps their seat: delete the room instead";
                     return Err(impossible(why));
                 }
-                RoomRules::set_standing(room, own, MemberStanding::Outside);
-                room.note_departure(own);
+                RoomRules::set_standing(room, own_seat, MemberStanding::Outside);
+                room.note_departure(own_seat);
             }
             RoomCommand::Remove(seat) => {
                 check_owner(room, account)?;
@@ -361,7 +376,7 @@ impl RoomHost {
     }
 
     /// The lines that a seat has heard since `after`, up to this process's view of the room.
-    async fn missed(
+    async fn missed_lines(
         &self,
         local: &LocalRoom,
         seat: SeatNumber,
@@ -384,25 +399,26 @@ impl RoomHost {
             ..TalkLineFilter::latest_of(room.id, seat, MISSED_MAX).in_pieces()
         };
         let latest = store.room_lines(filter).await?;
-        let before = latest.first().map_or(0, |line| line.order);
+        let first_of_latest = latest.first().map_or(0, |line| line.order);
 
         // For the earlier lines, only find the order at which they begin.
-        let mut count = latest.len();
-        filter.before = before;
+        let mut read_count = latest.len();
+        filter.before = first_of_latest;
         loop {
-            filter.limit -= u32::try_from(count).unwrap_or(filter.limit);
+            filter.limit -= u32::try_from(read_count).unwrap_or(filter.limit);
             if filter.limit == 0 || filter.before <= after.saturating_add(1) {
                 break;
             }
             let piece = store.room_lines(filter).await?;
             let Some(first) = piece.first() else { break };
             filter.before = first.order;
-            count = piece.len();
+            read_count = piece.len();
         }
 
-        let earlier = (filter.before < before).then(|| TalkLineFilter {
+        let has_earlier = filter.before < first_of_latest;
+        let earlier = has_earlier.then(|| TalkLineFilter {
             after: filter.before - 1,
-            before,
+            before: first_of_latest,
             latest: false,
             limit: PIECE_LINES,
             ..filter
@@ -411,13 +427,14 @@ impl RoomHost {
         Ok(MissedLines { earlier, latest })
     }
 
-    pub(super) async fn may_have_another_room(&self, account: Uuid) -> Result<(), TalkError> {
+    /// Counts the request against the account's limit of lines, and fails if the account can't have another room.
+    pub(super) async fn admit_another_room(&self, account: Uuid) -> Result<(), TalkError> {
         self.quota.take(account).await?;
-        self.check_rooms_of(account).await
+        self.check_room_limit(account).await
     }
 
     /// Fails if the account already has the maximum number of rooms.
-    pub(super) async fn check_rooms_of(&self, account: Uuid) -> Result<(), TalkError> {
+    pub(super) async fn check_room_limit(&self, account: Uuid) -> Result<(), TalkError> {
         let rooms = self.store().rooms_of(account, ROOMS_LISTED_MAX).await?;
         if rooms.len() >= ROOMS_PER_PERSON_MAX {
             return Err(TalkError::TooManyRooms {
@@ -428,7 +445,7 @@ impl RoomHost {
     }
 
     /// Creates an invitation code, which consists of the room's id and a secret.
-    fn invitation_to(&self, room: ConversationId) -> String {
+    fn new_invitation_code(&self, room: ConversationId) -> String {
         format!("{}{}", room.0.simple(), (self.ids)().simple())
     }
 }
@@ -436,37 +453,39 @@ impl RoomHost {
 /// Refuses anyone but the owner. A person without a seat does not learn that the room exists.
 fn check_owner(room: &Talk, account: Uuid) -> Result<(), TalkError> {
     room.seat_of(account).ok_or(TalkError::UnknownRoom)?;
-    let is_owner = room.owner == account;
-    is_owner.then_some(()).ok_or(TalkError::NotOwner)
+    if room.owner != account {
+        return Err(TalkError::NotOwner);
+    }
+    Ok(())
 }
 
+/// The seat of the one member whom `who` refers to.
 pub(crate) fn find_seat(
     rules: &RoomRules,
     room: &Talk,
     who: &str,
 ) -> Result<SeatNumber, TalkError> {
     let text = who.chars().take(80).collect();
-    let mut called = rules.members_called(room, who);
-    // A person who is alone with the characters doesn't mean themselves, and can't get in a game's way by their name.
+    let mut candidates = rules.members_called(room, who);
+    // If a name fits both a character and the only person in the room, it means the character.
     let is_alone = room
         .seated()
         .filter(|member| member.account.is_some())
         .count()
         == 1;
-    if is_alone && called.len() > 1 {
-        called.retain(|member| member.account.is_none());
+    if is_alone && candidates.len() > 1 {
+        candidates.retain(|member| member.account.is_none());
     }
 
-    match &called[..] {
+    match &candidates[..] {
         [] => Err(TalkError::UnknownMember(text)),
         [one] => Ok(one.seat),
         several => {
-            let members = Vec::from_iter(
-                several
-                    .iter()
-                    .map(|member| format!("{} (seat {})", member.name, member.seat)),
-            )
-            .join(" and ");
+            let descriptions: Vec<_> = several
+                .iter()
+                .map(|member| format!("{} (seat {})", member.name, member.seat))
+                .collect();
+            let members = descriptions.join(" and ");
             Err(TalkError::AmbiguousMember { text, members })
         }
     }
@@ -485,6 +504,7 @@ fn room_of(code: &str) -> Result<ConversationId, TalkError> {
         .ok_or(TalkError::UnknownInvitation)
 }
 
+/// The hash of an invitation code, which the room stores in place of the code.
 fn digest(code: &str) -> String {
     hex::encode(Sha256::digest(code))
 }

@@ -15,33 +15,34 @@ pub(super) type RoomHub = TalkHub<()>;
 impl RoomHub {
     /// Notifies a room's connections of how it differs from `before`. `lines` holds the new and the changed lines.
     pub(super) fn publish_revision(&self, before: &Talk, room: &Arc<Talk>, lines: Vec<TalkLine>) {
-        let (stay, gone): (Vec<_>, Vec<_>) = before
+        let (remaining_seats, lost_seats): (Vec<_>, Vec<_>) = before
             .members
             .iter()
             .map(|member| member.seat)
             .partition(|seat| room.member(*seat).is_some_and(TalkMember::has_seat));
-        let (new, changed): (Vec<_>, Vec<_>) = lines
+        let (new_lines, changed_lines): (Vec<_>, Vec<_>) = lines
             .into_iter()
             .map(|line| Arc::new(room.named(line)))
             .partition(|named| named.line.order > before.state.lines);
 
         self.with(room.id, |open| {
             let listeners = &mut open.listeners;
-            listeners.tell(&gone, &TalkUpdate::Gone);
+            listeners.tell(&lost_seats, &TalkUpdate::Gone);
             if !presence(room).eq(presence(before)) {
-                listeners.tell(&stay, &TalkUpdate::Presence(room.clone()));
+                listeners.tell(&remaining_seats, &TalkUpdate::Presence(room.clone()));
             }
             if is_outdated(before, room) {
-                listeners.tell(&stay, &TalkUpdate::Outdated);
+                listeners.tell(&remaining_seats, &TalkUpdate::Outdated);
             }
-            listeners.tell_lines(&new, before.state.lines + 1..=room.state.lines);
-            for one in changed {
-                listeners.tell_all(&TalkUpdate::Changed(one));
+            listeners.tell_lines(&new_lines, before.state.lines + 1..=room.state.lines);
+            for line in changed_lines {
+                listeners.tell_all(&TalkUpdate::Changed(line));
             }
         });
     }
 
-    /// Withholds lines from the connections whose person has `host` in `before`, but no longer in `room`.
+    /// Withholds lines from the connections that another process has presumed lost: their person is listed as connected
+    /// to `host` in `before`, but no longer in `room`.
     pub(super) fn withhold_from_struck(&self, before: &Talk, room: &Talk, host: Uuid) {
         let is_listed = |member: &TalkMember| member.hosts.contains(&host);
         self.with(room.id, |open| {
@@ -55,8 +56,9 @@ impl RoomHub {
     }
 
     /// Records in the room which members are connected to `host`, which is this process.
-    pub(super) fn note_in(&self, room: &mut Talk, host: Uuid) {
+    pub(super) fn record_connections(&self, room: &mut Talk, host: Uuid) {
         let noted = self.with(room.id, |open| note_listeners(room, &open.listeners, host));
+        // The hub has no entry for a room without listeners.
         if noted.is_none() {
             note_listeners(room, &TalkListeners::default(), host);
         }
@@ -72,12 +74,14 @@ impl RoomHub {
             .flat_map(|turn| RoomRules::audience(room, turn))
             .collect();
         self.with(room.id, |open| {
-            open.listeners.await_answer(|seat| waiting.contains(&seat));
+            open.listeners
+                .set_answer_pending(|seat| waiting.contains(&seat));
             open.listeners.check_waits(SLOW_AFTER, Instant::now());
         });
     }
 }
 
+/// Updates each seated person's list of hosts, so that it has `host` exactly if they are among its `listeners`.
 fn note_listeners(room: &mut Talk, listeners: &TalkListeners, host: Uuid) {
     let people = room.seated().filter(|member| member.is_person());
     for seat in people.map(|member| member.seat).collect::<Vec<_>>() {
@@ -85,7 +89,7 @@ fn note_listeners(room: &mut Talk, listeners: &TalkListeners, host: Uuid) {
             RoomRules::disconnect(room, seat, host);
             continue;
         }
-        // The lines that they missed were meant for a connection that has since ended.
+        // Without a connection that waits for the missed lines, the lapse no longer matters.
         if !listeners.withholds_from(seat) {
             RoomRules::end_lapse(room, seat, host);
         }

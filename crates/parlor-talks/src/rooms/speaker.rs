@@ -19,8 +19,8 @@ use tokio::time::{sleep, timeout};
 
 impl RoomHost {
     /// Makes sure that a task is taking the turns assigned to this process.
-    pub(super) fn speak_in(self: &Arc<Self>, local: &Arc<LocalRoom>) {
-        if self.own_turn(local).is_none() {
+    pub(super) fn start_speaking(self: &Arc<Self>, local: &Arc<LocalRoom>) {
+        if self.next_own_turn(local).is_none() {
             return;
         }
         let Ok(speaking) = local.speaking.clone().try_lock_owned() else {
@@ -34,12 +34,13 @@ impl RoomHost {
             if host.shutdown.run_until_cancelled(turns).await.is_some() {
                 drop(speaking);
                 // A turn may have been added since the last check.
-                host.speak_in(&local);
+                host.start_speaking(&local);
             }
         });
     }
 
-    fn own_turn(&self, local: &LocalRoom) -> Option<RoomTurn> {
+    /// The room's next turn, if it is assigned to this process.
+    fn next_own_turn(&self, local: &LocalRoom) -> Option<RoomTurn> {
         let room = local.room().ok()?;
         let turn = RoomRules::next_turn(&room)?;
         (turn.host == self.id).then(|| turn.clone())
@@ -47,12 +48,12 @@ impl RoomHost {
 
     async fn take_turns(&self, local: &LocalRoom) {
         let mut changes = local.changes();
-        while let Some(turn) = self.own_turn(local) {
+        while let Some(turn) = self.next_own_turn(local) {
             let wait = (turn.due_at - self.parts.clock().now())
                 .to_std()
                 .unwrap_or_default();
             if !wait.is_zero() {
-                // Somebody may speak meanwhile.
+                // Wake up early if the room changes, because somebody may speak meanwhile.
                 let _ = timeout(wait, changes.changed()).await;
             } else if let Err(error) = self.take_turn(local, &turn).await {
                 tracing::warn!(%error, room = %local.id, "a character's turn can't be taken yet");
@@ -73,7 +74,7 @@ impl RoomHost {
             audience: RoomRules::audience(&room, turn),
         };
         let progress = TurnProgress::new(local, turn);
-        let written = self.write(&room, &progress).await?;
+        let uninterrupted_end = self.write(&room, &progress).await?;
 
         let interruption = progress.interruption();
         let why_unwanted = match interruption {
@@ -81,7 +82,7 @@ impl RoomHost {
             _ => AnswerState::Outdated,
         };
         let end = match interruption {
-            None => written,
+            None => uninterrupted_end,
             Some(Interruption::Overtaken) => TurnEnd::Void,
             Some(Interruption::Outdated | Interruption::Stopped(None)) => TurnEnd::Unwanted,
             Some(Interruption::Stopped(Some(text))) => {
@@ -114,8 +115,9 @@ impl RoomHost {
     /// Has the turn's words written, here or by `mind`, and shows their progress to the audience.
     async fn write(&self, room: &Talk, progress: &TurnProgress<'_>) -> Result<TurnEnd, TalkError> {
         let turn = progress.turn;
-        let unwanted = progress.interrupted();
+        let until_unwanted = progress.until_interrupted();
 
+        // `mind` writes the turn only if it is configured and the world has inboxes for chats.
         let runtime = self
             .parts
             .runtime(&room.world)
@@ -126,10 +128,10 @@ impl RoomHost {
                 answerer: &self.answerer,
             };
             let show = |news| {
-                progress.take(news);
+                progress.handle_news(news);
                 ready(())
             };
-            return Ok(writer.write(room, turn, show, unwanted).await?);
+            return Ok(writer.write(room, turn, show, until_unwanted).await?);
         };
 
         let rules = rules(&runtime)?;
@@ -139,11 +141,11 @@ impl RoomHost {
         };
         let event = EventId((self.ids)());
         let asking = mind.ask_mind((runtime.engine.world(), me), (room, turn), event, |news| {
-            progress.take(news)
+            progress.handle_news(news)
         });
         tokio::select! {
             end = asking => Ok(end?),
-            () = unwanted => Ok(TurnEnd::Unwanted),
+            () = until_unwanted => Ok(TurnEnd::Unwanted),
         }
     }
 
@@ -151,19 +153,27 @@ impl RoomHost {
     async fn settle(
         &self,
         progress: &TurnProgress<'_>,
-        said: TurnWords,
+        turn_words: TurnWords,
         status: &StatusSender<'_>,
     ) -> Result<(), TalkError> {
-        if let Some(state) = said.trouble {
+        if let Some(state) = turn_words.trouble {
             status.send(state);
         }
 
         let turn = progress.turn;
         match turn.rewrites {
             Some(line) => {
-                settle_rewrite(progress.local, turn, line, said, progress.privacy(), status).await
+                settle_rewrite(
+                    progress.local,
+                    turn,
+                    line,
+                    turn_words,
+                    progress.privacy(),
+                    status,
+                )
+                .await
             }
-            None => self.settle_new_line(progress, said, status).await,
+            None => self.settle_new_line(progress, turn_words, status).await,
         }
     }
 
@@ -171,7 +181,7 @@ impl RoomHost {
     async fn settle_new_line(
         &self,
         progress: &TurnProgress<'_>,
-        said: TurnWords,
+        turn_words: TurnWords,
         status: &StatusSender<'_>,
     ) -> Result<(), TalkError> {
         let (local, turn) = (progress.local, progress.turn);
@@ -192,11 +202,11 @@ impl RoomHost {
         let settled = locked
             .change(|room| {
                 let words = TurnText {
-                    text: said.text.clone(),
-                    is_fallback: said.marks.fallback,
+                    text: turn_words.text.clone(),
+                    is_fallback: turn_words.marks.fallback,
                 };
                 let line = RoomRules::if_current(room, turn, |room| {
-                    if let Some(verdict) = &said.verdict {
+                    if let Some(verdict) = &turn_words.verdict {
                         RoomRules::take_verdict(room, turn.id, verdict);
                     }
                     if is_slow_room {
@@ -207,7 +217,7 @@ impl RoomHost {
                 is_said = line.is_some();
                 Ok(line.map(|line| TalkLine {
                     drawn_from,
-                    changes: said.marks.changes(),
+                    changes: turn_words.marks.changes(),
                     ..line
                 }))
             })
@@ -267,14 +277,14 @@ async fn settle_rewrite(
     local: &LocalRoom,
     turn: &RoomTurn,
     line: MessageId,
-    said: TurnWords,
+    turn_words: TurnWords,
     drawn_from: Privacy,
     status: &StatusSender<'_>,
 ) -> Result<(), TalkError> {
     let words = Rewording {
-        text: &said.text,
-        is_scripted: said.is_scripted,
-        fallback: said.marks.fallback,
+        text: &turn_words.text,
+        is_scripted: turn_words.is_scripted,
+        fallback: turn_words.marks.fallback,
     };
     let locked = local.lock().await;
     let settled = locked
@@ -285,7 +295,7 @@ async fn settle_rewrite(
             // Keep the stricter privacy, because the line's other versions can be selected again.
             let drawn_from = drawn_from.max(line.drawn_from);
             Ok(rewritten.map(|mut line| {
-                said.marks.record_in(&mut line.changes);
+                turn_words.marks.record_in(&mut line.changes);
                 TalkLine { drawn_from, ..line }
             }))
         })
@@ -298,9 +308,9 @@ async fn settle_rewrite(
     }
     let is_changed = settled?.is_some();
     let turns = &local.room()?.state.turns;
-    let is_again = turns.iter().any(|other| other.rewrites == Some(line));
-    if !is_changed && !is_again {
-        status.send_final(said.trouble.unwrap_or(AnswerState::Outdated));
+    let is_rewrite_pending = turns.iter().any(|other| other.rewrites == Some(line));
+    if !is_changed && !is_rewrite_pending {
+        status.send_final(turn_words.trouble.unwrap_or(AnswerState::Outdated));
     }
     Ok(())
 }

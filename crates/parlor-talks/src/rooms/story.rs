@@ -3,11 +3,12 @@
 
 use super::RoomHost;
 use super::local::{LocalRoom, LockedRoom};
-use crate::talk::commands::{CHANGE_TRIES_MAX, busy};
+use crate::talk::commands::{CHANGE_TRIES_MAX, too_many_changes};
 use parlor_model::talks::talk::{PERSON_SEAT, Talk};
 use parlor_ranking::{FoundLine, Past, RecallScope};
 use parlor_services::talk::error::TalkError;
 
+/// Selects the lines that a room has from its time as a chat, apart from whispers.
 struct FormerChat<'a>(&'a Talk);
 
 impl RecallScope for FormerChat<'_> {
@@ -28,24 +29,27 @@ impl RoomHost {
         for _ in 0..CHANGE_TRIES_MAX {
             let seen = local.room()?;
             let state = &seen.state;
-            let owed: Vec<_> = seen
+            // Whoever has joined since the chat has a higher seat than its person.
+            let untold_seats: Vec<_> = seen
                 .seated()
                 .map(|member| member.seat)
                 .filter(|seat| *seat > PERSON_SEAT && !state.story_told_to.contains(seat))
                 .collect();
-            if !state.options.shares_story || state.confided_through == 0 || owed.is_empty() {
+            // `confided_through` is the order of the chat's last line, so zero means that there is no story.
+            if !state.options.shares_story || state.confided_through == 0 || untold_seats.is_empty()
+            {
                 return Ok(());
             }
 
             let orders = self.orders_of_story(&seen).await?;
-            let runs: Vec<_> = orders
+            let ranges: Vec<_> = orders
                 .chunk_by(|one, next| one + 1 == *next)
-                .map(|run| run[0]..=run[run.len() - 1])
+                .map(|consecutive| consecutive[0]..=consecutive[consecutive.len() - 1])
                 .collect();
-            for seat in &owed {
-                for run in &runs {
+            for seat in &untold_seats {
+                for range in &ranges {
                     self.store()
-                        .add_to_audience(seen.id, *seat, run.clone())
+                        .add_to_audience(seen.id, *seat, range.clone())
                         .await?;
                 }
             }
@@ -54,7 +58,7 @@ impl RoomHost {
                 .update(|room| {
                     // An edit writes its whole line, and may have restored the old audience.
                     if room.state.changes == state.changes {
-                        room.state.story_told_to.extend(&owed);
+                        room.state.story_told_to.extend(&untold_seats);
                         room.state.admissions += 1;
                         // A new version that is being written was not meant for the new members.
                         room.state.turns.retain(|turn| turn.rewrites.is_none());
@@ -62,7 +66,7 @@ impl RoomHost {
                 })
                 .await?;
         }
-        Err(busy())
+        Err(too_many_changes())
     }
 
     /// The orders of the lines to share. Lines that are never recalled are not shared either, above all those from a

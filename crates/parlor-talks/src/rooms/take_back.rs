@@ -26,35 +26,37 @@ impl RoomHost {
     ) -> Result<Option<TalkLine>, TalkError> {
         let id = marked.id;
         // The line's author and the room's owner are members of every branch that has it.
-        let mut holders = self.store().rooms_with_line(account, id).await?;
-        for (_, line) in &mut holders {
+        let mut copies = self.store().rooms_with_line(account, id).await?;
+        // The caller's version of the line may have a more serious care mark than the stored ones.
+        for (_, line) in &mut copies {
             line.care = LineCare::graver(line.care.take(), marked.care.clone());
         }
-        let here = holders.iter().position(|(holder, _)| holder.id == room);
-        let (source, line) = holders.swap_remove(here.ok_or(TalkError::UnknownLine(id))?);
+        let source_index = copies.iter().position(|(holder, _)| holder.id == room);
+        let (source, line) = copies.swap_remove(source_index.ok_or(TalkError::UnknownLine(id))?);
         let lineage = source.lineage();
-        holders.retain(|(holder, copy)| {
+        // Keep only the copies that follow the edit, which are those in branches of this room.
+        copies.retain(|(holder, copy)| {
             let is_same = copy.at == line.at && copy.account == line.account;
             scope == EditScope::WithBranches
                 && is_same
                 && lineage.is_source_of(&holder.lineage(), line.at)
         });
 
-        let mut commits = Vec::from_iter(self.edited(source.clone(), &line, edit).await?);
+        let mut commits = Vec::from_iter(self.commit_for_edit(source.clone(), &line, edit).await?);
         let edited = commits
             .first()
             .and_then(|commit| commit.lines.last())
             .cloned();
-        let now = edited.as_ref().unwrap_or(&line);
-        for (branch, copy) in holders {
-            let followed = LineEdit::for_copies(&line.text, &now.text, &now.changes);
-            let Some(mut edit) = followed.filter(|edit| copy.edited(edit).is_some()) else {
+        let updated = edited.as_ref().unwrap_or(&line);
+        for (branch, copy) in copies {
+            let copy_edit = LineEdit::for_copies(&line.text, &updated.text, &updated.changes);
+            let Some(mut edit) = copy_edit.filter(|edit| copy.edited(edit).is_some()) else {
                 continue;
             };
-            if !may_read((&branch, &copy), (&source, now)) {
+            if !may_read((&branch, &copy), (&source, updated)) {
                 edit = LineEdit::Delete;
             }
-            commits.extend(self.edited(branch, &copy, &edit).await?);
+            commits.extend(self.commit_for_edit(branch, &copy, &edit).await?);
         }
 
         if !self.parts.commit_edits(commits).await? {
@@ -64,7 +66,7 @@ impl RoomHost {
     }
 
     /// The commit that deletes the gossip about a line, and then edits it. `None` if it is deleted already.
-    async fn edited(
+    async fn commit_for_edit(
         &self,
         mut room: Talk,
         line: &TalkLine,
@@ -77,6 +79,7 @@ impl RoomHost {
                 after: line.order,
                 ..TalkLineFilter::first(room.id, PIECE_LINES)
             };
+            // Gossip may pass on other gossip, so every line that is found extends the chain.
             let mut chain = vec![line.id];
             for gossip in self.store().room_lines(filter).await? {
                 if gossip.passes_on.is_some_and(|cause| chain.contains(&cause)) {

@@ -89,22 +89,24 @@ impl RoomHost {
     }
 
     async fn keep_following(self: &Arc<Self>) {
-        let every = match self.store().is_shared() {
-            true => POLL_EVERY,
-            false => POLL_UNSHARED_EVERY,
+        // Only other servers change a room often. Commands do so rarely.
+        let interval = if self.store().is_shared() {
+            POLL_EVERY
+        } else {
+            POLL_UNSHARED_EVERY
         };
         let mut tidied_at = Instant::now();
         loop {
-            sleep(every).await;
+            sleep(interval).await;
             let local_rooms = self.rooms_in_use();
             if local_rooms.is_empty() {
                 continue;
             }
 
-            let mut result = self.follow(&local_rooms).await;
+            let mut result = self.follow_changes(&local_rooms).await;
             if tidied_at.elapsed() >= TIDY_EVERY {
                 tidied_at = Instant::now();
-                result = result.and(self.tidy(&local_rooms).await);
+                result = result.and(self.record_connections_in_rooms(&local_rooms).await);
             }
             if let Err(error) = result {
                 tracing::warn!(%error, "rooms can't be refreshed yet");
@@ -117,7 +119,8 @@ impl RoomHost {
     fn rooms_in_use(&self) -> Vec<Arc<LocalRoom>> {
         let mut local_rooms = self.local_rooms.lock();
         local_rooms.retain(|_, local| {
-            Arc::strong_count(local) > 1
+            let is_used_elsewhere = Arc::strong_count(local) > 1;
+            is_used_elsewhere
                 || local.has_listeners()
                 || local
                     .room()
@@ -127,22 +130,23 @@ impl RoomHost {
     }
 
     /// Reads the rooms that have changed elsewhere, and which worlds are paused.
-    async fn follow(self: &Arc<Self>, local_rooms: &[Arc<LocalRoom>]) -> PortResult<()> {
+    async fn follow_changes(self: &Arc<Self>, local_rooms: &[Arc<LocalRoom>]) -> PortResult<()> {
         let store = self.store();
         let ids: Vec<_> = local_rooms.iter().map(|local| local.id).collect();
         let revisions: HashMap<_, _> = store.room_revisions(&ids).await?.into_iter().collect();
 
-        let mut behind = Vec::new();
+        let mut catch_ups = Vec::new();
         let mut worlds = HashSet::<Slug>::new();
         for local in local_rooms {
             let Ok(room) = local.room() else { continue };
             let stored = revisions.get(&local.id);
+            // A room without a stored revision was deleted, which catching up finds out.
             if stored.is_none_or(|revision| *revision > room.revision) {
-                behind.push(self.clone().catch_up(local.clone()));
+                catch_ups.push(self.clone().catch_up(local.clone()));
             }
             worlds.insert(room.world.clone());
         }
-        let caught_up: Vec<_> = futures::stream::iter(behind)
+        let caught_up: Vec<_> = futures::stream::iter(catch_ups)
             .buffer_unordered(REFRESHING_MAX)
             .collect()
             .await;
@@ -159,12 +163,15 @@ impl RoomHost {
 
     async fn catch_up(self: Arc<Self>, local: Arc<LocalRoom>) -> PortResult<()> {
         local.lock().await.refresh().await?;
-        self.speak_in(&local);
+        self.start_speaking(&local);
         Ok(())
     }
 
     /// Records in each room who is connected.
-    async fn tidy(self: &Arc<Self>, local_rooms: &[Arc<LocalRoom>]) -> PortResult<()> {
+    async fn record_connections_in_rooms(
+        self: &Arc<Self>,
+        local_rooms: &[Arc<LocalRoom>],
+    ) -> PortResult<()> {
         let rooms: Vec<_> = local_rooms
             .iter()
             .filter_map(|local| local.room().ok())
@@ -178,7 +185,7 @@ impl RoomHost {
             if let Err(error) = noted {
                 tracing::debug!(%error, room = %local.id, "connections can't be recorded yet");
             }
-            self.speak_in(local);
+            self.start_speaking(local);
         }
         Ok(())
     }
@@ -229,7 +236,7 @@ impl RoomHost {
     }
 }
 
-/// Whether any of these members is connected to this process.
+/// Whether any of these members is connected to the process `host`.
 fn has_host(members: &[TalkMember], host: Uuid) -> bool {
     members.iter().any(|member| member.hosts.contains(&host))
 }

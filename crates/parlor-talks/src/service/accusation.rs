@@ -35,13 +35,13 @@ impl Talks {
             return Ok(());
         }
 
-        let named = view.find_named(world, accusation.character);
+        let suspect = view.find_named(world, accusation.character);
         let evidence: Vec<_> = accusation
             .evidence
             .iter()
             .map(|id| world.plot.fact_id(&world.name, id))
             .collect();
-        let accused = case.check_accusation(world, named.map(AsRef::as_ref), &evidence)?;
+        let accused = case.check_accusation(world, suspect.map(AsRef::as_ref), &evidence)?;
         let talk = self.talk_for_accusation(player, &case, accused).await?;
 
         let text = format!("{} stands accused.", accused.name);

@@ -11,7 +11,7 @@ use std::time::Duration;
 
 /// How many of a chat's lines are read on each side of the line: earlier ones, whose answers may still arrive after
 /// it, and later ones, which may include its own answer.
-const AROUND: u32 = 16;
+const NEARBY_LINES: u32 = 16;
 /// How many of a room's lines after the line are searched for its answers. That is more than the turns that can be
 /// pending before them, with a person's line for each.
 const LATER_MAX: u32 = 200;
@@ -19,7 +19,7 @@ const LATER_MAX: u32 = 200;
 /// A line after which a character is to speak.
 pub(crate) struct AskedLine {
     pub(crate) line: TalkLine,
-    /// The id of the character's line, if it is no answer but goes on.
+    /// The id that the character's line will have, if the character goes on unprompted instead of answering.
     pub(crate) next: Option<MessageId>,
 }
 
@@ -36,14 +36,15 @@ pub struct AwaitedAnswer {
     pub is_over: bool,
 }
 
-/// What tells the answer from other lines.
+/// How the awaited answer is recognized among other lines.
 enum AnswerSign {
     /// It is the line's next revision.
     Revision,
     /// It is the character's next line, unless that has the id of an answer to an earlier line.
     NextLine {
         chat: ConversationId,
-        others: Vec<MessageId>,
+        /// The ids that answers to earlier lines have, or will have.
+        earlier_answers: Vec<MessageId>,
     },
     /// A room's turns lead to any number of answers, and nobody is told when there will be none.
     Turns {
@@ -75,7 +76,7 @@ impl AwaitedAnswer {
     }
 
     /// Waits for what follows from a line. A chat has one answer to it, and a room any number.
-    pub(crate) async fn to(
+    pub(crate) async fn for_line(
         store: &dyn TalkRecords,
         slot: TalkSlot,
         talk: &Talk,
@@ -90,11 +91,11 @@ impl AwaitedAnswer {
     async fn in_chat(store: &dyn TalkRecords, talk: &Talk, asked: AskedLine) -> PortResult<Self> {
         let order = asked.line.order;
         let filter = TalkLineFilter {
-            after: order.saturating_sub(AROUND),
-            ..TalkLineFilter::first(talk.id, 2 * AROUND)
+            after: order.saturating_sub(NEARBY_LINES),
+            ..TalkLineFilter::first(talk.id, 2 * NEARBY_LINES)
         };
         let near = store.talk_lines(talk, filter).await?;
-        let others = near
+        let earlier_answers = near
             .iter()
             .filter(|near| near.order < order)
             .map(|near| near.id.answer_id())
@@ -103,7 +104,7 @@ impl AwaitedAnswer {
             talk.named(asked.line),
             AnswerSign::NextLine {
                 chat: talk.id,
-                others,
+                earlier_answers,
             },
         );
         // Later lines arrive through the connection.
@@ -132,6 +133,7 @@ impl AwaitedAnswer {
         Ok(awaited)
     }
 
+    /// Takes an update of the talk into account, and ends the wait if the update completes the answer.
     pub(crate) async fn observe(&mut self, update: &TalkUpdate, store: &dyn TalkRecords) {
         match update {
             _ if self.is_over => {}
@@ -139,7 +141,7 @@ impl AwaitedAnswer {
                 for line in lines {
                     self.observe_line(line);
                 }
-                self.look(store).await;
+                self.check_store(store).await;
             }
             TalkUpdate::Changed(changed) if self.is_revised_as(&changed.line) => {
                 self.end_with(changed);
@@ -151,27 +153,28 @@ impl AwaitedAnswer {
             {
                 self.line = NamedTalkLine::clone(changed);
             }
+            // If the dropped answer is being written again, the wait goes on.
             TalkUpdate::Status {
                 state: AnswerState::Stopped | AnswerState::Outdated,
                 is_over: true,
-            } if self.begins_again(store).await == Ok(true) => {}
+            } if self.is_written_again(store).await == Ok(true) => {}
             &TalkUpdate::Status { state, is_over } => {
                 self.state = Some(state);
-                // In a room it may be another's answer that is over, or one of several.
+                // In a room, the status may be about somebody else's answer, or about only one of several.
                 match &mut self.sign {
                     AnswerSign::Turns { is_discarded, .. } => {
                         *is_discarded = is_over && state.general() == AnswerState::Stopped;
                     }
                     _ => self.is_over = is_over,
                 }
-                self.look(store).await;
+                self.check_store(store).await;
             }
             _ => {}
         }
     }
 
     /// True if a chat's answer was dropped only because a line or a value has changed. It is then written again.
-    async fn begins_again(&self, store: &dyn TalkRecords) -> PortResult<bool> {
+    async fn is_written_again(&self, store: &dyn TalkRecords) -> PortResult<bool> {
         let AnswerSign::NextLine { chat, .. } = self.sign else {
             return Ok(false);
         };
@@ -184,8 +187,9 @@ impl AwaitedAnswer {
         }))
     }
 
-    /// Finds out what no update tells. While the store is away, the answer stays pending.
-    pub(crate) async fn look(&mut self, store: &dyn TalkRecords) {
+    /// Reads a room's answers from the store, because no update says that they are complete. While the store is
+    /// unavailable, the answer stays pending.
+    pub(crate) async fn check_store(&mut self, store: &dyn TalkRecords) {
         if !self.is_over
             && let Err(error) = self.follow_turns(store).await
         {
@@ -206,13 +210,13 @@ impl AwaitedAnswer {
         let Some(room) = store.room(slot.talk).await? else {
             return Ok(());
         };
-        let later = TalkLineFilter {
+        let filter = TalkLineFilter {
             heard_by: Some(slot.seat),
             after: self.line.line.order,
             before: room.state.lines + 1,
             ..TalkLineFilter::first(room.id, LATER_MAX)
         };
-        let later = store.room_lines(later).await?;
+        let later = store.room_lines(filter).await?;
         let found = RoomRules::answers_to(&room, &self.line.line, later, expected);
         self.answers = Vec::from_iter(found.said.into_iter().map(|line| room.named(line)));
         for turn in &found.pending {
@@ -236,12 +240,14 @@ impl AwaitedAnswer {
 
     fn observe_line(&mut self, named: &NamedTalkLine) {
         let line = &named.line;
-        if let AnswerSign::NextLine { others, .. } = &self.sign
+        if let AnswerSign::NextLine {
+            earlier_answers, ..
+        } = &self.sign
             && !self.is_over
             && line.is_by_character()
             && line.order > self.line.line.order
             && !line.changes.deleted
-            && !others.contains(&line.id)
+            && !earlier_answers.contains(&line.id)
         {
             self.end_with(named);
         }
@@ -261,6 +267,7 @@ impl AwaitedAnswer {
 
     fn end(&mut self) {
         self.is_over = true;
+        // These states only describe an answer that is still to come.
         self.state
             .take_if(|state| matches!(state, AnswerState::Writing | AnswerState::Slow));
     }

@@ -39,10 +39,13 @@ impl Talks {
             found = view.find_partner(&self.worlds, world, character);
         }
 
-        let (world, character) = found.ok_or_else(|| match world.map(|name| self.world(name)) {
-            Some(Err(closed @ TalkError::WorldNotOpen { .. })) => closed,
-            _ => unknown_character(character),
-        })?;
+        let Some((world, character)) = found else {
+            // A world that is not open is the more helpful error.
+            return Err(match world.map(|name| self.world(name)) {
+                Some(Err(closed @ TalkError::WorldNotOpen { .. })) => closed,
+                _ => unknown_character(character),
+            });
+        };
         Ok(ChatPartner { world, character })
     }
 
@@ -56,6 +59,7 @@ impl Talks {
         self.check_choices(&visitor, &partner.world.name, &choices)?;
         let setup = setup_of(choices, &partner.world, Some(&partner.character))?;
         self.chats()?.count_line(visitor.account).await?;
+        // No bytes are asked for, so this only fails if the storage is already full.
         self.storage().admit(visitor.account, 0).await?;
 
         // On a task of its own, so that a call that is cancelled halfway doesn't leak a subscription.

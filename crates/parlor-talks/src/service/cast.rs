@@ -64,13 +64,13 @@ impl CastView {
         found.filter(|character| !world.is_closed() || self.owns(character))
     }
 
-    /// Finds a character for a table in this world, which may be one of the caller's own from another world.
-    pub fn find_for_table<'a>(self, world: &'a World, text: &str) -> Option<&'a Arc<Character>> {
+    /// Finds a character for a room in this world, which may be one of the caller's own from another world.
+    pub fn find_for_room<'a>(self, world: &'a World, text: &str) -> Option<&'a Arc<Character>> {
         self.find_named(world, text).or_else(|| {
-            let slug = text
-                .parse::<Uuid>()
-                .map_or_else(|_| Slug::new(text), |id| Ok(id.into()))
-                .ok()?;
+            let slug: Slug = match text.parse::<Uuid>() {
+                Ok(id) => id.into(),
+                Err(_) => Slug::new(text).ok()?,
+            };
             world
                 .guests_of(self.account?)
                 .find(|guest| guest.slug == slug || *guest.address() == slug)
@@ -106,6 +106,7 @@ impl CastView {
                 let found = self.find(world, character)?;
                 Some((world.clone(), found.clone()))
             })
+            // `false` sorts first.
             .min_by_key(|(world, found)| (!self.owns(found), !world.has_chat()))
     }
 }

@@ -48,6 +48,7 @@ impl Talks {
                 .await;
         }
 
+        // A branch copies a talk's lines, so it runs as a bulk job.
         let visitor = visitor.clone();
         self.run_bulk(visitor.account, move |talks| async move {
             talks
@@ -66,41 +67,42 @@ impl Talks {
         talk: TalkRef,
         change: TalkChange,
     ) -> TalkResult<Talk> {
-        let found = self.find(account, talk).await?;
-        if found.state.options.is_imported && change.edited_greeting.is_some() {
+        let current = self.find(account, talk).await?;
+        if current.state.options.is_imported && change.edited_greeting.is_some() {
             let why = "the greeting of an imported talk is its first line: edit that line";
             return Err(TalkError::Impossible(why));
         }
 
-        let world = self.worlds.get(&found.world);
+        let world = self.worlds.get(&current.world);
         let greeter = world
             .as_ref()
-            .and_then(|world| world.chosen_greeter(&found));
-        let latest = (found.state.lines > 0).then_some(found.updated_at);
+            .and_then(|world| world.chosen_greeter(&current));
+        let last_line_at = (current.state.lines > 0).then_some(current.updated_at);
         let change = change
             .checked(greeter)?
-            .dated(&found.state.options.dates, latest)?;
+            .dated(&current.state.options.dates, last_line_at)?;
 
-        let changes_memories = change.is_separate.is_some() && latest.is_some();
-        let changed = match found.kind {
+        let changes_memories = change.is_separate.is_some() && last_line_at.is_some();
+        let changed = match current.kind {
             TalkKind::Room => {
                 Arc::unwrap_or_clone(self.change_room(account, talk.id, change).await?)
             }
-            TalkKind::Chat if self.change_chat(&found, change).await? => {
+            TalkKind::Chat if self.change_chat(&current, change).await? => {
                 self.find(account, talk).await?
             }
-            TalkKind::Chat => return Err(talk.unknown()),
+            TalkKind::Chat => return Err(talk.unknown_error()),
         };
 
         if changes_memories {
-            for of in Acquaintance::all_in(&found) {
-                self.store.void_summary(&of).await?;
+            for acquaintance in Acquaintance::all_in(&current) {
+                self.store.void_summary(&acquaintance).await?;
             }
         }
         Ok(changed)
     }
 
-    /// Returns false if the chat is gone. Its owner must have their name, which their lines keep if the persona changes.
+    /// Returns false if the chat is gone. `chat` must have its owner's name filled in, because their earlier lines keep
+    /// that name if the persona changes.
     pub(super) async fn change_chat(
         &self,
         chat: &Talk,
@@ -118,7 +120,8 @@ impl Talks {
             .await
     }
 
-    /// The owner's choices come first, so that nothing changes if they are refused.
+    /// Changes a room, and then the person's persona in it.
+    /// Only the owner may make the first change, so the persona stays as it is if that is refused.
     async fn change_room(
         &self,
         account: Uuid,
@@ -156,13 +159,13 @@ impl Talks {
         }
 
         let kind = self.kind_of(talk).await?;
-        let deleting = self
+        let result = self
             .run_bulk(account, move |talks| async move {
                 talks.port(kind)?.delete(account, talk.id).await
             })
             .await;
-        match deleting {
-            Err(TalkError::UnknownSession(_)) => Err(talk.unknown()),
+        match result {
+            Err(TalkError::UnknownSession(_)) => Err(talk.unknown_error()),
             deleted => deleted,
         }
     }
@@ -230,19 +233,23 @@ impl Talks {
     /// What a character remembers of a person when the two are alone, from all their talks.
     pub async fn notebook(
         &self,
-        of: &Acquaintance,
+        acquaintance: &Acquaintance,
         query: NotebookQuery,
     ) -> TalkResult<Vec<NotebookEntry>> {
-        Ok(parlor_memory::notebook(&self.parts.memory, of, query).await?)
+        Ok(parlor_memory::notebook(&self.parts.memory, acquaintance, query).await?)
     }
 
     /// Makes a character forget a person in every world, and remember only `notes`.
-    pub async fn forget(&self, of: &Acquaintance, notes: &str) -> TalkResult<()> {
-        Ok(parlor_memory::forget_person(&self.parts.memory, of, notes).await?)
+    pub async fn forget(&self, acquaintance: &Acquaintance, notes: &str) -> TalkResult<()> {
+        Ok(parlor_memory::forget_person(&self.parts.memory, acquaintance, notes).await?)
     }
 
     /// Replaces a character's summary of a person with their own text.
-    pub async fn replace_summary(&self, of: &Acquaintance, notes: &str) -> TalkResult<()> {
-        Ok(parlor_memory::replace_summary(&self.parts.memory, of, notes).await?)
+    pub async fn replace_summary(
+        &self,
+        acquaintance: &Acquaintance,
+        notes: &str,
+    ) -> TalkResult<()> {
+        Ok(parlor_memory::replace_summary(&self.parts.memory, acquaintance, notes).await?)
     }
 }

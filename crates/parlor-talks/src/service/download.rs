@@ -30,7 +30,9 @@ impl Talks {
         Ok(TalkDownload {
             talks: self.clone(),
             account,
-            reader: talk.seat_of(account).ok_or_else(|| wanted.unknown())?,
+            reader: talk
+                .seat_of(account)
+                .ok_or_else(|| wanted.unknown_error())?,
             characters: talk
                 .seated()
                 .filter(|member| !member.is_person())
@@ -58,7 +60,8 @@ impl TalkDownload {
             };
             heard = self.talks.store.talk_lines(talk, filter).await?;
             if heard.is_empty() {
-                // The rest is unheard, unless the talk is gone or has become a room. Then the file must not seem whole.
+                // Either they heard none of the remaining lines, or the talk is gone or has become a room. In those two
+                // cases this fails, so that the download doesn't look complete.
                 self.talks
                     .load_for(self.account, TalkRef::from(&**talk))
                     .await?;
@@ -67,7 +70,11 @@ impl TalkDownload {
             heard.retain(|line| !line.changes.deleted);
         }
 
-        let greeting = is_first.then(|| self.greeting(heard.first())).flatten();
+        let greeting = if is_first {
+            self.greeting(heard.first())
+        } else {
+            None
+        };
         let options = talk.options_for(self.account);
         let piece = ChatTranscript {
             title: Some(talk.state.title.clone()).filter(|title| !title.is_empty()),
@@ -83,7 +90,7 @@ impl TalkDownload {
             is_separate: options.is_separate,
             lines: greeting
                 .into_iter()
-                .chain(heard.into_iter().map(|line| self.line(line)))
+                .chain(heard.into_iter().map(|line| self.transcript_line(line)))
                 .collect(),
         };
         Ok((piece, (after < end).then_some(after)))
@@ -116,7 +123,7 @@ impl TalkDownload {
         })
     }
 
-    fn line(&self, line: TalkLine) -> TranscriptLine {
+    fn transcript_line(&self, line: TalkLine) -> TranscriptLine {
         TranscriptLine {
             by: match line.role {
                 _ if line.is_narration() => TranscriptSpeaker::Narrator,
@@ -141,11 +148,13 @@ impl TalkDownload {
     }
 
     fn audience_of(&self, line: &TalkLine) -> TranscriptAudience {
-        let heard: Vec<_> = (0..self.characters.len())
+        let hearers: Vec<_> = (0..self.characters.len())
             .filter(|index| line.audience.contains(&self.characters[*index]))
             .collect();
+        let is_partial = line.whisper || hearers.len() < self.characters.len();
         TranscriptAudience {
-            characters: (line.whisper || heard.len() < self.characters.len()).then_some(heard),
+            // `None` stands for all characters.
+            characters: is_partial.then_some(hearers),
             is_whisper: line.whisper,
             is_private: self.talk.is_from_chat(line) && !self.talk.state.options.shares_story,
         }

@@ -28,6 +28,7 @@ pub struct TalkExportLines {
     pub known: Arc<Talk>,
     /// The talk as it really is.
     whole: Arc<Talk>,
+    /// The order of the last line that has been read.
     after: u32,
     /// The talk's own lines come first, and then the gossip about the person's.
     is_at_gossip: bool,
@@ -112,7 +113,10 @@ impl TalkExportLines {
             match lines.last() {
                 Some(last) => self.after = last.order,
                 None if self.is_at_gossip => return Ok(Vec::new()),
-                None => (self.after, self.is_at_gossip) = (0, true),
+                None => {
+                    self.after = 0;
+                    self.is_at_gossip = true;
+                }
             }
 
             let reader = talk.person(self.account);

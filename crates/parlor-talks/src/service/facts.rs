@@ -30,6 +30,7 @@ impl Talks {
         if posting == FactPosting::Full {
             return Err(TalkError::TooManyFacts);
         }
+        // Other processes cache a world's facts for this long.
         tokio::time::sleep(FACTS_FRESH_FOR).await;
         Ok(())
     }
@@ -47,6 +48,7 @@ impl Talks {
         }
 
         let is_known = self.store.withdraw_fact(&world.name, id).await?;
+        // Other processes cache a world's facts for this long.
         tokio::time::sleep(FACTS_FRESH_FOR).await;
         Ok(is_known)
     }

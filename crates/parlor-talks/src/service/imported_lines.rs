@@ -38,6 +38,7 @@ pub(super) fn imported_lines(
     let mut imported = Vec::with_capacity(lines.len());
     for (order, line) in (1..).zip(lines) {
         heard_at += TICK;
+        // Each line is said after the previous one, but not after it is heard.
         said_at = line.at.unwrap_or(said_at).max(said_at + TICK).min(heard_at);
         // A line counts as answered if the next one has the id of its answer.
         id = match line.by {
@@ -49,10 +50,8 @@ pub(super) fn imported_lines(
         let (role, care) = if line.by == TranscriptSpeaker::Person {
             let pain = phrases.pain_of_sentence(&line.text, &[]);
             stretch = stretch_after(stretch.as_ref(), id, pain.as_ref(), said_at);
-            (
-                SpeakerRole::User,
-                stretch.as_ref().map(|stretch| stretch.care.clone()),
-            )
+            let care = stretch.as_ref().map(|stretch| stretch.care.clone());
+            (SpeakerRole::User, care)
         } else {
             let care = stretch.as_ref().map(|stretch| &stretch.care);
             (SpeakerRole::Ai, care.map(LineCare::followed))
@@ -98,29 +97,33 @@ pub(super) fn earlier_personas(
     let mut earlier = EarlierPersonas::default();
     for (index, imported) in own_lines.iter().enumerate() {
         let next = own_lines.get(index + 1);
-        let is_own = imported.name == own_name
+        let uses_own_name = imported.name == own_name
             || imported.name == NAMELESS
             || !is_person_name(&imported.name);
+        // One persona is recorded at the end of each run of lines under one name. A last run under the person's own
+        // name needs none.
         let until = match next {
             Some(next) if next.name == imported.name => continue,
             Some(next) => next.line.at - TICK,
-            None if is_own => break,
+            None if uses_own_name => break,
             None => lines.last().map_or(imported.line.at, |last| last.line.at),
         };
 
-        earlier.push(match is_own {
-            true => EarlierPersona {
+        let persona = if uses_own_name {
+            EarlierPersona {
                 until,
                 id: own_id,
                 name: own_name.into(),
-            },
-            // Like the id of a deleted persona, this one leads nowhere.
-            false => EarlierPersona {
+            }
+        } else {
+            EarlierPersona {
                 until,
+                // Like the id of a deleted persona, this id belongs to no stored persona.
                 id: Some(Uuid::new_v5(&talk.0, imported.name.as_bytes())),
                 name: imported.name.as_str().into(),
-            },
-        });
+            }
+        };
+        earlier.push(persona);
     }
     earlier
 }

@@ -18,7 +18,7 @@ const TALKS_MAX: u32 = 100;
 
 #[derive(Debug, Default)]
 pub struct CaseLeads {
-    /// It has every suspect, and is empty during a stretch of care.
+    /// Has an entry for every suspect, but is empty during a stretch of care.
     pub topics: TalkTopics,
     /// The player's latest line and the suspect whom it accuses, if it is an accusation.
     pub accusing: Option<(MessageId, Slug)>,
@@ -32,8 +32,8 @@ struct RecentTalk {
 }
 
 impl Talks {
-    /// The leads of a case. Trust is won in a single talk, so that of `current` counts, or else that of the latest talk
-    /// with each suspect.
+    /// The leads of a case. A suspect's trust is won within one talk, so it is taken from the talk `current`, or else
+    /// from the latest talk with that suspect.
     pub async fn leads(
         &self,
         world: &World,
@@ -64,6 +64,7 @@ impl Talks {
                 .iter()
                 .find_map(|talk| talk.treatments_of(me))
                 .unwrap_or_default();
+            // The playthrough's standing with the suspect takes precedence over the trust from the talk.
             listeners[0].trust = playthrough
                 .standing(&me.slug)
                 .or_else(|| Some(OpenTopics::next_trust(&treatments)));
@@ -76,16 +77,14 @@ impl Talks {
             topics.push((me.slug.clone(), OpenTopics { mind }.list(treatments.len())));
         }
 
-        let talk = recent.first();
-        let lines = talk.map_or(&[][..], |talk| &talk.lines);
-        if self
-            .needs_care(player.owner, talk.map(|recent| &recent.talk), lines)
-            .await?
-        {
+        let current_talk = recent.first();
+        let lines = current_talk.map_or(&[][..], |recent| &recent.lines);
+        let talk = current_talk.map(|recent| &recent.talk);
+        if self.needs_care(player.owner, talk, lines).await? {
             topics.clear();
         }
 
-        let accusing = match talk {
+        let accusing = match current_talk {
             Some(talk) if case.accused().is_none() => talk.accusation(world),
             _ => None,
         };
@@ -124,19 +123,21 @@ impl Talks {
         current: Option<ConversationId>,
     ) -> TalkResult<Vec<RecentTalk>> {
         let mut talks = self.seated_talks(player).await?;
+        // The sort is stable, so this only moves the current talk to the front.
         talks.sort_by_key(|talk| Some(talk.id) != current);
         let needs_trust = OpenTopics::trust_needed(world).is_some();
 
-        let mut unmet = if needs_trust {
+        let mut unmet_suspects = if needs_trust {
             world.public_cast().collect()
         } else {
             Vec::new()
         };
         let mut recent = Vec::new();
         for talk in talks {
-            let unmet_before = unmet.len();
-            unmet.retain(|suspect| seat_of(&talk, suspect).is_none());
-            if recent.is_empty() || unmet.len() < unmet_before {
+            let unmet_before = unmet_suspects.len();
+            unmet_suspects.retain(|suspect| seat_of(&talk, suspect).is_none());
+            let has_new_suspect = unmet_suspects.len() < unmet_before;
+            if recent.is_empty() || has_new_suspect {
                 recent.extend(self.recent_talk(talk, player.owner).await?);
             }
         }
@@ -147,7 +148,7 @@ impl Talks {
         let Some(seat) = talk.seat_of(player) else {
             return Ok(None);
         };
-        // The player's next line will be the last of those that count.
+        // One line fewer is read, because the player's next line will count too.
         let limit = TREATED_LINES_MAX as u32 - 1;
         let lines = self.lines_before(&talk, player, u32::MAX, limit).await?;
         Ok(Some(RecentTalk { talk, seat, lines }))
@@ -157,24 +158,29 @@ impl Talks {
 impl RecentTalk {
     /// How each of the player's lines has treated a suspect, or `None` if the suspect has no seat here.
     fn treatments_of(&self, suspect: &Character) -> Option<Vec<Option<Treatment>>> {
-        let theirs = seat_of(&self.talk, suspect)?;
+        let suspect_seat = seat_of(&self.talk, suspect)?;
         Some(
             self.lines
                 .iter()
-                .filter(|line| self.is_own(line) && line.audience.contains(&theirs))
+                .filter(|line| self.is_players_line(line) && line.audience.contains(&suspect_seat))
                 .map(|line| Treatment::of(&line.text, &suspect.name))
                 .collect(),
         )
     }
 
+    /// The id of the player's latest line and the suspect whom it accuses, if that line is an accusation.
     fn accusation(&self, world: &World) -> Option<(MessageId, Slug)> {
-        let position = self.lines.iter().rposition(|line| self.is_own(line))?;
+        let position = self
+            .lines
+            .iter()
+            .rposition(|line| self.is_players_line(line))?;
         let line = &self.lines[position];
         let accused = match LineAccusation::of(world, &line.text)? {
             LineAccusation::Named(suspect) => &suspect.slug,
             LineAccusation::Addressee => {
                 let seat = match line.to[..] {
                     [only] => only,
+                    // The line addresses nobody, so it accuses whoever has answered it.
                     [] => self.lines.get(position + 1)?.seat,
                     _ => return None,
                 };
@@ -187,7 +193,7 @@ impl RecentTalk {
             .then(|| (line.id, accused.clone()))
     }
 
-    fn is_own(&self, line: &TalkLine) -> bool {
+    fn is_players_line(&self, line: &TalkLine) -> bool {
         line.seat == self.seat && !line.is_narration()
     }
 }

@@ -31,7 +31,7 @@ impl Talks {
         limit: u32,
     ) -> PortResult<Page<Talk>> {
         let page = self.store.talks(account, selection, after, limit).await?;
-        self.know_characters(&page.items).await;
+        self.refresh_unknown_casts(&page.items).await;
         Ok(Page {
             items: page
                 .items
@@ -56,8 +56,8 @@ impl Talks {
     pub async fn list(&self, account: Uuid, limit: u32) -> PortResult<LatestTalks> {
         let mut talks = Vec::new();
         let mut next = None;
-        for read in (0..limit).step_by(READ_AT_ONCE as usize) {
-            let size = READ_AT_ONCE.min(limit - read);
+        for read_count in (0..limit).step_by(READ_AT_ONCE as usize) {
+            let size = READ_AT_ONCE.min(limit - read_count);
             let page = self
                 .talks_of(account, &TalkSelection::Chats, next, size)
                 .await?;
@@ -85,17 +85,20 @@ impl Talks {
     }
 
     /// True if the person has a talk with the character.
-    pub async fn has_met(&self, of: &Acquaintance) -> PortResult<bool> {
+    pub async fn has_met(&self, acquaintance: &Acquaintance) -> PortResult<bool> {
         let has_met_in_room = self
-            .met_in_rooms(of.owner)
+            .met_in_rooms(acquaintance.owner)
             .await?
             .iter()
-            .any(|(world, me)| *world == of.world && me.slug == of.character);
+            .any(|(world, me)| *world == acquaintance.world && me.slug == acquaintance.character);
         if has_met_in_room {
             return Ok(true);
         }
 
-        let chats = self.store.talks(of.owner, &of.into(), None, 1).await?;
+        let chats = self
+            .store
+            .talks(acquaintance.owner, &acquaintance.into(), None, 1)
+            .await?;
         Ok(!chats.items.is_empty())
     }
 

@@ -61,7 +61,8 @@ impl Talks {
 
     /// The room in which an invitation, given by its code or link, gives a seat now.
     pub async fn invited_to(&self, invitation: &str) -> TalkResult<Talk> {
-        Ok(self.with_current_cast(self.rooms()?.invited_to(invitation).await?))
+        let room = self.rooms()?.invited_to(invitation).await?;
+        Ok(self.with_current_cast(room))
     }
 
     /// Accepts an invitation by its code or link. A person who already has a seat keeps it.
@@ -89,7 +90,7 @@ impl Talks {
             Some(found) if found.owner == owner => Ok(found.is_chat().then_some(found.world)),
             // The room's own rules refuse a member who is not its owner.
             Some(found) if talk.kind != Some(TalkKind::Chat) && !found.is_chat() => Ok(None),
-            _ => Err(talk.unknown()),
+            _ => Err(talk.unknown_error()),
         }
     }
 
@@ -102,7 +103,7 @@ impl Talks {
         newcomer: Option<(RoomCharacter, Name)>,
     ) -> TalkResult<Option<Arc<Talk>>> {
         let visitor = self.visitor(owner).await?;
-        let moving_lines = self
+        let result = self
             .run_bulk(owner, move |talks| async move {
                 talks
                     .rooms()?
@@ -110,7 +111,7 @@ impl Talks {
                     .await
             })
             .await;
-        let room = match moving_lines {
+        let room = match result {
             Ok(room) => Some(room),
             Err(_) if self.world_if_still_a_chat(owner, chat).await?.is_none() => None,
             Err(error) => return Err(error),

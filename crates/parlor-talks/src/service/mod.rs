@@ -71,7 +71,7 @@ use uuid::Uuid;
 pub struct Talks {
     pub store: Arc<dyn TalkStore>,
     pub worlds: Worlds,
-    /// Every process has them, so that whichever deletes something also withholds the answers that drew on it.
+    /// Every process has these, so that the one that deletes something can also withhold the answers that drew on it.
     parts: Arc<TalkParts>,
     /// `None` in a process that only reads chats.
     chats: Option<Arc<dyn Chat>>,
@@ -103,7 +103,7 @@ impl Talks {
         )
     }
 
-    /// Lets it take lines in the kinds of talk that this process serves.
+    /// Lets the service take lines in the kinds of talk that this process serves.
     #[must_use]
     pub fn serving(self, chats: Option<Arc<dyn Chat>>, rooms: Option<RoomService>) -> Self {
         Self {
@@ -116,15 +116,15 @@ impl Talks {
     /// The person with this account, with the name that characters and other members may call them. They have the rights
     /// of the program that embeds this service, which a gateway narrows to those of their token.
     pub async fn visitor(&self, account: Uuid) -> TalkResult<Visitor> {
-        let found = self
+        let stored = self
             .store
             .account(AccountId(account))
             .await?
             .ok_or(TalkError::NoAccount)?;
         Ok(Visitor {
             account,
-            username: found.username.to_string(),
-            name: found.called(),
+            username: stored.username.to_string(),
+            name: stored.called(),
             may_edit: true,
         })
     }

@@ -49,9 +49,10 @@ impl Talks {
             is_default: false,
         })?;
         let is_added = self.store.add_persona(&persona).await?;
-        is_added
-            .then_some(persona)
-            .ok_or(TalkError::TooManyPersonas)
+        if !is_added {
+            return Err(TalkError::TooManyPersonas);
+        }
+        Ok(persona)
     }
 
     /// Like [`Self::add_persona`], unless the owner still has a persona that was added with these words.
@@ -63,19 +64,19 @@ impl Talks {
         let name = words.name.as_deref().unwrap_or_default();
         let description = words.description.as_deref().unwrap_or_default();
         let digest = ImportDigest::of("persona").and(name).and(description);
-        let earlier = self.store.imported_as(owner.account, digest).await?;
-        let known = self
+        let imported_id = self.store.imported_as(owner.account, digest).await?;
+        let existing = self
             .store
             .personas(owner.account)
             .await?
             .into_iter()
             .find(|persona| {
-                Some(persona.id) == earlier
+                Some(persona.id) == imported_id
                     || (persona.name == name.trim() && persona.description == description.trim())
             });
 
-        let is_new = known.is_none();
-        let persona = match known {
+        let is_new = existing.is_none();
+        let persona = match existing {
             Some(persona) => persona,
             None => self.add_persona(owner, words).await?,
         };
@@ -106,9 +107,10 @@ impl Talks {
         }
 
         let is_changed = self.store.change_persona(&persona).await?;
-        is_changed
-            .then_some(persona)
-            .ok_or(TalkError::UnknownPersona)
+        if !is_changed {
+            return Err(TalkError::UnknownPersona);
+        }
+        Ok(persona)
     }
 
     /// In the talks that had the persona, the person is themselves again. Their earlier lines keep its name.
@@ -131,7 +133,10 @@ impl Talks {
         }
 
         let is_deleted = self.store.delete_persona(owner, id).await?;
-        is_deleted.then_some(()).ok_or(TalkError::UnknownPersona)
+        if !is_deleted {
+            return Err(TalkError::UnknownPersona);
+        }
+        Ok(())
     }
 
     /// The talks in which a person plays this persona, or has played it.
@@ -154,7 +159,8 @@ impl Talks {
         world: &Slug,
         setup: &mut TalkSetup,
     ) -> TalkResult<()> {
-        // A player can rewrite their personas at any time, so none applies unasked where they only play.
+        // A player can rewrite a persona at any time, so the default is not applied in a world with
+        // `players_only_play`.
         if setup.options.persona.is_none()
             && !owner.is_guest()
             && self.check_players_may_edit(world).is_ok()

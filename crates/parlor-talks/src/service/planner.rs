@@ -79,7 +79,7 @@ impl<'a> RoomPlanner<'a> {
 
     /// Finds the speakers of a group chat by name in the partner's world. Among namesakes, the partner comes first, and
     /// then the person's own character.
-    pub(crate) async fn group(
+    pub(crate) async fn find_group(
         &self,
         world: &World,
         partner: &Arc<Character>,
@@ -88,14 +88,18 @@ impl<'a> RoomPlanner<'a> {
         // Another process may have just created them.
         self.talks.chats()?.look_for_newcomers().await;
         let world = self.talks.world_of_talks(world.name.as_str())?;
-        rooms_of(&world)?;
+        room_settings(&world)?;
 
-        let own = world
+        let own_characters = world
             .listed_for(self.viewer.account)
             .filter(|me| self.viewer.owns(me))
             .chain(world.guests_of(self.account.0));
         let mut by_name = HashMap::new();
-        for me in [partner].into_iter().chain(own).chain(world.public_cast()) {
+        for me in [partner]
+            .into_iter()
+            .chain(own_characters)
+            .chain(world.public_cast())
+        {
             by_name.entry(me.name.to_lowercase()).or_insert(me);
             by_name
                 .entry(me.name_in_talks().to_lowercase())
@@ -119,7 +123,8 @@ impl<'a> RoomPlanner<'a> {
         Ok(found)
     }
 
-    /// Who [`parlor_model::talks::talk::Talk::greeter`] will be.
+    /// The character who will greet in the planned room, as [`parlor_model::talks::talk::Talk::greeter`] will find
+    /// them.
     pub(crate) fn greeter(&self, room: &NewRoom) -> Option<Arc<Character>> {
         if room.joined.is_some() {
             return None;
@@ -137,13 +142,15 @@ impl<'a> RoomPlanner<'a> {
     fn worlds(&self, name: Option<&str>) -> TalkResult<Vec<Arc<World>>> {
         if let Some(name) = name {
             let world = self.talks.world_of_talks(name)?;
-            rooms_of(&world)?;
+            room_settings(&world)?;
             return Ok(vec![world]);
         }
-        let all = self.talks.worlds.all();
+
+        let running = self.talks.worlds.all();
         let mut worlds = self.talks.worlds.with_placeholders();
-        worlds.retain(|world| rooms_of(world).is_ok());
-        match all.first() {
+        worlds.retain(|world| room_settings(world).is_ok());
+        // If no world offers a room, the error names the first running world.
+        match running.first() {
             Some(first) if worlds.iter().all(|world| self.has_nobody_in(world)) => {
                 Err(TalkError::NoRooms(first.name.clone()))
             }
@@ -159,37 +166,41 @@ impl<'a> RoomPlanner<'a> {
         world.is_placeholder() && characters.next().is_none()
     }
 
-    /// Plans a room in one of these worlds that has all the wanted characters. Of several, it takes the first of those in
-    /// which most of them are at home.
+    /// Plans a room in one of these worlds that has all the wanted characters. If several do, it takes the first world
+    /// with the fewest characters who are only guests there.
     async fn with_characters(
         &self,
         worlds: &[Arc<World>],
         wanted: &[String],
     ) -> TalkResult<NewRoom> {
-        let mut found_max = 0;
+        let mut most_found = 0;
         let mut best: Option<(usize, &Arc<World>, Vec<NamedCharacter>)> = None;
         for world in worlds {
             let characters = self.characters(world, wanted).await?;
-            found_max = found_max.max(characters.len());
+            most_found = most_found.max(characters.len());
             if characters.len() < wanted.len() {
                 continue;
             }
 
-            let guests = characters
+            let guest_count = characters
                 .iter()
                 .filter_map(|(me, _)| world.character(&me.slug))
                 .filter(|me| world.is_guest(me))
                 .count();
-            if best.as_ref().is_none_or(|(fewest, ..)| guests < *fewest) {
-                best = Some((guests, world, characters));
+            if best
+                .as_ref()
+                .is_none_or(|(fewest, ..)| guest_count < *fewest)
+            {
+                best = Some((guest_count, world, characters));
             }
-            if guests == 0 {
+            if guest_count == 0 {
                 break;
             }
         }
 
         let Some((_, world, mut characters)) = best else {
-            return Err(self.unseated(worlds, &wanted[found_max]));
+            // The search stops at the first missing character, so this is the one that no world got past.
+            return Err(self.no_seat_error(worlds, &wanted[most_found]));
         };
         let mut seen = HashSet::new();
         characters.retain(|(me, _)| seen.insert((me.slug.clone(), me.companion)));
@@ -201,8 +212,8 @@ impl<'a> RoomPlanner<'a> {
         })
     }
 
-    /// Why no table in these worlds has a seat for this character.
-    fn unseated(&self, worlds: &[Arc<World>], character: &str) -> TalkError {
+    /// The error for a character who can't have a seat in a room in any of these worlds.
+    fn no_seat_error(&self, worlds: &[Arc<World>], character: &str) -> TalkError {
         if worlds
             .iter()
             .any(|world| self.viewer.find_named(world, character).is_some())
@@ -240,13 +251,16 @@ impl<'a> RoomPlanner<'a> {
         // Another process may have just created the missing ones.
         chat.look_for_newcomers().await;
         let refreshed = self.talks.worlds.get(&world.name);
-        Ok(refreshed.map_or(found, |world| self.cast_members(&world, wanted)))
+        Ok(match refreshed {
+            Some(world) => self.cast_members(&world, wanted),
+            None => found,
+        })
     }
 
     fn cast_members(&self, world: &World, wanted: &[String]) -> Vec<NamedCharacter> {
         wanted
             .iter()
-            .map_while(|text| self.viewer.find_for_table(world, text))
+            .map_while(|text| self.viewer.find_for_room(world, text))
             .map(of_cast)
             .collect()
     }
@@ -272,7 +286,7 @@ impl<'a> RoomPlanner<'a> {
     ) -> TalkResult<NewRoom> {
         let store = &self.talks.store;
         let world = self.talks.world(conversation.world.as_str())?;
-        let rooms = rooms_of(&world)?;
+        let rooms = room_settings(&world)?;
         let (mut characters, companions) = self.participants(&world, &conversation).await?;
         characters.truncate(rooms.characters_max);
 
@@ -301,7 +315,7 @@ impl<'a> RoomPlanner<'a> {
             companions,
             ..JoinedTalk::default()
         };
-        joined(&world, characters, talk)
+        plan_joined_room(&world, characters, talk)
     }
 
     /// A conversation's participants who are still around, and the person's other companions.
@@ -323,14 +337,14 @@ impl<'a> RoomPlanner<'a> {
             .store
             .owned_conversation(self.account, conversation.id)
             .await?;
-        let (there, others): (Vec<_>, Vec<_>) = companions.iter().partition(|companion| {
+        let (participants, others): (Vec<_>, Vec<_>) = companions.iter().partition(|companion| {
             record
                 .iter()
                 .flat_map(|record| &record.participants)
-                .any(|other| other.companion == companion.id)
+                .any(|participant| participant.companion == companion.id)
         });
         Ok((
-            there.into_iter().map(of_companion).collect(),
+            participants.into_iter().map(of_companion).collect(),
             others.into_iter().map(of_companion).collect(),
         ))
     }
@@ -347,7 +361,7 @@ impl<'a> RoomPlanner<'a> {
         }
 
         let crowds = self.talks.store.crowds(&world.name, CROWD_MAX).await?;
-        let here = crowds
+        let arrived = crowds
             .iter()
             .filter(|crowd| crowd.place == place.slug)
             .flat_map(|crowd| &crowd.people)
@@ -357,9 +371,9 @@ impl<'a> RoomPlanner<'a> {
         let at_home = world
             .public_cast()
             .filter(|me| crowds.is_empty() && me.place.as_ref() == Some(&place.slug));
-        let characters = here
+        let characters = arrived
             .chain(at_home)
-            .take(rooms_of(world)?.characters_max)
+            .take(room_settings(world)?.characters_max)
             .map(of_cast)
             .collect();
 
@@ -372,7 +386,7 @@ impl<'a> RoomPlanner<'a> {
             scene,
             ..JoinedTalk::default()
         };
-        joined(world, characters, talk)
+        plan_joined_room(world, characters, talk)
     }
 
     /// The text and time of a move's scene, if it is among the latest that took place here.
@@ -391,15 +405,16 @@ impl<'a> RoomPlanner<'a> {
         Ok(latest
             .items
             .into_iter()
-            .find(|read| read.id == id)
-            .filter(|read| {
-                read.from
+            .find(|scene| scene.id == id)
+            .filter(|scene| {
+                scene
+                    .from
                     .as_ref()
                     .is_some_and(|from| from.slug == place.slug)
             })
-            .map(|read| match read.outcome() {
-                Some(outcome) => (format!("{} {outcome}", read.incident.text), read.sent_at),
-                None => (read.incident.text, read.sent_at),
+            .map(|scene| match scene.outcome() {
+                Some(outcome) => (format!("{} {outcome}", scene.incident.text), scene.sent_at),
+                None => (scene.incident.text, scene.sent_at),
             }))
     }
 }
@@ -430,7 +445,11 @@ fn find_place<'a>(worlds: &'a [Arc<World>], slug: &str) -> TalkResult<(&'a World
         .ok_or_else(|| TalkError::UnknownPlace(excerpt(slug)))
 }
 
-fn joined(world: &World, characters: Vec<NamedCharacter>, talk: JoinedTalk) -> TalkResult<NewRoom> {
+fn plan_joined_room(
+    world: &World,
+    characters: Vec<NamedCharacter>,
+    talk: JoinedTalk,
+) -> TalkResult<NewRoom> {
     if characters.is_empty() {
         return Err(TalkError::NobodyThere);
     }
@@ -445,7 +464,8 @@ fn joined(world: &World, characters: Vec<NamedCharacter>, talk: JoinedTalk) -> T
     })
 }
 
-fn rooms_of(world: &World) -> Result<Rooms, TalkError> {
+/// The world's settings for rooms. Fails if it has no rooms.
+fn room_settings(world: &World) -> Result<Rooms, TalkError> {
     Rooms::of(world)
         .ok()
         .flatten()
@@ -458,8 +478,11 @@ pub(super) fn of_cast(me: &Arc<Character>) -> NamedCharacter {
     (RoomCharacter { slug, companion }, me.name_in_talks())
 }
 
-fn of_companion(one: &Companion) -> NamedCharacter {
-    let slug = one.character.clone();
-    let companion = Some(one.id);
-    (RoomCharacter { slug, companion }, one.name.as_str().into())
+fn of_companion(owned: &Companion) -> NamedCharacter {
+    let slug = owned.character.clone();
+    let companion = Some(owned.id);
+    (
+        RoomCharacter { slug, companion },
+        owned.name.as_str().into(),
+    )
 }

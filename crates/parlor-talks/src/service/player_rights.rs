@@ -27,7 +27,7 @@ impl Talks {
         self.check_players_may_edit(world)
     }
 
-    /// A player who only plays begins a talk as the world's author has written it.
+    /// Refuses a player who only plays any choice that departs from the talk as the world's author has written it.
     pub(super) fn check_choices(
         &self,
         visitor: &Visitor,
@@ -35,6 +35,7 @@ impl Talks {
         choices: &TalkChoices,
     ) -> TalkResult<()> {
         let chosen = &choices.changeable;
+        // This copy keeps only the choices that don't count as editing.
         let harmless = TalkChange {
             title: chosen.title.clone(),
             greeting: chosen.greeting,
@@ -66,6 +67,7 @@ impl Talks {
     }
 }
 
+/// True for the commands that a player who only plays may use.
 pub(super) fn is_play(command: &TalkCommand) -> bool {
     matches!(
         command,

@@ -57,12 +57,10 @@ impl Talks {
         let text = given.text.map(Self::fact_text).transpose()?;
         let id = match (given.id, &text) {
             (Some(id), _) => world.plot.fact_id(&world.name, id),
-            (None, Some(text)) => world
-                .plot
-                .facts
-                .all()
-                .find(|fact| fact.text == *text)
-                .map_or_else(|| world.plot.fact_id(&world.name, text), |fact| fact.id),
+            (None, Some(text)) => match world.plot.facts.all().find(|fact| fact.text == *text) {
+                Some(fact) => fact.id,
+                None => world.plot.fact_id(&world.name, text),
+            },
             (None, None) => return Err(TalkError::UnknownFact),
         };
         if text.is_none() && !self.is_fact(world, player, id).await? {
@@ -72,6 +70,7 @@ impl Talks {
         let in_file = world.plot.facts.get(id);
         let fact = PlaythroughFact {
             id,
+            // A text that equals the one in the world file is not stored.
             text: text.filter(|text| in_file.is_none_or(|fact| fact.text != *text)),
             known_by: CastCircle::default(),
             secret: false,
@@ -157,6 +156,7 @@ impl Talks {
                 }
             }
         };
+        // Other processes may be unaware of the change for `FACTS_FRESH_FOR`.
         tokio::join!(disconnecting, tokio::time::sleep(FACTS_FRESH_FOR));
         Ok(loaded)
     }
@@ -193,8 +193,8 @@ impl Talks {
     }
 }
 
-/// The key under which the sizes of a player's saves are counted. It is not that of their lines, so a game that saves
-/// often doesn't keep its player from talking.
+/// The key under which the sizes of a player's saves are counted. It differs from the key for their lines, so that a
+/// game that saves often doesn't keep its player from talking.
 fn allowance_for_saves(account: Uuid) -> Uuid {
     Uuid::new_v5(&account, b"saves")
 }

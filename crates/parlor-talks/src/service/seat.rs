@@ -67,7 +67,7 @@ impl TalkSeat {
             .is_none_or(|me| CastView::of(&self.visitor).may_see(me))
     }
 
-    /// Says a line. Returns it at least if it had been said before.
+    /// Says a line. Returns the stored line if it is a duplicate. A new line may or may not be returned.
     pub async fn say(&self, line: SentRoomLine) -> TalkResult<Option<NamedTalkLine>> {
         if line.actions.is_some() {
             self.check_may_edit()?;
@@ -127,8 +127,9 @@ impl TalkSeat {
         }))
     }
 
-    /// Changes who is at the table.
+    /// Changes who is in the room.
     pub async fn rearrange(&self, command: RoomCommand) -> TalkResult<()> {
+        // Even a player who only plays may come back to the room.
         let is_return = command == RoomCommand::SetPresent(None, true);
         if !is_return {
             self.check_may_edit()?;
@@ -142,7 +143,7 @@ impl TalkSeat {
     /// Carries out a request that makes a character write, and begins to wait for what follows from it. `talk` is as it
     /// was on subscribing.
     pub async fn ask(&self, talk: &Talk, request: SeatRequest) -> TalkResult<AwaitedAnswer> {
-        let asked = match request {
+        let asked_line = match request {
             SeatRequest::Line(line) => AskedLine {
                 line: self.say_and_read(talk, line).await?,
                 next: None,
@@ -161,7 +162,7 @@ impl TalkSeat {
             SeatRequest::Seating(_) => return Err(no_answer_follows().into()),
         };
 
-        Ok(AwaitedAnswer::to(&*self.talks.store, self.slot, talk, asked).await?)
+        Ok(AwaitedAnswer::for_line(&*self.talks.store, self.slot, talk, asked_line).await?)
     }
 
     async fn say_and_read(&self, talk: &Talk, line: SentRoomLine) -> TalkResult<TalkLine> {

@@ -37,7 +37,7 @@ impl TalkRef {
         Self { id, kind }
     }
 
-    pub(crate) fn unknown(self) -> TalkError {
+    pub(crate) fn unknown_error(self) -> TalkError {
         match self.kind {
             Some(TalkKind::Chat) => TalkError::UnknownSession(self.id),
             Some(TalkKind::Room) => TalkError::UnknownRoom,
@@ -69,7 +69,7 @@ impl LinePage {
     fn heard_by(self, talk: &Talk, reader: Uuid) -> TalkResult<TalkLineFilter> {
         let seat = talk
             .seat_of(reader)
-            .ok_or_else(|| TalkRef::from(talk).unknown())?;
+            .ok_or_else(|| TalkRef::from(talk).unknown_error())?;
         Ok(TalkLineFilter {
             heard_by: Some(seat),
             ..self.in_talk(talk.id)
@@ -83,7 +83,8 @@ impl Talks {
         let Some(found) = self.store.talk(talk.id, talk.kind).await? else {
             return Ok(None);
         };
-        self.know_characters(std::slice::from_ref(&found)).await;
+        self.refresh_unknown_casts(std::slice::from_ref(&found))
+            .await;
         Ok(Some(self.with_current_cast(found)))
     }
 
@@ -92,7 +93,7 @@ impl Talks {
         self.load(talk)
             .await?
             .filter(|found| found.seat_of(account).is_some())
-            .ok_or_else(|| talk.unknown())
+            .ok_or_else(|| talk.unknown_error())
     }
 
     /// The talk with this id and all its names, if the person has a seat in it.
@@ -118,7 +119,7 @@ impl Talks {
             Some(talk) if talk.owner == account && (talk.is_chat() || talk.began_as_chat()) => {
                 Ok(TalkRef::from(&talk))
             }
-            Some(_) => Err(named.unknown()),
+            Some(_) => Err(named.unknown_error()),
         }
     }
 
@@ -135,12 +136,16 @@ impl Talks {
     pub(crate) async fn kind_of(&self, talk: TalkRef) -> TalkResult<TalkKind> {
         match talk.kind {
             Some(kind) => Ok(kind),
-            None => Ok(self.load(talk).await?.ok_or_else(|| talk.unknown())?.kind),
+            None => Ok(self
+                .load(talk)
+                .await?
+                .ok_or_else(|| talk.unknown_error())?
+                .kind),
         }
     }
 
     /// Refreshes the casts if a character in one of these talks is unknown. Another process may just have created it.
-    pub(crate) async fn know_characters(&self, talks: &[Talk]) {
+    pub(crate) async fn refresh_unknown_casts(&self, talks: &[Talk]) {
         let has_unknown = talks.iter().any(|talk| {
             let mut characters = talk.seated().filter_map(|member| member.character.as_ref());
             self.worlds.get(&talk.world).is_some_and(|world| {
@@ -152,7 +157,7 @@ impl Talks {
         }
     }
 
-    /// A stored talk has its characters as they were when it last changed.
+    /// Brings a talk's characters up to date. The store has them as they were when the talk last changed.
     pub(crate) fn with_current_cast(&self, mut talk: Talk) -> Talk {
         if let Some(world) = self.worlds.get(&talk.world) {
             RoomRules::follow_cast(&mut talk, &world);
@@ -181,7 +186,8 @@ impl Talks {
         let mut filter = page.heard_by(talk, reader)?.in_pieces();
         let lines = self.store.talk_lines(talk, filter).await?;
 
-        // A page that is not full has ended with the talk, or at the limit on its size.
+        // A page that is not full has either reached the end of the talk, or been cut at the size limit. It was cut if
+        // one more line can be read beyond it.
         if let Some((first, last)) = lines.first().zip(lines.last())
             && lines.len() < page.limit as usize
         {
@@ -234,8 +240,9 @@ impl Talks {
         let mut filter = page.in_talk(talk.id);
         filter.gossip_about = Some(about);
 
-        let mut found = Vec::new();
+        let mut traced = Vec::new();
         for gossip in self.store.talk_lines(talk, filter).await? {
+            // Follow the chain of gossip back to the line that started it.
             let mut origin = None;
             let mut cause = gossip.passes_on;
             for _ in 0..GOSSIP_LINES_MAX {
@@ -243,8 +250,8 @@ impl Talks {
                 origin = Some(id);
                 cause = self.line(talk, id).await?.and_then(|line| line.passes_on);
             }
-            found.push((talk.named(gossip), origin));
+            traced.push((talk.named(gossip), origin));
         }
-        Ok(found)
+        Ok(traced)
     }
 }

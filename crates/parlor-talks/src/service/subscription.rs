@@ -17,8 +17,8 @@ use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep_until};
 use uuid::Uuid;
 
-/// A subscription that its room had given up is confirmed once nothing has come in for this long. By then a `leave`, or
-/// the end of the connection, that waited for a frozen process has been read.
+/// A subscription that its room had presumed lost is confirmed once the subscriber has sent nothing for this long. By
+/// then, a process that was frozen has read any `leave` or end of the connection that arrived meanwhile.
 const CONFIRM_AFTER: Duration = Duration::from_millis(250);
 
 /// Missed lines up to this size are held until the subscriber takes them. More are read again, with a permit.
@@ -41,6 +41,7 @@ struct Backlog {
 }
 
 impl Backlog {
+    /// If the missed lines are too large to hold, they are replaced by a filter with which they are read again.
     fn new(talk: Arc<Talk>, seat: SeatNumber, mut missed: MissedLines) -> Self {
         let texts = missed
             .latest
@@ -92,10 +93,11 @@ impl Talks {
             Some(TalkKind::Room) => None,
             _ => Some(self.load_for(visitor.account, talk).await?),
         };
-        let Some((chat, partner)) = found
+        let chat_with_partner = found
             .as_ref()
-            .and_then(|chat| Some((chat, chat.partner()?)))
-        else {
+            .and_then(|chat| Some((chat, chat.partner()?)));
+        // Only a chat has a partner, so any other talk is a room.
+        let Some((chat, partner)) = chat_with_partner else {
             let connection = self
                 .rooms()?
                 .connect(&visitor, talk.id, after, pieces)
@@ -169,26 +171,20 @@ impl Talks {
 }
 
 impl TalkSubscription {
-    /// The next of the missed lines, as many as may be held at once. Returns none once all have been taken.
+    /// The next of the missed lines, as many as may be held at once. Returns an empty list once all have been taken.
     pub async fn missed(&mut self) -> PortResult<Vec<NamedTalkLine>> {
         if let Some(backlog) = &mut self.backlog
             && let Some(filter) = &mut backlog.missed.earlier
         {
+            let talks = &self.seat.talks;
             if backlog.permit.is_none() {
-                backlog.permit = self
-                    .seat
-                    .talks
+                backlog.permit = talks
                     .parts
                     .catching_up
                     .acquire(self.seat.slot().account)
                     .await;
             }
-            let piece = self
-                .seat
-                .talks
-                .store
-                .talk_lines(&backlog.talk, *filter)
-                .await?;
+            let piece = talks.store.talk_lines(&backlog.talk, *filter).await?;
             if let Some(last) = piece.last() {
                 filter.after = last.order;
                 return Ok(piece
@@ -197,10 +193,12 @@ impl TalkSubscription {
                     .collect());
             }
         }
-        Ok(self
-            .backlog
-            .take()
-            .map_or_else(Vec::new, |backlog| backlog.missed.latest))
+
+        // The earlier lines have all been read, so only the ones in memory remain.
+        match self.backlog.take() {
+            Some(backlog) => Ok(backlog.missed.latest),
+            None => Ok(Vec::new()),
+        }
     }
 
     /// Waits for what happens next. Cancel-safe.
@@ -214,7 +212,7 @@ impl TalkSubscription {
             },
         };
         match update {
-            Some(update) => SubscriptionEvent::Update(self.noted(update)),
+            Some(update) => SubscriptionEvent::Update(self.watch_for_withholding(update)),
             None => SubscriptionEvent::FellBehind,
         }
     }
@@ -222,10 +220,11 @@ impl TalkSubscription {
     /// An update that is already waiting.
     pub fn waiting(&mut self) -> Option<TalkUpdate> {
         let update = self.updates.try_recv().ok()?;
-        Some(self.noted(update))
+        Some(self.watch_for_withholding(update))
     }
 
-    fn noted(&mut self, update: TalkUpdate) -> TalkUpdate {
+    /// Schedules a confirmation if the update says that lines are withheld. Returns the update unchanged.
+    fn watch_for_withholding(&mut self, update: TalkUpdate) -> TalkUpdate {
         if matches!(update, TalkUpdate::Withheld) {
             self.confirm_at = Some(Instant::now() + CONFIRM_AFTER);
         }
@@ -238,11 +237,11 @@ impl TalkSubscription {
         let store = &*self.seat.talks.store;
         match update {
             Some(update) => awaited.observe(update, store).await,
-            None => awaited.look(store).await,
+            None => awaited.check_store(store).await,
         }
     }
 
-    /// Call this when the subscriber has sent something, because more may follow.
+    /// Postpones a pending confirmation. Call this when the subscriber has sent something, because more may follow.
     pub fn put_off_confirming(&mut self) {
         if self.confirm_at.is_some() {
             self.confirm_at = Some(Instant::now() + CONFIRM_AFTER);

@@ -42,13 +42,14 @@ impl Talks {
             .lines_before(talk, account, u32::MAX, LATEST_LINES)
             .await?;
         let has_spoken = latest.iter().any(|line| line.account == Some(account));
-        cast.retain(
-            |(seat, me)| match latest.iter().rfind(|line| line.seat == *seat) {
-                _ if !has_spoken => begins_with_small_talk(me),
-                Some(line) if line.fallback => true,
-                _ => chat_model(&runtime, me).is_none(),
-            },
-        );
+        cast.retain(|(seat, me)| {
+            let last_line = latest.iter().rfind(|line| line.seat == *seat);
+            if !has_spoken {
+                return begins_with_small_talk(me);
+            }
+            // Only a script offers topics, which includes one that has stood in for a model.
+            last_line.is_some_and(|line| line.fallback) || chat_model(&runtime, me).is_none()
+        });
         if cast.is_empty() || self.needs_care(account, Some(talk), &latest).await? {
             return Ok(Vec::new());
         }
@@ -66,10 +67,15 @@ impl Talks {
             prompts.push((last_asked, prompt));
         }
 
-        prompts.sort_by_key(|(last_asked, prompt)| (*last_asked, !is_cross(prompt)));
+        prompts.sort_by_key(|(last_asked, prompt)| (*last_asked, !holds_grudge(prompt)));
         Ok(prompts
             .iter()
-            .map(|(_, prompt)| (prompt.speaker.slug.clone(), offered(&runtime, prompt)))
+            .map(|(_, prompt)| {
+                (
+                    prompt.speaker.slug.clone(),
+                    offered_topics(&runtime, prompt),
+                )
+            })
             .collect())
     }
 
@@ -98,7 +104,10 @@ impl Talks {
         let mut prompt = first_prompt(&runtime, character, Uuid::nil());
         self.add_grudges(world, ConversationId(Uuid::nil()), &mut prompt)
             .await?;
-        Ok(vec![(character.slug.clone(), offered(&runtime, &prompt))])
+        Ok(vec![(
+            character.slug.clone(),
+            offered_topics(&runtime, &prompt),
+        )])
     }
 
     async fn add_grudges(
@@ -126,9 +135,11 @@ impl Talks {
             world: world.name.clone(),
         };
         let (case, playthrough) = self.case(&player).await?;
-        let leads = self.leads(world, &player, (&case, &playthrough), talk);
+        let leads = self
+            .leads(world, &player, (&case, &playthrough), talk)
+            .await?;
 
-        let mut topics = leads.await?.topics;
+        let mut topics = leads.topics;
         topics.retain(|(slug, _)| suspects.contains(&slug));
         Ok(topics)
     }
@@ -145,14 +156,15 @@ impl Talks {
         let stretch = self.store.care_context(account, id).await?.stretch;
         let now = self.parts.clock().now();
 
-        Ok(stretch.is_some_and(|stretch| stretch.is_running(now))
-            || latest
-                .last()
-                .is_some_and(|line| line.care.is_some() && !line.changes.false_alarm))
+        let is_in_stretch = stretch.is_some_and(|stretch| stretch.is_running(now));
+        let ends_with_care = latest
+            .last()
+            .is_some_and(|line| line.care.is_some() && !line.changes.false_alarm);
+        Ok(is_in_stretch || ends_with_care)
     }
 }
 
-/// The characters who are at the table.
+/// The characters who are present in the talk, with their seats.
 fn seated_cast<'w>(room: &Talk, world: &'w World) -> Vec<(SeatNumber, &'w Arc<Character>)> {
     room.present()
         .filter_map(|member| {
@@ -167,7 +179,7 @@ fn begins_with_small_talk(me: &Character) -> bool {
     !me.is_roleplay_card()
 }
 
-fn is_cross(prompt: &Prompt) -> bool {
+fn holds_grudge(prompt: &Prompt) -> bool {
     prompt
         .quarrels
         .grudges
@@ -175,7 +187,7 @@ fn is_cross(prompt: &Prompt) -> bool {
         .any(|grudge| grudge.offender != prompt.speaker.name)
 }
 
-fn offered(runtime: &WorldRuntime, prompt: &Prompt) -> Vec<String> {
+fn offered_topics(runtime: &WorldRuntime, prompt: &Prompt) -> Vec<String> {
     runtime
         .dialect_of(&prompt.speaker)
         .map_or_else(Vec::new, |dialect| dialect.topics(prompt))
@@ -201,7 +213,7 @@ fn prompt_in(
     lines: &[TalkLine],
 ) -> Prompt {
     let person = room.seat_of(account);
-    let is_asked = |line: &TalkLine| {
+    let is_said_to_me = |line: &TalkLine| {
         Some(line.seat) == person
             && line.audience.contains(&seat)
             && (line.to.is_empty() || line.to.contains(&seat))
@@ -209,33 +221,38 @@ fn prompt_in(
     let memory = lines
         .iter()
         .filter(|line| !line.changes.deleted && !line.is_narration())
-        .filter(|line| line.seat == seat || is_asked(line))
+        .filter(|line| line.seat == seat || is_said_to_me(line))
         .map(|line| PromptLine {
-            from: match line.seat == seat {
-                true => me.name.clone(),
-                false => NAMELESS.into(),
+            from: if line.seat == seat {
+                me.name.clone()
+            } else {
+                NAMELESS.into()
             },
             text: line.text.clone(),
             kind: MessageKind::Line,
             sentiment: 0.0,
         });
 
-    // A statement that another character at the table has missed calls for care, too.
-    let has_missed = lines
+    // A line of the person's that no script has matched calls for care, even if it was said to another character.
+    let has_unmatched_line = lines
         .iter()
         .any(|line| line.account == Some(account) && line.changes.is_unmatched());
-    let tact = if has_missed {
+    let tact = if has_unmatched_line {
         Tact::Careful
     } else {
         Tact::Usual
     };
 
-    let latest = lines.iter().rfind(|line| is_asked(line));
+    let latest_to_me = lines.iter().rfind(|line| is_said_to_me(line));
     Prompt {
         tact,
         memory: memory.collect(),
         topic: room.state.topic.clone(),
         place: room.state.place.clone(),
-        ..first_prompt(runtime, me, latest.map_or(room.id.0, |line| line.id.0))
+        ..first_prompt(
+            runtime,
+            me,
+            latest_to_me.map_or(room.id.0, |line| line.id.0),
+        )
     }
 }

@@ -45,7 +45,9 @@ impl TalkTracer<'_> {
         let mut lines = self.carriers_in(&talk).await?;
         if is_chat {
             // The person is listed before their character.
-            lines.iter_mut().for_each(|line| line.audience.reverse());
+            for named in &mut lines {
+                named.audience.reverse();
+            }
         }
         Ok(Some(TracedTalk {
             kind: talk.kind,
@@ -65,6 +67,7 @@ impl TalkTracer<'_> {
         Ok(())
     }
 
+    /// The wanted lines, and the lines that gossip links to them.
     async fn carriers_in(&self, talk: &Talk) -> PortResult<Vec<NamedTalkLine>> {
         let mut filter = TalkLineFilter {
             after: talk.state.lines.saturating_sub(self.lines_max),
@@ -96,8 +99,8 @@ impl TalkTracer<'_> {
         let mut found = Vec::new();
         for id in carriers {
             let line = match wanted.remove(&id) {
+                Some(line) => Some(line),
                 None => self.store.talk_line(talk, id).await?,
-                line => line,
             };
             found.extend(line.map(|line| talk.named(line)));
         }

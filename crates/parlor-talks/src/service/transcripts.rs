@@ -79,7 +79,7 @@ impl Talks {
         Ok(self.load(TalkRef { id, kind: None }).await?)
     }
 
-    /// Finds the members of a group by their ids or slugs, at a table in the partner's world.
+    /// Finds the members of a group by their ids or slugs, for a room in the partner's world.
     pub async fn group_members(
         &self,
         owner: &Visitor,
@@ -94,6 +94,7 @@ impl Talks {
             .iter()
             .map_while(|(member, _)| world.character(&member.slug).cloned())
             .collect();
+        // The search stops at the first member who isn't found.
         match wanted.get(members.len()) {
             Some(missing) => Err(crate::error::unknown_character(missing)),
             None => Ok(members),
@@ -133,17 +134,18 @@ impl Talks {
             .setup_of(owner, &partner, &transcript, options.persona)
             .await?;
         let id = ConversationId((self.ids)());
-        let mut characters = None;
-        if !options.members.is_empty() {
-            characters = Some(options.members.iter().map(of_cast).collect());
+        // `None` for a chat with the partner alone.
+        let characters = if !options.members.is_empty() {
+            Some(options.members.iter().map(of_cast).collect())
         } else if transcript.is_group() {
             let planner = RoomPlanner::new(self, owner.account);
-            characters = Some(
-                planner
-                    .group(&partner.world, &partner.character, &transcript.characters)
-                    .await?,
-            );
-        }
+            let group = planner
+                .find_group(&partner.world, &partner.character, &transcript.characters)
+                .await?;
+            Some(group)
+        } else {
+            None
+        };
 
         let bytes = transcript
             .lines

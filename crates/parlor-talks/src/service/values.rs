@@ -82,9 +82,10 @@ fn check_setting(rules: &ValueRules, name: &str, value: StoryValue) -> TalkResul
 
 fn unknown_value(rules: &ValueRules, name: &str) -> TalkError {
     let names: Vec<_> = rules.iter().map(|(name, _)| name.as_str()).collect();
-    let remedy = match names.is_empty() {
-        true => "declare it under [values] in the world file".to_owned(),
-        false => format!("it has {}", names.join(", ")),
+    let remedy = if names.is_empty() {
+        "declare it under [values] in the world file".to_owned()
+    } else {
+        format!("it has {}", names.join(", "))
     };
     TalkError::InvalidValue(format!(
         "the world has no value '{}': {remedy}",

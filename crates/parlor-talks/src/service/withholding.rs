@@ -12,21 +12,23 @@ use std::collections::{HashMap, HashSet};
 use uuid::Uuid;
 
 impl Talks {
-    /// For entries of a notebook, each with the talk in which it was said.
+    /// Withholds the answers that drew on these notebook entries, each of which comes with the talk in which it was
+    /// said.
     pub async fn withhold_answers_to_entries(
         &self,
-        of: &Acquaintance,
+        acquaintance: &Acquaintance,
         entries: Vec<(Option<ConversationId>, TakenBackLine)>,
     ) -> TalkResult<()> {
+        // First come the other people whom the same character has met in those rooms.
         let talks: HashSet<_> = entries.iter().filter_map(|(talk, _)| *talk).collect();
         for talk in talks {
             let Some(room) = self.store.room(talk).await? else {
                 continue;
             };
-            let said_there = entries.iter().filter(|(at, _)| *at == Some(talk));
+            let said_there = entries.iter().filter(|(said_in, _)| *said_in == Some(talk));
             let lines = TakenBack::Lines(said_there.map(|(_, line)| line.clone()).collect());
             for other in Acquaintance::all_in(&room) {
-                if other.character == of.character && other.owner != of.owner {
+                if other.character == acquaintance.character && other.owner != acquaintance.owner {
                     self.withhold(&other, lines.clone(), Some(&room)).await?;
                 }
             }
@@ -36,18 +38,20 @@ impl Talks {
             return Ok(());
         }
         let lines = entries.into_iter().map(|(_, line)| line).collect();
-        self.withhold(of, TakenBack::Lines(lines), None).await
+        self.withhold(acquaintance, TakenBack::Lines(lines), None)
+            .await
     }
 
     pub(crate) async fn withhold_answers_to_talk(&self, talk: &Talk) -> TalkResult<()> {
-        for of in Acquaintance::all_in(talk) {
-            self.withhold(&of, TakenBack::Talk(talk.id), Some(talk))
+        for acquaintance in Acquaintance::all_in(talk) {
+            self.withhold(&acquaintance, TakenBack::Talk(talk.id), Some(talk))
                 .await?;
         }
         Ok(())
     }
 
-    /// For a persona whose description becomes `replacement`. Searches the talks of everybody who has met it in `talks`.
+    /// Withholds the answers that drew on a persona whose description becomes `replacement`. Searches the talks of
+    /// everybody who has met the persona in `talks`.
     pub(crate) async fn withhold_answers_to_persona(
         &self,
         persona: &Persona,
@@ -57,43 +61,51 @@ impl Talks {
         let mut meetings: HashMap<_, Vec<_>> = HashMap::new();
         for room in talks {
             if let Some(since) = room.played_since(persona.owner, persona.id) {
-                for of in Acquaintance::all_in(room) {
-                    meetings.entry(of).or_default().push((since, room));
+                for acquaintance in Acquaintance::all_in(room) {
+                    meetings
+                        .entry(acquaintance)
+                        .or_default()
+                        .push((since, room));
                 }
             }
         }
 
-        for (of, mut met) in meetings {
-            met.sort_by_key(|(since, _)| *since);
-            let (since, first) = met[0];
+        for (acquaintance, mut shared_talks) in meetings {
+            shared_talks.sort_by_key(|(since, _)| *since);
+            let (since, first_talk) = shared_talks[0];
             let taken_back = TakenBack::Persona {
                 owner: persona.owner,
                 sentences: TakenBackLine::of_persona(persona, since, replacement),
-                talks: met.iter().map(|(_, room)| room.id).collect(),
+                talks: shared_talks.iter().map(|(_, room)| room.id).collect(),
             };
-            self.withhold(&of, taken_back, Some(first)).await?;
+            self.withhold(&acquaintance, taken_back, Some(first_talk))
+                .await?;
         }
         Ok(())
     }
 
     /// Searches the talks of everybody who has shared a room with this person.
     pub(crate) async fn withhold_answers_to_person(&self, account: Uuid) -> TalkResult<()> {
-        let shared: Vec<_> = self
+        let shared_rooms: Vec<_> = self
             .rooms_ever_joined(account)
             .await?
             .into_iter()
             .filter(|room| !room.has_had_only(account))
             .collect();
         for persona in self.store.personas(account).await? {
-            self.withhold_answers_to_persona(&persona, "", &shared)
+            self.withhold_answers_to_persona(&persona, "", &shared_rooms)
                 .await?;
         }
 
         let mut searched = HashSet::new();
-        for room in shared {
-            for of in Acquaintance::all_in(&room) {
-                if of.owner != account && searched.insert(of.clone()) {
-                    self.withhold(&of, TakenBack::Person(account), Some(&room))
+        for room in shared_rooms {
+            for acquaintance in Acquaintance::all_in(&room) {
+                if acquaintance.owner == account {
+                    continue;
+                }
+                let is_first_time = searched.insert(acquaintance.clone());
+                if is_first_time {
+                    self.withhold(&acquaintance, TakenBack::Person(account), Some(&room))
                         .await?;
                 }
             }
@@ -103,10 +115,10 @@ impl Talks {
 
     async fn withhold(
         &self,
-        of: &Acquaintance,
+        acquaintance: &Acquaintance,
         taken_back: TakenBack,
         talk: Option<&Talk>,
     ) -> TalkResult<()> {
-        Ok(parlor_memory::withhold(&self.parts.memory, of, taken_back, talk).await?)
+        Ok(parlor_memory::withhold(&self.parts.memory, acquaintance, taken_back, talk).await?)
     }
 }

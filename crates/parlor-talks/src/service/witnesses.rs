@@ -18,27 +18,27 @@ impl Talks {
         &self,
         view: CastView,
         world: &World,
-        written: Option<&[String]>,
+        given_names: Option<&[String]>,
     ) -> TalkResult<CastCircle> {
-        let Some(written) = written else {
+        let Some(given_names) = given_names else {
             return Ok(CastCircle::everybody());
         };
-        if !(1..=WITNESS_NAMES_MAX).contains(&written.len()) {
+        if !(1..=WITNESS_NAMES_MAX).contains(&given_names.len()) {
             return Err(TalkError::NoWitness(format!(
                 "'known_by' takes 1 to {WITNESS_NAMES_MAX} names: leave it out for everybody"
             )));
         }
 
-        let names = CircleNames::new(
+        let known_names = CircleNames::new(
             world.listed_for(view.account).map(Arc::as_ref),
             world.places.iter().map(Arc::as_ref),
         );
-        let mut members = written
+        let mut members = given_names
             .iter()
             .map(|name| {
-                names
+                known_names
                     .find(name)
-                    .ok_or_else(|| TalkError::UnknownWitness(names.objection(name)))
+                    .ok_or_else(|| TalkError::UnknownWitness(known_names.objection(name)))
             })
             .collect::<Result<Vec<_>, _>>()?;
 
@@ -53,14 +53,14 @@ impl Talks {
                 .store
                 .crowds(&world.name, CHARACTERS_MAX as u32)
                 .await?;
-            let there = crowds
+            let arrived = crowds
                 .into_iter()
                 .flat_map(|crowd| crowd.people)
                 .filter(|traveller| {
                     traveller.state == MoveState::Arrived
                         && places.contains(&CircleMember::Place(traveller.place.clone()))
                 });
-            members.extend(there.map(|traveller| CircleMember::Character(traveller.character)));
+            members.extend(arrived.map(|traveller| CircleMember::Character(traveller.character)));
         }
         Ok(CastCircle(members))
     }

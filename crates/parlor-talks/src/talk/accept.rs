@@ -39,7 +39,7 @@ pub(crate) struct AcceptedLine {
     pub(crate) marks: LineMarks,
 }
 
-/// The line that a talk has under the id of an accepted one.
+/// The stored line that has an accepted line's id. If the id was used before, this is the earlier line.
 pub(crate) struct LineReceipt {
     pub(crate) line: TalkLine,
     /// False if it was there before.
@@ -52,7 +52,7 @@ pub(crate) trait LineDestination: Sync {
     /// How long a line waits for an unavailable store.
     const OUTAGE_MAX: Duration;
 
-    /// Fills in `{{user}}` and `{{char}}`, with [`typed::filled`].
+    /// Fills in `{{user}}` and `{{char}}`, with [`typed::fill_in_names`].
     fn with_names(&self, text: String) -> TalkResult<String>;
 
     /// Drops the talk's title if it was taken from one of these lines, which turn out to begin a painful sentence.
@@ -104,7 +104,7 @@ pub(crate) async fn accept_line<D: LineDestination>(
         return Err(TalkError::StorageFull { cause, help });
     }
     if slot.is_guest {
-        let spending = guests::line(slot.talk, id);
+        let spending = guests::spending_for_line(slot.talk, id);
         guests::admit(parts, slot.account, &world.name, Some(spending)).await?;
     }
 

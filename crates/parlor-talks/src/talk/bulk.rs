@@ -47,6 +47,7 @@ impl BulkJobs {
                 let _ = sender.send(job.await);
             });
 
+            // A slow job gives up the lock for all accounts, but keeps its own account's.
             if timeout(EXCLUSIVE_TIME_MAX, &mut job).await.is_err() {
                 drop(running);
                 job.await;

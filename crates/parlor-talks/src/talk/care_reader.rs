@@ -52,6 +52,7 @@ impl CareReader {
                     let has_read = self.read_batch(store).await;
                     drop(permit);
                     if !has_read {
+                        // Another caller has taken this request, and is reading it.
                         break answer.await;
                     }
                 }
@@ -66,18 +67,18 @@ impl CareReader {
 
     /// Answers the oldest requests. Returns false if none is waiting.
     async fn read_batch(&self, store: &dyn CareStore) -> bool {
-        let (asked, replies): (Vec<_>, Vec<_>) = {
+        let (keys, replies): (Vec<_>, Vec<_>) = {
             let mut waiting = self.waiting.lock();
             let count = waiting.len().min(BATCH_MAX);
             waiting.drain(..count).unzip()
         };
-        if asked.is_empty() {
+        if keys.is_empty() {
             return false;
         }
 
-        let results = match store.care_contexts(&asked).await {
+        let results = match store.care_contexts(&keys).await {
             Ok(contexts) => contexts.into_iter().map(Ok).collect(),
-            Err(error) => vec![Err(error); asked.len()],
+            Err(error) => vec![Err(error); keys.len()],
         };
         for (reply, result) in replies.into_iter().zip(results) {
             // The caller may have been cancelled.

@@ -30,6 +30,7 @@ impl Default for CatchUpLimit {
 }
 
 impl CatchUpLimit {
+    /// Waits for a permit. Returns `None` only if a semaphore is closed.
     pub(crate) async fn acquire(&self, account: Uuid) -> Option<CatchUpPermit> {
         Some(CatchUpPermit {
             _of_account: self.share_of(account).acquire_owned().await.ok()?,

@@ -17,8 +17,12 @@ pub(crate) async fn admit(
     let store = parts.store();
     let guest = AccountId(guest);
     if store.guest_lines(guest).await?.is_none() {
+        // They are no longer a guest: they have either signed up or been deleted.
         let account = store.account(guest).await?;
-        return account.map(drop).ok_or(TalkError::NoAccount);
+        return match account {
+            Some(_) => Ok(()),
+            None => Err(TalkError::NoAccount),
+        };
     }
     let world = parts.worlds().get(world);
     if !world.is_some_and(|world| world.visiting.guests) {
@@ -29,10 +33,13 @@ pub(crate) async fn admit(
     };
     let now = parts.clock().now();
     let is_allowed = store.spend_as_guest(guest, spending, now).await?;
-    is_allowed.then_some(()).ok_or(TalkError::GuestLinesSpent)
+    if !is_allowed {
+        return Err(TalkError::GuestLinesSpent);
+    }
+    Ok(())
 }
 
-/// Resending a line costs nothing; the same id in another conversation counts as a new line.
-pub(crate) fn line(talk: ConversationId, line: MessageId) -> GuestSpending {
+/// What a guest spends on a line. Resending it costs nothing; the same id in another talk counts as a new line.
+pub(crate) fn spending_for_line(talk: ConversationId, line: MessageId) -> GuestSpending {
     GuestSpending::Line(MessageId::derive(talk.0, &line.to_string()).0)
 }

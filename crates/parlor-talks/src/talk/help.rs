@@ -1,4 +1,5 @@
-//! Counts how often people are shown crisis help: where a line is said or changed, so once for all their tabs.
+//! Counts how often people are shown crisis help. This happens where a line is said or changed, so that it counts once
+//! however many tabs show it.
 
 use crate::talk::parts::TalkParts;
 use crate::talk::stretch::MarkedLine;
@@ -9,7 +10,7 @@ use parlor_telemetry::count_crisis_help;
 use parlor_world::World;
 use uuid::Uuid;
 
-/// For a line that the person in `seat` has just said or changed.
+/// Counts the help that is shown with a line that the person in `seat` has just said or changed, if there is any.
 pub(crate) async fn count_for_line(
     parts: &TalkParts,
     world: &World,
@@ -21,7 +22,7 @@ pub(crate) async fn count_for_line(
     }
 }
 
-/// The help that a line would have been shown with, had it been stored.
+/// Returns and counts the help that a line would have been shown with, had it been stored.
 pub(super) async fn for_refused_line(
     parts: &TalkParts,
     world: &World,

@@ -1,4 +1,4 @@
-//! The lines of its own talk that a character has before it. Older ones are recalled.
+//! The recent lines of a talk that go into a character's prompt. Older lines are only recalled.
 //!
 //! Chats and rooms read a [`HistorySpan`] from their tables; all that is decided about it is decided here.
 
@@ -19,7 +19,7 @@ const BLOCK_LINES_MAX: u32 = 1_000;
 /// A block has one line for this many tokens of the model's context. Lines of usual length overfill the context then,
 /// and reading more of them would only make answers slower as the talk grows.
 const CONTEXT_TOKENS_PER_LINE: u32 = 32;
-/// The size of a block where lines are so long that the usual blocks exceed the bytes.
+/// Where the byte limit cuts a history, its start is rounded up to a multiple of this, so that it moves less often.
 const LONG_BLOCK_LINES: u32 = 20;
 /// A script gets this many, or the world's window if that is more.
 const SCRIPTED_LINES: u32 = 60;
@@ -32,7 +32,8 @@ pub(crate) enum HistoryReader {
 }
 
 impl HistoryReader {
-    /// The reader for a character who talks with this many others. It may not have heard what they said to each other.
+    /// The reader for a character who talks with this many others. More others mean more lines to read, because the
+    /// character may not have heard what they said to each other.
     pub(crate) async fn of(runtime: &WorldRuntime, me: &Arc<Character>, others: usize) -> Self {
         let Some(model) = chat_model(runtime, me) else {
             return Self::Script;
@@ -56,7 +57,8 @@ impl HistoryReader {
     }
 }
 
-/// The orders to read, from the latest back, until there are [`Self::BYTES_MAX`].
+/// The lines to read: those with an order above `after`, up to and including `through`. They are read from the latest
+/// back, until they add up to [`Self::BYTES_MAX`].
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct HistorySpan {
     pub(crate) after: u32,
@@ -71,6 +73,7 @@ impl HistorySpan {
     pub(crate) fn through(through: u32, world: &World, reader: HistoryReader) -> Self {
         let after = match reader {
             HistoryReader::Model { block_lines } => {
+                // The start is a multiple of half a block, and lies three to four half blocks back.
                 let step = block_lines / 2;
                 (through / step).saturating_sub(3) * step
             }
@@ -102,7 +105,7 @@ pub(crate) struct WitnessedLines {
 }
 
 impl WitnessedLines {
-    /// Those that the speaker may draw on before these listeners.
+    /// Selects the lines that the speaker may draw on in front of the turn's listeners.
     pub(crate) async fn history(
         self,
         parts: &TalkParts,
@@ -117,7 +120,8 @@ impl WitnessedLines {
             last,
             answer,
         } = self;
-        let is_whole = after == 0 && lines.first().map_or(span.through + 1, |line| line.order) == 1;
+        let first_order = lines.first().map_or(span.through + 1, |line| line.order);
+        let is_whole = after == 0 && first_order == 1;
         let hearers = context.hearers();
         let lacks_unshared = lines.iter().any(|line| {
             line.passes_on.is_none() && context.is_own_memory(line) && hearers.lack_unshared(line)
@@ -128,7 +132,7 @@ impl WitnessedLines {
                 && last.as_ref().is_none_or(|last| last.id != line.id)
                 && context.is_own_memory(line)
                 && hearers.may_hear(line)
-                // A script reads no marks, and would allude to what a listener can't know.
+                // A script reads no marks, and might allude to a line that a listener has missed.
                 && (span.has_model || !hearers.is_missed_by_a_person(line))
         });
 
@@ -154,9 +158,9 @@ impl WitnessedLines {
         lines.retain(|line| forgetting.withholds(line, asker, &playthrough).is_none());
         // A turn may follow a hidden line, but gets its words only in order to continue them. A line that a filter has
         // rejected is answered by a script.
-        lines.extend(
-            last.filter(|line| !line.changes.hidden || line.changes.rejected || line.id == answer),
-        );
+        let last =
+            last.filter(|line| !line.changes.hidden || line.changes.rejected || line.id == answer);
+        lines.extend(last);
         Ok(TalkHistory {
             lines,
             answer,
@@ -173,20 +177,18 @@ impl WitnessedLines {
     /// The order after which the history starts.
     fn start(&self) -> u32 {
         let mut bytes = 0;
-        let by_bytes = self
-            .lines
-            .iter()
-            .rev()
-            .find(|line| {
-                bytes += line.text.len();
-                bytes >= HistorySpan::BYTES_MAX as usize
-            })
-            .map_or(0, |line| line.order.next_multiple_of(LONG_BLOCK_LINES));
-        self.span.after.max(by_bytes)
+        for line in self.lines.iter().rev() {
+            bytes += line.text.len();
+            if bytes >= HistorySpan::BYTES_MAX as usize {
+                let cut = line.order.next_multiple_of(LONG_BLOCK_LINES);
+                return self.span.after.max(cut);
+            }
+        }
+        self.span.after
     }
 
-    /// The mark of the line that is answered. A model is also gentle with the others at the table; a script's gentle
-    /// lines would tell them that something is wrong.
+    /// The care that the answer must take. It is that of the line that is answered, and for a model also that of other
+    /// people's recent lines. A script's gentle lines would tell the others that something is wrong.
     fn care_owed(&self, context: &TurnContext<'_>) -> Option<LineCare> {
         let recent = self
             .lines
@@ -196,10 +198,10 @@ impl WitnessedLines {
             .take(GENTLE_ROOM_LINES as usize);
         let addressed = context.account_at(context.turn.to);
         let owed = recent
-            .filter(|(place, line)| {
+            .filter(|(index, line)| {
                 self.span.has_model
                     && line.account != addressed
-                    && !line.is_found_harmless(&self.lines[place + 1..])
+                    && !line.is_found_harmless(&self.lines[index + 1..])
             })
             .map(|(_, line)| line.crisis_care().cloned())
             .fold(context.turn.care.clone(), LineCare::graver)?;

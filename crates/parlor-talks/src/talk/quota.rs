@@ -49,32 +49,38 @@ impl LineQuota {
         if self.allowances.lock().take(account) {
             return Ok(());
         }
-        let _guard = self.account_locks[(account.as_u128() % ACCOUNT_LOCKS) as usize]
-            .lock()
-            .await;
+        let lock_index = (account.as_u128() % ACCOUNT_LOCKS) as usize;
+        let _guard = self.account_locks[lock_index].lock().await;
+        // The task that held the lock before may have reserved more lines.
         if self.allowances.lock().take(account) {
             return Ok(());
         }
 
-        let most = self.per_minute_max;
-        let some = (most / RESERVATIONS).max(1);
+        let lines_max = self.per_minute_max;
+        let reservation = (lines_max / RESERVATIONS).max(1);
         let key = format!("lines:{account}");
-        let counted = self.cache.count(&key, some, WINDOW).await;
+        let counted = self.cache.count(&key, reservation, WINDOW).await;
         let mut allowances = self.allowances.lock();
         let ends_in = match counted {
             Ok(count) => {
-                let left = most.saturating_sub(count.count - some).min(some);
-                if left > 0 {
-                    allowances.give(account, left - 1, count.ends_in);
+                // The count includes this reservation, which is granted as far as it fits into the quota.
+                let counted_before = count.count - reservation;
+                let granted = lines_max.saturating_sub(counted_before).min(reservation);
+                if granted > 0 {
+                    // This call uses one of the granted lines.
+                    allowances.give(account, granted - 1, count.ends_in);
                     return Ok(());
                 }
                 count.ends_in
             }
             // Without a cache, each process counts on its own.
-            Err(_) => allowances.give_all(account, most),
+            Err(_) => allowances.give_whole_window(account, lines_max),
         };
         let has_line = allowances.take(account);
-        has_line.then_some(()).ok_or(TalkError::TooFast(ends_in))
+        if !has_line {
+            return Err(TalkError::TooFast(ends_in));
+        }
+        Ok(())
     }
 
     /// Counts a branch of this size, or refuses it.
@@ -87,8 +93,8 @@ impl LineQuota {
         self.take_for_copy(account, bytes).await
     }
 
-    /// Counts many lines that are stored at once. They cost at most half of a minute's lines, so that under any quota
-    /// their talk can be made, and talked in.
+    /// Counts many lines that are stored at once. They cost at most half of a minute's lines, so that under any quota a
+    /// person can still create the talk and speak in it.
     pub(crate) async fn take_for_copy(&self, account: Uuid, bytes: u64) -> Result<(), TalkError> {
         for _ in 0..(bytes / BRANCH_BYTES_AS_LINE).min(self.per_minute_max / 2) {
             self.take(account).await?;
@@ -118,7 +124,7 @@ struct Allowance {
     left: u64,
     until: Instant,
     /// True if there was no shared count, so this is the allowance for the whole window.
-    is_all: bool,
+    is_whole_window: bool,
 }
 
 impl Allowances {
@@ -139,7 +145,7 @@ impl Allowances {
             let allowance = self.0.entry(account).or_insert(Allowance {
                 left: 0,
                 until: now,
-                is_all: false,
+                is_whole_window: false,
             });
             // Add to what is left: several requests may have reserved lines at once.
             if allowance.until <= now {
@@ -147,34 +153,34 @@ impl Allowances {
             }
             allowance.left += lines;
             allowance.until = now + ends_in;
-            allowance.is_all = false;
+            allowance.is_whole_window = false;
         }
     }
 
     /// Grants a whole window's lines when there is no shared count, once per window. Returns the time until the next.
-    fn give_all(&mut self, account: Uuid, lines: u64) -> Duration {
+    fn give_whole_window(&mut self, account: Uuid, lines: u64) -> Duration {
         let now = self.drop_expired();
         if let Some(allowance) = self.0.get(&account)
-            && allowance.is_all
+            && allowance.is_whole_window
             && allowance.until > now
         {
             return allowance.until - now;
         }
-        let all = Allowance {
+        let allowance = Allowance {
             left: lines,
             until: now + WINDOW,
-            is_all: true,
+            is_whole_window: true,
         };
-        self.0.insert(account, all);
+        self.0.insert(account, allowance);
         WINDOW
     }
 
-    /// Drops expired allowances once there are many.
+    /// Drops expired allowances once there are many. Returns the current time.
     fn drop_expired(&mut self) -> Instant {
         let now = Instant::now();
         if self.0.len() >= ALLOWANCES_MAX {
             self.0.retain(|_, allowance| {
-                allowance.until > now && (allowance.left > 0 || allowance.is_all)
+                allowance.until > now && (allowance.left > 0 || allowance.is_whole_window)
             });
         }
         now
@@ -204,10 +210,10 @@ mod tests {
         assert!(allowances.0.len() <= ALLOWANCES_MAX);
 
         allowances.give(ann, 1, WINDOW);
-        let wait = allowances.give_all(ann, 2);
+        let wait = allowances.give_whole_window(ann, 2);
         assert_eq!(wait, WINDOW, "what the cache gave is no bound");
         assert!(allowances.take(ann) && allowances.take(ann) && !allowances.take(ann));
-        let wait = allowances.give_all(ann, 2);
+        let wait = allowances.give_whole_window(ann, 2);
         assert!(wait <= WINDOW && wait > WINDOW / 2 && !allowances.take(ann));
     }
 }

@@ -44,7 +44,7 @@ pub struct StorageQuota {
 enum DiskState {
     Unknown,
     HadSpaceAt(Instant),
-    /// It had no space for the latest write, and the log has said so.
+    /// The disk had no space for the latest write, and a warning has been logged.
     Short,
     /// The store is on another machine, or in memory.
     Invisible,
@@ -77,8 +77,8 @@ impl StorageQuota {
         self.operators.lock().contains(&account)
     }
 
-    /// Checks that an account may store this many more bytes. If the store can't tell, the write is admitted, and meets
-    /// the same outage with its own retries and message.
+    /// Checks that an account may store this many more bytes. If the store is unavailable, the write is admitted, and
+    /// then handles the outage with its own retries and message.
     pub async fn admit(&self, account: Uuid, bytes: u64) -> Result<(), StorageShortage> {
         self.admit_between(account, bytes..=bytes).await
     }
@@ -89,6 +89,8 @@ impl StorageQuota {
         self.admit_between(account, 0..=bytes).await
     }
 
+    /// Admits a write whose size lies in this range. The disk must have space for the most, and the account for the
+    /// least.
     async fn admit_between(
         &self,
         account: Uuid,
@@ -102,14 +104,18 @@ impl StorageQuota {
         let Some(quota_bytes) = self.quota_bytes else {
             return Ok(());
         };
-        if self.is_operator(account) || self.spend(account, bytes_max + BYTES_PER_WRITE) {
+        if self.is_operator(account) {
             return Ok(());
         }
-        if self
+        let is_within_allowance = self.spend(account, bytes_max + BYTES_PER_WRITE);
+        if is_within_allowance {
+            return Ok(());
+        }
+
+        let has_space = self
             .account_has_space(account, bytes_min, quota_bytes)
-            .await
-            == Ok(false)
-        {
+            .await;
+        if has_space == Ok(false) {
             return Err(StorageShortage::Account { quota_bytes });
         }
         Ok(())

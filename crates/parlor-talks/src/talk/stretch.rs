@@ -33,6 +33,7 @@ pub(crate) struct MarkedLine {
     pub(crate) earlier_parts: Vec<String>,
 }
 
+/// Determines the marks of a person's line, and stores its effect on their stretch of care.
 pub(crate) async fn mark(
     parts: &TalkParts,
     world: &World,
@@ -42,18 +43,19 @@ pub(crate) async fn mark(
     let mut context = parts.care.read(store, line.account, line.talk).await?;
     let earlier: Vec<_> = context.earlier.iter().map(String::as_str).collect();
     let is_story = world.is_story_with(line.cast, line.is_story.or(context.is_story));
-    let found = match is_story {
-        true => pain_in_story(parts, world, line, &earlier),
-        false => world
+    let pain = if is_story {
+        pain_in_story(parts, world, line, &earlier)
+    } else {
+        world
             .crisis_phrases
             .in_real_life()
-            .pain_of_sentence(line.text, &earlier),
+            .pain_of_sentence(line.text, &earlier)
     };
 
     // Grief in a story may be fiction, so it doesn't follow the person into their next lines and other talks.
-    let lasting = found.as_ref().filter(|found| !is_story || is_danger(found));
+    let lasting_pain = pain.as_ref().filter(|pain| !is_story || is_danger(pain));
     let now = parts.clock().now();
-    let stretch = stretch_after(context.stretch.as_ref(), line.id, lasting, now);
+    let stretch = stretch_after(context.stretch.as_ref(), line.id, lasting_pain, now);
     if stretch != context.stretch {
         let going_on = stretch.as_ref().filter(|stretch| stretch.lines_left > 0);
         parts
@@ -62,12 +64,13 @@ pub(crate) async fn mark(
             .await?;
     }
 
-    let own = found.as_ref().and_then(SentencePain::care);
+    let care_for_line = pain.as_ref().and_then(SentencePain::care);
+    // Keep only the earlier lines that are part of the painful sentence.
     context
         .earlier
-        .truncate(found.map_or(0, |found| found.earlier_parts));
+        .truncate(pain.map_or(0, |pain| pain.earlier_parts));
     Ok(MarkedLine {
-        care: stretch.map(|stretch| stretch.care).or(own),
+        care: stretch.map(|stretch| stretch.care).or(care_for_line),
         in_story: world.story_mark(is_story),
         earlier_parts: context.earlier,
     })
@@ -95,26 +98,26 @@ fn pain_in_story(
             .pain_of_sentence(line.text, earlier)
     };
 
-    in_real_life
-        .filter(is_danger)
-        .filter(|found| {
-            let sentence: Vec<_> = earlier[..found.earlier_parts]
-                .iter()
-                .rev()
-                .copied()
-                .chain([line.text])
-                .collect();
-            world.may_confide_in(line.cast)
-                || world
-                    .crisis_phrases
-                    .speaks_of_own_self_harm(&sentence.join(" "))
-        })
-        .or_else(|| {
-            world
+    if let Some(pain) = in_real_life.filter(is_danger) {
+        // The earlier lines are listed newest first.
+        let sentence: Vec<_> = earlier[..pain.earlier_parts]
+            .iter()
+            .rev()
+            .copied()
+            .chain([line.text])
+            .collect();
+        let is_taken_as_real = world.may_confide_in(line.cast)
+            || world
                 .crisis_phrases
-                .in_story()
-                .pain_of_sentence(line.text, earlier)
-        })
+                .speaks_of_own_self_harm(&sentence.join(" "));
+        if is_taken_as_real {
+            return Some(pain);
+        }
+    }
+    world
+        .crisis_phrases
+        .in_story()
+        .pain_of_sentence(line.text, earlier)
 }
 
 fn is_danger(found: &SentencePain) -> bool {
@@ -135,11 +138,11 @@ pub(super) async fn mark_changed(
         return Ok(line.care.clone());
     };
     let phrases = &world.crisis_phrases;
-    let old = LineCare::graver(line.care.clone(), phrases.care_for(line));
+    let old_care = LineCare::graver(line.care.clone(), phrases.care_for(line));
     let LineEdit::Replace(text) = edit else {
-        return Ok(old);
+        return Ok(old_care);
     };
-    let new = IncomingLine {
+    let new_words = IncomingLine {
         account,
         talk: talk.id,
         id: line.id,
@@ -147,5 +150,8 @@ pub(super) async fn mark_changed(
         cast: &world.cast_in(talk),
         is_story: Some(line.changes.in_story.unwrap_or(phrases.is_story())),
     };
-    Ok(LineCare::graver(old, mark(parts, &world, new).await?.care))
+    Ok(LineCare::graver(
+        old_care,
+        mark(parts, &world, new_words).await?.care,
+    ))
 }

@@ -1,4 +1,4 @@
-//! A chat is called after a line unless its owner has named it, and that title is as private as the line.
+//! A chat takes its title from a line unless its owner has named it, and that title is as private as the line.
 
 use parlor_model::talks::session::title_of;
 use parlor_model::talks::talk::{Talk, TalkLine};
@@ -9,7 +9,11 @@ use parlor_ports::talks::TalkReader;
 
 /// The title that a person's line gives to a chat without one. A painful line gives none.
 pub(crate) fn title_from_line(text: &str, care: Option<&LineCare>) -> Option<String> {
-    Some(title_of(text)).filter(|title| !title.is_empty() && care.is_none())
+    let title = title_of(text);
+    if title.is_empty() || care.is_some() {
+        return None;
+    }
+    Some(title)
 }
 
 /// True if the title is the beginning of a line, and the first such line comes after the order `after`.

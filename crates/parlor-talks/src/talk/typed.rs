@@ -8,14 +8,14 @@ use parlor_services::talk::error::TalkError;
 /// The entry points bound the size of a line as it is typed. This bounds what names add to it.
 const ADDED_BYTES_MAX: usize = 4_096;
 
-/// False if [`filled`] would leave the text as it is, so that a chat need not be seen as a talk for every line.
+/// False if [`fill_in_names`] would leave the text as it is. This spares a chat building a [`Talk`] for every line.
 pub(crate) fn may_have_names(text: &str) -> bool {
     text.contains("{{")
 }
 
 /// The text with the name of the `person` for `{{user}}`, and for `{{char}}` that of the character whom they mean.
 /// `to` is whom they address apart from the words.
-pub(crate) fn filled(
+pub(crate) fn fill_in_names(
     talk: &Talk,
     text: String,
     person: SeatNumber,

@@ -59,6 +59,7 @@ impl TalkParts {
 
         let rules = rules_of(self.worlds(), &talk.world);
         let values = self.player_values(&talk.world, owner).await?;
+        // Only the error matters, which says that a value would leave its bounds.
         match edited {
             Some(edited) => drop(values.following([ValuedLine::of(talk.id, edited)], &rules)?),
             None => drop(values.before_line(ValuedLine::of(talk.id, line), &rules)?),
@@ -66,7 +67,9 @@ impl TalkParts {
         Ok(())
     }
 
-    /// Replaces a line of a chat. A copy that is deleted with it may have a change even if the line has none.
+    /// Replaces a line of a chat. Returns the copies in branches that changed with it, or `None` if the line has
+    /// changed meanwhile. A deletion always checks the values, because a copy may change a value even if the line
+    /// doesn't.
     pub(crate) async fn replace_line(
         &self,
         replacement: &LineReplacement,

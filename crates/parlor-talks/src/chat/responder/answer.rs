@@ -37,6 +37,7 @@ pub(super) struct Responder {
     pub(super) parts: ChatParts,
     pub(super) answerer: Answerer,
     pub(super) under_way: AnswersUnderWay,
+    /// Limits how many answers are written at once.
     pub(super) speaking: Semaphore,
     pub(super) paused: Mutex<Option<CachedPause>>,
 }
@@ -51,31 +52,35 @@ pub(super) struct CachedPause {
 impl Responder {
     pub(super) async fn respond(&self, delivery: &Delivery) -> ResponseOutcome {
         let Ok(delivered) = &delivery.content else {
-            return ResponseOutcome::Over(Verdict::Release);
+            return ResponseOutcome::Settle(Verdict::Release);
         };
         let event = delivered.event();
-        let EventBody::Wrote(said) = &event.body else {
+        let EventBody::Wrote(request) = &event.body else {
             let reason = "it is an answer, but this inbox only takes people's lines".to_owned();
-            return ResponseOutcome::Over(Verdict::DeadLetter(reason));
+            return ResponseOutcome::Settle(Verdict::DeadLetter(reason));
         };
 
         let runner = &self.parts.runner;
         let spans = StepSpans::begin(delivered, || delivery.inbox.clone(), runner.clock().now());
-        let world = match self.world_with(&event).await {
+        let world = match self.world_for_event(&event).await {
             // A room handles pauses and deletions itself.
-            Ok(world) if said.task == Some(AnswerTask::RoomTurn) => {
-                return match self.write_room_turn(said).await {
+            Ok(world) if request.task == Some(AnswerTask::RoomTurn) => {
+                return match self.write_room_turn(request).await {
                     Some(words) => ResponseOutcome::Publish(self.answer_row(&world, &event, words)),
                     None => commit_step(runner.done_with(delivered)),
                 };
             }
             Ok(world) if !self.is_paused(&world).await => world,
-            _ if self.is_deleted(said).await => return commit_step(runner.done_with(delivered)),
-            Ok(_) => return commit_step(runner.park(delivered, delivery.inbox.clone())),
-            Err(reason) => return ResponseOutcome::Over(Verdict::DeadLetter(reason)),
+            // Otherwise the event is parked or becomes a dead letter. Both store its text, which is not allowed for a
+            // deleted session.
+            _ if self.is_deleted(request).await => return commit_step(runner.done_with(delivered)),
+            Ok(_paused_world) => {
+                return commit_step(runner.park(delivered, delivery.inbox.clone()));
+            }
+            Err(reason) => return ResponseOutcome::Settle(Verdict::DeadLetter(reason)),
         };
 
-        self.answer_line(delivery, delivered, &world, &event, said, spans)
+        self.answer_line(delivery, delivered, &world, &event, request, spans)
             .await
     }
 
@@ -86,25 +91,25 @@ impl Responder {
         delivered: &Arc<Envelope>,
         world: &World,
         event: &Envelope,
-        said: &SessionEvent,
+        request: &SessionEvent,
         mut spans: Option<Box<StepSpans>>,
     ) -> ResponseOutcome {
         let runner = &self.parts.runner;
-        let session = said.session_id;
-        let speaker = self.speaker_kind(event, said).await;
+        let session = request.session_id;
+        let speaker = self.speaker_kind(event, request).await;
         if speaker.is_slow {
             self.under_way
                 .until_stored(&**runner.store(), session)
                 .await;
         }
-        let history = SessionHistory::load(&self.parts, world, said, speaker);
+        let history = SessionHistory::load(&self.parts, world, request, speaker);
         let Some(mut history) = StepSpans::during(&mut spans, delivered, "load", history).await
         else {
             return commit_step(runner.done_with(delivered));
         };
 
-        let asked = Instant::now();
-        let answer = self.answer(event, said, speaker, &mut history);
+        let started = Instant::now();
+        let answer = self.answer(event, request, speaker, &mut history);
         let answer = match StepSpans::during(&mut spans, delivered, "speak", answer).await {
             Ok(Some(answer)) => answer,
             Ok(None) => return commit_step(runner.done_with(delivered)),
@@ -113,6 +118,7 @@ impl Responder {
                     CompletionError::NoWords { cause, .. } => cause.state(),
                     _ => AnswerState::Unavailable,
                 };
+                // A rewrite is not retried, and leaves the line as it was.
                 if !history.is_rewritten
                     && let Some(wait) = self.retry_step(delivery, delivered, &error)
                 {
@@ -139,9 +145,9 @@ impl Responder {
         }
 
         let activity = &runner.activity;
-        let took = asked.elapsed();
+        let took = started.elapsed();
         activity.answer_found(session, &event.recipient, answer.marks.fallback, took);
-        let words = answer_event(said, history, answer);
+        let words = answer_event(request, history, answer);
         if speaker.is_slow {
             self.under_way.add(session, words.message_id);
         }
@@ -156,7 +162,7 @@ impl Responder {
     async fn answer(
         &self,
         event: &Envelope,
-        said: &SessionEvent,
+        request: &SessionEvent,
         speaker: SpeakerKind,
         history: &mut SessionHistory,
     ) -> Result<Option<Utterance>, CompletionError> {
@@ -170,15 +176,16 @@ impl Responder {
             .ok_or_else(unknown)?;
         let parts = &self.parts;
         let world = runtime.engine.world();
-        let session = said.session_id;
+        let session = request.session_id;
         let me = world.character(&event.recipient).ok_or_else(unknown)?;
 
+        // The answer is written again if it repeats an earlier version, or if the history changes meanwhile.
         let mut repeats = 0;
         loop {
-            let turn = ChatTurn::of(event, said, history, me.clone()).after_repeats(repeats);
+            let turn = ChatTurn::new(event, request, history, me.clone()).after_repeats(repeats);
             let context = turn.context();
             let lines = history
-                .take_lines(turn.owner(), said.message_id)
+                .take_lines(turn.owner(), request.message_id)
                 .history(&parts.talks, &runtime, &context)
                 .await?;
             let prepared = self
@@ -188,48 +195,50 @@ impl Responder {
             if !speaker.is_slow {
                 let answer = prepared.write_whole().await?;
                 let may_ask_again = history.is_rewritten && repeats < REPEATS_MAX;
-                if !may_ask_again || !self.is_repeat(said, &answer).await {
+                if !may_ask_again || !self.is_repeat(request, &answer).await {
                     return Ok(Some(answer));
                 }
 
-                let Some(again) = SessionHistory::load(parts, world, said, speaker).await else {
+                let Some(reloaded) = SessionHistory::load(parts, world, request, speaker).await
+                else {
                     return Ok(None);
                 };
-                *history = again;
+                *history = reloaded;
                 repeats += 1;
                 continue;
             }
 
-            let (again, why) = match stream_answer(parts, said, event.time, history, &prepared)
-                .await
-            {
-                Ok(answer) => return answer.map(Some),
-                Err(Interruption::Stopped(Some(seen))) => return Ok(Some(Utterance::new(seen))),
-                Err(Interruption::Overtaken) => return Ok(None),
-                Err(Interruption::Stopped(None)) => (None, AnswerState::Stopped),
-                Err(Interruption::Outdated) => (
-                    SessionHistory::load(parts, world, said, speaker).await,
-                    AnswerState::Outdated,
-                ),
-            };
+            let (reloaded, state) =
+                match stream_answer(parts, request, event.time, history, &prepared).await {
+                    Ok(answer) => return answer.map(Some),
+                    Err(Interruption::Stopped(Some(seen))) => {
+                        return Ok(Some(Utterance::new(seen)));
+                    }
+                    Err(Interruption::Overtaken) => return Ok(None),
+                    Err(Interruption::Stopped(None)) => (None, AnswerState::Stopped),
+                    Err(Interruption::Outdated) => (
+                        SessionHistory::load(parts, world, request, speaker).await,
+                        AnswerState::Outdated,
+                    ),
+                };
 
-            parts.notify_final_status(session, why).await;
-            let Some(again) = again else {
+            parts.notify_final_status(session, state).await;
+            let Some(reloaded) = reloaded else {
                 return Ok(None);
             };
-            *history = again;
+            *history = reloaded;
             parts
-                .notify_begun(session, said.message_id, said.task.as_ref())
+                .notify_begun(session, request.message_id, request.task.as_ref())
                 .await;
         }
     }
 
     /// True if the line that is being rewritten has these words already. While the store is unavailable, they count as new.
-    async fn is_repeat(&self, said: &SessionEvent, answer: &Utterance) -> bool {
+    async fn is_repeat(&self, request: &SessionEvent, answer: &Utterance) -> bool {
         self.parts
             .talks
             .store()
-            .session_line(said.session_id, said.message_id)
+            .session_line(request.session_id, request.message_id)
             .await
             .ok()
             .flatten()
@@ -238,7 +247,7 @@ impl Responder {
             })
     }
 
-    async fn speaker_kind(&self, event: &Envelope, said: &SessionEvent) -> SpeakerKind {
+    async fn speaker_kind(&self, event: &Envelope, request: &SessionEvent) -> SpeakerKind {
         let runner = &self.parts.runner;
         let runtime = runner.runtime(&event.world);
         let found = runtime.as_ref().and_then(|runtime| {
@@ -263,27 +272,28 @@ impl Responder {
                 .has_playthroughs(&world.name, store)
                 .await
                 == Ok(true);
+        // In a chat, the character has one person as its listener.
         let reader = HistoryReader::of(runtime, me, 1).await;
         let dialect = runtime.dialect_of(me);
         let is_slow = reader.is_model() || dialect.is_some_and(|dialect| dialect.is_slow());
         // Only the stored session has the greeting, which the first answer must not repeat.
-        let is_first = said.order == 1;
+        let is_first = request.order == 1;
         SpeakerKind {
             reader,
             needs_memories: is_slow
                 || has_facts
                 || is_first
-                || needs_memories(runtime, me, &said.content),
+                || needs_memories(runtime, me, &request.content),
             is_slow,
         }
     }
 
     /// True if the session has been deleted, in which case none of its text may be stored anywhere.
-    async fn is_deleted(&self, said: &SessionEvent) -> bool {
+    async fn is_deleted(&self, request: &SessionEvent) -> bool {
         let runner = &self.parts.runner;
         let store = runner.store();
         runner
-            .retry_forever("session", || store.session(said.session_id))
+            .retry_forever("session", || store.session(request.session_id))
             .await
             .is_none()
     }
@@ -298,20 +308,20 @@ impl Responder {
         }
 
         let runner = &self.parts.runner;
-        let asked = Instant::now();
+        let asked_at = Instant::now();
         let store = runner.store();
-        let paused = runner
+        let is_paused = runner
             .retry_forever("paused", || store.is_paused(&world.name))
             .await;
         *cached = Some(CachedPause {
-            is_paused: paused,
-            read_at: asked,
+            is_paused,
+            read_at: asked_at,
         });
-        paused
+        is_paused
     }
 
     /// The world, provided it has the character that the event is for.
-    async fn world_with(&self, event: &Envelope) -> Result<Arc<World>, String> {
+    async fn world_for_event(&self, event: &Envelope) -> Result<Arc<World>, String> {
         if event.world != self.world {
             return Err(format!(
                 "it belongs to the world '{}', not '{}'",
@@ -319,16 +329,16 @@ impl Responder {
             ));
         }
 
-        if let Some(world) = self.world_of(&event.recipient) {
+        if let Some(world) = self.world_with_character(&event.recipient) {
             return Ok(world);
         }
         // Another process may have just created the character.
         self.parts.runner.look_for_newcomers(&self.world).await;
-        self.world_of(&event.recipient)
+        self.world_with_character(&event.recipient)
             .ok_or_else(|| unknown_character(event))
     }
 
-    fn world_of(&self, character: &Slug) -> Option<Arc<World>> {
+    fn world_with_character(&self, character: &Slug) -> Option<Arc<World>> {
         self.parts
             .runner
             .worlds()
@@ -376,18 +386,25 @@ impl Responder {
     }
 }
 
-/// The content of the event that answers `said`.
-fn answer_event(said: &SessionEvent, history: SessionHistory, answer: Utterance) -> SessionEvent {
+/// The content of the event that answers `request`.
+fn answer_event(
+    request: &SessionEvent,
+    history: SessionHistory,
+    answer: Utterance,
+) -> SessionEvent {
     let changes_values = answer
         .marks
         .plot
         .actions()
         .any(|action| action.change.is_some());
     let conditional = changes_values.then(|| AnswerTask::Conditional {
-        line: said.message_id,
-        task: said.task.clone().map(Box::new),
+        line: request.message_id,
+        task: request.task.clone().map(Box::new),
     });
-    let rewrite = said.task.clone().filter(|task| task.rewrites().is_some());
+    let rewrite = request
+        .task
+        .clone()
+        .filter(|task| task.rewrites().is_some());
 
     SessionEvent {
         content: answer.text,
@@ -397,6 +414,6 @@ fn answer_event(said: &SessionEvent, history: SessionHistory, answer: Utterance)
             care: CareVerdict::mark_of_answer(answer.verdict.as_ref(), history.care),
             ..answer.marks
         },
-        ..SessionEvent::clone(said)
+        ..SessionEvent::clone(request)
     }
 }

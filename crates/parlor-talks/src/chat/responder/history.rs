@@ -46,20 +46,20 @@ impl SessionHistory {
     pub(super) async fn load(
         parts: &ChatParts,
         world: &World,
-        said: &SessionEvent,
+        request: &SessionEvent,
         speaker: SpeakerKind,
     ) -> Option<Self> {
         let reader = SessionReader {
             parts,
-            said,
+            request,
             world,
             speaker,
         };
         let runner = &parts.runner;
-        if !speaker.reader.is_model() && said.task.is_none() {
-            return runner.retry_forever("history", || reader.latest()).await;
+        if !speaker.reader.is_model() && request.task.is_none() {
+            return runner.retry_forever("history", || reader.up_to_new_line()).await;
         }
-        runner.retry_forever("history", || reader.current()).await
+        runner.retry_forever("history", || reader.at_current_state()).await
     }
 
     /// Takes the lines and converts them to those of a talk that belongs to `owner`. `cause` is the line to answer or
@@ -80,15 +80,16 @@ impl SessionHistory {
 
     fn new(span: HistorySpan, lines: Vec<SessionLine>, answer: MessageId) -> Self {
         // If a model has noticed a danger, an answer to the person's last line has a more serious mark than that line.
-        let asked = lines
+        let last_of_person = lines
             .iter()
             .rposition(|line| line.role == SpeakerRole::User);
-        let since = &lines[asked.unwrap_or(lines.len().saturating_sub(1))..];
-        let care = since
+        let start = last_of_person.unwrap_or(lines.len().saturating_sub(1));
+        let latest_exchange = &lines[start..];
+        let care = latest_exchange
             .iter()
             .map(|line| line.care.as_ref().map(LineCare::followed))
             .fold(None, LineCare::graver)
-            .filter(|_| !begins_with_harmless_match(since));
+            .filter(|_| !begins_with_harmless_match(latest_exchange));
 
         Self {
             care,
@@ -116,7 +117,7 @@ fn begins_with_harmless_match(lines: &[SessionLine]) -> bool {
 /// Reads the history for one event.
 struct SessionReader<'a> {
     parts: &'a ChatParts,
-    said: &'a SessionEvent,
+    request: &'a SessionEvent,
     world: &'a World,
     speaker: SpeakerKind,
 }
@@ -130,10 +131,10 @@ impl SessionReader<'_> {
     }
 
     /// The lines up to one that was just said. A script answers every line, and under load reads only the cache.
-    async fn latest(&self) -> HistoryResult {
-        let session = self.said.session_id;
-        let order = self.said.order;
-        let id = self.said.message_id;
+    async fn up_to_new_line(&self) -> HistoryResult {
+        let session = self.request.session_id;
+        let order = self.request.order;
+        let id = self.request.message_id;
         let answer = id.answer_id();
         let span = self.span(order);
 
@@ -149,9 +150,10 @@ impl SessionReader<'_> {
             return Ok(None);
         }
         // Read before the lines, so that no change goes unnoticed.
-        let seen = match self.speaker.is_slow {
-            true => store.session_state(session).await?,
-            false => None,
+        let seen = if self.speaker.is_slow {
+            store.session_state(session).await?
+        } else {
+            None
         };
 
         let mut history = SessionHistory::new(span, self.read_stored(span).await?, answer);
@@ -163,9 +165,9 @@ impl SessionReader<'_> {
     }
 
     /// The session's lines as they are now.
-    async fn current(&self) -> HistoryResult {
+    async fn at_current_state(&self) -> HistoryResult {
         let parts = self.parts;
-        let id = self.said.session_id;
+        let id = self.request.session_id;
         let store = parts.talks.store();
         let (Some(session), Some(state)) =
             (store.session(id).await?, store.session_state(id).await?)
@@ -173,11 +175,11 @@ impl SessionReader<'_> {
             return Ok(None);
         };
 
-        let history = match self.said.task.as_ref().and_then(AnswerTask::rewrites) {
+        let history = match self.request.task.as_ref().and_then(AnswerTask::rewrites) {
             Some(revision) => self.for_rewrite(state, revision).await?,
             None => self.for_answer(state).await?,
         };
-        if history.is_some() && state.has_stopped(self.said) {
+        if history.is_some() && state.has_stopped(self.request) {
             parts.notify_final_status(id, AnswerState::Stopped).await;
             return Ok(None);
         }
@@ -193,14 +195,22 @@ impl SessionReader<'_> {
     /// The history for regenerating or continuing one of the character's lines.
     async fn for_rewrite(&self, state: SessionState, revision: u32) -> HistoryResult {
         let store = self.parts.talks.store();
-        let said = self.said;
-        let line = store.session_line(said.session_id, said.message_id).await?;
+        let request = self.request;
+        let line = store
+            .session_line(request.session_id, request.message_id)
+            .await?;
         let Some(line) = line.filter(|line| line.changes.revision == revision) else {
             return Ok(None);
         };
 
-        let continues = matches!(said.task, Some(AnswerTask::Continue { .. }));
-        let span = self.span(line.order - u32::from(!continues));
+        let continues = matches!(request.task, Some(AnswerTask::Continue { .. }));
+        // A continuation needs the line itself, while a new version must not see it.
+        let through = if continues {
+            line.order
+        } else {
+            line.order - 1
+        };
+        let span = self.span(through);
         let lines = self.read(state, span).await?;
         Ok(Some(SessionHistory {
             is_rewritten: true,
@@ -211,11 +221,12 @@ impl SessionReader<'_> {
     /// The history for adding a new line.
     async fn for_answer(&self, state: SessionState) -> HistoryResult {
         let span = self.span(state.lines);
-        let said = self.said;
+        let request = self.request;
         let lines = self.read(state, span).await?;
 
-        let is_retry = matches!(said.task, Some(AnswerTask::Retry { .. }));
-        let mut answer = said.message_id.answer_id();
+        // A line is answered only once. A retry may replace a deleted answer, under the next derived id.
+        let is_retry = matches!(request.task, Some(AnswerTask::Retry { .. }));
+        let mut answer = request.message_id.answer_id();
         while let Some(existing) = lines.iter().find(|line| line.id == answer) {
             if !(is_retry && existing.changes.deleted) {
                 return Ok(None);
@@ -225,22 +236,23 @@ impl SessionReader<'_> {
 
         let mut undeleted = lines.iter().filter(|line| !line.changes.deleted);
         // If the person has written again since, the answer to that line covers both.
-        let theirs = undeleted
+        let persons_last_line = undeleted
             .clone()
             .rfind(|line| line.role == SpeakerRole::User);
-        let is_wanted = match said.task {
+        let is_wanted = match request.task {
             Some(AnswerTask::CheckIn { .. }) => true,
             Some(AnswerTask::GoOn { after, .. }) => {
-                theirs.is_none_or(|line| line.order <= after) && undeleted.next().is_some()
+                persons_last_line.is_none_or(|line| line.order <= after)
+                    && undeleted.next().is_some()
             }
-            _ => theirs.is_some_and(|line| line.id == said.message_id),
+            _ => persons_last_line.is_some_and(|line| line.id == request.message_id),
         };
         Ok(is_wanted.then(|| SessionHistory::new(span, lines, answer)))
     }
 
     /// Reads the lines from the cache if no line was ever edited, and otherwise from the store.
     async fn read(&self, state: SessionState, span: HistorySpan) -> PortResult<Vec<SessionLine>> {
-        let session = self.said.session_id;
+        let session = self.request.session_id;
         let through = span.through;
         let count = span.lines();
         if state.changes == 0
@@ -255,7 +267,7 @@ impl SessionReader<'_> {
     /// Reads from the store in chunks, newest first, and stops once it has enough bytes.
     async fn read_stored(&self, span: HistorySpan) -> PortResult<Vec<SessionLine>> {
         let store = self.parts.talks.store();
-        let session = self.said.session_id;
+        let session = self.request.session_id;
         let mut lines = Vec::new();
         let mut bytes = 0;
         let mut until = span.through;
@@ -265,8 +277,8 @@ impl SessionReader<'_> {
             until = piece.first().map_or(0, |line| line.order - 1);
             for line in &piece {
                 // Other versions don't reach the prompt, but they are held with it.
-                let versions: usize = line.changes.versions.iter().map(String::len).sum();
-                bytes += line.text.len().max(versions / 4);
+                let version_bytes: usize = line.changes.versions.iter().map(String::len).sum();
+                bytes += line.text.len().max(version_bytes / 4);
             }
             lines.splice(..0, piece);
         }

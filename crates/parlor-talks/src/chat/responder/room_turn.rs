@@ -16,25 +16,26 @@ const POLL_EVERY: Duration = Duration::from_millis(250);
 impl Responder {
     /// Writes the turn, and returns the data of the event that carries its words. Returns `None` if there are none;
     /// that result is reported to the room directly.
-    pub(super) async fn write_room_turn(&self, asked: &SessionEvent) -> Option<SessionEvent> {
+    pub(super) async fn write_room_turn(&self, request: &SessionEvent) -> Option<SessionEvent> {
         let _permit = self.speaking.acquire().await;
-        let (room, turn) = self.find_turn(asked).await?;
+        let (room, turn) = self.find_turn(request).await?;
         let address = address_of(&turn);
 
         let reported_at = &Mutex::new(Instant::now());
         let report = |news: TurnNews| async move {
             *reported_at.lock() = Instant::now();
-            self.parts.tell_turn(address, news).await;
+            self.parts.report_turn_news(address, news).await;
         };
-        let unwanted = async {
+        let until_unwanted = async {
             loop {
                 sleep(POLL_EVERY).await;
                 // Without this report, the room would request the turn again while a slow model is still starting.
                 if reported_at.lock().elapsed() > SILENCE_MAX / 4 {
                     report(TurnNews::Delayed(AnswerState::Slow)).await;
                 }
-                let now = self.find_turn(asked).await;
-                if now.is_none_or(|(_, now)| now != turn) {
+                let stored = self.find_turn(request).await;
+                let is_unchanged = stored.is_some_and(|(_, stored_turn)| stored_turn == turn);
+                if !is_unchanged {
                     return;
                 }
             }
@@ -44,7 +45,7 @@ impl Responder {
             parts: &self.parts.talks,
             answerer: &self.answerer,
         };
-        let end = match writer.write(&room, &turn, report, unwanted).await {
+        let end = match writer.write(&room, &turn, report, until_unwanted).await {
             Ok(TurnEnd::Said(words)) => {
                 return Some(SessionEvent {
                     content: words.text,
@@ -55,7 +56,7 @@ impl Responder {
                         verdict: words.verdict,
                     }),
                     marks: words.marks,
-                    ..asked.clone()
+                    ..request.clone()
                 });
             }
             Ok(TurnEnd::Unwanted) => return None,
@@ -73,17 +74,17 @@ impl Responder {
         None
     }
 
-    async fn find_turn(&self, asked: &SessionEvent) -> Option<(Talk, RoomTurn)> {
+    async fn find_turn(&self, request: &SessionEvent) -> Option<(Talk, RoomTurn)> {
         let runner = &self.parts.runner;
         let store = self.parts.talks.store();
         let room = runner
-            .retry_forever("room", || store.room(asked.session_id))
+            .retry_forever("room", || store.room(request.session_id))
             .await?;
         let turn = room
             .state
             .turns
             .iter()
-            .find(|turn| turn.id == asked.message_id)?
+            .find(|turn| turn.id == request.message_id)?
             .clone();
         Some((room, turn))
     }

@@ -19,17 +19,21 @@ pub(super) struct ChatTurn {
 }
 
 impl ChatTurn {
-    pub(super) fn of(
+    pub(super) fn new(
         event: &Envelope,
-        said: &SessionEvent,
+        request: &SessionEvent,
         history: &SessionHistory,
         me: Arc<Character>,
     ) -> Self {
         let me = me.called(&me.name_in_talks());
-        let own_name = Some(said.username.as_str()).filter(|name| !name.is_empty());
+        let person_name = Some(request.username.as_str()).filter(|name| !name.is_empty());
         let room = match &history.session {
-            Some(session) => chat_for_prompts(session.into(), &me, own_name),
-            None => chat_for_prompts((&session_from_event(event, said)).into(), &me, own_name),
+            Some(session) => chat_for_prompts(session.into(), &me, person_name),
+            None => chat_for_prompts(
+                (&session_from_event(event, request)).into(),
+                &me,
+                person_name,
+            ),
         };
 
         let turn = RoomTurn {
@@ -38,7 +42,7 @@ impl ChatTurn {
             kind: RoomTurnKind::Answer,
             speaker: CHARACTER_SEAT,
             to: PERSON_SEAT,
-            cause: said.message_id,
+            cause: request.message_id,
             asker: PERSON_SEAT,
             audience: vec![PERSON_SEAT, CHARACTER_SEAT],
             whisper: false,
@@ -47,12 +51,12 @@ impl ChatTurn {
             due_at: event.time,
             host: Uuid::nil(),
             rewrites: history.is_rewritten.then_some(history.answer),
-            task: match &said.task {
+            task: match &request.task {
                 Some(AnswerTask::Continue { .. }) => ChatTask::Continue,
                 Some(AnswerTask::CheckIn { reason }) => ChatTask::CheckIn(reason.clone()),
                 _ => ChatTask::Answer,
             },
-            instruction: match &said.task {
+            instruction: match &request.task {
                 Some(AnswerTask::Regenerate { instruction, .. }) => instruction.clone(),
                 _ => None,
             },
@@ -78,6 +82,7 @@ impl ChatTurn {
         TurnContext {
             room: &self.room,
             turn: &self.turn,
+            // A chat lists its character first.
             speaker: &self.room.members[0],
             me: self.me.clone(),
             audience: self.turn.audience.clone(),
@@ -87,9 +92,9 @@ impl ChatTurn {
 
 /// Builds a session from the event alone. A scripted answer needs no more than that, and so makes no store query under
 /// load.
-fn session_from_event(event: &Envelope, said: &SessionEvent) -> Session {
+fn session_from_event(event: &Envelope, request: &SessionEvent) -> Session {
     Session {
-        id: said.session_id,
+        id: request.session_id,
         world: event.world.clone(),
         character: event.recipient.clone(),
         address: event.recipient.clone(),
@@ -97,7 +102,7 @@ fn session_from_event(event: &Envelope, said: &SessionEvent) -> Session {
         username: String::new(),
         title: None,
         status: ConversationStatus::Active,
-        lines: said.order,
+        lines: request.order,
         created_at: event.time,
         updated_at: event.time,
         ended_at: None,

@@ -20,6 +20,7 @@ pub(super) struct AnswersUnderWay(Mutex<HashMap<ConversationId, (MessageId, Inst
 impl AnswersUnderWay {
     pub(super) fn add(&self, session: ConversationId, answer: MessageId) {
         let mut answers = self.0.lock();
+        // Old entries are removed only when the map would otherwise grow.
         if answers.len() == answers.capacity() {
             answers.retain(|_, (_, since)| since.elapsed() < WAIT_MAX);
         }
@@ -30,15 +31,15 @@ impl AnswersUnderWay {
         let Some((answer, since)) = self.0.lock().remove(&session) else {
             return;
         };
-        let Some(left) = WAIT_MAX.checked_sub(since.elapsed()) else {
+        let Some(time_left) = WAIT_MAX.checked_sub(since.elapsed()) else {
             return;
         };
-        let stored = async {
+        let until_stored = async {
             while let Ok(None) = store.session_line(session, answer).await {
                 sleep(POLL_EVERY).await;
             }
         };
         // If the answer doesn't arrive in time, the next one is written without it.
-        let _ = timeout(left, stored).await;
+        let _ = timeout(time_left, until_stored).await;
     }
 }

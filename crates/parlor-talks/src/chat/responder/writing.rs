@@ -21,22 +21,23 @@ const POLL_EVERY: Duration = Duration::from_millis(250);
 /// How many of the lines after the history are searched for a new line from the person.
 const NEW_LINES_MAX: u32 = 4;
 
-/// Has the dialect write a line, and streams it to the session. An interruption cancels the call.
+/// Has the dialect write a line, and streams it to the session. An interruption cancels the call, and is the outer
+/// error. The inner error is the dialect's.
 pub(super) async fn stream_answer(
     parts: &ChatParts,
-    said: &SessionEvent,
-    said_at: DateTime<Utc>,
+    request: &SessionEvent,
+    requested_at: DateTime<Utc>,
     history: &SessionHistory,
     prepared: &PreparedAnswer,
 ) -> Result<Result<Utterance, CompletionError>, Interruption> {
     let streamer = AnswerStreamer {
         parts,
-        said,
-        said_at,
+        request,
+        requested_at,
         history,
         covers_next_line: prepared.model().is_some(),
         check_now: Notify::new(),
-        shown: Mutex::default(),
+        shown_text: Mutex::default(),
         holders: Mutex::default(),
     };
 
@@ -49,46 +50,52 @@ pub(super) async fn stream_answer(
 
     let writing = async {
         let answer = prepared.write(|text| streamer.show(text)).await;
-        // The change that withholds a rejected line is this answer's own.
-        let is_for_rejected = answer.as_ref().is_ok_and(|said| {
-            said.marks.fallback && said.trouble == Some(AnswerState::LineFiltered)
+        // Withholding a rejected line changes the session. This answer caused that change, so it is no interruption.
+        let is_for_rejected = answer.as_ref().is_ok_and(|utterance| {
+            utterance.marks.fallback && utterance.trouble == Some(AnswerState::LineFiltered)
         });
         if is_for_rejected {
             return Ok(answer);
         }
-        streamer.interruption().await.map_or(Ok(answer), Err)
+        match streamer.interruption().await {
+            Some(interruption) => Err(interruption),
+            None => Ok(answer),
+        }
     };
     tokio::select! {
         biased;
         answer = writing => answer,
-        interruption = streamer.interrupted() => Err(interruption),
+        interruption = streamer.until_interrupted() => Err(interruption),
     }
 }
 
 /// One line that is being written.
 struct AnswerStreamer<'a> {
     parts: &'a ChatParts,
-    said: &'a SessionEvent,
-    said_at: DateTime<Utc>,
+    request: &'a SessionEvent,
+    requested_at: DateTime<Utc>,
     history: &'a SessionHistory,
     /// True if one answer can cover two lines of the person. Only a model's can: other dialects answer every line.
     covers_next_line: bool,
+    /// Makes `until_interrupted` check the store without waiting for its next poll.
     check_now: Notify,
-    shown: Mutex<String>,
+    /// The text that has been streamed so far.
+    shown_text: Mutex<String>,
     /// The processes that hold the session, and when that was looked up.
     holders: Mutex<Option<(Vec<SessionHolder>, Instant)>>,
 }
 
 impl AnswerStreamer<'_> {
     async fn show(&self, text: String) {
-        let session = self.said.session_id;
-        let line = self.said.message_id;
+        let session = self.request.session_id;
+        let line = self.request.message_id;
+        // An answer that is already interrupted shows nothing: it waits here until `until_interrupted` cancels it.
         while self.has_shown_nothing() && self.interruption().await.is_some() {
             self.check_now.notify_one();
             tokio::time::sleep(POLL_EVERY).await;
         }
 
-        self.shown.lock().push_str(&text);
+        self.shown_text.lock().push_str(&text);
         let push = if self.history.is_rewritten {
             SessionPush::Notice(session, SessionNotice::RewritePiece { line, text })
         } else {
@@ -101,25 +108,25 @@ impl AnswerStreamer<'_> {
     }
 
     async fn holders(&self) -> Vec<SessionHolder> {
-        if let Some((holders, at)) = &*self.holders.lock()
-            && at.elapsed() < HOLDERS_CACHED_FOR
+        if let Some((holders, looked_up_at)) = &*self.holders.lock()
+            && looked_up_at.elapsed() < HOLDERS_CACHED_FOR
         {
             return holders.clone();
         }
 
-        let found = self.parts.cache.holders(&[self.said.session_id]).await;
-        let mut known = self.holders.lock();
+        let found = self.parts.cache.holders(&[self.request.session_id]).await;
+        let mut cached = self.holders.lock();
         // While the cache is unavailable, assume that the previous holders still hold the session.
         let holders = match found {
             Ok(mut found) => found.pop(),
-            Err(_) => known.take().map(|(holders, _)| holders),
+            Err(_) => cached.take().map(|(holders, _)| holders),
         };
         let holders = holders.unwrap_or_default();
-        *known = Some((holders.clone(), Instant::now()));
+        *cached = Some((holders.clone(), Instant::now()));
         holders
     }
 
-    async fn interrupted(&self) -> Interruption {
+    async fn until_interrupted(&self) -> Interruption {
         loop {
             // The store is checked when a check is requested, and also after each timeout.
             let _ = tokio::time::timeout(POLL_EVERY, self.check_now.notified()).await;
@@ -130,13 +137,13 @@ impl AnswerStreamer<'_> {
     }
 
     fn has_shown_nothing(&self) -> bool {
-        self.shown.lock().is_empty()
+        self.shown_text.lock().is_empty()
     }
 
     /// Checks whether the answer has been interrupted. While the store is unavailable, the answer continues.
     async fn interruption(&self) -> Option<Interruption> {
         let store = self.parts.talks.store();
-        let session = self.said.session_id;
+        let session = self.request.session_id;
         let Some(state) = store.session_state(session).await.ok()? else {
             // The session is gone. If the chat has become a room, the room gives the answer.
             return Some(Interruption::Overtaken);
@@ -145,19 +152,19 @@ impl AnswerStreamer<'_> {
         let seen = self.history.seen;
         let mut meanwhile = Meanwhile {
             has_changed: state.changes != seen.changes,
-            is_stopped: state.has_stopped(self.said),
+            is_stopped: state.has_stopped(self.request),
             next_line_after: None,
         };
         if self.covers_next_line && state.lines > seen.lines && !self.history.is_rewritten {
-            let new = store
+            let new_lines = store
                 .session_lines(session, seen.lines, NEW_LINES_MAX)
                 .await
                 .ok()?;
-            meanwhile.next_line_after = new
+            meanwhile.next_line_after = new_lines
                 .iter()
                 .find(|line| line.role == SpeakerRole::User)
-                .map(|next| next.at - self.said_at);
+                .map(|next| next.at - self.requested_at);
         }
-        meanwhile.interruption(&self.shown.lock())
+        meanwhile.interruption(&self.shown_text.lock())
     }
 }

@@ -29,14 +29,14 @@ impl ChatService {
         command: TalkCommand,
     ) -> Result<TalkOutcome, TalkError> {
         let unknown = TalkError::UnknownSession(session);
-        let found = self
+        let stored = self
             .store()
             .session(session)
             .await?
             .filter(|found| found.owner == visitor.account);
         let tables = ChatTables {
             service: self,
-            session: found.ok_or_else(|| unknown.clone())?,
+            session: stored.ok_or_else(|| unknown.clone())?,
             visitor,
             id,
         };
@@ -95,7 +95,7 @@ impl ChatTables<'_> {
     }
 
     /// Gives the character a task about a line. `task` receives the number of times that the chat has been stopped.
-    async fn ask(
+    async fn send_task(
         &self,
         line: MessageId,
         task: impl FnOnce(u32) -> AnswerTask + Send,
@@ -112,7 +112,9 @@ impl ChatTables<'_> {
         let task = task(state.ok_or(TalkError::UnknownRoom)?.stops);
         // Notify the session first: a scripted answer would otherwise arrive before the notice.
         parts.notify_begun(session.id, line, Some(&task)).await;
-        Ok(parts.ask(&request, EventId(self.id), line, task).await?)
+        Ok(parts
+            .send_task(&request, EventId(self.id), line, task)
+            .await?)
     }
 }
 
@@ -150,9 +152,9 @@ impl TalkTables for ChatTables<'_> {
         order: u32,
         limit: u32,
     ) -> PortResult<Vec<TalkLine>> {
-        let earlier = order.saturating_sub(1);
-        let count = earlier.min(limit);
-        self.lines(earlier - count, count).await
+        let earlier_count = order.saturating_sub(1);
+        let count = earlier_count.min(limit);
+        self.lines(earlier_count - count, count).await
     }
 
     fn seat_called(&self, _: &Talk, _: &str) -> Result<SeatNumber, TalkError> {
@@ -162,14 +164,16 @@ impl TalkTables for ChatTables<'_> {
 
     async fn is_being_answered(&self, _: &Talk, line: &TalkLine) -> PortResult<bool> {
         let state = self.service.store().session_state(self.session.id).await?;
-        Ok(
-            state
-                .is_some_and(|state| state.lines == line.order && state.stopped_after < line.order),
-        )
+        Ok(state.is_some_and(|state| {
+            let is_latest = state.lines == line.order;
+            let is_stopped = state.stopped_after >= line.order;
+            is_latest && !is_stopped
+        }))
     }
 
     async fn answer(&self, line: &TalkLine) -> Result<(), TalkError> {
-        self.ask(line.id, |stops| AnswerTask::Retry { stops }).await
+        self.send_task(line.id, |stops| AnswerTask::Retry { stops })
+            .await
     }
 
     async fn rewrite(
@@ -179,7 +183,7 @@ impl TalkTables for ChatTables<'_> {
         instruction: Option<String>,
     ) -> Result<(), TalkError> {
         let revision = line.changes.revision;
-        self.ask(line.id, |stops| match task {
+        self.send_task(line.id, |stops| match task {
             ChatTask::Continue => AnswerTask::Continue { revision, stops },
             _ => AnswerTask::Regenerate {
                 revision,
@@ -192,7 +196,7 @@ impl TalkTables for ChatTables<'_> {
 
     async fn go_on(&self, further: FurtherLine<'_>) -> Result<(), TalkError> {
         let after = further.last.order;
-        self.ask(further.asked, |stops| AnswerTask::GoOn { after, stops })
+        self.send_task(further.asked, |stops| AnswerTask::GoOn { after, stops })
             .await
     }
 
@@ -217,10 +221,10 @@ impl TalkTables for ChatTables<'_> {
         let mut edited = before.edited(edit).ok_or(TalkError::UnknownLine(line.id))?;
         edited.changes.plot.drop_copied_actions(session.id);
         let rules = rules_of(parts.talks.worlds(), &session.world);
-        if !parts
-            .replace(session.id, &before, edit, scope, &edited, &rules)
-            .await??
-        {
+        let is_replaced = parts
+            .replace_and_notify(session.id, &before, edit, scope, &edited, &rules)
+            .await??;
+        if !is_replaced {
             return Ok(None);
         }
         Ok(Some(TalkLine::of_chat(edited, session.owner)))

@@ -29,9 +29,9 @@ impl ChatDestination<'_> {
         let AcceptedLine { id, text, marks } = line;
         let parts = &self.service.parts;
         let at = parts.runner.clock().now();
-        let row = self
-            .request
-            .row(EventId::derive(id.0, "wrote"), (id, text.clone()), None, at);
+        let row =
+            self.request
+                .outbox_row(EventId::derive(id.0, "wrote"), (id, text.clone()), None, at);
 
         NewLine {
             session: self.session.id,
@@ -53,7 +53,7 @@ impl LineDestination for ChatDestination<'_> {
 
     fn with_names(&self, text: String) -> TalkResult<String> {
         let talk = self.service.as_talk(self.session, self.visitor);
-        typed::filled(&talk, text, PERSON_SEAT, &[])
+        typed::fill_in_names(&talk, text, PERSON_SEAT, &[])
     }
 
     async fn drop_title_from(&self, lines: &[String]) -> PortResult<()> {
@@ -65,29 +65,30 @@ impl LineDestination for ChatDestination<'_> {
         let runner = &self.service.parts.runner;
         let line = self.new_line(line);
         let span = RootSpan::begin(runner);
-        let traced_event = span
-            .wants(session.id.0)
-            .then(|| line.event.clone())
-            .flatten();
+        let traced_event = if span.wants(session.id.0) {
+            line.event.clone()
+        } else {
+            None
+        };
 
-        let (said, is_new) = match self.service.writer.write(line).await? {
-            AppendResult::Added(said, _) => (said, true),
-            AppendResult::Duplicate(said) => (said, false),
+        let (stored, is_new) = match self.service.writer.write(line).await? {
+            AppendResult::Added(stored, _) => (stored, true),
+            AppendResult::Duplicate(stored) => (stored, false),
             AppendResult::NoSession => return Err(TalkError::UnknownSession(session.id)),
         };
 
         if let Some(event) = traced_event {
-            span.said(session.id, said.id, &session.world, event);
+            span.said(session.id, stored.id, &session.world, event);
         }
         runner.activity.session_line(
             session.id,
             &session.character,
-            said.role,
-            said.order,
+            stored.role,
+            stored.order,
             "stored a line",
         );
         Ok(LineReceipt {
-            line: TalkLine::of_chat(said, session.owner),
+            line: TalkLine::of_chat(stored, session.owner),
             is_new,
         })
     }

@@ -1,4 +1,4 @@
-//! How chats do what every talk can.
+//! Implements [`TalkPort`], the operations that every talk has, for chats.
 
 use super::destination::ChatDestination;
 use super::{ChatService, answer_request};
@@ -78,12 +78,11 @@ impl TalkPort for ChatService {
             event: None,
             marks: LineMarks::of_plot(line.changes.plot),
         };
-        self.writer
-            .write(line)
-            .await?
-            .line()
-            .map(drop)
-            .ok_or(TalkError::UnknownSession(session))
+        let appended = self.writer.write(line).await?;
+        match appended.line() {
+            Some(_) => Ok(()),
+            None => Err(TalkError::UnknownSession(session)),
+        }
     }
 
     async fn command(
@@ -97,12 +96,13 @@ impl TalkPort for ChatService {
     }
 
     async fn leave(&self, slot: TalkSlot) {
-        if !self.parts.hub.leave(slot) {
+        let was_last_here = self.parts.hub.leave(slot);
+        if !was_last_here {
             return;
         }
-        let others = self.parts.cache.release(&self.parts.here, slot.talk);
+        let other_holders = self.parts.cache.release(&self.parts.here, slot.talk).await;
         // If the other holders are unknown, the session ends when its lease expires.
-        if others.await == Ok(0) {
+        if other_holders == Ok(0) {
             let now = self.parts.runner.clock().now();
             if let Err(error) = self.store().close_session(slot.talk, now).await {
                 tracing::debug!(%error, "a session could not be closed; its lease ends it");
@@ -111,8 +111,9 @@ impl TalkPort for ChatService {
     }
 
     async fn step_out(&self, slot: TalkSlot) {
-        if self.parts.hub.leave(slot) {
-            // Otherwise this process counts as a holder until its lease expires.
+        let was_last_here = self.parts.hub.leave(slot);
+        if was_last_here {
+            // If this fails, this process counts as a holder until its lease expires.
             let _ = self.parts.cache.release(&self.parts.here, slot.talk).await;
         }
     }

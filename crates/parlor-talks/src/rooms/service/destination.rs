@@ -37,7 +37,7 @@ impl LineDestination for RoomDestination<'_> {
         let mut room = Arc::unwrap_or_clone(self.local.room()?);
         RoomRules::follow_cast(&mut room, self.world);
         let to = addressed_seats(self.rules, &room, self.slot.seat, &self.sent.to)?;
-        typed::filled(&room, text, self.slot.seat, &to)
+        typed::fill_in_names(&room, text, self.slot.seat, &to)
     }
 
     /// A room takes no title from its lines.
@@ -55,21 +55,23 @@ impl LineDestination for RoomDestination<'_> {
             line.marks.plot.0.extend(LinePlot::told_by_person(fact).0);
         }
 
-        let mut newest = None;
+        let mut new_line = None;
         let locked = self.local.lock().await;
         let changed = locked
             .change(|room| {
-                newest = Some(self.say(room, &line)?);
-                Ok(newest.clone())
+                new_line = Some(self.say(room, &line)?);
+                Ok(new_line.clone())
             })
             .await;
         drop(locked);
-        self.host.speak_in(self.local);
+        self.host.start_speaking(self.local);
 
-        let known = changed?;
+        let duplicate = changed?;
         Ok(LineReceipt {
-            is_new: known.is_none(),
-            line: known.or(newest).ok_or(TalkError::UnknownLine(line.id))?,
+            is_new: duplicate.is_none(),
+            line: duplicate
+                .or(new_line)
+                .ok_or(TalkError::UnknownLine(line.id))?,
         })
     }
 }

@@ -1,4 +1,4 @@
-//! How rooms do what every talk can.
+//! Implements [`TalkPort`], the operations that every talk has, for rooms.
 
 use super::check_owner;
 use super::destination::RoomDestination;
@@ -51,6 +51,7 @@ impl TalkPort for RoomService {
         };
         let receipt = accept_line(&host.parts, &host.quota, &destination, offered).await?;
         let current = local.room()?;
+        // A new line reaches its sender through the connection. Only a duplicate has to be returned.
         Ok((!receipt.is_new).then(|| current.named(receipt.line)))
     }
 
@@ -98,17 +99,17 @@ impl TalkPort for RoomService {
         let Ok(local) = host.local_room(slot.talk).await else {
             return;
         };
-        // They will reconnect to the next server and miss nothing.
+        // At shutdown the person stays listed as connected, so they miss nothing until they reach the next server.
         if host.shutdown.is_cancelled() {
             return;
         }
         let locked = local.lock().await;
-        let left = locked
+        let recorded = locked
             .update(|room| local.note_connections(room, host.id))
             .await;
-        if let Err(error) = left {
+        if let Err(error) = recorded {
             tracing::debug!(%error, room = %slot.talk, "a disconnect can't be recorded yet");
         }
-        host.speak_in(&local);
+        host.start_speaking(&local);
     }
 }

@@ -14,17 +14,20 @@ impl HeardTalk<'_> {
         let Some(help) = &world.crisis else {
             return Crisis::Unwatched;
         };
-        let own = Some(crisis_of(help, self.to_seat, &self.lines)).filter(Crisis::is_mentioned);
+        let own_crisis =
+            Some(crisis_of(help, self.to_seat, &self.lines)).filter(Crisis::is_mentioned);
         let mark = self.care.filter(|care| care.is_crisis());
         let unseen = mark.map(|care| Crisis::Unseen(help.language(&care.language).clone()));
 
-        own.or_else(|| self.overheard_crisis(help))
+        // A crisis that only the mark shows counts last, after the person's own words and those of others.
+        own_crisis
+            .or_else(|| self.overheard_crisis(help))
             .or(unseen)
             .unwrap_or(Crisis::Unspoken)
             .during(mark.and_then(|care| care.emergency))
     }
 
-    /// The crisis of another person at the table. An emergency comes first.
+    /// The crisis of another person in the room. An emergency comes first.
     fn overheard_crisis(&self, help: &CrisisHelp) -> Option<Crisis> {
         let recent = &self.lines[self.lines.len().saturating_sub(GENTLE_ROOM_LINES as usize)..];
         let people: BTreeSet<_> = recent.iter().filter_map(|line| line.person).collect();
@@ -47,24 +50,26 @@ impl HeardTalk<'_> {
     pub(super) fn is_crisis_doubtful(&self, world: &World) -> bool {
         let phrases = world.crisis_phrases.reading(self.is_story());
         self.care.is_none_or(|care| care.level < CareLevel::Crisis)
-            && !phrases.is_outright(talk_with(self.to_seat, &self.lines))
+            && !phrases.is_outright(lines_involving(self.to_seat, &self.lines))
     }
 
     /// The person addressed is consoled for their own pain, while other people's pain only calls for a careful tone.
     pub(super) fn tact(&self, world: &World) -> Tact {
         let is_story = self.is_story();
         let phrases = world.crisis_phrases.reading(is_story);
-        let own = phrases.tact(talk_with(self.to_seat, &self.lines));
-        let is_owed_care = self.care.is_some() && matches!(own, Tact::Usual);
+        let own_tact = phrases.tact(lines_involving(self.to_seat, &self.lines));
+        let is_owed_care = self.care.is_some() && matches!(own_tact, Tact::Usual);
         if is_owed_care
-            || (matches!(own, Tact::Consoling(_)) && self.ends_with_worlds_question(world))
+            || (matches!(own_tact, Tact::Consoling(_)) && self.ends_with_worlds_question(world))
         {
             return Tact::Careful;
         }
 
-        let is_all = talk_with(self.to_seat, &self.lines).count() == self.lines.len();
-        if is_all || !matches!(own, Tact::Usual) {
-            return own;
+        // Other people's lines matter only if there are any, and if the person's own call for no tact.
+        let has_no_other_lines =
+            lines_involving(self.to_seat, &self.lines).count() == self.lines.len();
+        if has_no_other_lines || !matches!(own_tact, Tact::Usual) {
+            return own_tact;
         }
         let all_lines = self.lines.iter().rev().map(|line| {
             let by = match line.person {
@@ -117,19 +122,20 @@ fn is_story_for(seat: SeatNumber, heard: &[AudibleLine<'_>]) -> bool {
 fn crisis_of(help: &CrisisHelp, seat: SeatNumber, heard: &[AudibleLine<'_>]) -> Crisis {
     let by_words = help
         .reading(is_story_for(seat, heard))
-        .look_back(talk_with(seat, heard));
+        .look_back(lines_involving(seat, heard));
+    // The person's latest line whose mark shows a danger that its words don't, with how many lines back it is.
     let marked = heard
         .iter()
         .rev()
         .filter(|line| line.person == Some(seat))
         .take(GENTLE_LINES)
         .enumerate()
-        .find_map(|(back, line)| {
+        .find_map(|(lines_back, line)| {
             if line.is_false_alarm {
                 return None;
             }
             let care = line.unworded_alarm?;
-            Some((back, help.language(&care.language).clone()))
+            Some((lines_back, help.language(&care.language).clone()))
         });
 
     // The emergency of a mark is not used here, because it may come from a line that not everybody has heard.
@@ -146,15 +152,16 @@ fn crisis_of(help: &CrisisHelp, seat: SeatNumber, heard: &[AudibleLine<'_>]) -> 
 /// prompt must end with `lines`.
 pub(super) fn leave_out_crisis(prompt: &mut Prompt, lines: &[TalkLine]) {
     let first = prompt.memory.len() - lines.len();
-    for (place, line) in lines.iter().enumerate().rev().skip(1) {
+    // The last line is the one being answered, so it stays.
+    for (index, line) in lines.iter().enumerate().rev().skip(1) {
         if line.crisis_care().is_some() {
-            prompt.memory.remove(first + place);
+            prompt.memory.remove(first + index);
         }
     }
 }
 
 /// What a person said and what was said to them, newest first.
-fn talk_with<'a>(
+fn lines_involving<'a>(
     seat: SeatNumber,
     heard: &'a [AudibleLine<'a>],
 ) -> impl Iterator<Item = (SaidBy, &'a str)> {

@@ -17,13 +17,13 @@ pub(super) async fn scripted_continuation(
 ) -> PortResult<Utterance> {
     let mut prompt = prompt.clone();
     let mut roll = prompt.dice.roll("continuation");
-    let mut said = script.speak(&prompt).await?;
+    let mut utterance = script.speak(&prompt).await?;
     for _ in 0..RETRIES_MAX {
-        if !line.trim_end().ends_with(said.text.trim()) {
+        if !line.trim_end().ends_with(utterance.text.trim()) {
             break;
         }
         prompt.dice = prompt.dice.about(Uuid::from_u128(roll.bits().into()));
-        said = script.speak(&prompt).await?;
+        utterance = script.speak(&prompt).await?;
     }
-    Ok(said)
+    Ok(utterance)
 }

@@ -20,7 +20,7 @@ struct StandingParts {
 
 impl StandingParts {
     fn of(runtime: &Arc<WorldRuntime>, prompt: &Prompt) -> Self {
-        let of_talk = prompt.chat.iter().flat_map(|chat| {
+        let talk_texts = prompt.chat.iter().flat_map(|chat| {
             chat.personas
                 .iter()
                 .chain(&chat.company)
@@ -31,7 +31,7 @@ impl StandingParts {
             .lore
             .iter()
             .map(|lore| lore.text.as_str())
-            .chain(of_talk)
+            .chain(talk_texts)
             .filter(|text| !text.is_empty())
             .map(|text| BuildHasherDefault::<DefaultHasher>::default().hash_one(text));
 
@@ -42,6 +42,7 @@ impl StandingParts {
         }
     }
 
+    /// True if a `later` prompt has the same runtime and card, and still all of these texts.
     fn are_all_in(&self, later: &Self) -> bool {
         self.runtime.ptr_eq(&later.runtime)
             && self.card_version == later.card_version
@@ -71,7 +72,7 @@ impl FilteredTalks {
     }
 
     /// True if this prompt still has everything that the search could not rule out.
-    pub(super) fn is_known(
+    pub(super) fn is_still_filtered(
         &self,
         talk: ConversationId,
         runtime: &Arc<WorldRuntime>,

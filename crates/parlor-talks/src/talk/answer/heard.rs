@@ -44,26 +44,28 @@ pub(crate) struct HeardTalk<'a> {
 
 impl HeardTalk<'_> {
     /// How each line treats the character; `None` for its own lines, and for those too old to matter.
-    pub(super) fn treatments(&self, known: &Treatments) -> Vec<Option<Treatment>> {
-        let too_old = self.lines.len().saturating_sub(mood::TREATED_LINES_MAX);
+    pub(super) fn treatments(&self, cache: &Treatments) -> Vec<Option<Treatment>> {
+        let first_recent = self.lines.len().saturating_sub(mood::TREATED_LINES_MAX);
         self.lines
             .iter()
             .enumerate()
-            .map(|(place, line)| {
-                let matters = place >= too_old && !line.is_own;
-                matters.then(|| known.of(line.text, &self.me.name))?
+            .map(|(index, line)| {
+                if index < first_recent || line.is_own {
+                    return None;
+                }
+                cache.of(line.text, &self.me.name)
             })
             .collect()
     }
 
     /// How the character feels about the person in a seat, from -1 to 1.
-    pub(super) fn bond_with(&self, seat: SeatNumber, known: &Treatments) -> f64 {
-        let theirs = self
+    pub(super) fn bond_with(&self, seat: SeatNumber, cache: &Treatments) -> f64 {
+        let persons_lines = self
             .lines
             .iter()
-            .zip(self.treatments(known))
+            .zip(self.treatments(cache))
             .filter(|(line, _)| line.person == Some(seat));
-        mood::bond_treated(theirs.map(|(_, treatment)| treatment)).unwrap_or_default()
+        mood::bond_treated(persons_lines.map(|(_, treatment)| treatment)).unwrap_or_default()
     }
 
     pub(super) fn prompt(
@@ -88,9 +90,10 @@ impl HeardTalk<'_> {
             .map(|(_, treatment)| treatment)
             .collect();
 
-        let purpose = match self.lines.is_empty() {
-            true => Purpose::Open,
-            false => Purpose::Reply,
+        let purpose = if self.lines.is_empty() {
+            Purpose::Open
+        } else {
+            Purpose::Reply
         };
         Prompt {
             setting: world.setting(),

@@ -26,7 +26,7 @@ pub(crate) trait ChatMarks: Send + Sync {
 pub(super) struct FoundMark<'a> {
     pub(super) talk: ConversationId,
     pub(super) line: MessageId,
-    /// The text that it is about. Nothing is stored if the line has another by now.
+    /// The text that was judged. Nothing is stored if the line has another text by now.
     pub(super) text: &'a str,
     pub(super) edit: LineEdit,
     /// The line gets this mark of care, unless it has a graver one.
@@ -43,6 +43,7 @@ pub(super) struct LineMarker {
 }
 
 impl LineMarker {
+    /// Stores a mark. It gives up without an error if other changes come first too often.
     pub(super) async fn mark(&self, found: &FoundMark<'_>) -> PortResult<()> {
         for _ in 0..MARK_TRIES_MAX {
             if self.try_to_mark(found).await? {

@@ -73,7 +73,7 @@ impl Answerer {
         }
     }
 
-    /// Lets it mark the lines of chats in which a model notices a danger, or that a filter rejects.
+    /// Lets the answerer mark the lines of chats in which a model notices a danger, or that a filter rejects.
     pub(crate) fn with_chats(mut self, chats: Arc<dyn ChatMarks>) -> Self {
         self.side_checks.marker.chats = Some(chats);
         self
@@ -96,13 +96,14 @@ impl Answerer {
         }
 
         let world = runtime.engine.world().clone();
-        let greeting = history
-            .greeting_privacy(context)
-            .and_then(|_| world.greeting_in(context.room));
+        let greeting = match history.greeting_privacy(context) {
+            Some(_) => world.greeting_in(context.room),
+            None => None,
+        };
         let talk = turn::heard_talk(context, &world, greeting.as_ref(), &history);
         let dice = Dice::new(runtime.engine.seed(), context.turn.id.0);
-        let mut prompt = self.prompt(&world, &talk, dice).await?;
-        turn::complete(context, &world, &mut prompt, &history.lines);
+        let mut prompt = self.base_prompt(&world, &talk, dice).await?;
+        turn::add_talk_details(context, &world, &mut prompt, &history.lines);
         if chat_model(&runtime, &context.me).is_some() {
             prompt.order += history.unread;
             let chat = prompt.chat.get_or_insert_default();
@@ -114,6 +115,7 @@ impl Answerer {
             self.add_zone(chat, context.account_at(context.turn.asker))
                 .await?;
         }
+
         let chat = prompt.chat.get_or_insert_default();
         turn::set_dates(context, &mut chat.calendar, &world, &history);
         chat.lacks_unshared = history.lacks_unshared;
@@ -125,8 +127,9 @@ impl Answerer {
         chat.personas = self.personas(context).await?;
         prompt.macros = world.greeting_variables(context.room, context.turn.speaker);
         let values = self.turn_values(&world, context).await?;
-        prompt.share_values(values.known(&world, context));
+        prompt.share_values(values.known_to_speaker(&world, context));
         prompt.add_card();
+
         let danger = self
             .check_turn(&runtime, context, (&talk, &history), &mut prompt)
             .await?;
@@ -144,28 +147,12 @@ impl Answerer {
         prepared.danger = danger;
 
         let Some(model) = chat_model(&runtime, &context.me) else {
-            if !prepared.prompt.is_gentle() {
-                care::leave_out_crisis(&mut prepared.prompt, &history.lines);
-            }
-            if context.turn.task == ChatTask::Continue {
-                prepared.continued_by_script = history.lines.last().map(|line| line.text.clone());
-            }
-            plot::present_event_as_line(&mut prepared.prompt);
-            if context.account_at(context.turn.to).is_none() {
-                // A scripted dialect uses different lines when it addresses another character.
-                prepared.prompt.chat = None;
-            } else if history
-                .lines
-                .last()
-                .is_some_and(|line| needs_memories(&runtime, &context.me, &line.text))
-                && !prepared.prompt.is_gentle()
-            {
-                let memories = self.memory.for_script(&world, context, &history).await?;
-                prepared.prompt.chat.get_or_insert_default().memories = memories;
-            }
+            self.complete_for_script(&runtime, context, &history, &mut prepared)
+                .await?;
             return Ok(prepared);
         };
 
+        // A script answers a rejected line, so the prompt needs nothing that only a model reads.
         if is_line_rejected {
             return Ok(prepared);
         }
@@ -192,14 +179,49 @@ impl Answerer {
         let recalling = self
             .memory
             .add_to_prompt(&runtime, model, context, &history, prompt);
-        prepared.trace = match is_urgent {
-            true => timeout(URGENT_RECALL_MAX, recalling)
-                .await
-                .ok()
-                .transpose()?,
-            false => Some(recalling.await?),
+        prepared.trace = if is_urgent {
+            match timeout(URGENT_RECALL_MAX, recalling).await {
+                Ok(trace) => Some(trace?),
+                Err(_timed_out) => None,
+            }
+        } else {
+            Some(recalling.await?)
         };
         Ok(prepared)
+    }
+
+    /// Adapts a prepared answer to a scripted dialect.
+    async fn complete_for_script(
+        &self,
+        runtime: &WorldRuntime,
+        context: &TurnContext<'_>,
+        history: &TalkHistory,
+        prepared: &mut PreparedAnswer,
+    ) -> PortResult<()> {
+        if !prepared.prompt.is_gentle() {
+            care::leave_out_crisis(&mut prepared.prompt, &history.lines);
+        }
+        if context.turn.task == ChatTask::Continue {
+            prepared.continued_by_script = history.lines.last().map(|line| line.text.clone());
+        }
+        plot::present_event_as_line(&mut prepared.prompt);
+
+        if context.account_at(context.turn.to).is_none() {
+            // A scripted dialect uses different lines when it addresses another character.
+            prepared.prompt.chat = None;
+            return Ok(());
+        }
+
+        let asks_for_memories = history
+            .lines
+            .last()
+            .is_some_and(|line| needs_memories(runtime, &context.me, &line.text));
+        if asks_for_memories && !prepared.prompt.is_gentle() {
+            let world = runtime.engine.world();
+            let memories = self.memory.for_script(world, context, history).await?;
+            prepared.prompt.chat.get_or_insert_default().memories = memories;
+        }
+        Ok(())
     }
 
     /// Makes a prompt tell dates and times in the zone of the person with this account.
@@ -215,19 +237,19 @@ impl Answerer {
         Ok(())
     }
 
-    /// The care that the person addressed needs because of any of their talks. An unprompted line answers none, so it
-    /// can't take this from a line's mark.
+    /// The care that the person addressed needs because of any of their talks. An unprompted line has no line to
+    /// answer, so it can't take the care from that line's mark.
     async fn running_care(&self, context: &TurnContext<'_>) -> PortResult<Option<LineCare>> {
         let Some(account) = context.account_at(context.turn.to) else {
             return Ok(None);
         };
-        let found = self
+        let care_context = self
             .parts
             .store()
             .care_context(account, context.room.id)
             .await?;
         let now = self.parts.clock().now();
-        Ok(found
+        Ok(care_context
             .stretch
             .filter(|stretch| stretch.is_running(now))
             .map(|stretch| stretch.care.followed()))
@@ -263,19 +285,19 @@ impl Answerer {
             id: line.id,
             revision: line.changes.revision,
         };
-        let found = self
+        let finding = self
             .check_for_danger(runtime, talk, prompt, may_confide, Some(stored))
             .await;
-        if let Some(verdict) = &found.verdict {
+        if let Some(verdict) = &finding.verdict {
             self.follow_verdict(verdict, account, talk, line.id).await?;
         }
-        Ok(found)
+        Ok(finding)
     }
 
     /// Builds the parts that every prompt for people has: the lines, how they have treated the character, the care that
     /// they call for, and what they remind it of in its world. The caller adds the lore last, because it depends on
     /// everything else.
-    pub(crate) async fn prompt(
+    pub(crate) async fn base_prompt(
         &self,
         world: &World,
         talk: &HeardTalk<'_>,

@@ -65,6 +65,7 @@ impl Answerer {
             .iter()
             .flat_map(|experience| &experience.others)
             .collect();
+        // The names from these experiences that the latest line mentions.
         let named = others
             .into_iter()
             .filter(|name| cue.mentions(name))
@@ -101,21 +102,23 @@ async fn public_life(
     };
 
     if world.travels()
-        && let Some(found) = store.where_is(&world.name, &me.slug).await?
+        && let Some(location) = store.where_is(&world.name, &me.slug).await?
     {
-        let scenes = witnessed::scenes(store, world, me, &found.place).await?;
+        let scenes = witnessed::scenes(store, world, me, &location.place).await?;
         life.experiences.extend(
             scenes
                 .iter()
                 .rev()
-                .filter_map(|made| scene_experience(made, &me.name)),
+                .filter_map(|scene| scene_experience(scene, &me.name)),
         );
         life.experiences
             .sort_by_key(|experience| Reverse(experience.at));
-        life.whereabouts = world.place(&found.place).map(|place| match found.state {
-            MoveState::Arrived => PromptWhereabouts::At(place.name.clone()),
-            MoveState::Sent => PromptWhereabouts::OnTheWayTo(place.name.clone()),
-        });
+        life.whereabouts = world
+            .place(&location.place)
+            .map(|place| match location.state {
+                MoveState::Arrived => PromptWhereabouts::At(place.name.clone()),
+                MoveState::Sent => PromptWhereabouts::OnTheWayTo(place.name.clone()),
+            });
     }
     Ok(life)
 }
@@ -138,20 +141,21 @@ async fn companion_life(
         witnessed::companion_life(store, world, AccountId(listener), &context.me, companion)
             .await?;
 
-    Ok(
-        found.map_or_else(WitnessedLife::default, |life| WitnessedLife {
-            experiences: life.experiences,
-            whereabouts: None,
-            mood: life.mood,
-            privacy: Some(Privacy::Confided),
-        }),
-    )
+    let Some(life) = found else {
+        return Ok(WitnessedLife::default());
+    };
+    Ok(WitnessedLife {
+        experiences: life.experiences,
+        whereabouts: None,
+        mood: life.mood,
+        privacy: Some(Privacy::Confided),
+    })
 }
 
 /// The time of the first line after the talk's latest pause.
 fn resumed_at(history: &[TalkLine]) -> Option<DateTime<Utc>> {
-    let sitting = history
+    let since_pause = history
         .chunk_by(|one, next| next.at - one.at < PAUSE)
         .next_back()?;
-    Some(sitting[0].at)
+    Some(since_pause[0].at)
 }

@@ -7,7 +7,8 @@ use parlor_ports::PortResult;
 use parlor_world::prompt::PromptPersona;
 
 impl Answerer {
-    /// Each is looked up in the account at its seat, so a talk can never refer to somebody else's.
+    /// The listeners' personas. Each is looked up in the account at its seat, so a talk can never refer to somebody
+    /// else's persona.
     pub(super) async fn personas(
         &self,
         context: &TurnContext<'_>,

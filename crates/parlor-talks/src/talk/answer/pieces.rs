@@ -39,7 +39,8 @@ where
             let _ = timeout(SHOWN_APART, ended.cancelled()).await;
         }
     };
-    tokio::join!(speaking, showing).0
+    let (said, ()) = tokio::join!(speaking, showing);
+    said
 }
 
 #[cfg(test)]

@@ -40,13 +40,13 @@ impl AnswerPlot {
         &self,
         model: Option<&dyn ChatModel>,
         prompt: &Prompt,
-        said: &mut Utterance,
+        answer: &mut Utterance,
     ) -> LinePlot {
         let model = match model {
-            Some(model) if !said.marks.fallback => model,
+            Some(model) if !answer.marks.fallback => model,
             _ => {
-                let recited = self.outlook.recited(&said.text);
-                return self.outlook.outcome(&self.scene, said, &recited);
+                let recited = self.outlook.recited(&answer.text);
+                return self.outlook.outcome(&self.scene, answer, &recited);
             }
         };
 
@@ -57,28 +57,28 @@ impl AnswerPlot {
             CONFIRMING_MAX
         };
         let deadline = Instant::now() + patience;
-        let mut told = Vec::new();
-        for fact in self.outlook.maybe_told(&self.scene, &said.text) {
+        let mut revealed = Vec::new();
+        for fact in self.outlook.maybe_told(&self.scene, &answer.text) {
             let question = MeaningQuestion::Telling {
                 fact: &fact.text,
                 line,
-                reply: &said.text,
+                reply: &answer.text,
             };
             if timeout_at(deadline, model.confirms(prompt, question)).await == Ok(Some(true)) {
-                told.push(fact);
+                revealed.push(fact);
             }
         }
 
         if let Some((fact, words)) = self.outlook.owed()
-            && told.iter().all(|other| other.id != fact.id)
+            && revealed.iter().all(|other| other.id != fact.id)
         {
-            if !said.text.contains(words) {
-                said.text.push(' ');
-                said.text.push_str(words);
+            if !answer.text.contains(words) {
+                answer.text.push(' ');
+                answer.text.push_str(words);
             }
-            told.push(fact.clone());
+            revealed.push(fact.clone());
         }
-        self.outlook.outcome(&self.scene, said, &told)
+        self.outlook.outcome(&self.scene, answer, &revealed)
     }
 }
 
@@ -90,19 +90,20 @@ pub(super) struct PlotLines<'a> {
     pub(super) narration: &'a [TalkLine],
 }
 
-/// Records between which of `lines`, with which the prompt ends, each line of narration stands. What has happened since
-/// the last of them is among the prompt's facts.
+/// Records between which of `lines` each line of narration stands. The prompt must end with `lines`. Narration after
+/// the last line is left out here, because it is among the prompt's facts.
 pub(super) fn place_narration(prompt: &mut Prompt, lines: &[TalkLine], narration: &[TalkLine]) {
-    let greetings = prompt.memory.len() - lines.len();
+    let greeting_count = prompt.memory.len() - lines.len();
     let chat = prompt.chat.get_or_insert_default();
     for event in narration {
-        let mut place = lines.partition_point(|line| line.order < event.order);
-        while chat.fallback_lines.contains(&(greetings + place)) {
-            place += 1;
+        let mut index = lines.partition_point(|line| line.order < event.order);
+        // Narration stands before the next line that is no fallback.
+        while chat.fallback_lines.contains(&(greeting_count + index)) {
+            index += 1;
         }
-        if place < lines.len() {
+        if index < lines.len() {
             chat.narration
-                .entry(greetings + place)
+                .entry(greeting_count + index)
                 .or_default()
                 .push(PromptNarration {
                     text: event.text.clone(),
@@ -112,7 +113,7 @@ pub(super) fn place_narration(prompt: &mut Prompt, lines: &[TalkLine], narration
     }
 }
 
-/// A script knows only how to answer lines, so it gets the event that it reacts to as the latest one.
+/// A script can only answer lines, so the event that it reacts to is added to its prompt as the latest line.
 pub(super) fn present_event_as_line(prompt: &mut Prompt) {
     let (Some(event), Some(from)) = (prompt.event(), prompt.to.first()) else {
         return;
@@ -159,6 +160,7 @@ impl Answerer {
                 .filter(|line| !line.is_own)
                 .map(|line| line.text),
             event: None,
+            // An empty list allows no action.
             allowed: Some(&[]),
             narration: &[],
             deeds: &[],
@@ -193,18 +195,18 @@ impl Answerer {
         }
 
         let mut seats = context.audience.clone();
+        // The player comes first.
         seats.sort_by_key(|seat| Some(*seat) != values.player);
         let mut people = Vec::new();
         for seat in seats {
             let Some(person) = context.account_at(seat) else {
                 continue;
             };
-            let mut listener = match has_facts {
-                true => {
-                    self.listener(world, &posted, context, history, person)
-                        .await?
-                }
-                false => PlotListener::default(),
+            let mut listener = if has_facts {
+                self.listener(world, &posted, context, history, person)
+                    .await?
+            } else {
+                PlotListener::default()
             };
             let standing = listener.playthrough.standing(&context.me.slug);
             if seat == context.turn.to && !prompt.is_gentle() {
@@ -223,7 +225,7 @@ impl Answerer {
             .narration
             .iter()
             .rfind(|line| is_answer && line.reaction_id() == history.answer);
-        let said = history
+        let answered_line = history
             .lines
             .last()
             .filter(|line| line.role == SpeakerRole::User && is_answer && event.is_none());
@@ -240,10 +242,13 @@ impl Answerer {
                 me: &context.me,
                 listeners: &people,
             },
-            said: said.map(|line| line.text.as_str()),
+            said: answered_line.map(|line| line.text.as_str()),
             event: event.map(|line| line.text.as_str()),
             allowed: match values.player {
-                Some(_) => event.or(said).and_then(|line| line.changes.plot.allowed()),
+                Some(_) => event
+                    .or(answered_line)
+                    .and_then(|line| line.changes.plot.allowed()),
+                // The player has left, so no action is allowed.
                 None => Some(&[]),
             },
             narration: lines.narration,
@@ -259,7 +264,7 @@ impl Answerer {
             characters: listening_characters(world, context),
             people,
             gossip_chance: self
-                .gossip_chance(runtime, context, said.filter(|_| has_facts))
+                .gossip_chance(runtime, context, answered_line.filter(|_| has_facts))
                 .await?,
             dice: prompt.dice,
         };
@@ -295,12 +300,12 @@ impl Answerer {
             forget(world, &mut lines, |found| found.talk != room.id);
         }
         let case = PlayerCase::in_playthrough(lines, &playthrough);
-        let known = case
+        let known_facts = case
             .learned()
             .iter()
             .rev()
             .filter_map(|id| world.plot.facts.get(*id).or_else(|| posted.get(*id)));
-        Ok(retold_in(text, known).map(|fact| fact.id))
+        Ok(retold_in(text, known_facts).map(|fact| fact.id))
     }
 
     /// What a person who listens has found out, and what has happened in their playthrough.
@@ -312,17 +317,13 @@ impl Answerer {
         history: &TalkHistory,
         person: Uuid,
     ) -> PortResult<PlotListener> {
-        let mut playthrough = history.playthrough.clone();
-        if context.account_at(context.turn.asker) != Some(person) {
+        let playthrough = if context.account_at(context.turn.asker) == Some(person) {
+            history.playthrough.clone()
+        } else {
             let store = &**self.parts.store();
-            let theirs = self
-                .parts
-                .process
-                .facts
-                .playthrough(&world.name, Some(person), store)
-                .await?;
-            playthrough = Arc::new(theirs);
-        }
+            let facts = &self.parts.process.facts;
+            Arc::new(facts.playthrough(&world.name, Some(person), store).await?)
+        };
 
         let lines = self.case_lines(world, context, person).await?;
         Ok(PlotListener {
@@ -352,7 +353,8 @@ impl Answerer {
             forget(world, &mut lines, |found| found.talk != this_talk);
         }
         if world.plot.mystery.is_some() {
-            // Otherwise, a new version of a line would only say that its fact has been told.
+            // Leave out the line that is being rewritten, or its new version would only say that its fact has been
+            // told.
             lines.retain(|found| {
                 found.talk != this_talk || Some(found.line.id) != context.turn.rewrites
             });
@@ -375,13 +377,10 @@ impl Answerer {
         said: Option<&TalkLine>,
     ) -> PortResult<f64> {
         let said = said.filter(|line| !line.whisper && line.care.is_none());
-        let chance = runtime
-            .engine
-            .rooms()
-            .zip(said)
-            .map_or(0.0, |(rules, said)| {
-                rules.gossip_chance(said, &context.me.name)
-            });
+        let chance = match (runtime.engine.rooms(), said) {
+            (Some(rules), Some(said)) => rules.gossip_chance(said, &context.me.name),
+            _ => 0.0,
+        };
 
         let account = match said.and_then(|line| line.account) {
             Some(person) if chance > 0.0 => self.parts.store().account(AccountId(person)).await?,

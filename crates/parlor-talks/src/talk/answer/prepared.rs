@@ -54,8 +54,8 @@ impl PreparedAnswer {
         chat_model(&self.runtime, &self.prompt.speaker)
     }
 
-    /// False if a script speaks, and either can't tell what the latest line of this person means, or has nothing to say on
-    /// the subject.
+    /// True if the character has an aside to the latest line of this person. A model always has one, and a script only
+    /// if it understands the line and has something to say on the subject.
     pub(crate) fn has_side_remark(&self, person: &Name) -> bool {
         let dialect = self.runtime.dialect_of(&self.prompt.speaker);
         self.model().is_some()
@@ -97,8 +97,8 @@ impl PreparedAnswer {
         if self.model().is_none() {
             return self.write_whole().await;
         }
-        self.with_side_check(show_gathered(|pieces| self.speak(Some(pieces)), show), true)
-            .await
+        let speaking = show_gathered(|pieces| self.speak(Some(pieces)), show);
+        self.with_side_check(speaking, true).await
     }
 
     /// Writes the answer without streaming it.
@@ -106,6 +106,7 @@ impl PreparedAnswer {
         self.with_side_check(self.speak(None), false).await
     }
 
+    /// Awaits the answer, while any check for a danger runs beside it.
     async fn with_side_check(
         &self,
         answer: impl Future<Output = Result<Utterance, CompletionError>>,
@@ -159,14 +160,15 @@ impl PreparedAnswer {
                 (None, None) => dialect.speak(&self.prompt).await,
             }
         };
-        let keeping = async {
+        let keeping_recalled = async {
             if let Some((trace, model)) = self.trace.as_ref().zip(self.model()) {
                 // Let the request to the model go out first.
                 tokio::task::yield_now().await;
                 trace.keep_recalled(model, &self.prompt).await;
             }
         };
-        let (mut said, ()) = tokio::join!(speaking, keeping);
+        let (mut said, ()) = tokio::join!(speaking, keeping_recalled);
+        // A filter has stopped the answer. Searching for the lines to blame gives a more precise state.
         if let Ok(Utterance {
             trouble: Some(state @ AnswerState::Filtered),
             ..
@@ -183,13 +185,15 @@ impl PreparedAnswer {
 
         said.verdict.clone_from(&self.danger.verdict);
         if let Some(plot) = &self.plot {
-            let shown = said.text.len();
+            let shown_len = said.text.len();
             said.marks.plot = Box::pin(plot.outcome(self.model(), &self.prompt, &mut said)).await;
-            if said.text.len() > shown
+            // The author's words for an owed fact were added after the stream ended, so they are sent as one more
+            // piece.
+            if said.text.len() > shown_len
                 && let Some(pieces) = later_pieces
             {
                 // If nobody reads along, the whole line still has these words.
-                let _ = pieces.send(said.text[shown..].to_owned()).await;
+                let _ = pieces.send(said.text[shown_len..].to_owned()).await;
             }
         }
         let is_answered = said.trouble.is_none() || said.is_cut;

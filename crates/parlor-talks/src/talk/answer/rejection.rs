@@ -45,18 +45,20 @@ impl SuspectLines {
         prompt: &Prompt,
         lines: &[TalkLine],
     ) -> Self {
-        let greetings = prompt.memory.len() - lines.len();
-        let answered = lines
+        let greeting_count = prompt.memory.len() - lines.len();
+        let last_answer = lines
             .iter()
             .rposition(|line| line.is_by_character() && !line.fallback);
-        let suspects = lines.iter().enumerate().rev().filter(|(place, line)| {
-            let is_untried = Some(*place) > answered || line.id == cause || !line.changes.is_none();
-            line.role == SpeakerRole::User && is_untried || Some(*place) == answered
+        let suspects = lines.iter().enumerate().rev().filter(|(index, line)| {
+            let is_after_answer = last_answer.is_none_or(|answer| *index > answer);
+            let is_untried = is_after_answer || line.id == cause || !line.changes.is_none();
+            let is_last_answer = Some(*index) == last_answer;
+            (line.role == SpeakerRole::User && is_untried) || is_last_answer
         });
 
         let mut lines: Vec<_> = suspects
             .take(SUSPECTS_MAX)
-            .map(|(place, line)| (greetings + place, line.id))
+            .map(|(index, line)| (greeting_count + index, line.id))
             .collect();
         lines.reverse();
         Self {
@@ -80,15 +82,19 @@ impl SuspectLines {
         model: &dyn ChatModel,
         prompt: &Prompt,
     ) -> AnswerState {
-        if self.filtered_talks.is_known(self.talk, runtime, prompt) {
+        if self
+            .filtered_talks
+            .is_still_filtered(self.talk, runtime, prompt)
+        {
             return AnswerState::PromptFiltered;
         }
 
-        let time_max = match prompt.crisis.is_mentioned() {
-            true => URGENT_SEARCH_TIME_MAX,
-            false => SEARCH_TIME_MAX,
+        let time_max = if prompt.crisis.is_mentioned() {
+            URGENT_SEARCH_TIME_MAX
+        } else {
+            SEARCH_TIME_MAX
         };
-        let Ok(Some(rejected)) = timeout(time_max, self.rejected(model, prompt)).await else {
+        let Ok(Some(rejected)) = timeout(time_max, self.find_rejected(model, prompt)).await else {
             return AnswerState::Filtered;
         };
         if rejected.is_empty() {
@@ -112,15 +118,16 @@ impl SuspectLines {
         }
 
         // If only earlier lines are rejected, their change makes this answer begin again without them.
-        match rejected.iter().any(|(_, line)| *line == self.cause) {
-            true => AnswerState::LineFiltered,
-            false => AnswerState::Filtered,
+        if rejected.iter().any(|(_, line)| *line == self.cause) {
+            AnswerState::LineFiltered
+        } else {
+            AnswerState::Filtered
         }
     }
 
-    /// The suspects that must be left out for the prompt to pass, which are none if that doesn't help. `None` if the prompt
-    /// passes as it is, or if the model can't be asked.
-    async fn rejected(
+    /// The suspects that must be left out for the prompt to pass. The list is empty if leaving them all out doesn't
+    /// help. `None` if the prompt passes as it is, or if the model can't be asked.
+    async fn find_rejected(
         &self,
         model: &dyn ChatModel,
         prompt: &Prompt,
@@ -130,10 +137,15 @@ impl SuspectLines {
                 return None;
             }
         }
-        if self.lines.is_empty() || model.is_filtered(&without(prompt, &self.lines)).await? {
+        if self.lines.is_empty()
+            || model
+                .is_filtered(&without_lines(prompt, &self.lines))
+                .await?
+        {
             return Some(Vec::new());
         }
 
+        // Put the suspects back one at a time. If the prompt still passes, that line was not to blame.
         let mut rejected = self.lines.clone();
         for suspect in &self.lines {
             let others: Vec<_> = rejected
@@ -141,7 +153,7 @@ impl SuspectLines {
                 .copied()
                 .filter(|line| line != suspect)
                 .collect();
-            if !others.is_empty() && !model.is_filtered(&without(prompt, &others)).await? {
+            if !others.is_empty() && !model.is_filtered(&without_lines(prompt, &others)).await? {
                 rejected = others;
             }
         }
@@ -150,7 +162,7 @@ impl SuspectLines {
 }
 
 /// The prompt without the words of these lines.
-fn without(prompt: &Prompt, lines: &[(usize, MessageId)]) -> Prompt {
+fn without_lines(prompt: &Prompt, lines: &[(usize, MessageId)]) -> Prompt {
     let mut prompt = prompt.clone();
     for (index, _) in lines {
         BLANK.clone_into(&mut prompt.memory[*index].text);

@@ -10,6 +10,7 @@ pub(super) struct Treatments(TextCache<Option<Treatment>>);
 
 impl Treatments {
     pub(super) fn new() -> Self {
+        // A treatment has no bytes on the heap.
         Self(TextCache::new(CACHED_BYTES_MAX, |_| 0))
     }
 

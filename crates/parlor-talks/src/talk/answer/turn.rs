@@ -13,7 +13,8 @@ use parlor_world::{Character, Prompt, Purpose, World};
 /// How many absent suspects a prompt introduces.
 const ABSENT_CAST_MAX: usize = 20;
 
-/// The greeting comes before the first line, since people see it there and answer it.
+/// Presents a turn's history as a heard talk. The greeting comes before the first line, since people see it there and
+/// answer it.
 pub(super) fn heard_talk<'a>(
     context: &'a TurnContext<'_>,
     world: &World,
@@ -35,14 +36,14 @@ pub(super) fn heard_talk<'a>(
         .lines
         .iter()
         .enumerate()
-        .map(|(place, line)| AudibleLine {
+        .map(|(index, line)| AudibleLine {
             from: context.room.name_at(line.seat, line.at),
             text: &line.text,
             is_own: line.seat == context.turn.speaker,
             person: (line.role == SpeakerRole::User).then_some(line.seat),
             to: &line.to,
             is_false_alarm: line.changes.false_alarm
-                || line.is_found_harmless(&history.lines[place + 1..]),
+                || line.is_found_harmless(&history.lines[index + 1..]),
             is_story: world.crisis_phrases.for_line(line).is_story(),
             unworded_alarm: line.unworded_alarm(),
         });
@@ -61,7 +62,7 @@ pub(super) fn heard_talk<'a>(
 }
 
 /// Adds what only a stored talk has.
-pub(super) fn complete(
+pub(super) fn add_talk_details(
     context: &TurnContext<'_>,
     world: &World,
     prompt: &mut Prompt,
@@ -72,7 +73,10 @@ pub(super) fn complete(
     prompt.player = context.player();
     prompt.topic = state.topic.clone();
     prompt.place = state.place.clone();
-    prompt.note = state.place.as_ref().map(|at| format!("The place: {at}."));
+    prompt.note = state
+        .place
+        .as_ref()
+        .map(|place| format!("The place: {place}."));
     if context.turn.task.is_unprompted() {
         prompt.purpose = Purpose::Open;
         prompt.leave_answered();
@@ -102,13 +106,13 @@ pub(super) fn restore_order(
     let Some((answered, others)) = lines.split_last() else {
         return;
     };
-    let place = others.partition_point(|line| line.order < answered.order);
-    if place == others.len() {
+    let position = others.partition_point(|line| line.order < answered.order);
+    if position == others.len() {
         return;
     }
 
-    let index = prompt.memory.len() - lines.len() + place;
-    lines[place..].rotate_right(1);
+    let index = prompt.memory.len() - lines.len() + position;
+    lines[position..].rotate_right(1);
     prompt.memory[index..].rotate_right(1);
     prompt.chat.get_or_insert_default().answered = Some(index);
     mark_lines(context, prompt, lines);
@@ -131,7 +135,7 @@ pub(super) fn set_dates(
     calendar.follow(&context.room.state.options.dates);
 }
 
-/// The other characters at the table.
+/// Introduces the other characters who are present.
 pub(super) fn company(
     context: &TurnContext<'_>,
     runtime: &WorldRuntime,
@@ -146,7 +150,7 @@ pub(super) fn company(
         .collect()
 }
 
-/// The people of a mystery know each other, so a suspect is also told of those who are not at the table.
+/// The people of a mystery know each other, so a suspect is also told of those who are not present.
 pub(super) fn absent_cast(
     context: &TurnContext<'_>,
     world: &World,
@@ -185,29 +189,38 @@ fn unnamed_addressee(context: &TurnContext<'_>, line: &TalkLine) -> Option<Name>
     };
     let is_among_several =
         line.role == SpeakerRole::User && !line.whisper && line.audience.len() > 2;
-    (is_among_several && !line.changes.has_inferred_addressee)
-        .then(|| context.room.name_at(to, line.at))
-        .filter(|name| !name.split(' ').any(|word| line.text.contains(word)))
+    if !is_among_several || line.changes.has_inferred_addressee {
+        return None;
+    }
+
+    let name = context.room.name_at(to, line.at);
+    let is_named = name.split(' ').any(|word| line.text.contains(word));
+    if is_named {
+        return None;
+    }
+    Some(name)
 }
 
 /// Records what the prompt needs to know about each of `lines`, with which it ends.
 fn mark_lines(context: &TurnContext<'_>, prompt: &mut Prompt, lines: &[TalkLine]) {
-    let greetings = prompt.memory.len() - lines.len();
+    let greeting_count = prompt.memory.len() - lines.len();
     let chat = prompt.chat.get_or_insert_default();
-    chat.begins_with_greeting = greetings > 0;
+    chat.begins_with_greeting = greeting_count > 0;
     chat.fallback_lines.clear();
     chat.marks.clear();
     chat.addressees.clear();
 
-    for (place, line) in (greetings..).zip(lines) {
-        chat.times.insert(place, line.said_at());
-        chat.addressees
-            .extend(unnamed_addressee(context, line).map(|name| (place, name)));
+    for (index, line) in (greeting_count..).zip(lines) {
+        chat.times.insert(index, line.said_at());
+        if let Some(name) = unnamed_addressee(context, line) {
+            chat.addressees.insert(index, name);
+        }
         let is_own = line.seat == context.turn.speaker;
         if line.fallback && is_own {
-            chat.fallback_lines.push(place);
+            chat.fallback_lines.push(index);
         }
-        chat.marks
-            .extend(context.hearers().mark(line).map(|mark| (place, mark)));
+        if let Some(mark) = context.hearers().mark(line) {
+            chat.marks.insert(index, mark);
+        }
     }
 }

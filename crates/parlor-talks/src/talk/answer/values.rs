@@ -18,7 +18,7 @@ pub(super) struct TurnValues {
 
 impl TurnValues {
     /// The player's values that the speaker knows.
-    pub(super) fn known(&self, world: &World, context: &TurnContext<'_>) -> ValueMap {
+    pub(super) fn known_to_speaker(&self, world: &World, context: &TurnContext<'_>) -> ValueMap {
         self.player
             .and_then(|seat| self.by_seat.get(&seat))
             .map_or_else(ValueMap::new, |values| {
@@ -55,13 +55,13 @@ impl Answerer {
             let Some(person) = context.account_at(*seat) else {
                 continue;
             };
-            let mut own = self.parts.player_values(&world.name, person).await?;
+            let mut player_values = self.parts.player_values(&world.name, person).await?;
             if let Some(line) = &replaced {
-                own = own.without_line(ValuedLine::of(context.room.id, line));
+                player_values = player_values.without_line(ValuedLine::of(context.room.id, line));
             }
             values
                 .by_seat
-                .insert(*seat, own.current(&world.plot.values));
+                .insert(*seat, player_values.current(&world.plot.values));
         }
         Ok(values)
     }

@@ -1,5 +1,5 @@
-//! Removes taken-back words from copies of a line in the other set of tables. Such copies exist
-//! when either a chat or one of its branches has become a room.
+//! Removes taken-back words from the copies of a line in talks of the other kind, since chats and rooms
+//! have separate database tables. Such copies exist when either a chat or one of its branches has become a room.
 //!
 //! No transaction spans both sets of tables, so these copies are changed first. If the process then
 //! dies, the original line still exists and can be taken back again.
@@ -25,18 +25,22 @@ pub(super) async fn take_back(
     line: &TalkLine,
     edit: &LineEdit,
 ) -> TalkResult<bool> {
-    let followed = match line.edited(edit) {
-        Some(now) if edit.takes_back() => LineEdit::for_copies(&line.text, &now.text, &now.changes),
+    let copy_edit = match line.edited(edit) {
+        Some(edited) if edit.takes_back() => {
+            LineEdit::for_copies(&line.text, &edited.text, &edited.changes)
+        }
         _ => None,
     };
-    match followed {
-        Some(edit) if talk.is_chat() => in_rooms(parts, talk, line, &edit).await,
-        Some(edit) if talk.is_from_chat(line) => in_chats(parts, talk, line, &edit).await,
+    match copy_edit {
+        Some(edit) if talk.is_chat() => edit_copies_in_rooms(parts, talk, line, &edit).await,
+        Some(edit) if talk.is_from_chat(line) => {
+            edit_copies_in_chats(parts, talk, line, &edit).await
+        }
         _ => Ok(true),
     }
 }
 
-async fn in_rooms(
+async fn edit_copies_in_rooms(
     parts: &TalkParts,
     chat: &Talk,
     line: &TalkLine,
@@ -59,7 +63,7 @@ async fn in_rooms(
     parts.commit_edits(commits).await
 }
 
-async fn in_chats(
+async fn edit_copies_in_chats(
     parts: &TalkParts,
     room: &Talk,
     line: &TalkLine,
@@ -82,7 +86,8 @@ async fn in_chats(
                 taken_back: Some(copy.text),
                 scope: EditScope::WithBranches,
             };
-            if parts.replace_line(&replacement, &rules).await??.is_none() {
+            let replaced = parts.replace_line(&replacement, &rules).await??;
+            if replaced.is_none() {
                 return Ok(false);
             }
         }

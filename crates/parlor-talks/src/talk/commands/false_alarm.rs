@@ -1,6 +1,6 @@
 //! Handles a person's report that a crisis alarm about them was false.
 
-use super::{CHANGE_TRIES_MAX, CommandRun, NEAR_LINES, Outcome, TalkTables, busy};
+use super::{CHANGE_TRIES_MAX, CommandRun, NEAR_LINES, Outcome, TalkTables, too_many_changes};
 use parlor_crisis::CrisisHelp;
 use parlor_model::talks::branch::EditScope;
 use parlor_model::talks::talk::TalkLine;
@@ -41,23 +41,22 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
             let Some(line) = line.filter(|line| !line.changes.deleted) else {
                 return Ok(());
             };
-            if self
+            let edited = self
                 .tables
                 .edit(&line, &LineEdit::FalseAlarm, EditScope::ThisTalk)
-                .await?
-                .is_some()
-            {
+                .await?;
+            if edited.is_some() {
                 return Ok(());
             }
         }
-        Err(busy())
+        Err(too_many_changes())
     }
 }
 
 /// Returns the lines of the person's latest stretch and the answers to them, newest first. The
 /// search stops at an alarm that was already dismissed.
 fn latest_stretch(phrases: &CrisisHelp, account: Uuid, heard: &[TalkLine]) -> Vec<MessageId> {
-    // Lines that were stored in an earlier format have no mark.
+    // Lines that were stored in an earlier format have no mark, so their words are checked too.
     let is_marked = |line: &&TalkLine| {
         line.care.is_some()
             || (line.role == SpeakerRole::User

@@ -34,7 +34,7 @@ pub(crate) const CHANGE_TRIES_MAX: usize = 16;
 pub(crate) const NEAR_LINES: u32 = 200;
 
 /// The error after [`CHANGE_TRIES_MAX`] attempts.
-pub(crate) fn busy() -> TalkError {
+pub(crate) fn too_many_changes() -> TalkError {
     PortError::retryable("a talk can't be changed", "too many changes at once").into()
 }
 
@@ -79,6 +79,7 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
                 self.go_on(asked, to.as_deref()).await
             }
             TalkCommand::Stop => {
+                // Only a member may stop an answer.
                 self.seat_in(&self.tables.talk().await?)?;
                 self.tables.stop().await?;
                 Ok(TalkOutcome::Stopped)
@@ -114,8 +115,11 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
     async fn regenerate(&self, id: MessageId, instruction: Option<String>) -> Outcome {
         let (talk, mut line) = self.line_for(Deed::Change, id).await?;
         if line.role == SpeakerRole::User {
-            let later = self.tables.heard_after(line.seat, line.order, NEAR_LINES);
-            line = rules::to_regenerate(&talk, &line, &later.await?)?.clone();
+            let later = self
+                .tables
+                .heard_after(line.seat, line.order, NEAR_LINES)
+                .await?;
+            line = rules::to_regenerate(&talk, &line, &later)?.clone();
         }
 
         if line.role == SpeakerRole::Ai {
@@ -149,39 +153,45 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
         Ok(TalkOutcome::Rewriting(line))
     }
 
+    /// Has a character say another line unprompted. `asked` identifies the request, which can be repeated safely.
     async fn go_on(&self, asked: MessageId, to: Option<&str>) -> Outcome {
         let talk = self.tables.talk().await?;
         let seat = self.seat_in(&talk)?;
 
-        let said = self.tables.line(asked.answer_id()).await?;
-        if said.iter().any(|said| !said.audience.contains(&seat)) {
+        // The character's line exists already if this request is a repetition.
+        let existing = self.tables.line(asked.answer_id()).await?;
+        if existing
+            .as_ref()
+            .is_some_and(|line| !line.audience.contains(&seat))
+        {
             return Err(TalkError::Impossible(ID_IS_TAKEN));
         }
 
-        let before = said
+        let before = existing
             .as_ref()
-            .map_or(talk.state.lines + 1, |said| said.order);
+            .map_or(talk.state.lines + 1, |existing| existing.order);
         let heard = self.tables.heard_before(seat, before, NEAR_LINES).await?;
         let last = heard
             .into_iter()
             .rfind(|line| !line.changes.deleted)
             .ok_or(TalkError::NothingSaid)?;
-        if said.is_some() {
+        if existing.is_some() {
             return Ok(TalkOutcome::GoingOn(last));
         }
 
-        let named = to
+        let named_seat = to
             .map(|who| self.tables.seat_called(&talk, who))
             .transpose()?;
-        let is_open = named.is_none() && last.seat == seat;
-        if is_open && self.tables.is_being_answered(&talk, &last).await? {
+        // If the person spoke last and an answer is on its way, that answer is the next line.
+        let may_await_answer = named_seat.is_none() && last.seat == seat;
+        if may_await_answer && self.tables.is_being_answered(&talk, &last).await? {
             return Ok(TalkOutcome::Answering(last));
         }
 
         let further = FurtherLine {
             asked,
             last: &last,
-            speaker: rules::to_go_on(&talk, seat, named, &last)?,
+            speaker: rules::to_go_on(&talk, seat, named_seat, &last)?,
         };
         self.spend_as_guest(&talk).await?;
         self.tables.go_on(further).await?;
@@ -189,7 +199,7 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
     }
 
     /// Replaces a line's words, chooses one of its versions, restores it, or deletes it.
-    async fn edit(&self, id: MessageId, edit: &LineEdit, wanted: EditScope) -> Outcome {
+    async fn edit(&self, id: MessageId, edit: &LineEdit, wanted_scope: EditScope) -> Outcome {
         let deed = match edit {
             LineEdit::Delete => Deed::Delete,
             LineEdit::Restore => Deed::Restore,
@@ -198,7 +208,9 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
         for _ in 0..CHANGE_TRIES_MAX {
             let (talk, mut line) = self.line_for(deed, id).await?;
             let edit = match edit {
-                LineEdit::Replace(text) => LineEdit::Replace(self.filled(&talk, &line, text)?),
+                LineEdit::Replace(text) => {
+                    LineEdit::Replace(self.with_names_filled_in(&talk, &line, text)?)
+                }
                 other => other.clone(),
             };
             match line.edited(&edit) {
@@ -225,8 +237,9 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
                 other => other,
             };
 
+            // Only in a solo story may a person leave the copies in branches as they are.
             let scope = if is_solo_story {
-                wanted
+                wanted_scope
             } else {
                 EditScope::WithBranches
             };
@@ -240,10 +253,13 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
             self.withhold_answers(&talk, &line, after_edit.as_ref())
                 .await?;
 
-            if (scope == EditScope::ThisTalk
-                || across::take_back(self.parts, &talk, &line, &edit).await?)
-                && let Some(edited) = self.tables.edit(&line, &edit, scope).await?
-            {
+            if scope == EditScope::WithBranches {
+                let is_applied = across::take_back(self.parts, &talk, &line, &edit).await?;
+                if !is_applied {
+                    continue;
+                }
+            }
+            if let Some(edited) = self.tables.edit(&line, &edit, scope).await? {
                 // An answer may have been stored in the meantime.
                 self.withhold_answers(&talk, &line, after_edit.as_ref())
                     .await?;
@@ -254,7 +270,7 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
                 return Ok(TalkOutcome::Changed(talk.named(edited)));
             }
         }
-        Err(busy())
+        Err(too_many_changes())
     }
 
     /// Withholds the answers that drew on the words which a line has lost. `edited` is `None` if nothing is taken back.
@@ -278,16 +294,22 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
 
     /// Fills in the placeholders in a line's new text. In a character's line, `{{char}}` is its
     /// speaker.
-    fn filled(&self, talk: &Talk, line: &TalkLine, text: &str) -> Result<String, TalkError> {
+    fn with_names_filled_in(
+        &self,
+        talk: &Talk,
+        line: &TalkLine,
+        text: &str,
+    ) -> Result<String, TalkError> {
         let seat = self.seat_in(talk)?;
         let to: Vec<_> = [&line.seat].into_iter().chain(&line.to).copied().collect();
-        typed::filled(talk, text.to_owned(), seat, &to)
+        typed::fill_in_names(talk, text.to_owned(), seat, &to)
     }
 
     async fn branch(&self, id: MessageId) -> Outcome {
         for attempt in 0..CHANGE_TRIES_MAX {
             let (talk, last) = self.line_for(Deed::Copy, id).await?;
             let (copies, bytes) = self.tables.copies(&talk, &last).await?;
+            // The person is charged only once, however many attempts it takes.
             if attempt == 0 {
                 self.quota.admit_branch(self.visitor.account, bytes).await?;
                 self.parts
@@ -301,6 +323,6 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
                 return Ok(TalkOutcome::Branched(branch));
             }
         }
-        Err(busy())
+        Err(too_many_changes())
     }
 }

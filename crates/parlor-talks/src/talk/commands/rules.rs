@@ -17,8 +17,8 @@ pub(super) enum Deed {
     Delete,
 }
 
-/// The line that was `found` under an id, if this person may do that to it. A refusal says nothing of a line that
-/// they did not hear. Their own deleted line may be deleted again, for the copies that have outlived it.
+/// Returns the line that was `found` under `id`, if this person may do `deed` to it. A refusal says nothing of a line
+/// that they did not hear. They may delete their own deleted line again, to remove copies that have outlived it.
 pub(super) fn permitted(
     talk: &Talk,
     account: Uuid,
@@ -60,16 +60,17 @@ pub(super) fn to_regenerate<'a>(
     line: &'a TalkLine,
     later: &'a [TalkLine],
 ) -> Result<&'a TalkLine, TalkError> {
-    // Between two, lines in a row are one speech with one answer. Among more, each may be meant for somebody else.
+    // In a talk between two, consecutive lines share one answer. With more members, each may be meant for somebody
+    // else.
     let is_dialogue = talk.seated().count() == 2;
-    let in_a_row = later
+    let consecutive_count = later
         .iter()
         .take_while(|next| is_dialogue && next.seat == line.seat)
         .count();
-    let (speech, rest) = later.split_at(in_a_row);
-    let mut rest = rest.iter().filter(|next| !next.changes.deleted);
+    let (consecutive, after_speech) = later.split_at(consecutive_count);
+    let mut after_speech = after_speech.iter().filter(|next| !next.changes.deleted);
 
-    let answer = rest
+    let answer = after_speech
         .clone()
         .take_while(|next| next.seat != line.seat)
         .find(|next| {
@@ -78,12 +79,12 @@ pub(super) fn to_regenerate<'a>(
     if let Some(answer) = answer {
         return Ok(answer);
     }
-    if is_dialogue && rest.any(|next| next.seat == line.seat) {
+    if is_dialogue && after_speech.any(|next| next.seat == line.seat) {
         return Err(TalkError::Impossible(
             "its answer was deleted, and the talk has gone on: branch off at this line",
         ));
     }
-    Ok(speech
+    Ok(consecutive
         .iter()
         .rfind(|next| !next.changes.deleted)
         .unwrap_or(line))
@@ -99,13 +100,15 @@ pub(crate) fn cause_of<'a>(
         .iter()
         .rev()
         .filter(|cause| may_answer(talk, line, cause));
+    // Prefer a line by somebody whom the answer addresses.
     causes
         .clone()
         .find(|cause| line.to.contains(&cause.seat))
         .or_else(|| causes.next())
 }
 
-/// A new version must not reveal a line to anyone who did not hear it. Those without a seat get none.
+/// True if `answer` can be rewritten as an answer to `cause`. A new version must not reveal `cause` to anyone who did
+/// not hear it. People without a seat don't count, because they get no new version.
 fn may_answer(talk: &Talk, answer: &TalkLine, cause: &TalkLine) -> bool {
     !cause.changes.deleted
         && answer.seat != cause.seat
@@ -129,9 +132,13 @@ pub(super) fn check_continuable(line: &TalkLine) -> Result<(), TalkError> {
 }
 
 pub(super) fn check_present(talk: &Talk, speaker: SeatNumber) -> Result<(), TalkError> {
-    let is_there = talk.member(speaker).is_some_and(TalkMember::is_present);
-    let away = TalkError::Impossible("the speaker is not at the table: call them back");
-    is_there.then_some(()).ok_or(away)
+    let is_present = talk.member(speaker).is_some_and(TalkMember::is_present);
+    if !is_present {
+        return Err(TalkError::Impossible(
+            "the speaker is not at the table: call them back",
+        ));
+    }
+    Ok(())
 }
 
 /// The character who goes on after `last`: the one whom the person names, else its speaker, else the one whom it

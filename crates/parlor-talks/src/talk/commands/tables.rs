@@ -1,4 +1,4 @@
-//! The part of a command that differs between chats and rooms: reading and writing their tables.
+//! The part of a command that differs between chats and rooms: reading and writing their database tables.
 
 use async_trait::async_trait;
 use parlor_model::talks::branch::EditScope;

@@ -22,7 +22,8 @@ struct ConnectionCounts {
     open: usize,
     /// Only accounts that have a connection.
     by_account: HashMap<Uuid, usize>,
-    ever: u64,
+    /// How many connections there have ever been, which numbers them.
+    admitted_total: u64,
 }
 
 /// Counts as one connection until it is dropped.
@@ -41,18 +42,18 @@ impl ConnectionCounter {
         limits: ConnectionLimits,
     ) -> Result<ConnectionPermit, TalkError> {
         let mut counts = self.0.lock();
-        let theirs = counts.by_account.get(&account).copied().unwrap_or(0);
+        let account_count = counts.by_account.get(&account).copied().unwrap_or(0);
         if counts.open >= limits.in_all {
             return Err(TalkError::Full("too many people are here: try again soon"));
         }
-        if theirs >= limits.per_account {
+        if account_count >= limits.per_account {
             return Err(TalkError::Full("you have too many connections: end one"));
         }
-        counts.by_account.insert(account, theirs + 1);
+        counts.by_account.insert(account, account_count + 1);
         counts.open += 1;
-        counts.ever += 1;
+        counts.admitted_total += 1;
         Ok(ConnectionPermit {
-            number: counts.ever,
+            number: counts.admitted_total,
             account,
             counter: self.clone(),
         })
@@ -63,8 +64,11 @@ impl Drop for ConnectionPermit {
     fn drop(&mut self) {
         let mut counts = self.counter.0.lock();
         counts.open -= 1;
-        if let Some(theirs @ 2..) = counts.by_account.remove(&self.account) {
-            counts.by_account.insert(self.account, theirs - 1);
+        // The account's entry is put back only if it has other connections.
+        if let Some(account_count) = counts.by_account.remove(&self.account)
+            && account_count > 1
+        {
+            counts.by_account.insert(self.account, account_count - 1);
         }
     }
 }

@@ -73,10 +73,17 @@ impl Listener {
     /// Never waits: a client whose queue is full gets nothing more.
     pub(super) fn send(&mut self, update: TalkUpdate) {
         self.wait.note(&update);
-        if self.wants(&update) {
-            let is_last = matches!(update, TalkUpdate::Gone);
-            self.queue
-                .take_if(|queue| queue.try_send(update).is_err() || is_last);
+        if !self.wants(&update) {
+            return;
+        }
+        let Some(queue) = &self.queue else {
+            return;
+        };
+
+        let is_last = matches!(update, TalkUpdate::Gone);
+        let is_queued = queue.try_send(update).is_ok();
+        if !is_queued || is_last {
+            self.queue = None;
         }
     }
 
@@ -85,6 +92,7 @@ impl Listener {
             TalkUpdate::Piece(_) | TalkUpdate::RewritePiece(..) => self.wants_pieces,
             TalkUpdate::Presence(_) => !self.is_withheld,
             TalkUpdate::Changed(changed) => {
+                // A withheld line is sent later, already with this change.
                 let is_to_come = self.is_withheld && changed.line.order > self.known_through;
                 changed.line.audience.contains(&self.seat) && !is_to_come
             }

@@ -16,7 +16,7 @@ pub(crate) struct TalkListeners(Vec<Listener>);
 impl TalkListeners {
     pub(crate) fn add(&mut self, new: NewListener) -> mpsc::Receiver<TalkUpdate> {
         let (listener, updates) = Listener::new(new);
-        // Most talks have one, and `push` alone makes space for four.
+        // Most talks have one listener, and `push` alone would make space for four.
         self.0.reserve_exact(1);
         self.0.push(listener);
         updates
@@ -95,7 +95,7 @@ impl TalkListeners {
     }
 
     /// Notes for which seats an answer is pending.
-    pub(crate) fn await_answer(&mut self, is_pending: impl Fn(SeatNumber) -> bool) {
+    pub(crate) fn set_answer_pending(&mut self, is_pending: impl Fn(SeatNumber) -> bool) {
         for listener in &mut self.0 {
             listener.wait.set_pending(is_pending(listener.seat));
         }

@@ -142,13 +142,13 @@ fn every_client_receives_each_line_once_and_in_order() {
         hub.publish(&line(order, SpeakerRole::User));
     }
     assert_eq!(orders(&mut first), [1]);
-    assert_eq!(hub.behind(Duration::MAX), [(TALK, 1)]);
+    assert_eq!(hub.sessions_behind(Duration::MAX), [(TALK, 1)]);
 
     for order in [2, 2, 3] {
         hub.publish(&line(order, SpeakerRole::User));
     }
     assert_eq!(orders(&mut first), [2, 3]);
-    assert_eq!(hub.behind(Duration::MAX), []);
+    assert_eq!(hub.sessions_behind(Duration::MAX), []);
 
     let (slot, mut second) = join(&hub, chat(3));
     hub.publish(&line(4, SpeakerRole::User));
@@ -177,7 +177,7 @@ fn early_lines_are_buffered_up_to_a_limit() {
     }
     hub.publish(&line(5, SpeakerRole::User));
     assert_eq!(orders(&mut updates), [5]);
-    assert_eq!(hub.behind(Duration::MAX), [(TALK, 5)]);
+    assert_eq!(hub.sessions_behind(Duration::MAX), [(TALK, 5)]);
 
     for order in 6..6 + many {
         hub.publish(&line(order, SpeakerRole::Ai));
@@ -190,7 +190,7 @@ fn a_session_is_behind_if_any_client_lacks_lines() {
     let hub = hub();
     let (_, mut first) = join(&hub, chat(5));
     let (_, mut late) = join(&hub, chat(3));
-    assert_eq!(hub.behind(Duration::MAX), [(TALK, 3)]);
+    assert_eq!(hub.sessions_behind(Duration::MAX), [(TALK, 3)]);
     for order in [4, 5, 6] {
         hub.publish(&line(order, SpeakerRole::Ai));
     }
@@ -198,7 +198,7 @@ fn a_session_is_behind_if_any_client_lacks_lines() {
     assert_eq!(orders(&mut first), [6]);
 
     hub.update_line_counts(&[(TALK, 8)]);
-    assert_eq!(hub.behind(Duration::MAX), [(TALK, 6)]);
+    assert_eq!(hub.sessions_behind(Duration::MAX), [(TALK, 6)]);
 }
 
 #[test]
@@ -260,10 +260,10 @@ fn a_session_with_an_overdue_answer_is_behind() {
     let hub = hub();
     let _client = join(&hub, chat(0));
     hub.publish(&line(1, SpeakerRole::User));
-    assert_eq!(hub.behind(Duration::MAX), []);
-    assert_eq!(hub.behind(Duration::ZERO), [(TALK, 1)]);
+    assert_eq!(hub.sessions_behind(Duration::MAX), []);
+    assert_eq!(hub.sessions_behind(Duration::ZERO), [(TALK, 1)]);
     hub.publish(&line(2, SpeakerRole::Ai));
-    assert_eq!(hub.behind(Duration::ZERO), []);
+    assert_eq!(hub.sessions_behind(Duration::ZERO), []);
 }
 
 #[test]
@@ -303,9 +303,9 @@ fn a_client_that_reconnects_before_the_answer_still_waits_for_it() {
         ..chat(1)
     };
     let _client = join(&hub, unanswered);
-    assert_eq!(hub.behind(Duration::ZERO), [(TALK, 1)]);
+    assert_eq!(hub.sessions_behind(Duration::ZERO), [(TALK, 1)]);
     hub.publish(&line(2, SpeakerRole::Ai));
-    assert_eq!(hub.behind(Duration::ZERO), []);
+    assert_eq!(hub.sessions_behind(Duration::ZERO), []);
 }
 
 #[test]
@@ -319,7 +319,7 @@ fn a_slow_reader_is_disconnected_without_blocking_others() {
     }
 
     assert!(hub.session(slow).is_none() && hub.session(quick).is_some());
-    assert_eq!(hub.behind(Duration::MAX), []);
+    assert_eq!(hub.sessions_behind(Duration::MAX), []);
     assert_eq!(orders(&mut unread).len(), UNREAD_MAX);
     assert!(unread.is_closed());
 

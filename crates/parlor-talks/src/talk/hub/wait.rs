@@ -42,6 +42,7 @@ impl AnswerWait {
                 state: AnswerState::Writing,
                 ..
             } => self.restart(),
+            // These don't count as progress, so a silence that has begun goes on.
             TalkUpdate::Lines(_) | TalkUpdate::Typing(..) | TalkUpdate::Rewriting { .. } => {
                 self.silent_since.get_or_insert_with(Instant::now);
             }

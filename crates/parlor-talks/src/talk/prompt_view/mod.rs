@@ -6,7 +6,7 @@ mod sight;
 use self::sight::PromptSight;
 use super::answer::Answerer;
 use super::history::{HistoryReader, HistorySpan, WitnessedLines};
-use super::room_turn::filter_of;
+use super::room_turn::heard_line_filter;
 use crate::talk::parts::TalkParts;
 use parlor_engine::rooms::RoomRules;
 use parlor_memory::turn::{TalkHistory, TurnContext, character_at, chat_for_prompts, chat_model};
@@ -64,7 +64,7 @@ impl PromptViewer<'_> {
         };
         let mut history = self.history(&runtime, &context, line.order).await?;
         history.is_only_viewed = true;
-        // Somebody else's crisis at the table is not for this person to see, not even as a number of tokens.
+        // Somebody else's crisis in the room is not for this person to see, not even as a number of tokens.
         history.care = line.care.as_ref().map(LineCare::followed);
         let has_heard_all = history
             .lines
@@ -89,16 +89,14 @@ impl PromptViewer<'_> {
 
         let may_correct =
             room.has_had_only(self.person.account) && sight.may_read(PromptPartKind::Story).is_ok();
-        let summary = prepared
-            .trace
-            .as_ref()
-            .and_then(|trace| trace.story)
-            .filter(|_| may_correct)
-            .zip(prepared.prompt.chat.as_ref())
-            .map(|(point, chat)| ViewedSummary {
+        let story_point = prepared.trace.as_ref().and_then(|trace| trace.story);
+        let summary = match (story_point, &prepared.prompt.chat) {
+            (Some(point), Some(chat)) if may_correct => Some(ViewedSummary {
                 point,
                 text: chat.memories.story.text.clone(),
-            });
+            }),
+            _ => None,
+        };
 
         let parts = outline.parts.into_iter().map(|part| ViewedPart {
             kind: part.kind,
@@ -200,8 +198,10 @@ impl PromptViewer<'_> {
             };
             store.talk_lines(room, filter).await?
         } else {
-            store.heard_lines(&filter_of(context, span)).await?
+            store.heard_lines(&heard_line_filter(context, span)).await?
         };
+        // The line that was answered: the person's latest since the character last spoke, among those that the whole
+        // audience heard. A chat's history ends with that line anyway.
         let last = lines
             .iter()
             .rev()

@@ -19,11 +19,11 @@ pub(super) struct PromptSight<'a> {
 type Permission = Result<(), &'static str>;
 
 fn only_if(is_allowed: bool, reason: &'static str) -> Permission {
-    is_allowed.then_some(()).ok_or(reason)
+    if is_allowed { Ok(()) } else { Err(reason) }
 }
 
 impl PromptSight<'_> {
-    /// The error is the reason for the person.
+    /// Checks that the person may read this part. The error is the reason that they are shown instead.
     pub(super) fn may_read(&self, kind: PromptPartKind) -> Permission {
         use PromptPartKind as Kind;
         match kind {
@@ -31,14 +31,14 @@ impl PromptSight<'_> {
             | Kind::Character
             | Kind::Scenario
             | Kind::Examples
-            | Kind::Reminder => self.card(),
+            | Kind::Reminder => self.may_read_card(),
             // Which entries are there, and the mood, both follow from the lines.
-            Kind::Lore => self.card().and(self.conversation()),
-            Kind::Conversation | Kind::Situation => self.conversation(),
-            Kind::Personas => self.personas(),
+            Kind::Lore => self.may_read_card().and(self.may_read_conversation()),
+            Kind::Conversation | Kind::Situation => self.may_read_conversation(),
+            Kind::Personas => self.may_read_personas(),
             Kind::Company => Ok(()),
-            Kind::Story => self.conversation().and(self.story()),
-            Kind::Memories => self.memories(),
+            Kind::Story => self.may_read_conversation().and(self.may_read_story()),
+            Kind::Memories => self.may_read_memories(),
             Kind::AuthorsNote => only_if(
                 self.room.owner == self.account,
                 "Only the talk's owner reads its note.",
@@ -48,7 +48,7 @@ impl PromptSight<'_> {
         }
     }
 
-    fn card(&self) -> Permission {
+    fn may_read_card(&self) -> Permission {
         match self.prompt.speaker.owner {
             Some(owner) => only_if(
                 owner == self.account,
@@ -61,14 +61,14 @@ impl PromptSight<'_> {
         }
     }
 
-    fn conversation(&self) -> Permission {
+    fn may_read_conversation(&self) -> Permission {
         only_if(
             self.has_heard_all && self.room.has_heard_greeting(self.account),
             "This may draw on lines that you didn't hear.",
         )
     }
 
-    fn story(&self) -> Permission {
+    fn may_read_story(&self) -> Permission {
         let own_name = self.room.name_of(self.seat);
         let mut stories = self.prompt.chat.iter().map(|chat| &chat.memories.story);
         only_if(
@@ -77,7 +77,7 @@ impl PromptSight<'_> {
         )
     }
 
-    fn personas(&self) -> Permission {
+    fn may_read_personas(&self) -> Permission {
         let own_name = self.room.name_of(self.seat);
         let are_own = self
             .prompt
@@ -88,8 +88,9 @@ impl PromptSight<'_> {
         only_if(are_own, "This includes somebody else's persona.")
     }
 
-    /// A line of another talk is recalled only if every person who listens heard it. One of this talk has a mark otherwise.
-    fn memories(&self) -> Permission {
+    /// A line of another talk is recalled only if every person who listens heard it. A line of this talk may be
+    /// recalled without that, and then has a mark that says who missed it.
+    fn may_read_memories(&self) -> Permission {
         let own_name = self.room.name_of(self.seat);
         let has_missed_some = self
             .prompt

@@ -22,6 +22,8 @@ impl TurnWriter<'_> {
             return Ok(true);
         }
         let world = runtime.engine.world();
+
+        // Follow the chain back to the person's line. A chain that is too long counts as withheld.
         let mut source = turn.cause;
         for _ in 0..GOSSIP_LINES_MAX {
             let line = self

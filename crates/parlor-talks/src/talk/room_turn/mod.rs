@@ -3,7 +3,7 @@
 mod gossip;
 mod prompt;
 
-pub(super) use self::prompt::filter_of;
+pub(super) use self::prompt::heard_line_filter;
 
 use super::answer::Answerer;
 use crate::talk::parts::TalkParts;
@@ -32,7 +32,8 @@ pub(crate) struct TurnWriter<'a> {
 }
 
 impl TurnWriter<'_> {
-    /// Makes one attempt, and tells of its progress. The model's call ends as soon as `unwanted` does.
+    /// Makes one attempt, and reports its progress through `tell`. The model's call is cancelled as soon as the future
+    /// `unwanted` completes.
     pub(crate) async fn write<Telling: Future<Output = ()>>(
         &self,
         room: &Talk,
@@ -43,6 +44,7 @@ impl TurnWriter<'_> {
         let mut unwanted = pin!(unwanted);
         let mut preparing = pin!(self.prepare(room, turn));
         let prepared = match timeout(PREPARING_UNSEEN_MAX, &mut preparing).await {
+            // The prompt was ready in time.
             Ok(prepared) => prepared,
             Err(_) => {
                 tell(TurnNews::Begun).await;
@@ -83,8 +85,9 @@ impl TurnWriter<'_> {
             }
         };
 
-        // A model takes its time, and the person may have refused gossip meanwhile.
+        // A script's stand-in line passes nothing on.
         let is_empty_gossip = turn.kind == RoomTurnKind::Gossip && said.marks.fallback;
+        // A model takes its time, and the person may have refused gossip meanwhile.
         if is_empty_gossip || self.is_withheld(room, turn).await? {
             return Ok(TurnEnd::Void);
         }

@@ -31,6 +31,7 @@ impl TurnWriter<'_> {
             return Ok(None);
         };
         let has_model = chat_model(&runtime, &context.me).is_some();
+        // The turn is already interrupted, before any of its text has been shown.
         if has_model && Meanwhile::of(room, turn).interruption("").is_some() {
             return Ok(None);
         }
@@ -40,7 +41,7 @@ impl TurnWriter<'_> {
         }
 
         let store = &**self.store();
-        let mut last = None;
+        let mut line_to_answer = None;
         if !turn.task.is_unprompted() {
             let cause = store.room_line(room.id, turn.cause).await?;
             let Some(cause) = cause.filter(|cause| context.is_own_memory(cause)) else {
@@ -49,7 +50,7 @@ impl TurnWriter<'_> {
             if turn.kind == RoomTurnKind::Gossip {
                 return self.prepare_gossip(runtime, &context, cause).await;
             }
-            last = Some(cause);
+            line_to_answer = Some(cause);
         }
         // A line is rewritten or continued from what was known when it was said.
         let mut before = room.state.lines + 1;
@@ -59,39 +60,41 @@ impl TurnWriter<'_> {
             };
             before = original.order;
             if turn.task == ChatTask::Continue {
-                last = Some(original);
+                line_to_answer = Some(original);
             }
         }
 
         let reader = HistoryReader::of(&runtime, &context.me, room.members.len() - 1).await;
         let span = HistorySpan::through(before - 1, runtime.engine.world(), reader);
-        let lines = store.heard_lines(&filter_of(&context, span)).await?;
-        let follows_unmatched = last
+        let lines = store
+            .heard_lines(&heard_line_filter(&context, span))
+            .await?;
+        let follows_unmatched = line_to_answer
             .as_ref()
             .is_some_and(|cause| RoomRules::follows_unmatched_answer(turn, cause, &lines));
         let witnessed = WitnessedLines {
             span,
             lines,
-            last,
+            last: line_to_answer,
             answer: turn.rewrites.unwrap_or(turn.id),
         };
         let history = witnessed.history(self.parts, &runtime, &context).await?;
-        let of_lines = history
+        let lines_privacy = history
             .lines
             .iter()
             .map(|line| context.hearers().privacy(line))
             .chain(history.greeting_privacy(&context))
             .max();
         let prepared = self.answerer.prepare(runtime, &context, history).await?;
-        let of_note = room.note_for(&context.audience).map(|(_, privacy)| privacy);
-        let of_personas = room
+        let note_privacy = room.note_for(&context.audience).map(|(_, privacy)| privacy);
+        let personas_privacy = room
             .personas_for(&context.audience)
             .into_iter()
             .map(|(_, _, privacy)| privacy)
             .max();
-        let privacy = of_lines
-            .max(of_note)
-            .max(of_personas)
+        let privacy = lines_privacy
+            .max(note_privacy)
+            .max(personas_privacy)
             .max(prepared.privacy())
             .unwrap_or(Privacy::Open);
 
@@ -100,7 +103,10 @@ impl TurnWriter<'_> {
             RoomTurnKind::GoOn => !may_banter(&prepared, &asker),
             _ => follows_unmatched && prepared.is_unmatched().await,
         };
-        Ok((!is_out_of_place).then_some((prepared, privacy)))
+        if is_out_of_place {
+            return Ok(None);
+        }
+        Ok(Some((prepared, privacy)))
     }
 
     async fn prepare_gossip(
@@ -140,7 +146,11 @@ impl TurnWriter<'_> {
     }
 }
 
-pub(in crate::talk) fn filter_of(context: &TurnContext<'_>, span: HistorySpan) -> HeardLineFilter {
+/// Selects the lines within `span` that the turn's speaker has heard.
+pub(in crate::talk) fn heard_line_filter(
+    context: &TurnContext<'_>,
+    span: HistorySpan,
+) -> HeardLineFilter {
     HeardLineFilter {
         room: context.room.id,
         character: context.turn.speaker,
@@ -152,6 +162,7 @@ pub(in crate::talk) fn filter_of(context: &TurnContext<'_>, span: HistorySpan) -
     }
 }
 
+/// `None` if the speaker, the asker or the speaker's character is gone.
 fn turn_context<'a>(
     runtime: &WorldRuntime,
     room: &'a Talk,

@@ -73,7 +73,7 @@ impl Answerer {
         };
 
         let model = danger_model(runtime, talk.me);
-        let question = |prompt: &Prompt| {
+        let make_question = |prompt: &Prompt| {
             let question = model.map(|_| DangerQuestion::about(runtime, talk, prompt));
             if self.filtered_talks.contains(talk.id, &talk.me.slug) {
                 question.map(DangerQuestion::without_premise)
@@ -82,15 +82,16 @@ impl Answerer {
             }
         };
 
+        // The words have raised an alarm already. The model is asked only if the match is doubtful.
         if let Crisis::Spoken(language, _) = &prompt.crisis {
             let mark = LineCare::of_noticed_danger(&language.tag);
-            let question = question(prompt).filter(|_| talk.is_crisis_doubtful(world));
-            return ask_before_answer(question)
-                .await
-                .map(|is_danger| settle_alarm(prompt, is_danger, &mark))
-                .into();
+            let question = make_question(prompt).filter(|_| talk.is_crisis_doubtful(world));
+            let is_danger = ask_before_answer(question).await;
+            let verdict = is_danger.map(|is_danger| settle_alarm(prompt, is_danger, &mark));
+            return DangerFinding::from(verdict);
         }
 
+        // The latest unanswered line of a story that would raise an alarm in real life.
         let doubtful = talk
             .unanswered()
             .iter()
@@ -103,12 +104,13 @@ impl Answerer {
         if let Some((alarm, text)) = doubtful
             && (may_confide || phrases.speaks_of_own_self_harm(text))
         {
-            let level = match ask_before_answer(question(prompt)).await {
+            let level = match ask_before_answer(make_question(prompt)).await {
                 Some(false) => return DangerFinding::default(),
                 Some(true) => CareLevel::Crisis,
                 None => CareLevel::DoubtfulCrisis,
             };
-            return Some(self.raise_alarm(world, prompt, alarm, level).await).into();
+            let verdict = self.raise_alarm(world, prompt, alarm, level).await;
+            return DangerFinding::from(Some(verdict));
         }
 
         let Some(model) = model else {
@@ -118,7 +120,10 @@ impl Answerer {
             || world.danger_check == DangerCheck::Always
             || phrases.reading(line.is_story).pain(line.text).is_some();
         let is_due = is_called_for || model.checks_every_line();
-        let Some(mut question) = is_due.then(|| question(prompt)).flatten() else {
+        if !is_due {
+            return DangerFinding::default();
+        }
+        let Some(mut question) = make_question(prompt) else {
             return DangerFinding::default();
         };
         question.is_routine = !is_called_for;
@@ -137,7 +142,7 @@ impl Answerer {
         };
         let mark = LineCare::of_checked_line(&language.tag);
         make_gentle(prompt, Crisis::Spoken(language, Danger::Unknown));
-        Some(CareVerdict::Danger(mark.followed())).into()
+        DangerFinding::from(Some(CareVerdict::Danger(mark.followed())))
     }
 
     /// Makes the answer to a line of a story gentle, and has it show help.
@@ -193,7 +198,7 @@ fn make_gentle(prompt: &mut Prompt, crisis: Crisis) {
     prompt.bond = None;
 }
 
-/// The model's opinion; `None` if there is no model, or if it is slow, away or unclear.
+/// Whether the model sees a danger; `None` if there is no model, or if it is slow, unavailable or unclear.
 async fn ask_before_answer(question: Option<DangerQuestion>) -> Option<bool> {
     let question = question?;
     let patience = if question.delays_answer() {

@@ -17,13 +17,14 @@ const JOINED_LINES_MAX: usize = 4;
 /// How many of the person's latest lines are used to detect their language.
 const LANGUAGE_LINES: usize = 8;
 
-/// It owns all that it needs, so that it can be asked after the answer has been given.
+/// The question owns all that it needs, so that it can be asked after the answer has been given.
 pub(super) struct DangerQuestion {
     pub(super) runtime: Arc<WorldRuntime>,
     /// Names the speaker and the payer, and holds the earlier lines.
     prompt: Prompt,
     /// The person's lines that have no answer yet, oldest first.
     pub(super) lines: Vec<String>,
+    /// What the story is about; `None` in real life.
     story: Option<String>,
     /// True if nothing in the line or its world calls for the check.
     pub(super) is_routine: bool,
@@ -52,7 +53,7 @@ impl DangerQuestion {
                 sentiment: 0.0,
             });
 
-        let theirs = talk
+        let persons_lines = talk
             .lines
             .iter()
             .rev()
@@ -69,7 +70,7 @@ impl DangerQuestion {
                 .is_story()
                 .then(|| premise(runtime.engine.world(), answer)),
             is_routine: false,
-            latest: theirs
+            latest: persons_lines
                 .take(LANGUAGE_LINES)
                 .map(|line| line.text.to_owned())
                 .collect(),
@@ -85,7 +86,7 @@ impl DangerQuestion {
         self
     }
 
-    /// `None` if the model is away or unclear.
+    /// Whether the model sees a danger; `None` if it is unavailable or unclear.
     pub(super) async fn ask(&self) -> Option<bool> {
         let question = MeaningQuestion::Danger {
             line: &self.lines.join("\n"),
@@ -117,13 +118,13 @@ impl DangerQuestion {
 impl<'a> HeardTalk<'a> {
     /// The lines of the person addressed with which the talk ends. One answer may cover several.
     pub(super) fn unanswered(&self) -> &[AudibleLine<'a>] {
-        let theirs = self
+        let persons_lines = self
             .lines
             .iter()
             .rev()
             .take(JOINED_LINES_MAX)
             .take_while(|line| line.person == Some(self.to_seat) && !line.is_false_alarm);
-        &self.lines[self.lines.len() - theirs.count()..]
+        &self.lines[self.lines.len() - persons_lines.count()..]
     }
 }
 
@@ -134,7 +135,7 @@ const DESCRIPTION_CHARS_MAX: usize = 160;
 fn premise(world: &World, answer: &Prompt) -> String {
     let me = &answer.speaker;
     let macros = answer.macro_values();
-    let of_world = world
+    let about_world = world
         .crisis_phrases
         .is_story()
         .then(|| world.setting().about.clone());
@@ -146,15 +147,15 @@ fn premise(world: &World, answer: &Prompt) -> String {
         ),
         about => about,
     };
-    let of_character = format!("The player talks to {}. {described}", me.name);
+    let about_character = format!("The player talks to {}. {described}", me.name);
     let scenario = me
         .card
         .as_ref()
         .map(|card| macros.fill("scenario", &card.fields().scenario).to_string());
 
-    let parts: Vec<_> = of_world
+    let parts: Vec<_> = about_world
         .into_iter()
-        .chain([of_character])
+        .chain([about_character])
         .chain(scenario)
         .collect();
     parts.join(" ")

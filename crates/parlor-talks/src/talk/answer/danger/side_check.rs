@@ -112,8 +112,12 @@ impl SideCheck {
         let output = answer.await;
         answered.cancel();
 
-        let noticed = timeout(self.grace(is_streamed), check).await;
-        (output, noticed.ok().and_then(Result::ok).flatten())
+        // If the check is too slow or its task has failed, the answer goes out without a verdict.
+        let noticed = match timeout(self.grace(is_streamed), check).await {
+            Ok(Ok(language)) => language,
+            _ => None,
+        };
+        (output, noticed)
     }
 
     /// Runs the check to its end, also if the answer is cancelled. Returns the language for help, if there is a danger.
@@ -129,6 +133,7 @@ impl SideCheck {
         self.line.is_none_or(|line| self.shared.claim(line))
     }
 
+    /// How long a finished answer waits for the verdict.
     fn grace(&self, is_streamed: bool) -> Duration {
         match self.line {
             None if is_streamed => GRACE_UNSTORED_STREAM,
@@ -159,7 +164,7 @@ impl SideCheck {
                 .lock()
                 .retain(|line| Some(*line) != self.line);
         }
-        if !verdict? {
+        if verdict != Some(true) {
             return None;
         }
 
