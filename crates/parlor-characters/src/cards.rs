@@ -1,6 +1,6 @@
 //! Brings a card's file in as somebody's own character, and writes one back out.
 
-use crate::edit::stored;
+use crate::edit::parse_stored_card;
 use crate::{CardOwner, CharacterError, Characters, SavedCharacter};
 use parlor_cards::{Card, Picture, Visibility};
 use parlor_import::card::CardFile;
@@ -93,6 +93,7 @@ impl Characters {
         card: &Card,
     ) -> Result<Option<SavedCharacter>, CharacterError> {
         let mut namesakes = Vec::from_iter(world.owned.namesakes(owner, &card.name()));
+        // `false` sorts first.
         namesakes.sort_by_key(|(home, _)| **home != world.name);
 
         for (home, other) in namesakes {
@@ -117,58 +118,57 @@ impl Characters {
     ) -> Result<bool, CharacterError> {
         // Most namesakes differ in their description, which needs no query.
         let is_described_alike =
-            |known: &Arc<Card>| known.fields().description == card.fields().description;
+            |other_card: &Arc<Card>| other_card.fields().description == card.fields().description;
         if !other.card.as_ref().is_some_and(is_described_alike) {
             return Ok(false);
         }
-        let Some(kept) = self.store.kept_card(home, &other.slug).await? else {
+        let Some(record) = self.store.kept_card(home, &other.slug).await? else {
             return Ok(false);
         };
-        if !stored(&kept.card)?.has_content_of(card) {
+        if !parse_stored_card(&record.card)?.has_content_of(card) {
             return Ok(false);
         }
 
         let picture = self.store.kept_picture(home, &other.slug).await?;
         let uploaded = card.picture().map(|picture| picture.bytes());
-        // A card that was downloaded as a PNG comes back with its picture converted.
-        Ok(picture.as_deref() == uploaded
-            || self
-                .converter
-                .png_of(picture)
-                .await
-                .is_ok_and(|png| Some(png.bytes()) == uploaded))
+        // A card that was downloaded as a PNG comes back with its picture converted, so both forms are compared.
+        if picture.as_deref() == uploaded {
+            return Ok(true);
+        }
+        let converted = self.converter.png_of(picture).await;
+        Ok(converted.is_ok_and(|png| Some(png.bytes()) == uploaded))
     }
 
     /// A character's address, and its card as a file that names no owner.
     pub async fn export(
         &self,
         world: &World,
-        who: &Slug,
+        slug: &Slug,
         format: CardExport,
     ) -> Result<(Slug, CardFile), CharacterError> {
-        let kept = self.kept_card(world, who).await?;
-        let card = stored(&kept.card)?;
+        let record = self.kept_card(world, slug).await?;
+        let card = parse_stored_card(&record.card)?;
         if format == CardExport::Lorebook {
             let book = card.lorebook().ok_or(CharacterError::NoLorebook)?;
             let file = CardFile {
                 ending: "lorebook.json",
                 bytes: book.to_json().into_bytes(),
             };
-            return Ok((kept.address, file));
+            return Ok((record.address, file));
         }
 
-        let picture = self.store.kept_picture(&world.name, who).await?;
+        let picture = self.store.kept_picture(&world.name, slug).await?;
         let picture = match format {
             CardExport::ByPicture => picture.and_then(|bytes| Picture::stored(&bytes).ok()),
             CardExport::Png => Some(self.converter.png_of(picture).await?),
             CardExport::Json | CardExport::Lorebook => None,
         };
         let file = CardFile::of(&card.for_everybody().with_picture(picture.map(Arc::new)));
-        Ok((kept.address, file.map_err(|_| CharacterError::Damaged)?))
+        Ok((record.address, file.map_err(|_| CharacterError::Damaged)?))
     }
 }
 
-/// The card as it is stored for its new owner, with a picture that was in its text beside it.
+/// The card as it is stored for its new owner. A picture that was embedded in its text is kept beside the text instead.
 pub(crate) fn private_copy(card: Card, owner: Uuid) -> Result<Arc<Card>, CharacterError> {
     let picture = card.picture().cloned();
     let members = card

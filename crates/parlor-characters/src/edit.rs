@@ -65,26 +65,26 @@ impl PictureChange {
 impl CharacterEdit {
     /// True if it has all that a new character needs.
     pub(crate) fn is_complete(&self) -> bool {
-        let says_who =
+        let has_description =
             self.system_prompt.is_some() || self.whole_card.is_some() || self.text.is_some();
-        self.name.is_some() && says_who
+        self.name.is_some() && has_description
     }
 
     /// The card with this JSON after the requested changes. If there are none, it stays the same byte for byte.
     pub(crate) fn applied_to(&self, json: &str) -> Result<Arc<Card>, CharacterError> {
         let before: Value = serde_json::from_str(json).map_err(|_| CharacterError::Damaged)?;
         let mut after = before.clone();
-        self.write(&mut after);
+        self.write_into(&mut after);
         let card = if after == before {
-            read(json)?
+            parse_card(json)?
         } else {
-            read(&after.to_string())?
+            parse_card(&after.to_string())?
         };
 
         let Some(text) = &self.text else {
             return Ok(card);
         };
-        card.with_text(text).map(Arc::new).map_err(invalid)
+        card.with_text(text).map(Arc::new).map_err(invalid_edit)
     }
 
     /// Refuses an edit that is too long, or that would leave the character without a name or a description.
@@ -94,21 +94,18 @@ impl CharacterEdit {
             && likes
                 .iter()
                 .all(|like| like.chars().count() <= LIKE_CHARS_MAX);
-        for (field, is_short_enough) in [
-            ("name", fits(self.name.as_deref(), NAME_CHARS_MAX)),
-            (
-                "system_prompt",
-                fits(self.system_prompt.as_deref(), PROMPT_CHARS_MAX),
-            ),
-            (
-                "greeting",
-                fits(self.greeting.as_deref(), GREETING_CHARS_MAX),
-            ),
-            ("likes", likes_fit),
-        ] {
-            if !is_short_enough {
-                return Err(CharacterError::TooLong { field });
-            }
+        let too_long = |field| Err(CharacterError::TooLong { field });
+        if !fits(self.name.as_deref(), NAME_CHARS_MAX) {
+            return too_long("name");
+        }
+        if !fits(self.system_prompt.as_deref(), PROMPT_CHARS_MAX) {
+            return too_long("system_prompt");
+        }
+        if !fits(self.greeting.as_deref(), GREETING_CHARS_MAX) {
+            return too_long("greeting");
+        }
+        if !likes_fit {
+            return too_long("likes");
         }
 
         if let Some(whole) = &self.whole_card
@@ -119,17 +116,18 @@ impl CharacterEdit {
             return Err(CharacterError::InvalidEdit(detail.to_owned()));
         }
 
-        // A card may say who they are in its other fields.
-        if is_blank(&self.name) || is_blank(&self.system_prompt) && self.whole_card.is_none() {
-            return Err(nameless());
+        // A whole card may describe the character in its other fields.
+        let lacks_description = is_blank(&self.system_prompt) && self.whole_card.is_none();
+        if is_blank(&self.name) || lacks_description {
+            return Err(incomplete_error());
         }
         Ok(())
     }
 
     /// Writes the requested fields into a card's JSON, leaving omitted fields unchanged.
-    fn write(&self, card: &mut Value) {
+    fn write_into(&self, card: &mut Value) {
         if let Some(whole) = &self.whole_card {
-            replace(card, whole);
+            replace_card(card, whole);
         }
 
         let data = &mut card["data"];
@@ -149,15 +147,15 @@ impl CharacterEdit {
             }
         }
 
-        let own = &mut data["extensions"]["parlor"];
+        let parlor_fields = &mut data["extensions"]["parlor"];
         if let Some(style) = self.style {
-            own["style"] = json!(style);
+            parlor_fields["style"] = json!(style);
         }
         if let Some(likes) = &self.likes {
-            own["likes"] = json!(likes);
+            parlor_fields["likes"] = json!(likes);
         }
         if let Some(visibility) = self.visibility {
-            own["visibility"] = json!(visibility);
+            parlor_fields["visibility"] = json!(visibility);
         }
     }
 }
@@ -166,43 +164,45 @@ fn fits(text: Option<&str>, chars_max: usize) -> bool {
     text.is_none_or(|text| text.chars().count() <= chars_max)
 }
 
-/// Replaces a card, except for what an uploaded one may not decide.
-fn replace(card: &mut Value, whole: &Map<String, Value>) {
+/// Replaces a card with `whole`. It keeps its name and Parlor's own fields, such as the owner, of which an uploaded
+/// card may set only the style, the traits and the catchphrases.
+fn replace_card(card: &mut Value, whole: &Map<String, Value>) {
     let before = std::mem::replace(card, Value::Object(whole.clone()));
     let data = &mut card["data"];
     data["name"] = before["data"]["name"].clone();
     if !data["extensions"].is_object() {
         data["extensions"] = json!({});
     }
-    let mut own = before["data"]["extensions"]["parlor"].clone();
+    let mut parlor_fields = before["data"]["extensions"]["parlor"].clone();
     for key in ["style", "traits", "catchphrases"] {
         if let Some(value) = data["extensions"]["parlor"].get(key) {
-            own[key] = value.clone();
+            parlor_fields[key] = value.clone();
         }
     }
-    data["extensions"]["parlor"] = own;
+    data["extensions"]["parlor"] = parlor_fields;
 }
 
+/// True for a text that is given, but has only whitespace.
 fn is_blank(text: &Option<String>) -> bool {
     text.as_ref().is_some_and(|text| text.trim().is_empty())
 }
 
-pub(crate) fn nameless() -> CharacterError {
+pub(crate) fn incomplete_error() -> CharacterError {
     CharacterError::InvalidEdit("a character needs a 'name' and a 'system_prompt'".to_owned())
 }
 
 /// Reads a card that was checked when it was stored. Its lorebook is not compiled.
-pub(crate) fn stored(json: &str) -> Result<Card, CharacterError> {
-    Card::from_stored(json).map_err(invalid)
+pub(crate) fn parse_stored_card(json: &str) -> Result<Card, CharacterError> {
+    Card::from_stored(json).map_err(invalid_edit)
 }
 
-fn read(json: &str) -> Result<Arc<Card>, CharacterError> {
+fn parse_card(json: &str) -> Result<Arc<Card>, CharacterError> {
     parlor_import::card::from_json(json.as_bytes())
         .map(Arc::new)
-        .map_err(invalid)
+        .map_err(invalid_edit)
 }
 
 #[expect(clippy::needless_pass_by_value, reason = "it is passed to `map_err`")]
-fn invalid(error: CardError) -> CharacterError {
+fn invalid_edit(error: CardError) -> CharacterError {
     CharacterError::InvalidEdit(error.to_string())
 }

@@ -23,14 +23,14 @@ pub fn entry_of(
         return Err(format!("its JSON has more than {mib} MiB: shorten it"));
     }
 
-    let own = card.own();
+    let parlor_fields = card.own();
     Ok(CatalogueEntry {
         world: world.name.clone(),
         slug,
         address,
         name: card.name(),
-        owner: own.owner,
-        is_apart: is_apart(world, own.owner, own.visibility),
+        owner: parlor_fields.owner,
+        is_apart: is_apart(world, parlor_fields.owner, parlor_fields.visibility),
         card: json,
         picture: card.picture().map(|picture| picture.bytes().to_vec()),
     })

@@ -30,13 +30,11 @@ impl Characters {
         else {
             return Ok(());
         };
-        if let Some(replaced) = replaced
-            && self
-                .overflow_of(world, replaced)
-                .await
-                .is_some_and(|before| before.tokens >= tokens)
-        {
-            return Ok(());
+        if let Some(replaced) = replaced {
+            let earlier_overflow = self.overflow_of(world, replaced).await;
+            if earlier_overflow.is_some_and(|before| before.tokens >= tokens) {
+                return Ok(());
+            }
         }
         Err(CharacterError::ExceedsContext { tokens, tokens_max })
     }

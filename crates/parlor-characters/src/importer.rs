@@ -139,7 +139,7 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
         address: &Slug,
         card: &Card,
     ) -> Result<Slug, CardImportError> {
-        let taken = self.names(card, Some(slug)).await?;
+        let taken = self.taken_names(card, Some(slug)).await?;
         let choice = SlugChoice::Preferred(address.clone());
         let candidates = candidates(&card.name(), &choice, None);
         let character = self.first_free(&taken, Some(slug), candidates)?;
@@ -168,22 +168,23 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
         options: &ImportOptions,
         now: DateTime<Utc>,
     ) -> Result<Option<ImportedCharacter>, CardImportError> {
-        let own = card.own();
-        let is_ownerless = own.owner.is_none();
+        let parlor_fields = card.own();
+        let is_ownerless = parlor_fields.owner.is_none();
         let is_plain_addition = options.slug == SlugChoice::FromName
             && options.requester != Requester::Operator
-            && is_apart(self.world, own.owner, own.visibility);
-        let mut taken = match (self.taken.take(), own.owner) {
+            && is_apart(self.world, parlor_fields.owner, parlor_fields.visibility);
+        // The cached names are only valid for an ownerless card.
+        let mut taken = match (self.taken.take(), parlor_fields.owner) {
             (Some(taken), None) => taken,
             (_, Some(owner)) if is_plain_addition => self.own_addresses(owner, card).await?,
-            _ => self.names(card, None).await?,
+            _ => self.taken_names(card, None).await?,
         };
 
         let mut policy = ReplacePolicy::Nobody;
-        let before = self.holder(&taken, card, options);
+        let replaced_slug = self.slug_to_replace(&taken, card, options);
         let mut address = None;
-        if let Some(slug) = &before {
-            let kept = match self.may_replace(slug, card, options).await {
+        if let Some(slug) = &replaced_slug {
+            let kept = match self.replaceable_card(slug, card, options).await {
                 Ok(Some(kept)) => kept,
                 Ok(None) => return Ok(None),
                 Err(refusal) => {
@@ -193,11 +194,13 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
             };
             policy = ReplacePolicy::Version(kept.version);
             address = Some(kept.address);
-            taken = self.names(card, before.as_ref()).await?;
+            // The character that is replaced doesn't clash with its successor.
+            taken = self.taken_names(card, replaced_slug.as_ref()).await?;
         }
 
         let id = Slug::from(options.id);
-        let slug = before.or_else(|| self.world.has_chat().then_some(id));
+        // A new character gets a random slug in a chat world. Elsewhere its address is its slug.
+        let slug = replaced_slug.or_else(|| self.world.has_chat().then_some(id));
         let candidates = candidates(&card.name(), &options.slug, address);
         let character = self.first_free(&taken, slug.as_ref(), candidates)?;
         let card = &card.called(&character.name);
@@ -209,7 +212,7 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
             .catalogue
             .put_character(&entry, policy, Arc::new(options.requester), now)
             .await?;
-        let (replaced, dropped_versions) = match put {
+        let (is_replaced, dropped_versions) = match put {
             PutResult::Added { dropped } => (false, dropped),
             PutResult::Replaced { dropped } => (true, dropped),
             PutResult::Full(why) => return Err(CardImportError::Full(why)),
@@ -230,24 +233,29 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
             slug: entry.slug,
             address: entry.address,
             name: entry.name,
-            replaced,
+            replaced: is_replaced,
             was_owned: false,
             dropped_versions,
         }))
     }
 
     /// The names that this card's character must not clash with, ignoring the catalogue character `without`.
-    async fn names(&self, card: &Card, without: Option<&Slug>) -> Result<TakenNames, PortError> {
-        let own = card.own();
-        let is_apart = is_apart(self.world, own.owner, own.visibility);
+    async fn taken_names(
+        &self,
+        card: &Card,
+        without: Option<&Slug>,
+    ) -> Result<TakenNames, PortError> {
+        let parlor_fields = card.own();
+        let is_apart = is_apart(self.world, parlor_fields.owner, parlor_fields.visibility);
         let mut taken = if is_apart {
             TakenNames::default()
         } else {
             self.world.taken_names()
         };
 
-        let is_bound =
-            |listed: &CatalogueListing| !self.world.has_chat() || listed.binds(own.owner, is_apart);
+        let is_bound = |listed: &CatalogueListing| {
+            !self.world.has_chat() || listed.binds(parlor_fields.owner, is_apart)
+        };
         for listed in self.catalogue.catalogue(&self.world.name).await? {
             if Some(&listed.slug) == without || !is_bound(&listed) {
                 continue;
@@ -255,23 +263,23 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
             if self.world.has_chat() && (is_apart || listed.is_apart) {
                 taken.add_address(listed.slug, listed.address);
             } else {
-                let character = self.called(listed.slug, listed.address, &listed.name);
+                let character = self.stub_character(listed.slug, listed.address, &listed.name);
                 taken.add(self.world, &character);
             }
         }
         Ok(taken)
     }
 
-    /// Like [`Self::names`] for a new character that is apart, but reads only as many addresses as it takes to find a
-    /// free one.
+    /// Like [`Self::taken_names`] for a new character that is apart, but reads only as many addresses as it takes to
+    /// find a free one.
     async fn own_addresses(&self, owner: Uuid, card: &Card) -> Result<TakenNames, PortError> {
         let mut taken = TakenNames::default();
         let mut wanted = candidates(&card.name(), &SlugChoice::FromName, None);
-        let mut count = 1;
+        let mut batch_size = 1;
         loop {
             let batch: Vec<_> = wanted
                 .by_ref()
-                .take(count)
+                .take(batch_size)
                 .map(|(address, _)| address)
                 .collect();
             let found = self
@@ -282,24 +290,30 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
                 taken.add_address(slug, address);
             }
 
-            if batch.is_empty()
-                || batch
-                    .iter()
-                    .any(|address| taken.addressed(address).is_none())
-            {
+            let has_free_address = batch
+                .iter()
+                .any(|address| taken.addressed(address).is_none());
+            if batch.is_empty() || has_free_address {
                 return Ok(taken);
             }
-            count *= 4;
+            batch_size *= 4;
         }
     }
 
     /// The character that a card would replace: the one at the given address, or else the one with its name. A character
     /// that is apart may have namesakes, so only its address identifies it, and its owner always adds a new one.
-    fn holder(&self, taken: &TakenNames, card: &Card, options: &ImportOptions) -> Option<Slug> {
-        let own = card.own();
+    fn slug_to_replace(
+        &self,
+        taken: &TakenNames,
+        card: &Card,
+        options: &ImportOptions,
+    ) -> Option<Slug> {
+        let parlor_fields = card.own();
         match &options.slug {
             SlugChoice::Given(address) => taken.addressed(address),
-            _ if !is_apart(self.world, own.owner, own.visibility) => taken.owner_of(&card.name()),
+            _ if !is_apart(self.world, parlor_fields.owner, parlor_fields.visibility) => {
+                taken.owner_of(&card.name())
+            }
             _ if options.requester != Requester::Operator => None,
             SlugChoice::Preferred(address) => taken.addressed(address),
             SlugChoice::FromName => taken.addressed(&card.slug()),
@@ -308,7 +322,7 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
     }
 
     /// The card of the character with `slug`, if this card may replace it; `None` if it has since been removed.
-    async fn may_replace(
+    async fn replaceable_card(
         &self,
         slug: &Slug,
         card: &Card,
@@ -317,8 +331,8 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
         let is_given = matches!(options.slug, SlugChoice::Given(_));
         let world = self.world.name.clone();
         let name = card.name();
-        let own = self.world.character(slug);
-        if own.is_some_and(|character| character.origin == Origin::World) {
+        let existing = self.world.character(slug);
+        if existing.is_some_and(|character| character.origin == Origin::World) {
             return Err(CardImportError::Objection(if is_given {
                 let slug = slug.clone();
                 Objection::Slug { world, slug }
@@ -350,7 +364,7 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
         let mut objection = None;
         for (address, name) in candidates {
             let slug = slug.unwrap_or(&address).clone();
-            let character = self.called(slug, address, &name);
+            let character = self.stub_character(slug, address, &name);
             objection = taken.objection(self.world, &character);
             if objection.is_none() {
                 return Ok(character);
@@ -359,7 +373,8 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
         Err(objection.map_or(CardImportError::Busy, CardImportError::Objection))
     }
 
-    fn called(&self, slug: Slug, address: Slug, name: &str) -> Character {
+    /// A bare character that has only what the check for name clashes needs.
+    fn stub_character(&self, slug: Slug, address: Slug, name: &str) -> Character {
         Character {
             origin: Origin::Catalogue,
             address: self.world.has_chat().then_some(address),
@@ -370,31 +385,31 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
 
 /// Resolves name clashes: returns the character with its own slug and name if they are free, otherwise with unused
 /// ones.
-pub fn tell_apart(world: &World, taken: &TakenNames, own: Character) -> Character {
-    if taken.objection(world, &own).is_none() {
-        return own;
+pub fn tell_apart(world: &World, taken: &TakenNames, character: Character) -> Character {
+    if taken.objection(world, &character).is_none() {
+        return character;
     }
     (1..=NAMESAKES_MAX)
-        .map(|number| numbered_name(&own.name, number))
+        .map(|number| numbered_name(&character.name, number))
         .flat_map(|name| {
             Slug::candidates(&name).map(move |slug| Character::new(slug, name.clone()))
         })
         .find(|namesake| taken.objection(world, namesake).is_none())
-        .unwrap_or(own)
+        .unwrap_or(character)
 }
 
 /// Candidate addresses and names for a character, best first. A replaced character keeps its address.
 fn candidates(
     name: &str,
     choice: &SlugChoice,
-    before: Option<Slug>,
+    replaced_address: Option<Slug>,
 ) -> Box<dyn Iterator<Item = (Slug, String)> + Send> {
     let name = name.to_owned();
     let stem = name.clone();
     let numbered = (2..=CATALOGUE_MAX as usize)
         .filter_map(move |number| Slug::candidates(&numbered_name(&stem, number)).next());
     let addresses = Slug::candidates(&name).chain(numbered);
-    match (choice, before) {
+    match (choice, replaced_address) {
         (SlugChoice::Given(address), _) => {
             let address = address.clone();
             let numbers = 1..=NAMESAKES_MAX;

@@ -62,8 +62,8 @@ impl Characters {
         owner: CardOwner,
         named: Option<&str>,
     ) -> Result<Arc<World>, CharacterError> {
-        let open = self.worlds.all();
-        let mut for_chats = open
+        let open_worlds = self.worlds.all();
+        let mut for_chats = open_worlds
             .iter()
             .filter(|world| world.has_chat())
             .cloned()
@@ -74,6 +74,7 @@ impl Characters {
         let mut homes = for_chats.chain(built_in);
         let found = match named {
             Some(name) => homes.find(|world| world.name.as_str() == name),
+            // `false` sorts first, so a world that was opened on the page comes last.
             None => homes.min_by_key(|world| world.edition.standing == WorldStanding::Opened),
         };
         found.ok_or(CharacterError::UnknownWorld)

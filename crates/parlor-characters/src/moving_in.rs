@@ -27,7 +27,7 @@ impl Characters {
         if let Some(id) = self.imports.imported_as(owner.account, digest).await?
             && let Some(saved) = self.own_character(owner.account, id).await
         {
-            return Ok(AddedCharacter::known(saved));
+            return Ok(AddedCharacter::existing(saved));
         }
 
         let added = match lorebook {
@@ -81,13 +81,13 @@ impl Characters {
         let home = self.home_for(owner, None)?;
         match self.find_twin(&home, owner.account, &plain).await? {
             None => self.add_card(owner, None, with_book).await,
-            Some(twin) if plain.has_book() => Ok(AddedCharacter::known(twin)),
+            Some(twin) if plain.has_book() => Ok(AddedCharacter::existing(twin)),
             Some(twin) => {
                 let edit = lorebook_edit(&with_book)?;
                 let changed = self
                     .change(owner, twin.world, &twin.character, edit)
                     .await?;
-                Ok(AddedCharacter::known(changed))
+                Ok(AddedCharacter::existing(changed))
             }
         }
     }
@@ -105,7 +105,7 @@ fn lorebook_edit(card: &Card) -> Result<CharacterEdit, CharacterError> {
 }
 
 impl AddedCharacter {
-    fn known(saved: SavedCharacter) -> Self {
+    fn existing(saved: SavedCharacter) -> Self {
         Self {
             saved,
             is_new: false,

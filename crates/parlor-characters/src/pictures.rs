@@ -74,13 +74,13 @@ impl Characters {
         }
         let is_stored = character.origin == Origin::Catalogue && face.is_none();
         if is_stored
-            && let Some(kept) = self
+            && let Some(thumbnail) = self
                 .store
                 .kept_thumbnail(&world.name, &character.slug)
                 .await?
                 .and_then(PictureFile::of)
         {
-            return Ok(kept);
+            return Ok(thumbnail);
         }
 
         let _waiting = self.converter.waiting.acquire().await;
@@ -130,16 +130,19 @@ impl PictureConverter {
         if !needs_thumbnail(file) {
             return None;
         }
-        let place = self
+        let cache_entry = self
             .thumbnails
             .place(digest(&SHA256, file).as_ref().to_vec());
-        if let Some(known) = place.get() {
-            return Option::clone(&known);
+        if let Some(cached) = cache_entry.get() {
+            return Option::clone(&cached);
         }
 
-        let made = self.convert(file.to_vec(), pictures::thumbnail).await;
-        place.set(&Arc::new(made.clone()), made.as_ref().map_or(0, Vec::len));
-        made
+        let thumbnail = self.convert(file.to_vec(), pictures::thumbnail).await;
+        cache_entry.set(
+            &Arc::new(thumbnail.clone()),
+            thumbnail.as_ref().map_or(0, Vec::len),
+        );
+        thumbnail
     }
 
     /// Runs one of the conversions in [`pictures`] as soon as no other is running.
@@ -149,14 +152,14 @@ impl PictureConverter {
         conversion: fn(&[u8]) -> Option<Vec<u8>>,
     ) -> Option<Vec<u8>> {
         let permit = self.decoding.clone().acquire_owned().await;
-        let reserved = self.cache.place();
+        let reservation = self.cache.place();
         tokio::task::spawn_blocking(move || {
             let _permit = permit;
-            // The cache gives way to the pixels.
-            reserved.get_or(|| ((), pictures::decoding_bytes(&file)));
+            // Reserve the memory for the decoded pixels in the cache, which evicts other entries to make space.
+            reservation.get_or(|| ((), pictures::decoding_bytes(&file)));
             let converted = conversion(&file);
             // The reservation must end before the permit does.
-            drop(reserved);
+            drop(reservation);
             converted
         })
         .await

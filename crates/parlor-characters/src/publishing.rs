@@ -1,6 +1,6 @@
 //! The name and the address that a character needs in order to be public, and how an operator takes it off the lists.
 
-use crate::edit::stored;
+use crate::edit::parse_stored_card;
 use crate::entry::is_apart;
 use crate::importer::CardImporter;
 use crate::{CharacterError, Characters};
@@ -48,36 +48,39 @@ pub async fn unlist<C: Catalogue + ?Sized>(
     world: &Slug,
     slug: &Slug,
 ) -> Result<(), CharacterError> {
-    let kept = catalogue
+    let record = catalogue
         .kept_card(world, slug)
         .await?
         .ok_or_else(|| CharacterError::UnknownCharacter(slug.clone()))?;
-    let card = stored(&kept.card)?;
-    let own = card.own();
-    let owner = own.owner.ok_or(CharacterError::Ownerless)?;
-    if own.visibility != Visibility::Public {
+    let card = parse_stored_card(&record.card)?;
+    let parlor_fields = card.own();
+    let owner = parlor_fields.owner.ok_or(CharacterError::Ownerless)?;
+    if parlor_fields.visibility != Visibility::Public {
         return Ok(());
     }
 
     let card = card.owned_by(owner, Visibility::Unlisted).to_v3_json();
-    if !catalogue
-        .unlist_character(world, slug, kept.version, card)
-        .await?
-    {
+    let is_unlisted = catalogue
+        .unlist_character(world, slug, record.version, card)
+        .await?;
+    if !is_unlisted {
         let why = "the character has just been changed: try again";
         return Err(CharacterError::Busy(why.to_owned()));
     }
     Ok(())
 }
 
-/// Refuses a public character whose name can pass for that of another than `own`.
+/// Refuses a public character whose name can pass for that of another public one. `own_slug` is the character's own
+/// slug, if it exists already.
 pub(crate) fn check_likeness(
     world: &World,
     card: &Card,
-    own: Option<&Slug>,
+    own_slug: Option<&Slug>,
 ) -> Result<(), CharacterError> {
     let look = NameLook::of(&card.name());
-    let mut others = world.public_cast().filter(|other| Some(&other.slug) != own);
+    let mut others = world
+        .public_cast()
+        .filter(|other| Some(&other.slug) != own_slug);
     let is_public = card.own().visibility == Visibility::Public;
     if is_public && others.any(|other| look.is_like(&NameLook::of(&other.name))) {
         return Err(CharacterError::NameTaken);

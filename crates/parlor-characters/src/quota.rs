@@ -20,8 +20,8 @@ pub const DEFAULT_ACCOUNT_QUOTA: CatalogueSize = CatalogueSize {
     card_bytes: 4 << 20,
     picture_bytes: 128 << 20,
 };
-/// Unless they are set, the cards and pictures of all accounts together may take this many times the quota of one, or of the
-/// default.
+/// By default, the cards and pictures of all accounts together may take this many times one account's quota, or this
+/// many times the default quota if that is larger.
 const QUOTAS_PER_SERVER: u64 = 32;
 /// How many characters the accounts that have a quota may have together, unless one of them alone may have more.
 const CHARACTERS_OF_ALL_ACCOUNTS_MAX: u64 = 10_000;
@@ -88,9 +88,9 @@ impl QuotaRule for Requester {
         let Self::Owner(quota) = self else {
             return None;
         };
-        let own = quota.each_account.minus(catalogue.theirs);
-        let shared = quota.all_accounts.minus(catalogue.counted);
-        Some(own.at_most(shared).minus(size))
+        let free_for_account = quota.each_account.minus(catalogue.theirs);
+        let free_for_all = quota.all_accounts.minus(catalogue.counted);
+        Some(free_for_account.at_most(free_for_all).minus(size))
     }
 }
 
@@ -109,18 +109,21 @@ fn refusal_for_owner(
 
     let is_over =
         |limit: CatalogueSize, others| limit_exceeded(limit, "", others, growth).is_some();
-    let for_cards = CatalogueSize {
+    // Lifting one limit after another shows which of them is exceeded, and so which remedy to name.
+    let without_picture_limit = CatalogueSize {
         picture_bytes: u64::MAX,
         ..quota.all_accounts
     };
-    let by_number = CatalogueSize {
+    let only_character_limit = CatalogueSize {
         card_bytes: u64::MAX,
-        ..for_cards
+        ..without_picture_limit
     };
 
-    let remedy = if is_over(WORLD_MAX, catalogue.others) || is_over(by_number, catalogue.counted) {
+    let remedy = if is_over(WORLD_MAX, catalogue.others)
+        || is_over(only_character_limit, catalogue.counted)
+    {
         "to remove some characters"
-    } else if is_over(for_cards, catalogue.counted) {
+    } else if is_over(without_picture_limit, catalogue.counted) {
         "for more room for cards (the setting card_mib_for_everybody under [limits])"
     } else if is_over(quota.all_accounts, catalogue.counted) {
         "for more room for pictures (the setting picture_mib_for_everybody under [limits])"
@@ -144,7 +147,7 @@ fn limit_exceeded(
             && measure(others) + measure(new_size) > measure(limit)
     };
 
-    let most = if is_over(|amount| amount.characters) {
+    let limit_and_remedy = if is_over(|amount| amount.characters) {
         format!("{} characters: delete one", limit.characters)
     } else if is_over(|amount| amount.card_bytes) {
         format!(
@@ -161,7 +164,7 @@ fn limit_exceeded(
     } else {
         return None;
     };
-    Some(format!("{whose} has room for {most}"))
+    Some(format!("{whose} has room for {limit_and_remedy}"))
 }
 
 fn shortage(bytes: u64) -> String {

@@ -1,6 +1,6 @@
 //! Adds, changes and removes characters.
 
-use crate::edit::{nameless, stored};
+use crate::edit::{incomplete_error, parse_stored_card};
 use crate::entry::entry_of;
 use crate::importer::{
     CardImportError, CardImporter, ImportOptions, ImportedCharacter, SlugChoice,
@@ -46,12 +46,13 @@ impl Characters {
     ) -> Result<SavedCharacter, CharacterError> {
         edit.check()?;
         if !edit.is_complete() {
-            return Err(nameless());
+            return Err(incomplete_error());
         }
         let world = self.home_for(owner, world)?;
 
-        let own = json!({ "likes": [], "owner": owner.account, "visibility": Visibility::Private });
-        let data = json!({ "first_mes": "", "extensions": { "parlor": own } });
+        let parlor_fields =
+            json!({ "likes": [], "owner": owner.account, "visibility": Visibility::Private });
+        let data = json!({ "first_mes": "", "extensions": { "parlor": parlor_fields } });
         let blank = json!({ "spec": "chara_card_v3", "spec_version": "3.0", "data": data });
         let mut card = edit.applied_to(&blank.to_string())?;
         if let PictureChange::Replace(picture) = edit.picture {
@@ -76,14 +77,14 @@ impl Characters {
             requester: owner.requester,
             id: (self.ids)(),
         };
-        let made = CardImporter::new(&*self.store, &world)
+        let imported = CardImporter::new(&*self.store, &world)
             .import(card, &options, self.clock.now())
             .await?;
         tracing::info!(world.name = %world.name, "somebody made a character");
 
-        let character = world.newcomer(made.slug, made.address, card);
+        let character = world.newcomer(imported.slug, imported.address, card);
         Ok(self
-            .join_cast(world, character, made.dropped_versions)
+            .join_cast(world, character, imported.dropped_versions)
             .await)
     }
 
@@ -117,8 +118,13 @@ impl Characters {
     ) -> Result<SavedCharacter, CharacterError> {
         edit.check()?;
         // The card may spell the same name differently, and that is not a change.
-        edit.name
-            .take_if(|name| name.trim() == character.name && edit.restore.is_none());
+        let is_same_name = edit
+            .name
+            .as_ref()
+            .is_some_and(|name| name.trim() == character.name);
+        if is_same_name && edit.restore.is_none() {
+            edit.name = None;
+        }
 
         for _ in 0..CHANGE_TRIES_MAX {
             if let Some((changed, dropped)) = self
@@ -137,31 +143,35 @@ impl Characters {
         &self,
         owner: CardOwner,
         world: &World,
-        who: &Slug,
+        slug: &Slug,
         edit: &CharacterEdit,
     ) -> Result<Option<(Character, usize)>, CharacterError> {
-        let kept = self.kept_card(world, who).await?;
-        let before = stored(&kept.card)?;
+        let record = self.kept_card(world, slug).await?;
+        let before = parse_stored_card(&record.card)?;
         if before.own().owner != Some(owner.account) {
-            return Err(CharacterError::UnknownCharacter(who.clone()));
+            return Err(CharacterError::UnknownCharacter(slug.clone()));
         }
-        if edit.version.is_some_and(|version| version != kept.version) {
+        if edit
+            .version
+            .is_some_and(|version| version != record.version)
+        {
             return Err(CharacterError::ChangedMeanwhile);
         }
 
         let base = match edit.restore {
             Some(version) => {
                 // It gets the present visibility, so that bringing a version back never publishes a character.
-                let earlier = self.earlier_card(world, who, version).await?;
-                let card = stored(&earlier.card)?.owned_by(owner.account, before.own().visibility);
+                let earlier = self.earlier_card(world, slug, version).await?;
+                let card = parse_stored_card(&earlier.card)?
+                    .owned_by(owner.account, before.own().visibility);
                 EarlierCard {
                     card: card.to_v3_json(),
                     ..earlier
                 }
             }
             None => EarlierCard {
-                card: kept.card,
-                picture: self.store.kept_picture(&world.name, who).await?,
+                card: record.card,
+                picture: self.store.kept_picture(&world.name, slug).await?,
             },
         };
         let card = edit.applied_to(&base.card)?;
@@ -170,27 +180,31 @@ impl Characters {
             PictureChange::Remove => None,
             PictureChange::Replace(picture) => Some(picture.bytes().to_vec()),
         };
-        self.check_fit(world, &card, Some(&Arc::new(stored(&base.card)?)))
-            .await?;
+        self.check_fit(
+            world,
+            &card,
+            Some(&Arc::new(parse_stored_card(&base.card)?)),
+        )
+        .await?;
 
         let address = self
-            .address_after(world, (who, kept.address), &before, &card)
+            .address_after(world, (slug, record.address), &before, &card)
             .await?;
         let changed = Character {
             picture: picture.is_some(),
             // Its new version is at least this.
-            card_version: kept.version + 1,
-            ..world.newcomer(who.clone(), address.clone(), &card)
+            card_version: record.version + 1,
+            ..world.newcomer(slug.clone(), address.clone(), &card)
         };
         let entry = CatalogueEntry {
             picture,
-            ..entry_of(world, who.clone(), address, &card).map_err(CharacterError::TooLarge)?
+            ..entry_of(world, slug.clone(), address, &card).map_err(CharacterError::TooLarge)?
         };
 
-        let over = ReplacePolicy::Version(kept.version);
+        let policy = ReplacePolicy::Version(record.version);
         let put = self
             .store
-            .put_character(&entry, over, Arc::new(owner.requester), self.clock.now())
+            .put_character(&entry, policy, Arc::new(owner.requester), self.clock.now())
             .await?;
         match put {
             PutResult::Added { dropped } | PutResult::Replaced { dropped } => {
@@ -218,7 +232,7 @@ impl Characters {
             .cloned()
             .unwrap_or_else(|| Arc::new(stored));
         if character.picture {
-            // The next list needs it. If this fails, that list's request makes it.
+            // Make the thumbnail now, since the next list of characters needs it. If this fails, that request makes it.
             self.thumbnail(&world, &character).await.ok();
         }
         SavedCharacter {

@@ -1,7 +1,7 @@
 //! Reads the present and the earlier versions of a character's card. They come from the store, because the cast may be a
 //! moment behind it.
 
-use crate::edit::stored;
+use crate::edit::parse_stored_card;
 use crate::{CharacterError, Characters};
 use chrono::{DateTime, Utc};
 use parlor_cards::Card;
@@ -22,32 +22,33 @@ pub struct CardVersions {
 
 impl Characters {
     /// The present card, without its picture.
-    pub async fn card(&self, world: &World, who: &Slug) -> Result<Card, CharacterError> {
-        stored(&self.kept_card(world, who).await?.card)
+    pub async fn card(&self, world: &World, slug: &Slug) -> Result<Card, CharacterError> {
+        parse_stored_card(&self.kept_card(world, slug).await?.card)
     }
 
     /// The `wanted` earlier version of a card, or else the present one.
     pub async fn versions(
         &self,
         world: &World,
-        who: &Slug,
+        slug: &Slug,
         wanted: Option<u64>,
     ) -> Result<CardVersions, CharacterError> {
-        let kept = self.kept_card(world, who).await?;
-        let earlier = self.store.earlier_card_versions(&world.name, who).await?;
+        let record = self.kept_card(world, slug).await?;
+        let earlier = self.store.earlier_card_versions(&world.name, slug).await?;
 
-        let mut json = kept.card;
+        let mut json = record.card;
         let mut has_other_picture = false;
         if let Some(version) = wanted {
-            let wanted = self.earlier_card(world, who, version).await?;
-            has_other_picture = wanted.picture != self.store.kept_picture(&world.name, who).await?;
+            let wanted = self.earlier_card(world, slug, version).await?;
+            has_other_picture =
+                wanted.picture != self.store.kept_picture(&world.name, slug).await?;
             json = wanted.card;
         }
 
         Ok(CardVersions {
-            card: stored(&json)?,
+            card: parse_stored_card(&json)?,
             has_other_picture,
-            present: kept.version,
+            present: record.version,
             earlier,
         })
     }
@@ -55,19 +56,19 @@ impl Characters {
     pub(crate) async fn kept_card(
         &self,
         world: &World,
-        who: &Slug,
+        slug: &Slug,
     ) -> Result<KeptCard, CharacterError> {
-        let kept = self.store.kept_card(&world.name, who).await?;
-        kept.ok_or_else(|| CharacterError::UnknownCharacter(who.clone()))
+        let kept = self.store.kept_card(&world.name, slug).await?;
+        kept.ok_or_else(|| CharacterError::UnknownCharacter(slug.clone()))
     }
 
     pub(crate) async fn earlier_card(
         &self,
         world: &World,
-        who: &Slug,
+        slug: &Slug,
         version: u64,
     ) -> Result<EarlierCard, CharacterError> {
-        let earlier = self.store.earlier_card(&world.name, who, version).await?;
+        let earlier = self.store.earlier_card(&world.name, slug, version).await?;
         earlier.ok_or(CharacterError::UnknownVersion)
     }
 }
