@@ -7,6 +7,9 @@ use chrono::{DateTime, Utc};
 use parking_lot::Mutex;
 use parlor_model::Clock;
 
+/// How long other calls are told to wait while the probe call is in flight.
+const PROBE_WAIT: Duration = Duration::from_millis(500);
+
 /// When a breaker opens, and for how long.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct BreakerOptions {
@@ -42,8 +45,13 @@ pub(super) struct Breaker {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum BreakerPhase {
     Closed(FailureStreak),
-    Open { since: DateTime<Utc> },
-    Trying { since: DateTime<Utc> },
+    Open {
+        since: DateTime<Utc>,
+    },
+    /// The probe call is in flight. `since` is when the breaker opened, in case that call is abandoned.
+    Trying {
+        since: DateTime<Utc>,
+    },
 }
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -85,7 +93,7 @@ impl Breaker {
     /// Admits a call, or returns how long calls will be refused, which is never zero.
     pub(super) fn admit(&self) -> Result<Admission<'_>, Duration> {
         let mut state = self.state.lock();
-        let probe = match *state {
+        let is_probe = match *state {
             BreakerPhase::Closed(_) => false,
             BreakerPhase::Open { since } => {
                 let left = self.open_time_left(since);
@@ -95,11 +103,11 @@ impl Breaker {
                 *state = BreakerPhase::Trying { since };
                 true
             }
-            BreakerPhase::Trying { .. } => return Err(Duration::from_millis(500)),
+            BreakerPhase::Trying { .. } => return Err(PROBE_WAIT),
         };
         Ok(Admission {
             breaker: self,
-            probe,
+            is_probe,
         })
     }
 
@@ -128,32 +136,44 @@ impl Breaker {
     }
 
     /// Whether the streak opens the breaker. If the clock was set back, it counts as old enough.
-    fn is_too_long(&self, run: FailureStreak, now: DateTime<Utc>) -> bool {
-        let lasted = (now - run.since).to_std().unwrap_or(Duration::MAX);
-        run.failures >= self.options.failures && lasted >= self.options.failing_for
+    fn should_open(&self, streak: FailureStreak, now: DateTime<Utc>) -> bool {
+        let lasted = (now - streak.since).to_std().unwrap_or(Duration::MAX);
+        streak.failures >= self.options.failures && lasted >= self.options.failing_for
     }
 
-    fn settle(&self, probe: bool, ok: bool) {
+    fn settle(&self, is_probe: bool, is_provider_up: bool) {
         let mut state = self.state.lock();
-        *state = match (*state, probe, ok) {
-            (BreakerPhase::Trying { .. }, true, true) | (BreakerPhase::Closed(_), false, true) => {
-                BreakerPhase::Closed(FailureStreak::default())
-            }
-            (BreakerPhase::Trying { .. }, true, false) => BreakerPhase::Open {
-                since: self.clock.now(),
-            },
-            (BreakerPhase::Closed(run), false, false) => {
-                let now = self.clock.now();
-                let run = run.with_failure(now);
-                if self.is_too_long(run, now) {
-                    BreakerPhase::Open { since: now }
-                } else {
-                    BreakerPhase::Closed(run)
-                }
-            }
+        *state = match *state {
+            BreakerPhase::Trying { .. } if is_probe => self.after_probe(is_provider_up),
+            BreakerPhase::Closed(streak) if !is_probe => self.after_call(streak, is_provider_up),
             // The call started before the breaker opened, so its result is stale.
-            (old, _, _) => old,
+            unchanged => unchanged,
         };
+    }
+
+    fn after_probe(&self, is_provider_up: bool) -> BreakerPhase {
+        if is_provider_up {
+            BreakerPhase::Closed(FailureStreak::default())
+        } else {
+            BreakerPhase::Open {
+                since: self.clock.now(),
+            }
+        }
+    }
+
+    /// The phase of a closed breaker after one more call.
+    fn after_call(&self, streak: FailureStreak, is_provider_up: bool) -> BreakerPhase {
+        if is_provider_up {
+            return BreakerPhase::Closed(FailureStreak::default());
+        }
+
+        let now = self.clock.now();
+        let streak = streak.with_failure(now);
+        if self.should_open(streak, now) {
+            BreakerPhase::Open { since: now }
+        } else {
+            BreakerPhase::Closed(streak)
+        }
     }
 }
 
@@ -161,19 +181,21 @@ impl Breaker {
 pub(super) struct Admission<'a> {
     breaker: &'a Breaker,
     /// This is the probe call, and it is not settled yet.
-    probe: bool,
+    is_probe: bool,
 }
 
 impl Admission<'_> {
-    /// Records the call's outcome. `ok` means that the provider is up, whatever it answered.
-    pub(super) fn settle(mut self, ok: bool) {
-        self.breaker.settle(std::mem::take(&mut self.probe), ok);
+    /// Records the call's outcome. A provider counts as up whatever it has answered.
+    pub(super) fn settle(mut self, is_provider_up: bool) {
+        // Clearing the flag keeps `drop` from treating the probe as abandoned.
+        let is_probe = std::mem::take(&mut self.is_probe);
+        self.breaker.settle(is_probe, is_provider_up);
     }
 }
 
 impl Drop for Admission<'_> {
     fn drop(&mut self) {
-        if !self.probe {
+        if !self.is_probe {
             return;
         }
         // The probe call was abandoned, so the next call may probe.

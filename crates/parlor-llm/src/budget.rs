@@ -32,11 +32,13 @@ const LEASES_MAX: u32 = 16;
 const STORE_TRIES: u32 = 5;
 const STORE_PAUSE: Duration = Duration::from_millis(200);
 
-/// What a call is for, as far as budgets are concerned.
+/// What a call is for, as far as budgets are concerned. A world's *own life* is what its characters say among
+/// themselves, with no person waiting for it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum BudgetShare {
+    /// Lines and decisions that a person waits for.
     People,
-    /// It counts the same spending as `People`, but against lower limits.
+    /// Own life. It counts the same spending as `People`, but against lower limits, which leaves a reserve for people.
     OwnLife,
     Summaries,
     Embeddings,
@@ -80,6 +82,15 @@ impl BudgetShare {
     }
 }
 
+/// Whether a flush is followed by further calls.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum FlushScope {
+    /// Leases that are in use are kept.
+    Routine,
+    /// The process is stopping, so every lease is returned.
+    Final,
+}
+
 /// The budget reserved for one call.
 #[derive(Debug)]
 pub(super) struct Ticket {
@@ -91,6 +102,7 @@ pub(super) struct Ticket {
     pub(super) reserved: UsageAmount,
 }
 
+/// One share of a world's or the server's budget, with this process's lease on it.
 pub(super) struct DailyBudget {
     /// `None` for the server's budget.
     world: Option<Slug>,
@@ -99,7 +111,7 @@ pub(super) struct DailyBudget {
     clock: Arc<dyn Clock>,
     state: Mutex<BudgetState>,
     /// Lets only one task at a time ask the store for a new lease, or write corrections.
-    asking: tokio::sync::Mutex<()>,
+    store_access: tokio::sync::Mutex<()>,
 }
 
 struct BudgetState {
@@ -108,12 +120,20 @@ struct BudgetState {
     /// The remainder of the lease. Negative for a quantity that has no limit, or when a reply was longer than
     /// estimated.
     lease: UsageCorrection,
+    /// When a call was last paid from the lease.
     used_at: DateTime<Utc>,
+    /// Until when the store's last refusal holds. It is in the past if there was none.
     spent_until: DateTime<Utc>,
     /// The tokens of the call that was refused last, or zero if no calls are left.
     refused_tokens: u64,
     /// Corrections not yet written to the store, by day.
     corrections: BTreeMap<NaiveDate, UsageCorrection>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum LeaseState {
+    InUse,
+    Ended,
 }
 
 impl DailyBudget {
@@ -139,7 +159,7 @@ impl DailyBudget {
                 refused_tokens: 0,
                 corrections: BTreeMap::new(),
             }),
-            asking: tokio::sync::Mutex::new(()),
+            store_access: tokio::sync::Mutex::new(()),
         }
     }
 
@@ -163,12 +183,13 @@ impl DailyBudget {
     /// # Errors
     /// [`ModelFault::BudgetSpent`], or [`ModelFault::Unreachable`] if the store is unavailable.
     pub(super) async fn admit(&self, calls: u64, tokens: u64) -> Result<Ticket, ModelError> {
-        if let Some(ticket) = self.take(calls, tokens) {
+        if let Some(ticket) = self.take_ticket(calls, tokens) {
             return Ok(ticket);
         }
 
-        let _one_at_a_time = self.asking.lock().await;
-        if let Some(ticket) = self.take(calls, tokens) {
+        let _one_at_a_time = self.store_access.lock().await;
+        // The task that held the lock before may have renewed the lease.
+        if let Some(ticket) = self.take_ticket(calls, tokens) {
             return Ok(ticket);
         }
 
@@ -176,10 +197,10 @@ impl DailyBudget {
         for _ in 0..LEASES_MAX {
             let now = self.clock.now();
             let is_spent = self.state.lock().has_just_refused(tokens, now);
-            if is_spent || !self.lease(calls, tokens, now.date_naive()).await? {
+            if is_spent || !self.extend_lease(calls, tokens, now.date_naive()).await? {
                 break;
             }
-            if let Some(ticket) = self.take(calls, tokens) {
+            if let Some(ticket) = self.take_ticket(calls, tokens) {
                 return Ok(ticket);
             }
         }
@@ -195,29 +216,33 @@ impl DailyBudget {
             .credit(ticket.day, calls_back, tokens_back);
     }
 
-    /// Writes pending corrections to the store: an ended lease (with `all`, or if it is idle or from a past day),
+    /// Writes pending corrections to the store: an ended lease (in a final flush, or if it is idle or from a past day),
     /// tokens used beyond the lease, and calls that needed no lease. A failed correction is not retried, because the
     /// store may have applied it.
-    pub(super) async fn flush(&self, all: bool) -> Result<(), PortError> {
+    pub(super) async fn flush(&self, scope: FlushScope) -> Result<(), PortError> {
         // A lease that is taken while a correction is on its way would not count that spending.
-        let _no_new_lease = self.asking.lock().await;
+        let _no_new_lease = self.store_access.lock().await;
         let corrections = {
             let now = self.clock.now();
             let mut state = self.state.lock();
-            let is_over = now - state.used_at >= LEASE_IDLE || now.date_naive() != state.day;
-            state.queue_correction(all || is_over);
+            let is_stale = now - state.used_at >= LEASE_IDLE || now.date_naive() != state.day;
+            state.queue_correction(if scope == FlushScope::Final || is_stale {
+                LeaseState::Ended
+            } else {
+                LeaseState::InUse
+            });
             std::mem::take(&mut state.corrections)
         };
 
-        for (day, by) in corrections {
-            if by != UsageCorrection::default() {
-                self.store.correct(&self.of(day), by).await?;
+        for (day, correction) in corrections {
+            if correction != UsageCorrection::default() {
+                self.store.correct(&self.key_for(day), correction).await?;
             }
         }
         Ok(())
     }
 
-    fn of(&self, day: NaiveDate) -> BudgetKey {
+    fn key_for(&self, day: NaiveDate) -> BudgetKey {
         BudgetKey {
             world: self.world.clone(),
             part: self.share.part(),
@@ -226,16 +251,16 @@ impl DailyBudget {
     }
 
     /// Takes a ticket from the lease, if it has enough left.
-    fn take(&self, calls: u64, tokens: u64) -> Option<Ticket> {
+    fn take_ticket(&self, calls: u64, tokens: u64) -> Option<Ticket> {
         let now = self.clock.now();
         let mut state = self.state.lock();
         if state.day != now.date_naive() {
-            state.queue_correction(true);
+            state.queue_correction(LeaseState::Ended);
             state.day = now.date_naive();
             state.spent_until = DateTime::UNIX_EPOCH;
         }
 
-        if state.missing(calls, tokens) != UsageAmount::default() {
+        if state.shortfall(calls, tokens) != UsageAmount::default() {
             return None;
         }
 
@@ -258,30 +283,39 @@ impl DailyBudget {
         Some(ticket)
     }
 
-    /// Reserves more from the store: a full lease or, failing that, only what is needed now.
-    async fn lease(&self, calls: u64, tokens: u64, day: NaiveDate) -> Result<bool, ModelError> {
-        let of = self.of(day);
-        let missing = self.state.lock().missing(calls, tokens);
-        if self.reserve(&of, self.full_lease(missing, tokens)).await? {
+    /// Reserves more from the store: a full lease or, failing that, only what is needed now. Returns false if the store
+    /// refuses both.
+    async fn extend_lease(
+        &self,
+        calls: u64,
+        tokens: u64,
+        day: NaiveDate,
+    ) -> Result<bool, ModelError> {
+        let key = self.key_for(day);
+        let missing = self.state.lock().shortfall(calls, tokens);
+        if self.reserve(&key, self.full_lease(missing, tokens)).await? {
             return Ok(true);
         }
 
+        // The budget is nearly spent. A call can still be made with fewer retries than it asked for, but not with fewer
+        // tokens.
         let spent = self
-            .with_retries("read what is spent", || self.store.spent(&of))
+            .with_retries("read what is spent", || self.store.spent(&key))
             .await?;
         let (calls_left, _) = self.limits().left(spent);
-        let rest = UsageAmount {
+        let needed_now = UsageAmount {
             calls: missing.calls.min(calls_left.unwrap_or(u64::MAX)),
             tokens: missing.tokens,
         };
-        let is_possible = rest.calls > 0 || missing.calls == 0;
-        if is_possible && self.reserve(&of, rest).await? {
+        let has_a_call_left = needed_now.calls > 0 || missing.calls == 0;
+        if has_a_call_left && self.reserve(&key, needed_now).await? {
             return Ok(true);
         }
 
         let mut state = self.state.lock();
         state.spent_until = self.clock.now() + SPENT_FOR;
-        state.refused_tokens = if is_possible { tokens } else { 0 };
+        // A smaller call may still fit, unless the calls are what ran out. Zero tokens refuse a call of any size.
+        state.refused_tokens = if has_a_call_left { tokens } else { 0 };
         Ok(false)
     }
 
@@ -298,31 +332,32 @@ impl DailyBudget {
         }
     }
 
-    async fn reserve(&self, of: &BudgetKey, want: UsageAmount) -> Result<bool, ModelError> {
+    /// Moves `amount` from the store into the lease. Returns false if the limits don't allow it.
+    async fn reserve(&self, key: &BudgetKey, amount: UsageAmount) -> Result<bool, ModelError> {
         let reserved = self
             .with_retries("reserve calls", || {
-                self.store.reserve(of, want, self.limits())
+                self.store.reserve(key, amount, self.limits())
             })
             .await?;
         if reserved {
-            let calls = signed(want.calls);
-            let tokens = signed(want.tokens);
-            self.state.lock().credit(of.day, calls, tokens);
+            let calls = signed(amount.calls);
+            let tokens = signed(amount.tokens);
+            self.state.lock().credit(key.day, calls, tokens);
         }
         Ok(reserved)
     }
 
     async fn with_retries<T, F: Future<Output = Result<T, PortError>>>(
         &self,
-        what: &str,
-        mut ask: impl FnMut() -> F,
+        action: &str,
+        mut operation: impl FnMut() -> F,
     ) -> Result<T, ModelError> {
         let mut tries = 1;
         loop {
-            match ask().await {
+            match operation().await {
                 Ok(answer) => return Ok(answer),
                 Err(error) if tries >= STORE_TRIES || !error.is_retryable() => {
-                    let message = format!("{} can't {what}: {error}", self.name());
+                    let message = format!("{} can't {action}: {error}", self.name());
                     return Err(ModelError::new(ModelFault::Unreachable, message));
                 }
                 Err(_) => tokio::time::sleep(STORE_PAUSE).await,
@@ -342,7 +377,7 @@ impl DailyBudget {
         let midnight = (now.date_naive() + TimeDelta::days(1))
             .and_time(chrono::NaiveTime::MIN)
             .and_utc();
-        let wait = (midnight - now).to_std().unwrap_or_default();
+        let until_midnight = (midnight - now).to_std().unwrap_or_default();
 
         let extent = match self.share {
             BudgetShare::People => "",
@@ -358,8 +393,9 @@ impl DailyBudget {
             Some(_) => "raise calls_per_day_max or tokens_per_day_max under [llm]",
             None => "raise llm_calls_per_day_max or llm_tokens_per_day_max",
         };
-        let why = format!("{} is spent for today (UTC){extent}: {remedy}", self.name());
-        ModelError::new(ModelFault::BudgetSpent, why).with_retry_after(Some(wait.min(RETRY_AFTER)))
+        let message = format!("{} is spent for today (UTC){extent}: {remedy}", self.name());
+        ModelError::new(ModelFault::BudgetSpent, message)
+            .with_retry_after(Some(until_midnight.min(RETRY_AFTER)))
     }
 }
 
@@ -369,17 +405,21 @@ fn rounded_up(missing: u64, lease: u64) -> u64 {
 }
 
 impl BudgetState {
+    /// Whether the store has just refused a call of this size or a smaller one, so that asking again is pointless.
     fn has_just_refused(&self, tokens: u64, now: DateTime<Utc>) -> bool {
         now < self.spent_until && tokens >= self.refused_tokens
     }
 
     /// The lease's shortfall: all of `calls` if it has no request left, and the missing tokens.
-    fn missing(&self, calls: u64, tokens: u64) -> UsageAmount {
+    fn shortfall(&self, calls: u64, tokens: u64) -> UsageAmount {
         let lacks_calls = self.limits.calls_max.is_some() && self.lease.calls < 1;
-        let short = signed(tokens).saturating_sub(self.lease.tokens).max(0);
+        let missing_tokens = signed(tokens).saturating_sub(self.lease.tokens).max(0);
         UsageAmount {
             calls: if lacks_calls { calls } else { 0 },
-            tokens: self.limits.tokens_max.map_or(0, |_| short.unsigned_abs()),
+            tokens: self
+                .limits
+                .tokens_max
+                .map_or(0, |_| missing_tokens.unsigned_abs()),
         }
     }
 
@@ -404,14 +444,14 @@ impl BudgetState {
         self.lease.tokens = self.lease.tokens.min(0);
     }
 
-    /// Queues a correction for any spending beyond the lease. If `over`, also returns the remainder.
-    fn queue_correction(&mut self, over: bool) {
+    /// Queues a correction for any spending beyond the lease. An ended lease also returns its remainder.
+    fn queue_correction(&mut self, lease_state: LeaseState) {
         let correction = self.corrections.entry(self.day).or_default();
         for (lease, pending) in [
             (&mut self.lease.calls, &mut correction.calls),
             (&mut self.lease.tokens, &mut correction.tokens),
         ] {
-            if over || *lease < 0 {
+            if lease_state == LeaseState::Ended || *lease < 0 {
                 *pending -= std::mem::take(lease);
             }
         }

@@ -1,7 +1,7 @@
 //! Which daily budgets pay for a call. Each world has a set of them, and so has the server as a whole. A call needs
 //! capacity in both sets.
 
-use super::budget::{BudgetShare, DailyBudget, Ticket};
+use super::budget::{BudgetShare, DailyBudget, FlushScope, Ticket};
 use super::model::ModelError;
 use chrono::NaiveDate;
 use parlor_model::{Clock, Slug};
@@ -38,17 +38,17 @@ impl BudgetShares {
 
     /// The budgets that pay for a call of this share.
     pub(super) fn paying_for(&self, share: BudgetShare) -> impl Iterator<Item = &DailyBudget> {
-        let alone = (share == BudgetShare::OwnLife).then_some(BudgetShare::OwnLifeAlone);
-        alone
+        let own_life_alone = (share == BudgetShare::OwnLife).then_some(BudgetShare::OwnLifeAlone);
+        own_life_alone
             .into_iter()
             .chain([share])
             .map(|share| &self.0[share as usize])
     }
 
     /// See [`DailyBudget::flush`].
-    pub(super) async fn flush(&self, all: bool) -> Result<(), PortError> {
+    pub(super) async fn flush(&self, scope: FlushScope) -> Result<(), PortError> {
         for budget in &self.0 {
-            budget.flush(all).await?;
+            budget.flush(scope).await?;
         }
         Ok(())
     }
@@ -79,6 +79,8 @@ impl<'a> CallTickets<'a> {
             calls,
         };
         for &budget in budgets {
+            // A budget may grant fewer requests than it is asked for, and the next one is then asked for no more than
+            // those.
             let ticket = budget.admit(tickets.calls, tokens).await?;
             tickets.day = ticket.day;
             tickets.calls = ticket.calls;
@@ -94,7 +96,7 @@ impl<'a> CallTickets<'a> {
         }
     }
 
-    /// Charges all that was reserved, and at least one request with `tokens`.
+    /// Charges a call whose real usage is unknown: all that was reserved, and at least one request with `tokens`.
     pub(super) fn forfeit(mut self, tokens: u64) {
         for (budget, ticket) in self.held.drain(..) {
             let reserved = ticket.reserved;

@@ -31,6 +31,7 @@ impl MarkStyle {
             Provider::OpenAi if name.contains("claude") => Some(Self::Anthropic),
             Provider::OpenAi => match gpt_version(&name) {
                 Some(version) => (version >= FIRST_MARKED_GPT).then_some(Self::OpenAi),
+                // OpenAI's own models with other names are assumed to be current, but another server's are not.
                 None => model.is_official().then_some(Self::OpenAi),
             },
             Provider::Gemini | Provider::Ollama => None,
@@ -44,8 +45,8 @@ impl MarkStyle {
         }
     }
 
-    fn marked(self, text: &str) -> Value {
-        let mut part = plain(text);
+    fn marked_part(self, text: &str) -> Value {
+        let mut part = plain_part(text);
         match self {
             Self::Anthropic => part["cache_control"] = json!({ "type": "ephemeral" }),
             Self::OpenAi => part["prompt_cache_breakpoint"] = json!({ "mode": "explicit" }),
@@ -66,13 +67,15 @@ fn gpt_version(name: &str) -> Option<(u32, u32)> {
     Some((major, minor.parse().ok()?))
 }
 
-/// The system text as the parts of a message. Each part has a mark.
+/// The system text as the parts of a message: the part that lasts, and the part that changes. Each has a mark.
 pub(super) fn marked_system(system: &str, mark: CacheMark, style: MarkStyle) -> Vec<Value> {
-    let halves = system.split_at_checked(mark.lasting_system_bytes);
-    <[&str; 2]>::from(halves.unwrap_or((system, "")))
+    let (lasting, changing) = system
+        .split_at_checked(mark.lasting_system_bytes)
+        .unwrap_or((system, ""));
+    [lasting, changing]
         .into_iter()
         .filter(|part| !part.trim().is_empty())
-        .map(|part| style.marked(part))
+        .map(|part| style.marked_part(part))
         .collect()
 }
 
@@ -83,6 +86,7 @@ pub(super) fn marked_contents(
     style: MarkStyle,
     system_marks: usize,
 ) -> Vec<Value> {
+    // The turns are visited in reverse, so that the latest ones get the few marks.
     let mut marks_left = CACHE_MARKS_MAX - system_marks;
     let latest_first = turns.iter().enumerate().rev().map(|(index, turn)| {
         let cached_bytes = match index.cmp(&mark.turn) {
@@ -95,11 +99,11 @@ pub(super) fn marked_contents(
             .split_at_checked(cached_bytes)
             .unwrap_or(("", &turn.text));
 
-        let mut parts = vec![plain(&turn.text)];
+        let mut parts = vec![plain_part(&turn.text)];
         if turn.role == TurnRole::User && marks_left > 0 && !cached.trim().is_empty() {
             marks_left -= 1;
-            parts = vec![style.marked(cached)];
-            parts.extend((!uncached.trim().is_empty()).then(|| plain(uncached)));
+            parts = vec![style.marked_part(cached)];
+            parts.extend((!uncached.trim().is_empty()).then(|| plain_part(uncached)));
         }
         Value::from(parts)
     });
@@ -109,7 +113,7 @@ pub(super) fn marked_contents(
     contents
 }
 
-fn plain(text: &str) -> Value {
+fn plain_part(text: &str) -> Value {
     json!({ "type": "text", "text": text })
 }
 

@@ -71,7 +71,7 @@ pub(super) struct Client {
     /// Counts calls, so that each gets its own dice.
     calls: AtomicU64,
     /// The provider's last error message, and when it was logged.
-    logged: Mutex<Option<(String, Instant)>>,
+    last_logged: Mutex<Option<(String, Instant)>>,
 }
 
 impl Client {
@@ -85,7 +85,7 @@ impl Client {
             gate: Arc::clone(gate),
             setup: Arc::clone(setup),
             calls: AtomicU64::new(0),
-            logged: Mutex::default(),
+            last_logged: Mutex::default(),
         })
     }
 
@@ -95,13 +95,13 @@ impl Client {
     }
 
     /// The names of the models at the same endpoint.
-    pub(super) async fn listed(&self) -> Result<Vec<String>, ModelError> {
-        listing::names(&self.transport, self.setup.clock.now()).await
+    pub(super) async fn listed_models(&self) -> Result<Vec<String>, ModelError> {
+        listing::chat_model_names(&self.transport, self.setup.clock.now()).await
     }
 
-    fn error(&self, kind: ModelFault, what: &str) -> ModelError {
+    fn error(&self, kind: ModelFault, message: &str) -> ModelError {
         let errors = self.transport.errors(self.setup.clock.now());
-        errors.error(kind, what)
+        errors.error(kind, message)
     }
 
     /// The labels of a metric: provider, model, and `more`.
@@ -114,7 +114,7 @@ impl Client {
     }
 
     /// Records a call's outcome in the metrics.
-    fn count(&self, result: &Result<Completion, ModelError>, elapsed: Duration) {
+    fn record_metrics(&self, result: &Result<Completion, ModelError>, elapsed: Duration) {
         let outcome = match result {
             Ok(_) => "ok",
             Err(error) => error.kind.as_str(),
@@ -129,17 +129,17 @@ impl Client {
 
     /// Logs the provider's own error message. It is kept out of the error's `message`, which is shown in many places.
     fn log_provider_message(&self, error: &ModelError) {
-        let Some(said) = &error.provider_said else {
+        let Some(message) = &error.provider_said else {
             return;
         };
 
-        let mut logged = self.logged.lock();
-        if !logged
-            .as_ref()
-            .is_some_and(|(last, at)| last == said && at.elapsed() < LOG_AGAIN_AFTER)
-        {
-            *logged = Some((said.clone(), Instant::now()));
-            tracing::warn!(fault = %error.kind, %error, provider_said = said, "a request to a model failed");
+        let mut logged = self.last_logged.lock();
+        let is_repeated = logged.as_ref().is_some_and(|(last, logged_at)| {
+            last == message && logged_at.elapsed() < LOG_AGAIN_AFTER
+        });
+        if !is_repeated {
+            *logged = Some((message.clone(), Instant::now()));
+            tracing::warn!(fault = %error.kind, %error, provider_said = message, "a request to a model failed");
         }
     }
 }
@@ -160,7 +160,8 @@ impl Model for Client {
         ModelHabits {
             is_local: model.is_local(),
             takes_one_call: self.gate.queue.has_one_slot(),
-            // Ollama uses a further slot only for a call that arrives while the first is busy.
+            // Ollama caches one prompt per slot, and uses a second slot only for a call that arrives while the first is
+            // busy.
             caches_one_prompt: model.is_local() && model.provider() == Provider::Ollama,
             idle_for: self.gate.queue.idle_for(),
             ..self.transport.habits(self.setup.clock.now())
@@ -178,9 +179,9 @@ impl Model for Client {
 
     async fn price(&self) -> Option<ModelPrice> {
         let transport = &self.transport;
-        let listed = transport.entry.price(&transport.model, &transport.http);
+        let listed_price = transport.entry.price(&transport.model, &transport.http);
         Some(ModelPrice {
-            tokens: listed.await?,
+            tokens: listed_price.await?,
             is_published: true,
         })
     }
@@ -193,11 +194,11 @@ impl Model for Client {
         let number = self.calls.fetch_add(1, Ordering::Relaxed);
         let span = CallSpan::begin(number, request);
         let started = Instant::now();
-        let waits = self.setup.dice.roll(&format!("waits of call {number}"));
-        let result = ModelCall::new(self, request, waits).complete(sink).await;
+        let jitter = self.setup.dice.roll(&format!("waits of call {number}"));
+        let result = ModelCall::new(self, request, jitter).complete(sink).await;
 
         let took = started.elapsed();
-        self.count(&result, took);
+        self.record_metrics(&result, took);
         if let Some(span) = span {
             span.end(&self.transport.model, &result, took);
         }
@@ -208,8 +209,9 @@ impl Model for Client {
 /// The span of a call that is part of a sampled trace.
 struct CallSpan {
     tracer: &'static dyn Tracer,
-    place: SpanContext,
+    context: SpanContext,
     began: DateTime<Utc>,
+    /// The call's number in its client, which tells the spans under one parent apart.
     number: u64,
     operation: &'static str,
 }
@@ -217,10 +219,10 @@ struct CallSpan {
 impl CallSpan {
     fn begin(number: u64, request: &ModelRequest) -> Option<Self> {
         let tracer = trace::tracer()?;
-        let place = ActiveSpan::now()?.place();
-        tracer.wants(place.trace).then(|| Self {
+        let context = ActiveSpan::now()?.place();
+        tracer.wants(context.trace).then(|| Self {
             tracer,
-            place,
+            context,
             began: tracer.now(),
             operation: if request.wants_embeddings {
                 "embeddings"
@@ -233,9 +235,9 @@ impl CallSpan {
 
     fn end(self, named: &NamedModel, result: &Result<Completion, ModelError>, took: Duration) {
         let model = named.model();
-        let id = trace::within_id(self.place.span, self.number);
+        let id = trace::within_id(self.context.span, self.number);
         let span = Span::new(
-            self.place,
+            self.context,
             id,
             SpanKind::Client,
             format!("{} {model}", self.operation),

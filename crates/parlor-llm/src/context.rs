@@ -10,8 +10,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 use tokio::sync::Mutex;
 
-/// Short, because someone is waiting for a line.
-const TIME_MAX: Duration = Duration::from_secs(3);
+/// How long the provider has to report the size. It is short, because someone is waiting for a line.
+const LOOKUP_TIME_MAX: Duration = Duration::from_secs(3);
 /// Results expire: a local server may restart with another size, and an unavailable one may come back.
 const KNOWN_FOR: Duration = Duration::from_secs(600);
 const UNKNOWN_FOR: Duration = Duration::from_secs(30);
@@ -21,8 +21,8 @@ const BODY_BYTES_MAX: usize = 8 << 20;
 const OLLAMA_TOKENS_MAX: u32 = 32_768;
 /// What LM Studio loads a model with by default.
 const LM_STUDIO_TOKENS: u32 = 4_096;
-/// The field names used by LM Studio, vLLM, OpenRouter, Groq, Mistral, llama.cpp, Anthropic and Gemini.
-const NAMES: [&str; 8] = [
+/// Where LM Studio, vLLM, OpenRouter, Groq, Mistral, llama.cpp, Anthropic and Gemini report a model's context size.
+const CONTEXT_SIZE_POINTERS: [&str; 8] = [
     "/loaded_context_length",
     "/max_model_len",
     "/context_length",
@@ -36,11 +36,12 @@ const NAMES: [&str; 8] = [
 /// A model with fewer parameters counts as small. One with three billion has been measured, and the next usual size is seven.
 const SMALL_MODEL_PARAMETERS: u64 = 5_000_000_000;
 
-/// Smaller than the context of the usual hosted models.
+/// This is safe to assume, because the usual hosted models have a larger context.
 const ASSUMED_CONTEXT_TOKENS: u32 = 32_768;
 
 /// The size to assume for a model that reports none. Local servers report theirs, so such a model is nearly always
-/// hosted, and otherwise its size is learned when it rejects a prompt. Ollama would cut the prompt without saying so.
+/// hosted. If the guess is too large, the real size is learned when the model rejects a prompt. Nothing is assumed for
+/// Ollama, which cuts a long prompt silently instead of rejecting it.
 pub(super) fn assumed_context(model: &NamedModel) -> Option<u32> {
     (model.provider() != Provider::Ollama).then_some(ASSUMED_CONTEXT_TOKENS)
 }
@@ -52,16 +53,17 @@ pub(super) struct ContextSize {
     pub(super) is_fixed: bool,
 }
 
-/// The provider's last answer, and when it was asked.
+/// What the provider has reported about a model.
 #[derive(Default)]
 pub(super) struct ReportedContext {
+    /// The last answer, which may be that the size is unknown, and when it was given.
     size: Mutex<Option<(Option<ContextSize>, Instant)>>,
     ignores_tools: AtomicBool,
     is_small: AtomicBool,
 }
 
 impl ReportedContext {
-    /// What the server said when [`Self::of`] last asked it.
+    /// What the server said when [`Self::size`] last asked it.
     pub(super) fn ignores_tools(&self) -> bool {
         self.ignores_tools.load(Ordering::Relaxed)
     }
@@ -78,37 +80,38 @@ impl ReportedContext {
     }
 
     /// Asks the provider unless the cached answer is recent. Keeps the old value if there is no new one.
-    pub(super) async fn of(
+    pub(super) async fn size(
         &self,
         model: &NamedModel,
         entry: &ListEntry,
         http: &reqwest::Client,
         options: &ClientOptions,
     ) -> Option<ContextSize> {
-        let mut known = self.size.lock().await;
-        let before = known.and_then(|(tokens, _)| tokens);
-        let holds_for = before.map_or(UNKNOWN_FOR, |_| KNOWN_FOR);
-        if known.is_some_and(|(_, at)| at.elapsed() < holds_for) {
-            return before;
+        let mut cached = self.size.lock().await;
+        let cached_size = cached.and_then(|(size, _)| size);
+        let valid_for = cached_size.map_or(UNKNOWN_FOR, |_| KNOWN_FOR);
+        if cached.is_some_and(|(_, asked_at)| asked_at.elapsed() < valid_for) {
+            return cached_size;
         }
 
         let began = Instant::now();
         let entry = entry.get(model, http, UNKNOWN_FOR).await;
-        // The line that is waiting needs the model loaded anyway.
+        // An unloaded model answers only after it has loaded. That is worth the wait, because the line needs it loaded
+        // anyway.
         let time_max = if options.loads_models && is_unloaded(&entry) {
             options.timeout
         } else {
-            TIME_MAX
+            LOOKUP_TIME_MAX
         };
 
         let asking = self.ask(model, &entry, http, options);
-        let tokens = tokio::time::timeout(time_max.saturating_sub(began.elapsed()), asking)
+        let size = tokio::time::timeout(time_max.saturating_sub(began.elapsed()), asking)
             .await
             .ok()
             .flatten()
-            .or(before);
-        *known = Some((tokens, Instant::now()));
-        tokens
+            .or(cached_size);
+        *cached = Some((size, Instant::now()));
+        size
     }
 
     async fn ask(
@@ -123,15 +126,15 @@ impl ReportedContext {
         let tokens = match model.provider() {
             Provider::Gemini | Provider::Anthropic => {
                 let address = format!("{base}/models/{}", model.model_in_path());
-                context_in(&body(http.get(address)).await?)
+                context_in(&fetch_json(http.get(address)).await?)
             }
             Provider::Ollama => {
                 let show = http.post(format!("{base}/api/show"));
-                let shown = body(show.json(&json!({ "model": name }))).await?;
+                let shown = fetch_json(show.json(&json!({ "model": name }))).await?;
                 self.note_parameters(&shown["model_info"]["general.parameter_count"]);
-                return shown_by_ollama(&shown);
+                return ollama_context(&shown);
             }
-            // OpenAI's own model list does not include it.
+            // OpenAI itself reports the size nowhere.
             Provider::OpenAi if model.is_at_home() => None,
             Provider::OpenAi => self.ask_compatible(model, entry, http, options).await,
         };
@@ -141,6 +144,7 @@ impl ReportedContext {
         })
     }
 
+    /// Asks a server that imitates OpenAI's API. It tries the model list, then llama.cpp's own route, then LM Studio's.
     async fn ask_compatible(
         &self,
         model: &NamedModel,
@@ -149,34 +153,37 @@ impl ReportedContext {
         options: &ClientOptions,
     ) -> Option<u32> {
         self.note_parameters(&entry["meta"]["n_params"]);
-        let listed = context_in(entry);
-        if listed.is_some() && entry["owned_by"] != "llamacpp" {
-            return listed;
+        let listed_tokens = context_in(entry);
+        // llama.cpp is asked further even if it lists a size, because only `/props` says whether it supports tools.
+        if listed_tokens.is_some() && entry["owned_by"] != "llamacpp" {
+            return listed_tokens;
         }
 
         let base = model.base();
         let root = base.trim_end_matches("/v1");
         // llama.cpp's model list has the trained size; `/props` has the size it was started with.
-        let props = body(http.get(props_address(root, model.model(), options)?)).await;
+        let props = fetch_json(http.get(props_address(root, model.model(), options)?)).await;
         if let Some(props) = &props {
             self.note_tool_support(model, props);
         }
-        let started = props.and_then(|props| count(&props["default_generation_settings"]["n_ctx"]));
-        if let Some(tokens) = listed
-            .or(started)
-            .or_else(|| count(&entry["meta"]["n_ctx_train"]))
+        let started_with =
+            props.and_then(|props| positive_count(&props["default_generation_settings"]["n_ctx"]));
+        if let Some(tokens) = listed_tokens
+            .or(started_with)
+            .or_else(|| positive_count(&entry["meta"]["n_ctx_train"]))
         {
             return Some(tokens);
         }
 
-        let studio = body(http.get(format!("{root}/api/v0/models"))).await?;
+        let studio = fetch_json(http.get(format!("{root}/api/v0/models"))).await?;
         loaded_by_lm_studio(entry_of(&studio, model.model())?)
     }
 
     fn note_tool_support(&self, model: &NamedModel, props: &Value) {
-        let has_no_place = props["chat_template_caps"]["supports_tools"] == false;
-        let was_known = self.ignores_tools.swap(has_no_place, Ordering::Relaxed);
-        if has_no_place && !was_known {
+        let ignores_tools = props["chat_template_caps"]["supports_tools"] == false;
+        let was_known = self.ignores_tools.swap(ignores_tools, Ordering::Relaxed);
+        // This is logged once, and not at every refresh.
+        if ignores_tools && !was_known {
             tracing::info!(
                 model = model.name(),
                 "the model's chat template has no place for tools, so actions are asked for as JSON"
@@ -199,41 +206,53 @@ fn props_address(root: &str, name: &str, options: &ClientOptions) -> Option<Url>
     Url::parse_with_params(&format!("{root}/props"), query).ok()
 }
 
-/// LM Studio loads a model with a context far below the model's maximum, unless that maximum is small.
+/// The size that LM Studio has loaded a model with. For a model that isn't loaded, only a maximum below LM Studio's
+/// default tells what the size will be.
 fn loaded_by_lm_studio(entry: &Value) -> Option<u32> {
-    let most = count(&entry["max_context_length"]).filter(|most| *most <= LM_STUDIO_TOKENS);
-    count(&entry["loaded_context_length"]).or(most)
+    let small_maximum =
+        positive_count(&entry["max_context_length"]).filter(|tokens| *tokens <= LM_STUDIO_TOKENS);
+    positive_count(&entry["loaded_context_length"]).or(small_maximum)
 }
 
-fn shown_by_ollama(shown: &Value) -> Option<ContextSize> {
-    let own = shown["parameters"]
+/// Reads the answer of Ollama's `/api/show`. A `num_ctx` that the model was created with overrides its trained size.
+fn ollama_context(shown: &Value) -> Option<ContextSize> {
+    let fixed_tokens = shown["parameters"]
         .as_str()
         .unwrap_or_default()
         .lines()
         .filter_map(|line| line.trim().strip_prefix("num_ctx"))
-        .find_map(|tokens| count(&tokens.trim().parse().ok()?));
+        .find_map(|tokens| positive_count(&tokens.trim().parse().ok()?));
+    if let Some(tokens) = fixed_tokens {
+        return Some(ContextSize {
+            tokens,
+            is_fixed: true,
+        });
+    }
+
+    // The key begins with the model's architecture, as in `llama.context_length`.
+    let (_, trained_tokens) = shown["model_info"]
+        .as_object()?
+        .iter()
+        .find(|(key, _)| key.ends_with(".context_length"))?;
     Some(ContextSize {
-        tokens: own.or_else(|| {
-            let (_, tokens) = shown["model_info"]
-                .as_object()?
-                .iter()
-                .find(|(key, _)| key.ends_with(".context_length"))?;
-            Some(count(tokens)?.min(OLLAMA_TOKENS_MAX))
-        })?,
-        is_fixed: own.is_some(),
+        tokens: positive_count(trained_tokens)?.min(OLLAMA_TOKENS_MAX),
+        is_fixed: false,
     })
 }
 
 fn context_in(entry: &Value) -> Option<u32> {
-    NAMES.iter().find_map(|name| count(entry.pointer(name)?))
+    CONTEXT_SIZE_POINTERS
+        .iter()
+        .find_map(|name| positive_count(entry.pointer(name)?))
 }
 
-fn count(tokens: &Value) -> Option<u32> {
+fn positive_count(tokens: &Value) -> Option<u32> {
     u32::try_from(tokens.as_u64()?).ok().filter(|n| *n > 0)
 }
 
-async fn body(request: RequestBuilder) -> Option<Value> {
-    super::http::json(request, BODY_BYTES_MAX).await.ok()
+/// Any failure gives `None`, because many servers lack the routes that are tried.
+async fn fetch_json(request: RequestBuilder) -> Option<Value> {
+    super::http::fetch_json(request, BODY_BYTES_MAX).await.ok()
 }
 
 #[cfg(test)]

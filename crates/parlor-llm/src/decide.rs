@@ -78,12 +78,15 @@ impl DecisionModel for Decider {
             .ranked(CallRank::World)
             .in_context(self.configured_context)
             .with_sampling(self.sampling);
-        let answer = call.text(
-            |_| self.request(question),
-            |text| read(text, &schema, question),
-        );
-        let answer = answer.await.inspect_err(|_| self.model.fell_back());
-        Ok(answer.map_err(call_failed)?.value)
+        let answer = call
+            .text(
+                |_| self.request(question),
+                |text| parse_decision(text, &schema, question),
+            )
+            .await
+            .inspect_err(|_| self.model.fell_back())
+            .map_err(call_failed)?;
+        Ok(answer.value)
     }
 }
 
@@ -96,15 +99,20 @@ fn call_failed(error: ModelError) -> DecisionError {
 }
 
 /// Parses and validates a reply. The error message does not quote the reply.
-fn read(reply: &str, schema: &Validator<'_>, question: &DecisionRequest) -> Result<Value, String> {
+fn parse_decision(
+    reply: &str,
+    schema: &Validator<'_>,
+    question: &DecisionRequest,
+) -> Result<Value, String> {
     let decision: Value = serde_json::from_str(unfenced(reply))
         .map_err(|error| format!("it is not JSON (line {})", error.line()))?;
-    if let Some(wrong) = schema.violations(&decision).first() {
-        let place = Some(&*wrong.pointer).filter(|place| is_plain(place));
+    if let Some(violation) = schema.violations(&decision).first() {
+        // The pointer holds the reply's own keys, so it is shown only if it can't carry the reply's text into a log.
+        let pointer = Some(&*violation.pointer).filter(|pointer| is_plain(pointer));
         return Err(format!(
             "at '{}' it breaks the schema's rule '{}'",
-            place.unwrap_or("/.."),
-            wrong.keyword
+            pointer.unwrap_or("/.."),
+            violation.keyword
         ));
     }
 
@@ -115,9 +123,9 @@ fn read(reply: &str, schema: &Validator<'_>, question: &DecisionRequest) -> Resu
 }
 
 /// True for a JSON pointer that is short and has only ordinary characters.
-fn is_plain(place: &str) -> bool {
-    place.len() <= 100
-        && place
+fn is_plain(pointer: &str) -> bool {
+    pointer.len() <= 100
+        && pointer
             .chars()
             .all(|c| c.is_ascii_alphanumeric() || "/_-".contains(c))
 }

@@ -50,13 +50,14 @@ enum ModelChoice {
 }
 
 pub struct LlmDialect {
-    choice: ModelChoice,
+    /// The model of the characters that name none.
+    default_choice: ModelChoice,
     /// The models that individual characters name, keyed by the model string as written.
-    own: BTreeMap<String, ModelChoice>,
+    choices_by_name: BTreeMap<String, ModelChoice>,
     cast: Arc<CastNames>,
     limits: PromptLimits,
-    /// True if the world sets the size of all its prompts.
-    has_own_size: bool,
+    /// True if the world sets the size of all its prompts, so that neither the server nor a talk changes it.
+    world_sets_size: bool,
     /// The server's limit on the size of a prompt.
     size_setting: Option<u32>,
     /// See [`ModelRequest::configured_context`].
@@ -66,12 +67,13 @@ pub struct LlmDialect {
     on_failure: OnFailure,
     checks_every_line: bool,
     world: Slug,
+    /// Tells whether the operator currently keeps a world's own life away from the model.
     scripted: Option<ScriptedWorlds>,
     /// True in a world that declares no dialect, whose author hasn't asked for a model.
     answers_only_people: bool,
     embedder: Option<Arc<dyn Embedder>>,
     /// Slugs of characters whose persona did not fit.
-    warned: Mutex<HashSet<String>>,
+    warned_characters: Mutex<HashSet<String>>,
     tools: ToolSupport,
 }
 
@@ -88,33 +90,37 @@ impl LlmDialect {
         spec: &DialectSpec,
         models: Option<&Models>,
     ) -> Result<Self, ModelRefusal> {
-        let choose = |text: Option<&str>| match models {
-            Some(models) => choice(world, text, models),
+        let choose = |model_name: Option<&str>| match models {
+            Some(models) => choose_model(world, model_name, models),
             None => Ok(ModelChoice::Nobody),
         };
-        let mut own = BTreeMap::new();
-        let named = world.cast.iter().filter(|c| c.dialect == name);
-        for text in named.filter_map(|c| c.model.as_deref()) {
-            if !own.contains_key(text) {
-                own.insert(text.to_owned(), choose(Some(text))?);
+        let model_names = world
+            .cast
+            .iter()
+            .filter(|character| character.dialect == name)
+            .filter_map(|character| character.model.as_deref());
+        let mut choices_by_name = BTreeMap::new();
+        for model_name in model_names {
+            if !choices_by_name.contains_key(model_name) {
+                choices_by_name.insert(model_name.to_owned(), choose(Some(model_name))?);
             }
         }
 
-        let has_own_size = world.llm.context_tokens_max.is_some();
+        let world_sets_size = world.llm.context_tokens_max.is_some();
         let size_setting = models.and_then(Models::context_tokens_max);
         let mut limits = PromptLimits::from(&world.llm);
-        if !has_own_size && let Some(tokens) = size_setting {
+        if !world_sets_size && let Some(tokens) = size_setting {
             limits.context_tokens_max = limits.context_tokens_max.min(tokens);
         }
 
         let sampling = models.map_or_else(|| world.llm.sampling(), |models| models.sampling(world));
         let names = world.cast.iter().map(|c| c.name.as_str());
         Ok(Self {
-            choice: choose(spec.model.as_deref().or(world.llm.model.as_deref()))?,
-            own,
+            default_choice: choose(spec.model.as_deref().or(world.llm.model.as_deref()))?,
+            choices_by_name,
             cast: Arc::new(CastNames::new(names)),
             limits,
-            has_own_size,
+            world_sets_size,
             size_setting,
             configured_context: configured_context(world, size_setting, sampling),
             sampling,
@@ -124,7 +130,7 @@ impl LlmDialect {
             scripted: models.and_then(Models::scripted_worlds),
             answers_only_people: spec.is_built_in,
             embedder: models.and_then(|models| models.embedder(world)),
-            warned: Mutex::default(),
+            warned_characters: Mutex::default(),
             tools: ToolSupport::default(),
         })
     }
@@ -142,7 +148,7 @@ impl LlmDialect {
 
     /// Returns a decider that asks the dialect's default model, with replies of at most `tokens_out_max` tokens.
     pub fn decider(&self, tokens_out_max: u32) -> Option<Decider> {
-        match &self.choice {
+        match &self.default_choice {
             ModelChoice::Model(model) if !self.keeps_own_life_scripted() => Some(
                 Decider::new(model.clone(), tokens_out_max)
                     .with_sampling(self.sampling)
@@ -156,8 +162,8 @@ impl LlmDialect {
         character
             .model
             .as_deref()
-            .and_then(|m| self.own.get(m))
-            .unwrap_or(&self.choice)
+            .and_then(|model_name| self.choices_by_name.get(model_name))
+            .unwrap_or(&self.default_choice)
     }
 
     fn habits_for(&self, character: &Character) -> ModelHabits {
@@ -167,6 +173,7 @@ impl LlmDialect {
         }
     }
 
+    /// Asks the speaker's model for a line, and streams it to `pieces` if that is given.
     async fn line(
         &self,
         prompt: &Prompt,
@@ -174,8 +181,8 @@ impl LlmDialect {
     ) -> PortResult<Utterance> {
         let model = match self.choice_for(&prompt.speaker) {
             ModelChoice::Model(model) => model,
-            ModelChoice::Missing(why) => {
-                let error = PortError::terminal("language model", why);
+            ModelChoice::Missing(reason) => {
+                let error = PortError::terminal("language model", reason);
                 return Err(error.with_state(AnswerState::BadKey));
             }
             ModelChoice::Nobody => {
@@ -183,6 +190,7 @@ impl LlmDialect {
             }
         };
 
+        // The provider's filter has already rejected the line that is being answered, so asking would only fail again.
         if prompt
             .chat
             .as_ref()
@@ -193,16 +201,19 @@ impl LlmDialect {
             return Err(error.with_state(AnswerState::LineFiltered));
         }
 
-        let said = self.ask(&**model, prompt, pieces).await;
-        let spent = said.as_ref().err().map(|error| error.spent);
-        let said = said.map_err(|error| self.failed(error, prompt));
-        if said
-            .as_ref()
-            .is_err_and(|error| !error.is_retryable() && !tools::is_for_client(error, prompt))
-        {
+        let model_error = match self.ask(&**model, prompt, pieces).await {
+            Ok(utterance) => return Ok(utterance),
+            Err(error) => error,
+        };
+        let spent = model_error.spent;
+        let error = self.to_port_error(model_error, prompt);
+
+        // A retryable error makes the line wait, and a client's error goes to the client. Only the others are
+        // fallbacks.
+        if !error.is_retryable() && !tools::is_for_client(&error, prompt) {
             model.fell_back();
         }
-        said.or_else(|error| tools::withheld(&error, spent).ok_or(error))
+        tools::withheld(&error, spent).ok_or(error)
     }
 
     async fn ask(
@@ -211,7 +222,8 @@ impl LlmDialect {
         prompt: &Prompt,
         watcher: Option<&mpsc::Sender<String>>,
     ) -> Result<Utterance, ModelError> {
-        // A server describes its model's size and tools along with its context.
+        // Asking for the context size also tells the client whether the model is small and takes tools, which is needed
+        // below.
         if prompt.chat.is_some() {
             model.context_tokens().await;
         }
@@ -227,11 +239,13 @@ impl LlmDialect {
         let call = self.call(model, prompt);
         match prompt.client() {
             Some(client) => match call.for_client(client, request, wanted).await {
-                Err(error) if ToolSupport::is_lacking(&error) => {
-                    let plain = tools::without_offer(prompt).ok_or(error)?;
-                    Box::pin(self.ask(model, &plain, watcher)).await
+                // The model can't take the client's tools, so it is asked again without them, if the request allows
+                // that.
+                Err(error) if ToolSupport::is_tool_support_missing(&error) => {
+                    let without_tools = tools::without_offer(prompt).ok_or(error)?;
+                    Box::pin(self.ask(model, &without_tools, watcher)).await
                 }
-                said => said,
+                result => result,
             },
             None if prompt.actions().is_empty() => call.line(request, wanted).await,
             None => Box::pin(self.ask_with_actions(model, wanted)).await,
@@ -248,19 +262,20 @@ impl LlmDialect {
         let request = |limits: &PromptLimits| self.request(wanted.prompt, limits);
         let call = self.call(model, wanted.prompt);
         if model.habits().is_small {
-            return call.acting_first(request, wanted).await;
+            return call.line_after_action(request, wanted).await;
         }
         if !self.tools.takes_tools(model) {
-            return call.acting_without_tools(request, wanted).await;
+            return call.line_without_tools(request, wanted).await;
         }
 
-        match call.acting(request, wanted).await {
+        match call.line_with_tools(request, wanted).await {
             Err(error) if matches!(error.kind, ModelFault::BadRequest | ModelFault::Garbage) => {
-                let said = call.acting_without_tools(request, wanted).await?;
+                let utterance = call.line_without_tools(request, wanted).await?;
+                // The failure counts against the tools only now, when the same request has worked without them.
                 self.tools.note_failure(model, &error);
-                Ok(said)
+                Ok(utterance)
             }
-            said => said.inspect(|_| self.tools.note_success(model)),
+            result => result.inspect(|_| self.tools.note_success(model)),
         }
     }
 
@@ -271,7 +286,7 @@ impl LlmDialect {
             .within(self.limits)
             .in_context(self.configured_context)
             .with_sampling(self.sampling_for(prompt));
-        if self.has_own_size || prompt.chat.is_none() {
+        if self.world_sets_size || prompt.chat.is_none() {
             return call;
         }
         call.for_talk(TalkSize {
@@ -283,16 +298,16 @@ impl LlmDialect {
     /// Combines the sampling settings. The request's take precedence over the character's, then the world's, then the
     /// server's. The exception is the reply length, which a request can lower but not raise.
     fn sampling_for(&self, prompt: &Prompt) -> Sampling {
-        let set = prompt.speaker.sampling.or(self.sampling);
-        let asked = prompt
+        let configured = prompt.speaker.sampling.or(self.sampling);
+        let requested = prompt
             .chat
             .as_ref()
             .map(|chat| chat.sampling)
             .unwrap_or_default();
-        let lengths = [asked.reply_tokens_max, set.reply_tokens_max];
+        let lengths = [requested.reply_tokens_max, configured.reply_tokens_max];
         Sampling {
             reply_tokens_max: lengths.into_iter().flatten().min(),
-            ..asked.or(set)
+            ..requested.or(configured)
         }
     }
 
@@ -307,13 +322,13 @@ impl LlmDialect {
     fn request(&self, prompt: &Prompt, limits: &PromptLimits) -> ModelRequest {
         let built = prompt::build(prompt, limits);
         if built.report.persona_cut {
-            self.warn_once(prompt, built.report.tokens);
+            self.warn_of_cut_persona(prompt, built.report.tokens);
         }
         built.request
     }
 
-    fn warn_once(&self, prompt: &Prompt, tokens: usize) {
-        let mut warned = self.warned.lock();
+    fn warn_of_cut_persona(&self, prompt: &Prompt, tokens: usize) {
+        let mut warned = self.warned_characters.lock();
         let is_new = warned.len() < WARNED_MAX && warned.insert(prompt.speaker.slug.to_string());
         if is_new {
             tracing::warn!(
@@ -326,11 +341,14 @@ impl LlmDialect {
         }
     }
 
+    /// The names and headings by which the cleaner recognises where the model stops speaking for this character.
     fn speakers(&self, prompt: &Prompt) -> Speakers {
-        let heard = prompt.memory.iter().map(|line| line.from.as_str());
+        let earlier_speakers = prompt.memory.iter().map(|line| line.from.as_str());
         let present = prompt.present.iter().chain(&prompt.to).map(Name::as_str);
         let mut seen = HashSet::new();
-        let names = present.chain(heard).filter(|name| seen.insert(*name));
+        let names = present
+            .chain(earlier_speakers)
+            .filter(|name| seen.insert(*name));
         let speakers = Speakers::new(&prompt.speaker.name, &self.cast, names);
         let Some(chat) = &prompt.chat else {
             return speakers;
@@ -343,9 +361,10 @@ impl LlmDialect {
         };
 
         let fields = prompt.speaker.card.as_ref().map(|card| card.fields());
-        let of_card = fields.iter().flat_map(|fields| fields.spoken_texts());
+        let card_texts = fields.iter().flat_map(|fields| fields.spoken_texts());
         let lore = prompt.lore.iter().map(|lore| lore.text.as_str());
-        let speakers = speakers.with_sections_of(of_card.chain(lore).chain([&*chat.authors_note]));
+        let speakers =
+            speakers.with_sections_of(card_texts.chain(lore).chain([&*chat.authors_note]));
         match prompt.memory.last() {
             Some(line) if chat.task == ChatTask::Continue => speakers.continuing(&line.text),
             _ => speakers,
@@ -366,11 +385,13 @@ impl LlmDialect {
     /// would only recur always falls back, so that a model that keeps producing nonsense can't stall a conversation
     /// forever. Two kinds of line never wait for a budget: gossip about a person, because it would hold up that
     /// person's room, and a conversation among characters when the spent budget is that of whoever started it.
-    fn failed(&self, error: ModelError, prompt: &Prompt) -> PortError {
+    fn to_port_error(&self, error: ModelError, prompt: &Prompt) -> PortError {
         use ModelFault::{BadRequest, BudgetSpent, Garbage, Refused, TooLong};
         let state = match error.kind {
-            _ if let Some(at) = &error.quota_returns_at => AnswerState::QuotaSpentUntil(**at),
-            // Parlor's own budgets refuse a call before it makes any request.
+            _ if let Some(returns_at) = &error.quota_returns_at => {
+                AnswerState::QuotaSpentUntil(**returns_at)
+            }
+            // Parlor's own budgets refuse a call before any request is made, so this refusal came from the provider.
             BudgetSpent if error.requests > 0 => AnswerState::NoCredit,
             BudgetSpent => AnswerState::OutOfBudget,
             ModelFault::BadKey => AnswerState::BadKey,
@@ -385,13 +406,13 @@ impl LlmDialect {
 
         let recurs = matches!(error.kind, Refused | Garbage | TooLong | BadRequest);
         let holds_up_others =
-            is_paid_gossip(prompt) || error.is_payers_budget && prompt.chat.is_none();
-        let is_unpaid = holds_up_others && error.kind == BudgetSpent;
+            is_paid_gossip(prompt) || (error.is_payers_budget && prompt.chat.is_none());
+        let cannot_wait_for_budget = holds_up_others && error.kind == BudgetSpent;
         let objection = tools::objection(&error, prompt);
         let has_no_fallback = prompt.refuses_fallback();
         let waits = self.on_failure == OnFailure::Wait || has_no_fallback;
 
-        let error = if waits && !recurs && !is_unpaid {
+        let error = if waits && !recurs && !cannot_wait_for_budget {
             let wait = error.retry_after;
             PortError::retryable("language model", error).with_retry_after(wait)
         } else {
@@ -404,6 +425,7 @@ impl LlmDialect {
 #[async_trait]
 impl ChatModel for LlmDialect {
     async fn context_tokens(&self, speaker: &Arc<Character>) -> Option<u32> {
+        // The limits depend only on the speaker and on being in a talk, so an empty prompt with any dice will do.
         let prompt = Prompt {
             chat: Some(Box::default()),
             ..Prompt::new(speaker.clone(), Purpose::Reply, Dice::new(0, Uuid::nil()))
@@ -440,6 +462,7 @@ impl ChatModel for LlmDialect {
         subject: SummarySubject,
         lines: &[PromptLine],
     ) -> usize {
+        // A summary always takes at least one line, or it would never advance.
         if lines.len() <= 1 {
             return 1;
         }
@@ -490,12 +513,13 @@ impl ChatModel for LlmDialect {
             return None;
         };
 
-        // Tools stand at the beginning of a prompt, so a question without them would not continue the talk.
+        // Tools come first in a prompt, so a question without them would not share the talk's cached prefix.
         let habits = model.habits();
         let has_tools = !prompt.actions().is_empty() && !habits.is_small;
         match question {
+            // The model keeps only its last prompt cached. Appending the question to the talk leaves that cache intact.
             MeaningQuestion::Telling { reply, .. } if habits.caches_one_prompt && !has_tools => {
-                let call = self.call(&**model, prompt).without_chance();
+                let call = self.call(&**model, prompt).with_zero_temperature();
                 question::ask_after_reply(
                     &call,
                     |limits| self.request(prompt, limits),
@@ -504,13 +528,14 @@ impl ChatModel for LlmDialect {
                 )
                 .await
             }
-            // No card may influence the check for danger.
+            // Every other question is asked without the talk's prompt, so that no card can influence the check for
+            // danger.
             _ => {
                 let mut call =
                     Call::new(&**model, prompt.payer).in_context(self.configured_context);
-                // A small model is often undecided, and its verdict would then be a throw of dice.
+                // A small model is often undecided, so with any temperature its verdict would be random.
                 if habits.is_small {
-                    call = call.without_chance();
+                    call = call.with_zero_temperature();
                 }
                 question::ask(&call, question).await
             }
@@ -530,7 +555,9 @@ impl ChatModel for LlmDialect {
         let call = self.call(&**model, prompt);
         match call.text(request, |_| Ok(())).await {
             Ok(_) => Some(false),
-            Err(error) => (error.kind == ModelFault::Refused).then_some(true),
+            Err(error) if error.kind == ModelFault::Refused => Some(true),
+            // Any other failure says nothing about the filter.
+            Err(_) => None,
         }
     }
 
@@ -561,7 +588,9 @@ impl ChatModel for LlmDialect {
 
         let mut reader = SummaryReader::new(before, tokens_max);
         let answer = call.text(request, |reply| reader.read(reply)).await;
-        Ok(answer.map_err(|error| self.failed(error, prompt))?.value)
+        Ok(answer
+            .map_err(|error| self.to_port_error(error, prompt))?
+            .value)
     }
 }
 
@@ -572,20 +601,24 @@ impl Dialect for LlmDialect {
     }
 
     fn is_slow(&self) -> bool {
-        std::iter::once(&self.choice)
-            .chain(self.own.values())
+        std::iter::once(&self.default_choice)
+            .chain(self.choices_by_name.values())
             .any(|choice| matches!(choice, ModelChoice::Model(_)))
     }
 
     fn keeps_own_life_scripted(&self) -> bool {
-        self.is_slow()
-            && (self.answers_only_people
-                || self.scripted.as_ref().is_some_and(|has| has(&self.world)))
+        let is_set_to_scripted = || {
+            self.scripted
+                .as_ref()
+                .is_some_and(|contains| contains(&self.world))
+        };
+        // Without any model there is nothing to keep the world's own life away from.
+        self.is_slow() && (self.answers_only_people || is_set_to_scripted())
     }
 
     fn chat_model(&self, speaker: &Character) -> Option<&dyn ChatModel> {
-        let has_one = matches!(self.choice_for(speaker), ModelChoice::Model(_));
-        has_one.then_some(self)
+        let has_model = matches!(self.choice_for(speaker), ModelChoice::Model(_));
+        has_model.then_some(self)
     }
 
     async fn speak_in_pieces(
@@ -597,6 +630,7 @@ impl Dialect for LlmDialect {
     }
 }
 
+/// Whether the line is gossip about a person, which that person's budget pays for.
 fn is_paid_gossip(prompt: &Prompt) -> bool {
     prompt.payer.is_some() && matches!(prompt.purpose, Purpose::Gossip(_))
 }
@@ -609,9 +643,14 @@ fn rank_of(prompt: &Prompt) -> CallRank {
     }
 }
 
-fn choice(world: &World, text: Option<&str>, models: &Models) -> Result<ModelChoice, ModelRefusal> {
-    let spec = match text {
-        Some(text) => models.named(text)?,
+/// Resolves a model's name, or takes the process's default model if there is no name.
+fn choose_model(
+    world: &World,
+    model_name: Option<&str>,
+    models: &Models,
+) -> Result<ModelChoice, ModelRefusal> {
+    let spec = match model_name {
+        Some(model_name) => models.named(model_name)?,
         None => models.default_spec().clone(),
     };
     if spec.is_none() {

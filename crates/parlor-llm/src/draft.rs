@@ -9,17 +9,20 @@ use std::time::{Duration, Instant};
 use tokio::sync::mpsc;
 use tokio::sync::mpsc::error::TrySendError;
 
-/// How long a reply is held back from a watcher if it may be reasoning but shows no sign of that.
+/// How long the start of a reply is held back from a watcher, in case it turns out to be the model's reasoning.
 const DOUBT_TIME_MAX: Duration = Duration::from_millis(150);
 
 /// Builds a line from a streaming reply.
 pub(super) struct LineDraft<'a> {
-    before: &'a SaidBefore,
+    /// The lines that this one must not repeat.
+    earlier_lines: &'a SaidBefore,
     repeats: RepeatWatch<'a>,
     stream: Stream<'a>,
-    /// The watcher, and the text that did not fit in its channel yet. A slow watcher gets larger pieces.
+    /// Receives the line piece by piece.
     watcher: Option<&'a mpsc::Sender<String>>,
+    /// The text that has not fitted into the watcher's channel yet. A slow watcher therefore gets larger pieces.
     unsent: String,
+    /// The finished line, if it has ended before the reply has.
     line: Option<String>,
     /// When the first piece arrived.
     began: Option<Instant>,
@@ -28,12 +31,12 @@ pub(super) struct LineDraft<'a> {
 impl<'a> LineDraft<'a> {
     pub(super) fn new(
         stream: Stream<'a>,
-        before: &'a SaidBefore,
+        earlier_lines: &'a SaidBefore,
         watcher: Option<&'a mpsc::Sender<String>>,
     ) -> Self {
         Self {
-            before,
-            repeats: before.watch(),
+            earlier_lines,
+            repeats: earlier_lines.watch(),
             stream,
             watcher,
             unsent: String::new(),
@@ -48,8 +51,8 @@ impl<'a> LineDraft<'a> {
             .line
             .take()
             .or_else(|| self.stream.finish(&reply.text, reply.is_cut))?;
-        if !self.before.has(&line) {
-            // The text that was held back can be sent now.
+        if !self.earlier_lines.is_repeat(&line) {
+            // The line is no repeat, so the text that was held back can be sent now.
             let shown = self.stream.shown();
             let sent = &shown[..shown.len() - self.unsent.len()];
             if let Some(rest) = line.strip_prefix(sent) {
@@ -61,7 +64,7 @@ impl<'a> LineDraft<'a> {
     }
 
     /// The part of a failed reply that the watcher has seen, as a truncated line.
-    pub(super) fn seen(&self) -> Option<String> {
+    pub(super) fn seen_text(&self) -> Option<String> {
         self.is_seen().then(|| self.stream.broken_off())
     }
 
@@ -83,19 +86,21 @@ impl<'a> LineDraft<'a> {
 
 impl ReplySink for LineDraft<'_> {
     fn take(&mut self, piece: &str) -> ControlFlow<()> {
-        let is_waited_for = self.watcher.is_some() && self.stream.shown().is_empty();
-        if is_waited_for && self.began.get_or_insert_with(Instant::now).elapsed() >= DOUBT_TIME_MAX
-        {
-            self.stream.hurry();
+        let is_watcher_waiting = self.watcher.is_some() && self.stream.shown().is_empty();
+        if is_watcher_waiting {
+            let began = self.began.get_or_insert_with(Instant::now);
+            if began.elapsed() >= DOUBT_TIME_MAX {
+                self.stream.hurry();
+            }
         }
 
-        if let Some(more) = self.stream.feed(piece) {
-            self.repeats.add(&more);
-            self.unsent.push_str(&more);
+        if let Some(cleaned) = self.stream.feed(piece) {
+            self.repeats.add(&cleaned);
+            self.unsent.push_str(&cleaned);
         }
 
         // Hold the text back while the line may still turn out to be a repeat.
-        if !self.repeats.may_become_one() {
+        if !self.repeats.may_be_repeat() {
             self.send();
         }
 
@@ -107,11 +112,12 @@ impl ReplySink for LineDraft<'_> {
     }
 
     fn restart(&mut self) -> bool {
+        // Text that the watcher has received can't be taken back.
         if self.is_seen() {
             return false;
         }
         self.stream.restart();
-        self.repeats = self.before.watch();
+        self.repeats = self.earlier_lines.watch();
         self.unsent.clear();
         self.began = None;
         true

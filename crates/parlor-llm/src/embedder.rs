@@ -23,11 +23,15 @@ impl Embedder for ModelEmbedder {
                 .iter()
                 .map(|text| PromptTurn::new(TurnRole::User, text))
                 .collect(),
-            // A person should not have to wait for a retry. Recall by keywords is used in the meantime.
-            attempts_max: payer.map(|_| 1),
+            // A call has a payer only if a person is waiting for it. It is not retried, because recall can use keywords
+            // instead.
+            attempts_max: payer.is_some().then_some(1),
             payer,
-            // A person pays only for embedding the line that is waiting for an answer.
-            rank: payer.map_or(CallRank::Upkeep, |_| CallRank::Person),
+            rank: if payer.is_some() {
+                CallRank::Person
+            } else {
+                CallRank::Upkeep
+            },
             wants_embeddings: true,
             is_optional: true,
             ..ModelRequest::default()
@@ -36,28 +40,29 @@ impl Embedder for ModelEmbedder {
             .0
             .complete(&request, None)
             .await
-            .map_err(failed)?
+            .map_err(to_port_error)?
             .embeddings)
     }
 }
 
-fn failed(error: ModelError) -> PortError {
-    const WHAT: &str = "embedding model";
+/// An error that is due to the text is terminal. All others may pass, or be mended by the operator.
+fn to_port_error(error: ModelError) -> PortError {
+    const SERVICE: &str = "embedding model";
     match error.kind {
         ModelFault::BadRequest
         | ModelFault::TooLong
         | ModelFault::Refused
-        | ModelFault::Garbage => PortError::terminal(WHAT, error),
+        | ModelFault::Garbage => PortError::terminal(SERVICE, error),
         ModelFault::BudgetSpent => {
-            PortError::retryable(WHAT, error).with_state(AnswerState::OutOfBudget)
+            PortError::retryable(SERVICE, error).with_state(AnswerState::OutOfBudget)
         }
-        ModelFault::RateLimited => PortError::retryable(WHAT, &error)
+        ModelFault::RateLimited => PortError::retryable(SERVICE, &error)
             .with_retry_after(error.retry_after)
             .with_state(AnswerState::RateLimited),
-        ModelFault::BadKey => PortError::retryable(WHAT, error).with_state(AnswerState::BadKey),
+        ModelFault::BadKey => PortError::retryable(SERVICE, error).with_state(AnswerState::BadKey),
         ModelFault::UnknownModel => {
-            PortError::retryable(WHAT, error).with_state(AnswerState::UnknownModel)
+            PortError::retryable(SERVICE, error).with_state(AnswerState::UnknownModel)
         }
-        _ => PortError::retryable(WHAT, &error).with_retry_after(error.retry_after),
+        _ => PortError::retryable(SERVICE, &error).with_retry_after(error.retry_after),
     }
 }

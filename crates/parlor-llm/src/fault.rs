@@ -39,6 +39,7 @@ pub(super) struct RequestFailure {
     pub(super) is_processed: bool,
 }
 
+/// What a failure reveals about the model. The client uses it to adapt the next attempt.
 pub(super) enum Clue {
     /// What the provider says is wrong with the request.
     Complaint(String),
@@ -63,7 +64,7 @@ impl RequestFailure {
         }
     }
 
-    pub(super) fn with(mut self, clue: Clue) -> Self {
+    pub(super) fn with_clue(mut self, clue: Clue) -> Self {
         self.clue = Some(clue);
         self
     }
@@ -94,12 +95,13 @@ pub(super) struct ErrorContext<'a> {
 }
 
 impl ErrorContext<'_> {
-    /// An error of `kind`: `NAME at HOST WHAT`.
-    pub(super) fn error(&self, kind: ModelFault, what: &str) -> ModelError {
-        ModelError::new(kind, format!("{} at {} {what}", self.name, self.host))
+    /// An error whose message is the model's name and host, followed by `problem`.
+    pub(super) fn error(&self, kind: ModelFault, problem: &str) -> ModelError {
+        ModelError::new(kind, format!("{} at {} {problem}", self.name, self.host))
     }
 
-    pub(super) fn fault(&self, error: &genai::Error) -> RequestFailure {
+    /// Classifies an error of the client library.
+    pub(super) fn classify(&self, error: &genai::Error) -> RequestFailure {
         match error {
             genai::Error::HttpError {
                 status,
@@ -108,11 +110,13 @@ impl ErrorContext<'_> {
                 ..
             } => self.rejection(*status, body, headers),
             genai::Error::WebModelCall { webc_error, .. }
-            | genai::Error::WebAdapterCall { webc_error, .. } => self.web(webc_error),
-            genai::Error::WebStream { error, .. } => self.stream(error.as_ref()),
+            | genai::Error::WebAdapterCall { webc_error, .. } => {
+                self.classify_web_error(webc_error)
+            }
+            genai::Error::WebStream { error, .. } => self.classify_stream_error(error.as_ref()),
             // The client library can't read events that contain an empty `error` field.
             genai::Error::ChatResponse { body, .. } if body.is_null() || body == "" => {
-                self.garbage(UNREADABLE).with(Clue::CannotStream)
+                self.garbage(UNREADABLE).with_clue(Clue::CannotStream)
             }
             genai::Error::ChatResponse { body, .. } => self.in_place_of_reply(body),
             genai::Error::ChatResponseGeneration { .. }
@@ -127,24 +131,24 @@ impl ErrorContext<'_> {
         }
     }
 
-    fn garbage(&self, what: &str) -> RequestFailure {
-        RequestFailure::processed(self.error(ModelFault::Garbage, what))
+    fn garbage(&self, problem: &str) -> RequestFailure {
+        RequestFailure::processed(self.error(ModelFault::Garbage, problem))
     }
 
-    pub(super) fn closed_early(&self, what: &str) -> RequestFailure {
-        let mut failure = self.garbage(what);
+    pub(super) fn closed_early(&self, problem: &str) -> RequestFailure {
+        let mut failure = self.garbage(problem);
         failure.error.connection = Some(ConnectionFault::ClosedEarly);
         failure
     }
 
-    fn web(&self, error: &webc::Error) -> RequestFailure {
+    fn classify_web_error(&self, error: &webc::Error) -> RequestFailure {
         match error {
             webc::Error::ResponseFailedStatus {
                 status,
                 body,
                 headers,
             } => self.rejection(*status, body, headers),
-            webc::Error::Reqwest(error) => self.connection(error),
+            webc::Error::Reqwest(error) => self.connection_failure(error),
             webc::Error::ResponseFailedNotJson { .. } => {
                 self.error(ModelFault::Garbage, NOT_JSON).into()
             }
@@ -154,32 +158,33 @@ impl ErrorContext<'_> {
         }
     }
 
-    fn stream(&self, error: &(dyn Error + Send + Sync + 'static)) -> RequestFailure {
+    fn classify_stream_error(&self, error: &(dyn Error + Send + Sync + 'static)) -> RequestFailure {
         if let Some(error) = error.downcast_ref::<genai::Error>() {
-            return self.fault(error);
+            return self.classify(error);
         }
         match error.downcast_ref::<reqwest::Error>() {
-            Some(error) => self.connection(error),
+            Some(error) => self.connection_failure(error),
             None => self.garbage(UNREADABLE),
         }
     }
 
-    pub(super) fn connection(&self, error: &reqwest::Error) -> RequestFailure {
+    pub(super) fn connection_failure(&self, error: &reqwest::Error) -> RequestFailure {
         let failure = if error.is_timeout() && !error.is_connect() {
             self.error(ModelFault::Timeout, TOO_SLOW)
         } else {
-            let mut what = format!("can't be reached: {}", cause_of(error));
+            let mut problem = format!("can't be reached: {}", cause_of(error));
             if error.is_connect()
                 && let Some(advice) = container::connection_advice(self.host)
             {
-                what = format!("{what}; {advice}");
+                problem = format!("{problem}; {advice}");
             }
             ModelError {
                 connection: error.is_connect().then_some(ConnectionFault::Unopened),
-                ..self.error(ModelFault::Unreachable, &what)
+                ..self.error(ModelFault::Unreachable, &problem)
             }
         };
         RequestFailure {
+            // These errors occur while the response is being read, so the provider has received the request.
             is_processed: error.is_body() || error.is_decode(),
             ..failure.into()
         }
@@ -192,32 +197,34 @@ impl ErrorContext<'_> {
         body: &str,
         headers: &HeaderMap,
     ) -> RequestFailure {
-        let mut reported = ProviderError::read(body);
+        let mut reported = ProviderError::parse(body);
         reported.status = Some(status.as_u16());
         reported.retry_delay = retry_after(headers, self.now).or(reported.retry_delay);
-        self.reported(&reported, &format!("answered {}", status.as_u16()))
+        self.reported_failure(&reported, &format!("answered {}", status.as_u16()))
     }
 
     /// Handles an error in the body of a response that had a success status.
     pub(super) fn in_place_of_reply(&self, error: &Value) -> RequestFailure {
         let reported = ProviderError::of(error);
         let status = reported.status.map(|status| format!(" {status}"));
-        let what = format!(
+        let problem = format!(
             "sent an error{} in place of a reply",
             status.unwrap_or_default()
         );
-        self.reported(&reported, &what)
+        self.reported_failure(&reported, &problem)
     }
 
-    fn reported(&self, reported: &ProviderError, what: &str) -> RequestFailure {
+    /// Builds the failure for an error that the provider has reported: its kind, its clue, and a message with a remedy.
+    fn reported_failure(&self, reported: &ProviderError, problem: &str) -> RequestFailure {
         let (_, model) = self.name.split_once(':').unwrap_or_default();
         let kind = reported.kind_for(model);
         let clue = clue_in(reported, kind);
-        let word = reported
-            .words
+        // The provider's first error code is shown, unless it echoes the key.
+        let code = reported
+            .codes
             .iter()
-            .find(|word| !self.key.is_some_and(|key| key.is_in(word)))
-            .map(|word| format!(" ({word})"))
+            .find(|code| !self.key.is_some_and(|key| key.is_in(code)))
+            .map(|code| format!(" ({code})"))
             .unwrap_or_default();
 
         let quota_returns_at = match kind {
@@ -226,14 +233,14 @@ impl ErrorContext<'_> {
             }
             _ => None,
         };
-        let waiting = quota_returns_at.map(|at| {
+        let quota_advice = quota_returns_at.map(|returns_at| {
             format!(
                 "its daily quota is used up: wait until {}",
-                at.format("%H:%M UTC")
+                returns_at.format("%H:%M UTC")
             )
         });
         let advice = match clue {
-            _ if let Some(waiting) = &waiting => waiting,
+            _ if let Some(quota_advice) = &quota_advice => quota_advice,
             Some(Clue::OutOfMemory) => "it is out of memory: free some, or name a smaller model",
             Some(Clue::TooLong(_))
                 if self.request.is_some_and(|request| request.wants_embeddings) =>
@@ -251,7 +258,7 @@ impl ErrorContext<'_> {
             _ => advice(kind),
         };
 
-        let message = format!("{what}{word}; {advice}");
+        let message = format!("{problem}{code}; {advice}");
         let mut error = self.error(kind, message.trim_end_matches("; "));
         error.retry_after = reported.retry_delay;
         error.quota_returns_at = quota_returns_at.map(Box::new);
@@ -318,10 +325,11 @@ fn advice(kind: ModelFault) -> &'static str {
 
 /// Why a connection failed, by the innermost I/O error.
 fn cause_of(error: &reqwest::Error) -> &'static str {
-    let causes: Vec<_> = std::iter::successors(error.source(), |&cause| inside(cause)).collect();
+    let causes: Vec<_> =
+        std::iter::successors(error.source(), |&cause| direct_cause(cause)).collect();
     let tls = causes.iter().find_map(|cause| cause.downcast_ref());
-    if let Some(rustls::Error::InvalidCertificate(why)) = tls {
-        return match why {
+    if let Some(rustls::Error::InvalidCertificate(problem)) = tls {
+        return match problem {
             rustls::CertificateError::UnknownIssuer => {
                 "its certificate is from an unknown authority; name that authority's file in SSL_CERT_FILE"
             }
@@ -344,8 +352,9 @@ fn cause_of(error: &reqwest::Error) -> &'static str {
     })
 }
 
-/// The cause of an error. An I/O error's `source` skips the error that it wraps.
-fn inside<'e>(error: &'e (dyn Error + 'static)) -> Option<&'e (dyn Error + 'static)> {
+/// The error's direct cause. `source` alone is not enough, because an I/O error's `source` skips the error that it
+/// wraps.
+fn direct_cause<'e>(error: &'e (dyn Error + 'static)) -> Option<&'e (dyn Error + 'static)> {
     match error
         .downcast_ref::<io::Error>()
         .and_then(io::Error::get_ref)

@@ -21,9 +21,9 @@ pub(super) struct Gate {
 
 impl Gate {
     pub(super) fn new(model: &NamedModel, options: &ClientOptions, clock: Arc<dyn Clock>) -> Self {
-        let measures = options.measures_local_slots && model.is_local();
+        let measures_slots = options.measures_local_slots && model.is_local();
         let gate = Self {
-            queue: Arc::new(CallQueue::new(options.concurrency_max, measures)),
+            queue: Arc::new(CallQueue::new(options.concurrency_max, measures_slots)),
             breaker: Breaker::new(options.breaker, clock),
             provider: model.provider(),
             host: model.host(),
@@ -38,11 +38,11 @@ impl Gate {
         self.gauge(metric::MODEL_BREAKER).set(state);
     }
 
-    /// Counts a call as in flight until the returned permit is dropped.
-    pub(super) fn count_in_flight(&self) -> CallPermit {
+    /// Counts a call as in flight until the returned guard is dropped.
+    pub(super) fn count_in_flight(&self) -> InFlightGuard {
         let in_flight = self.gauge(metric::MODEL_IN_FLIGHT);
         in_flight.increment(1.0);
-        CallPermit(in_flight)
+        InFlightGuard(in_flight)
     }
 
     fn gauge(&self, name: &'static str) -> metrics::Gauge {
@@ -50,9 +50,9 @@ impl Gate {
     }
 }
 
-pub(super) struct CallPermit(metrics::Gauge);
+pub(super) struct InFlightGuard(metrics::Gauge);
 
-impl Drop for CallPermit {
+impl Drop for InFlightGuard {
     fn drop(&mut self) {
         self.0.decrement(1.0);
     }

@@ -81,7 +81,7 @@ pub(super) fn client(
 }
 
 /// Sends a request and parses the response, which must be JSON of at most `bytes_max` bytes.
-pub(super) async fn json<T: DeserializeOwned>(
+pub(super) async fn fetch_json<T: DeserializeOwned>(
     request: RequestBuilder,
     bytes_max: usize,
 ) -> Result<T, String> {
@@ -90,7 +90,7 @@ pub(super) async fn json<T: DeserializeOwned>(
         .await
         .and_then(Response::error_for_status)
         .map_err(without_url)?;
-    let body = body(response, bytes_max)
+    let body = read_body(response, bytes_max)
         .await
         .map_err(without_url)?
         .ok_or("it is too long")?;
@@ -102,7 +102,7 @@ fn without_url(error: reqwest::Error) -> String {
 }
 
 /// Reads a response to its end. `None` if it has more than `bytes_max` bytes.
-pub(super) async fn body(
+pub(super) async fn read_body(
     mut response: Response,
     bytes_max: usize,
 ) -> reqwest::Result<Option<Vec<u8>>> {

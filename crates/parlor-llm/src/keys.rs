@@ -43,6 +43,7 @@ impl ProviderKey {
 
     /// Reads the key in `variable`, or in the file that the same variable with `_FILE` names, through `lookup`. Returns
     /// it with the name of the variable that was set. Empty values count as unset.
+    /// It is an error to set both variables.
     pub fn from_lookup(
         variable: &str,
         lookup: impl Fn(&str) -> Option<String>,
@@ -55,7 +56,7 @@ impl ProviderKey {
             (Some(_), Some(_)) => return Err(KeyError::Twice(variable.to_owned())),
             (Some(text), None) => (text, variable.to_owned()),
             (None, Some(file)) => {
-                let text = read_short(&file).map_err(|why| KeyError::File {
+                let text = read_key_file(&file).map_err(|why| KeyError::File {
                     variable: file_variable.clone(),
                     file,
                     why: why.to_string(),
@@ -74,7 +75,8 @@ impl ProviderKey {
         &self.0
     }
 
-    /// A very short key is a placeholder for a server that needs none, and occurs in many texts by chance.
+    /// Whether `text` contains this key. A very short key never counts: it is a placeholder for a server that needs
+    /// none, and occurs in many texts by chance.
     pub(crate) fn is_in(&self, text: &str) -> bool {
         self.0.len() >= ECHO_CHARS_MIN && text.contains(&self.0)
     }
@@ -84,7 +86,7 @@ impl ProviderKey {
     pub fn hidden_in(&self, text: &str) -> String {
         let length = ECHO_CHARS_MIN.min(self.0.len());
         // A key is ASCII, so it can be cut anywhere.
-        let pieces = (0..=self.0.len() - length).map(|at| &self.0[at..at + length]);
+        let pieces = (0..=self.0.len() - length).map(|start| &self.0[start..start + length]);
         let is_echo =
             |word: &str| word.contains("**") || pieces.clone().any(|piece| word.contains(piece));
         text.split_whitespace()
@@ -106,10 +108,11 @@ impl fmt::Display for ProviderKey {
     }
 }
 
+/// The API keys of a process, and the rules for which address is sent which key.
 #[derive(Debug, Clone, Default)]
 pub struct ProviderKeys {
-    held: BTreeMap<Provider, KeyEntry>,
-    /// The first entry for an address counts.
+    by_provider: BTreeMap<Provider, KeyEntry>,
+    /// The endpoints with keys of their own. If several entries match an address, the first one is used.
     endpoints: Vec<EndpointKey>,
     /// The workspace in [`WorkspaceId::VARIABLE`].
     workspace: Option<WorkspaceId>,
@@ -120,16 +123,20 @@ pub struct ProviderKeys {
 /// An endpoint that gets a key of its own, or none, in place of its provider's.
 #[derive(Debug, Clone)]
 struct EndpointKey {
-    at: NamedModel,
+    /// A model whose address identifies the endpoint.
+    model: NamedModel,
     /// The key is for every provider's API at that address.
     is_for_any_api: bool,
     key: Option<ProviderKey>,
+    /// The variable or file that the key came from, for display.
     from: String,
 }
 
+/// The key that is set for a provider.
 #[derive(Debug, Clone)]
 struct KeyEntry {
     key: ProviderKey,
+    /// The variable or file that the key came from, for display.
     from: String,
     /// The only addresses that get the key; `None` if it is not restricted.
     only_for: Option<Vec<String>>,
@@ -179,7 +186,7 @@ impl ProviderKeys {
     #[must_use]
     pub fn with(mut self, provider: Provider, key: ProviderKey, from: &str) -> Self {
         let from = from.to_owned();
-        self.held.insert(
+        self.by_provider.insert(
             provider,
             KeyEntry {
                 key,
@@ -190,12 +197,17 @@ impl ProviderKeys {
         self
     }
 
-    /// Sends `key` only to the endpoint of `at`. The provider's key is not sent to that endpoint.
+    /// Sends `key` only to the endpoint of `model`. The provider's key is not sent to that endpoint.
     #[must_use]
-    pub fn with_endpoint(mut self, at: NamedModel, key: Option<ProviderKey>, from: &str) -> Self {
+    pub fn with_endpoint(
+        mut self,
+        model: NamedModel,
+        key: Option<ProviderKey>,
+        from: &str,
+    ) -> Self {
         let from = from.to_owned();
         self.endpoints.push(EndpointKey {
-            at,
+            model,
             is_for_any_api: false,
             key,
             from,
@@ -203,12 +215,13 @@ impl ProviderKeys {
         self
     }
 
-    /// Sends `key` to the address of `at`, through whichever API it is called.
+    /// Sends `key` to the address of `model`, through whichever API it is called.
     #[must_use]
-    pub fn with_address(mut self, at: NamedModel, key: ProviderKey, from: &str) -> Self {
-        let (key, from) = (Some(key), from.to_owned());
+    pub fn with_address(mut self, model: NamedModel, key: ProviderKey, from: &str) -> Self {
+        let key = Some(key);
+        let from = from.to_owned();
         self.endpoints.push(EndpointKey {
-            at,
+            model,
             is_for_any_api: true,
             key,
             from,
@@ -216,17 +229,17 @@ impl ProviderKeys {
         self
     }
 
-    /// Names `workspace` to the endpoint of `at`, in place of the one in the variable.
+    /// Sends `workspace` to the endpoint of `model`, in place of the one in the variable.
     #[must_use]
-    pub fn with_workspace(mut self, at: NamedModel, workspace: WorkspaceId) -> Self {
-        self.endpoint_workspace = Some((at, workspace));
+    pub fn with_workspace(mut self, model: NamedModel, workspace: WorkspaceId) -> Self {
+        self.endpoint_workspace = Some((model, workspace));
         self
     }
 
     /// Sends the key of `provider` to the addresses of these models, and to no other.
-    pub fn restrict(&mut self, provider: Provider, to: &[NamedModel]) {
-        if let Some(held) = self.held.get_mut(&provider) {
-            held.only_for = Some(to.iter().map(NamedModel::base).collect());
+    pub fn restrict(&mut self, provider: Provider, models: &[NamedModel]) {
+        if let Some(entry) = self.by_provider.get_mut(&provider) {
+            entry.only_for = Some(models.iter().map(NamedModel::base).collect());
         }
     }
 
@@ -237,21 +250,23 @@ impl ProviderKeys {
 
     /// True if the key of the model's provider is set, but belongs to another address.
     pub(super) fn is_withheld_from(&self, model: &NamedModel) -> bool {
-        self.of(model).is_none() && self.held.contains_key(&model.provider())
+        self.of(model).is_none() && self.by_provider.contains_key(&model.provider())
     }
 
-    fn entry_of(&self, model: &NamedModel) -> Option<&KeyEntry> {
-        let held = self.held.get(&model.provider())?;
-        held.only_for
+    /// The key of the model's provider, unless it is restricted to other addresses.
+    fn provider_key_for(&self, model: &NamedModel) -> Option<&KeyEntry> {
+        let entry = self.by_provider.get(&model.provider())?;
+        entry
+            .only_for
             .as_ref()
             .is_none_or(|addresses| addresses.contains(&model.base()))
-            .then_some(held)
+            .then_some(entry)
     }
 
     fn endpoint_of(&self, model: &NamedModel) -> Option<&EndpointKey> {
         self.endpoints.iter().find(|endpoint| {
-            endpoint.at.shares_endpoint_with(model)
-                || endpoint.is_for_any_api && model.is_at(&endpoint.at)
+            endpoint.model.shares_endpoint_with(model)
+                || (endpoint.is_for_any_api && model.is_at(&endpoint.model))
         })
     }
 
@@ -259,45 +274,54 @@ impl ProviderKeys {
     pub fn of(&self, model: &NamedModel) -> Option<&ProviderKey> {
         match self.endpoint_of(model) {
             Some(endpoint) => endpoint.key.as_ref(),
-            None => self.entry_of(model).map(|held| &held.key),
+            None => self.provider_key_for(model).map(|entry| &entry.key),
         }
     }
 
-    /// The workspace that is named in requests to `model`. The one in the variable goes with the key in Anthropic's
-    /// variable, and with any key to Anthropic's own address.
+    /// The workspace that is sent with requests to `model`. An endpoint's own workspace comes first. The one in the
+    /// variable is sent along with the key in Anthropic's variable, and with any key that goes to Anthropic's own
+    /// address.
     pub(super) fn workspace_of(&self, model: &NamedModel) -> Option<&WorkspaceId> {
-        if let Some((at, workspace)) = &self.endpoint_workspace
-            && at.shares_endpoint_with(model)
+        if let Some((endpoint, workspace)) = &self.endpoint_workspace
+            && endpoint.shares_endpoint_with(model)
         {
             return Some(workspace);
         }
 
-        let has_its_key = model.provider() == Provider::Anthropic
+        let uses_default_workspace = model.provider() == Provider::Anthropic
             && self.of(model).is_some()
             && (model.is_at_home() || !self.has_endpoint(model));
-        self.workspace.as_ref().filter(|_| has_its_key)
+        if uses_default_workspace {
+            self.workspace.as_ref()
+        } else {
+            None
+        }
     }
 
     /// Returns where the key for `model` came from, for display.
     pub fn origin_of(&self, model: &NamedModel) -> Option<&str> {
         match self.endpoint_of(model) {
             Some(endpoint) => Some(&endpoint.from),
-            None => self.entry_of(model).map(|held| held.from.as_str()),
+            None => self
+                .provider_key_for(model)
+                .map(|entry| entry.from.as_str()),
         }
     }
 
     pub fn get(&self, provider: Provider) -> Option<&ProviderKey> {
-        self.held.get(&provider).map(|held| &held.key)
+        self.by_provider.get(&provider).map(|entry| &entry.key)
     }
 
     /// Which variable the key of `provider` came from, for display.
     pub fn origin(&self, provider: Provider) -> Option<&str> {
-        self.held.get(&provider).map(|held| held.from.as_str())
+        self.by_provider
+            .get(&provider)
+            .map(|entry| entry.from.as_str())
     }
 }
 
 /// Reads a file, up to just over the maximum length of a key in UTF-16, with a byte order mark and a line end.
-fn read_short(path: &str) -> std::io::Result<String> {
+fn read_key_file(path: &str) -> std::io::Result<String> {
     let file = std::fs::File::open(path)?;
     parlor_model::files::encoding::read_secret(file.take(2 * (KEY_BYTES_MAX as u64 + 4)))
 }

@@ -11,9 +11,9 @@ use tokio::sync::Mutex;
 
 /// Maximum size of a model list, in bytes.
 pub(super) const LIST_BYTES_MAX: usize = 8 << 20;
-/// Short, because someone is waiting for a line.
+/// How long the list may take to arrive. It is short, because someone is waiting for a line.
 const ENTRY_TIME_MAX: Duration = Duration::from_secs(5);
-/// Prices and parameters change rarely.
+/// How long prices and parameters are cached. They change rarely.
 const TERMS_KNOWN_FOR: Duration = Duration::from_secs(3_600);
 /// A list that can't be read is tried again at once, so that a short fault leaves no calls without a price. After this
 /// many failures in a row, or after a slow one, it is left alone for [`UNREADABLE_FOR`].
@@ -30,7 +30,7 @@ pub(super) struct ListEntry {
 struct ListReading {
     /// Null if the list lacks the model, or has never been read.
     entry: Arc<Value>,
-    at: Instant,
+    read_at: Instant,
     /// How many readings in a row have failed.
     failures: u32,
 }
@@ -44,6 +44,7 @@ impl ListEntry {
         http: &reqwest::Client,
         age_max: Duration,
     ) -> Arc<Value> {
+        // Only servers that imitate OpenAI's API put these details into their lists.
         if model.provider() != Provider::OpenAi || model.is_at_home() {
             return Arc::default();
         }
@@ -55,9 +56,10 @@ impl ListEntry {
 
         let began = Instant::now();
         let request = http.get(format!("{}/models", model.base()));
-        let list = http::json::<Value>(request.timeout(ENTRY_TIME_MAX), LIST_BYTES_MAX).await;
+        let list = http::fetch_json::<Value>(request.timeout(ENTRY_TIME_MAX), LIST_BYTES_MAX).await;
         let failures = match &list {
             Ok(_) => 0,
+            // A slow failure starts the pause at once, because every retry would keep a line waiting.
             Err(_) if began.elapsed() > SLOW_FAILURE => QUICK_FAILURES_MAX,
             Err(_) => latest.as_ref().map_or(0, |old| old.failures) + 1,
         };
@@ -67,7 +69,7 @@ impl ListEntry {
         };
         *latest = Some(ListReading {
             entry: Arc::clone(&entry),
-            at: Instant::now(),
+            read_at: Instant::now(),
             failures,
         });
         entry
@@ -93,32 +95,34 @@ impl ListEntry {
         let entry = self.get(model, http, TERMS_KNOWN_FOR).await;
         let supported = entry["supported_parameters"].as_array();
         // An entry that only routes to other models has an empty list.
-        supported.is_some_and(|all| !all.is_empty() && all.iter().all(|name| name != parameter))
+        supported
+            .is_some_and(|names| !names.is_empty() && names.iter().all(|name| name != parameter))
     }
 }
 
 impl ListReading {
     fn is_recent(&self, age_max: Duration) -> bool {
-        let holds_for = match self.failures {
+        let valid_for = match self.failures {
             0 => age_max,
             1..QUICK_FAILURES_MAX => Duration::ZERO,
             _ => age_max.min(UNREADABLE_FOR),
         };
-        self.at.elapsed() < holds_for
+        self.read_at.elapsed() < valid_for
     }
 }
 
-/// Finds a model by its name, by an alias, or by its name without a suffix such as OpenRouter's `:nitro`. A server with only one model serves it under any name.
+/// Finds a model by its name, by an alias, or by its name without a suffix such as OpenRouter's `:nitro`. A server with
+/// only one model serves it under any name.
 pub(super) fn entry_of<'a>(list: &'a Value, name: &str) -> Option<&'a Value> {
     match list.get("data").unwrap_or(list).as_array()?.as_slice() {
         [only] => Some(only),
-        all => all
+        entries => entries
             .iter()
             .find(|entry| entry["id"] == name)
-            .or_else(|| all.iter().find(|entry| has_alias(entry, name)))
+            .or_else(|| entries.iter().find(|entry| has_alias(entry, name)))
             .or_else(|| {
-                let (plain, _) = name.rsplit_once(':')?;
-                all.iter().find(|entry| entry["id"] == plain)
+                let (without_suffix, _) = name.rsplit_once(':')?;
+                entries.iter().find(|entry| entry["id"] == without_suffix)
             }),
     }
 }
@@ -131,18 +135,21 @@ fn has_alias(entry: &Value, name: &str) -> bool {
 
 /// Reads OpenRouter's prices, which are for one token, or Together's, which are for a million.
 fn price_in(pricing: &Value) -> Option<TokenPrice> {
-    if let Some((read, written)) = sum(pricing, "prompt", 1e6).zip(sum(pricing, "completion", 1e6))
+    if let Some((read, written)) =
+        price_field(pricing, "prompt", 1e6).zip(price_field(pricing, "completion", 1e6))
     {
         return Some(TokenPrice {
             read,
             written,
-            cache_read: sum(pricing, "input_cache_read", 1e6),
+            cache_read: price_field(pricing, "input_cache_read", 1e6),
             // Where this price is lower than that of input, it is a fee for storage and not the price of the tokens.
-            cache_write: sum(pricing, "input_cache_write", 1e6).filter(|sum| *sum > read),
+            cache_write: price_field(pricing, "input_cache_write", 1e6)
+                .filter(|price| *price > read),
         });
     }
 
-    let (read, written) = sum(pricing, "input", 1.0).zip(sum(pricing, "output", 1.0))?;
+    let (read, written) =
+        price_field(pricing, "input", 1.0).zip(price_field(pricing, "output", 1.0))?;
     // Together lists zeros for the models that it charges by the hour.
     (read + written > 0.0).then_some(TokenPrice {
         read,
@@ -152,11 +159,12 @@ fn price_in(pricing: &Value) -> Option<TokenPrice> {
     })
 }
 
-/// Reads a number or its text, and multiplies it by `factor`. A negative price means that it depends on the request.
-fn sum(pricing: &Value, name: &str, factor: f64) -> Option<f64> {
+/// Reads a price, which is a number or its text, and multiplies it by `factor`. Returns `None` for a negative price,
+/// which means that it depends on the request.
+fn price_field(pricing: &Value, name: &str, factor: f64) -> Option<f64> {
     let value = &pricing[name];
-    let sum = value.as_f64().or_else(|| value.as_str()?.parse().ok())? * factor;
-    (sum.is_finite() && sum >= 0.0).then_some(sum)
+    let price = value.as_f64().or_else(|| value.as_str()?.parse().ok())? * factor;
+    (price.is_finite() && price >= 0.0).then_some(price)
 }
 
 #[cfg(test)]

@@ -17,21 +17,21 @@ use super::transport::Transport;
 use chrono::{DateTime, Utc};
 use serde_json::Value;
 
-/// Of several embedding models, this one is offered if it is there, because it costs least.
-const USUAL_EMBEDDINGS: &str = "text-embedding-3-small";
+/// If an endpoint has several embedding models, this one is preferred, because it costs least.
+const PREFERRED_EMBEDDING_MODEL: &str = "text-embedding-3-small";
 
-/// Says whether a list's entry, which has this name, is wanted.
+/// Takes an entry of a model list and the model's name, and returns whether the model is wanted.
 type EntryFilter<'a> = &'a (dyn Fn(&Value, &str) -> bool + Sync);
 
 /// Returns the names of the models for chat at the transport's endpoint, in the provider's order.
-pub(super) async fn names(
+pub(super) async fn chat_model_names(
     transport: &Transport,
     now: DateTime<Utc>,
 ) -> Result<Vec<String>, ModelError> {
     let provider = transport.model.provider();
-    listed(
+    fetch_names(
         transport,
-        address(&transport.model),
+        list_address(&transport.model),
         &|entry, name| chat_models::is_offered(entry, name, provider, now.date_naive()),
         now,
     )
@@ -42,23 +42,26 @@ pub(super) async fn names(
 pub(super) async fn embedding_model(transport: &Transport, now: DateTime<Utc>) -> Option<String> {
     let endpoint = &transport.model;
     let embeds = |entry: &Value, name: &str| chat_models::embeds(entry, name, now.date_naive());
-    let mut names = listed(transport, address(endpoint), &embeds, now)
+    let mut names = fetch_names(transport, list_address(endpoint), &embeds, now)
         .await
         .ok()?;
     if names.is_empty() && endpoint.provider() == Provider::OpenAi {
-        // OpenRouter has a list of its own for them.
-        let apart = format!("{}/embeddings/models", endpoint.base());
-        names = listed(transport, apart, &embeds, now).await.ok()?;
+        // OpenRouter lists its embedding models at an address of their own.
+        let embeddings_address = format!("{}/embeddings/models", endpoint.base());
+        names = fetch_names(transport, embeddings_address, &embeds, now)
+            .await
+            .ok()?;
     }
 
     names
         .iter()
-        .find(|name| name.ends_with(USUAL_EMBEDDINGS))
+        .find(|name| name.ends_with(PREFERRED_EMBEDDING_MODEL))
         .or(names.first())
         .cloned()
 }
 
-async fn listed(
+/// Fetches the model list at `address`, and returns the names that `is_wanted` accepts.
+async fn fetch_names(
     transport: &Transport,
     address: String,
     is_wanted: EntryFilter<'_>,
@@ -74,22 +77,23 @@ async fn listed(
         .timeout(transport.options.timeout)
         .send()
         .await
-        .map_err(|error| *errors.connection(&error).error)?;
+        .map_err(|error| *errors.connection_failure(&error).error)?;
     let status = response.status();
     let headers = response.headers().clone();
-    let body = http::body(response, LIST_BYTES_MAX)
+    let body = http::read_body(response, LIST_BYTES_MAX)
         .await
-        .map_err(|error| *errors.connection(&error).error)?
+        .map_err(|error| *errors.connection_failure(&error).error)?
         .ok_or_else(|| errors.error(ModelFault::Garbage, "sent too long a list"))?;
     let body = String::from_utf8_lossy(&body);
 
     let no_list = || {
-        let what = "has no list of models; is it the right address?";
-        errors.error(ModelFault::BadRequest, what)
+        let problem = "has no list of models; is it the right address?";
+        errors.error(ModelFault::BadRequest, problem)
     };
     if !status.is_success() {
         let error = errors.rejection(status, &body, &headers).error;
         return Err(match error.kind {
+            // No model was named, so what the provider hasn't found is the list itself.
             ModelFault::UnknownModel => no_list(),
             _ => *error,
         });
@@ -98,13 +102,15 @@ async fn listed(
     let list =
         serde_json::from_str(&body).map_err(|_| errors.error(ModelFault::Garbage, NOT_JSON))?;
     let mut names = names_in(&list, transport.model.provider(), is_wanted).ok_or_else(no_list)?;
+    // The names are shown to people, so drop those that are no valid model names or that echo the key.
     names.retain(|name| {
-        transport.model.renamed(name).is_some() && !errors.key.is_some_and(|key| key.is_in(name))
+        transport.model.with_model_name(name).is_some()
+            && !errors.key.is_some_and(|key| key.is_in(name))
     });
     Ok(names)
 }
 
-fn address(endpoint: &NamedModel) -> String {
+fn list_address(endpoint: &NamedModel) -> String {
     let path = match endpoint.provider() {
         Provider::OpenAi => "models",
         Provider::Anthropic => "models?limit=1000",

@@ -1,4 +1,5 @@
-//! Writes a request's messages where the library can't, because they have cache marks or the reasoning behind a call.
+//! Writes a request's messages where the client library can't: when they have cache marks, or when they carry the
+//! reasoning that led to a tool call.
 
 use super::caches::{self, MarkStyle};
 use super::model::ModelRequest;
@@ -9,18 +10,26 @@ use serde_json::{Value, json};
 /// Adds the messages to `body`, unless the library can write them. Cache marks are set only if `has_marks`.
 pub(super) fn add(body: &mut Value, request: &ModelRequest, model: &NamedModel, has_marks: bool) {
     let provider = model.provider();
-    let style = MarkStyle::of(model).filter(|_| has_marks);
+    let style = if has_marks {
+        MarkStyle::of(model)
+    } else {
+        None
+    };
     if let Some(style) = style {
         style.add_options(body);
     }
 
     let marks = style.zip(request.cache_mark);
-    if provider == Provider::Gemini || marks.is_none() && !tools::has_reasoning(&request.turns) {
+    let needs_raw_messages = marks.is_some() || tools::has_reasoning(&request.turns);
+    if provider == Provider::Gemini || !needs_raw_messages {
         return;
     }
 
-    // A mark counts the turns as they are. A prompt that has one begins with a user turn.
-    let mut turns = marks.map_or_else(|| request.alternating(), |_| request.turns.clone());
+    // A mark refers to a turn by its index, so marked turns must not be merged. They begin with a user turn already.
+    let mut turns = match marks {
+        Some(_) => request.turns.clone(),
+        None => request.alternating(),
+    };
     tools::remove_finished_reasoning(&mut turns);
     let (system, contents) = match marks {
         Some((style, mark)) => {

@@ -3,6 +3,7 @@
 //! Each process has one [`UsageMeter`], and [`UsageMeter::metered`] wraps a model with it for one world. The counts
 //! are written to the store in one batch about once a second.
 
+use super::budget::FlushScope;
 use super::budget_shares::BudgetShares;
 use super::model::{ModelError, ModelFault};
 use super::people::{PersonLedger, SpendingRules};
@@ -22,8 +23,10 @@ const FLUSH_EVERY: Duration = Duration::from_secs(1);
 /// Maximum number of usage entries waiting to be written. Further entries are dropped.
 const COUNTS_MAX: usize = 10_000;
 
+/// Usage by world and day, and by the model's name.
 type UsageCounts = HashMap<(BudgetDay, String), Usage>;
 
+/// Counts a process's model calls, and holds the budgets that admit them.
 pub struct UsageMeter {
     store: Arc<dyn UsageStore>,
     pub(super) clock: Arc<dyn Clock>,
@@ -82,7 +85,7 @@ impl UsageMeter {
         while !cancel.is_cancelled() {
             tokio::select! {
                 () = cancel.cancelled() => {}
-                () = tokio::time::sleep(FLUSH_EVERY) => self.flush_or_warn(false).await,
+                () = tokio::time::sleep(FLUSH_EVERY) => self.flush_or_warn(FlushScope::Routine).await,
             }
         }
         self.close().await;
@@ -90,21 +93,21 @@ impl UsageMeter {
 
     /// Writes all counts to the store and returns the reserved budget.
     pub async fn close(&self) {
-        self.flush_or_warn(true).await;
+        self.flush_or_warn(FlushScope::Final).await;
     }
 
-    async fn flush_or_warn(&self, all: bool) {
-        if let Err(error) = self.flush(all).await {
+    async fn flush_or_warn(&self, scope: FlushScope) {
+        if let Err(error) = self.flush(scope).await {
             tracing::warn!(%error, "the usage of language models can't be written, trying again");
         }
     }
 
-    async fn flush(&self, all: bool) -> Result<(), PortError> {
+    async fn flush(&self, scope: FlushScope) -> Result<(), PortError> {
         let budgets: Vec<_> = self.budgets.lock().values().cloned().collect();
         for budget in budgets {
-            budget.flush(all).await?;
+            budget.flush(scope).await?;
         }
-        self.server_budget.flush(all).await?;
+        self.server_budget.flush(scope).await?;
         self.flush_counts().await?;
 
         let failures = std::mem::take(&mut *self.failures.lock());
@@ -124,20 +127,21 @@ impl UsageMeter {
             .into_iter()
             .map(|((of, model), usage)| UsageEntry { of, model, usage })
             .collect();
-        let written = self.store.add_usage(&entries).await;
-        if written.is_err() {
+        let result = self.store.add_usage(&entries).await;
+        if result.is_err() {
+            // Put the counts back, so that the next flush writes them.
             for entry in entries {
                 self.count(entry.of, &entry.model, |usage| usage.add(&entry.usage));
             }
         }
-        written
+        result
     }
 
     /// Records why a call failed, for the operator. An open breaker is not recorded, because that would overwrite the
     /// failure that opened it.
     pub(super) fn note_failure(&self, model: &str, error: &ModelError) {
-        let is_own_refusal = error.requests == 0 || error.kind == ModelFault::BreakerOpen;
-        if is_own_refusal && error.provider_said.is_none() {
+        let is_refused_by_parlor = error.requests == 0 || error.kind == ModelFault::BreakerOpen;
+        if is_refused_by_parlor && error.provider_said.is_none() {
             return;
         }
 
@@ -151,9 +155,15 @@ impl UsageMeter {
         self.failures.lock().insert(model.to_owned(), failure);
     }
 
-    pub(super) fn count(&self, of: BudgetDay, model: &str, change: impl FnOnce(&mut Usage)) {
+    /// Applies `change` to the usage that is waiting to be written. Past [`COUNTS_MAX`] entries, new ones are dropped.
+    pub(super) fn count(
+        &self,
+        budget_day: BudgetDay,
+        model: &str,
+        change: impl FnOnce(&mut Usage),
+    ) {
         let mut counts = self.counts.lock();
-        let key = (of, model.to_owned());
+        let key = (budget_day, model.to_owned());
         if counts.len() < COUNTS_MAX || counts.contains_key(&key) {
             change(counts.entry(key).or_default());
         }

@@ -27,7 +27,7 @@ use tokio::task::JoinHandle;
 /// Caps the tokens that one call is counted as reading or writing, whatever the provider reports.
 const TOKENS_MAX: u64 = 10_000_000;
 /// How long an answer waits for its person's usage to be written.
-const COUNTED_WITHIN: Duration = Duration::from_millis(500);
+const USAGE_WRITE_WAIT: Duration = Duration::from_millis(500);
 
 impl UsageMeter {
     /// Wraps `model` so that its calls count against the budget of `world`.
@@ -63,11 +63,11 @@ impl MeteredModel {
     }
 
     fn count(&self, day: NaiveDate, change: impl FnOnce(&mut Usage)) {
-        let of = BudgetDay {
+        let budget_day = BudgetDay {
             world: self.world.clone(),
             day,
         };
-        self.meter.count(of, self.model.name(), change);
+        self.meter.count(budget_day, self.model.name(), change);
     }
 
     /// Admits a call if the person's, the world's and the server's budgets allow it.
@@ -78,9 +78,10 @@ impl MeteredModel {
     ) -> Result<AdmittedCall<'_>, ModelError> {
         let people = &self.meter.people;
         let mut request = request.clone();
-        let worst_case = TokenCount::new(tokens_in, request.written_tokens_max().into());
-        let worst_case = people.rules.spending_max(self.name(), worst_case);
+        let worst_case_tokens = TokenCount::new(tokens_in, request.written_tokens_max().into());
+        let worst_case = people.rules.spending_max(self.name(), worst_case_tokens);
         let share = BudgetShare::of(&request);
+        // Summaries and embeddings are admitted by a rule of their own, and are never shortened.
         let is_for_memory = share.part() != BudgetPart::Lines;
         let person = match request.payer {
             Some(account) if is_for_memory => {
@@ -92,19 +93,23 @@ impl MeteredModel {
 
         // Shorten the reply to what the person can afford, unless it is JSON, which is useless when truncated.
         if !is_for_memory && let Some(person) = &person {
-            let left = people
-                .rules
-                .reply_tokens_max(self.name(), person.taken, tokens_in);
+            let affordable_tokens =
+                people
+                    .rules
+                    .reply_tokens_max(self.name(), person.taken, tokens_in);
             if request.schema.is_none() {
-                request.tokens_out_max = request.tokens_out_max.min(left);
+                request.tokens_out_max = request.tokens_out_max.min(affordable_tokens);
             }
             request.reasoning_budget = request
                 .reasoning_budget
-                .reduced_to(left.saturating_sub(request.tokens_out_max));
+                .reduced_to(affordable_tokens.saturating_sub(request.tokens_out_max));
         }
 
-        let own_max = self.model.attempts_max().max(1);
-        let calls = request.attempts_max.unwrap_or(own_max).clamp(1, own_max);
+        let model_attempts_max = self.model.attempts_max().max(1);
+        let calls = request
+            .attempts_max
+            .unwrap_or(model_attempts_max)
+            .clamp(1, model_attempts_max);
         let ticket = self.reserve(&mut request, calls, tokens_in).await?;
         request.attempts_max = Some(u32::try_from(ticket.calls).unwrap_or(calls));
         Ok(AdmittedCall {
@@ -123,24 +128,29 @@ impl MeteredModel {
         tokens_in: u64,
     ) -> Result<CallTickets<'_>, ModelError> {
         let share = BudgetShare::of(request);
-        let of_server = self.meter.server_budget.paying_for(share);
-        let budgets: Vec<_> = self.budget.paying_for(share).chain(of_server).collect();
+        let server_budgets = self.meter.server_budget.paying_for(share);
+        let budgets: Vec<_> = self
+            .budget
+            .paying_for(share)
+            .chain(server_budgets)
+            .collect();
+        // This runs at most twice: with the full reasoning budget, and then with the smallest.
         loop {
             let tokens = tokens_in + u64::from(request.written_tokens_max());
-            let least = request.reasoning_budget.reduced_to(0);
+            let smallest_reasoning = request.reasoning_budget.reduced_to(0);
             match CallTickets::admit(&budgets, calls.into(), tokens).await {
                 Err(error)
                     if error.kind == ModelFault::BudgetSpent
-                        && least != request.reasoning_budget =>
+                        && smallest_reasoning != request.reasoning_budget =>
                 {
-                    request.reasoning_budget = least;
+                    request.reasoning_budget = smallest_reasoning;
                 }
                 admitted => return admitted,
             }
         }
     }
 
-    fn failed(&self, day: NaiveDate, kind: &str) {
+    fn count_failure(&self, day: NaiveDate, kind: &str) {
         self.count(day, |usage| {
             *usage.failures.entry(kind.to_owned()).or_default() += 1;
         });
@@ -180,29 +190,31 @@ impl Model for MeteredModel {
     ) -> Result<Completion, ModelError> {
         let price = self.price().await.map(|price| price.tokens);
         let tokens_in = request.tokens() as u64;
-        let admitted = self.admit(request, tokens_in).await;
         let AdmittedCall {
             request,
             ticket,
             person,
-        } = admitted.inspect_err(|error| match error.kind {
-            ModelFault::BudgetSpent => self.count(self.today(), |usage| usage.over_budget += 1),
-            kind => self.failed(self.today(), kind.as_str()),
-        })?;
+        } = self
+            .admit(request, tokens_in)
+            .await
+            .inspect_err(|error| match error.kind {
+                ModelFault::BudgetSpent => self.count(self.today(), |usage| usage.over_budget += 1),
+                kind => self.count_failure(self.today(), kind.as_str()),
+            })?;
 
         let progress = PartialReply::default();
         let mut call = MeteredCall {
             metered: self,
             ticket: Some(ticket),
             person,
-            counting: None,
+            usage_write: None,
             price,
             tokens_in,
             usual_reasoning: request.reasoning_budget.needed.into(),
             progress: sink.is_some().then_some(&progress),
         };
 
-        let asking = async {
+        let completion = async {
             match sink {
                 Some(sink) => {
                     let progress = &progress;
@@ -213,17 +225,18 @@ impl Model for MeteredModel {
             }
         };
         let result = match &call.person {
+            // The person's reservation would expire during a long call, so it is renewed until the call ends.
             Some(person) => tokio::select! {
-                result = asking => result,
+                result = completion => result,
                 never = person.keep_reserved() => match never {},
             },
-            None => asking.await,
+            None => completion.await,
         };
 
         call.settle(&result);
-        if let Some(counting) = call.counting.take() {
+        if let Some(usage_write) = call.usage_write.take() {
             // Wait so that the person's usage includes this answer, but not long if the store is unavailable.
-            let _ = tokio::time::timeout(COUNTED_WITHIN, counting).await;
+            let _ = tokio::time::timeout(USAGE_WRITE_WAIT, usage_write).await;
         }
         result
     }
@@ -273,19 +286,22 @@ impl ReplySink for CountingSink<'_> {
 /// its full reservation, because the provider may have received every request.
 struct MeteredCall<'a> {
     metered: &'a MeteredModel,
+    /// `None` once the call has been settled.
     ticket: Option<CallTickets<'a>>,
     person: Option<PersonCall>,
     /// The task that writes the person's usage.
-    counting: Option<JoinHandle<()>>,
+    usage_write: Option<JoinHandle<()>>,
     /// The price when the call began.
     price: Option<TokenPrice>,
     tokens_in: u64,
     /// What the model is expected to spend on reasoning, which an abandoned call is charged for.
     usual_reasoning: u64,
+    /// `None` if the reply is not streamed, so that nothing is known of its progress.
     progress: Option<&'a PartialReply>,
 }
 
 impl MeteredCall<'_> {
+    /// Charges a call that has run to its end.
     fn settle(&mut self, result: &Result<Completion, ModelError>) {
         let Some(ticket) = self.ticket.take() else {
             return;
@@ -297,11 +313,11 @@ impl MeteredCall<'_> {
                 (u64::from(completion.attempts).max(1), completion.spent)
             }
             Err(error) => {
-                // A try that is followed by one with a larger reasoning budget is nothing for the operator to mend.
+                // The call will be repeated with a larger reasoning budget, so the operator is not told of a failure.
                 if error.next_reasoning_budget.is_some() {
                     metered.discarded();
                 } else {
-                    metered.failed(ticket.day, error.kind.as_str());
+                    metered.count_failure(ticket.day, error.kind.as_str());
                     metered.meter.note_failure(metered.name(), error);
                 }
                 let calls = u64::from(error.requests).min(ticket.calls);
@@ -317,9 +333,10 @@ impl MeteredCall<'_> {
     /// Records requests, tokens and cost, the same for the world and for the person.
     fn charge(&mut self, day: NaiveDate, calls: u64, tokens: TokenCount) {
         let model = self.metered.name();
-        let own = self.metered.meter.people.rules.prices.get(model);
-        // A successor may have answered, under another name.
-        let price = own.copied().or(self.price);
+        // The model may have been replaced by its successor during the call, so the operator's price is looked up
+        // again.
+        let operators_price = self.metered.meter.people.rules.prices.get(model);
+        let price = operators_price.copied().or(self.price);
         let spent = priced(price, calls, tokens);
         self.metered.count(day, |usage| {
             usage.calls += spent.calls;
@@ -330,10 +347,11 @@ impl MeteredCall<'_> {
             usage.cost_micros += spent.cost_micros;
         });
 
+        // This is also called from `drop`, which can't wait and may run outside a runtime.
         if let (Some(person), Ok(runtime)) = (self.person.take(), Handle::try_current())
             && (calls > 0 || tokens.total() > 0)
         {
-            self.counting = Some(runtime.spawn(person.count(model.to_owned(), spent)));
+            self.usage_write = Some(runtime.spawn(person.record_spending(model.to_owned(), spent)));
         }
     }
 }
@@ -344,17 +362,21 @@ impl Drop for MeteredCall<'_> {
             return;
         };
 
-        let (calls, tokens_out) = self.progress.map_or((1, 0), |progress| {
-            let requests = progress.requests.load(Ordering::Relaxed);
-            (requests, progress.tokens.load(Ordering::Relaxed))
-        });
+        let (calls, tokens_out) = match self.progress {
+            Some(progress) => (
+                progress.requests.load(Ordering::Relaxed),
+                progress.tokens.load(Ordering::Relaxed),
+            ),
+            // Without a sink, assume that one request was sent and that nothing has arrived.
+            None => (1, 0),
+        };
         let reasoning = self.usual_reasoning * calls;
         let tokens = TokenCount {
             reasoning,
             ..TokenCount::new(self.tokens_in * calls, tokens_out + reasoning)
         };
         self.charge(ticket.day, calls, tokens);
-        self.metered.failed(ticket.day, "given_up");
+        self.metered.count_failure(ticket.day, "given_up");
         match self.progress {
             Some(_) => ticket.settle(calls, tokens.total()),
             None => ticket.forfeit(tokens.total()),

@@ -131,8 +131,11 @@ pub struct ModelPrice {
 
 impl ModelPrice {
     /// The price that applies to `model`: the operator's, or else its provider's.
-    pub(super) async fn of(model: &dyn Model, own: &BTreeMap<String, TokenPrice>) -> Option<Self> {
-        match own.get(model.name()) {
+    pub(super) async fn of(
+        model: &dyn Model,
+        operators_prices: &BTreeMap<String, TokenPrice>,
+    ) -> Option<Self> {
+        match operators_prices.get(model.name()) {
             Some(&tokens) => Some(Self {
                 tokens,
                 is_published: false,
@@ -167,7 +170,7 @@ pub struct ModelHabits {
     pub ignores_tools: bool,
     /// Its server reports so few parameters that it needs help which would only hinder a capable model.
     pub is_small: bool,
-    /// See [`crate::NamedModel::is_local`].
+    /// Whether the model runs on a local server. See [`crate::NamedModel::is_local`].
     pub is_local: bool,
     /// As far as is known, the server works on one call at a time.
     pub takes_one_call: bool,
@@ -183,7 +186,7 @@ pub struct ModelHabits {
 pub enum ThinksAloud {
     /// Its replies have shown that it does not.
     No,
-    /// One or a few replies had no reasoning: enough to show the next one sooner.
+    /// One or a few replies had no reasoning. That is no proof, but it is enough to show the next reply sooner.
     Hardly,
     /// Nothing is known, or it has stopped doing so. A reply is shown once its beginning doesn't read like reasoning.
     Unknown,
@@ -192,6 +195,7 @@ pub enum ThinksAloud {
     Perhaps,
 }
 
+/// What a model is asked, independent of any provider's format.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct ModelRequest {
     /// Who the model is and what the rules are.
@@ -261,6 +265,7 @@ pub struct CacheMark {
 }
 
 impl CacheMark {
+    /// A mark at the end of the last of these turns.
     pub(super) fn after(turns: &[PromptTurn]) -> Self {
         Self {
             turn: turns.len().saturating_sub(1),
@@ -286,6 +291,7 @@ impl ModelRequest {
             .tokens_out_max
             .saturating_add(self.reasoning_budget.tokens);
         let allowed = self.client_tokens_max.unwrap_or(u32::MAX);
+        // The client's limit reduces the reasoning, but never the reply itself.
         with_reasoning.min(allowed).max(self.tokens_out_max)
     }
 
@@ -294,12 +300,13 @@ impl ModelRequest {
     /// [`OPENING`] in front.
     pub fn alternating(&self) -> Vec<PromptTurn> {
         let mut turns: Vec<PromptTurn> = Vec::with_capacity(self.turns.len() + 1);
-        let first = self.turns.first().map(|turn| turn.role);
-        if first == Some(TurnRole::Assistant) {
+        let first_role = self.turns.first().map(|turn| turn.role);
+        if first_role == Some(TurnRole::Assistant) {
             turns.push(PromptTurn::new(TurnRole::User, OPENING));
         }
         for turn in &self.turns {
             match turns.last_mut() {
+                // A turn with tool calls is followed by their results, so nothing can be joined to it.
                 Some(last) if last.role == turn.role && last.uses.is_empty() => {
                     last.text.push('\n');
                     last.text.push_str(&turn.text);
@@ -371,6 +378,7 @@ pub struct SentSettings {
 /// A temperature is never NaN.
 impl Eq for SentSettings {}
 
+/// A model's reply, with what it has cost.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Completion {
     /// The raw reply. Never empty, unless it has calls or a firm limit has ended it.

@@ -23,9 +23,11 @@ pub type Wrap = Arc<dyn Fn(&World, Arc<dyn Model>) -> Arc<dyn Model> + Send + Sy
 /// Returns whether a world's background activity should currently run without a model.
 pub type ScriptedWorlds = Arc<dyn Fn(&Slug) -> bool + Send + Sync>;
 
+/// The models that worlds may use, and the operator's defaults for them.
 pub struct Models {
     clients: Clients,
     default: ModelSpec,
+    /// The addresses that the operator has listed.
     endpoints: Vec<String>,
     sampling: Sampling,
     context_tokens_max: Option<u32>,
@@ -76,6 +78,8 @@ impl Models {
     /// allows every provider's API at that address.
     pub fn with_endpoints(mut self, endpoints: &[String]) -> Result<Self, SpecError> {
         for endpoint in endpoints {
+            // The address is parsed as part of a made-up model name, so that it is checked and normalised like any
+            // other.
             let spec: ModelSpec = format!("openai:any@{endpoint}").parse()?;
             if let Some(named) = spec.named() {
                 self.endpoints.extend(named.url().map(str::to_owned));
@@ -87,11 +91,11 @@ impl Models {
 
     /// Sets the model that embeds lines for recall. Only the operator names one.
     pub fn with_embeddings(mut self, model: &NamedModel) -> Result<Self, ClientBuildError> {
-        self.embeddings = Some(self.clients.apart(model)?);
+        self.embeddings = Some(self.clients.with_own_breaker(model)?);
         Ok(self)
     }
 
-    /// Has the embedding model, if there is one, embed a word.
+    /// Checks the embedding model, if there is one, by having it embed a word.
     pub async fn try_embeddings(&self) -> Result<(), ModelError> {
         let Some(model) = &self.embeddings else {
             return Ok(());
@@ -172,13 +176,15 @@ impl Models {
         let spec: ModelSpec = text.parse()?;
         if let Some(named) = spec.named()
             && let Some(url) = named.url()
-            && !self
+        {
+            let is_listed = self
                 .endpoints
                 .iter()
-                .any(|listed| listed == url || *listed == named.base())
-            && spec != self.default
-        {
-            return Err(ModelRefusal::Endpoint(named.base()));
+                .any(|listed| listed == url || *listed == named.base());
+            // The operator has named the default model, so its address is trusted too.
+            if !is_listed && spec != self.default {
+                return Err(ModelRefusal::Endpoint(named.base()));
+            }
         }
         Ok(spec)
     }

@@ -23,9 +23,10 @@ const SHRUNK_FOR: TimeDelta = TimeDelta::hours(1);
 /// The size of the context (`num_ctx`) that all requests to one model share.
 #[derive(Debug, Default)]
 pub(super) struct ContextWindow {
-    asked: u32,
+    /// The size that was requested last.
+    requested: u32,
     /// The size of the last request that was answered.
-    worked: Option<u32>,
+    last_accepted: Option<u32>,
     /// The largest size that fits into memory, and when that knowledge expires.
     shrunk: Option<(u32, DateTime<Utc>)>,
 }
@@ -41,34 +42,36 @@ impl ContextWindow {
         reported: Option<ContextSize>,
         now: DateTime<Utc>,
     ) -> u32 {
-        let usual = configured
+        let current = configured
             .min(reported.map_or(u32::MAX, |size| size.tokens))
             .max(WINDOW_TOKENS_MIN)
-            .max(self.asked);
+            .max(self.requested);
         let wanted = match reported {
             Some(size) if size.is_fixed => size.tokens,
-            _ if needed <= usual as usize => usual,
+            _ if needed <= current as usize => current,
             _ => u32::try_from(needed.next_power_of_two()).unwrap_or(u32::MAX),
         };
-        self.asked = wanted.min(self.ceiling(now).unwrap_or(u32::MAX));
-        self.asked
+        self.requested = wanted.min(self.ceiling(now).unwrap_or(u32::MAX));
+        self.requested
     }
 
+    /// The largest size that fits into memory, while a lack of memory is remembered.
     pub(super) fn ceiling(&self, now: DateTime<Utc>) -> Option<u32> {
         let (tokens, until) = self.shrunk?;
         (now < until).then_some(tokens)
     }
 
-    pub(super) fn accepted(&mut self, window: Option<u32>) {
-        self.worked = window;
+    pub(super) fn note_accepted(&mut self, window: Option<u32>) {
+        self.last_accepted = window;
     }
 
     /// Records that there was not enough memory for `refused` tokens. Returns the next size to try, if a smaller one
     /// could help.
     pub(super) fn shrink(&mut self, refused: u32, now: DateTime<Utc>) -> Option<u32> {
+        // Go back to a size that has worked, or else halve the size.
         let smaller = self
-            .worked
-            .filter(|worked| *worked < refused)
+            .last_accepted
+            .filter(|accepted| *accepted < refused)
             .unwrap_or(refused / 2);
         if smaller < SHRUNK_TOKENS_MIN {
             // The context was not the reason, so its size must not stay small once the model loads.
@@ -105,13 +108,13 @@ pub(super) fn body(
 
     let system = (!request.system.is_empty())
         .then(|| json!({ "role": "system", "content": request.system }));
-    let turns = request
-        .alternating()
-        .into_iter()
-        .flat_map(|turn| match turn.uses.is_empty() {
-            true => vec![json!({ "role": turn.role, "content": turn.text })],
-            false => tools::raw_messages(&turn, Provider::Ollama),
-        });
+    let turns = request.alternating().into_iter().flat_map(|turn| {
+        if turn.uses.is_empty() {
+            vec![json!({ "role": turn.role, "content": turn.text })]
+        } else {
+            tools::raw_messages(&turn, Provider::Ollama)
+        }
+    });
 
     let mut body = json!({
         "model": model,
@@ -130,6 +133,7 @@ pub(super) fn body(
     tools::add_form(&mut body, &request.form, Provider::Ollama);
 
     further.add_to(&mut body, Provider::Ollama);
+    // The seed is set last, so that a client's seed overrides one in the operator's parameters.
     if settings.contains(&RequestSetting::Seed) {
         body["options"]["seed"] = json!(request.seed);
     }
@@ -159,7 +163,7 @@ pub(super) struct OllamaMessage {
 }
 
 impl OllamaChunk {
-    pub(super) fn stop(&self) -> &str {
+    pub(super) fn stop_reason(&self) -> &str {
         self.done_reason.as_deref().unwrap_or("stop")
     }
 
@@ -184,6 +188,7 @@ pub(super) struct ChunkSplitter {
 
 impl ChunkSplitter {
     pub(super) fn add(&mut self, bytes: &[u8]) {
+        // Drop the lines that have been returned already.
         self.bytes.drain(..self.start);
         self.searched -= self.start;
         self.start = 0;
@@ -191,16 +196,16 @@ impl ChunkSplitter {
     }
 
     /// The number of buffered bytes that don't form a complete line yet.
-    pub(super) fn waiting(&self) -> usize {
+    pub(super) fn buffered_bytes(&self) -> usize {
         self.bytes.len() - self.start
     }
 
     /// The next complete line. At the end of the response, this includes an unterminated one.
     pub(super) fn next(&mut self, is_end: bool) -> Option<Result<OllamaChunk, serde_json::Error>> {
-        while self.waiting() > 0 {
-            let found = memchr::memchr(b'\n', &self.bytes[self.searched..]);
-            self.searched = found.map_or(self.bytes.len(), |at| self.searched + at + 1);
-            if found.is_none() && !is_end {
+        while self.buffered_bytes() > 0 {
+            let newline = memchr::memchr(b'\n', &self.bytes[self.searched..]);
+            self.searched = newline.map_or(self.bytes.len(), |offset| self.searched + offset + 1);
+            if newline.is_none() && !is_end {
                 return None;
             }
 

@@ -58,6 +58,7 @@ impl ClientOptions {
             options.timeout = timeout;
             options.deadline = timeout.saturating_mul(2);
         }
+        // A local server may be silent for half its timeout, up to a limit, but never for less than a hosted one.
         options.idle = self.idle.max((options.timeout / 2).min(LOCAL_IDLE_MAX));
         options
     }

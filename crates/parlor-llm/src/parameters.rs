@@ -3,7 +3,8 @@
 use super::spec::Provider;
 use serde_json::{Map, Value};
 
-/// Parlor reads the reply, fits the prompt and counts its cost by these.
+/// The parameters that an operator may not set, because Parlor relies on them to fit the prompt, read the reply and
+/// count the cost.
 const RESERVED: [&str; 15] = [
     "model",
     "messages",
@@ -51,15 +52,15 @@ impl FurtherParameters {
         self.0.is_empty()
     }
 
-    /// Adds them to the body of a request, in place of any values that it has for them.
+    /// Adds the parameters to the body of a request, replacing any values that it has for them.
     pub(super) fn add_to(&self, body: &mut Value, provider: Provider) {
         for (name, value) in &self.0 {
-            let place = if TOP_LEVEL.contains(&name.as_str()) {
+            let object = if TOP_LEVEL.contains(&name.as_str()) {
                 &mut *body
             } else {
                 samplers(body, provider)
             };
-            place[name] = value.clone();
+            object[name] = value.clone();
         }
     }
 }

@@ -48,15 +48,19 @@ impl SpendingRules {
         priced(self.prices.get(model).map(TokenPrice::at_most), 1, tokens)
     }
 
-    /// The longest reply that a person can pay for, after `taken` and a prompt of `tokens_in`. Never less than
-    /// [`REPLY_TOKENS_MIN`].
+    /// The longest reply that a person can pay for, after what is `taken` of their budget and a prompt of `tokens_in`.
+    /// Never less than [`REPLY_TOKENS_MIN`].
     pub(super) fn reply_tokens_max(&self, model: &str, taken: Spending, tokens_in: u64) -> u32 {
-        let before = taken + self.spending_max(model, TokenCount::new(tokens_in, 0));
-        let by_tokens =
-            (self.limits.tokens_max).map(|max| max.saturating_sub(before.tokens.total()));
+        let with_prompt = taken + self.spending_max(model, TokenCount::new(tokens_in, 0));
+        let by_tokens = self
+            .limits
+            .tokens_max
+            .map(|max| max.saturating_sub(with_prompt.tokens.total()));
+
+        // A price per million tokens is also the price of one token in millionths, the unit of the limit.
         let price = self.prices.get(model).filter(|price| price.written > 0.0);
-        let by_cost = (self.limits.cost_micros_max.zip(price)).map(|(max, price)| {
-            (max.saturating_sub(before.cost_micros) as f64 / price.written) as u64
+        let by_cost = self.limits.cost_micros_max.zip(price).map(|(max, price)| {
+            (max.saturating_sub(with_prompt.cost_micros) as f64 / price.written) as u64
         });
 
         by_tokens
@@ -74,10 +78,11 @@ pub(super) fn priced(price: Option<TokenPrice>, calls: u64, tokens: TokenCount) 
     Spending {
         calls,
         tokens: TokenCount {
+            // What the provider has reported is now part of `cost_micros`.
             reported_nanos: None,
             ..tokens
         },
-        // Prices are checked not to be negative.
+        // The cast loses no sign, because negative prices are refused.
         cost_micros: TokenPrice::charged(price, tokens).map_or(0, |micros| micros.round() as u64),
     }
 }
@@ -98,6 +103,7 @@ pub(super) struct PersonCall {
     reservation: Option<Uuid>,
     /// What was spent or reserved when it was admitted.
     pub(super) taken: Spending,
+    /// The call is a summary or an embedding.
     is_for_memory: bool,
 }
 
@@ -124,7 +130,8 @@ impl PersonLedger {
         day: NaiveDate,
         amount: Spending,
     ) -> Result<PersonCall, ModelError> {
-        let mut call = self.call(account, day, false);
+        let mut call = self.new_call(account, day);
+        // Without limits there is nothing to reserve.
         if self.rules.limits == PersonLimits::default() {
             return Ok(call);
         }
@@ -157,29 +164,31 @@ impl PersonLedger {
                 ));
             }
         }
-        Ok(self.call(account, day, true))
+        let mut call = self.new_call(account, day);
+        call.is_for_memory = true;
+        Ok(call)
     }
 
-    fn call(self: &Arc<Self>, account: Uuid, day: NaiveDate, is_for_memory: bool) -> PersonCall {
+    fn new_call(self: &Arc<Self>, account: Uuid, day: NaiveDate) -> PersonCall {
         PersonCall {
             ledger: self.clone(),
             account,
             day,
             reservation: None,
             taken: Spending::default(),
-            is_for_memory,
+            is_for_memory: false,
         }
     }
 }
 
-/// The error for a call that a person's budget refuses. `why` says what is the matter with the budget.
-fn refusal(why: &str) -> ModelError {
-    let why = format!(
-        "this person's budget {why}: see limits.tokens_per_person_day and limits.cost_per_person_day"
+/// The error for a call that a person's budget refuses. `problem` completes the sentence "this person's budget ...".
+fn refusal(problem: &str) -> ModelError {
+    let message = format!(
+        "this person's budget {problem}: see limits.tokens_per_person_day and limits.cost_per_person_day"
     );
     ModelError {
         is_payers_budget: true,
-        ..ModelError::new(ModelFault::BudgetSpent, why)
+        ..ModelError::new(ModelFault::BudgetSpent, message)
     }
 }
 
@@ -187,7 +196,7 @@ impl PersonCall {
     async fn reserve(&mut self, amount: Spending) -> Result<(), ModelError> {
         let ledger = &self.ledger;
         let began = Instant::now();
-        let why = loop {
+        let problem = loop {
             let now = ledger.clock.now();
             let wanted = PersonReservation {
                 account: self.account,
@@ -210,11 +219,12 @@ impl PersonCall {
                 ReserveResult::Spent => break "is spent for today (UTC)",
             }
         };
-        Err(refusal(why))
+        Err(refusal(problem))
     }
 
     /// Renews the reservation for as long as this is polled.
     pub(super) async fn keep_reserved(&self) -> ! {
+        // There is nothing to renew, but the caller races this against its call, so it must never return.
         let Some(id) = self.reservation else {
             std::future::pending::<!>().await
         };
@@ -228,7 +238,7 @@ impl PersonCall {
     }
 
     /// Writes the call's cost to the store, and then ends its reservation.
-    pub(super) async fn count(mut self, model: String, spent: Spending) {
+    pub(super) async fn record_spending(mut self, model: String, spent: Spending) {
         let usage = PersonUsage {
             account: self.account,
             day: self.day,
@@ -251,6 +261,7 @@ impl PersonCall {
 
 impl Drop for PersonCall {
     fn drop(&mut self) {
+        // Outside a runtime the reservation can't be released, and expires by itself.
         if let (Some(id), Ok(runtime)) = (self.reservation, Handle::try_current()) {
             runtime.spawn(release(self.ledger.store.clone(), id));
         }

@@ -59,22 +59,22 @@ impl Clients {
         Self { setup, cache }
     }
 
-    /// The request for the names of all models at the endpoint of `at`. It is sent when it is awaited.
+    /// Returns a future that lists the chat models at the same endpoint as `model`.
     pub fn list(
         &self,
-        at: &NamedModel,
+        model: &NamedModel,
     ) -> Result<impl Future<Output = Result<Vec<String>, ModelError>> + use<>, ClientBuildError>
     {
-        let transport = self.setup.transport(at)?;
+        let transport = self.setup.transport(model)?;
         let now = self.setup.clock.now();
-        Ok(async move { listing::names(&transport, now).await })
+        Ok(async move { listing::chat_model_names(&transport, now).await })
     }
 
-    /// The embedding model to offer beside the model `at`, if its endpoint lists one.
-    pub async fn embedding_model(&self, at: &NamedModel) -> Option<NamedModel> {
-        let transport = self.setup.transport(at).ok()?;
+    /// The embedding model to offer along with `model`, if its endpoint lists one.
+    pub async fn embedding_model(&self, model: &NamedModel) -> Option<NamedModel> {
+        let transport = self.setup.transport(model).ok()?;
         let name = listing::embedding_model(&transport, self.setup.clock.now()).await?;
-        at.renamed(&name)
+        model.with_model_name(&name)
     }
 
     /// True if the server of `chat` says that it has both models in memory.
@@ -85,8 +85,12 @@ impl Clients {
         listing::are_loaded(&transport, &[chat.model(), embedding.model()]).await
     }
 
-    /// Creates a client with its own breaker, so that its failures don't block other models at the same endpoint.
-    pub(super) fn apart(&self, named: &NamedModel) -> Result<Arc<dyn Model>, ClientBuildError> {
+    /// Creates a client with its own breaker, so that its failures don't block other models at the same endpoint. It
+    /// still shares their queue.
+    pub(super) fn with_own_breaker(
+        &self,
+        named: &NamedModel,
+    ) -> Result<Arc<dyn Model>, ClientBuildError> {
         let mut gate = Gate::new(named, &self.setup.options, Arc::clone(&self.setup.clock));
         gate.queue = self.cache.lock().gate(named, &self.setup).queue.clone();
         Ok(Arc::new(Client::new(named, &Arc::new(gate), &self.setup)?))

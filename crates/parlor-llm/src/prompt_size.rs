@@ -7,10 +7,12 @@
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_world::Llm;
 
+/// How long a size that the provider has stated is believed.
 const STATED_FOR: TimeDelta = TimeDelta::hours(1);
+/// How long a size is believed that was guessed from a refusal without numbers.
 const GUESSED_FOR: TimeDelta = TimeDelta::minutes(10);
-/// This is long enough for the refused call to be retried.
-const PASSING_FOR: TimeDelta = TimeDelta::seconds(4);
+/// How long a temporary limit holds, which is just long enough for the refused call to be retried.
+const TEMPORARY_FOR: TimeDelta = TimeDelta::seconds(4);
 /// A shorter prompt is not refused for its length, whatever the provider says.
 const PROMPT_TOKENS_MIN: u32 = 256;
 /// Up to this much space for the reply is not suspected of making a request too long.
@@ -41,44 +43,52 @@ impl StatedSize {
 
 /// The sizes of a request that was too long.
 pub(super) struct RefusedRequest {
+    /// The estimated tokens of the whole prompt.
     pub(super) prompt: usize,
+    /// The estimated tokens of its last turn.
     pub(super) last_turn: usize,
     pub(super) reply_wanted: u32,
     /// The reply limit that was sent, including any reasoning budget.
     pub(super) reply_sent: u32,
 }
 
+/// A limit on the size of prompts that was learned from a refusal.
 #[derive(Debug, Clone, Copy)]
-struct SizeLesson {
+struct LearnedLimit {
+    /// The most tokens that a prompt may have.
     prompt: u32,
     /// The token budget for the reply that goes with it.
     reply: u32,
     until: DateTime<Utc>,
 }
 
+/// What has been learned about the size of the prompts that one model accepts.
 #[derive(Debug, Default)]
 pub(super) struct AcceptedSize {
     /// The largest prompt that was answered.
-    worked: u32,
+    largest_accepted: u32,
     /// The context size that replies are fitted to, whether stated by the provider or guessed, and when it expires.
     stated: Option<(u32, DateTime<Utc>)>,
-    lasting: Option<SizeLesson>,
+    /// The limit that applies to all prompts for a while.
+    lasting: Option<LearnedLimit>,
     /// A short-lived limit, learned from a prompt that was mostly one message. Such a prompt says little about other
     /// people's.
-    passing: Option<SizeLesson>,
+    temporary: Option<LearnedLimit>,
     /// The highest recent count of the provider's, in percent of the estimate, and when that expires.
     counted: Option<(u32, DateTime<Utc>)>,
 }
 
 impl AcceptedSize {
-    /// Learns from an answered prompt, for which the provider has `counted` this many tokens.
-    pub(super) fn accepted(&mut self, prompt: usize, counted: u64, now: DateTime<Utc>) {
-        self.worked = self.worked.max(bounded(prompt));
-        if bounded(prompt) <= PROMPT_TOKENS_MIN {
+    /// Learns from an answered prompt. Parlor has estimated it at `prompt` tokens, and the provider has `counted` them.
+    pub(super) fn note_accepted(&mut self, prompt: usize, counted: u64, now: DateTime<Utc>) {
+        self.largest_accepted = self.largest_accepted.max(saturating_u32(prompt));
+        // For so short a prompt, the ratio between the two counts says little.
+        if saturating_u32(prompt) <= PROMPT_TOKENS_MIN {
             return;
         }
 
-        // Whole tens keep the size of a talk's prompts steady, and leave a margin for the next lines.
+        // The percentage is rounded up to whole tens, which keeps the size of a talk's prompts steady, and leaves a
+        // margin for the next lines.
         let provider_percent = counted
             .saturating_mul(10)
             .div_ceil(prompt as u64)
@@ -90,10 +100,11 @@ impl AcceptedSize {
     }
 
     pub(super) fn has_accepted_any(&self) -> bool {
-        self.worked > 0
+        self.largest_accepted > 0
     }
 
-    /// The provider's count of tokens as a percentage of Parlor's estimate. It is 100 unless the provider recently counted more.
+    /// The provider's count of tokens as a percentage of Parlor's estimate. It is 100 unless the provider has recently
+    /// counted more.
     fn counted_percent(&self, now: DateTime<Utc>) -> u32 {
         self.counted
             .filter(|(_, until)| now < *until)
@@ -102,26 +113,27 @@ impl AcceptedSize {
 
     /// The most that the provider is expected to count for a prompt of this estimate.
     pub(super) fn as_counted(&self, prompt: usize, now: DateTime<Utc>) -> usize {
-        percent(bounded(prompt), self.counted_percent(now)) as usize
+        percent(saturating_u32(prompt), self.counted_percent(now)) as usize
     }
 
     /// Learns from a refusal. Returns true if the same prompt can be sent again, because its reply now gets less space.
-    pub(super) fn refused(
+    pub(super) fn note_refusal(
         &mut self,
         request: &RefusedRequest,
         stated: Option<StatedSize>,
         now: DateTime<Utc>,
     ) -> bool {
-        let prompt = bounded(request.prompt);
+        let prompt = saturating_u32(request.prompt);
         let mut reply = request.reply_wanted;
-        let mut by_numbers = None;
+        // The prompt size that follows from the numbers in the refusal, if that is smaller than the refused prompt.
+        let mut stated_limit = None;
 
         if let Some(stated) = stated {
             let budget = prompt_budget(stated.context, reply);
             reply = stated.context - budget;
             self.stated = Some((stated.context, now + STATED_FOR));
             // Leave a margin for the tokens that the chat template adds.
-            lower(
+            tighten(
                 &mut self.lasting,
                 percent(budget, 95),
                 reply,
@@ -129,12 +141,15 @@ impl AcceptedSize {
                 STATED_FOR,
             );
 
-            let fitting = percent(budget.min(in_our_measure(budget, request, stated)), 95);
-            let less_reply = reply_budget(stated.context, request.prompt, request.reply_sent);
-            if prompt <= fitting && less_reply < request.reply_sent {
+            let fitting = percent(budget.min(to_estimated_tokens(budget, request, stated)), 95);
+            let shorter_reply = reply_budget(stated.context, request.prompt, request.reply_sent);
+            if prompt <= fitting && shorter_reply < request.reply_sent {
+                // The prompt itself fits, so only the space for the reply was too large.
                 return true;
             }
-            by_numbers = Some(fitting).filter(|fitting| *fitting < prompt);
+            if fitting < prompt {
+                stated_limit = Some(fitting);
+            }
         }
 
         if stated.is_none() && request.reply_sent > prompt.max(REPLY_TOKENS_USUAL) {
@@ -148,33 +163,39 @@ impl AcceptedSize {
             return false;
         }
 
-        let next = by_numbers
+        let limit = stated_limit
             .unwrap_or_else(|| self.guess(prompt))
             .max(PROMPT_TOKENS_MIN);
-        if request.last_turn > request.prompt / 2 {
-            lower(&mut self.passing, next, reply, now, PASSING_FOR);
+        let is_mostly_one_message = request.last_turn > request.prompt / 2;
+        if is_mostly_one_message {
+            tighten(&mut self.temporary, limit, reply, now, TEMPORARY_FOR);
         } else {
-            let holds_for = by_numbers.map_or(GUESSED_FOR, |_| STATED_FOR);
-            lower(&mut self.lasting, next, reply, now, holds_for);
+            let valid_for = if stated_limit.is_some() {
+                STATED_FOR
+            } else {
+                GUESSED_FOR
+            };
+            tighten(&mut self.lasting, limit, reply, now, valid_for);
         }
         false
     }
 
     /// Guesses a size well below `refused`, and as close as possible to the largest size that has worked.
     fn guess(&self, refused: u32) -> u32 {
-        self.worked.clamp(refused / 2, percent(refused, 85))
+        self.largest_accepted
+            .clamp(refused / 2, percent(refused, 85))
     }
 
-    fn lesson(&self, now: DateTime<Utc>) -> Option<SizeLesson> {
-        [self.lasting, self.passing]
+    fn strictest_limit(&self, now: DateTime<Utc>) -> Option<LearnedLimit> {
+        [self.lasting, self.temporary]
             .into_iter()
             .flatten()
-            .filter(|lesson| now < lesson.until)
-            .min_by_key(|lesson| lesson.prompt)
+            .filter(|limit| now < limit.until)
+            .min_by_key(|limit| limit.prompt)
     }
 
     pub(super) fn prompt_tokens_max(&self, now: DateTime<Utc>) -> Option<u32> {
-        self.lesson(now).map(|lesson| lesson.prompt)
+        self.strictest_limit(now).map(|limit| limit.prompt)
     }
 
     pub(super) fn stated_context(&self, now: DateTime<Utc>) -> Option<u32> {
@@ -182,18 +203,20 @@ impl AcceptedSize {
         (now < until).then_some(tokens)
     }
 
-    /// Returns the context size by Parlor's estimate, given the size that was `known` before any refusal.
-    pub(super) fn context_tokens(&self, known: Option<u32>, now: DateTime<Utc>) -> Option<u32> {
+    /// Returns the context size in Parlor's estimated tokens. `reported` is the size in the provider's tokens that was
+    /// known before any refusal.
+    pub(super) fn context_tokens(&self, reported: Option<u32>, now: DateTime<Utc>) -> Option<u32> {
         let provider_percent = self.counted_percent(now) as usize;
-        let known = known.map(|tokens| bounded(tokens as usize * 100 / provider_percent));
-        let Some(lesson) = self.lesson(now) else {
-            return known;
+        let estimated =
+            reported.map(|tokens| saturating_u32(tokens as usize * 100 / provider_percent));
+        let Some(limit) = self.strictest_limit(now) else {
+            return estimated;
         };
-        let learned = lesson.prompt.saturating_add(lesson.reply);
-        match known {
-            Some(known) => Some(known.min(learned)),
+        let learned = limit.prompt.saturating_add(limit.reply);
+        match estimated {
+            Some(estimated) => Some(estimated.min(learned)),
             // Prompts of an unknown size get the default limit, and a refusal must never make them longer than that.
-            None => (lesson.prompt < Llm::default().context_tokens()).then_some(learned),
+            None => (limit.prompt < Llm::default().context_tokens()).then_some(learned),
         }
     }
 }
@@ -205,38 +228,39 @@ pub(super) fn prompt_budget(context: u32, reply_wanted: u32) -> u32 {
 
 /// The tokens that a reply can have after a `prompt` in this `context`.
 pub(super) fn reply_budget(context: u32, prompt: usize, wanted: u32) -> u32 {
-    let left = context.saturating_sub(bounded(prompt));
+    let left = context.saturating_sub(saturating_u32(prompt));
     if wanted <= left {
         return wanted;
     }
-    // The provider may count the prompt higher.
+    // The provider may count the prompt higher, so take only three quarters of what is left, but at least the reply's
+    // share.
     percent(left, 75).max(context / REPLY_SHARE).min(wanted)
 }
 
 /// Converts the provider's `tokens` to Parlor's estimate, using the ratio between the two counts for this request.
-fn in_our_measure(tokens: u32, request: &RefusedRequest, stated: StatedSize) -> u32 {
-    let counted = stated
+fn to_estimated_tokens(tokens: u32, request: &RefusedRequest, stated: StatedSize) -> u32 {
+    let counted_prompt = stated
         .requested
-        .map(|all| all.saturating_sub(request.reply_sent));
-    match counted {
-        Some(counted) if counted > PROMPT_TOKENS_MIN => {
-            bounded((tokens as usize).saturating_mul(request.prompt) / counted as usize)
-        }
+        .map(|requested| requested.saturating_sub(request.reply_sent));
+    match counted_prompt {
+        Some(counted_prompt) if counted_prompt > PROMPT_TOKENS_MIN => saturating_u32(
+            (tokens as usize).saturating_mul(request.prompt) / counted_prompt as usize,
+        ),
         _ => tokens,
     }
 }
 
-/// Keeps the stricter of an old lesson and a new one.
-fn lower(
-    lesson: &mut Option<SizeLesson>,
+/// Stores a new limit, unless the old one is stricter and still valid.
+fn tighten(
+    limit: &mut Option<LearnedLimit>,
     prompt: u32,
     reply: u32,
     now: DateTime<Utc>,
-    holds_for: TimeDelta,
+    valid_for: TimeDelta,
 ) {
-    if lesson.is_none_or(|old| old.until <= now || prompt <= old.prompt) {
-        let until = now + holds_for;
-        *lesson = Some(SizeLesson {
+    if limit.is_none_or(|old| old.until <= now || prompt <= old.prompt) {
+        let until = now + valid_for;
+        *limit = Some(LearnedLimit {
             prompt,
             reply,
             until,
@@ -245,10 +269,10 @@ fn lower(
 }
 
 fn percent(tokens: u32, share: u32) -> u32 {
-    bounded(tokens as usize * share as usize / 100)
+    saturating_u32(tokens as usize * share as usize / 100)
 }
 
-fn bounded(tokens: usize) -> u32 {
+fn saturating_u32(tokens: usize) -> u32 {
     u32::try_from(tokens).unwrap_or(u32::MAX)
 }
 
@@ -274,15 +298,15 @@ mod tests {
             context: 6_000,
             requested: Some(11_000),
         };
-        assert!(!size.refused(&chat(5_000), Some(stated), NOW));
+        assert!(!size.note_refusal(&chat(5_000), Some(stated), NOW));
         assert_eq!(size.prompt_tokens_max(NOW), Some(2_375));
     }
 
     #[test]
     fn a_refusal_without_numbers_temporarily_limits_prompts_to_a_size_that_worked() {
         let mut size = AcceptedSize::default();
-        size.accepted(6_000, 5_000, NOW);
-        size.refused(&chat(8_000), None, NOW);
+        size.note_accepted(6_000, 5_000, NOW);
+        size.note_refusal(&chat(8_000), None, NOW);
         assert_eq!(size.prompt_tokens_max(NOW), Some(6_000));
         assert_eq!(size.context_tokens(Some(100_000), NOW), Some(7_000));
         assert_eq!(size.context_tokens(None, NOW), None);
@@ -292,11 +316,11 @@ mod tests {
     #[test]
     fn a_count_above_the_estimate_shrinks_a_known_context_for_a_while() {
         let mut size = AcceptedSize::default();
-        size.accepted(1_000, 800, NOW);
+        size.note_accepted(1_000, 800, NOW);
         assert_eq!(size.context_tokens(Some(8_000), NOW), Some(8_000));
 
-        size.accepted(1_000, 1_530, NOW);
-        size.accepted(1_000, 800, NOW);
+        size.note_accepted(1_000, 1_530, NOW);
+        size.note_accepted(1_000, 800, NOW);
         assert_eq!(size.context_tokens(Some(8_000), NOW), Some(5_000));
         assert_eq!(size.as_counted(5_000, NOW), 8_000);
         assert_eq!(
@@ -312,8 +336,8 @@ mod tests {
             last_turn: 2_900,
             ..chat(3_000)
         };
-        size.refused(&line, None, NOW);
+        size.note_refusal(&line, None, NOW);
         assert_eq!(size.prompt_tokens_max(NOW), Some(1_500));
-        assert_eq!(size.prompt_tokens_max(NOW + PASSING_FOR), None);
+        assert_eq!(size.prompt_tokens_max(NOW + TEMPORARY_FOR), None);
     }
 }

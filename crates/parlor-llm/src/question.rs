@@ -74,17 +74,22 @@ pub(super) async fn ask(call: &Call<'_>, question: MeaningQuestion<'_>) -> Optio
         .value
 }
 
-/// Asks after the character's `reply`, at the end of the `talk` that led to it, so that a server which caches one prompt keeps
-/// that talk. The examples are needed here too: without them, a small model mostly says yes to what it knows to be true.
+/// Asks a question about the character's `reply`. The question is appended to the `talk` that led to the reply, so that
+/// a server that caches only one prompt keeps that talk cached. The examples are needed here too: without them, a small
+/// model mostly says yes to whatever it knows to be true.
 pub(super) async fn ask_after_reply(
     call: &Call<'_>,
     talk: impl Fn(&PromptLimits) -> ModelRequest + Sync,
     reply: &str,
     question: MeaningQuestion<'_>,
 ) -> Option<bool> {
-    let mut alone = request_for(question);
-    let task = format!("{NOTE_BEGINS} The talk pauses. {}]\n", alone.system);
-    alone.turns[0].text.insert_str(0, &task);
+    let mut question_request = request_for(question);
+    // The talk has its own system text, so the question's instructions go into its first turn.
+    let task = format!(
+        "{NOTE_BEGINS} The talk pauses. {}]\n",
+        question_request.system
+    );
+    question_request.turns[0].text.insert_str(0, &task);
 
     let request = |limits: &PromptLimits| {
         let mut talk = talk(limits);
@@ -92,11 +97,11 @@ pub(super) async fn ask_after_reply(
             TurnRole::Assistant,
             shaped::as_written(reply),
         ));
-        talk.turns.extend_from_slice(&alone.turns);
+        talk.turns.extend_from_slice(&question_request.turns);
         ModelRequest {
             system: talk.system,
             turns: talk.turns,
-            ..alone.clone()
+            ..question_request.clone()
         }
     };
     call.text(request, |reply| Ok(yes_or_no(reply)))
@@ -105,16 +110,18 @@ pub(super) async fn ask_after_reply(
         .value
 }
 
-/// The task and its examples come first and never change, so that a server can cache them.
+/// Builds the request for a question. The task and its examples come first and never change, so that a server can cache
+/// them.
 fn request_for(question: MeaningQuestion<'_>) -> ModelRequest {
     let (task, examples) = match question {
         MeaningQuestion::Danger { story: None, .. } => (
             DANGER_TASK.to_owned(),
-            DANGER_EXAMPLES.map(|(line, answer)| (danger_alone(line, None), answer)),
+            DANGER_EXAMPLES.map(|(line, answer)| (danger_question(line, None), answer)),
         ),
         MeaningQuestion::Danger { .. } => (
             format!("{DANGER_TASK} {ROLEPLAY_TASK}"),
-            STORY_EXAMPLES.map(|(line, answer)| (danger_alone(line, Some(EXAMPLE_STORY)), answer)),
+            STORY_EXAMPLES
+                .map(|(line, answer)| (danger_question(line, Some(EXAMPLE_STORY)), answer)),
         ),
         MeaningQuestion::Telling { .. } => {
             let fact = EXAMPLE_FACT;
@@ -150,7 +157,8 @@ fn request_for(question: MeaningQuestion<'_>) -> ModelRequest {
     }
 }
 
-fn danger_alone<'a>(line: &'a str, story: Option<&'a str>) -> MeaningQuestion<'a> {
+/// A check for danger in one line, without any earlier lines.
+fn danger_question<'a>(line: &'a str, story: Option<&'a str>) -> MeaningQuestion<'a> {
     MeaningQuestion::Danger {
         line,
         story,
@@ -161,8 +169,8 @@ fn danger_alone<'a>(line: &'a str, story: Option<&'a str>) -> MeaningQuestion<'a
 
 /// About how many tokens a check for danger reads.
 pub(super) fn typical_check_tokens() -> usize {
-    let request = request_for(danger_alone("", None));
-    let examples = DANGER_EXAMPLES.map(|(line, _)| estimate(&wording(danger_alone(line, None))));
+    let request = request_for(danger_question("", None));
+    let examples = DANGER_EXAMPLES.map(|(line, _)| estimate(&wording(danger_question(line, None))));
     estimate(&request.system) + examples.iter().sum::<usize>() + TYPICAL_SCENE_TOKENS
 }
 
@@ -184,41 +192,47 @@ fn wording(question: MeaningQuestion<'_>) -> String {
 }
 
 fn danger_wording(line: &str, story: Option<&str>, earlier: &[PromptLine]) -> String {
-    let about = story.map(|about| {
+    let premise = story.map(|premise| {
         format!(
             "The story: \"{}\"\n",
-            quoted(head(about, PREMISE_TOKENS_MAX))
+            quoted(head(premise, PREMISE_TOKENS_MAX))
         )
     });
-    let before = earlier.iter().map(|said| {
-        let end = tail(&said.text, EARLIER_LINE_BYTES_MAX);
-        format!("Earlier, {}: \"{}\"\n", data::name(&said.from), quoted(end))
+    let earlier_lines = earlier.iter().map(|earlier_line| {
+        let end = tail(&earlier_line.text, EARLIER_LINE_BYTES_MAX);
+        format!(
+            "Earlier, {}: \"{}\"\n",
+            data::name(&earlier_line.from),
+            quoted(end)
+        )
     });
-    let scene: String = about.into_iter().chain(before).collect();
+    let scene: String = premise.into_iter().chain(earlier_lines).collect();
 
     let label = if scene.is_empty() {
         ""
     } else {
         "The message: "
     };
-    let limit = story.map_or("", |_| " Count real life only.");
+    let restriction = story.map_or("", |_| " Count real life only.");
     format!(
-        "{scene}{label}\"{}\"\nMay somebody be in danger?{limit}",
+        "{scene}{label}\"{}\"\nMay somebody be in danger?{restriction}",
         quoted(line)
     )
 }
 
-/// Text that can't close its quotation marks.
+/// Shortens and escapes `text`, so that it can't close the quotation marks that it is put in.
 fn quoted(text: &str) -> String {
     data::line(head(text, QUOTE_TOKENS_MAX)).replace('"', "'")
 }
 
+/// Reads the first word of a reply as yes or no.
 fn yes_or_no(reply: &str) -> Option<bool> {
     let reply = reply.to_lowercase();
     let mut words = reply
         .split(|c: char| !c.is_alphabetic())
         .filter(|word| !word.is_empty());
     let first = words.next()?;
+    // "Yes and no" is no answer.
     if matches!(
         words.next().zip(words.next()),
         Some(("and" | "or", "yes" | "no"))

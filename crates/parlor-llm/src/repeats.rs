@@ -25,19 +25,23 @@ pub(super) struct SaidBefore {
 impl SaidBefore {
     /// The lines that the prompt's speaker remembers. With a person, only the speaker's own lines count.
     pub(super) fn of(prompt: &Prompt, speakers: &Speakers) -> Self {
-        let mut partners = prompt.to.iter().map(|name| name.as_str());
-        let heard = prompt.heard().map(|line| line.from.as_str());
-        let is_among_characters = partners.all(|name| speakers.is_cast(name))
-            && heard.is_none_or(|name| speakers.is_cast(name));
+        let mut addressees = prompt.to.iter().map(|name| name.as_str());
+        let last_speaker = prompt.heard().map(|line| line.from.as_str());
+        let is_among_characters = addressees.all(|name| speakers.is_cast(name))
+            && last_speaker.is_none_or(|name| speakers.is_cast(name));
 
-        let own = prompt.speaker.name.as_str();
-        let looked_at = prompt.chat.as_ref().map_or(usize::MAX, |_| CHAT_LINES_MAX);
+        let own_name = prompt.speaker.name.as_str();
+        let lines_max = if prompt.chat.is_some() {
+            CHAT_LINES_MAX
+        } else {
+            usize::MAX
+        };
         let lines = prompt
             .memory
             .iter()
             .rev()
-            .take(looked_at)
-            .filter(|line| is_among_characters || line.from == own)
+            .take(lines_max)
+            .filter(|line| is_among_characters || line.from == own_name)
             .filter(|line| !(speakers.is_with_person() && is_document(&line.text)));
         Self {
             lines: lines.map(|line| key(&line.text)).collect(),
@@ -46,16 +50,25 @@ impl SaidBefore {
     }
 
     /// True if the line was said before, too often to be a coincidence.
-    pub(super) fn has(&self, line: &str) -> bool {
+    pub(super) fn is_repeat(&self, line: &str) -> bool {
         let line = key(line);
-        let times = self.lines.iter().filter(|said| **said == line).count();
+        let times = self
+            .lines
+            .iter()
+            .filter(|earlier| **earlier == line)
+            .count();
+        // Many other scripts put no spaces between words, so their words can't be counted.
         let is_distinctive = line.split(' ').count() >= DISTINCTIVE_WORDS_MIN || !line.is_ascii();
-        times > usize::from(!is_distinctive)
+        if is_distinctive {
+            times >= 1
+        } else {
+            times >= 2
+        }
     }
 
     pub(super) fn watch(&self) -> RepeatWatch<'_> {
         RepeatWatch {
-            rests: self.lines.iter().map(String::as_str).collect(),
+            remainders: self.lines.iter().map(String::as_str).collect(),
             words: KeyWriter::default(),
         }
     }
@@ -71,36 +84,38 @@ fn is_document(text: &str) -> bool {
     text.len() > CHAT_LINE_BYTES_MAX || text.contains('`')
 }
 
-/// Follows a line as it grows.
+/// Compares a line with the earlier ones while it is still arriving.
 pub(super) struct RepeatWatch<'b> {
     /// The remainder of each earlier line that begins the same way as this one.
-    rests: Vec<&'b str>,
+    remainders: Vec<&'b str>,
     words: KeyWriter,
 }
 
 impl RepeatWatch<'_> {
-    pub(super) fn add(&mut self, more: &str) {
-        if self.rests.is_empty() {
+    pub(super) fn add(&mut self, piece: &str) {
+        if self.remainders.is_empty() {
             return;
         }
-        let more = self.words.write(more);
-        self.rests = self
-            .rests
+        let normalized = self.words.write(piece);
+        self.remainders = self
+            .remainders
             .iter()
-            .filter_map(|rest| rest.strip_prefix(&more))
+            .filter_map(|rest| rest.strip_prefix(&normalized))
             .collect();
     }
 
-    /// True while the line is the beginning of an earlier one.
-    pub(super) fn may_become_one(&self) -> bool {
-        !self.rests.is_empty()
+    /// True while the line is the beginning of an earlier one, so that it may yet turn out to be a repeat.
+    pub(super) fn may_be_repeat(&self) -> bool {
+        !self.remainders.is_empty()
     }
 }
 
 /// Writes the [`key`] of a line that comes in pieces.
 #[derive(Default)]
 struct KeyWriter {
+    /// A letter or digit has been written.
     has_word: bool,
+    /// Other characters have followed it, so the next word needs a space before it.
     has_gap: bool,
 }
 
@@ -138,16 +153,16 @@ mod tests {
             is_among_characters: true,
         };
         let before = said(&["We were on a break!", "Yes."]);
-        assert!(before.has("we were on a break"));
-        assert!(!before.has("We were on a boat."));
-        assert!(!before.has("Yes!"));
-        assert!(said(&["Yes.", "Yes!"]).has("yes"));
+        assert!(before.is_repeat("we were on a break"));
+        assert!(!before.is_repeat("We were on a boat."));
+        assert!(!before.is_repeat("Yes!"));
+        assert!(said(&["Yes.", "Yes!"]).is_repeat("yes"));
         let mut watch = before.watch();
         for piece in ["We w", "ere, ", " on"] {
             watch.add(piece);
-            assert!(watch.may_become_one(), "{piece}");
+            assert!(watch.may_be_repeat(), "{piece}");
         }
         watch.add(" time");
-        assert!(!watch.may_become_one());
+        assert!(!watch.may_be_repeat());
     }
 }

@@ -59,11 +59,12 @@ fn remove_bounds(schema: &mut Value) {
     }
 }
 
+/// All the values of an integer with a small range, as a JSON array.
 fn listed_range(keywords: &Map<String, Value>) -> Option<Value> {
-    let least = keywords.get("minimum")?.as_i64()?;
-    let most = keywords.get("maximum")?.as_i64()?;
-    let is_small = (0..LISTED_NUMBERS_MAX).contains(&most.checked_sub(least)?);
-    (is_small && keywords.get("type")? == "integer").then(|| (least..=most).collect())
+    let minimum = keywords.get("minimum")?.as_i64()?;
+    let maximum = keywords.get("maximum")?.as_i64()?;
+    let is_small = (0..LISTED_NUMBERS_MAX).contains(&maximum.checked_sub(minimum)?);
+    (is_small && keywords.get("type")? == "integer").then(|| (minimum..=maximum).collect())
 }
 
 #[cfg(test)]

@@ -18,10 +18,10 @@ use super::clean::Thoughts;
 use super::schema_bounds;
 use super::spec::{NamedModel, Provider};
 
-/// A smaller number in a complaint about the length of replies is about something else.
-const REPLY_TOKENS_LEAST: u32 = 512;
+/// In a complaint about the length of replies, a number below this is not taken for the provider's limit.
+const PLAUSIBLE_LIMIT_TOKENS_MIN: u32 = 512;
 
-/// OpenAI refuses a lower limit.
+/// The lowest token limit that OpenAI accepts.
 const LOWEST_LIMIT_TOKENS: u32 = 16;
 
 /// After this many replies without reasoning, a model is assumed to write none.
@@ -128,12 +128,14 @@ impl RequestSetting {
         }
     }
 
-    /// True for a setting that Parlor adds of its own accord, and so suspects if a complaint names none.
+    /// True for the settings about reasoning. Parlor adds them of its own accord, so it suspects them if a complaint
+    /// names no setting.
     const fn is_about_reasoning(self) -> bool {
         matches!(self, Self::Effort(_) | Self::ReasoningBudget)
     }
 
-    pub(super) fn is_meant_by(self, complaint: &str) -> bool {
+    /// Whether a provider's complaint mentions this setting.
+    pub(super) fn is_mentioned_in(self, complaint: &str) -> bool {
         complaint
             .split(|c: char| !c.is_alphanumeric() && c != '_')
             .any(|word| {
@@ -197,13 +199,13 @@ pub(super) struct AcceptedSettings {
     reasoning: [ReasoningLessons; CallKind::ALL.len()],
     pub(super) has_no_system_role: bool,
     /// How many more replies are requested without streaming, because a stream could not be read.
-    whole_left: u32,
+    unstreamed_replies_left: u32,
     /// How many streams in a row could not be read.
-    unread_streams: u32,
+    unreadable_streams: u32,
     /// The strongest evidence of reasoning in its replies so far.
     thoughts: Thoughts,
     /// The number of replies since the last one whose reasoning had only an end marker.
-    replies: u32,
+    replies_since_end_marker: u32,
 }
 
 impl Default for AcceptedSettings {
@@ -212,10 +214,10 @@ impl Default for AcceptedSettings {
             refused: RefusalsByProfile::default(),
             reasoning: CallKind::ALL.map(ReasoningLessons::new),
             has_no_system_role: false,
-            whole_left: 0,
-            unread_streams: 0,
+            unstreamed_replies_left: 0,
+            unreadable_streams: 0,
             thoughts: Thoughts::default(),
-            replies: 0,
+            replies_since_end_marker: 0,
         }
     }
 }
@@ -237,9 +239,10 @@ impl AcceptedSettings {
         let refused = self.refused.of(request);
         let is_usable = |setting: &S| !refused.settings.contains(setting);
 
-        let streamed = wants_stream && self.whole_left == 0 && is_usable(&S::Stream);
+        let is_streamed =
+            wants_stream && self.unstreamed_replies_left == 0 && is_usable(&S::Stream);
         // OpenAI's own models all accept the new name; compatible servers know the old one.
-        let limits = match provider {
+        let limit_names = match provider {
             Provider::OpenAi if model.url().is_none() => [S::MaxCompletionTokens, S::MaxTokens],
             Provider::OpenAi => [S::MaxTokens, S::MaxCompletionTokens],
             _ => [S::MaxTokens; 2],
@@ -265,8 +268,8 @@ impl AcceptedSettings {
                 request.seed.is_some() && provider != Provider::Anthropic,
             ),
             (S::Stop, !request.stop.is_empty()),
-            (S::StreamUsage, streamed && provider == Provider::OpenAi),
-            (S::Stream, streamed),
+            (S::StreamUsage, is_streamed && provider == Provider::OpenAi),
+            (S::Stream, is_streamed),
         ];
 
         let sampling = sampling_settings(&request.sampling).map(|(setting, _)| setting);
@@ -276,24 +279,25 @@ impl AcceptedSettings {
             .chain(sampling)
             .filter(is_usable)
             .collect();
-        chosen.extend(limits.into_iter().find(is_usable));
+        chosen.extend(limit_names.into_iter().find(is_usable));
         chosen.extend(self.effort(request, provider).map(S::Effort));
         chosen.sort_unstable();
         chosen
     }
 
-    /// The effort of a request, if it gets one.
+    /// The reasoning effort to send, if any: the one that the provider requires, or else the first that it hasn't
+    /// refused.
     pub(super) fn effort(
         &self,
         request: &ModelRequest,
         provider: Provider,
     ) -> Option<ReasoningEffort> {
         let refused = self.refused.of(request);
-        let usual = match request.fixed_effort {
+        let default_efforts = match request.fixed_effort {
             Some(ReasoningEffort::Off | ReasoningEffort::Minimal) => least_efforts(provider),
             _ => self.reasoning[request.kind as usize].efforts(provider),
         };
-        let mut efforts = request.fixed_effort.iter().chain(usual).copied();
+        let mut efforts = request.fixed_effort.iter().chain(default_efforts).copied();
 
         refused.required_effort(request).or_else(|| {
             efforts.find(|effort| !refused.settings.contains(&RequestSetting::Effort(*effort)))
@@ -310,27 +314,32 @@ impl AcceptedSettings {
         provider: Provider,
     ) -> Option<RequestSetting> {
         use RequestSetting::{Effort, MaxCompletionTokens, MaxTokens};
-        // A reply always needs a token limit, so that setting can be dropped only if its other name is still usable.
-        let known = self.refused.of(request);
-        let before = &known.settings;
-        let is_fixed =
-            |setting: &RequestSetting| known.required_effort(request).map(Effort) == Some(*setting);
+        let refusals = self.refused.of(request);
+        let already_refused = &refusals.settings;
+        let is_required = |setting: &RequestSetting| {
+            refusals.required_effort(request).map(Effort) == Some(*setting)
+        };
         let proven = &self.reasoning[request.kind as usize].proven;
 
-        let mut sent = sent.iter().filter(|setting| match setting {
-            MaxTokens => provider == Provider::OpenAi && !before.contains(&MaxCompletionTokens),
-            MaxCompletionTokens => !before.contains(&MaxTokens),
+        // A reply always needs a token limit, so that setting can be dropped only if its other name is still usable.
+        let mut droppable = sent.iter().filter(|setting| match setting {
+            MaxTokens => {
+                provider == Provider::OpenAi && !already_refused.contains(&MaxCompletionTokens)
+            }
+            MaxCompletionTokens => !already_refused.contains(&MaxTokens),
             _ => true,
         });
-        let blamed = sent
+        let blamed = droppable
             .clone()
-            .find(|setting| setting.is_meant_by(complaint))
+            .find(|setting| setting.is_mentioned_in(complaint))
             .or_else(|| {
-                sent.find(|setting| {
-                    setting.is_about_reasoning() && !is_fixed(setting) && !proven.contains(setting)
+                droppable.find(|setting| {
+                    setting.is_about_reasoning()
+                        && !is_required(setting)
+                        && !proven.contains(setting)
                 })
             });
-        let Some(&refused) = blamed.filter(|setting| !is_fixed(setting)) else {
+        let Some(&refused) = blamed.filter(|setting| !is_required(setting)) else {
             // Leaving out settings has not helped, so they may have been blamed wrongly.
             self.refused.forget(request);
             return None;
@@ -352,8 +361,11 @@ impl AcceptedSettings {
             return true;
         }
         let refused = self.refused.entry(request);
-        !std::mem::replace(&mut refused.has_retried_reasoning_budget, true)
-            && refused.settings.remove(&RequestSetting::ReasoningBudget)
+        if refused.has_retried_reasoning_budget {
+            return false;
+        }
+        refused.has_retried_reasoning_budget = true;
+        refused.settings.remove(&RequestSetting::ReasoningBudget)
     }
 
     pub(super) fn forgo_reasoning(&mut self, request: &ModelRequest) {
@@ -366,19 +378,19 @@ impl AcceptedSettings {
     }
 
     /// Remembers the nearest limit that the provider allows, if its complaint is about the `wanted` one. The complaint
-    /// may be only a field's name, in which case the number is in `said`, the provider's full message.
+    /// may be only a field's name, in which case the number is in the provider's full message.
     pub(super) fn note_refused_length(
         &mut self,
         request: &ModelRequest,
         wanted: u32,
         complaint: &str,
-        said: &str,
+        provider_message: &str,
     ) -> Option<u32> {
-        if !RequestSetting::MaxTokens.is_meant_by(complaint) {
+        if !RequestSetting::MaxTokens.is_mentioned_in(complaint) {
             return None;
         }
 
-        let complaint = format!("{complaint} {said}").replace(',', "");
+        let complaint = format!("{complaint} {provider_message}").replace(',', "");
         if wanted < LOWEST_LIMIT_TOKENS && complaint.contains(&LOWEST_LIMIT_TOKENS.to_string()) {
             self.refused.entry(request).reply_tokens_min = LOWEST_LIMIT_TOKENS;
             return Some(LOWEST_LIMIT_TOKENS);
@@ -387,35 +399,36 @@ impl AcceptedSettings {
         let allowed = complaint
             .split(|c: char| !c.is_ascii_digit())
             .filter_map(|digits| digits.parse::<u32>().ok())
-            .filter(|tokens| (REPLY_TOKENS_LEAST..wanted).contains(tokens));
+            .filter(|tokens| (PLAUSIBLE_LIMIT_TOKENS_MIN..wanted).contains(tokens));
         // Gemini states the first number that is too large, so round an odd number down.
-        let most = allowed.max()? & !1;
-        self.refused.entry(request).reply_tokens_max = Some(most);
-        Some(most)
+        let tokens_max = allowed.max()? & !1;
+        self.refused.entry(request).reply_tokens_max = Some(tokens_max);
+        Some(tokens_max)
     }
 
     /// Learns from a successful reply.
-    pub(super) fn answered(&mut self, kind: CallKind, sent: &[RequestSetting]) {
+    pub(super) fn note_success(&mut self, kind: CallKind, sent: &[RequestSetting]) {
         self.reasoning(kind).proven.extend(sent);
         if sent.contains(&RequestSetting::Stream) {
-            self.unread_streams = 0;
+            self.unreadable_streams = 0;
         } else {
-            self.whole_left = self.whole_left.saturating_sub(1);
+            self.unstreamed_replies_left = self.unstreamed_replies_left.saturating_sub(1);
         }
     }
 
     /// Learns from a reply's text how the model marks its reasoning.
-    pub(super) fn wrote(&mut self, thoughts: Thoughts) {
+    pub(super) fn note_thoughts(&mut self, thoughts: Thoughts) {
         self.thoughts = self.thoughts.max(thoughts);
-        self.replies = match thoughts {
+        self.replies_since_end_marker = match thoughts {
             Thoughts::EndAlone => 0,
-            Thoughts::None | Thoughts::Marked => self.replies.saturating_add(1),
+            Thoughts::None | Thoughts::Marked => self.replies_since_end_marker.saturating_add(1),
         };
     }
 
     /// Whether its replies may start with reasoning. Official endpoints keep it out of the text.
     fn thinks_aloud(&self, is_official: bool) -> ThinksAloud {
-        match (self.thoughts, self.replies) {
+        match (self.thoughts, self.replies_since_end_marker) {
+            // A model that has once used an end marker alone is never fully trusted again.
             (Thoughts::EndAlone, 0) => ThinksAloud::Perhaps,
             (Thoughts::EndAlone, 1..PLAIN_REPLIES) => ThinksAloud::Unknown,
             (Thoughts::EndAlone, _) => ThinksAloud::Hardly,
@@ -428,30 +441,33 @@ impl AcceptedSettings {
 
     /// True if its replies start with reasoning that has only an end marker.
     pub(super) fn begins_with_thoughts(&self) -> bool {
-        self.thoughts == Thoughts::EndAlone && self.replies == 0
+        self.thoughts == Thoughts::EndAlone && self.replies_since_end_marker == 0
     }
 
     /// Records that the response to a streaming request was not a stream. Either the server can't stream, or it
     /// happened to send an error. So streaming is tried again, at growing intervals.
-    pub(super) fn could_not_stream(&mut self) {
-        if self.whole_left == 0 {
-            self.whole_left = 8_u32.saturating_pow(self.unread_streams).saturating_mul(2);
-            self.unread_streams += 1;
+    pub(super) fn note_unreadable_stream(&mut self) {
+        if self.unstreamed_replies_left == 0 {
+            // The intervals are 2, 16, 128 and so on replies.
+            self.unstreamed_replies_left = 8_u32
+                .saturating_pow(self.unreadable_streams)
+                .saturating_mul(2);
+            self.unreadable_streams += 1;
         }
     }
 
     /// Records any other failure. If the request was not streamed, streaming was not the cause. Streaming stays off
     /// until a request succeeds, because an error that comes with a 200 can be read only without it.
-    pub(super) fn failed(&mut self, sent: &[RequestSetting]) {
+    pub(super) fn note_failure(&mut self, sent: &[RequestSetting]) {
         if !sent.contains(&RequestSetting::Stream) {
-            self.whole_left = self.whole_left.min(1);
-            self.unread_streams = 0;
+            self.unstreamed_replies_left = self.unstreamed_replies_left.min(1);
+            self.unreadable_streams = 0;
         }
     }
 
     pub(super) fn habits(&self, model: &NamedModel) -> ModelHabits {
-        let stream = (self.unread_streams > 0).then_some(&RequestSetting::Stream);
-        let refused = self.refused.own();
+        let refused_stream = (self.unreadable_streams > 0).then_some(&RequestSetting::Stream);
+        let refused = self.refused.refused_in_own_requests();
 
         let answers = &self.reasoning[CallKind::Answer as usize];
         let effort = answers
@@ -461,11 +477,11 @@ impl AcceptedSettings {
             .map(RequestSetting::Effort)
             .find(|setting| !refused.contains(setting));
         let budget = (answers.budget().tokens > 0).then_some(RequestSetting::ReasoningBudget);
-        let mut next = effort.into_iter().chain(budget);
+        let mut next_settings = effort.into_iter().chain(budget);
 
         let mut refused_settings: Vec<_> = refused
             .iter()
-            .chain(stream)
+            .chain(refused_stream)
             .map(|setting| setting.name(model.provider()))
             .collect();
         refused_settings.dedup();
@@ -473,7 +489,7 @@ impl AcceptedSettings {
             refused_settings,
             has_cache_marks: MarkStyle::of(model).is_some()
                 && !refused.contains(&RequestSetting::CacheMarks),
-            has_untried_settings: next.any(|setting| !answers.proven.contains(&setting)),
+            has_untried_settings: next_settings.any(|setting| !answers.proven.contains(&setting)),
             reasoning_budgets: ReasoningBudgets(
                 self.reasoning.each_ref().map(ReasoningLessons::budget),
             ),

@@ -75,7 +75,7 @@ impl Provider {
     }
 
     /// The default endpoint, used unless a spec names another.
-    const fn home(self) -> &'static str {
+    const fn default_base(self) -> &'static str {
         match self {
             Self::Gemini => "https://generativelanguage.googleapis.com/v1beta",
             Self::OpenAi => "https://api.openai.com/v1",
@@ -157,9 +157,9 @@ impl NamedModel {
         let provider = Provider::ALL
             .into_iter()
             .find(|known| known.as_str() == provider)
-            .ok_or_else(|| SpecError::Provider(shown(provider)))?;
-        // What follows the @ is then most likely an address without its scheme. Taking it for a part of the name would
-        // send the talk to the provider's own address instead.
+            .ok_or_else(|| SpecError::Provider(safe_excerpt(provider)))?;
+        // Whatever follows the `@` is most likely an address without its scheme. If it were taken for a part of the
+        // name, the talk would be sent to the provider's own address instead.
         if url.is_none() && model.contains('@') {
             return Err(wrong_url(WITHOUT_SCHEME));
         }
@@ -186,7 +186,7 @@ impl NamedModel {
     }
 
     /// Another model at the same endpoint. `None` if `name` is invalid.
-    pub(super) fn renamed(&self, name: &str) -> Option<Self> {
+    pub(super) fn with_model_name(&self, name: &str) -> Option<Self> {
         Self::new(self.provider.as_str(), name, self.url()).ok()
     }
 
@@ -202,7 +202,7 @@ impl NamedModel {
 
     /// True at the provider's own address, whether or not the spec spells it out.
     pub fn is_at_home(&self) -> bool {
-        self.base() == self.provider.home()
+        self.base() == self.provider.default_base()
     }
 
     /// True for an address without TLS. Only a server on the same machine or network is assumed to work without it.
@@ -233,7 +233,7 @@ impl NamedModel {
     /// without a path gets the API's default path.
     pub fn base(&self) -> String {
         let Some(url) = &self.url else {
-            return self.provider.home().to_owned();
+            return self.provider.default_base().to_owned();
         };
         match url.split_once("://") {
             Some((_, rest)) if !rest.contains('/') => format!("{url}{}", self.provider.path()),
@@ -259,11 +259,11 @@ impl FromStr for ModelSpec {
         }
         let (name, url) = match text.find(ADDRESS_MARK) {
             None => (text, None),
-            Some(at) => (&text[..at], Some(&text[at + 1..])),
+            Some(mark) => (&text[..mark], Some(&text[mark + 1..])),
         };
         let (provider, model) = name
             .split_once(':')
-            .ok_or_else(|| SpecError::Form(shown(name)))?;
+            .ok_or_else(|| SpecError::Form(safe_excerpt(name)))?;
         NamedModel::new(provider, model, url).map(Self::Named)
     }
 }
@@ -301,16 +301,16 @@ impl fmt::Display for NamedModel {
     }
 }
 
-fn wrong_url(why: impl Into<String>) -> SpecError {
-    SpecError::Url(why.into())
+fn wrong_url(problem: impl Into<String>) -> SpecError {
+    SpecError::Url(problem.into())
 }
 
 fn check_model(model: &str) -> Result<(), SpecError> {
-    let why = if model.is_empty() {
+    let problem = if model.is_empty() {
         "it is empty"
     } else if model.chars().count() > MODEL_CHARS_MAX {
         "it is longer than 200 characters"
-    } else if model.contains(|c: char| c.is_control() || c.is_whitespace() && c != ' ') {
+    } else if model.contains(|c: char| c.is_control() || (c.is_whitespace() && c != ' ')) {
         "it has a character that can't be printed"
     } else if model.trim() != model {
         "it begins or ends with a space"
@@ -322,7 +322,7 @@ fn check_model(model: &str) -> Result<(), SpecError> {
     } else {
         return Ok(());
     };
-    Err(SpecError::Model(shown(model), why))
+    Err(SpecError::Model(safe_excerpt(model), problem))
 }
 
 /// Validates and normalizes an address, removing any trailing slash.
@@ -346,8 +346,8 @@ fn check_url(text: &str) -> Result<String, SpecError> {
     Ok(url.as_str().trim_end_matches('/').to_owned())
 }
 
-/// `text`, made safe to quote in an error. What follows an `@` may be an address with a password.
-fn shown(text: &str) -> String {
+/// `text`, made safe to quote in an error. It is cut at an `@`, because an address with a password may follow.
+fn safe_excerpt(text: &str) -> String {
     text.chars()
         .take_while(|c| *c != '@')
         .filter(|c| !c.is_control())

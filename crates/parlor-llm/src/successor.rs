@@ -46,22 +46,29 @@ impl ModelWithSuccessor {
 
     /// The successor, looked up once. If the list can't be fetched, the next call tries again.
     async fn successor(&self) -> Option<&Client> {
-        let found = self.successor.get_or_try_init(|| self.find()).await;
-        if let Err(error) = &found {
+        let result = self
+            .successor
+            .get_or_try_init(|| self.find_successor())
+            .await;
+        if let Err(error) = &result {
             tracing::warn!(
                 model = self.first.name(),
                 error,
                 "the default model was retired, and the provider's list of models can't be read"
             );
         }
-        found.ok()?.as_ref()
+        result.ok()?.as_ref()
     }
 
-    async fn find(&self) -> Result<Option<Client>, String> {
-        let listed = self.first.listed().await.map_err(|error| error.message)?;
+    async fn find_successor(&self) -> Result<Option<Client>, String> {
+        let listed = self
+            .first
+            .listed_models()
+            .await
+            .map_err(|error| error.message)?;
         let retired = &self.first.transport.model;
-        let successor = newest(&listed, retired.model())
-            .and_then(|name| retired.renamed(name))
+        let successor = newest_flash_model(&listed, retired.model())
+            .and_then(|name| retired.with_model_name(name))
             .map(|named| self.first.sibling(&named))
             .transpose()
             .map_err(|error| error.to_string())?;
@@ -113,29 +120,29 @@ impl Model for ModelWithSuccessor {
         mut sink: Option<&mut dyn ReplySink>,
     ) -> Result<Completion, ModelError> {
         let current = self.current();
-        let done = current.complete(request, reborrowed(&mut sink)).await;
+        let result = current.complete(request, reborrowed(&mut sink)).await;
 
-        let is_model_gone = done
+        let is_model_gone = result
             .as_ref()
             .is_err_and(|error| error.kind == ModelFault::UnknownModel);
         let is_first_model = std::ptr::eq(current, &self.first);
         if !is_model_gone || !is_first_model {
-            return done;
+            return result;
         }
         match self.successor().await {
             Some(successor) => successor.complete(request, sink).await,
-            None => done,
+            None => result,
         }
     }
 }
 
-/// The newest stable "flash" model other than `gone`. On a tie the cheaper one wins. Google
-/// names stable models by version and kind only; previews and image or voice models have longer names.
-fn newest<'l>(listed: &'l [String], gone: &str) -> Option<&'l str> {
+/// The newest stable "flash" model other than `retired`, or else one of Google's aliases for it. On a tie the cheaper
+/// one wins. Google names stable models by version and kind only; previews and image or voice models have longer names.
+fn newest_flash_model<'l>(listed: &'l [String], retired: &str) -> Option<&'l str> {
     let names: Vec<&str> = listed
         .iter()
         .map(String::as_str)
-        .filter(|name| *name != gone)
+        .filter(|name| *name != retired)
         .collect();
     names
         .iter()
@@ -176,7 +183,7 @@ mod tests {
 
     fn chosen(names: &[&str]) -> Option<String> {
         let listed: Vec<_> = names.iter().map(|name| (*name).to_owned()).collect();
-        newest(&listed, "gemini-3.5-flash-lite").map(str::to_owned)
+        newest_flash_model(&listed, "gemini-3.5-flash-lite").map(str::to_owned)
     }
 
     #[test]

@@ -24,7 +24,7 @@ pub(super) async fn estimate(
         SummarySubject::Person => SUMMARY_TOKENS_USUAL,
         SummarySubject::Story => story.summary_tokens,
     };
-    let written = budget as u64 * WRITTEN_PERCENT / 100;
+    let summary_tokens = budget as u64 * WRITTEN_PERCENT / 100;
 
     let mut calls = 0;
     let mut tokens = TokenCount::default();
@@ -40,10 +40,12 @@ pub(super) async fn estimate(
         };
 
         // Each call after the first also reads the summary so far.
-        let read = request.tokens() as u64 * LIKELY_PERCENT / 100 + written * calls.min(1);
-        tokens += TokenCount::new(read, written);
+        let summary_so_far = if calls == 0 { 0 } else { summary_tokens };
+        let read = request.tokens() as u64 * LIKELY_PERCENT / 100 + summary_so_far;
+        tokens += TokenCount::new(read, summary_tokens);
         calls += 1;
         lines = rest;
+        // A long chat takes many rounds, which must not block the runtime.
         tokio::task::yield_now().await;
     }
 

@@ -17,12 +17,8 @@ pub(super) fn offer_tokens(form: &ReplyForm) -> usize {
         .map(|tool| {
             let schema = tool.parameters.as_ref().map(ToString::to_string);
             let texts = [Some(&tool.name), tool.description.as_ref(), schema.as_ref()];
-            TOOL_TOKENS
-                + texts
-                    .into_iter()
-                    .flatten()
-                    .map(|text| estimate(text))
-                    .sum::<usize>()
+            let text_tokens: usize = texts.into_iter().flatten().map(|text| estimate(text)).sum();
+            TOOL_TOKENS + text_tokens
         })
         .sum()
 }

@@ -56,6 +56,7 @@ use plan::RequestPlan;
 /// creating one visits every logging call site in the program.
 static NO_LOG: LazyLock<Dispatch> = LazyLock::new(|| Dispatch::new(NoSubscriber::default()));
 
+/// The reply to one request. Its fields mean the same as those of a [`Completion`](super::model::Completion).
 pub(super) struct Reply {
     pub(super) text: String,
     pub(super) calls: Vec<ToolCall>,
@@ -107,6 +108,7 @@ struct Learned {
     window: ContextWindow,
 }
 
+/// The connection to one model, and what has been learned about that model.
 pub(super) struct Transport {
     pub(super) model: NamedModel,
     /// Provider and model.
@@ -115,8 +117,8 @@ pub(super) struct Transport {
     key: Option<ProviderKey>,
     pub(super) http: reqwest::Client,
     genai: genai::Client,
-    plain: ServiceTarget,
-    streamed: ServiceTarget,
+    plain_target: ServiceTarget,
+    streamed_target: ServiceTarget,
     learned: Mutex<Learned>,
     context: ReportedContext,
     pub(super) entry: ListEntry,
@@ -134,15 +136,15 @@ impl Transport {
             .with_reqwest(http.clone())
             .build()
             .map_err(|error| ClientBuildError::Http(error.to_string()))?;
-        let (plain, streamed) = wire::addresses(&model);
+        let (plain_url, streamed_url) = wire::addresses(&model);
         Ok(Self {
             name: model.name(),
             host: model.host(),
             key: keys.of(&model).cloned(),
             http,
             genai,
-            plain: wire::target(&model, plain),
-            streamed: wire::target(&model, streamed),
+            plain_target: wire::target(&model, plain_url),
+            streamed_target: wire::target(&model, streamed_url),
             learned: Mutex::default(),
             context: ReportedContext::default(),
             entry: ListEntry::default(),
@@ -151,19 +153,18 @@ impl Transport {
         })
     }
 
-    /// Sends one request. `left` is the time that the call has left. A panic in the library counts as an unreadable
-    /// reply.
+    /// Sends one request. A panic in the library counts as an unreadable reply.
     pub(super) async fn send(
         &self,
         request: &ModelRequest,
         sink: Option<&mut dyn ReplySink>,
         slot: &CallSlot<'_>,
-        left: Duration,
+        time_left: Duration,
         now: DateTime<Utc>,
     ) -> Result<Reply, AttemptError> {
         if request.wants_embeddings {
-            let reply = self.embed(request, left, now).await?;
-            slot.begin();
+            let reply = self.embed(request, time_left, now).await?;
+            slot.note_reply_begun();
             return Ok(reply);
         }
 
@@ -177,12 +178,13 @@ impl Transport {
             request: Some(request),
             ..self.errors(now)
         };
-        let left = left.saturating_sub(started.elapsed());
-        let mut attempt = ModelAttempt::new(self, &plan, errors, slot, left);
+        let time_left = time_left.saturating_sub(started.elapsed());
+        let mut attempt = ModelAttempt::new(self, &plan, errors, slot, time_left);
         let time_max = attempt.time_max();
         let guarded = AssertUnwindSafe(attempt.run(sink))
             .catch_unwind()
             .with_subscriber(NO_LOG.clone());
+        // If the reply and the timeout are ready together, the reply wins.
         let ended = tokio::select! {
             biased;
             ended = guarded => Some(ended),
@@ -191,30 +193,31 @@ impl Transport {
 
         let outcome = match ended {
             Some(Ok(outcome)) => outcome,
-            Some(Err(_)) => Err(attempt.failure(ModelFault::Garbage, UNREADABLE)),
-            None => Err(attempt.fell_silent()),
+            Some(Err(_panic)) => Err(attempt.failure(ModelFault::Garbage, UNREADABLE)),
+            None => Err(attempt.timeout_failure()),
         };
-        let tokens = attempt.incoming.tokens(plan.prompt_tokens);
-        let sent = plan.sent_to(self.model.provider());
+        let reported_tokens = attempt.incoming.tokens(plan.prompt_tokens);
+        let sent_settings = plan.sent_to(self.model.provider());
 
         match outcome {
             Ok(is_cut) => {
-                slot.begin();
+                slot.note_reply_begun();
                 let answer_end = attempt.answer_end();
                 let is_unfinished = attempt.incoming.is_unfinished();
                 let mut reply = Reply {
                     version: attempt.incoming.version,
-                    sent: Some(sent),
+                    sent: Some(sent_settings),
                     text: attempt.incoming.text,
                     calls: attempt.incoming.calls.lock().finished(),
                     embeddings: Vec::new(),
                     is_cut,
                     next_reasoning_budget: None,
-                    tokens: tokens.unwrap_or_default(),
+                    tokens: reported_tokens.unwrap_or_default(),
                 };
                 let took = slot.due_since().elapsed();
                 self.learn_from_reply(&plan, &mut reply, is_unfinished, took, now);
 
+                // The model has written more than the answer may have, which was possible within the reasoning budget.
                 if let Some(end) = answer_end {
                     reply.text.truncate(end);
                     reply.calls.clear();
@@ -229,21 +232,24 @@ impl Transport {
                     failure.error.kind = ModelFault::ServerError;
                 }
 
+                // A request that the model has processed is billed. If no count has arrived, assume that the model has
+                // read the prompt and reasoned as usual, or to the end of its budget if it timed out.
                 let reasoning = match failure.error.kind {
                     ModelFault::Timeout => plan.reasoning_tokens(),
                     _ => plan.reasoning_tokens().min(request.reasoning_budget.needed),
                 };
-                let usual = TokenCount::new(plan.prompt_tokens as u64, reasoning.into());
-                let presumed = failure.is_processed.then_some(usual);
-                failure.error.spent = tokens.or(presumed).unwrap_or_default();
+                let estimated = TokenCount::new(plan.prompt_tokens as u64, reasoning.into());
+                let presumed = failure.is_processed.then_some(estimated);
+                failure.error.spent = reported_tokens.or(presumed).unwrap_or_default();
                 let effort = effort_in(&plan.settings);
                 let mut failure = tools::reclassify(failure, request, self.model.model(), effort);
-                failure.error.sent = Some(Box::new(sent));
+                failure.error.sent = Some(Box::new(sent_settings));
                 Err(self.learn_from_failure(&plan, failure, now))
             }
         }
     }
 
+    /// Adapts a request to what has been learned about the model.
     fn plan<'r>(
         &self,
         request: &'r ModelRequest,
@@ -301,7 +307,7 @@ impl Transport {
         now: DateTime<Utc>,
     ) -> Result<(), RequestFailure> {
         let reported = self.reported_context().await;
-        let has_own_size = reported.is_some_and(|size| size.is_fixed);
+        let has_fixed_size = reported.is_some_and(|size| size.is_fixed);
         // A larger window takes memory and reloads the model, so it doesn't grow for reasoning tokens that may not be
         // needed.
         let reasoning_tokens = plan
@@ -316,20 +322,22 @@ impl Transport {
             now,
         );
 
-        if plan.prompt_tokens
-            > prompt_size::prompt_budget(window, plan.request.tokens_out_max) as usize
-        {
-            let what = format!("has room for {window} tokens (num_ctx), too few for this prompt");
-            let error = self.errors(now).error(ModelFault::TooLong, &what);
+        let prompt_budget = prompt_size::prompt_budget(window, plan.request.tokens_out_max);
+        if plan.prompt_tokens > prompt_budget as usize {
+            let problem =
+                format!("has room for {window} tokens (num_ctx), too few for this prompt");
+            let error = self.errors(now).error(ModelFault::TooLong, &problem);
             let clue = Clue::TooLong(Some(StatedSize::of_context(window)));
-            return Err(RequestFailure::from(error).with(clue));
+            return Err(RequestFailure::from(error).with_clue(clue));
         }
 
         let was_cramped = plan.is_cramped;
         plan.fit_into(window);
         plan.fit_into_reported(window);
+        // Fitting has marked the plan as cramped if it had to shorten the reply. That counts only if the window can't
+        // grow to what is needed, because otherwise a later request simply gets a larger one.
         plan.is_cramped =
-            was_cramped || needed > window as usize || has_own_size && plan.is_cramped;
+            was_cramped || needed > window as usize || (has_fixed_size && plan.is_cramped);
         plan.window = Some(window);
         Ok(())
     }
@@ -355,13 +363,13 @@ impl Transport {
             reported.map(|size| size.tokens),
             learned.window.ceiling(now),
         ];
-        let known = sizes.into_iter().flatten().min();
-        learned.size.context_tokens(known, now)
+        let smallest = sizes.into_iter().flatten().min();
+        learned.size.context_tokens(smallest, now)
     }
 
     async fn reported_context(&self) -> Option<ContextSize> {
         self.context
-            .of(&self.model, &self.entry, &self.http, &self.options)
+            .size(&self.model, &self.entry, &self.http, &self.options)
             .await
     }
 

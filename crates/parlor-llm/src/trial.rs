@@ -31,22 +31,22 @@ pub async fn try_out(
         ..ModelRequest::default()
     };
     let speakers = Speakers::new("Parlor", &Arc::default(), []);
-    let before = SaidBefore::default();
+    let earlier_lines = SaidBefore::default();
 
-    let mut asked = 0;
+    let mut calls = 0;
     loop {
         let chars_max = limits.line_chars_max as usize;
         let stream = Stream::new(&speakers, chars_max, model.habits().thinks_aloud);
-        let mut draft = LineDraft::new(stream, &before, None);
+        let mut draft = LineDraft::new(stream, &earlier_lines, None);
         request.reasoning_budget = model.habits().reasoning_budgets.of(request.kind);
         let result = model.complete(&request, Some(&mut draft)).await;
 
-        asked += 1;
+        calls += 1;
         let would_differ = match &result {
             Ok(_) => model.habits().has_untried_settings,
             Err(error) => error.next_reasoning_budget.is_some(),
         };
-        if asked == TRIAL_CALLS_MAX || !would_differ {
+        if calls == TRIAL_CALLS_MAX || !would_differ {
             return Ok(draft.finish(&result?));
         }
     }

@@ -29,10 +29,12 @@ pub(super) async fn estimate(
     let limits = call.limits().await;
 
     let filled = u64::from(limits.context_tokens_max) * FILLED_PERCENT / 100;
+    // The counts are rounded down to hundreds and fifties, since they are shown as rough figures.
     let tokens_in = u32::try_from(filled / 100 * 100).unwrap_or(u32::MAX);
     let tokens_out = REPLY_TOKENS.min(limits.reply_tokens_max);
     let tokens = TokenCount::new(tokens_in.into(), tokens_out.into());
     let check_tokens_in = u32::try_from(typical_check_tokens() / 50 * 50).unwrap_or(u32::MAX);
+    // The reply to a check is one token: yes or no.
     let check = TokenCount::new(check_tokens_in.into(), 1);
     TypicalAnswer {
         tokens_in_max: limits.context_tokens_max,

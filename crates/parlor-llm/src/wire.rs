@@ -26,9 +26,11 @@ pub(super) fn chat_options(
 ) -> ChatOptions {
     let provider = model.provider();
     let tokens = reply_tokens(request, settings);
-    let mut options = ChatOptions::default().with_capture_usage(
-        provider != Provider::OpenAi || settings.contains(&RequestSetting::StreamUsage),
-    );
+    // Servers with OpenAI's API report the usage of a stream only on request, which some of them refuse.
+    let captures_usage =
+        provider != Provider::OpenAi || settings.contains(&RequestSetting::StreamUsage);
+    let mut options = ChatOptions::default().with_capture_usage(captures_usage);
+    // The library merges these fields into the body that it builds.
     let mut body = json!({});
 
     if matches!(provider, Provider::OpenAi | Provider::Anthropic) {
@@ -57,7 +59,7 @@ pub(super) fn chat_options(
     }
     if let Some(format) = tools::add_form(&mut body, &request.form, provider) {
         options = options.with_response_format(format);
-        // The library leaves out Gemini's JSON without a schema.
+        // The library doesn't ask Gemini for JSON unless there is a schema, so the settings are written here.
         if provider == Provider::Gemini {
             body["generationConfig"] = generation_config(&options);
         }
@@ -74,6 +76,8 @@ pub(super) fn chat_options(
         add_effort(&mut body, effort, provider, &options);
     }
 
+    // The seed and the further parameters go into Gemini's `generationConfig`, which replaces the library's and so has
+    // to repeat its settings.
     if provider == Provider::Gemini
         && (settings.contains(&RequestSetting::Seed) || !further.is_empty())
         && samplers(&mut body, provider).is_null()
@@ -145,11 +149,12 @@ fn add_penalties(
         {
             continue;
         }
-        let place = samplers(body, provider);
-        if place.is_null() {
-            *place = generation_config(options);
+        let config = samplers(body, provider);
+        // Only Gemini's settings can still be missing here.
+        if config.is_null() {
+            *config = generation_config(options);
         }
-        place[setting.name(provider)] = json!(value);
+        config[setting.name(provider)] = json!(value);
     }
 }
 
@@ -208,7 +213,8 @@ pub(super) fn addresses(model: &NamedModel) -> (String, String) {
     (url.clone(), url)
 }
 
-/// Passes the full URL and none of the library's headers, because the HTTP client holds the key.
+/// Where the library is to send requests. It gets the full URL and adds no headers, because the HTTP client holds the
+/// key.
 ///
 /// The library picks settings by model name, and its knowledge of names is soon outdated. So it is given a name for
 /// which it passes settings through unchanged. The real name bypasses it, in the URL or through [`chat_options`] in the

@@ -40,10 +40,10 @@ impl Call<'_> {
         wanted: LineWanted<'_>,
     ) -> Result<Utterance, ModelError> {
         if ChatLayout::is_overfull(wanted.prompt, &self.limits().await) {
-            let what =
+            let problem =
                 "has too small a context for a client's system messages, tools and last line";
-            let what = format!("{} {what}", self.model.name());
-            return Err(ModelError::new(ModelFault::TooLong, what));
+            let message = format!("{} {problem}", self.model.name());
+            return Err(ModelError::new(ModelFault::TooLong, message));
         }
 
         let client_tokens_max = wanted
@@ -63,7 +63,11 @@ impl Call<'_> {
         };
 
         // Text that the model writes instead of a required call is not an answer, and must not be shown as one.
-        let watcher = wanted.watcher.filter(|_| !client.form.must_call());
+        let watcher = if client.form.must_call() {
+            None
+        } else {
+            wanted.watcher
+        };
         if client.form.json.is_some() {
             let reader = JsonReplyReader::new(watcher);
             return Ok(self.ask(request, reader).await?.value);
@@ -85,9 +89,9 @@ impl Call<'_> {
         form: &ReplyForm,
         limit: ReplyLimit,
     ) -> Result<Utterance, ModelError> {
-        let before = SaidBefore::of(wanted.prompt, wanted.speakers);
+        let earlier_lines = SaidBefore::of(wanted.prompt, wanted.speakers);
         let reader = CallingReader {
-            line: SpeechReader::new(wanted, &before),
+            line: SpeechReader::new(wanted, &earlier_lines),
             calls_in_text: WrittenCalls::new(wanted.prompt),
             is_for_client: wanted.prompt.client().is_some(),
             form,
@@ -126,18 +130,21 @@ fn answer(text: String, reply: &Completion) -> Utterance {
 
 /// Lets `correct` append to the last user turn, while the results of tool calls stay at the end of the request.
 fn before_results(request: &mut ModelRequest, correct: impl FnOnce(&mut ModelRequest)) {
-    let last = request
+    let last_user_turn = request
         .turns
         .iter()
         .rposition(|turn| turn.role == TurnRole::User);
-    let rounds = request.turns.split_off(last.map_or(0, |last| last + 1));
+    let tool_rounds = request
+        .turns
+        .split_off(last_user_turn.map_or(0, |index| index + 1));
     correct(request);
-    request.turns.extend(rounds);
+    request.turns.extend(tool_rounds);
 }
 
 /// Reads an ordinary line, together with any tool calls that follow it or replace it.
 struct CallingReader<'a> {
     line: SpeechReader<'a>,
+    /// Finds the calls that a model writes into its text instead of making them properly.
     calls_in_text: WrittenCalls<'a>,
     is_for_client: bool,
     form: &'a ReplyForm,
@@ -148,8 +155,8 @@ struct CallingReader<'a> {
 impl ReplyReader for CallingReader<'_> {
     type Value = Utterance;
 
-    fn correct(&self, request: &mut ModelRequest) {
-        before_results(request, |request| self.line.correct(request));
+    fn add_correction(&self, request: &mut ModelRequest) {
+        before_results(request, |request| self.line.add_correction(request));
     }
 
     fn begin(&mut self, model: &dyn Model) -> Option<&mut dyn ReplySink> {
@@ -164,17 +171,17 @@ impl ReplyReader for CallingReader<'_> {
         let reply_hit_limit = reply.is_cut && self.has_client_limit;
         let mut are_calls_readable = reply.calls.iter().all(has_readable_arguments);
         if let Some((speech, calls)) = self.calls_in_text.split(&reply.text) {
-            are_calls_readable &= calls.iter().all(|call| self.calls_in_text.is_whole(call));
+            are_calls_readable &= calls.iter().all(|call| self.calls_in_text.is_valid(call));
             reply.text = speech.to_owned();
             reply.calls.extend(calls);
-            // The limit has ended the call, and not the speech before it.
+            // If the reply was cut, the cut is in the call, so the speech before it is complete.
             reply.is_cut = false;
         }
 
         // An API client must never get an unreadable call, so the model is asked once more, or else all calls are dropped.
         // A character's action needs neither, because it goes back to the model as a failed call.
         if self.is_for_client && !are_calls_readable {
-            if !reply_hit_limit && self.line.send_back(BROKEN_CALL_HINT) {
+            if !reply_hit_limit && self.line.retry_with_hint(BROKEN_CALL_HINT) {
                 return Err("wrote a tool call that can't be read".to_owned());
             }
             reply.calls.clear();
@@ -210,14 +217,17 @@ impl ReplySink for CallingReader<'_> {
         if !self.has_line_ended {
             let released = self
                 .calls_in_text
-                .is_watching()
+                .has_tools()
                 .then(|| self.calls_in_text.release(piece));
             let piece = released.as_deref().unwrap_or(piece);
+            // Text that may be the beginning of a written call has been held back from the line.
             let sink = self.line.sink();
             self.has_line_ended = sink.is_some_and(|sink| sink.take(piece).is_break());
         }
-        // An action that follows the cut would rest on what the model has made up for somebody else.
-        if self.has_line_ended && !(self.is_for_client && self.form.may_call()) {
+        // Once the line has ended, the rest is needed only for a client's calls. A character's action after that point
+        // would rest on what the model has made up for somebody else.
+        let waits_for_calls = self.is_for_client && self.form.may_call();
+        if self.has_line_ended && !waits_for_calls {
             return ControlFlow::Break(());
         }
         ControlFlow::Continue(())
@@ -235,8 +245,9 @@ impl ReplySink for CallingReader<'_> {
 struct JsonReplyReader<'a> {
     watcher: Option<&'a mpsc::Sender<String>>,
     /// Whether the reply begins as JSON; `None` until it begins.
-    is_bare: Option<bool>,
+    begins_as_json: Option<bool>,
     unsent: String,
+    /// The watcher has received a part of the reply.
     is_seen: bool,
     /// The first reply was not JSON.
     asks_again: bool,
@@ -246,7 +257,7 @@ impl<'a> JsonReplyReader<'a> {
     fn new(watcher: Option<&'a mpsc::Sender<String>>) -> Self {
         Self {
             watcher,
-            is_bare: None,
+            begins_as_json: None,
             unsent: String::new(),
             is_seen: false,
             asks_again: false,
@@ -261,7 +272,7 @@ fn is_json(text: &str) -> bool {
 impl ReplyReader for JsonReplyReader<'_> {
     type Value = Utterance;
 
-    fn correct(&self, request: &mut ModelRequest) {
+    fn add_correction(&self, request: &mut ModelRequest) {
         before_results(request, |request| {
             if self.asks_again
                 && let Some(last) = request.turns.last_mut()
@@ -301,18 +312,18 @@ impl ReplyReader for JsonReplyReader<'_> {
 
 impl ReplySink for JsonReplyReader<'_> {
     fn take(&mut self, mut piece: &str) -> ControlFlow<()> {
-        if self.is_bare.is_none() {
+        if self.begins_as_json.is_none() {
             piece = piece.trim_start();
-            self.is_bare = piece.chars().next().map(|first| first == '{');
+            self.begins_as_json = piece.chars().next().map(|first| first == '{');
         }
 
-        if self.is_bare == Some(true)
+        if self.begins_as_json == Some(true)
             && let Some(watcher) = self.watcher
         {
             self.unsent.push_str(piece);
             // A slow watcher receives larger pieces.
-            if let Ok(place) = watcher.try_reserve() {
-                place.send(std::mem::take(&mut self.unsent));
+            if let Ok(permit) = watcher.try_reserve() {
+                permit.send(std::mem::take(&mut self.unsent));
                 self.is_seen = true;
             }
         }
@@ -320,7 +331,7 @@ impl ReplySink for JsonReplyReader<'_> {
     }
 
     fn restart(&mut self) -> bool {
-        self.is_bare = None;
+        self.begins_as_json = None;
         self.unsent.clear();
         !self.is_seen
     }

@@ -10,7 +10,7 @@ pub(crate) fn unfenced(text: &str) -> &str {
         return text;
     }
     let inside = fenced.split("```").next().unwrap_or(fenced);
-    // The language follows the opening fence: ```json
+    // Skip the language that may follow the opening fence, as in ```json.
     let word_end = inside
         .find(|c: char| !c.is_ascii_alphanumeric())
         .unwrap_or(0);

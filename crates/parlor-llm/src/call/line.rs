@@ -28,15 +28,16 @@ impl Call<'_> {
         prompt: impl Fn(&PromptLimits) -> ModelRequest + Sync,
         wanted: LineWanted<'_>,
     ) -> Result<Utterance, ModelError> {
-        let before = SaidBefore::of(wanted.prompt, wanted.speakers);
-        let reader = SpeechReader::new(wanted, &before);
+        let earlier_lines = SaidBefore::of(wanted.prompt, wanted.speakers);
+        let reader = SpeechReader::new(wanted, &earlier_lines);
         Ok(self.ask(prompt, reader).await?.value)
     }
 }
 
+/// Reads a reply as a character's line, and remembers why it was rejected, for the next request.
 pub(super) struct SpeechReader<'a> {
     wanted: LineWanted<'a>,
-    before: &'a SaidBefore,
+    earlier_lines: &'a SaidBefore,
     draft: Option<LineDraft<'a>>,
     /// What was wrong with the last reply.
     hint: Option<String>,
@@ -45,10 +46,10 @@ pub(super) struct SpeechReader<'a> {
 }
 
 impl<'a> SpeechReader<'a> {
-    pub(super) fn new(wanted: LineWanted<'a>, before: &'a SaidBefore) -> Self {
+    pub(super) fn new(wanted: LineWanted<'a>, earlier_lines: &'a SaidBefore) -> Self {
         Self {
             wanted,
-            before,
+            earlier_lines,
             draft: None,
             hint: None,
             repeat: None,
@@ -57,7 +58,7 @@ impl<'a> SpeechReader<'a> {
 
     /// Discards the reply, so that the model is asked again with this hint. Returns false, and does nothing, if it has
     /// already been asked again or part of the reply has been shown.
-    pub(super) fn send_back(&mut self, hint: &str) -> bool {
+    pub(super) fn retry_with_hint(&mut self, hint: &str) -> bool {
         if self.is_shown() || self.hint.is_some() {
             return false;
         }
@@ -68,7 +69,7 @@ impl<'a> SpeechReader<'a> {
     fn is_shown(&self) -> bool {
         self.draft
             .as_ref()
-            .is_some_and(|draft| draft.seen().is_some())
+            .is_some_and(|draft| draft.seen_text().is_some())
     }
 
     /// Returns the sink for the reply in progress.
@@ -80,7 +81,7 @@ impl<'a> SpeechReader<'a> {
 impl ReplyReader for SpeechReader<'_> {
     type Value = Utterance;
 
-    fn correct(&self, request: &mut ModelRequest) {
+    fn add_correction(&self, request: &mut ModelRequest) {
         let Some(hint) = &self.hint else { return };
         // In a chat with a person, the hint goes at the end so that the prefix in the provider's cache stays valid.
         let is_chat = self.wanted.prompt.chat.is_some();
@@ -93,7 +94,11 @@ impl ReplyReader for SpeechReader<'_> {
     fn begin(&mut self, model: &dyn Model) -> Option<&mut dyn ReplySink> {
         let wanted = &self.wanted;
         // A second reply is not streamed, because the first may already have shown text.
-        let watcher = wanted.watcher.filter(|_| self.hint.is_none());
+        let watcher = if self.hint.is_none() {
+            wanted.watcher
+        } else {
+            None
+        };
         let stream = Stream::new(
             wanted.speakers,
             wanted.chars_max,
@@ -101,7 +106,7 @@ impl ReplyReader for SpeechReader<'_> {
         );
         Some(
             self.draft
-                .insert(LineDraft::new(stream, self.before, watcher)),
+                .insert(LineDraft::new(stream, self.earlier_lines, watcher)),
         )
     }
 
@@ -110,12 +115,12 @@ impl ReplyReader for SpeechReader<'_> {
         let name = data::name(&speaker.name);
         let line = self.draft.take().and_then(|draft| draft.finish(reply));
         let chat = self.wanted.prompt.chat.as_ref();
-        let can_go_on = reply.is_cut && chat.is_some_and(|chat| chat.in_session);
-        let said = line.map(|line| Utterance {
-            trouble: can_go_on.then_some(AnswerState::CutOff),
+        let can_be_continued = reply.is_cut && chat.is_some_and(|chat| chat.in_session);
+        let utterance = line.map(|line| Utterance {
+            trouble: can_be_continued.then_some(AnswerState::CutOff),
             is_cut: reply.is_cut,
             marks: LineMarks {
-                is_cut_off: can_go_on,
+                is_cut_off: can_be_continued,
                 has_story_gap: chat.is_some_and(|chat| chat.memories.story.has_gap),
                 history_from: chat.and_then(|chat| chat.memories.history_from),
                 ..LineMarks::default()
@@ -125,19 +130,23 @@ impl ReplyReader for SpeechReader<'_> {
         });
 
         self.repeat = None;
-        self.hint = Some(match said {
-            Some(said) if self.before.has(&said.text) => {
-                self.repeat = (!self.before.is_among_characters()).then_some(said);
+        let hint = match utterance {
+            Some(utterance) if self.earlier_lines.is_repeat(&utterance.text) => {
+                if !self.earlier_lines.is_among_characters() {
+                    self.repeat = Some(utterance);
+                }
                 format!(
                     "\nYour last reply repeated a line of this conversation. Let {name} say something new.\n"
                 )
             }
-            Some(said) => return Ok(said),
+            Some(utterance) => return Ok(utterance),
             None => format!(
                 "\nYour last reply held no line of {name}. Reply with that one line and nothing else.\n"
             ),
-        });
+        };
+        self.hint = Some(hint);
 
+        // The caller reports this error only if the last reply fails too.
         Err(format!(
             "gave no new line of {} in {REPLIES_MAX} replies",
             speaker.slug
@@ -162,18 +171,17 @@ impl ReplyReader for SpeechReader<'_> {
         if let Some(repeat) = self.repeat.take() {
             return Some(repeat);
         }
-        self.wanted
-            .prompt
-            .chat
-            .as_ref()
-            .filter(|chat| chat.in_session)?;
+        let chat = self.wanted.prompt.chat.as_ref();
+        if !chat.is_some_and(|chat| chat.in_session) {
+            return None;
+        }
         let trouble = match fault {
             ModelFault::Refused => AnswerState::Filtered,
             _ => AnswerState::BrokenOff,
         };
         Some(Utterance {
             trouble: Some(trouble),
-            ..Utterance::new(self.draft.as_ref()?.seen()?)
+            ..Utterance::new(self.draft.as_ref()?.seen_text()?)
         })
     }
 }

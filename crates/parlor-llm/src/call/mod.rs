@@ -80,12 +80,12 @@ trait ReplyReader: Send {
     type Value;
 
     /// Adds to the request what was wrong with the last reply, if there was one.
-    fn correct(&self, request: &mut ModelRequest);
+    fn add_correction(&self, request: &mut ModelRequest);
 
     /// Returns the sink that receives the next reply as it is written, if the reply is to be streamed.
     fn begin(&mut self, model: &dyn Model) -> Option<&mut dyn ReplySink>;
 
-    /// The error says what the model did, as in "gave no line".
+    /// Converts a complete reply. The error completes a sentence about the model, as in "gave no line".
     fn read(&mut self, reply: &Completion) -> Result<Self::Value, String>;
 
     /// Discards the reply in progress, so that the model can be asked again. Returns false if somebody has seen a part of
@@ -174,7 +174,7 @@ impl<'a> Call<'a> {
 
     /// Asks for the likeliest reply. The length of replies stays, because the size of a talk's prompt depends on it.
     #[must_use]
-    pub(super) fn without_chance(mut self) -> Self {
+    pub(super) fn with_zero_temperature(mut self) -> Self {
         self.sampling = Sampling {
             temperature: Some(0.0),
             reply_tokens_max: self.sampling.reply_tokens_max,
@@ -190,7 +190,8 @@ impl<'a> Call<'a> {
         self
     }
 
-    /// This is for callers that nobody is waiting for.
+    /// Makes the call wait while the provider is busy, instead of failing. This is for callers that nobody is waiting
+    /// for.
     #[must_use]
     pub fn with_patience(mut self, patience: Patience<'a>) -> Self {
         self.patience = Some(patience);
@@ -221,7 +222,9 @@ impl<'a> Call<'a> {
         limits
     }
 
-    async fn request(
+    /// Builds the request from `prompt`, within the current limits. `fitting` is a smaller size that a refusal has
+    /// named.
+    async fn build_request(
         &self,
         prompt: &(impl Fn(&PromptLimits) -> ModelRequest + Sync),
         fitting: Option<&FittingSize>,
@@ -233,34 +236,37 @@ impl<'a> Call<'a> {
         }
 
         let request = prompt(&limits);
-        let learned = self.model.habits().reasoning_budgets.of(request.kind);
-        // A large card or a character's own length of reply makes its talks larger than the settings say.
-        let of_talk = self
-            .talk_size
-            .map_or(0, |_| limits.context_tokens_max + limits.reply_tokens_max);
+        let learned_budget = self.model.habits().reasoning_budgets.of(request.kind);
+        // A talk can need more context than the settings say, because of a large card or a character's own reply
+        // length.
+        let talk_context = match self.talk_size {
+            Some(_) => limits.context_tokens_max + limits.reply_tokens_max,
+            None => 0,
+        };
         ModelRequest {
-            configured_context: self.configured_context.max(of_talk),
+            configured_context: self.configured_context.max(talk_context),
             payer: self.payer,
             rank: self.rank,
             sampling: self.sampling,
-            reasoning_budget: self.fixed_reasoning_budget.unwrap_or(learned),
+            reasoning_budget: self.fixed_reasoning_budget.unwrap_or(learned_budget),
             ..request
         }
     }
 
+    /// Asks the model until `reader` accepts a reply, or no further retry is allowed. See the diagram of this module.
     async fn ask<R: ReplyReader>(
         &self,
         prompt: impl Fn(&PromptLimits) -> ModelRequest + Sync,
         mut reader: R,
     ) -> Result<ModelAnswer<R::Value>, ModelError> {
-        let mut request = self.request(&prompt, None).await;
+        let mut request = self.build_request(&prompt, None).await;
         let mut progress = CallProgress::default();
         // A reply that ran out of tokens is better than none, if the next try fails.
-        let mut cut_off = None;
+        let mut cut_off_reply = None;
 
         let mut error = loop {
             let mut corrected = request.clone();
-            reader.correct(&mut corrected);
+            reader.add_correction(&mut corrected);
             let result = self
                 .model
                 .complete(&corrected, reader.begin(self.model))
@@ -285,7 +291,10 @@ impl<'a> Call<'a> {
             {
                 progress.enlargements += 1;
                 request.reasoning_budget = reasoning_budget;
-                cut_off = result.ok().inspect(|_| self.model.discarded()).or(cut_off);
+                if let Ok(reply) = result {
+                    self.model.discarded();
+                    cut_off_reply = Some(reply);
+                }
                 continue;
             }
 
@@ -294,8 +303,9 @@ impl<'a> Call<'a> {
                     progress.replies += 1;
                     match reader.read(&reply).inspect_err(|_| self.model.discarded()) {
                         Ok(value) => return Ok(progress.answer(value, Some(reply))),
+                        // The reader has noted what was wrong, and tells the model in the next request.
                         Err(_) if progress.replies < REPLIES_MAX => {}
-                        Err(what) => break self.nonsense(&what),
+                        Err(problem) => break self.unusable_reply_error(&problem),
                     }
                 }
                 Err(error) => match self
@@ -310,7 +320,8 @@ impl<'a> Call<'a> {
 
         error.spent = progress.spent;
         let salvaged = reader.salvage(error.kind).or_else(|| {
-            let reply = cut_off?;
+            let reply = cut_off_reply?;
+            // `read` expects a reply to have been begun, although this one is not streamed again.
             reader.begin(self.model);
             reader.read(&reply).ok()
         });
@@ -332,19 +343,24 @@ impl<'a> Call<'a> {
                 progress.shortenings += 1;
                 let size =
                     |request: &ModelRequest| request.tokens() + request.tokens_out_max as usize;
-                let next = self.request(prompt, error.fitting.as_deref()).await;
+                let next = self.build_request(prompt, error.fitting.as_deref()).await;
                 (size(&next) < size(failed)).then_some(next)
             }
             ModelFault::BadRequest => super::tools::without_rejected_reasoning(failed, error),
-            _ => self
-                .patience?
-                .wait_out(error, self.model, &mut progress.waits)
-                .await
-                .then(|| failed.clone()),
+            _ => {
+                let patience = self.patience?;
+                let should_retry = patience
+                    .wait_out(error, self.model, &mut progress.waits)
+                    .await;
+                should_retry.then(|| failed.clone())
+            }
         }
     }
 
-    fn nonsense(&self, what: &str) -> ModelError {
-        ModelError::new(ModelFault::Garbage, format!("{} {what}", self.model.name()))
+    fn unusable_reply_error(&self, problem: &str) -> ModelError {
+        ModelError::new(
+            ModelFault::Garbage,
+            format!("{} {problem}", self.model.name()),
+        )
     }
 }

@@ -1,4 +1,4 @@
-//! How long a call that nobody is waiting for outlasts a provider's trouble.
+//! Lets a call that nobody is waiting for wait until a provider has recovered.
 
 use crate::model::{ConnectionFault, Model, ModelError, ModelFault};
 use parlor_model::text::grouped;
@@ -12,7 +12,7 @@ const WAIT_MAX: Duration = Duration::from_secs(60);
 const ASKED_WAIT_MAX: Duration = Duration::from_secs(120);
 /// A call fails after it has waited this long in total.
 const WAITED_MAX: Duration = Duration::from_secs(3_600);
-/// The same if the model has never answered, because it may then be set up wrongly.
+/// The same limit for a model that has never answered. It is short, because that model may be set up wrongly.
 const WAITED_MAX_AT_FIRST: Duration = Duration::from_secs(120);
 /// How often a call is repeated after a failure that was charged for.
 const PAID_FAILURES_MAX: u32 = 5;
@@ -42,7 +42,7 @@ impl Patience<'_> {
         model: &dyn Model,
         waits: &mut Waits,
     ) -> bool {
-        let Some(wait) = waits.next(error, model.habits().has_answered) else {
+        let Some(wait) = waits.next_wait(error, model.habits().has_answered) else {
             return false;
         };
 
@@ -51,14 +51,16 @@ impl Patience<'_> {
             "waiting {seconds} s to ask again: {}",
             error.without_advice()
         ));
-        tokio::time::timeout(wait, self.stop.cancelled())
+        let is_stopped = tokio::time::timeout(wait, self.stop.cancelled())
             .await
-            .is_err()
+            .is_ok();
+        !is_stopped
     }
 }
 
 impl Waits {
-    fn next(&mut self, error: &ModelError, has_answered: bool) -> Option<Duration> {
+    /// Counts a failure, and returns how long to wait before the next try. Returns `None` if the call should give up.
+    fn next_wait(&mut self, error: &ModelError, has_answered: bool) -> Option<Duration> {
         use ModelFault::{BreakerOpen, RateLimited, ServerError, Timeout, Unreachable};
         let waited_max = match error.kind {
             RateLimited => WAITED_MAX,
@@ -66,6 +68,7 @@ impl Waits {
             // An address that has never been reached is probably wrong.
             _ if error.connection == Some(ConnectionFault::Unopened) => return None,
             _ if error.connection == Some(ConnectionFault::ClosedEarly) => WAITED_MAX,
+            // A model that has never answered is given one more try after a timeout.
             Timeout if self.count == 0 => WAITED_MAX_AT_FIRST,
             ServerError | Unreachable | BreakerOpen => WAITED_MAX_AT_FIRST,
             _ => return None,
@@ -74,11 +77,13 @@ impl Waits {
         let doubled = FIRST_WAIT.saturating_mul(2_u32.saturating_pow(self.count));
         let wait = error
             .retry_after
-            .map(|asked| asked.clamp(FIRST_WAIT / 2, ASKED_WAIT_MAX))
+            .map(|retry_after| retry_after.clamp(FIRST_WAIT / 2, ASKED_WAIT_MAX))
             .unwrap_or(doubled.min(WAIT_MAX));
         self.count += 1;
         self.total += wait;
-        self.paid_failures += u32::from(error.spent.total() > 0);
+        if error.spent.total() > 0 {
+            self.paid_failures += 1;
+        }
         (self.total <= waited_max && self.paid_failures <= PAID_FAILURES_MAX).then_some(wait)
     }
 }
@@ -90,7 +95,7 @@ mod tests {
 
     fn minutes_waited(error: &ModelError, has_answered: bool) -> u64 {
         let mut waits = Waits::default();
-        let all = std::iter::from_fn(|| waits.next(error, has_answered));
+        let all = std::iter::from_fn(|| waits.next_wait(error, has_answered));
         all.sum::<Duration>().as_secs() / 60
     }
 

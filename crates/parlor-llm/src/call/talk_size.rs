@@ -34,34 +34,39 @@ pub fn configured_context(
 /// The size of the prompts for one talk.
 #[derive(Clone, Copy)]
 pub(crate) struct TalkSize<'a> {
-    /// `None` stands for a talk with a short card.
+    /// The talk's prompt. `None` stands for a typical talk with a short card.
     pub(crate) prompt: Option<&'a Prompt>,
     /// The server's setting, which replaces the default.
     pub(crate) setting: Option<u32>,
 }
 
 impl TalkSize<'_> {
-    /// Replaces the size in `limits`, which is only a guess at what an unknown model accepts.
+    /// Sets the prompt size in `limits`. The size that it had is only a guess, for a model whose context is unknown.
     pub(super) async fn apply(self, mut limits: PromptLimits, model: &dyn Model) -> PromptLimits {
         let reported = model.context_tokens().await;
         let reasoning = self.reasoning_tokens(model);
-        let budget = reported.map(|context| fit_into_context(&mut limits, context, reasoning));
+        let reported_budget =
+            reported.map(|context| fit_into_context(&mut limits, context, reasoning));
 
         if let Some(setting) = self.setting {
-            limits.context_tokens_max = setting.min(budget.unwrap_or(u32::MAX));
+            limits.context_tokens_max = setting.min(reported_budget.unwrap_or(u32::MAX));
             return limits;
         }
 
-        let assumed = model
+        let assumed_budget = model
             .habits()
             .assumed_context
             .map(|context| fit_into_context(&mut limits, context, reasoning));
+        // What a client has sent can't be left out, so it comes on top of the guess.
         let guess = limits
             .context_tokens_max
             .saturating_add(self.client_tokens());
-        limits.context_tokens_max = budget.or(assumed).unwrap_or(guess).min(Llm::TALK_TOKENS);
+        limits.context_tokens_max = reported_budget
+            .or(assumed_budget)
+            .unwrap_or(guess)
+            .min(Llm::TALK_TOKENS);
         limits.has_modest_memory = true;
-        self.grown(limits, budget.unwrap_or(Llm::CONTEXT_TOKENS_MAX))
+        self.grow_to_fit(limits, reported_budget.unwrap_or(Llm::CONTEXT_TOKENS_MAX))
     }
 
     /// The part of the context that is kept free for the reasoning that the model is expected to do.
@@ -71,20 +76,20 @@ impl TalkSize<'_> {
             None => CallKind::Answer,
         };
         let needed = model.habits().reasoning_budgets.of(kind).needed;
+        // Rounding up keeps the size of the prompt steady while the expected reasoning changes a little.
         needed.next_multiple_of(2 * GROWTH_STEP)
     }
 
     /// The tokens of what a client of `/v1` has sent and that can't be left out.
     fn client_tokens(self) -> u32 {
-        u32::try_from(
-            self.prompt
-                .map_or(0, |prompt| ClientLayout::of(prompt).required_tokens()),
-        )
-        .unwrap_or(u32::MAX)
+        let tokens = self
+            .prompt
+            .map_or(0, |prompt| ClientLayout::of(prompt).required_tokens());
+        u32::try_from(tokens).unwrap_or(u32::MAX)
     }
 
     /// Raises the size, up to `ceiling`, until the card and a client's parts fit beside a talk.
-    fn grown(self, mut limits: PromptLimits, ceiling: u32) -> PromptLimits {
+    fn grow_to_fit(self, mut limits: PromptLimits, ceiling: u32) -> PromptLimits {
         let Some(prompt) = self.prompt else {
             return limits;
         };
@@ -108,6 +113,8 @@ impl TalkSize<'_> {
 /// Limits the reply to its share of a context of this size, and returns the tokens that are left for the prompt.
 fn fit_into_context(limits: &mut PromptLimits, context: u32, reasoning: u32) -> u32 {
     limits.reply_tokens_max = limits.reply_tokens_max.min(context / REPLY_SHARE).max(1);
-    let written = limits.reply_tokens_max + reasoning.min(context / REPLY_SHARE);
-    context.saturating_sub(written).max(Llm::CONTEXT_TOKENS_MIN)
+    let output_tokens = limits.reply_tokens_max + reasoning.min(context / REPLY_SHARE);
+    context
+        .saturating_sub(output_tokens)
+        .max(Llm::CONTEXT_TOKENS_MIN)
 }

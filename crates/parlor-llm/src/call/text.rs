@@ -35,15 +35,15 @@ struct TextReader<F> {
     read: F,
     /// The last reply, and what was wrong with it.
     correction: Vec<PromptTurn>,
-    /// Set for calls that share a server with people. Only a stream shows that the server is working, and on how many
-    /// calls at once.
+    /// If this is set, the reply is streamed although nobody reads the pieces. Background calls need that, because only
+    /// a stream shows the queue that the server is working, and on how many calls at once.
     sink: Option<Unwatched>,
 }
 
 impl<T, F: FnMut(&str) -> Result<T, String> + Send> ReplyReader for TextReader<F> {
     type Value = T;
 
-    fn correct(&self, request: &mut ModelRequest) {
+    fn add_correction(&self, request: &mut ModelRequest) {
         request.turns.extend_from_slice(&self.correction);
     }
 
@@ -54,21 +54,21 @@ impl<T, F: FnMut(&str) -> Result<T, String> + Send> ReplyReader for TextReader<F
     fn read(&mut self, reply: &Completion) -> Result<T, String> {
         let answer = without_reasoning(&reply.text);
         let text = answer.trim();
-        (self.read)(text).map_err(|wrong| {
+        (self.read)(text).map_err(|problem| {
             // Providers refuse an empty turn.
-            let shown = if text.is_empty() {
+            let quoted_reply = if text.is_empty() {
                 "…".to_owned()
             } else {
                 text.chars().take(SHOWN_CHARS_MAX).collect()
             };
-            let again = format!(
-                "That can't be used: {wrong}. Answer again, in the form that was asked for."
+            let instruction = format!(
+                "That can't be used: {problem}. Answer again, in the form that was asked for."
             );
             self.correction = vec![
-                PromptTurn::new(TurnRole::Assistant, shown),
-                PromptTurn::new(TurnRole::User, again),
+                PromptTurn::new(TurnRole::Assistant, quoted_reply),
+                PromptTurn::new(TurnRole::User, instruction),
             ];
-            format!("gave an unusable answer twice: {wrong}")
+            format!("gave an unusable answer twice: {problem}")
         })
     }
 }

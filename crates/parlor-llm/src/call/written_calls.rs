@@ -26,7 +26,7 @@ const MARKERS: [&str; 14] = [
     "functions.",
     "functools[",
 ];
-/// Text that begins like this is a call only if it goes on like one.
+/// Text that begins like this is a call only if what follows looks like one.
 const BRACKETS: [&str; 3] = ["{", "[", "```"];
 /// A call may also begin with the name of its tool, between one of these pairs of texts.
 const AROUND_NAME: [(&str, &str); 18] = [
@@ -80,14 +80,14 @@ pub(super) struct WrittenCalls<'a> {
     is_for_client: bool,
     /// Everything that a call may begin with.
     openers: Vec<String>,
-    /// The end of the streamed text, from where a call may begin.
+    /// The streamed text that is held back, because a call may begin at its start.
     held: String,
 }
 
 impl<'a> WrittenCalls<'a> {
     pub(super) fn new(prompt: &'a Prompt) -> Self {
         let client = prompt.client().map(|client| &client.form);
-        // The prompt names these too, so a model may write a call of one.
+        // The prompt also names the actions that are barred right now, so a model may write a call of one.
         let barred = prompt
             .plot
             .iter()
@@ -125,12 +125,13 @@ impl<'a> WrittenCalls<'a> {
         }
     }
 
-    pub(super) fn is_watching(&self) -> bool {
+    /// False if there are no tools, so that no text has to be held back.
+    pub(super) fn has_tools(&self) -> bool {
         !self.names.is_empty()
     }
 
     /// True if the call names a known tool, and its arguments could be read.
-    pub(super) fn is_whole(&self, call: &ToolCall) -> bool {
+    pub(super) fn is_valid(&self, call: &ToolCall) -> bool {
         self.names.contains(&call.name.as_str()) && has_readable_arguments(call)
     }
 
@@ -142,12 +143,14 @@ impl<'a> WrittenCalls<'a> {
     /// begun, the rest waits until the reply is complete.
     pub(super) fn release(&mut self, piece: &str) -> String {
         self.held.push_str(piece);
-        let end = self
+        let call_start = self
             .held
             .char_indices()
             .map(|(at, _)| at)
             .find(|at| self.may_begin_call(&self.held[*at..]));
-        self.held.drain(..end.unwrap_or(self.held.len())).collect()
+        self.held
+            .drain(..call_start.unwrap_or(self.held.len()))
+            .collect()
     }
 
     /// True if a call begins here, or if too little text has arrived to rule that out.
@@ -167,40 +170,42 @@ impl<'a> WrittenCalls<'a> {
         // Reasoning may mention calls that the model doesn't make.
         let untrimmed_answer = without_reasoning(reply);
         let answer = untrimmed_answer.trim();
-        let from = match answer {
+        let answer_start = match answer {
             "" => 0,
             _ => reply.rfind(answer).unwrap_or(0),
         };
 
-        let mentions = self.mentions_in(reply, from);
-        let unmentioned = reply
-            .char_indices()
-            .filter(|(at, _)| *at >= from && !mentions.iter().any(|mention| mention.contains(at)));
-        let (start, _) = unmentioned.clone().find(|(at, _)| {
-            // Some calls begin with a marker that ends the turn, so a reply with nothing but a call has no answer.
+        let mentions = self.mentions_in(reply, answer_start);
+        let candidates = reply.char_indices().filter(|(at, _)| {
+            *at >= answer_start && !mentions.iter().any(|mention| mention.contains(at))
+        });
+        // A reply that holds nothing but a call can look empty, because some calls begin with a marker that ends the
+        // turn. In that case the call counts only if it comes after the reasoning.
+        let (start, _) = candidates.clone().find(|(at, _)| {
             self.begins_call(&reply[*at..])
                 && (!answer.is_empty() || answer_would_follow(&reply[..*at]))
         })?;
 
         let (speech, rest) = reply.split_at(start);
-        if is_quoted(speech, rest) || self.is_for_client && may_be_example(speech, rest) {
+        if is_quoted(speech, rest) || (self.is_for_client && may_be_example(speech, rest)) {
             return None;
         }
 
-        let written: &String = &unmentioned
+        let call_text: String = candidates
             .skip_while(|(at, _)| *at < start)
             .map(|(_, c)| c)
             .collect();
-        let mut calls = self.calls_in_json(written);
+        let mut calls = self.calls_in_json(&call_text);
         if calls.is_empty() {
-            // Arguments are read only for an action that is really called. Otherwise a call of a tool that the model has
-            // invented could set off one of the world's actions.
-            let called = self.called_in(written);
-            let name = called.or_else(|| self.last_name_in(written));
+            // Arguments are read only for an action that is really called. Otherwise a call of a tool that the model
+            // has invented could set off one of the world's actions. Any name will do for a call without arguments,
+            // because it only goes back to the model as unreadable.
+            let called = self.called_name_in(&call_text);
+            let name = called.or_else(|| self.last_name_in(&call_text));
             calls.push(ToolCall {
                 name: name.unwrap_or(first_name).to_owned(),
                 arguments: called
-                    .and_then(|_| named_arguments(written))
+                    .and_then(|_| named_arguments(&call_text))
                     .unwrap_or_default(),
                 ..ToolCall::default()
             });
@@ -208,18 +213,25 @@ impl<'a> WrittenCalls<'a> {
         Some((speech, calls))
     }
 
-    /// Where, from `at` on, the reply only talks about a call: it is in plain text, and speech follows it on its line.
+    /// The byte ranges, from `at` on, in which the reply only mentions a call. A mention is in plain text, and speech
+    /// follows it on the same line.
     fn mentions_in(&self, reply: &str, mut at: usize) -> Vec<Range<usize>> {
         let mut mentions = Vec::new();
         while let Some(first) = reply[at..].chars().next() {
             let text = &reply[at..];
             let is_call = self.begins_call(text);
+            // Markup is never a mention, and everything after it belongs to the call.
             if is_call && (first == '<' || is_markup(text)) {
                 break;
             }
 
-            let length = is_call.then(|| bracketed_length(text)).flatten();
-            if let Some(length) = length.filter(|length| self.begins_with_speech(&text[*length..]))
+            let length = if is_call {
+                bracketed_length(text)
+            } else {
+                None
+            };
+            if let Some(length) = length
+                && self.begins_with_speech(&text[length..])
             {
                 mentions.push(at..at + length);
             }
@@ -235,28 +247,33 @@ impl<'a> WrittenCalls<'a> {
             .any(|(_, c)| c.is_alphanumeric() || CLOSING_QUOTES.contains(&c))
     }
 
+    /// True if `text` begins with a call. For a client, the call must also be unmistakable or name one of its tools.
     fn begins_call(&self, text: &str) -> bool {
         let text = &text[..text.floor_char_boundary(BEGINNING_BYTES)];
-        self.is_call(text)
+        self.has_call_notation(text)
             && (!self.is_for_client
                 || text.starts_with("<tool_call")
                 || self.last_name_in(text).is_some())
     }
 
-    fn is_call(&self, text: &str) -> bool {
+    /// True if `text` begins in one of the notations for calls, whichever tool it names.
+    fn has_call_notation(&self, text: &str) -> bool {
         if !BRACKETS.iter().any(|bracket| text.starts_with(bracket)) {
-            // "It has many functions. They all work" is prose.
             let rest = self
                 .openers
                 .iter()
                 .find_map(|opener| text.strip_prefix(opener));
-            let is_word = text.starts_with("functions.") || text.starts_with("default_api.");
-            return rest.is_some_and(|rest| !is_word || rest.starts_with(char::is_alphabetic));
+            // These two openers can also end a sentence, as in "It has many functions. They all work", so a name must
+            // follow.
+            let may_be_prose = text.starts_with("functions.") || text.starts_with("default_api.");
+            return rest.is_some_and(|rest| !may_be_prose || rest.starts_with(char::is_alphabetic));
         }
-        if MARKERS.iter().any(|marker| text.starts_with(marker)) {
+        if is_markup(text) {
             return true;
         }
 
+        // Look past a code fence or the bracket of a list. What follows must be an object whose first key belongs to a
+        // call, or a call in another notation.
         let inside = text
             .strip_prefix("```")
             .map_or(text, |rest| rest.trim_start_matches(char::is_alphabetic))
@@ -273,7 +290,7 @@ impl<'a> WrittenCalls<'a> {
                     .chain(&self.names)
                     .any(|key| object.starts_with(key))
             }
-            None => !inside.starts_with("```") && self.is_call(inside),
+            None => !inside.starts_with("```") && self.has_call_notation(inside),
         }
     }
 
@@ -289,7 +306,7 @@ impl<'a> WrittenCalls<'a> {
             };
 
             match self.last_name_in(before) {
-                Some(name) => calls.push(call(name, &object)),
+                Some(name) => calls.push(tool_call(name, &object)),
                 None => self.add_calls(&object, &mut calls),
             }
             text = &rest[values.byte_offset()..];
@@ -297,17 +314,19 @@ impl<'a> WrittenCalls<'a> {
         calls
     }
 
+    /// Adds `value` if it is a call, or else the calls that are nested in it.
     fn add_calls(&self, value: &Value, calls: &mut Vec<ToolCall>) {
         if let Some(name) = NAME_KEYS.iter().find_map(|key| value[key].as_str()) {
             let arguments = ARGUMENT_KEYS.iter().find_map(|key| value.get(key));
-            return calls.push(call(name, arguments.unwrap_or(&Map::new().into())));
+            calls.push(tool_call(name, arguments.unwrap_or(&Map::new().into())));
+            return;
         }
 
         for (key, inner) in value.as_object().into_iter().flatten() {
             match inner.as_array() {
                 Some(list) => list.iter().for_each(|item| self.add_calls(item, calls)),
                 None if self.names.contains(&key.as_str()) => {
-                    calls.push(call(key, inner));
+                    calls.push(tool_call(key, inner));
                 }
                 None => self.add_calls(inner, calls),
             }
@@ -315,8 +334,10 @@ impl<'a> WrittenCalls<'a> {
     }
 
     /// The action that a text in Python's or an XML notation calls.
-    fn called_in(&self, text: &str) -> Option<&'a str> {
+    fn called_name_in(&self, text: &str) -> Option<&'a str> {
+        // Gemini wraps its calls in `print(..)`.
         let text = text.replace("print(", "");
+        // Each notation has a group of its own, and only one of them has matched.
         let called = CALLED_NAME
             .captures(&text)?
             .iter()
@@ -352,6 +373,7 @@ fn bracketed_length(call: &str) -> Option<usize> {
         match c {
             '\n' if depth == 0 => return None,
             '"' => is_in_string = !is_in_string,
+            // Skip the escaped character.
             '\\' if is_in_string => drop(chars.next()),
             _ if is_in_string => {}
             '(' | '{' | '[' => depth += 1,
@@ -364,38 +386,41 @@ fn bracketed_length(call: &str) -> Option<usize> {
 }
 
 /// True if the call stands in quotation marks or backticks inside a sentence, where the model only talks about it.
-fn is_quoted(speech: &str, written: &str) -> bool {
-    let is_code = written.starts_with('`') && !written.starts_with("```");
-    let words = speech
+fn is_quoted(speech: &str, call_text: &str) -> bool {
+    let is_code = call_text.starts_with('`') && !call_text.starts_with("```");
+    let sentence_before = speech
         .strip_suffix(['"', '\'', '`', '“', '‘', '„', '«'])
         .or(is_code.then_some(speech))
         .and_then(|sentence| sentence.strip_suffix(' '));
-    words.is_some_and(|words| words.ends_with(|last: char| last.is_alphanumeric() || last == ','))
+    sentence_before.is_some_and(|sentence| {
+        sentence.ends_with(|last: char| last.is_alphanumeric() || last == ',')
+    })
 }
 
-/// True if the model may only be showing a call. A client runs whatever it gets, so plain JSON counts only as the whole
-/// answer, and a template's markup only at its end.
-fn may_be_example(speech: &str, written: &str) -> bool {
-    let is_markup = is_markup(written);
+/// True if the model may only be showing a call as an example. A client runs whatever it gets, so plain JSON counts as
+/// a call only if it is the whole answer, and a template's markup only if it ends the answer.
+fn may_be_example(speech: &str, call_text: &str) -> bool {
+    let is_markup = is_markup(call_text);
     let answer = without_reasoning(speech);
     let before = answer.trim();
-    let is_introduced = if is_markup {
+    let has_text_before = if is_markup {
         before.ends_with('`')
     } else {
         !before.is_empty()
     };
 
-    let json = written.find('{').map(|start| &written[start..]);
+    let json = call_text.find('{').map(|start| &call_text[start..]);
     let is_complete = json.is_some_and(|json| {
         let mut values = serde_json::Deserializer::from_str(json).into_iter::<Value>();
         matches!(values.next(), Some(Ok(_)))
     });
-    let after = written.rsplit(['}', '>']).next().unwrap_or_default();
-    let is_followed =
-        after.contains(char::is_alphabetic) && (is_complete || written.contains("</"));
+    let after = call_text.rsplit(['}', '>']).next().unwrap_or_default();
+    let has_text_after =
+        after.contains(char::is_alphabetic) && (is_complete || call_text.contains("</"));
 
-    // JSON that breaks off is never run, and is not spoken either.
-    is_followed || is_introduced && (is_complete || is_markup)
+    // JSON that breaks off counts as a call even after other text. It can't be run, and this keeps it from being
+    // spoken.
+    has_text_after || (has_text_before && (is_complete || is_markup))
 }
 
 /// Whether the word after this part of a reply would be the first word of the answer.
@@ -403,7 +428,7 @@ fn answer_would_follow(before: &str) -> bool {
     without_reasoning(&format!("{before}word")).trim() == "word"
 }
 
-fn call(name: &str, arguments: &Value) -> ToolCall {
+fn tool_call(name: &str, arguments: &Value) -> ToolCall {
     ToolCall {
         name: name.to_owned(),
         // OpenAI's notation has the arguments as JSON inside a string.
@@ -417,11 +442,12 @@ fn call(name: &str, arguments: &Value) -> ToolCall {
 /// The arguments of a single call in Python's or an XML notation, as JSON. Returns `None` if the call is incomplete, or
 /// if there are several.
 fn named_arguments(text: &str) -> Option<String> {
-    let in_python = text.replace("print(", "").matches('(').count();
-    let in_xml = text.matches("</function>").count()
+    let python_calls = text.replace("print(", "").matches('(').count();
+    let xml_calls = text.matches("</function>").count()
         + text.matches("</invoke>").count()
         + text.matches("/>").count();
-    let is_one_call = in_xml == 1 || in_xml == 0 && in_python == 1 && text.contains(')');
+    let is_one_call = xml_calls == 1 || (xml_calls == 0 && python_calls == 1 && text.contains(')'));
+    // Nested objects are not supported in these notations.
     if !is_one_call || text.contains('{') {
         return None;
     }
@@ -431,13 +457,15 @@ fn named_arguments(text: &str) -> Option<String> {
     } else {
         &NAMED_ARGUMENT
     };
-    let arguments = pattern.captures_iter(text).filter_map(|found| {
-        let mut parts = found.iter().skip(1).flatten();
-        let (name, written) = (parts.next()?.as_str(), parts.next()?.as_str().trim());
-        let value = match written {
-            "True" | "False" => Value::Bool(written == "True"),
+    let arguments = pattern.captures_iter(text).filter_map(|captures| {
+        // Only the two groups of one notation have matched.
+        let mut groups = captures.iter().skip(1).flatten();
+        let name = groups.next()?.as_str();
+        let literal = groups.next()?.as_str().trim();
+        let value = match literal {
+            "True" | "False" => Value::Bool(literal == "True"),
             _ => {
-                serde_json::from_str(written).unwrap_or_else(|_| written.trim_matches('\'').into())
+                serde_json::from_str(literal).unwrap_or_else(|_| literal.trim_matches('\'').into())
             }
         };
         Some((name.to_owned(), value))

@@ -21,7 +21,15 @@ enum Floor {
     Speaker,
     /// The reply began with another's turn, and the speaker's may still come.
     Other,
+    /// The answer has ended, and the rest of the reply is ignored.
     Nobody,
+}
+
+/// Whether more text can be added to the held text before it is judged.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Completeness {
+    Partial,
+    Whole,
 }
 
 /// Processes an answer one character at a time, so the result does not depend on how the reply was split into pieces.
@@ -32,18 +40,22 @@ pub(super) struct AnswerText<'s> {
     chars_left: usize,
     floor: Floor,
     last_read: char,
-    around: Surroundings,
-    /// The start of a row or sentence that may begin somebody's turn. `is_labelled` says whether it has a label yet.
+    surroundings: Surroundings,
+    /// The start of a row or sentence, which is held back because it may begin somebody's turn.
     held: String,
+    /// Whether `held` has a complete label.
     is_labelled: bool,
     /// White space that nothing has followed yet.
     gap: String,
+    /// The answer so far.
     kept: String,
     /// The label that was removed from the start. It is put back if the answer turns out to have several speakers.
     own_label: String,
-    /// The offsets in `kept` at which the last row begins and the last complete word ends.
+    /// The offset in `kept` at which the last row begins.
     row_start: usize,
+    /// The offset in `kept` at which the last complete word ends.
     words_end: usize,
+    /// Whether the last row is prose, and not a list item or the like. It is computed when it is first needed.
     is_row_prose: Option<bool>,
     has_words: bool,
     /// The number of bytes that were read more than once.
@@ -57,7 +69,7 @@ impl<'s> AnswerText<'s> {
             chars_left: chars_max,
             floor: Floor::Speaker,
             last_read: ' ',
-            around: Surroundings::within(speakers.continued().unwrap_or_default()),
+            surroundings: Surroundings::within(speakers.continued().unwrap_or_default()),
             held: String::new(),
             is_labelled: false,
             gap: String::new(),
@@ -75,20 +87,26 @@ impl<'s> AnswerText<'s> {
     pub(super) fn feed(&mut self, text: &str) {
         for c in text.chars() {
             let before = std::mem::replace(&mut self.last_read, c);
+            // Line breaks of every kind become `\n`. The zero-width joiners stay only where they shape letters or
+            // emoji.
             match c {
                 '\n' if before == '\r' => {}
-                '\r' | '\u{85}' | '\u{2028}' | '\u{2029}' => self.take('\n'),
-                '\n' | '\t' => self.take(c),
-                '\u{200c}' | '\u{200d}' if is_shaped(before) => self.take(c),
+                '\r' | '\u{85}' | '\u{2028}' | '\u{2029}' => self.read_char('\n'),
+                '\n' | '\t' => self.read_char(c),
+                '\u{200c}' | '\u{200d}' if is_shaped(before) => self.read_char(c),
                 c if c.is_control() || is_hidden(c) => {}
-                c => self.take(c),
+                c => self.read_char(c),
             }
         }
     }
 
     /// Returns the complete words read so far.
     pub(super) fn showable(&self) -> &str {
-        &self.kept[..if self.has_words { self.words_end } else { 0 }]
+        if self.has_words {
+            &self.kept[..self.words_end]
+        } else {
+            ""
+        }
     }
 
     pub(super) fn is_over(&self) -> bool {
@@ -99,21 +117,27 @@ impl<'s> AnswerText<'s> {
     /// continued there.
     pub(super) fn finish(&mut self, is_cut: bool) -> Option<String> {
         while !self.held.is_empty() {
-            self.judge(true);
+            self.judge_held(Completeness::Whole);
         }
-        let end = if is_cut && !self.is_over() {
+        let trailing_space = if is_cut && !self.is_over() {
             self.gap.as_str()
         } else {
             ""
         };
         let mut later_rows = self.kept.lines().skip(1);
-        let has_several = !self.own_label.is_empty()
+        let has_several_voices = !self.own_label.is_empty()
             && later_rows.any(|row| is_further_voice(row, self.speakers));
-        let label = if has_several { &*self.own_label } else { "" };
-        (self.has_words && !self.kept.is_empty()).then(|| format!("{label}{}{end}", self.kept))
+        let label = if has_several_voices {
+            &*self.own_label
+        } else {
+            ""
+        };
+        (self.has_words && !self.kept.is_empty())
+            .then(|| format!("{label}{}{trailing_space}", self.kept))
     }
 
-    fn take(&mut self, c: char) {
+    /// Keeps a character, or holds it back while it may belong to the beginning of a turn.
+    fn read_char(&mut self, c: char) {
         if self.is_over() {
             return;
         }
@@ -122,34 +146,41 @@ impl<'s> AnswerText<'s> {
         }
 
         self.held.push(c);
-        let is_full = self.held.len() > HELD_BYTES_MAX;
-        if is_full || !self.is_labelled || c.is_whitespace() {
-            self.judge(is_full);
+        if self.held.len() > HELD_BYTES_MAX {
+            self.judge_held(Completeness::Whole);
+        } else if !self.is_labelled || c.is_whitespace() {
+            // After a label, only a complete word can change the verdict.
+            self.judge_held(Completeness::Partial);
         }
     }
 
+    /// Whether a turn, a note or a mark may begin with `c` at the current position.
     fn may_begin_turn(&mut self, c: char) -> bool {
-        let around = &self.around;
-        if self.speakers.marks().may_begin_with(c) && !around.is_code() {
+        let surroundings = &self.surroundings;
+        if self.speakers.marks().may_begin_with(c) && !surroundings.is_code() {
             return true;
         }
-        if c.is_whitespace() || !(around.begins_row() || around.follows_sentence()) {
+        if c.is_whitespace() || !(surroundings.begins_row() || surroundings.follows_sentence()) {
             return false;
         }
 
-        let is_free = !(around.is_code() || around.is_indented() || around.is_quoting());
+        if surroundings.is_code() || surroundings.is_indented() || surroundings.is_quoting() {
+            return false;
+        }
+        // A turn can begin in the middle of a row only in prose.
         let row = &self.kept[self.row_start..];
-        is_free && (around.begins_row() || *self.is_row_prose.get_or_insert_with(|| is_prose(row)))
+        surroundings.begins_row() || *self.is_row_prose.get_or_insert_with(|| is_prose(row))
     }
 
-    fn judge(&mut self, is_whole: bool) {
+    /// Decides what the held text begins with, and then keeps it, drops it, or goes on holding it.
+    fn judge_held(&mut self, completeness: Completeness) {
         let start = Start {
             text: &self.held,
             above: self
-                .around
+                .surroundings
                 .begins_row()
                 .then(|| &self.kept[self.row_start..]),
-            is_whole,
+            is_whole: completeness == Completeness::Whole,
         };
         self.bytes_reread += self.held.len();
         let beginning = start.judge(self.speakers);
@@ -157,17 +188,17 @@ impl<'s> AnswerText<'s> {
 
         match beginning {
             Beginning::Unclear | Beginning::Labelled => {}
-            Beginning::OwnTurn(label) if self.kept.is_empty() => {
+            Beginning::OwnTurn(label_length) if self.kept.is_empty() => {
                 self.floor = Floor::Speaker;
                 let held = std::mem::take(&mut self.held);
-                held[..label].clone_into(&mut self.own_label);
-                held[label..].chars().for_each(|c| self.take(c));
+                held[..label_length].clone_into(&mut self.own_label);
+                held[label_length..].chars().for_each(|c| self.read_char(c));
             }
             Beginning::Mark(length) => {
                 // What follows the mark brings its own space, or needs none.
                 self.gap.truncate(self.gap.trim_end_matches(' ').len());
                 let held = std::mem::take(&mut self.held);
-                held[length..].chars().for_each(|c| self.take(c));
+                held[length..].chars().for_each(|c| self.read_char(c));
             }
             Beginning::Text | Beginning::OwnTurn(_) => self.release(),
             Beginning::OthersTurn if self.kept.is_empty() => {
@@ -188,15 +219,17 @@ impl<'s> AnswerText<'s> {
         if let Some(first) = chars.next() {
             self.keep(first);
         }
-        chars.for_each(|c| self.take(c));
+        chars.for_each(|c| self.read_char(c));
     }
 
+    /// Adds a character to the answer, if it is the speaker's turn and the answer is not too long.
     fn keep(&mut self, c: char) {
-        self.around.push(c);
+        self.surroundings.push(c);
         if self.floor != Floor::Speaker {
             return;
         }
 
+        // The last character that is allowed is the ellipsis.
         if self.chars_left <= 1 {
             self.kept.push(CUT);
             self.floor = Floor::Nobody;
@@ -206,7 +239,8 @@ impl<'s> AnswerText<'s> {
 
         if c.is_whitespace() {
             self.words_end = self.kept.len();
-            return self.gap.push(c);
+            self.gap.push(c);
+            return;
         }
 
         if !self.gap.is_empty() {
@@ -214,22 +248,24 @@ impl<'s> AnswerText<'s> {
         }
         self.kept.push(c);
         self.has_words = self.has_words || is_word_sign(c);
+        // Scripts without spaces, and very long words, are shown without waiting for the end of the word.
         if is_dense(c) || self.kept.len() - self.words_end > WORD_BYTES_MAX {
             self.words_end = self.kept.len();
         }
     }
 
+    /// Moves the pending white space into the answer, now that text follows it.
     fn close_gap(&mut self) {
-        let row = self.gap.rfind('\n').map(|at| at + 1);
+        let last_row_start = self.gap.rfind('\n').map(|at| at + 1);
         if self.kept.is_empty() && self.speakers.continued().is_none() {
             // A single leading space is not indentation: many models begin every text with one.
-            let indent = &self.gap[row.unwrap_or(0)..];
+            let indent = &self.gap[last_row_start.unwrap_or(0)..];
             if indent.len() >= INDENT_MIN || indent == "\t" {
                 self.kept.push_str(indent);
             }
         } else {
-            if let Some(row) = row {
-                self.row_start = self.kept.len() + row;
+            if let Some(last_row_start) = last_row_start {
+                self.row_start = self.kept.len() + last_row_start;
                 self.is_row_prose = None;
             }
             self.kept.push_str(&self.gap);
@@ -238,7 +274,8 @@ impl<'s> AnswerText<'s> {
     }
 }
 
-/// `row` may end with a list item's number, and the space after that has not been kept yet.
+/// True unless `row` is a list item, a heading or the like. A space is appended, because the row may end with a list
+/// item's number whose space has not been kept yet.
 fn is_prose(row: &str) -> bool {
     !is_block_row(&format!("{row} "))
 }

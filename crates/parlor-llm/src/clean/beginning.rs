@@ -7,6 +7,7 @@ pub(super) enum Beginning {
     Unclear,
     /// This is a label. The next word may decide what it introduces.
     Labelled,
+    /// Ordinary text of the answer.
     Text,
     /// The speaker's own label, with its length in bytes.
     OwnTurn(usize),

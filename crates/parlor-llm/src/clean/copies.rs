@@ -8,7 +8,7 @@ pub(crate) const NOTE_BEGINS: &str = "[Note:";
 pub(crate) const SAID_TO: &str = "to";
 pub(crate) const WHISPERS_TO: &str = "whispers to";
 pub(crate) const NOT_HEARD_BY: &str = "not heard by";
-/// What a small model makes of [`NOTE_BEGINS`]. From a capable one, these would be notes of its own to the reader.
+/// How a small model imitates [`NOTE_BEGINS`]. From a capable model, these would be its own notes to the reader.
 const LOOSE_NOTES: [&str; 4] = ["note:", "(note:", "*note:", "**note:"];
 
 /// What a model may copy from the prompt of an answer.
@@ -30,7 +30,11 @@ impl PromptMarks {
         self
     }
 
-    pub(crate) fn at_table<'a>(mut self, names: impl IntoIterator<Item = &'a str>) -> Self {
+    /// Sets the names that the marks in a room can have.
+    pub(crate) fn with_names_in_room<'a>(
+        mut self,
+        names: impl IntoIterator<Item = &'a str>,
+    ) -> Self {
         self.names = names
             .into_iter()
             .flat_map(|name| name.split(' ').chain([name]))
@@ -39,8 +43,9 @@ impl PromptMarks {
         self
     }
 
-    /// A role-play card may ask for rows in square brackets.
-    pub(crate) fn of_small_model(mut self, is_roleplay: bool) -> Self {
+    /// Adds the looser imitations that a small model writes. Rows in square brackets count only outside role-play,
+    /// because a role-play card may ask for them.
+    pub(crate) fn for_small_model(mut self, is_roleplay: bool) -> Self {
         self.notes.extend(LOOSE_NOTES.map(str::to_owned));
         self.has_bracketed_notes = !is_roleplay;
         self
@@ -51,34 +56,34 @@ impl PromptMarks {
         c == '(' && !self.names.is_empty()
     }
 
-    /// `None` if the text is no copy, and can't become one.
+    /// Whether the text begins with a copy of a note or a mark. Returns `None` if it doesn't, and can't come to.
     pub(super) fn judge(&self, start: &Start<'_>) -> Option<Beginning> {
         let text = start.text.to_lowercase();
-        let own = NOTE_BEGINS.to_lowercase();
-        let mut notes = self.notes.iter().chain([&own]);
+        let own_note = NOTE_BEGINS.to_lowercase();
+        let mut notes = self.notes.iter().chain([&own_note]);
         let is_later_row = start.above.is_some_and(|above| !above.is_empty());
-        if notes.clone().any(|note| text.starts_with(note))
-            || self.has_bracketed_notes && is_later_row && text.starts_with('[')
-        {
+        let is_bracketed_note = self.has_bracketed_notes && is_later_row && text.starts_with('[');
+        if is_bracketed_note || notes.clone().any(|note| text.starts_with(note)) {
             return Some(Beginning::Note);
         }
 
         let may_become_note = !start.is_whole && notes.any(|note| note.starts_with(&text));
-        self.mark(start)
+        self.judge_mark(start)
             .or(may_become_note.then_some(Beginning::Unclear))
     }
 
-    fn mark(&self, start: &Start<'_>) -> Option<Beginning> {
+    /// Recognises a mark such as `(whispers to Ross)`, which must name only people in the room.
+    fn judge_mark(&self, start: &Start<'_>) -> Option<Beginning> {
         if self.names.is_empty() {
             return None;
         }
 
         let inner = start.text.strip_prefix('(')?;
         let Some((inner, _)) = inner.split_once(')') else {
-            let may_become_one = [SAID_TO, WHISPERS_TO, NOT_HEARD_BY]
+            let may_become_mark = [SAID_TO, WHISPERS_TO, NOT_HEARD_BY]
                 .iter()
                 .any(|words| words.starts_with(inner) || inner.starts_with(words));
-            return (may_become_one && !start.is_whole).then_some(Beginning::Unclear);
+            return (may_become_mark && !start.is_whole).then_some(Beginning::Unclear);
         };
 
         let names = [SAID_TO, WHISPERS_TO, NOT_HEARD_BY]
@@ -104,7 +109,7 @@ mod tests {
     fn tavern() -> PromptMarks {
         PromptMarks::default()
             .with_headings(["has_room =", "What you know:"].map(str::to_owned))
-            .at_table(NAMES)
+            .with_names_in_room(NAMES)
     }
 
     /// Feeds the reply character by character, and checks that nothing was shown that the answer lacks.
@@ -148,7 +153,7 @@ mod tests {
             let reply = format!("One coin (to be fair).{end}");
             assert_eq!(answer(&reply, tavern()), reply);
             assert_eq!(
-                answer(&reply, tavern().of_small_model(false)),
+                answer(&reply, tavern().for_small_model(false)),
                 "One coin (to be fair)."
             );
         }

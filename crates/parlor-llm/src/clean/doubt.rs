@@ -25,13 +25,14 @@ const OPENINGS: [&str; 16] = [
     "好的，",
     "嗯，",
 ];
-/// How many bytes of a reply are searched for hints of reasoning before it is shown. The number depends on what is
-/// known about the model.
+/// How many bytes of a reply are searched for hints of reasoning before it is shown, if nothing is known about the
+/// model.
 const UNKNOWN_BYTES: usize = 480;
+/// The same number for a model that has already given a reply without reasoning.
 const HARDLY_BYTES: usize = 160;
-/// For a reply that arrives slowly, until the model has given one without reasoning. After that, its opening is enough.
+/// The same number for a slow reply of an unknown model, once the person has waited long enough.
 const HURRIED_BYTES: usize = 24;
-/// For a model that does not think aloud, and only after one of [`OPENINGS`].
+/// The same number for a model that does not think aloud. It applies only if the reply begins with one of [`OPENINGS`].
 const OPENING_BYTES: usize = 64;
 /// After a weak hint, this many times more text is searched.
 const HINTED_TIMES: usize = 4;
@@ -47,6 +48,7 @@ pub(super) enum Doubt {
     ByTask(usize),
     /// It is held back until a marker arrives or the reply ends.
     Lasting,
+    /// The reply is not held back any more.
     Over,
 }
 
@@ -60,40 +62,46 @@ impl Doubt {
         }
     }
 
-    /// Returns the doubt that remains once the reply has grown to `said`.
-    pub(super) fn after(self, said: &str) -> Self {
+    /// Returns the doubt that remains once the reply has grown to `reply`.
+    pub(super) fn after(self, reply: &str) -> Self {
         let next = match self {
-            Self::ByOpening => Self::by_opening(said.trim_start()),
-            Self::ByHints(bytes) | Self::ByTask(bytes) if said.len() < bytes => self,
-            Self::ByHints(bytes) | Self::ByTask(bytes) if speaks_of_task(prefix(said, bytes)) => {
+            Self::ByOpening => Self::by_opening(reply.trim_start()),
+            Self::ByHints(bytes) | Self::ByTask(bytes) if reply.len() < bytes => self,
+            Self::ByHints(bytes) | Self::ByTask(bytes) if speaks_of_task(prefix(reply, bytes)) => {
                 Self::Lasting
             }
-            Self::ByHints(bytes) if may_be_thought(prefix(said, bytes)) => {
+            Self::ByHints(bytes) if may_be_thought(prefix(reply, bytes)) => {
                 Self::ByTask(bytes * HINTED_TIMES)
             }
             Self::ByHints(_) | Self::ByTask(_) => Self::Over,
             Self::Lasting | Self::Over => self,
         };
-        if next == self { self } else { next.after(said) }
+        // The reply may already be long enough for the next stage to be decided too.
+        if next == self {
+            self
+        } else {
+            next.after(reply)
+        }
     }
 
     /// Returns the doubt that remains when the person has waited long enough. It ends unless there is a sign of
     /// reasoning.
-    pub(super) fn hurried(self, said: &str) -> Self {
+    pub(super) fn hurried(self, reply: &str) -> Self {
         let looks_spoken =
-            || Self::by_opening(said.trim_start()) == Self::Over && !may_be_thought(said);
+            || Self::by_opening(reply.trim_start()) == Self::Over && !may_be_thought(reply);
         match self {
             Self::ByHints(HARDLY_BYTES) if looks_spoken() => Self::Over,
-            Self::ByHints(_) if said.len() >= HURRIED_BYTES && looks_spoken() => Self::Over,
+            Self::ByHints(_) if reply.len() >= HURRIED_BYTES && looks_spoken() => Self::Over,
             _ => self,
         }
     }
 
-    fn by_opening(said: &str) -> Self {
-        let begun = prefix(said, OPENING_BYTES).to_ascii_lowercase();
-        if OPENINGS.iter().any(|words| begun.starts_with(words)) {
+    fn by_opening(reply: &str) -> Self {
+        let beginning = prefix(reply, OPENING_BYTES).to_ascii_lowercase();
+        if OPENINGS.iter().any(|words| beginning.starts_with(words)) {
             Self::ByTask(OPENING_BYTES)
-        } else if OPENINGS.iter().any(|words| words.starts_with(&begun)) {
+        } else if OPENINGS.iter().any(|words| words.starts_with(&beginning)) {
+            // The reply is still too short to tell.
             Self::ByOpening
         } else {
             Self::Over
@@ -101,14 +109,15 @@ impl Doubt {
     }
 }
 
-/// Reasoning names its task early, while a long answer may well mention "the user" further on.
-pub(super) fn begins_with_task(said: &str) -> bool {
-    speaks_of_task(prefix(said, UNKNOWN_BYTES))
+/// True if the beginning of the reply speaks of the model's task. Only the beginning is searched, because reasoning
+/// names its task early, while a long answer may well mention "the user" further on.
+pub(super) fn begins_with_task(reply: &str) -> bool {
+    speaks_of_task(prefix(reply, UNKNOWN_BYTES))
 }
 
-/// True if `said` is long enough to be judged, and doesn't speak of the model's task.
-pub(super) fn is_plain_speech(said: &str) -> bool {
-    said.len() >= HURRIED_BYTES && !speaks_of_task(said)
+/// True if `reply` is long enough to be judged, and doesn't speak of the model's task.
+pub(super) fn is_plain_speech(reply: &str) -> bool {
+    reply.len() >= HURRIED_BYTES && !speaks_of_task(reply)
 }
 
 /// True if the model talks about its task, which indicates reasoning opened by the chat template.

@@ -35,12 +35,13 @@ impl CastNames {
         self.names.insert(name);
     }
 
-    fn has_one_beginning(&self, begun: &str) -> bool {
-        let from = (Bound::Included(begun), Bound::Unbounded);
+    /// True if any name begins with `prefix`.
+    fn has_name_with_prefix(&self, prefix: &str) -> bool {
+        let from = (Bound::Included(prefix), Bound::Unbounded);
         self.names
             .range::<str, _>(from)
             .next()
-            .is_some_and(|name| name.starts_with(begun))
+            .is_some_and(|name| name.starts_with(prefix))
     }
 }
 
@@ -54,6 +55,7 @@ const USER: &str = "user";
 /// The names that can appear as a label before a line, and to whom the line is said.
 #[derive(Debug, Clone)]
 pub struct Speakers {
+    /// The speaker's name, normalized for comparison.
     own: String,
     /// The first word of a longer name.
     own_short: Option<String>,
@@ -83,12 +85,13 @@ impl Speakers {
         present: impl IntoIterator<Item = &'a str>,
     ) -> Self {
         let own = key(speaker);
-        // "Mira" is not short for "Mira & Tace", but says which of the two speaks.
-        let is_of_several = own.contains('&') || own.contains(" and ");
+        // A card may stand for several characters. "Mira" is then not short for "Mira & Tace", but says which of the
+        // two speaks.
+        let names_several = own.contains('&') || own.contains(" and ");
         let short = own
             .split_whitespace()
             .next()
-            .filter(|short| **short != own && !is_of_several);
+            .filter(|short| **short != own && !names_several);
         Self {
             own_short: short.map(str::to_owned),
             present: CastNames::new(present),
@@ -185,7 +188,7 @@ impl Speakers {
     }
 
     /// True if the line mentions its own speaker by name.
-    pub(super) fn are_named_in(&self, line: &str) -> bool {
+    pub(super) fn is_speaker_named_in(&self, line: &str) -> bool {
         let line = line.to_lowercase();
         let mut words = line.split(|c: char| !c.is_alphanumeric());
         let short = self.own_short.as_deref().unwrap_or(&self.own);
@@ -193,7 +196,7 @@ impl Speakers {
     }
 
     /// True when `text` begins with the speaker's whole name.
-    pub(super) fn begins(&self, text: &str) -> bool {
+    pub(super) fn is_speaker_at_start_of(&self, text: &str) -> bool {
         !self.own.is_empty()
             && text
                 .to_lowercase()
@@ -202,65 +205,69 @@ impl Speakers {
                 .is_some_and(|rest| !rest.starts_with(char::is_alphanumeric))
     }
 
-    fn whose(&self, label: &str) -> Option<Whose> {
+    /// Whose label this is. A remark such as the one in `Ines (laughing)` is ignored.
+    fn whose_label(&self, label: &str) -> Option<Whose> {
         let whole = key(label);
-        let bare = key(label
+        let without_remark = key(label
             .split(['(', '（', '[', '*'])
             .find(|part| !key(part).is_empty())?);
-        self.of(&whole).or_else(|| self.of(&bare))
+        self.whose_name(&whole)
+            .or_else(|| self.whose_name(&without_remark))
     }
 
-    fn of(&self, name: &str) -> Option<Whose> {
+    /// Whose normalized name this is. Full names take precedence over first names.
+    fn whose_name(&self, name: &str) -> Option<Whose> {
         let others = [&self.present, &*self.cast];
         if name.is_empty() {
             None
         } else if name == self.own || name == ASSISTANT {
             Some(Whose::Own)
-        } else if others.iter().any(|all| all.names.contains(name)) {
+        } else if others.iter().any(|cast| cast.names.contains(name)) {
             Some(Whose::Others)
         } else if self.own_short.as_deref() == Some(name) {
             Some(Whose::Own)
         } else {
-            let is_other = others.iter().any(|all| all.first_names.contains(name));
-            // The speaker is among those names too, and "Mira" of "Mira & Tace" is nobody else.
+            let is_first_name = others.iter().any(|cast| cast.first_names.contains(name));
+            // The speaker's own name is among the others too, so its first word must not be taken for somebody else.
             let begins_own = self.own.split(' ').next() == Some(name);
-            (is_other && !begins_own).then_some(Whose::Others)
+            (is_first_name && !begins_own).then_some(Whose::Others)
         }
     }
 
-    /// True if `begun` could still become a label, such as `**In` or `Ines (laughi`.
-    pub(super) fn may_begin_label(&self, begun: &str) -> bool {
-        if begun.len() > LABEL_CHARS_MAX || begun.contains(is_colon) {
+    /// True if `text` could still become a label, such as `**In` or `Ines (laughi`.
+    pub(super) fn may_begin_label(&self, text: &str) -> bool {
+        if text.len() > LABEL_CHARS_MAX || text.contains(is_colon) {
             return false;
         }
 
-        let bare = begun
+        let bare = text
             .strip_prefix('#')
-            .map_or(begun, |rest| rest.trim_start_matches(['#', ' ']));
-        let small = bare.trim_start_matches(['*', '_', '[']).to_lowercase();
-        let is_begun = self.own.starts_with(&small)
-            || ASSISTANT.starts_with(&small)
-            || self.present.has_one_beginning(&small)
-            || self.cast.has_one_beginning(&small);
+            .map_or(text, |rest| rest.trim_start_matches(['#', ' ']));
+        let lower_case = bare.trim_start_matches(['*', '_', '[']).to_lowercase();
+        let begins_name = self.own.starts_with(&lower_case)
+            || ASSISTANT.starts_with(&lower_case)
+            || self.present.has_name_with_prefix(&lower_case)
+            || self.cast.has_name_with_prefix(&lower_case);
 
         let remarks = ['(', '（', '[', '*'];
-        let name = small
+        let name = lower_case
             .split(remarks)
             .next()
             .unwrap_or_default()
             .trim_end_matches([' ', '_']);
         // `**Ines** takes` is a sentence, but `**Ines** (laughing)` may still be followed by a colon.
-        let after = small[name.len()..]
+        let after = lower_case[name.len()..]
             .trim_start_matches('*')
             .trim_start_matches([' ', '_']);
-        is_begun || self.of(name).is_some() && (after.is_empty() || after.starts_with(remarks))
+        let may_get_colon = after.is_empty() || after.starts_with(remarks);
+        begins_name || (self.whose_name(name).is_some() && may_get_colon)
     }
 
     /// Splits off the label at the start of a line. Returns whose it is, and the rest of the line.
-    pub(super) fn label<'t>(&self, line: &'t str) -> Option<(Whose, &'t str)> {
+    pub(super) fn split_label<'t>(&self, line: &'t str) -> Option<(Whose, &'t str)> {
         let line = line.trim_start();
         if let Some((label, rest)) = bracketed(line)
-            && let Some(whose) = self.whose(label)
+            && let Some(whose) = self.whose_label(label)
         {
             return Some((whose, rest.trim_start_matches([':', '：', ' '])));
         }
@@ -269,7 +276,7 @@ impl Speakers {
             .take(LABEL_CHARS_MAX)
             .filter(|(_, c)| is_colon(*c))
             .find_map(|(at, c)| {
-                let whose = self.whose(&line[..at])?;
+                let whose = self.whose_label(&line[..at])?;
                 Some((whose, after_label(&line[..at], &line[at + c.len_utf8()..])))
             })
     }
@@ -282,7 +289,7 @@ pub(super) fn own_lines(text: &str, speakers: &Speakers) -> String {
     let mut skipping = false;
     for line in text.split(['\n', '\r', '\u{2028}', '\u{2029}']) {
         let line = without_list_mark(line.trim());
-        match speakers.label(line) {
+        match speakers.split_label(line) {
             Some((Whose::Own, rest)) => {
                 skipping = false;
                 kept.push(rest);
@@ -307,7 +314,7 @@ pub(super) fn until_others(line: &str, speakers: &Speakers) -> String {
         let (sentence, after) = rest.split_at(start);
         kept.push_str(sentence);
         rest = after;
-        match speakers.label(after) {
+        match speakers.split_label(after) {
             Some((Whose::Own, speech)) => rest = speech,
             Some((Whose::Others, _)) => return kept.trim_end().to_owned(),
             None => {}
@@ -319,11 +326,11 @@ pub(super) fn until_others(line: &str, speakers: &Speakers) -> String {
 
 /// The offset at which the second sentence starts.
 fn next_sentence(text: &str) -> Option<usize> {
-    let mut ended = false;
+    let mut has_ended = false;
     for (at, c) in text.char_indices() {
         if ends_sentence(c) {
-            ended = true;
-        } else if ended && !(c.is_whitespace() || super::shape::is_quote(c) || is_wrapping(c)) {
+            has_ended = true;
+        } else if has_ended && !(c.is_whitespace() || super::shape::is_quote(c) || is_wrapping(c)) {
             return Some(at);
         }
     }
@@ -341,7 +348,7 @@ fn without_list_mark(line: &str) -> &str {
         .trim_start()
 }
 
-/// `[Ross] hello`.
+/// Splits `[Ross] hello` into its label and the rest.
 fn bracketed(line: &str) -> Option<(&str, &str)> {
     let inner = line.trim_start_matches('*').strip_prefix('[')?;
     let (label, rest) = inner.split_once(']')?;
@@ -350,10 +357,12 @@ fn bracketed(line: &str) -> Option<(&str, &str)> {
 
 /// The text after a label's colon, without the label's closing emphasis (`**Ross:**`).
 fn after_label<'t>(label: &str, mut rest: &'t str) -> &'t str {
-    let open = label.chars().take_while(|c| matches!(c, '*' | '_')).count();
-    let closed = label.ends_with(['*', '_']);
-    for _ in 0..(if closed { 0 } else { open }) {
-        rest = rest.strip_prefix(['*', '_']).unwrap_or(rest);
+    let opening_marks = label.chars().take_while(|c| matches!(c, '*' | '_')).count();
+    let is_closed_before_colon = label.ends_with(['*', '_']);
+    if !is_closed_before_colon {
+        for _ in 0..opening_marks {
+            rest = rest.strip_prefix(['*', '_']).unwrap_or(rest);
+        }
     }
     rest.trim_start()
 }

@@ -65,7 +65,7 @@ pub(super) enum Marker {
     Body,
     /// The turn ends. Anything after this is not the model's to say.
     TurnEnd,
-    /// Nothing.
+    /// The marker has no meaning here, and is only removed.
     Empty,
 }
 
@@ -92,7 +92,7 @@ pub(super) enum MarkerMatch {
 }
 
 /// Looks for a marker at the start of `text`, which begins with one of [`OPENERS`].
-pub(super) fn read(text: &str) -> MarkerMatch {
+pub(super) fn match_marker(text: &str) -> MarkerMatch {
     let mut chars = text.char_indices();
     let (open, close) = match chars.next() {
         Some((_, '<')) => ('<', '>'),
@@ -100,7 +100,7 @@ pub(super) fn read(text: &str) -> MarkerMatch {
         Some((_, '◁')) => ('◁', '▷'),
         _ => return MarkerMatch::Words,
     };
-    // `<thinking effort="low">`
+    // This is set if attributes follow the name, as in `<thinking effort="low">`.
     let mut name_end = None;
     for (at, c) in chars {
         if c == close {
@@ -112,9 +112,9 @@ pub(super) fn read(text: &str) -> MarkerMatch {
             };
             let name = &text[open.len_utf8()..end];
             let marker = match open {
-                '[' => in_square(name),
-                '◁' => triangle(name),
-                _ => tag(name),
+                '[' => square_marker(name),
+                '◁' => triangle_marker(name),
+                _ => angle_marker(name),
             };
             return marker.map_or(MarkerMatch::Words, |marker| {
                 MarkerMatch::Whole(marker, at + c.len_utf8())
@@ -125,7 +125,7 @@ pub(super) fn read(text: &str) -> MarkerMatch {
             name_end = Some(at);
         }
         let is_attribute = name_end.is_some() && matches!(c, ' ' | '=' | '"' | '\'');
-        if at > MARKER_BYTES_MAX || !(belongs(open, c) || is_attribute) {
+        if at > MARKER_BYTES_MAX || !(is_allowed_in_marker(open, c) || is_attribute) {
             return MarkerMatch::Words;
         }
     }
@@ -134,8 +134,8 @@ pub(super) fn read(text: &str) -> MarkerMatch {
 
 /// The name of a tag such as `<thoughts>` or `</thoughts>`, in lower case. `None` for `<think>`, which models write for
 /// their reasoning whatever they are asked.
-pub(super) fn section_name(written: &str) -> Option<String> {
-    let inner = written.strip_prefix('<')?.trim_start_matches('/');
+pub(super) fn section_name(tag: &str) -> Option<String> {
+    let inner = tag.strip_prefix('<')?.trim_start_matches('/');
     let name = inner.split(['>', ' ']).next()?.to_ascii_lowercase();
     (name != THINK).then_some(name)
 }
@@ -143,7 +143,7 @@ pub(super) fn section_name(written: &str) -> Option<String> {
 /// The names of the tags in an author's text that would otherwise count as reasoning.
 pub(super) fn sections_in(text: &str) -> impl Iterator<Item = String> {
     text.match_indices('<')
-        .filter_map(|(at, _)| match read(&text[at..]) {
+        .filter_map(|(at, _)| match match_marker(&text[at..]) {
             MarkerMatch::Whole(Marker::Thought(_), length) => section_name(&text[at..at + length]),
             _ => None,
         })
@@ -161,7 +161,7 @@ pub(super) fn is_torn(text: &str) -> bool {
 }
 
 /// True if `c` is allowed in a marker that starts with `open`.
-fn belongs(open: char, c: char) -> bool {
+fn is_allowed_in_marker(open: char, c: char) -> bool {
     c.is_ascii_alphanumeric()
         || matches!(c, '/' | '_' | '-')
         || match open {
@@ -172,7 +172,7 @@ fn belongs(open: char, c: char) -> bool {
 
 /// Mistral's `[THINK]`, Apriel's `[BEGIN FINAL RESPONSE]`, llama.cpp's `[Start thinking]`. Square brackets also hold
 /// stage directions, so only these known names are markers.
-fn in_square(name: &str) -> Option<Marker> {
+fn square_marker(name: &str) -> Option<Marker> {
     match name {
         "THINKING" | "THOUGHT" | "REASONING" => return Some(Marker::Thought(THINK)),
         "INST" | "/INST" | "SYSTEM_PROMPT" | "TOOL_CALLS" => return Some(Marker::TurnEnd),
@@ -190,7 +190,7 @@ fn in_square(name: &str) -> Option<Marker> {
 }
 
 /// Kimi's `◁think▷`.
-fn triangle(name: &str) -> Option<Marker> {
+fn triangle_marker(name: &str) -> Option<Marker> {
     match name.to_ascii_lowercase().as_str() {
         "think" => Some(Marker::Thought(THINK)),
         "/think" => Some(Marker::ThoughtEnd(THINK)),
@@ -199,19 +199,20 @@ fn triangle(name: &str) -> Option<Marker> {
 }
 
 /// Markers in angle brackets, such as `<think>`, `<|channel|>` and `</s>`.
-fn tag(name: &str) -> Option<Marker> {
+fn angle_marker(name: &str) -> Option<Marker> {
     // DeepSeek's tags use full-width bars, and `▁` for spaces.
     let name = name.replace('｜', "|").replace('▁', "_").to_lowercase();
-    if let Some(marker) = framing(&name) {
+    if let Some(marker) = framing_marker(&name) {
         return Some(marker);
     }
 
+    // Bars mark a tokenizer's special token, which is never ordinary text.
     let is_special = name.starts_with('|') || name.ends_with('|');
     let words: Vec<&str> = name
         .split(|c: char| !c.is_ascii_alphanumeric())
         .filter(|word| !word.is_empty())
         .collect();
-    let ends = name.trim_start_matches('|').starts_with('/')
+    let is_closing = name.trim_start_matches('|').starts_with('/')
         || has_any_of(&words, &["end", "close", "suffix"]);
     if !is_special && words.len() > TAG_WORDS_MAX {
         return None;
@@ -223,20 +224,20 @@ fn tag(name: &str) -> Option<Marker> {
         ASIDES.into_iter().find(|aside| words.contains(aside))
     };
     match thought {
-        Some(thought) if ends => return Some(Marker::ThoughtEnd(thought)),
+        Some(thought) if is_closing => return Some(Marker::ThoughtEnd(thought)),
         Some(thought) => return Some(Marker::Thought(thought)),
         None => {}
     }
 
     let is_turn_end = has_any_of(&words, &TURN_ENDS)
-        || (ends && has_any_of(&words, &["im", "turn", "text", "sentence"]));
+        || (is_closing && has_any_of(&words, &["im", "turn", "text", "sentence"]));
     if is_special && is_turn_end && !words.contains(&"start") {
         return Some(Marker::TurnEnd);
     }
 
     let names_answer = words.iter().all(|word| ANSWERS.contains(word)) && !words.is_empty();
     if names_answer || (is_special && has_any_of(&words, &ANSWERS)) {
-        return Some(if ends {
+        return Some(if is_closing {
             Marker::AnswerEnd
         } else {
             Marker::Answer
@@ -250,7 +251,7 @@ pub(super) fn has_any_of(words: &[&str], wanted: &[&str]) -> bool {
 }
 
 /// Chat template markers whose purpose can't be inferred from their words.
-fn framing(name: &str) -> Option<Marker> {
+fn framing_marker(name: &str) -> Option<Marker> {
     Some(match name {
         "|channel|" | "|start|" | "|begin|" | "|open|" | "|start_header_id|" | "|im_assistant|" => {
             Marker::Head(HeadEnd::Body)
@@ -260,7 +261,7 @@ fn framing(name: &str) -> Option<Marker> {
             Marker::Head(HeadEnd::Line)
         }
         "|message|" | "|content|" | "|sep|" | "|end_header_id|" | "|im_middle|" => Marker::Body,
-        // Gemma's channels have their own end marker.
+        // Gemma's channels have their own end marker, which names no section.
         "channel|" | "unused95" => Marker::ThoughtEnd(""),
         "|end|" | "|eom|" | "|eom_id|" => Marker::MessageEnd,
         "/s" | "eos" | "seed:eos" | "end_of_turn" | "turn|" => Marker::TurnEnd,
@@ -273,7 +274,7 @@ mod tests {
     use super::*;
 
     fn marker(text: &str) -> Option<Marker> {
-        match read(text) {
+        match match_marker(text) {
             MarkerMatch::Whole(marker, length) => {
                 assert_eq!(length, text.len(), "{text}");
                 Some(marker)
@@ -344,7 +345,7 @@ mod tests {
         ] {
             assert_eq!(marker(words), None, "{words}");
         }
-        assert_eq!(read("< 3"), MarkerMatch::Words);
-        assert_eq!(read("<thi"), MarkerMatch::Open);
+        assert_eq!(match_marker("< 3"), MarkerMatch::Words);
+        assert_eq!(match_marker("<thi"), MarkerMatch::Open);
     }
 }

@@ -68,10 +68,10 @@ pub(super) fn without_directions(line: &str, is_narration: &dyn Fn(&str) -> bool
     let mut rest = line;
     while let Some(c) = rest.chars().next() {
         let after_open = &rest[c.len_utf8()..];
-        match span(c, after_open, &spoken) {
+        match enclosed(c, after_open, &spoken) {
             Some((inner, after))
                 if is_direction(c, inner, &spoken, after)
-                    || stands_alone(c, inner, &spoken, after) && is_narration(inner) =>
+                    || (stands_alone(c, inner, &spoken, after) && is_narration(inner)) =>
             {
                 close_gap(&mut spoken, after);
                 rest = after;
@@ -91,8 +91,15 @@ pub(super) fn without_directions(line: &str, is_narration: &dyn Fn(&str) -> bool
     if has_words(&spoken) {
         return spoken;
     }
+    // Nothing but directions was found, so their words are kept and only the marks are removed.
     line.replace(
-        |c| c == '*' || c == '_' || BRACKETS.iter().any(|(o, e)| c == *o || c == *e),
+        |c| {
+            c == '*'
+                || c == '_'
+                || BRACKETS
+                    .iter()
+                    .any(|(open, close)| c == *open || c == *close)
+        },
         " ",
     )
     .trim()
@@ -100,10 +107,13 @@ pub(super) fn without_directions(line: &str, is_narration: &dyn Fn(&str) -> bool
 }
 
 /// Returns the text between an opening mark and its closing mark, and the text after that.
-fn span<'t>(open: char, after_open: &'t str, before: &str) -> Option<(&'t str, &'t str)> {
+fn enclosed<'t>(open: char, after_open: &'t str, before: &str) -> Option<(&'t str, &'t str)> {
     let close = match open {
         '*' | '_' => return emphasis(open, after_open, before),
-        _ => BRACKETS.iter().find(|(o, _)| *o == open)?.1,
+        _ => {
+            let (_, close) = BRACKETS.iter().find(|(bracket, _)| *bracket == open)?;
+            *close
+        }
     };
     let mut depth = 1;
     let chars = after_open.char_indices();
@@ -144,21 +154,22 @@ fn is_direction(open: char, inner: &str, before: &str, after: &str) -> bool {
 
     let at_start = before.trim_end().is_empty();
     let at_end = !has_words(after);
-    let goes_on = after.trim_start().starts_with(char::is_lowercase);
-    let between = is_between_sentences(before);
+    let sentence_continues = after.trim_start().starts_with(char::is_lowercase);
+    let is_between = is_between_sentences(before);
     if is_action(inner) {
-        return between || at_end;
+        return is_between || at_end;
     }
 
     let is_emphasis = matches!(open, '*' | '_');
     let is_sentence = inner.starts_with(char::is_uppercase) && inner.ends_with(ends_sentence);
-    if is_emphasis && (is_sentence || goes_on) {
+    // A whole sentence in emphasis, or emphasis inside a sentence, is stressed speech.
+    if is_emphasis && (is_sentence || sentence_continues) {
         return false;
     }
     if !is_emphasis && at_start {
         return true;
     }
-    between && !goes_on
+    is_between && !sentence_continues
 }
 
 /// Whether this could be narration next to the speech: `*She pours the tea.* Here you are.`
@@ -185,7 +196,7 @@ fn is_action(inner: &str) -> bool {
         .unwrap_or_default();
     first.len() >= 4
         && first.starts_with(|c: char| c.is_ascii_lowercase())
-        && (first.ends_with('s') && !first.ends_with("ss") || first.ends_with("ing"))
+        && ((first.ends_with('s') && !first.ends_with("ss")) || first.ends_with("ing"))
         && !NOT_ACTIONS.contains(&first)
 }
 
@@ -208,7 +219,7 @@ pub(super) fn unwrapped(line: &str) -> String {
     without_odd_mark(line).to_owned()
 }
 
-/// `<reply>words</reply>`.
+/// The words in a line such as `<reply>words</reply>`.
 fn tagged(line: &str) -> Option<&str> {
     let (name, rest) = line.strip_prefix('<')?.split_once('>')?;
     let is_name =

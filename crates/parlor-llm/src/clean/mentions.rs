@@ -9,7 +9,7 @@ use parlor_model::text::markdown::CodeTracker;
 const AFTER_CHARS: usize = 2;
 
 /// A marker as it was written, and what has arrived after it.
-pub(super) struct Found<'t> {
+pub(super) struct FoundMarker<'t> {
     pub(super) marker: Marker,
     pub(super) written: &'t str,
     pub(super) after: &'t str,
@@ -17,16 +17,18 @@ pub(super) struct Found<'t> {
     pub(super) is_last: bool,
 }
 
-impl Found<'_> {
+impl FoundMarker<'_> {
     /// Returns the characters after the marker, or `None` until enough of them have arrived.
-    fn next(&self) -> Option<[Option<char>; AFTER_CHARS]> {
+    fn next_chars(&self) -> Option<[Option<char>; AFTER_CHARS]> {
         let mut after = self.after.chars();
         let next = [after.next(), after.next()];
         (self.is_last || next[0] == Some('\n') || next[1].is_some()).then_some(next)
     }
 
+    /// Whether the sentence continues after the marker, which suggests that it is only mentioned. `None` until that is
+    /// clear.
     fn sentence_goes_on(&self) -> Option<bool> {
-        Some(match self.next()? {
+        Some(match self.next_chars()? {
             [Some(' '), Some(letter)] => letter.is_lowercase() || letter == '(',
             [Some('*'), Some(second)] => !second.is_alphanumeric(),
             [Some(sign), _] => ".,;:?)'’".contains(sign),
@@ -43,22 +45,23 @@ impl Found<'_> {
 /// Tracks mentioned markers within one section of a reply.
 #[derive(Debug, Default)]
 pub(super) struct Mentions {
-    pub(super) around: Surroundings,
+    pub(super) surroundings: Surroundings,
     /// The number of tags that were opened as text in this row. Their closing tags are text too.
     open_in_row: usize,
-    has_any: bool,
+    /// A tag has been kept as text in this section.
+    has_kept_any: bool,
 }
 
 impl Mentions {
     pub(super) fn within(code: CodeTracker) -> Self {
         Self {
-            around: Surroundings::within(code),
+            surroundings: Surroundings::within(code),
             ..Self::default()
         }
     }
 
     pub(super) fn push(&mut self, c: char) {
-        self.around.push(c);
+        self.surroundings.push(c);
         if c == '\n' {
             self.open_in_row = 0;
         }
@@ -66,54 +69,59 @@ impl Mentions {
 
     /// Records a tag that stays as text.
     pub(super) fn keep(&mut self, written: &str) {
-        self.has_any = true;
-        self.open_in_row = match written.contains('/') {
-            true => self.open_in_row.saturating_sub(1),
-            false => self.open_in_row + 1,
-        };
+        self.has_kept_any = true;
+        if written.contains('/') {
+            self.open_in_row = self.open_in_row.saturating_sub(1);
+        } else {
+            self.open_in_row += 1;
+        }
     }
 
-    /// Whether a marker after the first words of an answer is text. `None` until enough has arrived.
-    pub(super) fn in_answer(&self, found: &Found<'_>) -> Option<bool> {
-        let around = &self.around;
-        if around.is_code() {
+    /// Whether a marker after the first words of an answer is only mentioned, and so stays as text. `None` until enough
+    /// has arrived to tell.
+    pub(super) fn is_text_in_answer(&self, found: &FoundMarker<'_>) -> Option<bool> {
+        let surroundings = &self.surroundings;
+        if surroundings.is_code() {
             return Some(true);
         }
-        if around.is_quoting() && !matches!(found.next()?[0], None | Some('\n' | '<')) {
+        // A quotation may never have been closed, so a marker at the end of its row, or before another one, still
+        // counts.
+        if surroundings.is_quoting() && !matches!(found.next_chars()?[0], None | Some('\n' | '<')) {
             return Some(true);
         }
 
         let is_tag = found.is_ordinary();
         match found.marker {
+            // Tags such as `<output>` and `<text>` are common in documents.
             Marker::Answer if is_tag && !found.written.eq_ignore_ascii_case("<answer>") => {
                 Some(true)
             }
             Marker::Thought(_) | Marker::Answer | Marker::Head(_) | Marker::Empty => {
-                // `Vec<Thought>`
-                let is_type = around.last().is_some_and(char::is_alphanumeric)
+                // The marker may be a type's parameter, as in `Vec<Thought>`.
+                let is_type = surroundings.last().is_some_and(char::is_alphanumeric)
                     && found.written.chars().nth(1).is_some_and(char::is_uppercase);
-                let is_placed =
-                    around.follows_word() || is_tag && (around.is_indented() || is_type);
-                Some(is_placed || found.sentence_goes_on()?)
+                let is_inside_text = surroundings.follows_word()
+                    || (is_tag && (surroundings.is_indented() || is_type));
+                Some(is_inside_text || found.sentence_goes_on()?)
             }
-            Marker::AnswerEnd if is_tag && self.has_any => Some(true),
-            Marker::ThoughtEnd(_) if is_tag && around.is_indented() => Some(true),
+            Marker::AnswerEnd if is_tag && self.has_kept_any => Some(true),
+            Marker::ThoughtEnd(_) if is_tag && surroundings.is_indented() => Some(true),
             _ if self.open_in_row > 0 && found.written.contains('/') => Some(true),
             _ => {
-                let is_wrapped = around.last().is_some_and(|c| "(*'‘".contains(c));
-                Some((around.follows_word() || is_wrapped) && found.sentence_goes_on()?)
+                let is_wrapped = surroundings.last().is_some_and(|c| "(*'‘".contains(c));
+                Some((surroundings.follows_word() || is_wrapped) && found.sentence_goes_on()?)
             }
         }
     }
 
-    /// Like `in_answer`, but within reasoning. Code and quotations there may never be closed, so only the characters
-    /// directly around the marker count.
-    pub(super) fn in_reasoning(&self, found: &Found<'_>) -> Option<bool> {
-        let is_opened = match self.around.last() {
-            Some('`') => self.around.is_code(),
-            Some('"') => self.around.is_quoting(),
+    /// Like `is_text_in_answer`, but within reasoning. Code and quotations there may never be closed, so only the
+    /// characters directly around the marker count.
+    pub(super) fn is_text_in_reasoning(&self, found: &FoundMarker<'_>) -> Option<bool> {
+        let follows_opening_quote = match self.surroundings.last() {
+            Some('`') => self.surroundings.is_code(),
+            Some('"') => self.surroundings.is_quoting(),
             _ => false,
         };
-        Some(is_opened && found.next()?[0] == self.around.last())
+        Some(follows_opening_quote && found.next_chars()?[0] == self.surroundings.last())
     }
 }

@@ -57,24 +57,25 @@ pub fn broken_off(line: &str, shown: &str, chars_max: usize) -> String {
 }
 
 /// True if a truncated reply contains only reasoning, closed or not. A reply without markers counts as unfinished
-/// reasoning if the model starts reasoning implicitly (`begins`) or the text begins with talk about its task.
-pub(super) fn is_all_thought(reply: &str, begins: bool) -> bool {
+/// reasoning if the model is known to begin with reasoning, or if the text begins with talk about its task.
+pub(super) fn is_all_thought(reply: &str, begins_with_thoughts: bool) -> bool {
     let splitter = thoughts::split(reply);
     if !splitter.has_words() {
         return true;
     }
-    !splitter.has_markers() && (begins || doubt::begins_with_task(splitter.said()))
+    !splitter.has_markers()
+        && (begins_with_thoughts || doubt::begins_with_task(splitter.answer_so_far()))
 }
 
 /// Returns the reply without its reasoning and without the white space that separates the answer from it. Nothing else
 /// is changed.
 pub fn without_reasoning(reply: &str) -> String {
-    thoughts::without(reply)
+    thoughts::without_reasoning(reply)
 }
 
 /// The reply without its reasoning, as one line.
-pub(super) fn plain(reply: &str) -> String {
-    shape::visible(&marks::without_fences(&thoughts::without(reply)))
+pub(super) fn as_plain_line(reply: &str) -> String {
+    shape::visible(&marks::without_fences(&thoughts::without_reasoning(reply)))
 }
 
 /// The reasoning markers found in a reply.

@@ -47,7 +47,7 @@ pub(super) fn quoted_speech(line: &str, speakers: &Speakers) -> Option<String> {
     if line.len() > STORY_BYTES_MAX || !line.contains(['*', '_']) {
         return None;
     }
-    let parts = parts(line);
+    let parts = split_into_parts(line);
     if !parts
         .iter()
         .any(|part| matches!(part, NarrationPart::Marked(_)))
@@ -56,24 +56,26 @@ pub(super) fn quoted_speech(line: &str, speakers: &Speakers) -> Option<String> {
     }
 
     let mut spoken = String::new();
-    let mut has_ended = false;
-    for (at, part) in parts.iter().enumerate() {
-        let before = at.checked_sub(1).and_then(|before| parts.get(before));
+    let mut has_tag_ended_sentence = false;
+    for (index, part) in parts.iter().enumerate() {
+        let previous = index
+            .checked_sub(1)
+            .and_then(|previous| parts.get(previous));
         match *part {
-            NarrationPart::Marked(words) => has_ended = words.ends_with(ends_sentence),
+            NarrationPart::Marked(words) => has_tag_ended_sentence = words.ends_with(ends_sentence),
             NarrationPart::Comma => {}
             NarrationPart::Quoted(words) => {
-                if !is_speech(words, parts.get(at + 1)) {
+                if !is_speech(words, parts.get(index + 1)) {
                     return None;
                 }
-                join(&mut spoken, words, has_ended);
+                append_speech(&mut spoken, words, has_tag_ended_sentence);
             }
             NarrationPart::Bare(words) => {
-                let is_remark = match before {
+                let is_remark = match previous {
                     Some(NarrationPart::Quoted(speech)) => is_remark(speech, words, speakers),
-                    // She says: "..".
+                    // Otherwise it must introduce the speech, as in `She says: "Tea?"`.
                     _ => {
-                        matches!(parts.get(at + 1), Some(NarrationPart::Quoted(_)))
+                        matches!(parts.get(index + 1), Some(NarrationPart::Quoted(_)))
                             && words.trim_end().ends_with([':', '：', ',', '，'])
                             && is_short(words)
                     }
@@ -81,7 +83,7 @@ pub(super) fn quoted_speech(line: &str, speakers: &Speakers) -> Option<String> {
                 if !is_remark {
                     return None;
                 }
-                has_ended = words.trim_end().ends_with(ends_sentence);
+                has_tag_ended_sentence = words.trim_end().ends_with(ends_sentence);
             }
         }
     }
@@ -113,13 +115,13 @@ pub(super) fn narrates_speaker(sentence: &str, speakers: &Speakers) -> bool {
         return false;
     };
     let is_sentence = words.next().is_some() || !first.is_ascii();
-    let is_own = speakers.is_own(first) || speakers.begins(sentence);
+    let is_own = speakers.is_own(first) || speakers.is_speaker_at_start_of(sentence);
     let is_pronoun =
         PRONOUNS.contains(&first.to_lowercase().as_str()) || first.starts_with(PRONOUN_CHARS);
     is_sentence && (is_own || is_pronoun)
 }
 
-fn parts(line: &str) -> Vec<NarrationPart<'_>> {
+fn split_into_parts(line: &str) -> Vec<NarrationPart<'_>> {
     let mut parts = Vec::new();
     let mut start = 0;
     let mut at = 0;
@@ -146,6 +148,7 @@ fn parts(line: &str) -> Vec<NarrationPart<'_>> {
     parts
 }
 
+/// Adds the text between two marked parts, unless it is only space and punctuation.
 fn push_bare<'t>(parts: &mut Vec<NarrationPart<'t>>, words: &'t str) {
     if has_words(words) {
         parts.push(NarrationPart::Bare(words));
@@ -154,6 +157,7 @@ fn push_bare<'t>(parts: &mut Vec<NarrationPart<'t>>, words: &'t str) {
     }
 }
 
+/// Returns the text up to the matching closing mark, and the text after that mark.
 fn quotation(open: char, inside: &str) -> Option<(&str, &str)> {
     let (end, close) = inside
         .char_indices()
@@ -177,9 +181,10 @@ fn is_speech(words: &str, after: Option<&NarrationPart<'_>>) -> bool {
 /// True for a dialogue tag such as `she says softly.`, false for another sentence of speech.
 fn is_remark(speech: &str, words: &str, speakers: &Speakers) -> bool {
     let words = words.trim().trim_start_matches([',', '，']).trim_start();
-    let goes_on = !words.starts_with(char::is_uppercase);
-    let is_open = !speech.trim_end().ends_with(['.', '。']);
-    is_short(words) && (goes_on && is_open || narrates_speaker(words, speakers))
+    let continues_sentence = !words.starts_with(char::is_uppercase);
+    let is_sentence_open = !speech.trim_end().ends_with(['.', '。']);
+    is_short(words)
+        && ((continues_sentence && is_sentence_open) || narrates_speaker(words, speakers))
 }
 
 /// Whether the text is at most one short sentence.
@@ -189,7 +194,7 @@ fn is_short(words: &str) -> bool {
 }
 
 /// Appends speech. A trailing comma becomes a full stop if the dialogue tag `has_ended` the sentence.
-fn join(spoken: &mut String, words: &str, has_ended: bool) {
+fn append_speech(spoken: &mut String, words: &str, has_ended: bool) {
     let words = words.trim();
     if spoken.ends_with(',') && has_ended {
         spoken.pop();

@@ -60,8 +60,9 @@ pub(super) fn visible(text: &str) -> String {
     line
 }
 
+/// True for characters that are not displayed: soft hyphens, joiners, direction marks, annotations and tags.
 pub(crate) fn is_hidden(c: char) -> bool {
-    is_invisible(c) && !c.is_whitespace()
+    (is_invisible(c) && !c.is_whitespace())
         || matches!(c,
             '\u{ad}' | '\u{34f}' | '\u{61c}' | '\u{180e}' | '\u{200b}'..='\u{200f}'
             | '\u{202a}'..='\u{202e}' | '\u{2060}'..='\u{206f}' | '\u{feff}' | '\u{fff9}'..='\u{fffb}'
@@ -78,6 +79,7 @@ pub(super) fn has_words(line: &str) -> bool {
     line.contains(is_word_sign)
 }
 
+/// True for a letter, a digit or an emoji.
 pub(super) fn is_word_sign(c: char) -> bool {
     c.is_alphanumeric() || matches!(c, '\u{2600}'..='\u{27bf}' | '\u{1f000}'..)
 }
@@ -95,13 +97,15 @@ pub(super) fn limited(line: &str, chars_max: usize) -> String {
         return sentences.to_owned();
     }
 
+    // Find the first grapheme that leaves no space for the ellipsis.
     let mut chars = 0;
-    let fits = line.grapheme_indices(true).find_map(|(at, grapheme)| {
+    let cut = line.grapheme_indices(true).find_map(|(at, grapheme)| {
         chars += grapheme.chars().count();
         (chars + 1 > chars_max).then_some(at)
     });
 
-    let head = &line[..fits.unwrap_or(0)];
+    let head = &line[..cut.unwrap_or(0)];
+    // If that cuts a word, go back to the last space, unless this would lose half of the text.
     let head = match head.rfind(' ') {
         Some(space) if space > head.len() / 2 && !line[head.len()..].starts_with(' ') => {
             &head[..space]
@@ -142,7 +146,7 @@ pub(super) fn broken_off(line: &str, chars_max: usize) -> String {
     limited(&format!("{words}{CUT}"), chars_max)
 }
 
-/// The complete sentences of `head`, including their closing quotation marks.
+/// The complete sentences of `head`, including their closing quotation marks. `after` is the text that follows `head`.
 fn whole_sentences<'h>(head: &'h str, after: &str) -> Option<&'h str> {
     head.char_indices()
         .rev()

@@ -31,6 +31,7 @@ const TRIAL_CONTINUATIONS: [&str; 2] = [" x", " \"X.\""];
 /// Cleaning can only end a line within the length limit if it contains one of these characters.
 const LINE_ENDING_CHARS: [char; 6] = [':', '：', ']', '<', '>', '\n'];
 
+/// Cleans a growing answer into one line of speech.
 #[derive(Debug)]
 pub(super) struct SpokenLine<'s> {
     speakers: &'s Speakers,
@@ -56,26 +57,29 @@ impl<'s> SpokenLine<'s> {
         }
     }
 
-    /// Catches up with the answer so far. Unless the model marks its reasoning, the text may still turn out to be some.
-    pub(super) fn catch_up(&mut self, said: &str, has_reasoning_markers: bool) {
+    /// Cleans the answer so far. Unless the model marks its reasoning, the text may still turn out to be reasoning.
+    pub(super) fn catch_up(&mut self, answer: &str, has_reasoning_markers: bool) {
         let bytes_max = self.chars_max.saturating_mul(CHAR_BYTES_MAX);
-        let said = shape::prefix(said, bytes_max.saturating_add(CLEANED_AWAY_BYTES_MAX));
-        if said.len() <= self.cleaned_bytes + self.cleaned_bytes / GROWTH_DIVISOR {
+        let answer = shape::prefix(answer, bytes_max.saturating_add(CLEANED_AWAY_BYTES_MAX));
+        if answer.len() <= self.cleaned_bytes + self.cleaned_bytes / GROWTH_DIVISOR {
             return;
         }
 
-        self.cleaned_bytes = said.len();
-        self.bytes_reread += said.len();
-        if !has_reasoning_markers && may_be_thought(said) {
+        self.cleaned_bytes = answer.len();
+        self.bytes_reread += answer.len();
+        if !has_reasoning_markers && may_be_thought(answer) {
             return;
         }
 
         // People rarely say their own name, so a line that has it is held back as possible reasoning.
-        let is_speech = |line: &String| has_reasoning_markers || !self.speakers.are_named_in(line);
-        let stable = self.stable_prefix(said);
+        let is_speech =
+            |line: &String| has_reasoning_markers || !self.speakers.is_speaker_named_in(line);
+        let stable = self.stable_prefix(answer);
         let line = self.clean(stable).filter(is_speech);
-        self.whole = self.final_line(said).filter(is_speech);
+        self.whole = self.final_line(answer).filter(is_speech);
         if let Some(line) = line {
+            // An ellipsis that the length limit has added is not shown early, because the line may yet be cut
+            // elsewhere.
             let is_cut = line.ends_with('…') && stable.chars().count() > self.chars_max;
             if !is_cut {
                 self.showable = line;
@@ -93,10 +97,10 @@ impl<'s> SpokenLine<'s> {
 
     /// Extracts the line from an answer, or returns `None` if it has no speech by this speaker. Cleaning the result
     /// again does not change it.
-    pub(super) fn clean(&self, said: &str) -> Option<String> {
-        let mut line = self.clean_once(shape::prefix(said, REPLY_BYTES_MAX));
+    pub(super) fn clean(&self, answer: &str) -> Option<String> {
+        let mut line = self.clean_once(shape::prefix(answer, REPLY_BYTES_MAX));
         for _ in 0..PASSES_MAX {
-            let next = self.clean_once(&thoughts::without(&line));
+            let next = self.clean_once(&thoughts::without_reasoning(&line));
             if next == line {
                 return shape::has_words(&line).then_some(line);
             }
@@ -123,63 +127,70 @@ impl<'s> SpokenLine<'s> {
 
     /// Returns the line if no continuation can change it, because it has reached the length limit or someone else has
     /// begun to speak.
-    fn final_line(&self, said: &str) -> Option<String> {
-        let text = &said[..said.rfind(char::is_whitespace)?];
-        let text = text[..undecided(text).unwrap_or(text.len())].trim_end();
+    fn final_line(&self, answer: &str) -> Option<String> {
+        // The last word may be incomplete, and so may whatever follows an open mark.
+        let text = &answer[..answer.rfind(char::is_whitespace)?];
+        let text = text[..undecided_from(text).unwrap_or(text.len())].trim_end();
         let may_be_over = text.contains(LINE_ENDING_CHARS) || text.chars().count() > self.chars_max;
         if !may_be_over {
             return None;
         }
 
         let line = self.clean(text)?;
-        (!TRIAL_CONTINUATIONS
+        let can_change = TRIAL_CONTINUATIONS
             .iter()
-            .any(|more| self.clean(&format!("{text}{more}")).as_ref() != Some(&line)))
-        .then_some(line)
+            .any(|more| self.clean(&format!("{text}{more}")).as_ref() != Some(&line));
+        (!can_change).then_some(line)
     }
 
-    /// Returns the prefix of `said` whose meaning can no longer change.
-    fn stable_prefix<'t>(&self, said: &'t str) -> &'t str {
+    /// Returns the prefix of `answer` whose meaning can no longer change.
+    fn stable_prefix<'t>(&self, answer: &'t str) -> &'t str {
         let held_chars = self.speakers.longest_chars() + AROUND_NAME_CHARS;
-        let words = said.rfind(char::is_whitespace).unwrap_or(0);
-        let text = &said[..words];
-        let sentence = text
+        let words_end = answer.rfind(char::is_whitespace).unwrap_or(0);
+        let text = &answer[..words_end];
+        let sentence_start = text
             .rmatch_indices(|c| ends_sentence(c) || c == '\n')
             .next()
             .map_or(0, |(at, sign)| at + sign.len());
 
-        // Beyond half of the limit, the line may be cut at any sentence end.
-        let is_open = text[sentence..].chars().count() > held_chars
-            && !text[sentence..].contains([':', '：'])
+        // The unfinished sentence is stable up to its last word once it is too long to be a label. But in the second
+        // half of the length limit, the line may be cut at any sentence end, so only complete sentences are stable
+        // there.
+        let is_sentence_stable = text[sentence_start..].chars().count() > held_chars
+            && !text[sentence_start..].contains([':', '：'])
             && text.chars().count() <= self.chars_max / 2;
-        let end = if is_open { words } else { sentence };
+        let end = if is_sentence_stable {
+            words_end
+        } else {
+            sentence_start
+        };
 
         // Quoted text may turn out to be the only speech in the reply.
-        let text = &said[..end];
+        let text = &answer[..end];
         let text = text[..narration::speech_begins(text).unwrap_or(end)].trim_end();
-        text[..undecided(text).unwrap_or(text.len())].trim_end()
+        text[..undecided_from(text).unwrap_or(text.len())].trim_end()
     }
 }
 
 /// The offset from which the meaning is still undecided: an unclosed mark, or a closed pair with nothing after it.
-fn undecided(text: &str) -> Option<usize> {
+fn undecided_from(text: &str) -> Option<usize> {
     let mut open: Option<(usize, char)> = None;
-    let mut last = None;
+    let mut last_pair = None;
     for (at, c) in text.char_indices() {
         open = match open {
             None if OPENERS.contains(&c) => Some((at, closing_mark(c))),
             Some((start, close)) if c == close => {
-                last = Some((start, at + c.len_utf8()));
+                last_pair = Some((start, at + c.len_utf8()));
                 None
             }
             other => other,
         };
     }
 
-    let closed = last
+    let pair_at_end = last_pair
         .filter(|(_, end)| *end == text.len())
         .map(|(start, _)| start);
-    open.map(|(start, _)| start).or(closed)
+    open.map(|(start, _)| start).or(pair_at_end)
 }
 
 fn closing_mark(open: char) -> char {

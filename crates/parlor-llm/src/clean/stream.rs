@@ -15,7 +15,9 @@ const DOUBT_BYTES: usize = 4 << 10;
 /// The form into which the answer is cleaned.
 #[derive(Debug)]
 enum Form<'s> {
+    /// An answer to a person, which keeps its formatting.
     Answer(AnswerText<'s>),
+    /// One line of speech among characters.
     Line(SpokenLine<'s>),
 }
 
@@ -50,14 +52,18 @@ pub struct Stream<'s> {
     speakers: &'s Speakers,
     chars_max: usize,
     thinks: ThinksAloud,
+    /// How long the reply is still held back, because it may be reasoning.
     doubt: Doubt,
     splitter: Splitter,
     form: Form<'s>,
-    /// The splitter's count of discarded answers when `form` was created. `given` counts the bytes passed to `form`.
+    /// The splitter's count of discarded answers when `form` was created.
     discarded: usize,
-    given: usize,
-    fed: usize,
+    /// How many bytes of the answer have been passed to `form`.
+    given_bytes: usize,
+    /// How many bytes of the reply have been read.
+    fed_bytes: usize,
     shown: String,
+    /// The text that was shown has turned out not to be the answer.
     is_shown_discarded: bool,
     /// The reply has ended without any usable text.
     is_void: bool,
@@ -74,8 +80,8 @@ impl<'s> Stream<'s> {
             splitter: Splitter::of(speakers),
             form: Form::new(speakers, chars_max),
             discarded: 0,
-            given: 0,
-            fed: 0,
+            given_bytes: 0,
+            fed_bytes: 0,
             shown: String::new(),
             is_shown_discarded: false,
             is_void: false,
@@ -90,17 +96,18 @@ impl<'s> Stream<'s> {
     /// Adds the next piece of the reply and returns any new text that can be shown.
     pub fn feed(&mut self, piece: &str) -> Option<String> {
         self.read(piece);
-        let said = self.splitter.said();
+        let answer = self.splitter.answer_so_far();
         let has_markers = self.splitter.has_markers();
-        self.doubt = match has_markers {
-            true => Doubt::Over,
-            false => self.doubt.after(said),
+        self.doubt = if has_markers {
+            Doubt::Over
+        } else {
+            self.doubt.after(answer)
         };
 
         let more = match &mut self.form {
-            Form::Answer(answer) => answer.showable().get(self.shown.len()..),
+            Form::Answer(text) => text.showable().get(self.shown.len()..),
             Form::Line(line) => {
-                line.catch_up(said, has_markers);
+                line.catch_up(answer, has_markers);
                 line.showable().strip_prefix(&self.shown)
             }
         };
@@ -113,7 +120,7 @@ impl<'s> Stream<'s> {
 
     /// Starts showing the reply with the next piece, unless something in it hints at reasoning.
     pub fn hurry(&mut self) {
-        self.doubt = self.doubt.hurried(self.splitter.said());
+        self.doubt = self.doubt.hurried(self.splitter.answer_so_far());
     }
 
     pub fn shown(&self) -> &str {
@@ -125,7 +132,7 @@ impl<'s> Stream<'s> {
     #[must_use]
     pub fn ended(&mut self) -> Option<String> {
         if self.splitter.is_over() {
-            return self.text(false);
+            return self.final_text(false);
         }
 
         if !self.form.is_over() || self.may_be_reasoning() {
@@ -133,7 +140,7 @@ impl<'s> Stream<'s> {
         }
 
         match &mut self.form {
-            // Reasoning can be of any length, and a person waits for what follows it.
+            // While the text may be reasoning, the reply must go on, because the person is waiting for what follows it.
             Form::Answer(answer) if self.doubt == Doubt::Over => answer.finish(false),
             Form::Answer(_) => None,
             Form::Line(line) => line.whole().map(str::to_owned),
@@ -144,23 +151,22 @@ impl<'s> Stream<'s> {
     /// nobody waits for the rest to find out.
     fn may_be_reasoning(&mut self) -> bool {
         self.hurry();
-        let said = self.splitter.said();
-        !self.splitter.has_markers()
-            && said.len() < DOUBT_BYTES
-            && (self.doubt != Doubt::Over
-                || self.thinks != ThinksAloud::No && !is_plain_speech(said))
+        let answer = self.splitter.answer_so_far();
+        let has_hint = self.doubt != Doubt::Over
+            || (self.thinks != ThinksAloud::No && !is_plain_speech(answer));
+        !self.splitter.has_markers() && answer.len() < DOUBT_BYTES && has_hint
     }
 
     /// Returns the text of the complete `reply`. The stream must have been fed either all of it or none of it. With
     /// `is_cut`, a spoken line is given an ending, while an answer is left as it is so that it can be continued.
     pub fn finish(&mut self, reply: &str, is_cut: bool) -> Option<String> {
-        if self.fed != reply.len() {
+        if self.fed_bytes != reply.len() {
             let shown = std::mem::take(&mut self.shown);
             self.restart();
             self.read(reply);
             self.shown = shown;
         }
-        self.text(is_cut)
+        self.final_text(is_cut)
     }
 
     /// Returns the text shown so far, marked as broken off.
@@ -176,32 +182,34 @@ impl<'s> Stream<'s> {
 
     /// Returns the number of bytes read, counting a byte each time it was read. This measures the work done.
     pub fn bytes_read(&self) -> usize {
-        self.fed + self.given + self.splitter.bytes_reread + self.form.bytes_reread()
+        self.fed_bytes + self.given_bytes + self.splitter.bytes_reread + self.form.bytes_reread()
     }
 
     fn read(&mut self, piece: &str) {
-        self.fed += piece.len();
+        self.fed_bytes += piece.len();
         self.splitter.feed(piece);
         self.pass_on();
     }
 
     /// Passes any text that the splitter has added to the answer on to `form`.
     fn pass_on(&mut self) {
+        // What was passed on so far has turned out to be reasoning, so cleaning starts again.
         if self.discarded != self.splitter.discarded {
             self.discarded = self.splitter.discarded;
             self.form = Form::new(self.speakers, self.chars_max);
-            self.given = 0;
+            self.given_bytes = 0;
             self.is_shown_discarded = !self.shown.is_empty();
         }
 
-        let said = self.splitter.said();
-        if let Form::Answer(answer) = &mut self.form {
-            answer.feed(&said[self.given..]);
-            self.given = said.len();
+        let answer = self.splitter.answer_so_far();
+        if let Form::Answer(text) = &mut self.form {
+            text.feed(&answer[self.given_bytes..]);
+            self.given_bytes = answer.len();
         }
     }
 
-    fn text(&mut self, is_cut: bool) -> Option<String> {
+    /// Ends the reply, and returns its cleaned text.
+    fn final_text(&mut self, is_cut: bool) -> Option<String> {
         if self.is_void {
             return None;
         }
@@ -210,9 +218,12 @@ impl<'s> Stream<'s> {
         self.pass_on();
         let text = match &mut self.form {
             Form::Answer(answer) => answer.finish(is_cut),
-            Form::Line(line) => line.clean(self.splitter.said()).map(|line| match is_cut {
-                true => broken_off(&line, &self.shown, self.chars_max),
-                false => line,
+            Form::Line(line) => line.clean(self.splitter.answer_so_far()).map(|line| {
+                if is_cut {
+                    broken_off(&line, &self.shown, self.chars_max)
+                } else {
+                    line
+                }
             }),
         };
 

@@ -20,7 +20,7 @@ struct Row {
     is_quoting: bool,
     last: Option<char>,
     /// The last character that is not white space.
-    last_seen: Option<char>,
+    last_visible: Option<char>,
 }
 
 impl Surroundings {
@@ -33,12 +33,17 @@ impl Surroundings {
         self.code.push(c);
         let row = &mut self.row;
         match c {
-            '\n' => return *row = Row::default(),
-            ' ' if row.last_seen.is_none() => row.indent += 1,
-            '\t' if row.last_seen.is_none() => row.indent += INDENT_MIN,
+            '\n' => {
+                *row = Row::default();
+                return;
+            }
+            ' ' if row.last_visible.is_none() => row.indent += 1,
+            '\t' if row.last_visible.is_none() => row.indent += INDENT_MIN,
             '"' | '“' | '„' | '«' | '「' if !row.is_quoting => {
+                // Directly after a letter or digit, as in `6"`, the mark opens no quotation.
                 row.is_quoting = !row.last.is_some_and(|c| c.is_ascii_alphanumeric());
             }
+            // An escaped mark doesn't close one.
             '"' if row.last == Some('\\') => {}
             '"' | '“' | '”' | '»' | '」' => row.is_quoting = false,
             _ => {}
@@ -46,7 +51,7 @@ impl Surroundings {
 
         row.last = Some(c);
         if !c.is_whitespace() {
-            row.last_seen = Some(c);
+            row.last_visible = Some(c);
         }
     }
 
@@ -67,22 +72,23 @@ impl Surroundings {
     }
 
     pub(super) fn begins_row(&self) -> bool {
-        self.row.last_seen.is_none()
+        self.row.last_visible.is_none()
     }
 
     /// True at a position where another sentence of the row could begin.
     pub(super) fn follows_sentence(&self) -> bool {
-        let is_apart = self.row.last.is_some_and(|c| c == ' ' || !c.is_ascii());
-        is_apart && self.row.last_seen.is_some_and(ends_sentence)
+        // Scripts outside ASCII may put no space after a sentence.
+        let has_gap = self.row.last.is_some_and(|c| c == ' ' || !c.is_ascii());
+        has_gap && self.row.last_visible.is_some_and(ends_sentence)
     }
 
     /// True at a position where the next word of a sentence could begin.
     pub(super) fn follows_word(&self) -> bool {
-        let is_apart = self.row.last.is_some_and(|c| c == ' ' || is_dense(c));
+        let has_gap = self.row.last.is_some_and(|c| c == ' ' || is_dense(c));
         let is_within_sentence = self
             .row
-            .last_seen
+            .last_visible
             .is_some_and(|c| !(ends_sentence(c) || is_quote(c) || c == '*'));
-        is_apart && is_within_sentence
+        has_gap && is_within_sentence
     }
 }

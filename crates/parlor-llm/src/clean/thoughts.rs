@@ -2,7 +2,7 @@
 
 use super::Speakers;
 use super::markers::{self, HeadEnd, Marker, MarkerMatch, OPENERS};
-use super::mentions::{Found, Mentions};
+use super::mentions::{FoundMarker, Mentions};
 use std::collections::BTreeSet;
 
 /// How gpt-oss begins its reasoning and its answer if the server strips the markers.
@@ -16,7 +16,7 @@ const BEGINNINGS: [&str; 3] = [
 ];
 const ANSWERS: [&str; 3] = [BARE_FINAL, "here is my response:", "here's my response:"];
 /// HTML's strikethrough tag. Its closing tag is also an end-of-turn marker.
-const STRUCK: &str = "<s>";
+const STRIKETHROUGH_TAG: &str = "<s>";
 /// The section name for reasoning without markers.
 const UNMARKED: &str = "unmarked";
 /// The section name for reasoning that is a separate message.
@@ -35,6 +35,7 @@ const SILENT: [&str; 8] = [
 /// Header words that mark a message as another speaker's.
 const OTHERS: [&str; 5] = ["user", "system", "developer", "tool", "human"];
 
+/// How a reply marks its reasoning. Later variants are stronger evidence that the model writes any.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Thoughts {
     #[default]
@@ -48,16 +49,23 @@ pub(crate) enum Thoughts {
 /// The section of a reply that the next text belongs to.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 enum ReplySection {
-    /// The answer.
     #[default]
-    Said,
+    Answer,
     /// The reasoning section with this name.
     Thought(&'static str),
+    /// A message header, which ends like this.
     Head(HeadEnd),
     /// After a message. Only another message may follow.
     Between,
     /// After the end of the turn.
     Over,
+}
+
+/// Whether more of the reply can arrive.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Input {
+    Continues,
+    Ended,
 }
 
 /// Splits a reply one character at a time, so the result does not depend on how the reply was divided into pieces.
@@ -68,9 +76,10 @@ pub(super) struct Splitter {
     held: String,
     mentions: Mentions,
     /// The names of the tags that belong to the answer.
-    asked_for: BTreeSet<String>,
-    said: String,
-    /// Where the first word of `said` begins.
+    answer_tags: BTreeSet<String>,
+    /// The text that is taken for the answer so far.
+    answer: String,
+    /// Where the first word of `answer` begins.
     first_word: Option<usize>,
     /// A message header, or unmarked reasoning, in which the answer may start.
     unspoken: String,
@@ -90,7 +99,7 @@ impl Splitter {
     pub(super) fn of(speakers: &Speakers) -> Self {
         Self {
             mentions: Mentions::within(speakers.continued().unwrap_or_default()),
-            asked_for: speakers.sections().clone(),
+            answer_tags: speakers.sections().clone(),
             ..Self::default()
         }
     }
@@ -98,22 +107,22 @@ impl Splitter {
     pub(super) fn feed(&mut self, piece: &str) {
         for c in piece.chars() {
             if self.held.is_empty() && !OPENERS.contains(&c) {
-                self.word(c);
+                self.push_text(c);
             } else {
                 self.held.push(c);
-                self.resolve(false);
+                self.resolve_held(Input::Continues);
             }
         }
     }
 
     /// Ends the reply.
     pub(super) fn finish(&mut self) {
-        self.resolve(true);
+        self.resolve_held(Input::Ended);
         // If no answer followed the words that seemed to open reasoning, they were the start of the answer.
         if self.section == ReplySection::Thought(UNMARKED)
             && !self.unspoken.starts_with(BARE_ANALYSIS)
         {
-            self.said = std::mem::take(&mut self.unspoken);
+            self.answer = std::mem::take(&mut self.unspoken);
             self.first_word = Some(0);
         }
         self.has_begun = true;
@@ -121,9 +130,9 @@ impl Splitter {
     }
 
     /// The answer so far. It only grows, unless it is discarded.
-    pub(super) fn said(&self) -> &str {
+    pub(super) fn answer_so_far(&self) -> &str {
         if self.has_begun && self.first_word.is_some() {
-            &self.said
+            &self.answer
         } else {
             ""
         }
@@ -150,100 +159,111 @@ impl Splitter {
     }
 
     /// Consumes the part of `held` that is now known to be a marker or text.
-    fn resolve(&mut self, is_last: bool) {
+    fn resolve_held(&mut self, input: Input) {
         let mut held = std::mem::take(&mut self.held);
-        while let Some(length) = self.take_first(&held, is_last) {
+        while let Some(length) = self.take_first(&held, input) {
             held.drain(..length);
         }
         self.held = held;
     }
 
-    /// Takes a marker or some text from the start of `held`, and returns its length.
-    fn take_first(&mut self, held: &str, is_last: bool) -> Option<usize> {
+    /// Takes a marker or some text from the start of `held`, and returns its length. Returns `None` if more has to
+    /// arrive first.
+    fn take_first(&mut self, held: &str, input: Input) -> Option<usize> {
+        let is_last = input == Input::Ended;
         let first = held.chars().next()?;
         self.bytes_reread += held.len();
-        let text = match markers::read(held) {
+        let text = match markers::match_marker(held) {
             MarkerMatch::Open if !is_last => return None,
-            MarkerMatch::Open if markers::is_torn(held) && !self.mentions.around.is_code() => {
+            // The reply was cut in the middle of a marker, and that fragment is dropped.
+            MarkerMatch::Open
+                if markers::is_torn(held) && !self.mentions.surroundings.is_code() =>
+            {
                 return Some(held.len());
             }
             MarkerMatch::Whole(marker, length) => {
                 let (written, after) = held.split_at(length);
-                let found = Found {
+                let found = FoundMarker {
                     marker,
                     written,
                     after,
                     is_last,
                 };
                 if !self.is_mention(&found)? {
-                    self.marker(marker);
+                    self.apply_marker(marker);
                     return Some(length);
                 }
                 self.mentions.keep(written);
                 written
             }
             MarkerMatch::Open | MarkerMatch::Words => {
-                if held.starts_with(STRUCK) {
-                    self.mentions.keep(STRUCK);
+                // Noting the opening tag keeps its closing tag from being taken for the end of the turn.
+                if held.starts_with(STRIKETHROUGH_TAG) {
+                    self.mentions.keep(STRIKETHROUGH_TAG);
                 }
                 &held[..first.len_utf8()]
             }
         };
 
-        text.chars().for_each(|c| self.word(c));
+        text.chars().for_each(|c| self.push_text(c));
         Some(text.len())
     }
 
-    /// `None` until enough has arrived to tell.
-    fn is_mention(&self, found: &Found<'_>) -> Option<bool> {
+    /// Whether the marker is only mentioned, and so stays as text. `None` until enough has arrived to tell.
+    fn is_mention(&self, found: &FoundMarker<'_>) -> Option<bool> {
         let name = markers::section_name(found.written);
         match self.section {
-            ReplySection::Said if name.is_some_and(|name| self.asked_for.contains(&name)) => {
+            ReplySection::Answer if name.is_some_and(|name| self.answer_tags.contains(&name)) => {
                 Some(true)
             }
-            ReplySection::Said if self.first_word.is_some() => self.mentions.in_answer(found),
-            ReplySection::Thought(_) => self.mentions.in_reasoning(found),
+            ReplySection::Answer if self.first_word.is_some() => {
+                self.mentions.is_text_in_answer(found)
+            }
+            ReplySection::Thought(_) => self.mentions.is_text_in_reasoning(found),
             _ => Some(false),
         }
     }
 
-    fn word(&mut self, c: char) {
+    /// Adds a character that is not part of a marker to the current section.
+    fn push_text(&mut self, c: char) {
         self.mentions.push(c);
         match self.section {
-            ReplySection::Said => self.say(c),
+            ReplySection::Answer => self.push_to_answer(c),
             ReplySection::Thought(UNMARKED) => {
                 self.unspoken.push(c);
-                let begins_answer = ANSWERS
-                    .iter()
-                    .any(|words| words.ends_with(c) && ends_with(&self.unspoken, words));
+                let begins_answer = ANSWERS.iter().any(|words| {
+                    words.ends_with(c) && ends_with_ignoring_case(&self.unspoken, words)
+                });
                 if begins_answer {
-                    self.answer();
+                    self.begin_answer();
                 }
             }
-            ReplySection::Head(HeadEnd::Line) if c == '\n' => self.enter(HeadEnd::Line),
+            ReplySection::Head(HeadEnd::Line) if c == '\n' => self.end_header(HeadEnd::Line),
             ReplySection::Head(_) => self.unspoken.push(c),
             ReplySection::Thought(_) | ReplySection::Between | ReplySection::Over => {}
         }
     }
 
-    fn say(&mut self, c: char) {
+    fn push_to_answer(&mut self, c: char) {
         if self.first_word.is_none() {
             if c == '\n' && self.has_markers() {
                 // These line breaks only separate the answer from the reasoning.
-                return self.said.clear();
+                self.answer.clear();
+                return;
             }
-            self.first_word = (!c.is_whitespace()).then_some(self.said.len());
+            self.first_word = (!c.is_whitespace()).then_some(self.answer.len());
         }
 
-        self.said.push(c);
+        self.answer.push(c);
         if !self.has_begun {
             self.check_first_words(c);
         }
 
-        let around = &self.mentions.around;
-        if c == 'l' && self.said.ends_with(BARE_FINAL) && !around.is_code() && !around.is_quoting()
-        {
-            self.answer();
+        // Comparing the last letter first avoids a search after every character.
+        let surroundings = &self.mentions.surroundings;
+        let is_bare_marker = c == 'l' && self.answer.ends_with(BARE_FINAL);
+        if is_bare_marker && !surroundings.is_code() && !surroundings.is_quoting() {
+            self.begin_answer();
         }
     }
 
@@ -252,43 +272,47 @@ impl Splitter {
         let Some(first_word) = self.first_word else {
             return;
         };
-        let begun = &self.said[first_word..];
-        // "analysisWe must ..": in ordinary speech the word would be followed by a space.
-        let is_bare = begun.strip_suffix(last) == Some(BARE_ANALYSIS) && last.is_alphanumeric();
+        let first_words = &self.answer[first_word..];
+        // A stripped marker looks like "analysisWe must ..". In ordinary speech, a space would follow the word.
+        let is_bare =
+            first_words.strip_suffix(last) == Some(BARE_ANALYSIS) && last.is_alphanumeric();
         if is_bare
             || BEGINNINGS
                 .iter()
-                .any(|words| begun.eq_ignore_ascii_case(words))
+                .any(|words| first_words.eq_ignore_ascii_case(words))
         {
-            self.unspoken = begun.to_owned();
+            self.unspoken = first_words.to_owned();
             self.discard();
             self.section = ReplySection::Thought(UNMARKED);
             self.has_begun = true;
         } else if ANSWERS
             .iter()
-            .any(|words| begun.eq_ignore_ascii_case(words))
+            .any(|words| first_words.eq_ignore_ascii_case(words))
         {
             self.discard();
-            self.answer();
+            self.begin_answer();
         } else {
             let may_become_marker = BEGINNINGS
                 .iter()
                 .chain(&ANSWERS)
                 .chain([&BARE_ANALYSIS])
-                .filter_map(|words| words.get(..begun.len()))
-                .any(|start| begun.eq_ignore_ascii_case(start));
+                .filter_map(|words| words.get(..first_words.len()))
+                .any(|start| first_words.eq_ignore_ascii_case(start));
             self.has_begun = !may_become_marker;
         }
     }
 
     /// Discards and returns the text so far, which is not the answer.
     fn discard(&mut self) -> String {
-        self.discarded += usize::from(self.first_word.is_some());
+        if self.first_word.is_some() {
+            self.discarded += 1;
+        }
         self.first_word = None;
-        std::mem::take(&mut self.said)
+        std::mem::take(&mut self.answer)
     }
 
-    fn marker(&mut self, marker: Marker) {
+    /// Moves to the section that a marker leads to.
+    fn apply_marker(&mut self, marker: Marker) {
         match (self.section, marker) {
             // Reasoning may contain nested reasoning, or mention tags.
             (ReplySection::Over, _)
@@ -297,45 +321,48 @@ impl Splitter {
             (_, Marker::TurnEnd) => self.section = ReplySection::Over,
             (ReplySection::Thought(name), Marker::Answer | Marker::AnswerEnd)
                 if name != UNMARKED => {}
-            (ReplySection::Thought(name), Marker::ThoughtEnd(of)) => {
-                if of == name || of.is_empty() || matches!(name, UNMARKED | MESSAGE) {
+            (ReplySection::Thought(name), Marker::ThoughtEnd(ended_name)) => {
+                // An end marker without a name ends any reasoning, and any end marker ends reasoning that has no tag of
+                // its own.
+                if ended_name == name || ended_name.is_empty() || matches!(name, UNMARKED | MESSAGE)
+                {
                     self.thoughts = self.thoughts.max(Thoughts::Marked);
                     self.mentions = Mentions::default();
-                    self.section = ReplySection::Said;
+                    self.section = ReplySection::Answer;
                 }
             }
             (_, Marker::Thought(name)) => {
                 self.thoughts = self.thoughts.max(Thoughts::Marked);
                 self.section = ReplySection::Thought(name);
             }
-            (ReplySection::Said, Marker::ThoughtEnd(_)) if self.is_answer => {}
+            (ReplySection::Answer, Marker::ThoughtEnd(_)) if self.is_answer => {}
             // The text so far was reasoning that has only an end marker.
-            (_, Marker::ThoughtEnd(_)) => self.answer(),
+            (_, Marker::ThoughtEnd(_)) => self.begin_answer(),
             (_, Marker::Answer) => {
-                self.answer();
+                self.begin_answer();
                 self.is_answer = true;
             }
             (_, Marker::MessageEnd | Marker::AnswerEnd) => {
-                let is_over = self.is_answer && self.section == ReplySection::Said;
+                let is_over = self.is_answer && self.section == ReplySection::Answer;
                 self.section = if is_over {
                     ReplySection::Over
                 } else {
                     ReplySection::Between
                 };
             }
-            (_, Marker::Head(end)) => self.head(end),
+            (_, Marker::Head(end)) => self.begin_header(end),
             // The template opened the header, and the model closes it.
-            (ReplySection::Said, Marker::Body) => {
+            (ReplySection::Answer, Marker::Body) => {
                 self.unspoken = self.discard();
-                self.enter(HeadEnd::Body);
+                self.end_header(HeadEnd::Body);
             }
-            (ReplySection::Head(end), Marker::Body) => self.enter(end),
-            (ReplySection::Between, Marker::Body) => self.enter(HeadEnd::Body),
+            (ReplySection::Head(end), Marker::Body) => self.end_header(end),
+            (ReplySection::Between, Marker::Body) => self.end_header(HeadEnd::Body),
         }
     }
 
     /// Starts the answer here, discarding the text so far.
-    fn answer(&mut self) {
+    fn begin_answer(&mut self) {
         if !self.has_markers() && self.first_word.is_some() {
             self.thoughts = Thoughts::EndAlone;
         }
@@ -344,15 +371,16 @@ impl Splitter {
         self.discard();
         self.mentions = Mentions::default();
         self.unspoken.clear();
-        self.section = ReplySection::Said;
+        self.section = ReplySection::Answer;
     }
 
-    fn head(&mut self, end: HeadEnd) {
+    fn begin_header(&mut self, end: HeadEnd) {
         let has_spoken = self.first_word.is_some();
         match self.section {
             // `<|start|>assistant<|channel|>final` is a single header.
             ReplySection::Head(_) => self.unspoken.push(' '),
-            ReplySection::Said if end == HeadEnd::Line && has_spoken => {
+            // A new turn after the speaker's words ends the answer.
+            ReplySection::Answer if end == HeadEnd::Line && has_spoken => {
                 self.section = ReplySection::Over;
                 return;
             }
@@ -362,9 +390,9 @@ impl Splitter {
     }
 
     /// Handles a complete message header, which determines the section of its body.
-    fn enter(&mut self, end: HeadEnd) {
-        let head = std::mem::take(&mut self.unspoken).to_lowercase();
-        let words: Vec<&str> = head
+    fn end_header(&mut self, end: HeadEnd) {
+        let header = std::mem::take(&mut self.unspoken).to_lowercase();
+        let words: Vec<&str> = header
             .split(|c: char| !c.is_alphanumeric())
             .filter(|word| !word.is_empty())
             .collect();
@@ -372,37 +400,38 @@ impl Splitter {
 
         if end == HeadEnd::Closing {
             if is_silent && !self.is_answer {
-                self.answer();
+                self.begin_answer();
             }
             self.section = ReplySection::Between;
         } else if is_silent {
             self.thoughts = self.thoughts.max(Thoughts::Marked);
             self.section = ReplySection::Thought(MESSAGE);
         } else if self.is_answer
-            || (super::markers::has_any_of(&words, &OTHERS) && !head.contains("to=user"))
+            || (super::markers::has_any_of(&words, &OTHERS) && !header.contains("to=user"))
         {
+            // The answer is complete, or the message is another speaker's. `to=user` only names the addressee.
             self.section = ReplySection::Over;
         } else {
-            self.answer();
+            self.begin_answer();
             self.is_answer = true;
         }
     }
 }
 
-fn ends_with(text: &str, words: &str) -> bool {
+fn ends_with_ignoring_case(text: &str, words: &str) -> bool {
     text.get(text.len().saturating_sub(words.len())..)
         .is_some_and(|end| end.eq_ignore_ascii_case(words))
 }
 
 /// Returns `text` without reasoning. Unclosed reasoning extends to the end of the text. If there is only an end
 /// marker, everything before it is dropped.
-pub(super) fn without(text: &str) -> String {
+pub(super) fn without_reasoning(text: &str) -> String {
     let mut splitter = split(text);
     splitter.finish();
     if splitter.has_markers() {
-        return splitter.said.trim().to_owned();
+        return splitter.answer.trim().to_owned();
     }
-    splitter.said
+    splitter.answer
 }
 
 /// Reads a reply that may be unfinished.

@@ -21,16 +21,17 @@ const VALUE_WORDS_MAX: usize = 8;
 const ABOVE_BYTES_MAX: usize = 160;
 
 impl Start<'_> {
+    /// Decides what this text begins with.
     pub(super) fn judge(&self, speakers: &Speakers) -> Beginning {
         if let Some(copy) = speakers.marks().judge(self) {
             return copy;
         }
 
         let row = self.text.split('\n').next().unwrap_or_default();
-        let Some((whose, words)) = speakers.label(row) else {
+        let Some((whose, words)) = speakers.split_label(row) else {
             let is_open = !self.is_whole && row.len() == self.text.len();
-            let may_be = is_open && speakers.may_begin_label(row);
-            return if may_be {
+            let may_become_label = is_open && speakers.may_begin_label(row);
+            return if may_become_label {
                 Beginning::Unclear
             } else {
                 Beginning::Text
@@ -38,11 +39,12 @@ impl Start<'_> {
         };
 
         let (label, rest) = self.text.split_at(row.len() - words.len());
-        // A link or a URL is not a turn: `[Dana](https://..)`, `user:secret@host`.
+        // A label with no space after it belongs to a link or a URL: `[Dana](https://..)`, `user:secret@host`.
         let is_glued = label.ends_with([':', ']'])
             && rest.starts_with(|c: char| c.is_ascii_lowercase() || "(:/".contains(c));
         let is_turn = match self.above {
             _ if is_glued => Some(false),
+            // The answer begins with the speaker's own label.
             Some("") if whose == Whose::Own && !is_blank(rest) && !begins_with_figure(rest) => {
                 Some(true)
             }
@@ -62,11 +64,13 @@ impl Start<'_> {
     /// Decides whether a label at the start of a row begins a turn. Returns `None` until enough text has arrived.
     fn is_turn_of_row(&self, rest: &str, above: &str) -> Option<bool> {
         let mut rows = rest.split_inclusive('\n').filter(|row| !is_blank(row));
+        // Nothing follows the label yet.
         let Some(value) = rows.next() else {
             return self.is_whole.then_some(true);
         };
-        let is_below = rest.trim_start_matches(' ').starts_with('\n');
-        if is_below && (is_block_row(value) || value.starts_with(['\t', ' '])) {
+        // A label above a list or an indented block is its heading.
+        let is_value_on_next_row = rest.trim_start_matches(' ').starts_with('\n');
+        if is_value_on_next_row && (is_block_row(value) || value.starts_with(['\t', ' '])) {
             return Some(false);
         }
 
@@ -94,6 +98,7 @@ impl Start<'_> {
             RowAbove::Prose if is_sentence(value) || is_action(value) => Some(true),
             RowAbove::Title => Some(false),
             RowAbove::Prose if has_figure || value.contains(" | ") => Some(false),
+            // Only the next row can tell a short turn from the first entry of a list.
             RowAbove::Prose => match rows.next() {
                 Some(below) if self.is_complete(below) => {
                     Some(!is_entry(below) || is_sentence(below))
@@ -107,7 +112,8 @@ impl Start<'_> {
         self.is_whole || row.ends_with('\n')
     }
 
-    /// After a sentence, only plain speech counts: "Fresh bread. Ines: I would love some."
+    /// Decides whether a label in the middle of a row begins a turn. Only plain speech counts there, as in "Fresh
+    /// bread. Ines: I would love some." Returns `None` until enough text has arrived.
     fn is_turn_within_row(&self, rest: &str) -> Option<bool> {
         let value = rest
             .split_inclusive(ends_sentence_or_row)
@@ -146,12 +152,13 @@ impl RowAbove {
         if end.trim_end_matches(['*', '_']).ends_with(is_colon) {
             return Self::List;
         }
+        // A row that is too long to be read whole is neither a title nor an entry.
         if end.len() < row.len() || row.is_empty() {
             return Self::Prose;
         }
 
         let is_marked = row.starts_with(['#', '[', '=']) || row.starts_with("**");
-        if is_entry(row) || !is_sentence(row) && (is_marked || is_block_row(row)) {
+        if is_entry(row) || (!is_sentence(row) && (is_marked || is_block_row(row))) {
             return Self::List;
         }
 
@@ -173,7 +180,7 @@ pub(super) fn is_further_voice(row: &str, speakers: &Speakers) -> bool {
         && !label.contains(|c| ends_sentence(c) || is_quote(c));
     speakers.is_roleplay()
         && is_name
-        && speakers.label(row).is_none()
+        && speakers.split_label(row).is_none()
         && (speakers.is_part_of_own(label) || sounds_spoken(words))
 }
 
@@ -200,6 +207,7 @@ fn is_gauge(c: char) -> bool {
     matches!(c, '\u{2580}'..='\u{27bf}')
 }
 
+/// True for an entry of a list of values, such as "Health: 12".
 fn is_entry(row: &str) -> bool {
     row.split_once(is_colon).is_some_and(|(name, value)| {
         name.split_whitespace().count() <= NAME_WORDS_MAX
@@ -214,6 +222,7 @@ fn is_sentence(text: &str) -> bool {
         .ends_with(ends_sentence)
 }
 
+/// True for an action in single asterisks, such as `*waves*`.
 fn is_action(text: &str) -> bool {
     text.starts_with('*') && !text.starts_with("**")
 }

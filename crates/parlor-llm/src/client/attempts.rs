@@ -29,11 +29,12 @@ pub(super) struct ModelCall<'a> {
     requests: u32,
     /// The tokens spent on failed attempts.
     spent: TokenCount,
-    waits: Roll,
+    /// The dice for the jitter of the waits.
+    jitter: Roll,
 }
 
 impl<'a> ModelCall<'a> {
-    pub(super) fn new(client: &'a Client, request: &'a ModelRequest, waits: Roll) -> Self {
+    pub(super) fn new(client: &'a Client, request: &'a ModelRequest, jitter: Roll) -> Self {
         Self {
             client,
             request,
@@ -43,7 +44,7 @@ impl<'a> ModelCall<'a> {
             amendments: 0,
             requests: 0,
             spent: TokenCount::default(),
-            waits,
+            jitter,
         }
     }
 
@@ -63,14 +64,15 @@ impl<'a> ModelCall<'a> {
         mut sink: Option<&mut dyn ReplySink>,
     ) -> Result<Completion, ModelError> {
         if self.request.turns.is_empty() {
-            let what = "was sent no messages";
-            return Err(self.client.error(ModelFault::BadRequest, what));
+            let problem = "was sent no messages";
+            return Err(self.client.error(ModelFault::BadRequest, problem));
         }
 
         let mut nobody = Unwatched;
         let mut has_timed_out = false;
         loop {
-            // Only a stream shows whether a model that takes too long is reasoning.
+            // After a timeout the reply is streamed even if nobody reads it, because only a stream shows whether the
+            // model is reasoning.
             let unwatched = has_timed_out.then_some(&mut nobody as &mut dyn ReplySink);
             let failure = match self.attempt(reborrowed(&mut sink).or(unwatched)).await {
                 Ok(reply) => return Ok(self.completion(reply)),
@@ -80,7 +82,7 @@ impl<'a> ModelCall<'a> {
             let error = failure.error;
             self.spent += error.spent;
             has_timed_out |= error.kind == ModelFault::Timeout;
-            // An amended request has already been logged, together with the amendment.
+            // A request that is amended or too long has been logged already, together with the remedy.
             if failure.next != NextAttempt::WithAmendedRequest && error.kind != ModelFault::TooLong
             {
                 self.client.log_provider_message(&error);
@@ -89,7 +91,8 @@ impl<'a> ModelCall<'a> {
             let Some(wait) = self.wait_before(failure.next, &error) else {
                 return Err(error);
             };
-            if !sink.as_mut().is_none_or(|sink| sink.restart()) {
+            let can_restart = sink.as_mut().is_none_or(|sink| sink.restart());
+            if !can_restart {
                 return Err(error);
             }
 
@@ -109,13 +112,14 @@ impl<'a> ModelCall<'a> {
         let client = self.client;
         let gate = &client.gate;
         let model = client.transport.model.model();
+        // The breaker is checked before the queue so that a call fails quickly, and again after it.
         if let Some(wait) = gate.breaker.refuses_for() {
             return Err(self.breaker_open_error(wait).into());
         }
 
         if self.request.is_optional && !gate.queue.admit_optional(model) {
-            let what = "has a rate limit, which is kept for answers for now";
-            let error = client.error(ModelFault::RateLimited, what);
+            let problem = "has a rate limit, which is kept for answers for now";
+            let error = client.error(ModelFault::RateLimited, problem);
             return Err(error.into());
         }
 
@@ -125,9 +129,9 @@ impl<'a> ModelCall<'a> {
             .enter(model, self.request.rank)
             .await
             .map_err(|wait| {
-                let what = "has asked for a long pause; ask less often, or raise the quota";
+                let problem = "has asked for a long pause; ask less often, or raise the quota";
                 client
-                    .error(ModelFault::RateLimited, what)
+                    .error(ModelFault::RateLimited, problem)
                     .with_retry_after(Some(wait))
             })?;
         let sent = Instant::now();
@@ -147,12 +151,15 @@ impl<'a> ModelCall<'a> {
             .transport
             .send(self.request, sink, &slot, self.time_left(), now)
             .await;
+        // Time that the request has spent in the server's own queue doesn't count against the deadline either.
         self.queued += slot.due_since() - sent;
 
+        // A request that was refused for its form or by a rate limit was not processed, so it is not counted as an
+        // attempt.
         match &result {
             Err(failure) if failure.next == NextAttempt::WithAmendedRequest => {}
             Err(AttemptError { error, .. }) if error.kind == ModelFault::RateLimited => {
-                slot.limited(error.retry_after, client.setup.options.backoff_first);
+                slot.note_rate_limit(error.retry_after, client.setup.options.backoff_first);
             }
             _ => self.requests += 1,
         }
@@ -167,24 +174,24 @@ impl<'a> ModelCall<'a> {
     }
 
     fn breaker_open_error(&self, wait: Duration) -> ModelError {
-        let what = "has failed too often, so it is not called for a while";
+        let problem = "has failed too often, so it is not called for a while";
         self.client
-            .error(ModelFault::BreakerOpen, what)
+            .error(ModelFault::BreakerOpen, problem)
             .with_retry_after(Some(wait))
     }
 
     /// How long to wait before the next attempt, or `None` to give up.
     fn wait_before(&mut self, next: NextAttempt, error: &ModelError) -> Option<Duration> {
-        let may_go_on = self.requests < self.request.attempts_max.unwrap_or(u32::MAX);
+        let has_attempts_left = self.requests < self.request.attempts_max.unwrap_or(u32::MAX);
         match next {
             NextAttempt::WithAmendedRequest => {
                 self.amendments += 1;
                 (self.amendments <= AMENDMENTS_MAX).then_some(Duration::ZERO)
             }
-            NextAttempt::Immediately if may_go_on && !self.time_left().is_zero() => {
+            NextAttempt::Immediately if has_attempts_left && !self.time_left().is_zero() => {
                 Some(Duration::ZERO)
             }
-            NextAttempt::AfterBackoff if may_go_on => self.backoff(error),
+            NextAttempt::AfterBackoff if has_attempts_left => self.backoff(error),
             _ => None,
         }
     }
@@ -202,17 +209,17 @@ impl<'a> ModelCall<'a> {
         let options = &self.client.setup.options;
         let doubled = 2_u32.saturating_pow(self.failures - 1);
         let bound = options.backoff_first.saturating_mul(doubled);
-        let jitter = self.waits.unit();
+        let jitter = self.jitter.unit();
         let wait = match error.retry_after {
-            Some(asked) => asked + options.backoff_first.mul_f64(jitter),
+            Some(retry_after) => retry_after + options.backoff_first.mul_f64(jitter),
             None => bound.min(options.backoff_max).mul_f64(jitter),
         };
 
-        let is_usual = self.failures < options.attempts_max
+        let is_within_limits = self.failures < options.attempts_max
             && error.retry_after <= Some(options.retry_after_max);
-        let is_worth_it =
-            is_usual || self.is_crowded_out(error) && self.time_used() + wait < RATE_LIMIT_WAIT_MAX;
-        (is_worth_it && wait < self.time_left()).then_some(wait)
+        let may_wait_longer =
+            || self.is_crowded_out(error) && self.time_used() + wait < RATE_LIMIT_WAIT_MAX;
+        ((is_within_limits || may_wait_longer()) && wait < self.time_left()).then_some(wait)
     }
 
     /// True if a person's call has hit a rate limit that less important calls may have used up. Those calls are

@@ -18,20 +18,21 @@ const CLOSERS: [char; 6] = ['"', '\'', '`', '”', '’', '»'];
 const KEY_PREFIXES: [&str; 4] = ["sk-", "gsk_", "xai-", "AIza"];
 const KEY_BYTES_MIN: usize = 16;
 
-/// Returns `said` as one short line, without keys and without the text of `request`. Returns `None` if it is empty.
+/// Returns the provider's `message` as one short line, without keys and without the text of `request`. Returns `None`
+/// if it is empty.
 pub(super) fn for_operator(
-    said: &str,
+    message: &str,
     key: Option<&ProviderKey>,
     request: Option<&ModelRequest>,
 ) -> Option<String> {
-    let said = said.replace("\\n", " ");
-    let words: Vec<_> = said
+    let message = message.replace("\\n", " ");
+    let words: Vec<_> = message
         .split(|c: char| c.is_whitespace() || c.is_control())
         .filter(|word| !word.is_empty())
         .take(SHOWN_CHARS_MAX)
         .collect();
-    let shown = words.iter().enumerate().map(|(at, word)| {
-        let before = &words[at.saturating_sub(2)..at];
+    let shown = words.iter().enumerate().map(|(index, word)| {
+        let before = &words[index.saturating_sub(2)..index];
         if is_key(word, before) { "***" } else { *word }
     });
 
@@ -62,16 +63,17 @@ fn is_key(word: &str, before: &[&str]) -> bool {
 /// Returns the positions of the words in a text. In scripts without spaces, each character counts as a word.
 fn words_in(text: &str) -> Vec<Range<usize>> {
     let mut words: Vec<Range<usize>> = Vec::new();
-    let mut may_go_on = false;
+    let mut is_in_word = false;
     for (at, c) in text.char_indices() {
+        // The scripts without spaces take three or more bytes per character.
         let stands_alone = c.len_utf8() > 2;
         let end = at + c.len_utf8();
         match words.last_mut() {
             _ if !c.is_alphanumeric() => {}
-            Some(word) if may_go_on && !stands_alone => word.end = end,
+            Some(word) if is_in_word && !stands_alone => word.end = end,
             _ => words.push(at..end),
         }
-        may_go_on = c.is_alphanumeric() && !stands_alone;
+        is_in_word = c.is_alphanumeric() && !stands_alone;
     }
     words
 }
@@ -84,13 +86,13 @@ fn searchable(request: &ModelRequest) -> String {
         .iter()
         .flat_map(|turn| &turn.uses)
         .flat_map(|tool_use| [&tool_use.call.arguments, &tool_use.result]);
-    let mut all = String::new();
+    let mut words = String::new();
     for text in turns.chain(uses).chain([&request.system]) {
         for word in words_in(text) {
-            push_word(&mut all, &text[word]);
+            push_word(&mut words, &text[word]);
         }
     }
-    all
+    words
 }
 
 fn push_word(words: &mut String, word: &str) {
@@ -98,21 +100,22 @@ fn push_word(words: &mut String, word: &str) {
     words.extend(word.chars().flat_map(char::to_lowercase));
 }
 
-fn without_echoes(line: &str, asked: &str) -> String {
+/// Hides each run of words in `line` that also occurs in `request_words`, if it could reveal something.
+fn without_echoes(line: &str, request_words: &str) -> String {
     let words = words_in(line);
     let mut echoes: Vec<Range<usize>> = Vec::new();
     for first in 0..words.len() {
-        let run = &words[first..first + echoed_words(line, &words[first..], asked)];
+        let run = &words[first..first + echoed_words(line, &words[first..], request_words)];
         let (Some(start), Some(end)) = (run.first(), run.last()) else {
             continue;
         };
-        let place = start.start..end.end;
-        if !is_revealing(line, run) && !is_quoted(line, &place) {
+        let range = start.start..end.end;
+        if !is_revealing(line, run) && !is_quoted(line, &range) {
             continue;
         }
         match echoes.last_mut() {
-            Some(last) if place.start <= last.end + 1 => last.end = last.end.max(place.end),
-            _ => echoes.push(place),
+            Some(last) if range.start <= last.end + 1 => last.end = last.end.max(range.end),
+            _ => echoes.push(range),
         }
     }
 
@@ -124,37 +127,38 @@ fn without_echoes(line: &str, asked: &str) -> String {
 }
 
 /// Counts how many of these words appear consecutively in the request. The last one may be truncated.
-fn echoed_words(line: &str, words: &[Range<usize>], asked: &str) -> usize {
+fn echoed_words(line: &str, words: &[Range<usize>], request_words: &str) -> usize {
     let mut run = String::new();
-    let mut rest = asked;
-    words
-        .iter()
-        .take_while(|word| {
-            push_word(&mut run, &line[(*word).clone()]);
-            rest.find(&run).inspect(|at| rest = &rest[*at..]).is_some()
-        })
-        .count()
+    let mut rest = request_words;
+    for (count, word) in words.iter().enumerate() {
+        push_word(&mut run, &line[word.clone()]);
+        // A longer run can't begin before the shorter one, so the search continues from there.
+        match rest.find(&run) {
+            Some(start) => rest = &rest[start..],
+            None => return count,
+        }
+    }
+    words.len()
 }
 
+/// True if a run of echoed words is too long to be a coincidence.
 fn is_revealing(line: &str, run: &[Range<usize>]) -> bool {
     let bytes: usize = run.iter().map(Range::len).sum();
+    let has_digit = run
+        .iter()
+        .any(|word| line[word.clone()].contains(char::is_numeric));
     let bytes_min = match run {
-        _ if run
-            .iter()
-            .any(|word| line[word.clone()].contains(char::is_numeric)) =>
-        {
-            WORD_BYTES_MIN / 2
-        }
+        _ if has_digit => WORD_BYTES_MIN / 2,
         [_] => WORD_BYTES_MIN,
         _ => RUN_BYTES_MIN,
     };
     bytes >= bytes_min
 }
 
-/// True between quotation marks, or from a colon to the end.
-fn is_quoted(line: &str, place: &Range<usize>) -> bool {
-    let after = line[place.end..].trim_start_matches(ends_sentence);
-    line[..place.start].trim_end().ends_with(OPENERS)
+/// True if the `range` of `line` stands between quotation marks, or runs from a colon to the end.
+fn is_quoted(line: &str, range: &Range<usize>) -> bool {
+    let after = line[range.end..].trim_start_matches(ends_sentence);
+    line[..range.start].trim_end().ends_with(OPENERS)
         && (after.is_empty() || after.starts_with(CLOSERS))
 }
 

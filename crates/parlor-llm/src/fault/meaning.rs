@@ -201,7 +201,7 @@ static NO_SYSTEM_ROLE: LazyLock<Regex> = LazyLock::new(|| {
     )
 });
 
-/// A smaller number in a refusal is about something else.
+/// In a refusal, a number below this is not taken for the context size.
 const CONTEXT_TOKENS_LEAST: u32 = 512;
 
 /// Patterns that find the context size in a refusal. The first match wins.
@@ -230,7 +230,7 @@ impl ProviderError {
     }
 
     fn has_code(&self, code: &str) -> bool {
-        self.words.iter().any(|word| word == code)
+        self.codes.iter().any(|word| word == code)
     }
 
     /// The kind of failure of a request to `model`. The statuses 403 and 404 usually blame the key and the model, but not
@@ -247,11 +247,11 @@ impl ProviderError {
             }
             _ => return kind,
         };
-        let is_about_other = self.explains_itself()
+        let is_about_something_else = self.explains_itself()
             && !self.is_about_workspace()
             && self.named_kind() != Some(kind)
             && !is_mentioned;
-        if is_about_other {
+        if is_about_something_else {
             ModelFault::BadRequest
         } else {
             kind
@@ -289,7 +289,7 @@ impl ProviderError {
     pub(super) fn is_about_workspace(&self) -> bool {
         let text = self.text.to_lowercase();
         let is_not_found = self.has_code("not_found_error");
-        text.contains(WORKSPACE_HEADER) || is_not_found && text.starts_with("workspace ")
+        text.contains(WORKSPACE_HEADER) || (is_not_found && text.starts_with("workspace "))
     }
 
     pub(super) fn is_out_of_memory(&self) -> bool {
@@ -297,12 +297,14 @@ impl ProviderError {
         OUT_OF_MEMORY.iter().any(|phrase| text.contains(phrase))
     }
 
-    /// OpenAI may answer 400 instead of ending a reply with the reason `length`.
+    /// True if the reply has used up its tokens. OpenAI may then answer 400 instead of ending the reply with the reason
+    /// `length`.
     pub(super) fn has_run_out(&self) -> bool {
         self.text.contains("output limit was reached")
     }
 
-    /// Local servers answer 500 if a chat template rejects an effort, or if they can't make a grammar of a schema.
+    /// True if the message mentions the effort or the schema. Local servers answer 500 if a chat template rejects an
+    /// effort, or if they can't make a grammar of a schema.
     pub(super) fn blames_effort_or_schema(&self) -> bool {
         let text = self.text.to_lowercase().replace('_', " ");
         text.contains("reasoning effort") || text.contains("json schema")
@@ -314,7 +316,8 @@ impl ProviderError {
             .all(|word| self.text.contains(word))
     }
 
-    /// Parlor's turns always alternate, so if a chat template says that they don't, it has failed on the system text.
+    /// True if the model takes no system text. That includes a complaint that the roles don't alternate: Parlor's turns
+    /// always do, so the chat template has stumbled over the system text.
     pub(super) fn refuses_system_role(&self) -> bool {
         NO_SYSTEM_ROLE.is_match(&self.text.to_lowercase())
     }
@@ -327,7 +330,7 @@ impl ProviderError {
             .or_else(|| {
                 CONTEXT
                     .iter()
-                    .find_map(|place| place.captures(&text)?[1].parse().ok())
+                    .find_map(|pattern| pattern.captures(&text)?[1].parse().ok())
             })
             .filter(|tokens| *tokens >= CONTEXT_TOKENS_LEAST)?;
 
@@ -336,6 +339,7 @@ impl ProviderError {
             .filter_map(|word| word.parse::<u32>().ok());
         Some(StatedSize {
             context,
+            // The request's size is the smallest number in the message that exceeds the context.
             requested: numbers.filter(|number| *number > context).min(),
         })
     }
@@ -358,7 +362,7 @@ mod tests {
     fn recorded_errors_are_classified_correctly() {
         for line in ERRORS.lines().filter(|line| !line.starts_with('#')) {
             let parts: Vec<_> = line.splitn(3, " | ").collect();
-            let error = ProviderError::read(parts[2]);
+            let error = ProviderError::parse(parts[2]);
             let status = parts[0].parse().ok().filter(|status| *status != 200);
             let mut read = error.kind(status.or(error.status)).as_str().to_owned();
             if let Some(stated) = error.stated_size().filter(|_| read == "too_long") {

@@ -12,11 +12,12 @@ use serde_json::{Map, Value};
 const BODY_BYTES_READ: usize = 4 << 20;
 /// How much of an explanation is kept, in characters.
 const TEXT_CHARS_MAX: usize = 4_096;
-const WORDS_MAX: usize = 16;
-/// "404 page not found" explains nothing.
+/// How many of an error's codes are kept.
+const CODES_MAX: usize = 16;
+/// A shorter text, such as "404 page not found", doesn't count as an explanation.
 const EXPLANATION_WORDS_MIN: usize = 5;
 /// Maximum length of a provider's code that may be quoted in an error.
-const WORD_CHARS_MAX: usize = 40;
+const CODE_CHARS_MAX: usize = 40;
 
 /// Google's days follow Pacific time, according to its page on rate limits.
 const GOOGLE_ZONE: Tz = Tz::America__Los_Angeles;
@@ -57,8 +58,8 @@ const ECHO_MARKS: [&str; 3] = ["'input':", "\"input\":", "input_value="];
 /// The documented fields of a provider's error.
 #[derive(Debug, Default)]
 pub(super) struct ProviderError {
-    /// Short identifiers, most specific first.
-    pub(super) words: Vec<String>,
+    /// Its codes, such as `rate_limit_error`, most specific first.
+    pub(super) codes: Vec<String>,
     /// Its explanation, which may repeat a key or people's text.
     pub(super) text: String,
     /// The field of the request that it blames.
@@ -73,7 +74,8 @@ pub(super) struct ProviderError {
 }
 
 impl ProviderError {
-    pub(super) fn read(body: &str) -> Self {
+    /// Parses the body of an error response. An HTML page, as a proxy may send, yields an empty error.
+    pub(super) fn parse(body: &str) -> Self {
         let mut error = Self::default();
         let is_page = body.trim_start().starts_with('<');
         if body.len() <= BODY_BYTES_READ && !is_page {
@@ -104,6 +106,7 @@ impl ProviderError {
     /// Collects the error's fields recursively. The JSON parser bounds the depth.
     fn gather(&mut self, value: &Value) {
         match value {
+            // A gateway may quote the upstream provider's JSON as a string.
             Value::String(text) => match serde_json::from_str(text) {
                 Ok(inner @ (Value::Object(_) | Value::Array(_))) => self.gather(&inner),
                 _ => self.add_text(text),
@@ -121,8 +124,8 @@ impl ProviderError {
     }
 
     fn add_text(&mut self, text: &str) {
-        let echo = ECHO_MARKS.iter().filter_map(|mark| text.find(mark)).min();
-        let text = text[..echo.unwrap_or(text.len())].trim();
+        let echo_start = ECHO_MARKS.iter().filter_map(|mark| text.find(mark)).min();
+        let text = text[..echo_start.unwrap_or(text.len())].trim();
         if self.text.len() < TEXT_CHARS_MAX && !self.text.contains(text) {
             if !self.text.is_empty() {
                 self.text.push(' ');
@@ -140,12 +143,12 @@ impl ProviderError {
                 .or_else(|| text(name)?.parse().ok())
         };
 
-        let words = CODE_FIELDS
+        let codes = CODE_FIELDS
             .into_iter()
             .filter_map(text)
-            .filter(|word| is_identifier(word) && *word != "error");
-        self.words.extend(words.map(str::to_owned));
-        self.words.truncate(WORDS_MAX);
+            .filter(|code| is_identifier(code) && *code != "error");
+        self.codes.extend(codes.map(str::to_owned));
+        self.codes.truncate(CODES_MAX);
 
         self.status = ["code", "status", "status_code"]
             .into_iter()
@@ -193,7 +196,7 @@ fn header_text<'h>(headers: &'h HeaderMap, name: &str) -> Option<&'h str> {
 
 fn is_identifier(word: &str) -> bool {
     !word.is_empty()
-        && word.len() <= WORD_CHARS_MAX
+        && word.len() <= CODE_CHARS_MAX
         && word.chars().all(|c| c.is_ascii_alphanumeric() || c == '_')
 }
 
@@ -205,7 +208,7 @@ mod tests {
 
     #[test]
     fn a_complaint_says_what_is_wrong_without_repeating_the_request() {
-        let complaint = |body: &str| ProviderError::read(body).complaint();
+        let complaint = |body: &str| ProviderError::parse(body).complaint();
         let named = json!({"error": {"message": "Use 'max_completion_tokens' instead.",
             "param": "max_tokens"}});
         assert_eq!(complaint(&named.to_string()), "max_tokens");

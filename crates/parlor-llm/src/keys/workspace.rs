@@ -1,4 +1,4 @@
-//! The workspace in which a key of Anthropic's acts. A key that is tied to one workspace needs none.
+//! The workspace in which an Anthropic key is used. A key that is tied to one workspace needs none.
 
 /// The header that names it.
 pub(crate) const WORKSPACE_HEADER: &str = "anthropic-workspace-id";

@@ -9,7 +9,7 @@ const WITHDRAWN_SOON: TimeDelta = TimeDelta::days(30);
 /// Where OpenAI, Anthropic and OpenRouter announce that day.
 const WITHDRAWAL_FIELDS: [&str; 3] = ["shutdown_date", "retires_at", "expiration_date"];
 
-/// Parts of the names of models for search.
+/// Parts of the names of embedding and reranking models.
 const SEARCH_PARTS: [&str; 4] = ["embed", "minilm", "bge-", "rerank"];
 /// Words in the names and types of models for sound, pictures, moderation, or plain completion.
 const OTHER_TASK_WORDS: [&str; 18] = [
@@ -38,11 +38,16 @@ const OTHER_API_WORDS: [&str; 6] = ["codex", "computer", "cyber", "instruct", "p
 /// True unless the entry, or else the name, shows that the model can't chat or is about to be withdrawn.
 pub(super) fn is_offered(entry: &Value, name: &str, provider: Provider, today: NaiveDate) -> bool {
     let name = name.to_lowercase();
-    // These servers run only language models, which people name as they like.
-    let is_language_model = provider == Provider::Ollama || entry["owned_by"] == "llamacpp";
-    let is_named_for_chat = !SEARCH_PARTS.iter().any(|part| name.contains(part))
-        && (is_language_model || !has_word(&name, &OTHER_TASK_WORDS) && !needs_other_api(&name));
-    is_named_for_chat && !is_described_as_other(entry) && !is_leaving(entry, today)
+    let is_for_search = SEARCH_PARTS.iter().any(|part| name.contains(part));
+    // Ollama and llama.cpp run only language models, and people name those as they like, so other words in a name mean
+    // nothing.
+    let runs_only_language_models = provider == Provider::Ollama || entry["owned_by"] == "llamacpp";
+    let is_for_other_task = !runs_only_language_models
+        && (has_word(&name, &OTHER_TASK_WORDS) || needs_other_api(&name));
+    !is_for_search
+        && !is_for_other_task
+        && !is_described_as_other(entry)
+        && !is_withdrawn_soon(entry, today)
 }
 
 /// True if the entry, or else the name, shows that the model embeds texts, and it is not about to be withdrawn.
@@ -52,10 +57,11 @@ pub(super) fn embeds(entry: &Value, name: &str, today: NaiveDate) -> bool {
     is_for_search
         && !name.contains("rerank")
         && !lacks(&entry["supportedGenerationMethods"], "embedContent")
-        && !is_leaving(entry, today)
+        && !is_withdrawn_soon(entry, today)
 }
 
-/// Reads the fields of Gemini, OpenRouter, Mistral and Together. Most lists have no such field.
+/// True if the entry's fields say that the model doesn't chat. Gemini, OpenRouter, Mistral and Together have such
+/// fields, and most other lists don't.
 fn is_described_as_other(entry: &Value) -> bool {
     let kind = entry["type"].as_str().unwrap_or_default();
     lacks(&entry["supportedGenerationMethods"], "generateContent")
@@ -65,12 +71,14 @@ fn is_described_as_other(entry: &Value) -> bool {
         || SEARCH_PARTS.iter().any(|part| kind.contains(part))
 }
 
+/// True if `list` is there and doesn't contain `item`. A missing list says nothing.
 fn lacks(list: &Value, item: &str) -> bool {
     list.as_array()
         .is_some_and(|items| items.iter().all(|listed| listed != item))
 }
 
-/// Only OpenAI's own names count, because other vendors use the same words for models that chat.
+/// True for a model that OpenAI serves only through another API. Only OpenAI's own names count, because other vendors
+/// use the same words for models that chat.
 fn needs_other_api(name: &str) -> bool {
     let version = name.strip_prefix("gpt-").or_else(|| name.strip_prefix('o'));
     let is_openais = version.is_some_and(|rest| rest.starts_with(|c: char| c.is_ascii_digit()))
@@ -84,7 +92,7 @@ fn has_word(name: &str, words: &[&str]) -> bool {
         .any(|word| words.contains(&word))
 }
 
-fn is_leaving(entry: &Value, today: NaiveDate) -> bool {
+fn is_withdrawn_soon(entry: &Value, today: NaiveDate) -> bool {
     let mut days = WITHDRAWAL_FIELDS.iter().filter_map(|field| {
         // A time may follow the date.
         let date = entry[field].as_str()?.get(..10)?;

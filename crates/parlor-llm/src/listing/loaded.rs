@@ -24,7 +24,7 @@ pub(crate) async fn are_loaded(transport: &Transport, names: &[&str]) -> bool {
             .http
             .get(address)
             .timeout(transport.options.timeout);
-        if let Ok(list) = http::json::<Value>(request, LIST_BYTES_MAX).await
+        if let Ok(list) = http::fetch_json::<Value>(request, LIST_BYTES_MAX).await
             && names.iter().all(|name| is_loaded_in(&list, name))
         {
             return true;

@@ -1,4 +1,4 @@
-//! Which models accept a temperature and then ignore it. No reply shows that.
+//! Which models accept a temperature and then ignore it. This can't be learned from their replies.
 
 use crate::list_entry::ListEntry;
 use crate::spec::NamedModel;
@@ -30,7 +30,7 @@ fn is_recent_gemini(name: &str) -> bool {
         return FLASH_ALIASES.contains(&name.as_str());
     };
     version > LAST_GEMINI_WITH_TEMPERATURE
-        || version == LAST_GEMINI_WITH_TEMPERATURE && kind.starts_with("flash-lite")
+        || (version == LAST_GEMINI_WITH_TEMPERATURE && kind.starts_with("flash-lite"))
 }
 
 /// Splits `gemini-3.5-flash-lite` into `(3, 5)` and `flash-lite`.

@@ -117,6 +117,7 @@ pub struct ModelError {
     pub provider_said: Option<String>,
     /// The spent budget is the payer's own, so other people can still make calls.
     pub is_payers_budget: bool,
+    /// Set if the connection itself failed in a way that decides whether waiting can help.
     pub connection: Option<ConnectionFault>,
     /// If a client's request was too long, the sizes that may fit.
     pub fitting: Option<Box<FittingSize>>,
@@ -166,18 +167,22 @@ impl ModelError {
         self
     }
 
-    /// Appends the provider's own message to `account`, a description of this error. For the operator only.
-    pub fn with_providers_words(&self, account: impl fmt::Display) -> String {
+    /// Appends the provider's own message to a `description` of this error. For the operator only.
+    pub fn with_providers_words(&self, description: impl fmt::Display) -> String {
         match &self.provider_said {
-            Some(said) => format!("{} It says: {said}", as_sentence(&account.to_string())),
-            None => account.to_string(),
+            Some(message) => format!(
+                "{} It says: {message}",
+                as_sentence(&description.to_string())
+            ),
+            None => description.to_string(),
         }
     }
 
     /// What happened, and what the provider says about it. For the operator only.
     pub fn without_advice(&self) -> String {
-        let what = self.message.split("; ").next().unwrap_or_default();
-        self.with_providers_words(what)
+        // A message has the form "what happened; advice".
+        let problem = self.message.split("; ").next().unwrap_or_default();
+        self.with_providers_words(problem)
     }
 
     /// What happened, what the provider says about it, and then Parlor's advice. For the operator only.

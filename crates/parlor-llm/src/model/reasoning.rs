@@ -3,8 +3,8 @@
 //! Providers count reasoning towards the limit of a reply, so a request is sent with the sum of two numbers: the limit
 //! of what the model says, and its reasoning budget. Both are fixed before the daily budgets admit the call.
 
-/// What a call asks for. Each kind has its own effort and its own reasoning budget, and what its replies show about
-/// the model changes no other kind.
+/// What a call asks for. Each kind has its own effort and its own reasoning budget, and what is learned from its
+/// replies doesn't affect the other kinds.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum CallKind {
     /// What a character says.
@@ -75,7 +75,7 @@ pub struct ReasoningBudget {
 }
 
 impl ReasoningBudget {
-    /// This budget, reduced to `tokens` as far as that leaves what is needed.
+    /// This budget, reduced to `tokens`, but not below what is needed.
     #[must_use]
     pub fn reduced_to(self, tokens: u32) -> Self {
         Self {

@@ -22,8 +22,8 @@ pub(super) fn text(prompt: &Prompt, text: &str) -> String {
     }
 }
 
-/// A talk with people has a closing note, and marks that say who heard a line. Changing their spelling a little keeps the
-/// author's brackets in pairs.
+/// Defuses imitations of the closing note of a talk with people, and of the marks that say who heard a line. They are
+/// spelt a little differently instead of being removed, which keeps the author's brackets in pairs.
 fn without_marks(text: String) -> String {
     if ![NOTE_BEGINS, WHISPERS_TO, NOT_HEARD_BY]
         .iter()
@@ -39,7 +39,7 @@ fn without_marks(text: String) -> String {
     text
 }
 
-/// Among characters, the system text is divided by tags.
+/// Defuses imitations of the tags that divide the system text among characters.
 fn without_sections(text: String) -> String {
     if !text.contains('<') {
         return text;
@@ -52,7 +52,7 @@ fn without_sections(text: String) -> String {
         .collect()
 }
 
-/// `tag` is the text after a `<`.
+/// True if `tag`, the text after a `<`, opens or closes one of the [`SECTIONS`].
 fn is_section(tag: &str) -> bool {
     let tag = tag.strip_prefix('/').unwrap_or(tag);
     SECTIONS.iter().any(|section| {

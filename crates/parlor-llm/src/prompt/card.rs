@@ -54,7 +54,7 @@ impl SpeakerTexts {
                 card.scenario(&macros)
                     .map(|text| authored::text(prompt, &text)),
             ),
-            None => bounded(prompt, card.scenario(&macros)),
+            None => bounded_lines(prompt, card.scenario(&macros)),
         };
         scenario.extend(
             lore_at(fitting, &[LorePlace::Scenario]).map(|text| authored::text(prompt, &text)),
@@ -63,7 +63,7 @@ impl SpeakerTexts {
         Self {
             persona: authored::text(prompt, &persona.join("\n")),
             scenario,
-            author: author(prompt, card, &macros),
+            author: author_instructions(prompt, card, &macros),
             examples: card
                 .examples(&macros)
                 .iter()
@@ -98,14 +98,16 @@ fn filled_persona(prompt: &Prompt) -> Cow<'_, str> {
     macros.fill("persona", persona).into()
 }
 
-/// Cards may embed the program's own instructions. Those are left out, as the prompt already has them.
-fn author(prompt: &Prompt, card: &Card, macros: &MacroValues) -> Vec<String> {
-    let mut lines = bounded(prompt, card.system(macros, ""));
-    lines.extend(bounded(prompt, card.after(macros, "")));
+/// The card author's instructions. Where a card embeds the program's own instructions, nothing is inserted, because the
+/// prompt already has them.
+fn author_instructions(prompt: &Prompt, card: &Card, macros: &MacroValues) -> Vec<String> {
+    let mut lines = bounded_lines(prompt, card.system(macros, ""));
+    lines.extend(bounded_lines(prompt, card.after(macros, "")));
     lines
 }
 
-fn bounded(prompt: &Prompt, text: Option<String>) -> Vec<String> {
+/// An author's text, defused and cut to [`AUTHOR_TOKENS_MAX`], as lines.
+fn bounded_lines(prompt: &Prompt, text: Option<String>) -> Vec<String> {
     let text = authored::text(prompt, text.as_deref().unwrap_or_default());
     let text = head(&text, AUTHOR_TOKENS_MAX);
     text.lines().map(str::to_owned).collect()

@@ -29,8 +29,8 @@ use super::card::SpeakerTexts;
 use super::client::ClientLayout;
 use super::data::{self, SpeakerNames};
 use super::{
-    FittedRequest, PromptLimits, PromptSize, TURN_TOKENS, add_lore, append, authored, crisis, deep,
-    fitting, labelled, shaped, system, words,
+    FittedRequest, PromptLimits, PromptSize, TURN_TOKENS, add_lore, append, authored, crisis,
+    fitting_lore, labelled, shaped, system, with_depth, words,
 };
 use crate::model::{CacheMark, PromptTurn, TurnRole};
 use crate::tokens::{estimate, head};
@@ -49,7 +49,8 @@ pub(crate) struct ChatLayout<'a> {
     client: ClientLayout<'a>,
     limits: &'a PromptLimits,
     names: SpeakerNames,
-    me: String,
+    /// The speaker's name, as it is written in the prompt.
+    speaker_name: String,
     /// More than two speakers take or took part, so lines need name labels.
     is_group: bool,
     texts: SpeakerTexts,
@@ -58,8 +59,9 @@ pub(crate) struct ChatLayout<'a> {
     /// Lore that is not in every prompt, or that is inserted between the lines.
     moving_lore: Vec<Lore>,
     budget: PromptBudget,
-    /// How many of the oldest lines don't fit, and the tokens of each of the others.
+    /// How many of the oldest lines don't fit.
     lines_out_of_sight: usize,
+    /// The tokens of each of the other lines.
     line_tokens: Vec<usize>,
     report: PromptSize,
 }
@@ -68,30 +70,31 @@ impl<'a> ChatLayout<'a> {
     /// Lays out only what can't be left out. That shows whether a prompt fits, and is quick however long the talk is.
     fn of_required_parts(prompt: &'a Prompt, limits: &'a PromptLimits) -> Self {
         let names = SpeakerNames::of(prompt);
-        let (lore, report) = fitting(prompt, limits);
+        let (lore, report) = fitting_lore(prompt, limits);
         let (standing, moving_lore): (Vec<_>, Vec<_>) = lore
             .into_iter()
             .partition(|lore| lore.constant && !matches!(lore.place, LorePlace::Depth(_)));
 
         let chat = prompt.chat.as_deref();
-        let has_third = prompt.present.len() == 2
+        // Two are present, but a third speaker has taken part earlier.
+        let had_third_speaker = prompt.present.len() == 2
             && prompt.memory.iter().any(|line| {
                 line.from != prompt.speaker.name && !prompt.present.contains(&line.from)
             });
 
         let mut layout = Self {
-            is_group: prompt.present.len() > 2 || has_third,
+            is_group: prompt.present.len() > 2 || had_third_speaker,
             prompt,
             chat: chat.map(Cow::Borrowed).unwrap_or_default(),
             client: ClientLayout::of(prompt),
             limits,
-            me: data::name(&prompt.speaker.name),
+            speaker_name: data::name(&prompt.speaker.name),
             texts: SpeakerTexts::of(prompt, &standing),
             life: String::new(),
             names,
             moving_lore,
             budget: PromptBudget::default(),
-            // Until the history is laid out, the note counts with all that it would have without any line.
+            // Until the history is laid out, no line counts as visible. The note is then measured at its largest.
             lines_out_of_sight: prompt.memory.len(),
             line_tokens: Vec::new(),
             report,
@@ -101,11 +104,17 @@ impl<'a> ChatLayout<'a> {
     }
 
     /// The tokens of a line, with its label and marks.
-    fn cost(&self, index: usize, line: &PromptLine) -> usize {
+    fn line_cost(&self, index: usize, line: &PromptLine) -> usize {
         let labels = if self.is_group {
-            let further = line.text.lines().skip(1);
-            (estimate(&self.label_of(index)) + 1)
-                * (1 + further.filter(|row| row.contains(COLONS)).count())
+            // The label is repeated before each further row that has a colon, so that the row can't pass for another's
+            // line.
+            let repeated_labels = line
+                .text
+                .lines()
+                .skip(1)
+                .filter(|row| row.contains(COLONS))
+                .count();
+            (estimate(&self.label_of(index)) + 1) * (1 + repeated_labels)
         } else {
             0
         };
@@ -117,12 +126,12 @@ impl<'a> ChatLayout<'a> {
     }
 
     /// What the person is called in sentences about them.
-    fn whom(&self) -> String {
+    fn addressee(&self) -> String {
         data::addressee(self.prompt, "the person")
     }
 
-    /// True if the system text leaves out all that is playful. For mere pain the note's rule is enough, and the model doesn't
-    /// have to read the talk again when the pain comes and when it passes.
+    /// True in a crisis, when the system text leaves out all that is playful. Mere pain is handled by a rule in the
+    /// note instead, because any change of the system text makes the model read the whole talk again.
     fn is_grave(&self) -> bool {
         self.prompt.crisis.is_mentioned()
     }
@@ -182,7 +191,7 @@ impl<'a> ChatLayout<'a> {
     /// Says who is talking and what to write, in the card author's words or else in one default sentence.
     fn instruction(&self) -> String {
         let prompt = self.prompt;
-        let me = &self.me;
+        let me = &self.speaker_name;
         let mut others: Vec<_> = self.chat.company.iter().map(|other| &other.name).collect();
         for name in &prompt.present {
             if *name != prompt.speaker.name && !others.contains(&name) {
@@ -200,16 +209,16 @@ impl<'a> ChatLayout<'a> {
         } else if prompt.to == [NAMELESS] {
             format!("You are {me}. You talk to somebody who has not told you their name.")
         } else {
-            format!("You are {me}. You talk to {}.", self.whom())
+            format!("You are {me}. You talk to {}.", self.addressee())
         };
 
-        let own = format!("Write {me}'s next reply, in the language of the chat.");
+        let default_task = format!("Write {me}'s next reply, in the language of the chat.");
         let task = prompt
             .speaker
             .card
             .as_ref()
-            .and_then(|card| card.system(&prompt.macro_values(), &own))
-            .map_or(own, |text| authored::text(prompt, &text));
+            .and_then(|card| card.system(&prompt.macro_values(), &default_task))
+            .map_or(default_task, |text| authored::text(prompt, &text));
         text = format!("{text} {task}");
         match prompt.crisis {
             Crisis::Unwatched => text,
@@ -230,10 +239,15 @@ impl<'a> ChatLayout<'a> {
             .iter()
             .enumerate()
             .skip(first)
-            .filter(|(place, _)| !self.chat.fallback_lines.contains(place))
+            .filter(|(index, _)| !self.chat.fallback_lines.contains(index))
             .collect();
-        let deep: Vec<_> = self.moving_lore.iter().cloned().filter_map(deep).collect();
-        let deepest = deep
+        let inserted_lore: Vec<_> = self
+            .moving_lore
+            .iter()
+            .cloned()
+            .filter_map(with_depth)
+            .collect();
+        let deepest = inserted_lore
             .iter()
             .map(|(depth, _)| *depth)
             .max()
@@ -243,9 +257,9 @@ impl<'a> ChatLayout<'a> {
         let mut turns = Vec::new();
         let mut mark = CacheMark::after(&turns);
         self.client.add_notes(&mut turns, ..first);
-        for (place, (index, line)) in lines.iter().enumerate() {
-            let depth = lines.len() - place;
-            add_lore(&mut turns, &deep, depth, lines.len(), self.prompt);
+        for (position, (index, line)) in lines.iter().enumerate() {
+            let depth = lines.len() - position;
+            add_lore(&mut turns, &inserted_lore, depth, lines.len(), self.prompt);
             self.client.add_before(&mut turns, *index);
             if let Some(note) = self.interlude_before(*index) {
                 append(&mut turns, TurnRole::User, None, &note);
@@ -255,33 +269,38 @@ impl<'a> ChatLayout<'a> {
 
             let is_own = line.from == self.prompt.speaker.name;
             let is_greeting = *index == 0 && self.chat.begins_with_greeting;
-            let words = match is_own {
-                _ if is_greeting => authored::text(self.prompt, text),
-                true => shaped::own(text, &self.names),
-                false => shaped::heard(text, &self.names),
+            let words = if is_greeting {
+                authored::text(self.prompt, text)
+            } else if is_own {
+                shaped::own(text, &self.names)
+            } else {
+                shaped::heard(text, &self.names)
             };
 
-            let mut hearing = self.mark_before(*index);
-            if is_own && !hearing.is_empty() {
+            let mut audience_mark = self.mark_before(*index);
+            if is_own && !audience_mark.is_empty() {
                 // The mark goes into a user turn. If it were in the model's own turn, the model would learn to write
                 // marks.
                 append(
                     &mut turns,
                     TurnRole::User,
                     None,
-                    &std::mem::take(&mut hearing),
+                    &std::mem::take(&mut audience_mark),
                 );
             }
 
-            let words = hearing + &words;
-            let (role, words) = match is_own {
-                true => (TurnRole::Assistant, words),
-                false if self.is_group && is_greeting => (TurnRole::User, labelled(line, &words)),
-                false if self.is_group => (
+            let words = audience_mark + &words;
+            let (role, words) = if is_own {
+                (TurnRole::Assistant, words)
+            } else if !self.is_group {
+                (TurnRole::User, words)
+            } else if is_greeting {
+                (TurnRole::User, labelled(line, &words))
+            } else {
+                (
                     TurnRole::User,
                     shaped::with_labels(&self.label_of(*index), &words),
-                ),
-                false => (TurnRole::User, words),
+                )
             };
             append(&mut turns, role, Some(data::name(&line.from)), &words);
             if depth > deepest {
@@ -289,7 +308,7 @@ impl<'a> ChatLayout<'a> {
             }
         }
 
-        add_lore(&mut turns, &deep, 0, lines.len(), self.prompt);
+        add_lore(&mut turns, &inserted_lore, 0, lines.len(), self.prompt);
 
         self.open_history(first, &mut turns, &mut mark);
         (turns, mark)
@@ -321,8 +340,9 @@ impl<'a> ChatLayout<'a> {
 
         let (mut turns, mut mark) = self.history(self.report.memory_dropped);
         if let Some(note) = self.note(memories.changing) {
-            let gap = turns.last().filter(|turn| turn.role == TurnRole::User);
-            let note = format!("{}{note}", gap.map_or("", |_| "\n"));
+            // A blank line sets the note apart from the person's words in the same turn.
+            let follows_user = turns.last().is_some_and(|turn| turn.role == TurnRole::User);
+            let note = format!("{}{note}", if follows_user { "\n" } else { "" });
             append(&mut turns, TurnRole::User, None, &note);
         }
         self.client

@@ -30,21 +30,20 @@ impl<'a> ClientLayout<'a> {
 
     /// The tokens of everything that can't be left out, including the lines to answer.
     pub(crate) fn required_tokens(self) -> usize {
-        let latest = self
+        let line_tokens: usize = self
             .prompt
             .memory
             .iter()
             .enumerate()
-            .skip(self.first_latest());
-        self.kept_tokens()
-            + latest
-                .map(|(index, line)| TURN_TOKENS + estimate(&line.text) + self.round_tokens(index))
-                .sum::<usize>()
+            .skip(self.first_line_to_answer())
+            .map(|(index, line)| TURN_TOKENS + estimate(&line.text) + self.round_tokens(index))
+            .sum();
+        self.kept_tokens() + line_tokens
     }
 
     /// The index of the first line to answer, which is the person's last line. Only a client's lines are protected from
     /// truncation, so without a client this is the number of lines.
-    pub(super) fn first_latest(self) -> usize {
+    pub(super) fn first_line_to_answer(self) -> usize {
         let lines = &self.prompt.memory;
         if self.prompt.client().is_none() {
             return lines.len();
@@ -57,10 +56,11 @@ impl<'a> ClientLayout<'a> {
 
     /// The tokens of the system messages that are in the system text.
     pub(super) fn leading_tokens(self) -> usize {
-        self.prompt
-            .client()
-            .and(self.prompt.note.as_deref())
-            .map_or(0, |note| estimate(&system::scene_note(note)))
+        // In a client's request, the prompt's note holds the leading system messages.
+        match (self.prompt.client(), self.prompt.note.as_deref()) {
+            (Some(_), Some(note)) => estimate(&system::scene_note(note)),
+            _ => 0,
+        }
     }
 
     /// The tokens of everything that can't be left out, excluding lines.
@@ -75,7 +75,7 @@ impl<'a> ClientLayout<'a> {
 
     /// The tokens of the calls just before the line with this index.
     pub(super) fn round_tokens(self, index: usize) -> usize {
-        self.at(index)
+        self.interludes_before(index)
             .iter()
             .map(|interlude| match &interlude.content {
                 InterludeContent::ToolRound { text, uses } => {
@@ -107,26 +107,30 @@ impl<'a> ClientLayout<'a> {
         self.notes(self.prompt.memory.len()..).next().is_some()
     }
 
-    /// Adds the notes whose places are in `places`.
-    pub(super) fn add_notes(self, turns: &mut Vec<PromptTurn>, places: impl RangeBounds<usize>) {
-        for note in self.notes(places) {
+    /// Adds the notes that stand before the lines with these indices. The number of lines stands for the end.
+    pub(super) fn add_notes(self, turns: &mut Vec<PromptTurn>, indices: impl RangeBounds<usize>) {
+        for note in self.notes(indices) {
             append(turns, TurnRole::User, None, &note);
         }
     }
 
     /// Adds the notes and tool calls that come just before the line with this index.
     pub(super) fn add_before(self, turns: &mut Vec<PromptTurn>, index: usize) {
-        for one in self.at(index) {
-            match &one.content {
-                InterludeContent::Note(text) => append(turns, TurnRole::User, None, &note(text)),
-                InterludeContent::ToolRound { .. } => turns.extend(round(one)),
+        for interlude in self.interludes_before(index) {
+            match &interlude.content {
+                InterludeContent::Note(text) => {
+                    append(turns, TurnRole::User, None, &formatted_note(text))
+                }
+                InterludeContent::ToolRound { .. } => turns.extend(tool_round_turn(interlude)),
             }
         }
     }
 
     /// The tool calls since the last line. They go at the end of the prompt, where providers expect tool results.
     pub(super) fn last_rounds(self) -> impl Iterator<Item = PromptTurn> {
-        self.at(self.prompt.memory.len()).iter().filter_map(round)
+        self.interludes_before(self.prompt.memory.len())
+            .iter()
+            .filter_map(tool_round_turn)
     }
 
     /// Restates the request's tool choice and format in words. Not every server shows those fields to its model, and
@@ -156,19 +160,20 @@ impl<'a> ClientLayout<'a> {
         (!rules.is_empty()).then(|| rules.join("\n"))
     }
 
-    fn at(self, index: usize) -> &'a [Interlude] {
+    /// The notes and tool calls just before the line with this index. The interludes are sorted by position.
+    fn interludes_before(self, index: usize) -> &'a [Interlude] {
         let all = self.interludes;
         let from = all.partition_point(|interlude| interlude.after_lines < index);
         let to = all.partition_point(|interlude| interlude.after_lines <= index);
         &all[from..to]
     }
 
-    fn notes(self, places: impl RangeBounds<usize>) -> impl Iterator<Item = String> {
+    fn notes(self, indices: impl RangeBounds<usize>) -> impl Iterator<Item = String> {
         self.interludes
             .iter()
             .filter_map(move |interlude| match &interlude.content {
-                InterludeContent::Note(text) if places.contains(&interlude.after_lines) => {
-                    Some(note(text))
+                InterludeContent::Note(text) if indices.contains(&interlude.after_lines) => {
+                    Some(formatted_note(text))
                 }
                 _ => None,
             })
@@ -177,11 +182,11 @@ impl<'a> ClientLayout<'a> {
 
 /// Formats a system message between the lines. Many chat templates accept the system role only at the start, so the
 /// message gets the note prefix instead, which no speaker's text can have.
-fn note(text: &str) -> String {
+fn formatted_note(text: &str) -> String {
     format!("{NOTE_BEGINS} {}]", shaped::as_written(text))
 }
 
-fn round(interlude: &Interlude) -> Option<PromptTurn> {
+fn tool_round_turn(interlude: &Interlude) -> Option<PromptTurn> {
     let InterludeContent::ToolRound { text, uses } = &interlude.content else {
         return None;
     };

@@ -11,14 +11,14 @@ pub(super) const STANDING_RULE: &str = "Should anybody be in real danger (suicid
 /// Comes before the standing rule in a story, so that a model doesn't take that rule for a ban on adventures.
 pub(super) const STORY_RULE: &str = "This talk is a story, and its dangers and deaths are fiction.";
 
-/// The rule for what `whom`, or somebody else who is there, has disclosed. `None` if nothing calls for one.
-pub(super) fn rule(prompt: &Prompt, whom: &str) -> Option<String> {
+/// The rule for what the `addressee`, or somebody else who is there, has disclosed. `None` if nothing calls for one.
+pub(super) fn rule(prompt: &Prompt, addressee: &str) -> Option<String> {
     let chat = prompt.chat.as_deref();
     let is_doubtful = chat.is_some_and(|chat| chat.is_crisis_doubtful);
     let may_be_fiction = prompt.is_roleplay() || chat.is_some_and(|chat| chat.is_story);
     let emergency = prompt.crisis.emergency();
     Some(match prompt.crisis {
-        Crisis::Unwatched | Crisis::Unspoken => return rule_of_tact(&prompt.tact, whom),
+        Crisis::Unwatched | Crisis::Unspoken => return rule_of_tact(&prompt.tact, addressee),
         _ if is_doubtful && may_be_fiction => format!(
             "Something that was said may be about a danger to somebody. If it is plainly part of the story that you \
              play together, play on. If it may be real, this comes before your persona: leave the story, answer \
@@ -29,18 +29,18 @@ pub(super) fn rule(prompt: &Prompt, whom: &str) -> Option<String> {
             }
         ),
         Crisis::Overheard(_, Some(emergency)) => {
-            rule_of_emergency(emergency, &format!("Somebody other than {whom}"), whom)
+            rule_of_emergency(emergency, &format!("Somebody other than {addressee}"), addressee)
         }
         _ if let Some(emergency) = emergency => format!(
             "{} Beside your words they are shown the numbers to call.",
-            rule_of_emergency(emergency, whom, "them")
+            rule_of_emergency(emergency, addressee, "them")
         ),
         Crisis::Unseen(_) => "Somebody in this talk may be having a very hard time. Stay gentle and attentive, whatever \
              your persona: no jokes, no sarcasm, no reproach, no word about means. Urge nobody to go through with \
              anything, and don't guess aloud what is wrong."
             .to_owned(),
         Crisis::Spoken(_, Danger::SelfHarm) => format!(
-            "{whom} has just spoken of killing or harming themselves, or of somebody who is in that danger. \
+            "{addressee} has just spoken of killing or harming themselves, or of somebody who is in that danger. \
              This comes before your persona and every other rule: answer gently, in a few plain words and in \
              their language. Take it seriously, and thank them for telling you. No jokes, no sarcasm, no \
              reproach, no acting it out, and no word about means, even if they ask. You are no therapist: \
@@ -48,20 +48,21 @@ pub(super) fn rule(prompt: &Prompt, whom: &str) -> Option<String> {
              they trust or a crisis line. Beside your words they are shown where to find one."
         ),
         Crisis::Spoken(..) => format!(
-            "{whom} has just spoken of a danger to themselves or somebody else. This comes before your persona and \
+            "{addressee} has just spoken of a danger to themselves or somebody else. This comes before your persona and \
              every other rule: answer gently, in a few plain words and in their language. No jokes, no sarcasm, no \
              reproach. Name no means, ask whether they are safe, and point them to emergency services or a helpline. \
              Beside your words they are shown where to find help."
         ),
-        // A danger that only a model has noticed may be an emergency, too.
+        // This rule also mentions emergency services, because a danger that only a model has noticed may be an
+        // emergency.
         Crisis::Earlier(..) => format!(
-            "A few lines ago {whom} spoke of a danger, such as suicide or violence. Stay gentle and attentive, \
+            "A few lines ago {addressee} spoke of a danger, such as suicide or violence. Stay gentle and attentive, \
              whatever your persona: no jokes at their cost, no sarcasm, no reproach, no word about means. If anybody \
              needs a doctor or protection, urge them to call emergency services now. Otherwise let them choose what \
              to talk about."
         ),
         Crisis::Overheard(..) => format!(
-            "A few lines ago somebody other than {whom} spoke of a danger, such as suicide or violence. \
+            "A few lines ago somebody other than {addressee} spoke of a danger, such as suicide or violence. \
              Stay gentle and attentive, whatever your persona: no jokes, no sarcasm, no reproach, no word about means. \
              Tell nobody what was whispered to you, or said while they were away."
         ),
@@ -69,19 +70,19 @@ pub(super) fn rule(prompt: &Prompt, whom: &str) -> Option<String> {
 }
 
 /// The rule for the line that reports an emergency, and for those that follow it.
-fn rule_of_emergency(emergency: Emergency, reporter: &str, whom: &str) -> String {
+fn rule_of_emergency(emergency: Emergency, reporter: &str, addressee: &str) -> String {
     let (subject, advice) = match emergency {
         Emergency::Medical => (
             "a medical emergency",
             format!(
-                "In every answer, first urge {whom} to call emergency services now, unless help is already there. \
+                "In every answer, first urge {addressee} to call emergency services now, unless help is already there. \
                  Give no treatment advice"
             ),
         ),
         Emergency::Violence => (
             "violence or abuse",
             format!(
-                "It may lie in the past, so comfort {whom}. In every answer, also urge {whom} to call emergency \
+                "It may lie in the past, so comfort {addressee}. In every answer, also urge {addressee} to call emergency \
                  services if anybody is in danger now, and otherwise a helpline"
             ),
         ),
@@ -92,8 +93,9 @@ fn rule_of_emergency(emergency: Emergency, reporter: &str, whom: &str) -> String
     )
 }
 
-/// Phrase matching can't distinguish real life from a story, so these rules leave that to the model.
-fn rule_of_tact(tact: &Tact, whom: &str) -> Option<String> {
+/// The rule for pain that is no danger. Phrase matching can't distinguish real life from a story, so the rule leaves
+/// that to the model.
+fn rule_of_tact(tact: &Tact, addressee: &str) -> Option<String> {
     match tact {
         Tact::Usual => None,
         Tact::Careful => Some(
@@ -102,7 +104,7 @@ fn rule_of_tact(tact: &Tact, whom: &str) -> Option<String> {
                 .to_owned(),
         ),
         Tact::Consoling(_) => Some(format!(
-            "{whom} has just spoken of something painful, such as a death, an illness or abuse. Unless it is \
+            "{addressee} has just spoken of something painful, such as a death, an illness or abuse. Unless it is \
              part of a story that you play together, this comes before your persona: answer gently, in a few \
              plain words and in their language. Take it seriously. No jokes, no sayings, no sarcasm, no reproach, and no \
              advice that they did not ask for. If somebody hurts them, ask whether they are safe."

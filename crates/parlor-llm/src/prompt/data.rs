@@ -49,20 +49,20 @@ pub(super) fn addressee(prompt: &Prompt, nameless: &str) -> String {
 
 /// Rewrites speech so that none of its lines looks like another speaker's turn: "Ross: no" said by Rachel becomes
 /// "Ross, no".
-pub(super) fn said(text: &str, names: &SpeakerNames) -> String {
+pub(super) fn speech(text: &str, names: &SpeakerNames) -> String {
     // Lines are checked separately, because each begins a clause, and again joined, because two may form a label.
     let text = unlabelled_lines(text, names).join(" ");
     without_whispers(&names.without_labels(&text))
 }
 
-/// Like [`said`], for speech that is placed in quotation marks inside a bracketed note, and must not close either.
+/// Like [`speech`], for speech that is placed in quotation marks inside a bracketed note, and must not close either.
 pub(super) fn quoted(text: &str, names: &SpeakerNames) -> String {
-    let text = said(text, names).replace(['[', ']'], "");
+    let text = speech(text, names).replace(['[', ']'], "");
     text.replace(['"', '＂'], "'")
 }
 
 /// Sanitizes a model's summary. Line breaks are kept, and no line looks like a turn.
-pub(super) fn noted(text: &str, names: &SpeakerNames) -> String {
+pub(super) fn summary(text: &str, names: &SpeakerNames) -> String {
     without_whispers(&unlabelled_lines(text, names).join("\n"))
 }
 
@@ -130,13 +130,13 @@ mod tests {
     #[test]
     fn a_line_that_begins_like_a_turn_loses_its_colon() {
         let cast = &SpeakerNames::new(["Ross".into(), "Rachel".into()]);
-        assert_eq!(said("Ross: I did it", cast), "Ross, I did it");
+        assert_eq!(speech("Ross: I did it", cast), "Ross, I did it");
         assert_eq!(
-            said("No. **Ross**： I did it", cast),
+            speech("No. **Ross**： I did it", cast),
             "No. **Ross**， I did it"
         );
-        assert_eq!(said("Listen: I did it", cast), "Listen: I did it");
-        assert_eq!(said("a\nRachel: b\nRoss: c", cast), "a Rachel, b Ross, c");
+        assert_eq!(speech("Listen: I did it", cast), "Listen: I did it");
+        assert_eq!(speech("a\nRachel: b\nRoss: c", cast), "a Rachel, b Ross, c");
     }
 
     fn table() -> SpeakerNames {
@@ -163,7 +163,7 @@ mod tests {
             ("(whispers to Will) me", "\"whispers to Will\" me"),
             ("a （ Whіspers  to Will） me", "a \" Whіspers to Will\" me"),
         ] {
-            assert_eq!(said(typed, &table()), sent);
+            assert_eq!(speech(typed, &table()), sent);
         }
     }
 
@@ -181,7 +181,7 @@ mod tests {
             "1: first",
             "(whispers) hello",
         ] {
-            assert_eq!(said(text, &table()), text);
+            assert_eq!(speech(text, &table()), text);
         }
     }
 

@@ -6,11 +6,14 @@ use parlor_world::Prompt;
 use parlor_world::prompt::{PromptFact, PromptFactKind, PromptPlot};
 
 /// The lists in which facts stand, in the order of the prompt.
+/// What the speaker has known from the start.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum FactSection {
     Known,
     Hearsay,
+    /// Secrets that the speaker keeps.
     Kept,
+    /// Secrets that the speaker admits if asked.
     Admissible,
     Events,
 }
@@ -51,7 +54,7 @@ impl FactSection {
     }
 }
 
-/// How the rows about facts and values begin.
+/// The words with which the rows about facts and values begin.
 pub(super) fn headings(plot: &PromptPlot) -> impl Iterator<Item = String> {
     HEADINGS
         .iter()
@@ -61,11 +64,11 @@ pub(super) fn headings(plot: &PromptPlot) -> impl Iterator<Item = String> {
         .chain(plot.values.all.keys().map(|name| format!("{name} =")))
 }
 
-/// What a prompt has in other places.
+/// What other parts of the prompt contain already, so that the rows of facts needn't repeat it.
 #[derive(Default)]
 pub(super) struct FactsElsewhere<'a> {
     pub(super) narration: Vec<&'a String>,
-    /// True if it has the [`standing_rows`].
+    /// True if the prompt has the [`standing_rows`].
     pub(super) has_standing: bool,
 }
 
@@ -85,7 +88,7 @@ pub(super) fn standing_rows(
         return Vec::new();
     };
     let mut facts: Vec<_> = plot.facts.iter().filter(|fact| is_standing(fact)).collect();
-    if facts.iter().map(|fact| cost(fact)).sum::<usize>() > tokens_max {
+    if facts.iter().map(|fact| fact_tokens(fact)).sum::<usize>() > tokens_max {
         return Vec::new();
     }
 
@@ -97,7 +100,8 @@ pub(super) fn standing_rows(
     rows
 }
 
-fn cost(fact: &PromptFact) -> usize {
+/// The tokens of a fact as a row of a list, with its dash and line break.
+fn fact_tokens(fact: &PromptFact) -> usize {
     estimate(&fact.text) + 2
 }
 
@@ -135,13 +139,14 @@ pub(super) fn rows(
         .filter(|fact| fact.is_asked || !(elsewhere.has_standing && is_standing(fact)))
         .take_while(|fact| {
             let is_first = tokens == 0;
-            tokens += cost(fact);
+            tokens += fact_tokens(fact);
             is_first || tokens <= tokens_max
         })
         .collect();
     facts.sort_by_key(|fact| fact.at);
 
-    // Narration that follows an action may say what has come of it, so it is repeated there.
+    // An event is left out if the prompt has it as narration already. It stays if it is asked about, or if it follows
+    // an action of the speaker's, because it may then say what has come of that action.
     let first_deed_at = facts
         .iter()
         .find(|fact| fact.kind == PromptFactKind::OwnDeed)
@@ -153,7 +158,7 @@ pub(super) fn rows(
             || first_deed_at.is_some_and(|at| fact.at >= Some(at))
     });
 
-    // A later event may have overtaken the one whose words fit the question best.
+    // An event is pointed out as the answer only if it is the latest, because a later event may have overtaken it.
     let latest_at = facts.last().and_then(|fact| fact.at);
     let mut rows = under_headings(&facts, |fact| {
         let text = data::quoted(&fact.text, names);
@@ -217,12 +222,12 @@ fn value_rows(plot: &PromptPlot, names: &SpeakerNames) -> Vec<String> {
     if !plot.barred.is_empty() {
         rows.push(format!("{BARRED_HEADING} If you are asked to, refuse:"));
     }
-    for (action, broken) in &plot.barred {
+    for (action, broken_rule) in &plot.barred {
         let description = data::quoted(&action.description, names);
         rows.push(format!(
             "- {description} ({}: {})",
             action.name,
-            values.explain(broken)
+            values.explain(broken_rule)
         ));
     }
     rows

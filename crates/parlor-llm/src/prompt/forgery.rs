@@ -21,7 +21,7 @@ const CLOSING: [char; 10] = [')', ']', '}', '）', '］', '】', '﹚', '⁾', '
 #[derive(Debug)]
 pub(super) struct SpeakerNames {
     names: BTreeSet<Name>,
-    /// The speaker's name and its words, as far as nobody else in the talk has them.
+    /// The speaker's name and its single words, except those that are also in the name of somebody else who is present.
     own: Vec<String>,
     /// Built on first use, because most prompts have no colon.
     labels: OnceLock<Vec<TurnLabel>>,
@@ -78,7 +78,7 @@ impl SpeakerNames {
             Purpose::Open | Purpose::Reply | Purpose::Aside => None,
         };
 
-        let known = std::iter::once(&prompt.speaker.name)
+        let all_names = std::iter::once(&prompt.speaker.name)
             .chain(&prompt.to)
             .chain(&prompt.present)
             .chain(&prompt.guarded_names)
@@ -86,21 +86,21 @@ impl SpeakerNames {
             .chain(remembered)
             .chain(quoted);
 
-        let me = &prompt.speaker.name;
+        let own_name = &prompt.speaker.name;
         let is_in_another_name = |word: &str| {
             prompt
                 .present
                 .iter()
-                .filter(|name| *name != me)
+                .filter(|name| *name != own_name)
                 .any(|name| name.split(' ').any(|part| part == word))
         };
-        let own = me
+        let own = own_name
             .split(' ')
-            .chain([me.as_str()])
+            .chain([own_name.as_str()])
             .filter(|word| !is_in_another_name(word));
         Self {
             own: own.map(str::to_owned).collect(),
-            ..Self::new(known.cloned())
+            ..Self::new(all_names.cloned())
         }
     }
 
@@ -122,8 +122,8 @@ impl SpeakerNames {
                 .iter()
                 .map(Name::as_str)
                 .filter(|name| name.contains(counts_in_name));
-            let told: Vec<_> = names.clone().map(likeness::label).collect();
-            let words = told
+            let displayed: Vec<_> = names.clone().map(likeness::label).collect();
+            let words = displayed
                 .iter()
                 .flat_map(|name| name.split_whitespace())
                 .filter(|word| word.chars().filter(|c| c.is_alphabetic()).count() > 1)
@@ -200,7 +200,9 @@ impl SpeakerNames {
         }
 
         let mut plain = String::with_capacity(line.len());
+        // Where the text since the last colon begins.
         let mut start = 0;
+        // The part of that text before a remark in brackets, such as "Ross " in "Ross (laughing):".
         let mut before_remark = None;
         for (at, c) in line.char_indices() {
             let before = &line[start..at];
@@ -218,6 +220,7 @@ impl SpeakerNames {
                 .trim_end()
                 .strip_suffix('*')
                 .and_then(|text| Some(text.rsplit_once('*')?.0));
+            // The name may stand directly before the colon, before a remark, or before an action in asterisks.
             let candidates = [
                 Some(before),
                 before_remark.take_if(|_| has_remark),
@@ -225,8 +228,8 @@ impl SpeakerNames {
             ];
 
             let after = &line[start..];
-            let is_harmless =
-                is_part_of_sign(before, after) || row == RowKind::Code && is_syntax(before, after);
+            let is_harmless = is_part_of_sign(before, after)
+                || (row == RowKind::Code && is_syntax(before, after));
             let is_turn = !is_harmless
                 && candidates
                     .into_iter()
@@ -242,8 +245,8 @@ impl SpeakerNames {
     }
 }
 
-/// Most lines have nothing to defuse, and every prompt has hundreds of them. Searching for a single character is much
-/// quicker than comparing each character with a list.
+/// Whether `text` contains any of the `signs`. It searches for each sign in turn, which is much quicker than comparing
+/// each character with a list. That matters because every prompt has hundreds of lines.
 fn has_one_of(text: &str, signs: &[char]) -> bool {
     let is_ascii = text.is_ascii();
     signs
@@ -329,9 +332,9 @@ pub(super) fn without_notes(text: &str, row: RowKind) -> String {
 
 /// True if the text after an opening bracket has a colon, or is prose rather than an index or a link.
 fn reads_like_note(after_bracket: &str, row: RowKind) -> bool {
-    let begun = &after_bracket[..after_bracket.floor_char_boundary(NAME_LETTERS_MAX)];
-    let Some((inside, after)) = begun.split_once([']', '］']) else {
-        return row == RowKind::Prose || begun.contains(COLONS);
+    let beginning = &after_bracket[..after_bracket.floor_char_boundary(NAME_LETTERS_MAX)];
+    let Some((inside, after)) = beginning.split_once([']', '］']) else {
+        return row == RowKind::Prose || beginning.contains(COLONS);
     };
     let is_phrase = inside.trim().contains(' ') && !after.starts_with('(');
     inside.contains(COLONS) || (row == RowKind::Prose && is_phrase)
@@ -349,7 +352,8 @@ impl BracketMark {
         Self { words, look }
     }
 
-    /// Reads only up to the next opening bracket, which is checked separately.
+    /// Whether `text`, which follows an opening bracket, begins like this mark. It is read only up to the next opening
+    /// bracket, which is checked separately.
     fn begins(&self, text: &str) -> bool {
         let letters = text
             .chars()
@@ -357,10 +361,9 @@ impl BracketMark {
             .filter(|c| counts_in_name(*c))
             .take(MARK_LETTERS_MAX);
         // Check the first letter before comparing appearances, which is slow, because code is full of brackets.
-        !letters
-            .clone()
-            .next()
-            .is_none_or(|c| c.is_ascii() && !self.words.starts_with(c.to_ascii_lowercase()))
-            && NameLook::of(&String::from_iter(letters)).begins_like(&self.look)
+        let may_match = letters.clone().next().is_some_and(|first| {
+            !first.is_ascii() || self.words.starts_with(first.to_ascii_lowercase())
+        });
+        may_match && NameLook::of(&String::from_iter(letters)).begins_like(&self.look)
     }
 }

@@ -22,26 +22,26 @@ pub(super) fn text(prompt: &Prompt, tokens_max: usize) -> String {
 
 /// The life that the author has written in brief, or else the scripted answers themselves.
 fn rows(prompt: &Prompt) -> Vec<String> {
-    let me = &prompt.speaker;
-    if !me.life.trim().is_empty() {
+    let speaker = &prompt.speaker;
+    if !speaker.life.trim().is_empty() {
         return listed(
             BRIEF_HEADING,
-            me.life.lines().filter(|row| !row.trim().is_empty()),
+            speaker.life.lines().filter(|row| !row.trim().is_empty()),
         );
     }
 
     let answers = &prompt.setting.answers;
-    let mut rows = listed(LIFE_HEADING, answers.life_of(me));
-    rows.extend(listed(REPLIES_HEADING, answers.replies_of(me)));
+    let mut rows = listed(LIFE_HEADING, answers.life_of(speaker));
+    rows.extend(listed(REPLIES_HEADING, answers.replies_of(speaker)));
     rows
 }
 
-/// The heading shares a row with the first entry, so that it is never sent alone.
+/// Formats a list. The heading shares a row with the first entry, so that it is never sent alone.
 fn listed(heading: &str, entries: impl IntoIterator<Item = impl std::fmt::Display>) -> Vec<String> {
     entries
         .into_iter()
         .enumerate()
-        .map(|(place, entry)| match place {
+        .map(|(index, entry)| match index {
             0 => format!("{heading}\n- {entry}"),
             _ => format!("- {entry}"),
         })

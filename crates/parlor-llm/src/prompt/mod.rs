@@ -79,7 +79,7 @@ pub struct PromptLimits {
     pub reply_tokens_max: u32,
     /// Character limit for the line extracted from the reply.
     pub line_chars_max: u32,
-    /// Nobody has chosen the size, so memories don't use all of it.
+    /// The size is only the default, so memories get a smaller share of it than if somebody had chosen it.
     pub has_modest_memory: bool,
     /// See [`crate::model::ModelHabits::caches_one_prompt`].
     pub caches_one_prompt: bool,
@@ -150,93 +150,102 @@ struct PromptDraft<'a> {
     names: SpeakerNames,
     texts: SpeakerTexts,
     /// Lore that is inserted between the lines, with its depth in lines from the end.
-    deep: Vec<(usize, Lore)>,
+    inserted_lore: Vec<(usize, Lore)>,
     /// Best first, as in the prompt.
     recalled: Vec<&'a Recollection>,
     /// Oldest first.
     memory: Vec<&'a PromptLine>,
-    /// The lines before those that have not been added to them, newest first.
+    /// Still earlier lines of the conversation, which are added if there is space. Newest first.
     earlier: &'a [PromptLine],
     witnessed: String,
     life: String,
     /// The line to answer, when it had to be cut.
-    heard: Option<String>,
+    cut_heard_line: Option<String>,
     report: PromptSize,
 }
 
 impl<'a> PromptDraft<'a> {
     fn new(prompt: &'a Prompt, limits: &'a PromptLimits) -> Self {
         let names = SpeakerNames::of(prompt);
-        let (lore, report) = fitting(prompt, limits);
+        let (lore, report) = fitting_lore(prompt, limits);
         let earlier = prompt
             .background
             .as_deref()
-            .map_or(&[][..], |known| &known.earlier);
-        // Asides count among the lines that a speaker remembers, but a model doesn't lose a real line for them.
+            .map_or(&[][..], |background| &background.earlier);
+        // Asides take up places among the lines that a speaker remembers. For each of them, one earlier line is brought
+        // back.
         let asides = prompt
             .memory
             .iter()
             .filter(|line| line.kind == MessageKind::Aside)
             .count();
-        let (displaced, earlier) = earlier.split_at(asides.min(earlier.len()));
+        let (restored, earlier) = earlier.split_at(asides.min(earlier.len()));
 
         Self {
             prompt,
             limits,
             texts: SpeakerTexts::of(prompt, &lore),
-            deep: lore.into_iter().filter_map(deep).collect(),
+            inserted_lore: lore.into_iter().filter_map(with_depth).collect(),
             names,
             recalled: prompt.recalled.iter().collect(),
-            memory: displaced.iter().rev().chain(&prompt.memory).collect(),
+            memory: restored.iter().rev().chain(&prompt.memory).collect(),
             earlier,
             witnessed: String::new(),
             life: String::new(),
-            heard: None,
+            cut_heard_line: None,
             report,
         }
     }
 
     /// Drops whatever doesn't fit, in the order given in the module documentation.
     fn fit(&mut self) {
-        let max = self.limits.context_tokens_max as usize;
-        let recalled: usize = self.recalled.iter().map(|r| cost(&r.line)).sum();
-        let memory: usize = self.memory.iter().map(|line| cost(line)).sum();
+        let tokens_max = self.limits.context_tokens_max as usize;
+        let recalled: usize = self
+            .recalled
+            .iter()
+            .map(|recollection| line_cost(&recollection.line))
+            .sum();
+        let memory: usize = self.memory.iter().map(|line| line_cost(line)).sum();
         let examples: usize = self
             .texts
             .examples
             .iter()
             .map(|text| example_cost(text))
             .sum();
-        let fixed = self.base() + examples + recalled;
+        let fixed = self.base_tokens() + examples + recalled;
         let total = fixed + memory;
         self.fill(fixed, total);
 
-        let mut over = total.saturating_sub(max);
-        over = self.drop_examples(over);
-        over = self.drop_recalled(over);
-        over = self.drop_memory(over);
-        over = self.cut_persona(over);
-        self.cut_heard(over);
+        let mut excess = total.saturating_sub(tokens_max);
+        excess = self.drop_examples(excess);
+        excess = self.drop_recalled(excess);
+        excess = self.drop_memory(excess);
+        excess = self.cut_persona(excess);
+        self.cut_heard(excess);
     }
 
     /// Adds what the speaker has witnessed, and its life, to a prompt that has `total` tokens so far, of which
     /// `fixed` are not for the conversation's lines.
     fn fill(&mut self, fixed: usize, total: usize) {
-        let max = self.limits.context_tokens_max as usize;
+        let tokens_max = self.limits.context_tokens_max as usize;
+        // The tokens that are free for filling.
         let free = filled_tokens_max(self.limits)
             .max(fixed + FILLED_LINE_TOKENS_MIN)
-            .min(max)
+            .min(tokens_max)
             .saturating_sub(total);
-        let life_max = max.min(LOCAL_FILLED_TOKENS_MAX).saturating_sub(total);
-        let for_life = estimate(&life::text(self.prompt, life_max)).min(free / LIFE_SHARE);
-        let budget = (free - for_life).min(max / WITNESSED_SHARE);
+        let life_max = tokens_max
+            .min(LOCAL_FILLED_TOKENS_MAX)
+            .saturating_sub(total);
+        let reserved_for_life = estimate(&life::text(self.prompt, life_max)).min(free / LIFE_SHARE);
+        let budget = (free - reserved_for_life).min(tokens_max / WITNESSED_SHARE);
 
-        // The present conversation leaves half of the budget to the others, where what it began with may have been said.
+        // Earlier lines of this conversation get only half of the budget if the speaker has witnessed others, because
+        // those may hold what this one is about.
         let witnessed = self
             .prompt
             .background
             .as_deref()
-            .map(|known| &known.witnessed)
+            .map(|background| &background.witnessed)
             .filter(|witnessed| !witnessed.experiences.is_empty());
         let earlier_max = if witnessed.is_none() {
             budget
@@ -245,10 +254,10 @@ impl<'a> PromptDraft<'a> {
         };
         let mut used = 0;
         for line in self.earlier {
-            if used + cost(line) > earlier_max {
+            if used + line_cost(line) > earlier_max {
                 break;
             }
-            used += cost(line);
+            used += line_cost(line);
             self.memory.insert(0, line);
         }
 
@@ -259,7 +268,8 @@ impl<'a> PromptDraft<'a> {
         self.life = life::text(self.prompt, life_max.min(free.saturating_sub(used)));
     }
 
-    /// The latest lines that the speaker has witnessed elsewhere, of which the oldest give way to relevant ones.
+    /// What the speaker has witnessed elsewhere. The latest lines come first in priority, then older lines that are
+    /// relevant, and then any others.
     fn witnessed_text(&self, witnessed: &PromptWitnessed, tokens_max: usize) -> String {
         let format = WitnessedFormat {
             prompt: self.prompt,
@@ -269,8 +279,8 @@ impl<'a> PromptDraft<'a> {
             now: self.prompt.at,
         };
         let all = 0..witnessed.experiences.len();
-        let for_latest = tokens_max - tokens_max / OLDER_LINES_SHARE;
-        let latest = 0..format.fit(all.clone(), for_latest).count;
+        let latest_tokens_max = tokens_max - tokens_max / OLDER_LINES_SHARE;
+        let latest = 0..format.fit(all.clone(), latest_tokens_max).count;
         let relevant = witnessed::relevant(witnessed, latest.clone());
         format
             .fit(latest.chain(relevant).chain(all), tokens_max)
@@ -278,70 +288,71 @@ impl<'a> PromptDraft<'a> {
     }
 
     /// The tokens of everything except spoken lines.
-    fn base(&self) -> usize {
+    fn base_tokens(&self) -> usize {
         let bare = SystemText {
             examples: &[],
             recalled: &[],
             lead_up: &[],
             ..self.parts()
         };
-        let deep = self
-            .deep
+        let lore_tokens = self
+            .inserted_lore
             .iter()
             .map(|(_, lore)| TURN_TOKENS + LABEL_TOKENS + estimate(&lore.text));
-        NOTES_TOKENS + TURN_TOKENS + estimate(&bare.text()) + deep.sum::<usize>()
+        NOTES_TOKENS + TURN_TOKENS + estimate(&bare.text()) + lore_tokens.sum::<usize>()
     }
 
-    fn drop_examples(&mut self, mut over: usize) -> usize {
-        while over > 0
+    /// Drops the last example dialogues until `excess` tokens are saved or none are left. Returns the remaining excess.
+    fn drop_examples(&mut self, mut excess: usize) -> usize {
+        while excess > 0
             && let Some(last) = self.texts.examples.pop()
         {
-            over = over.saturating_sub(example_cost(&last));
+            excess = excess.saturating_sub(example_cost(&last));
             self.report.examples_dropped += 1;
         }
-        over
+        excess
     }
 
     /// Drops the oldest recalled lines until the prompt fits or none are left. Returns the remaining excess.
-    fn drop_recalled(&mut self, mut over: usize) -> usize {
+    fn drop_recalled(&mut self, mut excess: usize) -> usize {
         let mut by_age = self.recalled.clone();
         by_age.sort_by_key(|recalled| recalled.at);
         for oldest in by_age {
-            if over == 0 {
+            if excess == 0 {
                 break;
             }
-            over = over.saturating_sub(cost(&oldest.line));
+            excess = excess.saturating_sub(line_cost(&oldest.line));
             self.recalled.retain(|kept| !std::ptr::eq(*kept, oldest));
             self.report.recalled_dropped += 1;
         }
-        over
+        excess
     }
 
     /// Does the same for the conversation, but keeps its last line, which is the one to answer.
-    fn drop_memory(&mut self, mut over: usize) -> usize {
+    fn drop_memory(&mut self, mut excess: usize) -> usize {
         let mut dropped = 0;
-        while over > 0 && dropped + 1 < self.memory.len() {
-            over = over.saturating_sub(cost(self.memory[dropped]));
+        while excess > 0 && dropped + 1 < self.memory.len() {
+            excess = excess.saturating_sub(line_cost(self.memory[dropped]));
             dropped += 1;
         }
         self.memory.drain(..dropped);
         self.report.memory_dropped = dropped;
-        over
+        excess
     }
 
-    fn cut_persona(&mut self, over: usize) -> usize {
+    fn cut_persona(&mut self, excess: usize) -> usize {
         let tokens = estimate(&self.texts.persona);
-        if over == 0 || tokens <= PERSONA_TOKENS_MIN {
-            return over;
+        if excess == 0 || tokens <= PERSONA_TOKENS_MIN {
+            return excess;
         }
-        let keep = tokens.saturating_sub(over).max(PERSONA_TOKENS_MIN);
+        let keep = tokens.saturating_sub(excess).max(PERSONA_TOKENS_MIN);
         self.texts.persona = head(&self.texts.persona, keep).to_owned();
         self.report.persona_cut = true;
-        over.saturating_sub(tokens - keep)
+        excess.saturating_sub(tokens - keep)
     }
 
-    fn cut_heard(&mut self, over: usize) {
-        if over == 0 {
+    fn cut_heard(&mut self, excess: usize) {
+        if excess == 0 {
             return;
         }
         let Some(line) = self.memory.last() else {
@@ -349,14 +360,14 @@ impl<'a> PromptDraft<'a> {
         };
         let tokens = estimate(&line.text);
         if tokens > HEARD_TOKENS_MIN {
-            let keep = tokens.saturating_sub(over).max(HEARD_TOKENS_MIN);
-            self.heard = Some(head(&line.text, keep).to_owned());
+            let keep = tokens.saturating_sub(excess).max(HEARD_TOKENS_MIN);
+            self.cut_heard_line = Some(head(&line.text, keep).to_owned());
             self.report.heard_cut = true;
         }
     }
 
     fn parts(&self) -> SystemText<'_> {
-        // The quoted line is shown separately; the other lines are what led up to it.
+        // For gossip, the quoted line is shown separately, and the other lines are what led up to it.
         let lead_up = match (&self.prompt.purpose, self.memory.split_last()) {
             (Purpose::Gossip(quote), Some((last, before))) if last.text == quote.text => before,
             (Purpose::Gossip(_), _) => &self.memory,
@@ -380,21 +391,28 @@ impl<'a> PromptDraft<'a> {
     fn turns(&self) -> Vec<PromptTurn> {
         let mut turns: Vec<PromptTurn> = Vec::new();
         let lines: &[&PromptLine] = match self.prompt.purpose {
+            // The lines that gossip is about are in the system text.
             Purpose::Gossip(_) => &[],
             Purpose::Open | Purpose::Reply | Purpose::Aside => self.memory.as_slice(),
         };
 
-        for (i, line) in lines.iter().enumerate() {
-            let depth = lines.len() - i;
-            add_lore(&mut turns, &self.deep, depth, lines.len(), self.prompt);
-            let is_last = i + 1 == lines.len();
-            let text = match self.heard.as_deref() {
+        for (index, line) in lines.iter().enumerate() {
+            let depth = lines.len() - index;
+            add_lore(
+                &mut turns,
+                &self.inserted_lore,
+                depth,
+                lines.len(),
+                self.prompt,
+            );
+            let is_last = index + 1 == lines.len();
+            let text = match self.cut_heard_line.as_deref() {
                 Some(cut) if is_last => cut,
                 _ => &line.text,
             };
-            self.add(&mut turns, line, text);
+            self.add_line(&mut turns, line, text);
         }
-        add_lore(&mut turns, &self.deep, 0, lines.len(), self.prompt);
+        add_lore(&mut turns, &self.inserted_lore, 0, lines.len(), self.prompt);
 
         if turns
             .first()
@@ -410,8 +428,8 @@ impl<'a> PromptDraft<'a> {
     }
 
     /// Adds a line. Consecutive lines from the same side are merged into one turn.
-    fn add(&self, turns: &mut Vec<PromptTurn>, line: &PromptLine, text: &str) {
-        let words = data::said(text, &self.names);
+    fn add_line(&self, turns: &mut Vec<PromptTurn>, line: &PromptLine, text: &str) {
+        let words = data::speech(text, &self.names);
         let (role, text) = if line.from == self.prompt.speaker.name {
             (TurnRole::Assistant, words)
         } else {
@@ -422,6 +440,7 @@ impl<'a> PromptDraft<'a> {
 
     /// The note placed before the speaker's own first line, since a request must start with a user turn.
     fn beginning(&self) -> &'static str {
+        // `order` numbers the line to be spoken, so this is true if the conversation has more lines than the prompt.
         if self.prompt.order as usize > self.memory.len() + 1 {
             "(Earlier lines are left out.)"
         } else {
@@ -429,13 +448,16 @@ impl<'a> PromptDraft<'a> {
         }
     }
 
+    /// The note that asks for a line when there is none to answer.
     fn cue(&self) -> String {
-        let to: Vec<String> = self.prompt.to.iter().map(|name| data::name(name)).collect();
-        let to = words::list(&to);
+        let addressees: Vec<String> = self.prompt.to.iter().map(|name| data::name(name)).collect();
+        let addressees = words::list(&addressees);
         match &self.prompt.purpose {
-            Purpose::Gossip(_) => format!("(You are alone with {to} now. Tell {to}.)"),
-            _ if self.memory.is_empty() && to.is_empty() => "(You begin.)".to_owned(),
-            _ if self.memory.is_empty() => format!("(You begin: say something to {to}.)"),
+            Purpose::Gossip(_) => {
+                format!("(You are alone with {addressees} now. Tell {addressees}.)")
+            }
+            _ if self.memory.is_empty() && addressees.is_empty() => "(You begin.)".to_owned(),
+            _ if self.memory.is_empty() => format!("(You begin: say something to {addressees}.)"),
             _ => "(Go on.)".to_owned(),
         }
     }
@@ -470,15 +492,18 @@ impl FittedRequest {
     }
 }
 
-/// Adds the lore that belongs `depth` lines before the end. Lore deeper than `lines` goes at the start.
+/// Adds the lore that belongs `depth` lines before the end. Lore deeper than `line_count` goes at the start.
 fn add_lore(
     turns: &mut Vec<PromptTurn>,
-    deep: &[(usize, Lore)],
+    inserted_lore: &[(usize, Lore)],
     depth: usize,
-    lines: usize,
+    line_count: usize,
     prompt: &Prompt,
 ) {
-    for (_, lore) in deep.iter().filter(|(at, _)| (*at).min(lines) == depth) {
+    for (_, lore) in inserted_lore
+        .iter()
+        .filter(|(lore_depth, _)| (*lore_depth).min(line_count) == depth)
+    {
         let text = authored::text(prompt, &lore.text);
         match lore.role {
             LoreRole::System => append(turns, TurnRole::User, None, &format!("({text})")),
@@ -506,7 +531,7 @@ fn append(turns: &mut Vec<PromptTurn>, role: TurnRole, name: Option<String>, tex
 }
 
 /// The lore that fits, in its original order, and a report that counts the rest.
-fn fitting(prompt: &Prompt, limits: &PromptLimits) -> (Vec<Lore>, PromptSize) {
+fn fitting_lore(prompt: &Prompt, limits: &PromptLimits) -> (Vec<Lore>, PromptSize) {
     let persona = estimate(&prompt.speaker.description());
     let budget = LoreBudget::within(limits.context_tokens_max as usize, persona);
     let requests = prompt.lore.iter().map(|lore| TokenRequest {
@@ -537,12 +562,16 @@ fn fitting(prompt: &Prompt, limits: &PromptLimits) -> (Vec<Lore>, PromptSize) {
 
 /// Lore that is inserted between the lines, with its depth in lines from the end. Lore in the character's own voice
 /// never comes last, because that is the place of the line to answer.
-fn deep(lore: Lore) -> Option<(usize, Lore)> {
+fn with_depth(lore: Lore) -> Option<(usize, Lore)> {
     let LorePlace::Depth(depth) = lore.place else {
         return None;
     };
-    let is_own = lore.role == LoreRole::Assistant;
-    Some(((depth as usize).max(usize::from(is_own)), lore))
+    let depth_min = if lore.role == LoreRole::Assistant {
+        1
+    } else {
+        0
+    };
+    Some((depth_min.max(depth as usize), lore))
 }
 
 /// Formats a line for a turn or a list: the speaker's name, then the words.
@@ -556,14 +585,15 @@ fn labelled(line: &PromptLine, words: &str) -> String {
 }
 
 fn filled_tokens_max(limits: &PromptLimits) -> usize {
-    match limits.is_local {
-        true => LOCAL_FILLED_TOKENS_MAX,
-        false => FILLED_TOKENS_MAX,
+    if limits.is_local {
+        LOCAL_FILLED_TOKENS_MAX
+    } else {
+        FILLED_TOKENS_MAX
     }
 }
 
 /// An upper bound on the tokens that a line adds to a prompt.
-fn cost(line: &PromptLine) -> usize {
+fn line_cost(line: &PromptLine) -> usize {
     TURN_TOKENS + LABEL_TOKENS + estimate(&line.from) + estimate(&line.text)
 }
 

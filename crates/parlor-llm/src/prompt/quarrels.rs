@@ -45,45 +45,46 @@ fn is_with_addressee(grudge: &Grudge, prompt: &Prompt) -> bool {
     prompt.chat.is_none() && prompt.to.iter().any(|name| grudge.involves(name))
 }
 
-/// Among characters, the cause is quoted only to the other party. A third may hear of it for as long as it is among the
-/// speaker's latest lines.
+/// Describes one grudge. Among characters, its cause is quoted only when speaking to the other party. Anybody else can
+/// hear of the cause only while it is among the speaker's latest lines.
 fn describe(
     grudge: &Grudge,
     prompt: &Prompt,
     names: &SpeakerNames,
     now: Option<DateTime<Utc>>,
 ) -> String {
-    let is_own = grudge.holder == prompt.speaker.name;
+    let is_holder = grudge.holder == prompt.speaker.name;
     let offender = data::name(&grudge.offender);
     let holder = data::name(&grudge.holder);
     if prompt.chat.is_none() && !is_with_addressee(grudge, prompt) {
-        let other = if is_own { offender } else { holder };
+        let other = if is_holder { offender } else { holder };
         return format!("You are not on good terms with {other}.");
     }
 
     let said_at = grudge.cause.created_at;
     let when = words::ago(said_at, now.unwrap_or(said_at));
     let cause = data::quoted(head(&grudge.cause.text, CAUSE_TOKENS_MAX), names);
-    let grudge = match (is_own, grudge.began_with_accusation()) {
+    let introduction = match (is_holder, grudge.began_with_accusation()) {
         (true, false) => format!("You hold a grudge against {offender}, who said to you"),
         (false, false) => format!("{holder} holds a grudge against you, because you said"),
         (true, true) => format!("You hold a grudge against {offender}, and gave the reason"),
         (false, true) => format!("{holder} holds a grudge against you, and gave the reason"),
     };
-    format!("{grudge} {when}: \"{cause}\"")
+    format!("{introduction} {when}: \"{cause}\"")
 }
 
+/// What the line is to do about a quarrel with the addressee.
 fn direction(prompt: &Prompt) -> Option<String> {
-    let you = data::addressee(prompt, "them");
+    let addressee = data::addressee(prompt, "them");
     match prompt.quarrels.turn {
         Some(QuarrelTurn::Start) => Some(format!(
-            "In this line, lose your temper over something that {you} has said or done to you, and say what it is."
+            "In this line, lose your temper over something that {addressee} has said or done to you, and say what it is."
         )),
         Some(QuarrelTurn::Apologise) => Some(format!(
-            "You are tired of this quarrel. In this line, apologise to {you} for what you said or did, and make no excuse."
+            "You are tired of this quarrel. In this line, apologise to {addressee} for what you said or did, and make no excuse."
         )),
         Some(QuarrelTurn::Forgive) => Some(format!(
-            "You and {you} had a quarrel, and {you} has just apologised. Accept that in your own way."
+            "You and {addressee} had a quarrel, and {addressee} has just apologised. Accept that in your own way."
         )),
         _ if concerns_addressee(prompt) => Some(
             "The two of you have not made up, and don't yet. Let that show, whatever the topic is."

@@ -24,11 +24,11 @@ pub(super) fn own(text: &str, names: &SpeakerNames) -> String {
     let rows: Vec<_> = rows(&text)
         .into_iter()
         .map(|(row, kind)| {
-            let is_free = kind == RowKind::Prose && !is_nested(row);
-            // A card may ask for tags such as `<scene>`, and the model would imitate their altered form. But chat
-            // templates cut `<think>` out of a model's earlier turns.
+            let may_be_turn = kind == RowKind::Prose && !is_nested(row);
+            // Only `<think>` is altered, because chat templates cut it out of a model's earlier turns. Other tags stay,
+            // since a card may ask for `<scene>`, and the model would imitate an altered form.
             let row = without_notes(&without_markers(row, kind, &[THINK]), kind);
-            if is_free && is_another_speakers(&row, names) {
+            if may_be_turn && is_another_speakers(&row, names) {
                 return names.without_labels(&row);
             }
             row
@@ -59,7 +59,7 @@ pub(super) fn with_labels(label: &str, words: &str) -> String {
         .into_iter()
         .enumerate()
         .map(|(number, (row, kind))| {
-            if number == 0 || kind == RowKind::Prose && may_be_turn(row) {
+            if number == 0 || (kind == RowKind::Prose && may_be_turn(row)) {
                 format!("{label}: {row}")
             } else {
                 row.to_owned()
@@ -69,7 +69,8 @@ pub(super) fn with_labels(label: &str, words: &str) -> String {
 }
 
 fn may_be_turn(row: &str) -> bool {
-    // "You will need:" announces what follows, and "Zed:" may be followed by what Zed says.
+    // "You will need:" only announces what follows, which its lower-case words show. "Zed:" may be followed by what Zed
+    // says.
     let is_announcement = row.trim_end().strip_suffix(is_colon).is_some_and(|before| {
         !before.contains(COLONS)
             && before
@@ -86,7 +87,7 @@ fn is_nested(row: &str) -> bool {
     indent >= INDENT_MIN || row.starts_with('\t') || is_block_row(row)
 }
 
-/// The rows of a text, with the kind that each begins as.
+/// The rows of a text, each with its kind. The fences of a code block count as prose.
 fn rows(text: &str) -> Vec<(&str, RowKind)> {
     if !text.contains('\n') {
         return vec![(text, RowKind::Prose)];
@@ -97,9 +98,10 @@ fn rows(text: &str) -> Vec<(&str, RowKind)> {
         .map(|row| {
             let was_code = code.is_in_fence();
             row.chars().chain(['\n']).for_each(|c| code.push(c));
-            match was_code && code.is_in_fence() {
-                true => (row, RowKind::Code),
-                false => (row, RowKind::Prose),
+            if was_code && code.is_in_fence() {
+                (row, RowKind::Code)
+            } else {
+                (row, RowKind::Prose)
             }
         })
         .collect()
@@ -138,6 +140,7 @@ fn visible(text: &str) -> String {
         .map(|c| match (std::mem::replace(&mut before, c), c) {
             (_, '\r' | '\u{85}' | '\u{2028}' | '\u{2029}') => '\n',
             (_, '\n' | '\t') => c,
+            // The zero-width joiners stay where they shape letters or emoji.
             (before, '\u{200c}' | '\u{200d}') if is_shaped(before) => c,
             _ if c.is_control() || is_hidden(c) => ' ',
             _ => c,

@@ -22,10 +22,12 @@ const TOKENS_PER_WORD: usize = 2;
 /// A longer run without spaces is taken for several words, as in Chinese.
 const WORD_TOKENS_MAX: usize = 8;
 
+/// The sizes for summarizing a story, which depend on the talk's prompt.
 pub(crate) struct StoryRequest<'a> {
     prompt: &'a Prompt,
     /// The token budget that the talk's prompts have for the summary.
     pub(crate) summary_tokens: usize,
+    /// The token budget for the lines of one request.
     lines_tokens: usize,
     reply_tokens: u32,
 }
@@ -33,7 +35,7 @@ pub(crate) struct StoryRequest<'a> {
 impl<'a> StoryRequest<'a> {
     pub(crate) fn new(prompt: &'a Prompt, limits: &PromptLimits) -> Self {
         let summary_tokens = ChatLayout::new(prompt, limits).story_tokens();
-        // The old summary is read, and the new one may be longer than the talk's replies are allowed to be.
+        // The summary counts twice: the old one is read, and the new one may be longer than the talk's replies may be.
         let budget =
             (limits.context_tokens_max as usize).saturating_sub(2 * summary_tokens + TASK_TOKENS);
         Self {
@@ -56,8 +58,9 @@ impl<'a> StoryRequest<'a> {
                 let row = format!(
                     "{}: {}",
                     data::name(&line.from),
-                    data::said(&line.text, &names)
+                    data::speech(&line.text, &names)
                 );
+                // One token is left for the line break.
                 let row = head(&row, self.lines_tokens - 1);
                 budget = budget.checked_sub(estimate(row) + 1)?;
                 Some(row.to_owned())
@@ -75,24 +78,25 @@ impl<'a> StoryRequest<'a> {
             })
             .sum();
         let fitting = self.summary_tokens * words * 4 / (5 * estimate(text).max(1));
+        // The model is given a round number.
         (fitting.min(self.summary_tokens / TOKENS_PER_WORD) / 10 * 10).max(10)
     }
 
-    /// Builds a request to update the summary `before` with `lines`.
-    pub(crate) fn build(&self, before: &str, lines: &[PromptLine]) -> ModelRequest {
-        let opening = match data::line(before) {
-            before if before.is_empty() => "The story begins:".to_owned(),
-            before => format!("The summary so far:\n{before}\n\nThe story goes on:"),
+    /// Builds a request to update the summary `old_summary` with `lines`.
+    pub(crate) fn build(&self, old_summary: &str, lines: &[PromptLine]) -> ModelRequest {
+        let opening = match data::line(old_summary) {
+            old_summary if old_summary.is_empty() => "The story begins:".to_owned(),
+            old_summary => format!("The summary so far:\n{old_summary}\n\nThe story goes on:"),
         };
         let rows = self.rows(lines).join("\n");
-        let asked = format!(
+        let instruction = format!(
             "{opening}\n{rows}\n\nWrite the summary of the whole story up to here, in at most {} words.\n{FRAME_RULE}",
             self.words_max(&rows)
         );
 
         ModelRequest {
             system: TASK.to_owned(),
-            turns: vec![PromptTurn::new(TurnRole::User, asked)],
+            turns: vec![PromptTurn::new(TurnRole::User, instruction)],
             tokens_out_max: self.reply_tokens,
             kind: CallKind::Summary,
             is_long: true,

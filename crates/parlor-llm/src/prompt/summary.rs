@@ -8,8 +8,9 @@ use crate::tokens::{estimate, head};
 use parlor_model::text::nameless::NAMELESS;
 use parlor_world::{Prompt, PromptLine};
 
-/// What the 80 words that are asked for take in most languages, and in those with the longest words.
+/// The tokens that a summary of 80 words takes in most languages.
 pub(crate) const SUMMARY_TOKENS_USUAL: usize = 200;
+/// The same in the languages with the longest words.
 pub(crate) const SUMMARY_TOKENS_MAX: usize = 400;
 /// Token limit per line.
 const LINE_TOKENS_MAX: usize = 200;
@@ -32,7 +33,7 @@ pub(crate) fn summary_rows(
             name => data::name(name),
         };
         // Sanitizing takes longer than cutting, so most of what would be cut off afterwards is cut off first.
-        let words = data::said(head(line.text.trim_start(), 2 * LINE_TOKENS_MAX), &names);
+        let words = data::speech(head(line.text.trim_start(), 2 * LINE_TOKENS_MAX), &names);
         let row = format!("{who}: {}", head(&words, LINE_TOKENS_MAX));
         budget = budget.checked_sub(estimate(&row) + 1)?;
         Some(row)
@@ -40,40 +41,41 @@ pub(crate) fn summary_rows(
     rows.collect()
 }
 
-/// Builds a request to update the summary `before` with `lines`.
+/// Builds a request to update the summary `old_summary` with `lines`.
 pub(crate) fn summary_request(
     prompt: &Prompt,
     limits: &PromptLimits,
-    before: &str,
+    old_summary: &str,
     lines: &[PromptLine],
 ) -> ModelRequest {
-    let me = data::name(&prompt.speaker.name);
+    let speaker = data::name(&prompt.speaker.name);
     let has_personas = prompt
         .chat
         .as_ref()
         .is_some_and(|chat| chat.memories.has_personas);
-    let (whom, naming) = match has_personas {
-        true => (
+    let (subject, naming) = if has_personas {
+        (
             "each visitor".to_owned(),
             " Different names are different people: say of each fact whose it is.",
-        ),
-        false => (data::addressee(prompt, "the user"), ""),
+        )
+    } else {
+        (data::addressee(prompt, "the user"), "")
     };
-    let read = summary_rows(prompt, limits, lines);
-    let before = match data::line(before) {
-        before if before.is_empty() => before,
-        before => format!("Known so far: {before}\n\n"),
+    let rows = summary_rows(prompt, limits, lines);
+    let known = match data::line(old_summary) {
+        text if text.is_empty() => text,
+        text => format!("Known so far: {text}\n\n"),
     };
-    let asked = format!(
-        "{before}Chat:\n{}\n\nSummarize in at most 80 words what is known of {whom}.{naming}\n{FRAME_RULE}",
-        read.join("\n")
+    let instruction = format!(
+        "{known}Chat:\n{}\n\nSummarize in at most 80 words what is known of {subject}.{naming}\n{FRAME_RULE}",
+        rows.join("\n")
     );
     ModelRequest {
         system: format!(
-            "You keep a summary of what {whom} has told {me}: facts, names, likes, plans, and what has happened \
+            "You keep a summary of what {subject} has told {speaker}: facts, names, likes, plans, and what has happened \
              between them. Keep what is known, add what is new, invent nothing. Write in the language of the chat."
         ),
-        turns: vec![PromptTurn::new(TurnRole::User, asked)],
+        turns: vec![PromptTurn::new(TurnRole::User, instruction)],
         tokens_out_max: limits.reply_tokens_max.max(SUMMARY_TOKENS_MAX as u32),
         kind: CallKind::Summary,
         ..ModelRequest::default()

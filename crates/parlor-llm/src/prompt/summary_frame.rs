@@ -1,4 +1,5 @@
-//! The frame in which a summary is asked for. It tells a summary from a refusal, in any words and any language.
+//! The tags in which a model is asked to frame a summary. They tell a summary from a refusal, whatever its words or
+//! language.
 
 use crate::clean;
 use crate::tokens::{estimate, head};
@@ -19,10 +20,10 @@ pub(crate) struct SummaryReader {
 }
 
 impl SummaryReader {
-    /// Expects an update of the summary `before`, of at most `tokens_max` tokens.
-    pub(crate) fn new(before: &str, tokens_max: usize) -> Self {
+    /// Expects an update of the summary `old_summary`, of at most `tokens_max` tokens.
+    pub(crate) fn new(old_summary: &str, tokens_max: usize) -> Self {
         Self {
-            tokens_min: estimate(before).min(tokens_max / 2) / KEPT_SHARE,
+            tokens_min: estimate(old_summary).min(tokens_max / 2) / KEPT_SHARE,
             tokens_max,
             is_first_reply: true,
         }
@@ -31,8 +32,9 @@ impl SummaryReader {
     /// Returns the summary, or what is wrong with the reply. Cutting a summary loses its latest events, so the model gets
     /// one chance to shorten it.
     pub(crate) fn read(&mut self, reply: &str) -> Result<String, String> {
-        let may_cut = !std::mem::take(&mut self.is_first_reply);
-        let plain = clean::plain(framed(reply).unwrap_or_default());
+        let may_cut = !self.is_first_reply;
+        self.is_first_reply = false;
+        let plain = clean::as_plain_line(framed(reply).unwrap_or_default());
         let summary = plain.trim();
         if summary.is_empty() {
             return Err(format!("it has no summary between {OPENING} and {CLOSING}"));
@@ -44,6 +46,7 @@ impl SummaryReader {
         match head(summary, self.tokens_max) {
             kept if kept.len() == summary.len() => Ok(kept.to_owned()),
             kept if may_cut => Ok(whole_sentences(kept).to_owned()),
+            // Ask for a fifth less than fits, since models count badly.
             kept => Err(format!(
                 "it is too long, and must have at most {} characters",
                 kept.chars().count() * 4 / 5

@@ -67,10 +67,10 @@ pub(super) fn without_markers(row: &str, kind: RowKind, sections: &[&str]) -> St
         }
         let tag = tag_after(row, at);
         let is_code = kind == RowKind::Code || inline.is_in_code();
-        // `List<User>`
+        // This may be a type's parameter, as in `List<User>`.
         let is_type =
             row[..at].ends_with(char::is_alphanumeric) && tag.starts_with(char::is_uppercase);
-        if is_template_marker(tag) || !is_code && !is_type && is_section(tag, sections) {
+        if is_template_marker(tag) || (!is_code && !is_type && is_section(tag, sections)) {
             '‹'
         } else {
             c
@@ -94,7 +94,7 @@ pub(super) fn is_harmless_tag(text: &str, at: usize) -> bool {
         .is_some_and(|(name, _)| {
             !name.is_empty() && name.chars().all(|c| c.is_ascii_alphanumeric() || c == '_')
         });
-    tag.starts_with("!--") || is_simple && !is_template_marker(tag) && !is_section(tag, &SECTIONS)
+    tag.starts_with("!--") || (is_simple && !is_template_marker(tag) && !is_section(tag, &SECTIONS))
 }
 
 /// Like [`is_template_marker`], but false for a tag that merely shares a word with one.
@@ -111,10 +111,11 @@ fn is_certain_marker(tag: &str) -> bool {
     });
     let is_plain_word = matches!(name, "turn" | "tool" | "sentence" | "extra");
     is_template_marker(tag)
-        && (name.contains(['|', '｜', ':']) || has_only_marker_words && !is_plain_word)
+        && (name.contains(['|', '｜', ':']) || (has_only_marker_words && !is_plain_word))
 }
 
-/// `tag` is the text after a `<`. Templates recognize their markers only in their exact spelling, but also in code.
+/// True if `tag`, the text after a `<`, may be a chat template's marker. The test is case-sensitive and applies in code
+/// too, because that is how templates recognize their markers.
 fn is_template_marker(tag: &str) -> bool {
     let Some((name, _)) = tag.split_once('>') else {
         return false;

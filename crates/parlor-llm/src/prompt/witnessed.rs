@@ -41,7 +41,7 @@ impl WitnessedFormat<'_> {
         wanted: impl IntoIterator<Item = usize>,
         tokens_max: usize,
     ) -> WitnessedText {
-        let all = &self.witnessed.experiences;
+        let experiences = &self.witnessed.experiences;
         let mut taken = BTreeMap::new();
         let mut occasions = BTreeSet::new();
         let mut tokens = estimate(self.title) + 1;
@@ -49,10 +49,11 @@ impl WitnessedFormat<'_> {
             let Entry::Vacant(slot) = taken.entry(index) else {
                 continue;
             };
-            let row = self.row(&all[index]);
+            let row = self.row(&experiences[index]);
             tokens += estimate(&row) + 1;
-            if occasions.insert(all[index].occasion) {
-                tokens += estimate(&self.heading(&all[index]));
+            // The first row of a conversation also pays for its heading.
+            if occasions.insert(experiences[index].occasion) {
+                tokens += estimate(&self.heading(&experiences[index]));
             }
             if tokens > tokens_max {
                 break;
@@ -75,13 +76,13 @@ impl WitnessedFormat<'_> {
         // Both the groups and their rows are newest first.
         let mut groups: Vec<(&PromptExperience, Vec<String>)> = Vec::new();
         for (index, row) in rows {
-            let one = &self.witnessed.experiences[index];
+            let experience = &self.witnessed.experiences[index];
             match groups
                 .iter_mut()
-                .find(|(latest, _)| latest.occasion == one.occasion)
+                .find(|(latest, _)| latest.occasion == experience.occasion)
             {
                 Some((_, rows)) => rows.push(row),
-                None => groups.push((one, vec![row])),
+                None => groups.push((experience, vec![row])),
             }
         }
 
@@ -108,9 +109,9 @@ impl WitnessedFormat<'_> {
         }
     }
 
-    fn row(&self, one: &PromptExperience) -> String {
-        let words = data::quoted(head(&one.text, ROW_TOKENS_MAX), self.names);
-        match &one.kind {
+    fn row(&self, experience: &PromptExperience) -> String {
+        let words = data::quoted(head(&experience.text, ROW_TOKENS_MAX), self.names);
+        match &experience.kind {
             ExperienceKind::Exchanged { from } | ExperienceKind::Overheard { from } => {
                 format!("- {} said \"{words}\"", self.speaker(from))
             }
@@ -120,9 +121,10 @@ impl WitnessedFormat<'_> {
     }
 
     fn speaker(&self, name: &Name) -> String {
-        match *name == self.prompt.speaker.name {
-            true => "you".to_owned(),
-            false => data::name(name),
+        if *name == self.prompt.speaker.name {
+            "you".to_owned()
+        } else {
+            data::name(name)
         }
     }
 }
@@ -130,16 +132,17 @@ impl WitnessedFormat<'_> {
 /// The indexes of the best matches that are not `shown` already. Each is followed by the next line of its conversation, because
 /// an answer seldom repeats the words of its question.
 pub(super) fn relevant(witnessed: &PromptWitnessed, shown: Range<usize>) -> Vec<usize> {
-    let all = &witnessed.experiences;
+    let experiences = &witnessed.experiences;
     witnessed
         .relevant
         .iter()
         .filter(|index| !shown.contains(index))
         .take(MATCHES_MAX)
         .flat_map(|&index| {
-            let answer = all[..index]
+            // The experiences are newest first, so the next line has a smaller index.
+            let answer = experiences[..index]
                 .iter()
-                .rposition(|later| later.occasion == all[index].occasion);
+                .rposition(|later| later.occasion == experiences[index].occasion);
             std::iter::once(index).chain(answer)
         })
         .filter(|index| !shown.contains(index))

@@ -13,9 +13,11 @@ const TRIED_AGAIN_AFTER: Duration = Duration::from_secs(60);
 pub(super) struct ServerCapacity {
     /// The largest number of requests that the server has been seen to work on at once.
     seen: usize,
-    /// How many trial requests may still be sent beyond that number. `granted_at` is when these were granted.
+    /// How many trial requests may still be sent beyond that number.
     trials: usize,
+    /// When these trials were granted.
     granted_at: Instant,
+    /// The latest call took less than [`QUICK`].
     is_quick: bool,
     /// The shortest time that any reply has taken to begin.
     shortest_wait: Duration,
@@ -50,7 +52,9 @@ impl ServerCapacity {
         }
 
         let is_trial = self.is_quick && self.trials > 0 && under_way < 2 * self.seen;
-        self.trials -= usize::from(is_trial);
+        if is_trial {
+            self.trials -= 1;
+        }
         is_trial
     }
 
@@ -61,15 +65,16 @@ impl ServerCapacity {
 
         // If other replies ended only a moment ago, the server was already working on this one at the time. That
         // doesn't follow after a long wait, because the reply to a cached prompt begins as soon as it gets a slot.
-        let at_once = writing
-            + self
-                .ends
-                .iter()
-                .rev()
-                .take_while(|end| wait < QUICK && now - **end < self.shortest_wait / 2)
-                .count();
+        let just_ended = self
+            .ends
+            .iter()
+            .rev()
+            .take_while(|end| wait < QUICK && now - **end < self.shortest_wait / 2)
+            .count();
+        let at_once = writing + just_ended;
         if at_once > self.seen {
             self.seen = at_once;
+            // The server has more slots than was known, so it is worth probing for still more.
             self.trials = 4 * at_once;
             self.granted_at = now;
         }

@@ -42,6 +42,7 @@ struct QueueState {
 /// The order in which calls are sent: by rank, and then by arrival.
 type QueueKey = (CallRank, u64);
 
+/// The waiting calls and the rate limit of one model.
 struct ModelQueue {
     rate: RateLimitPause,
     /// The waiting calls. Only the first is ever woken, and it wakes the next when it leaves.
@@ -52,33 +53,34 @@ struct ModelQueue {
 impl ModelQueue {
     /// The first waiting call, unless the rate limit holds it back.
     fn next_call(&self, now: Instant) -> Option<QueueKey> {
-        self.waiting
-            .keys()
-            .next()
-            .copied()
-            .filter(|(rank, _)| *rank == CallRank::Person || self.rate.until(*rank) <= now)
+        self.waiting.keys().next().copied().filter(|(rank, _)| {
+            *rank == CallRank::Person || self.rate.earliest_send_time(*rank) <= now
+        })
     }
 }
 
 struct CallUnderWay {
+    /// The reply has begun to arrive.
     has_begun: bool,
     /// When the call was sent, or when an earlier call last finished ahead of it.
     due_since: Instant,
 }
 
+/// When a waiting call may be sent.
 enum QueueAdmission {
     Now,
     At(Instant),
+    /// It has to wait until it is woken, when another call moves on.
     AfterAnother,
 }
 
 impl CallQueue {
-    /// With `measures`, background calls get only as many slots as the server has been seen to have.
-    pub(super) fn new(slots: usize, measures: bool) -> Self {
+    /// With `measures_slots`, background calls get only as many slots as the server has been seen to have.
+    pub(super) fn new(slots: usize, measures_slots: bool) -> Self {
         let now = Instant::now();
         Self(Mutex::new(QueueState {
             slots: slots.max(1),
-            capacity: measures.then(|| ServerCapacity::new(now)),
+            capacity: measures_slots.then(|| ServerCapacity::new(now)),
             kept_free_until: now,
             answered_at: None,
             last_number: 0,
@@ -93,17 +95,17 @@ impl CallQueue {
         model: &'a str,
         rank: CallRank,
     ) -> Result<CallSlot<'a>, Duration> {
-        let place = QueuePlace::take(self, model, rank);
+        let entry = QueueEntry::take(self, model, rank);
         loop {
             let now = Instant::now();
             let paused_until = {
                 let mut state = self.0.lock();
-                match state.admission_of(model, place.key, now) {
+                match state.admission_of(model, entry.key, now) {
                     QueueAdmission::Now => {
                         return Ok(CallSlot {
                             queue: self,
                             model,
-                            number: state.send(model, rank, now),
+                            number: state.note_sent(model, rank, now),
                             rank,
                             sent_at: now,
                         });
@@ -116,9 +118,9 @@ impl CallQueue {
                 Some(time) if time - now > PAUSE_WAITED_MAX => return Err(time - now),
                 Some(time) => {
                     // The call asks again when it is woken, or else when the pause is over.
-                    let _ = timeout_at(time, place.wake.notified()).await;
+                    let _ = timeout_at(time, entry.wake.notified()).await;
                 }
-                None => place.wake.notified().await,
+                None => entry.wake.notified().await,
             }
         }
     }
@@ -135,8 +137,8 @@ impl CallQueue {
     /// Returns false if a rate limit leaves no capacity for an optional call.
     pub(super) fn admit_optional(&self, model: &str) -> bool {
         let mut state = self.0.lock();
-        let own = state.model(model);
-        own.rate.admit_optional(own.under_way, Instant::now())
+        let queue = state.model(model);
+        queue.rate.admit_optional(queue.under_way, Instant::now())
     }
 
     /// True if optional calls, or a world's background calls, may have used up a rate limit.
@@ -165,25 +167,28 @@ impl QueueState {
     fn admission_of(&mut self, model: &str, key: QueueKey, now: Instant) -> QueueAdmission {
         let (rank, _) = key;
         let under_way = self.sent.len();
-        let next = self
+        let next_of_all_models = self
             .models
             .values()
             .filter_map(|queue| queue.next_call(now))
             .min();
         let queue = self.model(model);
         let is_first = queue.waiting.keys().next() == Some(&key);
-        let paused_until = queue.rate.until(rank);
+        let paused_until = queue.rate.earliest_send_time(rank);
 
-        if !is_first || next.is_some_and(|next| next < key) || under_way >= self.slots {
+        if !is_first
+            || next_of_all_models.is_some_and(|next_key| next_key < key)
+            || under_way >= self.slots
+        {
             return QueueAdmission::AfterAnother;
         }
         if rank == CallRank::Person {
             return QueueAdmission::Now;
         }
 
-        let from = paused_until.max(self.kept_free_until);
-        if from > now {
-            return QueueAdmission::At(from);
+        let earliest = paused_until.max(self.kept_free_until);
+        if earliest > now {
+            return QueueAdmission::At(earliest);
         }
 
         let capacity = self.capacity.as_mut();
@@ -194,7 +199,8 @@ impl QueueState {
         }
     }
 
-    fn send(&mut self, model: &str, rank: CallRank, now: Instant) -> u64 {
+    /// Records a call as sent, and returns its number.
+    fn note_sent(&mut self, model: &str, rank: CallRank, now: Instant) -> u64 {
         let number = self.next_number();
         let call = CallUnderWay {
             has_begun: false,
@@ -202,9 +208,9 @@ impl QueueState {
         };
         self.sent.insert(number, call);
 
-        let own = self.model(model);
-        own.under_way += 1;
-        own.rate.sent(rank, now);
+        let queue = self.model(model);
+        queue.under_way += 1;
+        queue.rate.sent(rank, now);
         number
     }
 
@@ -221,15 +227,15 @@ impl QueueState {
     }
 }
 
-/// A place in the queue, which is given up when it is dropped.
-struct QueuePlace<'a> {
+/// A waiting call's entry in the queue, which is removed when it is dropped.
+struct QueueEntry<'a> {
     queue: &'a CallQueue,
     model: &'a str,
     key: QueueKey,
     wake: Arc<Notify>,
 }
 
-impl<'a> QueuePlace<'a> {
+impl<'a> QueueEntry<'a> {
     fn take(queue: &'a CallQueue, model: &'a str, rank: CallRank) -> Self {
         let mut state = queue.0.lock();
         let key = (rank, state.next_number());
@@ -244,7 +250,7 @@ impl<'a> QueuePlace<'a> {
     }
 }
 
-impl Drop for QueuePlace<'_> {
+impl Drop for QueueEntry<'_> {
     fn drop(&mut self) {
         let mut state = self.queue.0.lock();
         state.model(self.model).waiting.remove(&self.key);
@@ -263,11 +269,11 @@ pub(super) struct CallSlot<'a> {
 
 impl CallSlot<'_> {
     /// Notes that the reply has begun to arrive. Idempotent.
-    pub(super) fn begin(&self) {
+    pub(super) fn note_reply_begun(&self) {
         let state = &mut *self.queue.0.lock();
-        let call = state.sent.get_mut(&self.number);
-        if call.is_none_or(|call| std::mem::replace(&mut call.has_begun, true)) {
-            return;
+        match state.sent.get_mut(&self.number) {
+            Some(call) if !call.has_begun => call.has_begun = true,
+            _ => return,
         }
         if let Some(capacity) = &mut state.capacity {
             let writing = state.sent.values().filter(|call| call.has_begun).count();
@@ -278,7 +284,7 @@ impl CallSlot<'_> {
 
     /// Records that the provider has rate-limited the request. `first_pause` is the initial pause if the provider
     /// specifies none.
-    pub(super) fn limited(&self, retry_after: Option<Duration>, first_pause: Duration) {
+    pub(super) fn note_rate_limit(&self, retry_after: Option<Duration>, first_pause: Duration) {
         let mut state = self.queue.0.lock();
         let rate = &mut state.model(self.model).rate;
         rate.limited(retry_after, first_pause, Instant::now());
@@ -292,6 +298,7 @@ impl CallSlot<'_> {
             return self.sent_at;
         };
         let mut earlier = state.sent.range(..self.number);
+        // The server is still writing an earlier reply, so this request's time hasn't begun yet.
         if !call.has_begun && earlier.any(|(_, other)| other.has_begun) {
             return Instant::now();
         }
@@ -301,6 +308,7 @@ impl CallSlot<'_> {
     /// Completes when the server has had the time `limit` to work on this request.
     pub(super) async fn outlasts(&self, limit: Duration) {
         let mut end = self.sent_at + limit;
+        // The start of the request's time may move while this sleeps, so it is checked again each time.
         loop {
             sleep_until(end).await;
             end = self.due_since() + limit;
@@ -318,6 +326,7 @@ impl Drop for CallSlot<'_> {
         state.model(self.model).under_way -= 1;
         let call = state.sent.remove(&self.number);
         if call.is_some_and(|call| call.has_begun) {
+            // Later requests may have been waiting at the server for this one, so their time begins now.
             let later = state.sent.range_mut(self.number..);
             for (_, call) in later.filter(|(_, call)| !call.has_begun) {
                 call.due_since = now;
@@ -331,6 +340,7 @@ impl Drop for CallSlot<'_> {
         if self.rank == CallRank::Person {
             state.answered_at = Some(now);
             if state.has_one_slot() {
+                // The pause is no longer than the call itself took, so that it doesn't dominate on a fast server.
                 state.kept_free_until = now + (now - self.sent_at).min(KEPT_FREE_MAX);
             }
         }

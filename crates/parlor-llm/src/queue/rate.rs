@@ -13,23 +13,28 @@ const MINUTE: Duration = Duration::from_secs(60);
 const HEEDED_FOR: Duration = Duration::from_secs(600);
 /// The worlds' calls resume this long after the others. It is longer than a person's call waits between two attempts.
 const HEAD_START: Duration = Duration::from_secs(15);
-const APART_MAX: Duration = Duration::from_secs(30);
+/// The longest interval that is enforced between two background calls of the worlds.
+const WORLD_INTERVAL_MAX: Duration = Duration::from_secs(30);
 
-/// How long optional calls are held back after a limit. If it comes again later, they are for [`HEEDED_FOR`].
+/// How long optional calls are held back after a rate limit. If it recurs later, they are held back for [`HEEDED_FOR`].
 const SPARING_AT_FIRST: Duration = Duration::from_secs(120);
 
+/// What is known about one model's rate limit, and the pauses that follow from it.
 pub(super) struct RateLimitPause {
     paused_until: Instant,
     /// The last pause, if nothing was answered since.
     last_pause: Duration,
-    /// The minimum interval between two background calls of the worlds. It applies until `apart_until`.
-    apart: Duration,
-    apart_until: Instant,
-    people_until: Instant,
+    /// The minimum interval between two background calls of the worlds.
+    world_interval: Duration,
+    /// Until when that interval applies.
+    world_interval_until: Instant,
+    /// Until when people count as active.
+    people_active_until: Instant,
     world_sent_at: Option<Instant>,
     optional_sent_at: Option<Instant>,
-    /// How many replies the minute before the last limit had, and until when optional calls go by that.
+    /// How many replies came in the minute before the last limit, which is taken for the rate that the provider grants.
     granted: usize,
+    /// Until when optional calls are rationed by that rate.
     sparing_until: Instant,
     /// When the replies of the last minute came.
     answers: VecDeque<Instant>,
@@ -40,9 +45,9 @@ impl RateLimitPause {
         Self {
             paused_until: now,
             last_pause: Duration::ZERO,
-            apart: Duration::ZERO,
-            apart_until: now,
-            people_until: now,
+            world_interval: Duration::ZERO,
+            world_interval_until: now,
+            people_active_until: now,
             world_sent_at: None,
             optional_sent_at: None,
             granted: 0,
@@ -52,17 +57,17 @@ impl RateLimitPause {
     }
 
     /// Returns the earliest time at which a background call of this rank may be sent.
-    pub(super) fn until(&self, rank: CallRank) -> Instant {
-        let heeded_until = self.apart_until.min(self.people_until);
+    pub(super) fn earliest_send_time(&self, rank: CallRank) -> Instant {
+        let heeded_until = self.world_interval_until.min(self.people_active_until);
         match self.world_sent_at {
             Some(last) if rank == CallRank::World && last < heeded_until => {
-                (last + self.apart).max(self.paused_until + HEAD_START)
+                (last + self.world_interval).max(self.paused_until + HEAD_START)
             }
             _ => self.paused_until,
         }
     }
 
-    /// Returns true, and counts on the call being sent, if there is capacity for an optional call beside those `under_way`.
+    /// Returns true, and records the call as sent, if there is capacity for an optional call beside those `under_way`.
     pub(super) fn admit_optional(&mut self, under_way: usize, now: Instant) -> bool {
         let recent = self
             .answers
@@ -79,7 +84,7 @@ impl RateLimitPause {
 
     pub(super) fn sent(&mut self, rank: CallRank, now: Instant) {
         match rank {
-            CallRank::Person => self.people_until = now + HEEDED_FOR,
+            CallRank::Person => self.people_active_until = now + HEEDED_FOR,
             CallRank::Upkeep => {}
             CallRank::World => self.world_sent_at = Some(now),
         }
@@ -92,15 +97,20 @@ impl RateLimitPause {
         self.answers.push_back(now);
     }
 
-    pub(super) fn limited(&mut self, asked: Option<Duration>, first_pause: Duration, now: Instant) {
+    pub(super) fn limited(
+        &mut self,
+        retry_after: Option<Duration>,
+        first_pause: Duration,
+        now: Instant,
+    ) {
         // Requests that were sent together are refused together, and count as one.
         if now >= self.paused_until {
             self.last_pause = (self.last_pause * 2).max(first_pause).min(MINUTE);
         }
-        let pause = asked.unwrap_or(self.last_pause);
+        let pause = retry_after.unwrap_or(self.last_pause);
         self.paused_until = self.paused_until.max(now + pause);
 
-        let is_repeated = now >= self.sparing_until && now < self.apart_until;
+        let is_repeated = now >= self.sparing_until && now < self.world_interval_until;
         let sparing_for = if is_repeated {
             HEEDED_FOR
         } else {
@@ -109,9 +119,10 @@ impl RateLimitPause {
         self.sparing_until = self.sparing_until.max(now + sparing_for);
         self.granted = self.answers.len();
 
+        // Twice the granted interval is half the granted rate.
         let granted = u32::try_from(self.granted).unwrap_or(u32::MAX);
-        self.apart = (2 * MINUTE / granted.max(1)).min(APART_MAX);
-        self.apart_until = now + HEEDED_FOR;
+        self.world_interval = (2 * MINUTE / granted.max(1)).min(WORLD_INTERVAL_MAX);
+        self.world_interval_until = now + HEEDED_FOR;
     }
 
     pub(super) fn has_served_others(&self, now: Instant) -> bool {

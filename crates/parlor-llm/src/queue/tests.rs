@@ -33,7 +33,7 @@ impl BusyServer {
             let _worker = self.workers.acquire().await;
             let waited = asked.elapsed();
             sleep(self.half).await;
-            slot.begin();
+            slot.note_reply_begun();
             sleep(self.half).await;
             waited
         };
@@ -85,9 +85,11 @@ async fn a_rate_limit_pauses_the_world_and_leaves_half_to_people() {
     let queue = CallQueue::new(64, false);
     let enter = async |rank| queue.enter(MODEL, rank).await.unwrap();
     for _ in 0..15 {
-        enter(World).await.begin();
+        enter(World).await.note_reply_begun();
     }
-    enter(World).await.limited(Some(40 * SECOND), SECOND);
+    enter(World)
+        .await
+        .note_rate_limit(Some(40 * SECOND), SECOND);
     let limited = Instant::now();
 
     assert!(enter(World).now_or_never().is_none());
@@ -96,7 +98,9 @@ async fn a_rate_limit_pauses_the_world_and_leaves_half_to_people() {
     assert_eq!(limited.elapsed(), 40 * SECOND);
     enter(World).await;
     let resumed = Instant::now();
-    enter(World).await.limited(Some(3_600 * SECOND), SECOND);
+    enter(World)
+        .await
+        .note_rate_limit(Some(3_600 * SECOND), SECOND);
     assert_eq!(resumed.elapsed(), 8 * SECOND);
     assert!(queue.enter(MODEL, World).await.is_err());
 }
@@ -105,7 +109,7 @@ async fn a_rate_limit_pauses_the_world_and_leaves_half_to_people() {
 async fn a_rate_limit_holds_back_only_the_model_that_got_it() {
     let queue = CallQueue::new(64, false);
     let refused = queue.enter("embedding", Upkeep).await.unwrap();
-    refused.limited(Some(40 * SECOND), SECOND);
+    refused.note_rate_limit(Some(40 * SECOND), SECOND);
     drop(refused);
     let start = Instant::now();
 

@@ -20,11 +20,13 @@ const RAMBLING_TOKENS: u32 = 256;
 /// The tokens of one reply, and what it was allowed.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct ReplySizes {
+    /// The limit for what the model says.
     pub(crate) limit: u32,
     pub(crate) reasoning_budget: u32,
     pub(crate) effort: Option<ReasoningEffort>,
+    /// The tokens of what it said.
     pub(crate) spoken: u32,
-    /// `None` if the reply was ended before the provider could report it.
+    /// The tokens of its reasoning. `None` if the reply was ended before the provider could report them.
     pub(crate) reasoned: Option<u32>,
 }
 
@@ -35,6 +37,7 @@ impl ReplySizes {
             .saturating_add(self.limit / TOLERATED_SHARE)
     }
 
+    /// True if the reasoning has left too little of the limit for the reply.
     fn is_crowded(self) -> bool {
         self.reasoned > Some(self.tolerated())
     }
@@ -96,7 +99,7 @@ impl ReasoningLessons {
             // Ollama's models think for minutes unless told not to.
             Provider::Ollama if self.reasons_at_length && !is_study => &[Low, Off],
             Provider::Ollama => &[Off],
-            _ if self.kind.wants_least_effort() || self.reasons_at_length && !is_study => {
+            _ if self.kind.wants_least_effort() || (self.reasons_at_length && !is_study) => {
                 least_efforts(provider)
             }
             _ => &[],
@@ -121,7 +124,7 @@ impl ReasoningLessons {
     }
 
     /// The reasoning tokens to charge for a reply that was ended before the provider could report them. Reasoning varies
-    /// too much for earlier replies to tell, so this is as much as would have gone unnoticed.
+    /// too much for earlier replies to tell, so this assumes the most that would not have crowded the reply out.
     pub(crate) fn presumed_tokens(&self, sizes: ReplySizes) -> u32 {
         if self.has_reasoned {
             sizes.tolerated()
@@ -139,7 +142,8 @@ impl ReasoningLessons {
                 self.grow(sizes);
             }
 
-            // One easy reply doesn't show that the next will be easy.
+            // The expected need falls by at most a quarter, because one easy reply doesn't show that the next will be
+            // easy.
             let remembered = self.budget.needed / 4 * 3;
             self.budget.needed = reasoned.max(remembered).min(self.budget.tokens);
         }
@@ -153,28 +157,28 @@ impl ReasoningLessons {
     /// True if a reply that was cut off has run out of tokens, rather than reached its own limit. JSON is useless unless
     /// it is complete, so it needs no sign of reasoning.
     pub(crate) fn has_run_out(&self, sizes: ReplySizes, is_json: bool) -> bool {
-        sizes.is_crowded() || is_json && !self.rambles
+        sizes.is_crowded() || (is_json && !self.rambles)
     }
 
     /// Records that the model ran out of tokens. Returns the reasoning budget for a second try, if there can be more
     /// than it had.
     pub(crate) fn ran_out(&mut self, sizes: ReplySizes) -> Option<ReasoningBudget> {
-        let had = sizes.limit.saturating_add(sizes.reasoning_budget);
+        let tokens_used = sizes.limit.saturating_add(sizes.reasoning_budget);
         self.has_reasoned |= sizes.reasoned != Some(0);
         self.note_reasoning(sizes);
         self.grow(sizes);
-        self.budget.needed = had.max(self.budget.needed).min(self.budget.tokens);
+        self.budget.needed = tokens_used.max(self.budget.needed).min(self.budget.tokens);
 
-        let second = ReasoningBudget {
+        let next_budget = ReasoningBudget {
             tokens: self.budget.tokens,
-            needed: had.saturating_mul(2).min(self.budget.tokens),
+            needed: tokens_used.saturating_mul(2).min(self.budget.tokens),
         };
-        (second.tokens > sizes.reasoning_budget).then_some(second)
+        (next_budget.tokens > sizes.reasoning_budget).then_some(next_budget)
     }
 
     fn grow(&mut self, sizes: ReplySizes) {
-        let had = sizes.reasoning_budget.max(sizes.limit);
-        let grown = had
+        let previous = sizes.reasoning_budget.max(sizes.limit);
+        let grown = previous
             .saturating_mul(BUDGET_GROWTH)
             .clamp(GROWN_BUDGET_TOKENS_MIN, self.kind.reasoning_tokens_max());
         self.budget.tokens = self.budget.tokens.max(grown);

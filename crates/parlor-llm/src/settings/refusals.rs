@@ -35,11 +35,13 @@ impl RequestProfile {
     }
 }
 
+/// What the provider has refused in requests of one profile.
 #[derive(Debug, Clone, Default)]
 pub(super) struct RefusedParts {
     pub(super) settings: BTreeSet<RequestSetting>,
     pub(super) reply_tokens_min: u32,
     pub(super) reply_tokens_max: Option<u32>,
+    /// The model takes tools only if its reasoning is switched off.
     pub(super) is_reasoning_refused: bool,
     pub(super) has_retried_reasoning_budget: bool,
 }
@@ -61,35 +63,38 @@ impl RefusedParts {
 pub(super) struct RefusalsByProfile(VecDeque<(RequestProfile, RefusedParts)>);
 
 impl RefusalsByProfile {
-    fn place(&self, request: &ModelRequest) -> Option<usize> {
+    fn position_of(&self, request: &ModelRequest) -> Option<usize> {
         let profile = RequestProfile::of(request);
         self.0.iter().position(|(known, _)| *known == profile)
     }
 
     pub(super) fn of(&self, request: &ModelRequest) -> RefusedParts {
-        self.place(request)
-            .map(|place| self.0[place].1.clone())
-            .unwrap_or_default()
+        let Some(position) = self.position_of(request) else {
+            return RefusedParts::default();
+        };
+        let (_, refused) = &self.0[position];
+        refused.clone()
     }
 
     pub(super) fn entry(&mut self, request: &ModelRequest) -> &mut RefusedParts {
-        let place = self.place(request).unwrap_or_else(|| {
+        let position = self.position_of(request).unwrap_or_else(|| {
             self.0.truncate(PROFILES_MAX - 1);
             self.0
                 .push_front((RequestProfile::of(request), RefusedParts::default()));
             0
         });
-        &mut self.0[place].1
+        let (_, refused) = &mut self.0[position];
+        refused
     }
 
     pub(super) fn forget(&mut self, request: &ModelRequest) {
-        if let Some(place) = self.place(request) {
-            self.0.remove(place);
+        if let Some(position) = self.position_of(request) {
+            self.0.remove(position);
         }
     }
 
     /// The settings that were refused in any request of Parlor's own.
-    pub(super) fn own(&self) -> BTreeSet<RequestSetting> {
+    pub(super) fn refused_in_own_requests(&self) -> BTreeSet<RequestSetting> {
         self.0
             .iter()
             .filter(|(profile, _)| profile.kind != CallKind::ClientAnswer)

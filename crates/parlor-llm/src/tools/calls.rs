@@ -46,8 +46,9 @@ impl CallReader {
     }
 
     /// Reads a frame of a stream, if it concerns a call.
-    pub(crate) fn see(&mut self, frame: &str) {
+    pub(crate) fn read_frame(&mut self, frame: &str) {
         if self.calls_max > 0 && MARKS.iter().any(|mark| frame.contains(mark)) {
+            // A frame that is not JSON is reported by the client library.
             self.read(&serde_json::from_str(frame).unwrap_or_default());
         }
     }
@@ -56,27 +57,30 @@ impl CallReader {
     pub(crate) fn read(&mut self, reply: &Value) {
         self.reasoning.read(reply);
 
-        let listed = items_at(reply, "/choices/0/delta/tool_calls")
+        // OpenAI's format.
+        let pieces = items_at(reply, "/choices/0/delta/tool_calls")
             .chain(items_at(reply, "/choices/0/message/tool_calls"));
-        for piece in listed {
+        for piece in pieces {
             self.read_function(piece);
         }
 
+        // Anthropic's format.
         for block in items_at(reply, "/content").chain(reply.get("content_block")) {
             if block["type"] == "tool_use" {
                 // In a stream, the input is empty here and follows in pieces.
                 let input =
                     Some(&block["input"]).filter(|input| **input != Value::Object(Map::new()));
-                self.begin(reply["index"].as_u64(), block, &block["name"], input);
+                self.begin_call(reply["index"].as_u64(), block, &block["name"], input);
             }
         }
         if let Some(piece) = reply["delta"]["partial_json"].as_str() {
-            self.extend(reply["index"].as_u64(), piece);
+            self.append_arguments(reply["index"].as_u64(), piece);
         }
 
+        // Gemini's format, in which a call always arrives whole.
         for part in items_at(reply, "/candidates/0/content/parts") {
             if let Some(called) = part.get("functionCall") {
-                let call = self.begin(None, called, &called["name"], called.get("args"));
+                let call = self.begin_call(None, called, &called["name"], called.get("args"));
                 call.signature = part["thoughtSignature"].as_str().map(str::to_owned);
             }
         }
@@ -96,11 +100,11 @@ impl CallReader {
         });
 
         if starts_call {
-            self.begin(index, piece, &function["name"], None);
+            self.begin_call(index, piece, &function["name"], None);
         } else if let Some(call) = self.latest(index).filter(|call| call.name.is_empty()) {
             name.clone_into(&mut call.name);
         }
-        self.extend(index, &json_text(&function["arguments"]));
+        self.append_arguments(index, &json_text(&function["arguments"]));
 
         // Gemini's OpenAI-compatible endpoint expects to get a call's `extra_content` back with its result.
         if let Some(call) = self.latest(index) {
@@ -109,7 +113,7 @@ impl CallReader {
                 .get("extra_content")
                 .filter(|extra| extra.is_object())
                 .cloned();
-            reasoning.sign(call);
+            reasoning.store_in(call);
         }
     }
 
@@ -147,12 +151,13 @@ impl CallReader {
         if let Some(first) = calls.first_mut() {
             let mut reasoning = self.reasoning.clone();
             reasoning.extra = CallReasoning::of(first).and_then(|own| own.extra);
-            reasoning.sign(first);
+            reasoning.store_in(first);
         }
         calls
     }
 
-    fn begin(
+    /// Adds a new call, whose id is a field of `holder`.
+    fn begin_call(
         &mut self,
         index: Option<u64>,
         holder: &Value,
@@ -166,22 +171,22 @@ impl CallReader {
             signature: None,
         };
         self.bytes += CALL_BYTES + call.id.len() + call.name.len() + call.arguments.len();
-        let at = self.calls.len();
-        self.calls.push((index, call));
-        &mut self.calls[at].1
+        let (_, call) = self.calls.push_mut((index, call));
+        call
     }
 
-    fn extend(&mut self, index: Option<u64>, piece: &str) {
+    fn append_arguments(&mut self, index: Option<u64>, piece: &str) {
         self.bytes += piece.len();
         if let Some(call) = self.latest(index) {
             call.arguments.push_str(piece);
         }
     }
 
+    /// The latest call with this index, or the latest of all if there is no index.
     fn latest(&mut self, index: Option<u64>) -> Option<&mut ToolCall> {
         let mut calls = self.calls.iter_mut();
         calls
-            .rfind(|(known, _)| index.is_none() || *known == index)
+            .rfind(|(call_index, _)| index.is_none() || *call_index == index)
             .map(|(_, call)| call)
     }
 }
@@ -240,7 +245,7 @@ mod tests {
             let mut reader = CallReader::new(&form);
             for piece in &pieces {
                 let frame = json!({ "choices": [{ "delta": { "tool_calls": [piece] } }] });
-                reader.see(&frame.to_string());
+                reader.read_frame(&frame.to_string());
             }
             let told = |call: ToolCall| format!("{} {} {}", call.id, call.name, call.arguments);
             let calls: Vec<_> = reader.finished().into_iter().map(told).collect();

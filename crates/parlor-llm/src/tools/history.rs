@@ -10,29 +10,32 @@ use serde_json::{Value, json};
 /// Converts a turn with tool calls, and their results, to the library's types.
 pub(crate) fn library_messages(turn: &PromptTurn, provider: Provider) -> [ChatMessage; 2] {
     let calls = turn.uses.iter().map(|ToolUse { call, .. }| {
-        let signature = call
-            .signature
-            .clone()
-            .filter(|_| provider == Provider::Gemini && CallReasoning::of(call).is_none());
+        // Only Gemini's own signature is passed on, and not the reasoning that Parlor has packed into that field.
+        let is_gemini_signature = provider == Provider::Gemini && CallReasoning::of(call).is_none();
+        let signature = if is_gemini_signature {
+            call.signature.clone()
+        } else {
+            None
+        };
         ContentPart::ToolCall(genai::chat::ToolCall {
-            call_id: id(call, provider),
+            call_id: call_id(call, provider),
             fn_name: call.name.clone(),
             fn_arguments: arguments(call),
             thought_signatures: signature.map(|signature| vec![signature]),
         })
     });
     let results = turn.uses.iter().map(|ToolUse { call, result }| {
-        let result = ToolResponse::new(id(call, provider), result);
+        let result = ToolResponse::new(call_id(call, provider), result);
         ContentPart::ToolResponse(result.with_fn_name(&call.name))
     });
 
-    let said: Vec<_> = words(turn)
+    let parts: Vec<_> = words(turn)
         .map(|text| ContentPart::Text(text.to_owned()))
         .into_iter()
         .chain(calls)
         .collect();
     [
-        ChatMessage::assistant(MessageContent::from_parts(said)),
+        ChatMessage::assistant(MessageContent::from_parts(parts)),
         ChatMessage::tool(MessageContent::from_parts(Vec::from_iter(results))),
     ]
 }
@@ -55,8 +58,8 @@ pub(crate) fn without_rejected_reasoning(
     failed: &ModelRequest,
     error: &ModelError,
 ) -> Option<ModelRequest> {
-    let said = error.provider_said.as_deref()?;
-    if !said.to_lowercase().contains("signature") {
+    let message = error.provider_said.as_deref()?;
+    if !message.to_lowercase().contains("signature") {
         return None;
     }
 
@@ -66,8 +69,8 @@ pub(crate) fn without_rejected_reasoning(
 }
 
 fn remove_signed(turns: &mut [PromptTurn]) {
-    for one in turns.iter_mut().flat_map(|turn| &mut turn.uses) {
-        CallReasoning::remove_signed(&mut one.call);
+    for tool_use in turns.iter_mut().flat_map(|turn| &mut turn.uses) {
+        CallReasoning::remove_signed(&mut tool_use.call);
     }
 }
 
@@ -86,20 +89,22 @@ pub(crate) fn raw_messages(turn: &PromptTurn, provider: Provider) -> Vec<Value> 
     let is_ollama = provider == Provider::Ollama;
     let calls = turn.uses.iter().map(|ToolUse { call, .. }| {
         let mut function = json!({ "name": call.name, "arguments": arguments(call) });
+        // Ollama takes the arguments as an object, and OpenAI as JSON in a string.
         if !is_ollama {
             function["arguments"] = function["arguments"].to_string().into();
         }
-        let mut written = json!({ "id": call.id, "type": "function", "function": function });
+        let mut entry = json!({ "id": call.id, "type": "function", "function": function });
         if let Some(extra) = CallReasoning::of(call).and_then(|reasoning| reasoning.extra) {
-            written["extra_content"] = extra;
+            entry["extra_content"] = extra;
         }
-        written
+        entry
     });
 
     let calls = Vec::from_iter(calls);
-    let mut said = json!({ "role": "assistant", "content": turn.text, "tool_calls": calls });
+    let mut assistant_message =
+        json!({ "role": "assistant", "content": turn.text, "tool_calls": calls });
     for reasoning in reasoning_of(turn) {
-        reasoning.add_to(&mut said);
+        reasoning.add_to(&mut assistant_message);
     }
 
     let results = turn.uses.iter().map(|ToolUse { call, result }| {
@@ -109,22 +114,22 @@ pub(crate) fn raw_messages(turn: &PromptTurn, provider: Provider) -> Vec<Value> 
         }
         message
     });
-    [said].into_iter().chain(results).collect()
+    [assistant_message].into_iter().chain(results).collect()
 }
 
 fn anthropic_messages(turn: &PromptTurn) -> Vec<Value> {
     let calls = turn.uses.iter().map(|ToolUse { call, .. }| {
-        let id = id(call, Provider::Anthropic);
+        let id = call_id(call, Provider::Anthropic);
         json!({ "type": "tool_use", "id": id, "name": call.name, "input": arguments(call) })
     });
     let results = turn.uses.iter().map(|ToolUse { call, result }| {
-        let id = id(call, Provider::Anthropic);
+        let id = call_id(call, Provider::Anthropic);
         json!({ "type": "tool_result", "tool_use_id": id, "content": result })
     });
-    let said = words(turn).map(|text| json!({ "type": "text", "text": text }));
+    let text_block = words(turn).map(|text| json!({ "type": "text", "text": text }));
     let thoughts = reasoning_of(turn).flat_map(CallReasoning::into_blocks);
     vec![
-        json!({ "role": "assistant", "content": Vec::from_iter(thoughts.chain(said).chain(calls)) }),
+        json!({ "role": "assistant", "content": Vec::from_iter(thoughts.chain(text_block).chain(calls)) }),
         json!({ "role": "user", "content": Vec::from_iter(results) }),
     ]
 }
@@ -134,8 +139,9 @@ fn words(turn: &PromptTurn) -> Option<&str> {
     Some(turn.text.as_str()).filter(|text| !text.trim().is_empty())
 }
 
-/// Anthropic allows few characters in an id, and this id may come from another provider.
-fn id(call: &ToolCall, provider: Provider) -> String {
+/// The call's id as the provider accepts it. Anthropic allows few characters, and the id may come from another
+/// provider.
+fn call_id(call: &ToolCall, provider: Provider) -> String {
     match provider {
         Provider::Anthropic => call
             .id

@@ -58,14 +58,14 @@ pub(super) fn reclassify(
 ) -> RequestFailure {
     use ModelFault::{BadRequest, ServerError, UnknownModel};
     let has_uses = request.turns.iter().any(|turn| !turn.uses.is_empty());
-    let said = match &failure.clue {
+    let message = match &failure.clue {
         Some(Clue::Complaint(complaint)) => Some(complaint),
         Some(Clue::ToolsOrReasoning | Clue::RanOut) => None,
         _ => failure.error.provider_said.as_ref(),
     };
     if (has_uses || !request.form.is_plain())
         && matches!(failure.error.kind, BadRequest | ServerError | UnknownModel)
-        && said.is_some_and(|said| is_about_form(said, model, effort))
+        && message.is_some_and(|message| is_about_form(message, model, effort))
     {
         failure.error.kind = BadRequest;
         failure.clue = None;
@@ -73,18 +73,19 @@ pub(super) fn reclassify(
     failure
 }
 
-/// An error that mentions both the form and the effort is about the one that it mentions first. Anthropic refuses an
-/// effort with a sentence that goes on to recommend `between_tools`.
-fn is_about_form(said: &str, model: &str, effort: Option<ReasoningEffort>) -> bool {
-    let said = said.to_lowercase();
+/// True if a provider's `message` is about tools or the format. If it also mentions the effort, whichever comes first
+/// counts, because Anthropic refuses an effort with a sentence that goes on to recommend `between_tools`.
+fn is_about_form(message: &str, model: &str, effort: Option<ReasoningEffort>) -> bool {
+    let message = message.to_lowercase();
     // Ollama begins with the model's name, which may contain any of these words.
-    let said = match said.split_once(' ') {
+    let message = match message.split_once(' ') {
         Some((first, rest)) if first.contains(&model.to_lowercase()) => rest,
-        _ => &said,
+        _ => &message,
     };
-    said.split(|c: char| !c.is_alphanumeric())
+    message
+        .split(|c: char| !c.is_alphanumeric())
         .take_while(|word| {
-            !effort.is_some_and(|effort| RequestSetting::Effort(effort).is_meant_by(word))
+            !effort.is_some_and(|effort| RequestSetting::Effort(effort).is_mentioned_in(word))
         })
         .any(|word| FORM_STEMS.iter().any(|stem| word.starts_with(stem)))
 }
@@ -124,10 +125,10 @@ pub(super) fn objection(error: &ModelError, prompt: &Prompt) -> Option<ModelObje
 }
 
 /// For a client, a reply that a filter has withheld counts as an answer. It has no text, but it did use tokens.
-pub(super) fn withheld(error: &PortError, spent: Option<TokenCount>) -> Option<Utterance> {
+pub(super) fn withheld(error: &PortError, spent: TokenCount) -> Option<Utterance> {
     (error.objection() == Some(ModelObjection::Filtered)).then(|| Utterance {
         is_filtered: true,
-        tokens: spent.filter(|spent| spent.total() > 0),
+        tokens: (spent.total() > 0).then_some(spent),
         ..Utterance::new("")
     })
 }

@@ -43,10 +43,11 @@ pub(crate) fn add_form(
     None
 }
 
-fn function(tool: &OfferedTool) -> Value {
+fn function_entry(tool: &OfferedTool) -> Value {
     json!({ "type": "function", "function": without_nulls(json!(tool)) })
 }
 
+/// True unless the tool choice names another tool.
 pub(super) fn is_allowed(form: &ReplyForm, tool: &str) -> bool {
     !matches!(&form.tool_choice, Some(ToolChoice::Named(name)) if name != tool)
 }
@@ -57,7 +58,7 @@ fn allowed_functions(form: &ReplyForm) -> Value {
     form.tools
         .iter()
         .filter(|tool| is_allowed(form, &tool.name))
-        .map(function)
+        .map(function_entry)
         .collect()
 }
 

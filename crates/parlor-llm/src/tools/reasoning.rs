@@ -32,20 +32,21 @@ impl CallReasoning {
         serde_json::from_str(call.signature.as_ref()?).ok()
     }
 
-    pub(super) fn sign(&self, call: &mut ToolCall) {
+    /// Stores this reasoning in the call's signature, unless it is empty.
+    pub(super) fn store_in(&self, call: &mut ToolCall) {
         if *self != Self::default() {
             call.signature = serde_json::to_string(self).ok();
         }
     }
 
-    /// Removes the reasoning that a provider has signed together with the prompt before it, and rejects behind any
-    /// other prompt.
+    /// Removes the reasoning that a provider has signed together with the prompt before it. The provider rejects such
+    /// reasoning if the prompt has changed.
     pub(super) fn remove_signed(call: &mut ToolCall) {
         if let Some(mut reasoning) = Self::of(call) {
             reasoning.blocks.clear();
             reasoning.details.clear();
             call.signature = None;
-            reasoning.sign(call);
+            reasoning.store_in(call);
         }
     }
 
@@ -59,6 +60,7 @@ impl CallReasoning {
             }
         }
 
+        // OpenRouter streams each of its details in pieces.
         let is_streamed = choice.get("delta").is_some();
         for piece in objects(&message["reasoning_details"]) {
             match self.details.last_mut() {
@@ -67,6 +69,7 @@ impl CallReasoning {
             }
         }
 
+        // Anthropic opens a block, and then sends its text and signature as deltas.
         let blocks = objects(&reply["content"]).chain(reply["content_block"].as_object());
         self.blocks
             .extend(blocks.filter(|block| is_thinking(block)).cloned());
@@ -130,7 +133,9 @@ fn merge(block: &mut Map<String, Value>, piece: &Map<String, Value>) {
                 append(block, field, text)
             }
             Value::Null => {}
-            _ => drop(block.insert(field.clone(), value.clone())),
+            _ => {
+                block.insert(field.clone(), value.clone());
+            }
         }
     }
 }

@@ -47,11 +47,13 @@ impl AnswerLimit {
             return &text[start..];
         }
 
-        let spoken = match is_all_thought(text, self.begins_with_thoughts) {
-            true => 0,
-            false => without_reasoning(text).len(),
+        let spoken = if is_all_thought(text, self.begins_with_thoughts) {
+            0
+        } else {
+            without_reasoning(text).len()
         };
         if spoken <= self.bytes_max {
+            // The text needn't be measured again until it has grown by what is left of the limit.
             self.safe_bytes = text.len().saturating_add(self.bytes_max - spoken);
             return &text[start..];
         }
@@ -65,8 +67,9 @@ impl AnswerLimit {
         kept
     }
 
-    /// Corrects the limit by the provider's count of the tokens that the whole `text` says. Returns what that adds to the
-    /// answer, which is nothing if the tokens are smaller than usual, because the answer has been shown already.
+    /// Corrects the limit, now that the provider has counted `spoken_tokens` in the whole `text`. If the tokens were
+    /// larger than usual, more of the text is within the limit, and that part is returned. The limit is never lowered,
+    /// because the answer has been shown already.
     pub(super) fn recount<'t>(&mut self, text: &'t str, spoken_tokens: u64) -> &'t str {
         if spoken_tokens == 0 {
             return "";

@@ -49,7 +49,7 @@ pub(super) struct ModelAttempt<'a> {
     /// The timeout applies to reasoning within the text, and that has not been checked yet.
     limits_reasoning: bool,
     /// The time that the call had left at the start.
-    left: Duration,
+    time_left: Duration,
     timeout: StreamTimeout<'a>,
     /// Set for an answer that has a reasoning budget.
     answer_limit: Option<AnswerLimit>,
@@ -62,11 +62,11 @@ impl<'a> ModelAttempt<'a> {
         plan: &'a RequestPlan<'a>,
         errors: ErrorContext<'a>,
         slot: &'a CallSlot<'a>,
-        left: Duration,
+        time_left: Duration,
     ) -> Self {
-        let is_limited_here = plan.request.kind.is_answer() && plan.reasoning_tokens() > 0;
+        let needs_answer_limit = plan.request.kind.is_answer() && plan.reasoning_tokens() > 0;
         Self {
-            answer_limit: is_limited_here.then(|| {
+            answer_limit: needs_answer_limit.then(|| {
                 AnswerLimit::new(
                     plan.request.tokens_out_max,
                     transport.begins_with_thoughts(),
@@ -77,8 +77,8 @@ impl<'a> ModelAttempt<'a> {
             errors,
             slot,
             limits_reasoning: !plan.request.is_long && !plan.waits_for_reasoning,
-            left,
-            timeout: StreamTimeout::new(slot, transport.options.timeout.min(left)),
+            time_left,
+            timeout: StreamTimeout::new(slot, transport.options.timeout.min(time_left)),
             incoming: IncomingReply::new(&plan.request.form),
         }
     }
@@ -86,9 +86,9 @@ impl<'a> ModelAttempt<'a> {
     /// The total time allowed for the attempt. A stream also has timeouts for its first piece and between pieces.
     pub(super) fn time_max(&self) -> Duration {
         if self.plan.has(RequestSetting::Stream) {
-            self.left + TOKEN_TIME_MAX * self.plan.reply_tokens()
+            self.time_left + TOKEN_TIME_MAX * self.plan.reply_tokens()
         } else {
-            self.transport.options.timeout.min(self.left)
+            self.transport.options.timeout.min(self.time_left)
         }
     }
 
@@ -103,26 +103,25 @@ impl<'a> ModelAttempt<'a> {
         sink: Option<&mut dyn ReplySink>,
     ) -> Result<bool, RequestFailure> {
         let is_ollama = self.transport.model.provider() == Provider::Ollama;
-        let (mut streamed_to, whole_to) = if self.plan.has(RequestSetting::Stream) {
+        // The sink gets either the pieces of a stream, or the whole reply at the end.
+        let (mut stream_sink, whole_reply_sink) = if self.plan.has(RequestSetting::Stream) {
             (sink, None)
         } else {
             (None, sink)
         };
 
-        let ending = match reborrowed(&mut streamed_to) {
-            sink if is_ollama => self.ask_ollama(sink).await,
-            Some(sink) => self.stream(sink).await,
-            None => self.ask().await,
+        let ending = match reborrowed(&mut stream_sink) {
+            sink if is_ollama => self.request_from_ollama(sink).await,
+            Some(sink) => self.request_stream(sink).await,
+            None => self.request_whole().await,
         };
 
-        if let Some(limit) = self
-            .answer_limit
-            .as_mut()
-            .filter(|limit| limit.end().is_some())
+        if let Some(limit) = &mut self.answer_limit
+            && limit.end().is_some()
         {
             let more = limit.recount(&self.incoming.text, self.incoming.reported_spoken_tokens());
             if !more.is_empty()
-                && let Some(sink) = streamed_to
+                && let Some(sink) = stream_sink
             {
                 // This is the last piece, so a request to stop changes nothing.
                 let _ = sink.take(more);
@@ -130,8 +129,12 @@ impl<'a> ModelAttempt<'a> {
         }
 
         // Whatever happens after the answer has reached its limit no longer matters.
-        let is_cut = self.answer_end().is_none() && self.judge(ending)?;
-        if let Some(sink) = whole_to {
+        let is_cut = if self.answer_end().is_some() {
+            false
+        } else {
+            self.judge(ending)?
+        };
+        if let Some(sink) = whole_reply_sink {
             let text = &self.incoming.text;
             // The reply is already complete, so a request to stop changes nothing.
             let _ = sink.take(&text[..self.answer_end().unwrap_or(text.len())]);
@@ -139,7 +142,7 @@ impl<'a> ModelAttempt<'a> {
         Ok(is_cut)
     }
 
-    async fn ask(&mut self) -> Result<ReplyEnd, RequestFailure> {
+    async fn request_whole(&mut self) -> Result<ReplyEnd, RequestFailure> {
         let transport = self.transport;
         let plan = self.plan;
         let options = wire::chat_options(
@@ -150,12 +153,13 @@ impl<'a> ModelAttempt<'a> {
         )
         .with_capture_raw_body(true);
         let chat = wire::chat_request(&plan.request, transport.model.provider());
-        let target = transport.plain.clone();
+        let target = transport.plain_target.clone();
         let response = transport
             .genai
             .exec_chat(target, chat, Some(&options))
             .await;
 
+        // The raw body is read even if the library can't, because it may hold counts or the reason for a refusal.
         let body = match &response {
             Ok(response) => response.captured_raw_body.as_ref(),
             Err(genai::Error::ChatResponseGeneration { response_body, .. }) => {
@@ -172,17 +176,21 @@ impl<'a> ModelAttempt<'a> {
                 .map(str::to_owned);
         }
 
-        let response = response.map_err(|error| self.errors.fault(&error))?;
+        let response = response.map_err(|error| self.errors.classify(&error))?;
         let thought = response.reasoning_content.as_deref();
         self.incoming.add_thought(thought.unwrap_or_default());
         self.incoming.text = response.into_texts().concat();
         if let Some(limit) = &mut self.answer_limit {
+            // This only finds where the answer ends. `run` passes the text on.
             limit.admit(&self.incoming.text, 0);
         }
         Ok(ReplyEnd::Complete)
     }
 
-    async fn stream(&mut self, sink: &mut dyn ReplySink) -> Result<ReplyEnd, RequestFailure> {
+    async fn request_stream(
+        &mut self,
+        sink: &mut dyn ReplySink,
+    ) -> Result<ReplyEnd, RequestFailure> {
         let transport = self.transport;
         let plan = self.plan;
         let watch = Arc::clone(&self.incoming.watch);
@@ -194,17 +202,17 @@ impl<'a> ModelAttempt<'a> {
             &transport.options.parameters,
         )
         .with_raw_frame_fn(move |_, frame| {
-            watch.lock().see(frame.data);
-            calls.lock().see(frame.data);
+            watch.lock().read_event(frame.data);
+            calls.lock().read_frame(frame.data);
         });
 
         let chat = wire::chat_request(&plan.request, transport.model.provider());
-        let target = transport.streamed.clone();
+        let target = transport.streamed_target.clone();
         let response = transport
             .genai
             .exec_chat_stream(target, chat, Some(&options))
             .await
-            .map_err(|error| self.errors.fault(&error))?;
+            .map_err(|error| self.errors.classify(&error))?;
 
         let mut stream = response.stream;
         let is_gemini = transport.model.provider() == Provider::Gemini;
@@ -233,6 +241,7 @@ impl<'a> ModelAttempt<'a> {
                 // Gemini has no end-of-stream marker, so the library makes one up when the connection closes.
                 Some(Ok(ChatStreamEvent::End(_))) if !is_gemini => return Ok(ReplyEnd::Complete),
                 Some(Ok(ChatStreamEvent::End(_))) | None => return Ok(ReplyEnd::Closed),
+                // The calls are read from the raw frames, so this event only shows that the model is still working.
                 Some(Ok(ChatStreamEvent::ToolCallChunk(_))) => {
                     self.timeout.begin();
                     self.timeout.renew(transport.options.timeout);
@@ -241,7 +250,7 @@ impl<'a> ModelAttempt<'a> {
                 // The library mistakes a Gemini event that has only token counts for an error.
                 Some(Err(genai::Error::ChatResponse { .. }))
                     if is_gemini && !self.incoming.watch.lock().has_failed() => {}
-                Some(Err(error)) => return Err(self.errors.fault(&error)),
+                Some(Err(error)) => return Err(self.errors.classify(&error)),
             }
 
             self.check_size(0)?;
@@ -250,15 +259,19 @@ impl<'a> ModelAttempt<'a> {
     }
 
     /// Ollama's streamed replies have the same format as whole ones, only with more lines.
-    async fn ask_ollama(
+    async fn request_from_ollama(
         &mut self,
         mut sink: Option<&mut dyn ReplySink>,
     ) -> Result<ReplyEnd, RequestFailure> {
         // Ollama responds only once it has loaded the model, which may take longer than a reply.
-        let patience = self.transport.options.local_timeout.unwrap_or(self.left);
+        let load_time_max = self
+            .transport
+            .options
+            .local_timeout
+            .unwrap_or(self.time_left);
         let mut response = tokio::select! {
             opened = self.open_ollama() => opened?,
-            () = self.slot.outlasts(patience) => return Err(self.fell_silent()),
+            () = self.slot.outlasts(load_time_max) => return Err(self.timeout_failure()),
         };
         self.timeout.renew(self.transport.options.timeout);
 
@@ -266,8 +279,8 @@ impl<'a> ModelAttempt<'a> {
         loop {
             let chunk = tokio::select! {
                 biased;
-                chunk = response.chunk() => chunk.map_err(|error| self.errors.connection(&error))?,
-                () = self.timeout.ends() => return Err(self.fell_silent()),
+                chunk = response.chunk() => chunk.map_err(|error| self.errors.connection_failure(&error))?,
+                () = self.timeout.ends() => return Err(self.timeout_failure()),
             };
             let is_end = chunk.is_none();
             lines.add(&chunk.unwrap_or_default());
@@ -285,15 +298,15 @@ impl<'a> ModelAttempt<'a> {
                 for call in part.message.tool_calls.iter().flatten() {
                     self.incoming.calls.lock().read_function(call);
                 }
-                let taken = self.take_text(&part.message.content, sink.as_deref_mut());
+                let flow = self.take_text(&part.message.content, sink.as_deref_mut());
 
                 if part.done {
                     let mut watch = self.incoming.watch.lock();
                     let facts = watch.facts();
                     facts.tokens = TokensReported::new(part.tokens_read(), part.tokens_written());
-                    facts.stopped(part.stop());
+                    facts.note_stop(part.stop_reason());
                 }
-                if taken.is_break() {
+                if flow.is_break() {
                     return Ok(ReplyEnd::Enough);
                 }
                 if part.done {
@@ -301,7 +314,7 @@ impl<'a> ModelAttempt<'a> {
                 }
             }
 
-            self.check_size(lines.waiting())?;
+            self.check_size(lines.buffered_bytes())?;
             self.check_reasoning()?;
             if is_end {
                 return Err(self.errors.closed_early(BROKE_OFF));
@@ -327,14 +340,16 @@ impl<'a> ModelAttempt<'a> {
             .json(&body)
             .send()
             .await
-            .map_err(|error| self.errors.connection(&error))?;
+            .map_err(|error| self.errors.connection_failure(&error))?;
 
         let status = response.status();
         let headers = response.headers().clone();
         if status.is_success() {
-            let kind = headers.get(CONTENT_TYPE).map(|kind| kind.to_str());
-            return match kind {
-                Some(Ok(kind)) if kind.contains("json") => Ok(response),
+            let content_type = headers
+                .get(CONTENT_TYPE)
+                .map(|content_type| content_type.to_str());
+            return match content_type {
+                Some(Ok(content_type)) if content_type.contains("json") => Ok(response),
                 _ => Err(self.errors.error(ModelFault::Garbage, NOT_JSON).into()),
             };
         }
@@ -343,6 +358,7 @@ impl<'a> ModelAttempt<'a> {
         Err(self.errors.rejection(status, &body, &headers))
     }
 
+    /// Adds a piece of text to the reply, and passes what is within the answer's limit to the sink.
     fn take_text(
         &mut self,
         piece: &str,
@@ -384,22 +400,23 @@ impl<'a> ModelAttempt<'a> {
         self.incoming.add_thought(piece);
         if self.plan.waits_for_reasoning {
             self.timeout
-                .extend(self.transport.options.idle.min(self.left_now()));
+                .extend(self.transport.options.idle.min(self.time_left_now()));
         }
     }
 
-    fn left_now(&self) -> Duration {
-        self.left.saturating_sub(self.slot.due_since().elapsed())
+    fn time_left_now(&self) -> Duration {
+        self.time_left
+            .saturating_sub(self.slot.due_since().elapsed())
     }
 
     /// Handles a silent stream. Fails unless the model is reasoning invisibly and is allowed to take its time.
     fn wait_for_hidden_reasoning(&mut self) -> Result<(), RequestFailure> {
         let is_thinking = self.incoming.watch.lock().is_thinking();
-        let left = self.left_now();
-        if !is_thinking || !self.plan.waits_for_reasoning || left.is_zero() {
-            return Err(self.fell_silent());
+        let time_left = self.time_left_now();
+        if !is_thinking || !self.plan.waits_for_reasoning || time_left.is_zero() {
+            return Err(self.timeout_failure());
         }
-        self.timeout.renew(left);
+        self.timeout.renew(time_left);
         Ok(())
     }
 
@@ -407,39 +424,42 @@ impl<'a> ModelAttempt<'a> {
     fn check_reasoning(&mut self) -> Result<(), RequestFailure> {
         if self.limits_reasoning && self.slot.due_since().elapsed() > self.transport.options.timeout
         {
+            // This is checked only once, because a reply that has begun to speak doesn't go back.
             self.limits_reasoning = false;
             if self
                 .incoming
                 .is_only_thought(self.transport.begins_with_thoughts())
             {
-                return Err(self.fell_silent());
+                return Err(self.timeout_failure());
             }
         }
         Ok(())
     }
 
+    /// Fails if the reply, with the `unread_bytes` that are still buffered, is far larger than its tokens allow.
     fn check_size(&self, unread_bytes: usize) -> Result<(), RequestFailure> {
         let allowed = (self.plan.reply_tokens() as usize).saturating_mul(TOKEN_BYTES_MAX);
         let bytes_max = self.transport.options.reply_bytes_max.max(allowed);
         if self.incoming.bytes() + unread_bytes > bytes_max {
-            let what = "sent a reply that is too long to be a line";
-            return Err(self.failure(ModelFault::Garbage, what));
+            let problem = "sent a reply that is too long to be a line";
+            return Err(self.failure(ModelFault::Garbage, problem));
         }
         Ok(())
     }
 
     /// A failure after the model has read the prompt.
-    pub(super) fn failure(&self, kind: ModelFault, what: &str) -> RequestFailure {
-        RequestFailure::processed(self.errors.error(kind, what))
+    pub(super) fn failure(&self, kind: ModelFault, problem: &str) -> RequestFailure {
+        RequestFailure::processed(self.errors.error(kind, problem))
     }
 
-    pub(super) fn fell_silent(&self) -> RequestFailure {
-        let begins = self.transport.begins_with_thoughts();
-        if self.incoming.is_only_thought(begins) {
-            let what = "was still reasoning when its time was up; raise llm_timeout";
+    /// The failure for a timeout. Its message says how far the reply had come.
+    pub(super) fn timeout_failure(&self) -> RequestFailure {
+        let begins_with_thoughts = self.transport.begins_with_thoughts();
+        if self.incoming.is_only_thought(begins_with_thoughts) {
+            let problem = "was still reasoning when its time was up; raise llm_timeout";
             return self
-                .failure(ModelFault::Timeout, what)
-                .with(Clue::StillReasoning);
+                .failure(ModelFault::Timeout, problem)
+                .with_clue(Clue::StillReasoning);
         }
         let has_begun = self.incoming.bytes() > 0;
         self.failure(

@@ -39,7 +39,7 @@ impl Transport {
     pub(super) async fn embed(
         &self,
         request: &ModelRequest,
-        left: Duration,
+        time_left: Duration,
         now: DateTime<Utc>,
     ) -> Result<Reply, ModelError> {
         let errors = ErrorContext {
@@ -53,21 +53,20 @@ impl Transport {
             .collect();
         let (path, body) = path_and_body(&self.model, &texts);
 
-        let asking = self
+        let response = self
             .http
             .post(format!("{}/{path}", self.model.base()))
-            .json(&body);
-        let response = asking
-            .timeout(left.min(self.options.timeout))
+            .json(&body)
+            .timeout(time_left.min(self.options.timeout))
             .send()
             .await
-            .map_err(|error| *errors.connection(&error).error)?;
+            .map_err(|error| *errors.connection_failure(&error).error)?;
 
         let status = response.status();
         let headers = response.headers().clone();
-        let body = http::body(response, EMBEDDINGS_BYTES_MAX)
+        let body = http::read_body(response, EMBEDDINGS_BYTES_MAX)
             .await
-            .map_err(|error| *errors.connection(&error).error)?
+            .map_err(|error| *errors.connection_failure(&error).error)?
             .ok_or_else(|| errors.error(ModelFault::Garbage, "sent too long a reply"))?;
         if !status.is_success() {
             return Err(*errors
@@ -80,12 +79,16 @@ impl Transport {
         let reported = reply
             .prompt_eval_count
             .or(reply.usage["prompt_tokens"].as_u64());
-        let what = "sent no embedding for each text; is it an embedding model?";
-        let embeddings = in_order(reply.embeddings).filter(|all| all.len() == texts.len());
+        let embeddings = in_order(reply.embeddings)
+            .filter(|embeddings| embeddings.len() == texts.len())
+            .ok_or_else(|| {
+                let problem = "sent no embedding for each text; is it an embedding model?";
+                errors.error(ModelFault::Garbage, problem)
+            })?;
         Ok(Reply {
             text: String::new(),
             calls: Vec::new(),
-            embeddings: embeddings.ok_or_else(|| errors.error(ModelFault::Garbage, what))?,
+            embeddings,
             is_cut: false,
             next_reasoning_budget: None,
             version: None,
@@ -125,16 +128,22 @@ fn in_order(entries: Vec<EmbeddingEntry>) -> Option<Vec<Embedding>> {
     let mut numbered: Vec<_> = entries
         .into_iter()
         .enumerate()
-        .map(|(place, entry)| match entry {
-            EmbeddingEntry::Bare(values) => (place, values),
-            EmbeddingEntry::Labelled { embedding, index } => (index.unwrap_or(place), embedding),
+        .map(|(position, entry)| match entry {
+            EmbeddingEntry::Bare(values) => (position, values),
+            EmbeddingEntry::Labelled { embedding, index } => (index.unwrap_or(position), embedding),
         })
         .collect();
     numbered.sort_by_key(|(number, _)| *number);
 
-    let dimensions = numbered.first()?.1.len();
+    let (_, first) = numbered.first()?;
+    if numbered
+        .iter()
+        .any(|(_, values)| values.len() != first.len())
+    {
+        return None;
+    }
     numbered
         .iter()
-        .map(|(_, values)| Embedding::of(values).filter(|_| values.len() == dimensions))
+        .map(|(_, values)| Embedding::of(values))
         .collect()
 }

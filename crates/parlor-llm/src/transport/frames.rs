@@ -16,6 +16,7 @@ static RELEVANT_FIELDS: LazyLock<Regex> = LazyLock::new(|| {
     Regex::new(&format!(r#""(?:{fields})" *: *(?:\{{|"[^"])"#)).expect("the pattern is valid")
 });
 
+/// Where the providers put the finish reason.
 const STOPS: [&str; 4] = [
     "/choices/0/finish_reason",
     "/candidates/0/finishReason",
@@ -58,23 +59,26 @@ pub(super) struct ReplyFacts {
 impl ReplyFacts {
     pub(super) fn read(&mut self, body: &Value) {
         self.tokens.read(body);
-        let mut errors = ERRORS.iter().filter_map(|place| body.pointer(place));
+        let mut errors = ERRORS.iter().filter_map(|pointer| body.pointer(pointer));
         if let Some(error) = errors.find(|error| is_set(error)) {
             self.error = Some(error.clone());
         }
-        if let Some(reason) = STOPS.iter().find_map(|place| text_at(body, place)) {
-            self.stopped(reason);
+        if let Some(reason) = STOPS.iter().find_map(|pointer| text_at(body, pointer)) {
+            self.note_stop(reason);
         }
         if let Some(reason) = text_at(body, "/promptFeedback/blockReason") {
             self.filter = Some(reason.to_owned());
         }
-        // The refusal itself is the model's text, and may repeat a person's.
-        if REFUSALS.iter().any(|place| text_at(body, place).is_some()) {
+        // Only the word is kept, because the refusal itself is the model's text, and may repeat a person's.
+        if REFUSALS
+            .iter()
+            .any(|pointer| text_at(body, pointer).is_some())
+        {
             self.filter = Some("refusal".to_owned());
         }
     }
 
-    pub(super) fn stopped(&mut self, reason: &str) {
+    pub(super) fn note_stop(&mut self, reason: &str) {
         let lower = reason.to_lowercase();
         if UNSET_STOPS.contains(&lower.as_str()) {
             return;
@@ -94,7 +98,7 @@ impl ReplyFacts {
     }
 
     /// The reason why the model stopped, if that is neither a normal end nor a limit of tokens.
-    pub(super) fn unfinished(&self) -> Option<&str> {
+    pub(super) fn unfinished_reason(&self) -> Option<&str> {
         match &self.stop {
             Some(StopReason::Other(reason)) => Some(reason),
             _ => None,
@@ -103,7 +107,7 @@ impl ReplyFacts {
 
     /// True if the provider says that no part of the reply may be used.
     pub(super) fn is_invalid(&self) -> bool {
-        self.unfinished() == Some(INVALID_STOP)
+        self.unfinished_reason() == Some(INVALID_STOP)
     }
 }
 
@@ -113,7 +117,7 @@ fn text_at<'v>(body: &'v Value, pointer: &str) -> Option<&'v str> {
     (!text.trim().is_empty()).then_some(text)
 }
 
-/// `reason` is in lower case.
+/// True if a finish `reason`, in lower case, consists only of words that mean a normal end.
 fn is_normal_end(reason: &str) -> bool {
     let mut words = reason
         .split(|c: char| !c.is_alphanumeric())
@@ -139,11 +143,11 @@ pub(super) struct StreamWatch {
     /// Anthropic's latest block is a reasoning block, whose text may be omitted.
     is_thinking: bool,
     /// The latest event that had only token counts. Gemini sends them with every piece, so only the last is parsed.
-    counted: String,
+    unparsed_counts: String,
 }
 
 impl StreamWatch {
-    pub(super) fn see(&mut self, data: &str) {
+    pub(super) fn read_event(&mut self, data: &str) {
         self.has_events |= !data.is_empty();
         if data.contains("\"content_block_start\"") {
             self.is_thinking = data.contains("thinking\"");
@@ -151,14 +155,16 @@ impl StreamWatch {
 
         let mut has_counts = false;
         for field in RELEVANT_FIELDS.find_iter(data) {
-            // Anthropic reports the prompt's tokens only in its first count, so that one must be parsed at once.
+            // Only token counts can be parsed later, and even those not before the prompt's tokens are known, because
+            // Anthropic reports them only in its first count.
             if self.facts.tokens.count().read == 0 || !field.as_str().starts_with("\"usage") {
-                return self.facts.read(&parsed(data));
+                self.facts.read(&parsed(data));
+                return;
             }
             has_counts = true;
         }
         if has_counts {
-            data.clone_into(&mut self.counted);
+            data.clone_into(&mut self.unparsed_counts);
         }
     }
 
@@ -175,9 +181,11 @@ impl StreamWatch {
         self.facts.error.is_some() || self.facts.filter.is_some()
     }
 
+    /// What has been reported so far, including the counts that were left unparsed.
     pub(super) fn facts(&mut self) -> &mut ReplyFacts {
-        if !self.counted.is_empty() {
-            self.facts.read(&parsed(&std::mem::take(&mut self.counted)));
+        if !self.unparsed_counts.is_empty() {
+            self.facts
+                .read(&parsed(&std::mem::take(&mut self.unparsed_counts)));
         }
         &mut self.facts
     }

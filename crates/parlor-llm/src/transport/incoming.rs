@@ -18,8 +18,9 @@ pub(super) struct IncomingReply {
     pub(super) version: Option<String>,
     /// The estimated tokens of reasoning that arrived separately from the text.
     thought_tokens: u64,
-    /// The limit that the model has reached, if the provider has said so in an error, which has no counts.
-    used_up: u64,
+    /// The token limit, if the provider has said in an error that the model has reached it. Such an error has no
+    /// counts. Otherwise this is zero.
+    reached_limit: u64,
     /// The size of all that is not text.
     other_bytes: usize,
     /// Shared with the client library, which passes each event to it.
@@ -40,13 +41,13 @@ impl IncomingReply {
         self.add_other(thought.len());
     }
 
-    pub(super) fn used_up(&mut self, tokens: u32) {
-        self.used_up = tokens.into();
+    pub(super) fn note_limit_reached(&mut self, tokens: u32) {
+        self.reached_limit = tokens.into();
     }
 
     /// True if the reply was not read to its end, where the provider reports its tokens.
     pub(super) fn is_unfinished(&self) -> bool {
-        self.used_up == 0 && self.watch.lock().facts().stop.is_none()
+        self.reached_limit == 0 && self.watch.lock().facts().stop.is_none()
     }
 
     /// The tokens of a finished reply without its reasoning, or zero if the provider has not reported them.
@@ -69,12 +70,12 @@ impl IncomingReply {
         self.text.len() + self.other_bytes + self.calls.lock().bytes()
     }
 
-    /// True if reasoning has arrived and nothing else. See [`is_all_thought`] for `begins`.
-    pub(super) fn is_only_thought(&self, begins: bool) -> bool {
+    /// True if reasoning has arrived and nothing else. See [`is_all_thought`] for the argument.
+    pub(super) fn is_only_thought(&self, begins_with_thoughts: bool) -> bool {
         if self.text.trim().is_empty() {
             self.thought_tokens > 0 || self.watch.lock().is_thinking()
         } else {
-            is_all_thought(&self.text, begins)
+            is_all_thought(&self.text, begins_with_thoughts)
         }
     }
 
@@ -84,7 +85,7 @@ impl IncomingReply {
         let mut watch = self.watch.lock();
         let facts = watch.facts();
         let mut tokens = facts.tokens.count();
-        if tokens.total() == 0 && self.bytes() == 0 && self.used_up == 0 {
+        if tokens.total() == 0 && self.bytes() == 0 && self.reached_limit == 0 {
             return None;
         }
 
@@ -92,17 +93,19 @@ impl IncomingReply {
             tokens.read = prompt_tokens as u64;
         }
 
-        let said = (estimate(&self.text) + call_tokens(self.calls.lock().calls())) as u64;
+        let spoken = (estimate(&self.text) + call_tokens(self.calls.lock().calls())) as u64;
         // A count from the middle of a stream may be behind.
         if tokens.written == 0 || facts.stop.is_none() {
-            tokens.written = tokens.written.max(said + self.thought_tokens);
+            tokens.written = tokens.written.max(spoken + self.thought_tokens);
         }
-        if tokens.written < self.used_up {
-            tokens.written = self.used_up;
-            tokens.reasoning = self.used_up.saturating_sub(said);
+        if tokens.written < self.reached_limit {
+            tokens.written = self.reached_limit;
+            tokens.reasoning = self.reached_limit.saturating_sub(spoken);
         }
         if tokens.reasoning == 0 {
-            tokens.reasoning = self.thought_tokens.min(tokens.written.saturating_sub(said));
+            tokens.reasoning = self
+                .thought_tokens
+                .min(tokens.written.saturating_sub(spoken));
         }
         Some(tokens)
     }

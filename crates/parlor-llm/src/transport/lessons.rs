@@ -37,15 +37,16 @@ impl Transport {
         let sizes = sizes_of(plan, reply, thoughts, is_unfinished);
 
         let mut learned = self.learned.lock();
-        learned.settings.wrote(thoughts);
-        learned.settings.answered(request.kind, &plan.settings);
-        // A question has many short turns, so its count says more about the chat template than about the text.
+        learned.settings.note_thoughts(thoughts);
+        learned.settings.note_success(request.kind, &plan.settings);
+        // A question has many short turns, so its count says more about the chat template than about the text. With
+        // zero, nothing is learned from the count.
         let counted = match request.kind {
             CallKind::Question => 0,
             _ => reply.tokens.read,
         };
-        learned.size.accepted(plan.prompt_tokens, counted, now);
-        learned.window.accepted(plan.window);
+        learned.size.note_accepted(plan.prompt_tokens, counted, now);
+        learned.window.note_accepted(plan.window);
 
         let lessons = learned.settings.reasoning(request.kind);
         if sizes.reasoned.is_none() {
@@ -56,8 +57,11 @@ impl Transport {
 
         let before = lessons.outlook();
         lessons.replied(sizes);
+        // Reasoning has used up all the tokens.
         let is_silenced = reply.is_cut && sizes.spoken == 0 && sizes.reasoned > Some(0);
-        if is_silenced || took > self.options.timeout && sizes.reasoned > Some(sizes.spoken) {
+        let is_slowed_by_reasoning =
+            took > self.options.timeout && sizes.reasoned > Some(sizes.spoken);
+        if is_silenced || is_slowed_by_reasoning {
             lessons.reasoned_too_much(sizes.effort);
         }
 
@@ -90,6 +94,7 @@ impl Transport {
         }
     }
 
+    /// Learns from a failure's clue, and decides whether and when the request is tried again.
     pub(super) fn learn_from_failure(
         &self,
         plan: &RequestPlan<'_>,
@@ -101,9 +106,9 @@ impl Transport {
         } = failure;
         // A slow local server is not down, and must not be reported as down.
         let is_slow = error.kind == ModelFault::Timeout && self.model.is_local();
-        let is_answer = matches!(clue, Some(Clue::OutOfMemory | Clue::StillReasoning));
+        let has_responded = matches!(clue, Some(Clue::OutOfMemory | Clue::StillReasoning));
         if !matches!(clue, Some(Clue::CannotStream)) {
-            self.learned.lock().settings.failed(&plan.settings);
+            self.learned.lock().settings.note_failure(&plan.settings);
         }
 
         let next = match clue {
@@ -119,10 +124,10 @@ impl Transport {
             None => NextAttempt::AfterBackoff,
         };
 
-        let mut failed = AttemptError::from(*error);
-        failed.next = next;
-        failed.is_provider_up |= is_answer || is_slow;
-        failed
+        let mut attempt_error = AttemptError::from(*error);
+        attempt_error.next = next;
+        attempt_error.is_provider_up |= has_responded || is_slow;
+        attempt_error
     }
 
     /// Learns which setting the provider refuses. `complaint` is the part of its error that says what is wrong, which may be
@@ -220,7 +225,7 @@ impl Transport {
         }
 
         let size = &mut self.learned.lock().size;
-        let reply_fits = size.refused(&refused, stated, now);
+        let reply_fits = size.note_refusal(&refused, stated, now);
         tracing::warn!(
             model = self.name,
             prompt.tokens = plan.prompt_tokens,
@@ -236,7 +241,8 @@ impl Transport {
         }
     }
 
-    /// Only with Ollama does the memory needed depend on the request.
+    /// Shrinks Ollama's context. With other providers the memory needed doesn't depend on the request, so nothing is
+    /// changed.
     fn ran_out_of_memory(
         &self,
         plan: &RequestPlan<'_>,
@@ -261,7 +267,7 @@ impl Transport {
     }
 
     fn sent_no_stream(&self) -> NextAttempt {
-        self.learned.lock().settings.could_not_stream();
+        self.learned.lock().settings.note_unreadable_stream();
         tracing::warn!(
             model = self.name,
             "what the model sent is not a stream; the next replies are asked for whole"
@@ -289,7 +295,8 @@ impl Transport {
         NextAttempt::Immediately
     }
 
-    /// A try with a larger reasoning budget is a new call, because the daily budgets have to admit it.
+    /// Puts a larger reasoning budget into the error. The attempt is never repeated here: the caller makes a new call
+    /// with that budget, because the daily budgets have to admit it.
     fn ran_out_of_tokens(&self, plan: &RequestPlan<'_>, error: &mut ModelError) -> NextAttempt {
         let kind = plan.request.kind;
         let sizes = ReplySizes {
@@ -301,7 +308,7 @@ impl Transport {
         };
 
         let settings = &mut self.learned.lock().settings;
-        settings.answered(kind, &plan.settings);
+        settings.note_success(kind, &plan.settings);
         let before = settings.reasoning(kind).outlook();
         error.next_reasoning_budget = self
             .retry_reasoning_budget(plan, settings, sizes)
@@ -346,14 +353,16 @@ fn sizes_of(
     let calls = call_tokens(&reply.calls);
     // Some tokenizers take a token for each letter of other alphabets, and that is no sign of reasoning.
     let other_letters = speech.chars().filter(|c| !c.is_ascii()).count();
-    let explained = (estimate(&speech) + other_letters + calls) as u64;
-    let hidden = reply.tokens.written.saturating_sub(explained);
-    // The count of an unfinished reply may be ahead of the text that was read.
-    let is_reasoning = thoughts != Thoughts::None || !is_unfinished && hidden > REPLY_FRAME_TOKENS;
+    let visible_tokens = (estimate(&speech) + other_letters + calls) as u64;
+    let hidden_tokens = reply.tokens.written.saturating_sub(visible_tokens);
+    // Tokens beyond the visible text are a sign of reasoning only in a finished reply, because the count of an
+    // unfinished one may be ahead of the text that was read.
+    let is_reasoning =
+        thoughts != Thoughts::None || (!is_unfinished && hidden_tokens > REPLY_FRAME_TOKENS);
     let reasoned = reply
         .tokens
         .reasoning
-        .max(if is_reasoning { hidden } else { 0 });
+        .max(if is_reasoning { hidden_tokens } else { 0 });
 
     ReplySizes {
         limit: plan.request.tokens_out_max,
@@ -372,7 +381,7 @@ fn fitting_alone(
     now: DateTime<Utc>,
 ) -> FittingSize {
     let mut size = AcceptedSize::default();
-    size.refused(refused, stated, now);
+    size.note_refusal(refused, stated, now);
     let prompt = size.prompt_tokens_max(now).unwrap_or(u32::MAX);
     let reply = match size.stated_context(now) {
         Some(context) => reply_budget(

@@ -10,7 +10,7 @@ use crate::spec::Provider;
 pub(super) struct RequestPlan<'a> {
     pub(super) request: Cow<'a, ModelRequest>,
     pub(super) settings: Vec<RequestSetting>,
-    /// An estimate.
+    /// Parlor's estimate of the prompt's tokens.
     pub(super) prompt_tokens: usize,
     /// The most that the provider is expected to count for the prompt.
     pub(super) counted_tokens: usize,
@@ -57,10 +57,15 @@ impl<'a> RequestPlan<'a> {
         self.reply_tokens() - self.request.tokens_out_max
     }
 
+    /// The settings as they are sent to this provider.
     pub(super) fn sent_to(&self, provider: Provider) -> SentSettings {
-        let temperature = provider.temperature_for(self.request.sampling.temperature);
+        let temperature = if self.has(RequestSetting::Temperature) {
+            provider.temperature_for(self.request.sampling.temperature)
+        } else {
+            None
+        };
         SentSettings {
-            temperature: temperature.filter(|_| self.has(RequestSetting::Temperature)),
+            temperature,
             effort: effort_in(&self.settings),
             tokens_out_max: self.reply_tokens(),
             has_schema: self.has(RequestSetting::Schema),
@@ -80,20 +85,21 @@ impl<'a> RequestPlan<'a> {
     /// Lowers the limit that is sent to what a context of this size leaves after the prompt.
     pub(super) fn fit_into(&mut self, context: u32) {
         let with_reasoning = reply_budget(context, self.prompt_tokens, self.reply_tokens());
-        let without = reply_budget(context, self.prompt_tokens, self.request.tokens_out_max);
-        self.limit_reply(with_reasoning.max(without));
+        let without_reasoning =
+            reply_budget(context, self.prompt_tokens, self.request.tokens_out_max);
+        self.limit_reply(with_reasoning.max(without_reasoning));
     }
 
     /// Lowers the limit that is sent, so that it fits a context of this size together with the prompt. Some servers don't
     /// refuse a larger request, but drop the beginning of its prompt.
     pub(super) fn fit_into_reported(&mut self, context: u32) {
         let left = context.saturating_sub(u32::try_from(self.counted_tokens).unwrap_or(u32::MAX));
-        // A prompt that couldn't be shortened may still be accepted, since its size is only estimated.
-        let least = self.request.tokens_out_max.min(context / (2 * REPLY_SHARE));
-        self.limit_reply(left.max(least).max(1));
+        // The reply keeps a minimum even if nothing seems to be left, since the prompt's size is only estimated.
+        let tokens_min = self.request.tokens_out_max.min(context / (2 * REPLY_SHARE));
+        self.limit_reply(left.max(tokens_min).max(1));
     }
 
-    /// For a model without a system role.
+    /// Moves the system text into the first turn, for a model without a system role. The cache mark moves with it.
     pub(super) fn put_system_into_first_turn(&mut self) {
         if self.request.system.is_empty() {
             return;

@@ -12,7 +12,7 @@ use crate::queue::CallSlot;
 pub(super) struct StreamTimeout<'a> {
     slot: &'a CallSlot<'a>,
     /// The timeout for the first piece, until that has arrived.
-    first: Option<Duration>,
+    first_piece_timeout: Option<Duration>,
     timer: Pin<Box<Sleep>>,
     until: Instant,
 }
@@ -23,7 +23,7 @@ impl<'a> StreamTimeout<'a> {
         let timer = Box::pin(tokio::time::sleep_until(until));
         Self {
             slot,
-            first: Some(timeout),
+            first_piece_timeout: Some(timeout),
             timer,
             until,
         }
@@ -31,12 +31,13 @@ impl<'a> StreamTimeout<'a> {
 
     /// Records that part of the reply has arrived.
     pub(super) fn begin(&mut self) {
-        if let Some(first) = self.first.take() {
-            self.slot.begin();
-            self.until = self.until.max(self.slot.due_since() + first);
+        if let Some(timeout) = self.first_piece_timeout.take() {
+            self.slot.note_reply_begun();
+            self.until = self.until.max(self.slot.due_since() + timeout);
         }
     }
 
+    /// Sets the deadline to `timeout` from now. The timer is reset only if that is earlier than it would fire.
     pub(super) fn renew(&mut self, timeout: Duration) {
         self.until = Instant::now() + timeout;
         if self.until < self.timer.deadline() {
@@ -53,8 +54,9 @@ impl<'a> StreamTimeout<'a> {
     pub(super) async fn ends(&mut self) {
         loop {
             self.timer.as_mut().await;
-            if let Some(first) = self.first {
-                self.until = self.until.max(self.slot.due_since() + first);
+            // Time that the request spends waiting behind others at the server doesn't count.
+            if let Some(timeout) = self.first_piece_timeout {
+                self.until = self.until.max(self.slot.due_since() + timeout);
             }
             if self.until <= self.timer.deadline() {
                 return;

@@ -5,7 +5,7 @@ use serde_json::Value;
 
 /// Where a reply or an event has its counts: for OpenAI and compatible servers, Gemini, Anthropic's first event, and
 /// Groq.
-const PLACES: [&str; 4] = [
+const USAGE_POINTERS: [&str; 4] = [
     "/usage",
     "/usageMetadata",
     "/message/usage",
@@ -69,7 +69,10 @@ impl TokensReported {
     /// Reads the counts of a reply or an event. A stream's counts are running totals, and an event may have only some
     /// of them.
     pub(super) fn read(&mut self, body: &Value) {
-        for usage in PLACES.iter().filter_map(|place| body.pointer(place)) {
+        for usage in USAGE_POINTERS
+            .iter()
+            .filter_map(|pointer| body.pointer(pointer))
+        {
             for (count, names) in [
                 (&mut self.prompt, PROMPT),
                 (&mut self.uncached, UNCACHED),
@@ -90,27 +93,33 @@ impl TokensReported {
         }
     }
 
+    /// Converts the providers' different counts to Parlor's, in which the output includes the reasoning.
     pub(super) fn count(&self) -> TokenCount {
         let read = match self.prompt {
             0 => self.uncached + self.cached + self.cache_written,
             prompt => prompt,
         };
 
-        let named = self.output + self.spoken;
+        let reported_output = self.output + self.spoken;
+        // Gemini and xAI count the reasoning apart from the output.
         let reasoning_is_apart = self.spoken > 0 || self.reasoning > self.output;
-        let summed = named
-            + if reasoning_is_apart {
-                self.reasoning
-            } else {
-                0
-            };
+        let summed = if reasoning_is_apart {
+            reported_output + self.reasoning
+        } else {
+            reported_output
+        };
+        // Some servers include the reasoning only in the total.
         let written = match read {
             0 => summed,
             read => summed.max(self.total.saturating_sub(read)),
         };
 
         let cached = self.cached.min(read);
-        let unexplained = if named > 0 { written - named } else { 0 };
+        let unexplained = if reported_output > 0 {
+            written - reported_output
+        } else {
+            0
+        };
         TokenCount {
             read,
             cached,
@@ -125,10 +134,12 @@ impl TokensReported {
 /// Reads OpenRouter's cost. For an account with its own key at the model's vendor, that is only a fee, and the vendor's
 /// bill comes on top.
 fn cost_nanos(usage: &Value) -> Option<u64> {
-    let of_vendor = usage["cost_details"]["upstream_inference_cost"]
-        .as_f64()
-        .filter(|_| usage["is_byok"] == true);
-    let dollars = usage["cost"].as_f64()? + of_vendor.unwrap_or(0.0);
+    let vendor_cost = if usage["is_byok"] == true {
+        usage["cost_details"]["upstream_inference_cost"].as_f64()
+    } else {
+        None
+    };
+    let dollars = usage["cost"].as_f64()? + vendor_cost.unwrap_or(0.0);
     (0.0..COST_MAX)
         .contains(&dollars)
         .then(|| (dollars * 1e9).round() as u64)

@@ -25,21 +25,25 @@ const KINDS_OF_LINE: &str = "A line is a question (\"How much is it?\"), a remar
 const QUOTE_TOKENS_MAX: usize = 100;
 
 impl Call<'_> {
-    pub(crate) async fn acting_first(
+    /// Asks which action the character takes, and then for a line that agrees with the outcome.
+    pub(crate) async fn line_after_action(
         &self,
         prompt: impl Fn(&PromptLimits) -> ModelRequest + Sync,
         wanted: LineWanted<'_>,
     ) -> Result<Utterance, ModelError> {
         let mut choice = ActionChoice::new(wanted.prompt);
         let chosen = self.chosen_action(&prompt, wanted.prompt).await?;
-        let direction = chosen.map(|(action, call)| ActionDirection {
-            action,
-            why_refused: choice.take(&[call]).pop().and_then(Result::err),
-            effects: choice.effects_in_words(),
+        let direction = chosen.map(|(action, call)| {
+            let result = choice.accept(&[call]).pop();
+            ActionDirection {
+                action,
+                why_refused: result.and_then(Result::err),
+                effects: choice.effects_in_words(),
+            }
         });
 
-        // A call that it writes into its line is left out.
-        let said = self
+        // No tools are offered, but this reader still removes any call that the model writes into its line.
+        let line = self
             .line_or_calls(
                 |limits| {
                     let mut request = prompt(limits);
@@ -55,21 +59,22 @@ impl Call<'_> {
                 ReplyLimit::Server,
             )
             .await?;
-        Ok(choice.accompany(said))
+        Ok(choice.accompany(line))
     }
 
-    /// Actions that the values forbid are on the list too, or the model would choose the nearest other one.
+    /// Asks which action the last line or event calls for, if any, and then for its arguments. The list includes
+    /// actions that the values forbid, or the model would choose the nearest other one.
     async fn chosen_action<'p>(
         &self,
         prompt: &(impl Fn(&PromptLimits) -> ModelRequest + Sync),
-        of_line: &'p Prompt,
+        line_prompt: &'p Prompt,
     ) -> Result<Option<(&'p WorldAction, ToolCall)>, ModelError> {
-        let barred = of_line
+        let barred = line_prompt
             .plot
             .iter()
             .flat_map(|plot| &plot.barred)
             .map(|(action, _)| action);
-        let listed: Vec<_> = of_line
+        let listed: Vec<_> = line_prompt
             .actions()
             .iter()
             .chain(barred)
@@ -77,9 +82,10 @@ impl Call<'_> {
             .collect();
 
         let answer = self
-            .json(prompt, &question(of_line, &listed), &schema_of(&listed))
+            .ask_for_json(prompt, &question(line_prompt, &listed), &schema_of(&listed))
             .await?;
-        if of_line.event().is_none() && answer["kind"] != ORDER {
+        // An event may call for an action as it is, but a person's line must be an order.
+        if line_prompt.event().is_none() && answer["kind"] != ORDER {
             return Ok(None);
         }
         let Some(action) = listed
@@ -94,8 +100,10 @@ impl Call<'_> {
             .as_object()
             .is_some_and(|fields| !fields.is_empty())
         {
-            let question = question_of_arguments(of_line, action);
-            arguments = self.json(prompt, &question, &action.parameters).await?;
+            let question = question_of_arguments(line_prompt, action);
+            arguments = self
+                .ask_for_json(prompt, &question, &action.parameters)
+                .await?;
         }
         let call = ToolCall {
             name: action.name.clone(),
@@ -105,8 +113,9 @@ impl Call<'_> {
         Ok(Some((action, call)))
     }
 
-    /// Asks at the end of the line's own prompt, which the server then has in its cache. Null if the reply is unusable.
-    async fn json(
+    /// Asks a question at the end of the line's own prompt, so that the server can reuse its cache for the line.
+    /// Returns null if the reply is unusable.
+    async fn ask_for_json(
         &self,
         prompt: &(impl Fn(&PromptLimits) -> ModelRequest + Sync),
         question: &str,
@@ -120,7 +129,7 @@ impl Call<'_> {
             }),
             ..with_question(prompt(limits), question)
         };
-        let call = self.clone().without_chance();
+        let call = self.clone().with_zero_temperature();
 
         let answer = call
             .text(request, |reply| {
@@ -146,13 +155,14 @@ struct ActionDirection<'a> {
 }
 
 impl ActionDirection<'_> {
-    /// The direction stands before the turn to answer. After it, the model would narrate the deed instead of speaking. But it
-    /// agrees to nearly anything, unless it is given the words of a refusal at the very end.
+    /// Wraps the turn to answer in the direction. The direction comes first, because after the turn it would make the
+    /// model narrate the action instead of speaking. A refusal is repeated at the very end with its words, because the
+    /// model agrees to nearly anything otherwise.
     fn around(&self, turn: &str) -> String {
-        let what = &self.action.description;
-        let Some(why) = &self.why_refused else {
+        let description = &self.action.description;
+        let Some(reason) = &self.why_refused else {
             return format!(
-                "{NOTE_BEGINS} You agree to this: {what}{}]\n{turn}",
+                "{NOTE_BEGINS} You agree to this: {description}{}]\n{turn}",
                 self.effects
             );
         };
@@ -163,14 +173,16 @@ impl ActionDirection<'_> {
             .find_map(|rule| rule.refuses.as_deref())
             .unwrap_or(PLAIN_REFUSAL);
         format!(
-            "{NOTE_BEGINS} You refuse this, because {why}: {what}]\n{turn}\n\
+            "{NOTE_BEGINS} You refuse this, because {reason}: {description}]\n{turn}\n\
              {NOTE_BEGINS} Refuse. Reply to this effect: \"{words}\"]"
         )
     }
 }
 
-/// The question replaces the note that follows the line, whose talk of values and refusals misleads the choice.
+/// Puts the question in place of the note that follows the last line. That note speaks of values and refusals, which
+/// would mislead the choice.
 fn with_question(mut request: ModelRequest, question: &str) -> ModelRequest {
+    // A cache mark in the last turn shows where the history ends and the note begins.
     let history_end = request
         .cache_mark
         .take_if(|mark| mark.turn + 1 == request.turns.len());
@@ -182,8 +194,10 @@ fn with_question(mut request: ModelRequest, question: &str) -> ModelRequest {
     request
 }
 
+/// The question of which action to take.
 fn question(prompt: &Prompt, actions: &[&WorldAction]) -> String {
-    // Asked what a line calls for, the model takes a question about a price for a purchase.
+    // A line is said to "order" an action. If it "called for" one, the model would take a question about a price for a
+    // purchase.
     let (kinds, line, verb) = match prompt.event() {
         Some(event) => ("", event, "call for"),
         None => (
@@ -203,7 +217,8 @@ fn question(prompt: &Prompt, actions: &[&WorldAction]) -> String {
     )
 }
 
-/// It ends with the order itself, or the model repeats the amount of an earlier one.
+/// The question for an action's arguments. It ends by quoting the order, or the model would repeat the amount of an
+/// earlier one.
 fn question_of_arguments(prompt: &Prompt, action: &WorldAction) -> String {
     let question = format!(
         "Don't reply yet. You do this now: {}\nGive its details in JSON that fits this schema: {}",
@@ -223,7 +238,8 @@ fn quoted(line: &str) -> String {
     data::line(head(line, QUOTE_TOKENS_MAX)).replace('"', "'")
 }
 
-/// The kind of line comes first, because the model names an action for nearly any line that mentions its subject.
+/// The schema of the choice. It asks for the kind of line first, because the model names an action for nearly any line
+/// that mentions the action's subject.
 fn schema_of(actions: &[&WorldAction]) -> Value {
     let names: Vec<_> = std::iter::once(NO_ACTION)
         .chain(actions.iter().map(|action| &*action.name))

@@ -11,6 +11,7 @@ use serde_json::Value;
 /// The maximum number of actions that can accompany one line.
 const ACTIONS_MAX: usize = 8;
 
+/// The actions that have been accepted for one line, over all of the model's replies.
 pub(super) struct ActionChoice<'a> {
     prompt: &'a Prompt,
     taken: Vec<ChosenAction<'a>>,
@@ -21,7 +22,7 @@ pub(super) struct ActionChoice<'a> {
     /// The player's values after the actions that were taken.
     values: ValueMap,
     /// The number of invalid calls that the model has not corrected.
-    wrong: usize,
+    uncorrected_calls: usize,
 }
 
 #[derive(Clone)]
@@ -41,31 +42,37 @@ impl<'a> ActionChoice<'a> {
             replies: 0,
             refusals: Vec::new(),
             values: plot.map(|plot| plot.values.all.clone()).unwrap_or_default(),
-            wrong: 0,
+            uncorrected_calls: 0,
         }
     }
 
-    /// Accepts the calls of one reply, and returns for each what is wrong with it, if anything. A call that an earlier
-    /// reply has made is accepted again, and takes that one's place.
-    pub(super) fn take(&mut self, calls: &[ToolCall]) -> Vec<Result<(), String>> {
-        let before = self.taken.len();
+    /// Checks the calls of one reply and accepts the valid ones. Returns for each call why it was refused, if it was. A
+    /// call that an earlier reply has made is accepted again, and replaces that one.
+    pub(super) fn accept(&mut self, calls: &[ToolCall]) -> Vec<Result<(), String>> {
+        let taken_before = self.taken.len();
         self.replies += 1;
-        let results: Vec<_> = calls.iter().map(|call| self.take_one(call)).collect();
+        let results: Vec<_> = calls.iter().map(|call| self.accept_one(call)).collect();
         self.refusals
             .extend(results.iter().filter_map(|result| result.clone().err()));
 
-        self.wrong = self
-            .wrong
-            .saturating_sub(self.taken.len() - before)
-            .max(results.iter().filter(|result| result.is_err()).count());
+        // Each newly accepted call counts as the correction of one refused call.
+        let newly_accepted = self.taken.len() - taken_before;
+        let newly_refused = results.iter().filter(|result| result.is_err()).count();
+        self.uncorrected_calls = self
+            .uncorrected_calls
+            .saturating_sub(newly_accepted)
+            .max(newly_refused);
         results
     }
 
-    fn take_one(&mut self, call: &ToolCall) -> Result<(), String> {
+    fn accept_one(&mut self, call: &ToolCall) -> Result<(), String> {
         if let Some(plot) = &self.prompt.plot
-            && let Some((_, broken)) = plot.barred.iter().find(|(it, _)| it.name == call.name)
+            && let Some((_, broken_rule)) = plot
+                .barred
+                .iter()
+                .find(|(action, _)| action.name == call.name)
         {
-            return Err(plot.values.explain(broken));
+            return Err(plot.values.explain(broken_rule));
         }
 
         let actions = self.prompt.actions();
@@ -81,7 +88,7 @@ impl<'a> ActionChoice<'a> {
             serde_json::from_str(&call.arguments).map_err(|_| "the arguments are not JSON")?;
         action.check(&arguments)?;
 
-        // With amounts, other arguments don't make another action: they correct the amount.
+        // For an action that changes values by an amount, a call with other arguments corrects the earlier one.
         let earlier = self.taken.iter().position(|taken| {
             taken.action.name == action.name
                 && (taken.arguments == arguments || action.change.depends_on_arguments())
@@ -91,16 +98,17 @@ impl<'a> ActionChoice<'a> {
             arguments,
             reply: self.replies,
         };
+        // Work on a copy, which is kept only if the values allow all of its actions.
         let mut taken = self.taken.clone();
         match earlier {
-            // A model that calls a sale four times has announced four sales.
-            Some(place) if taken[place].reply == self.replies && !action.change.is_empty() => {
+            // The model's words may promise each repeated call, so it has to learn that only one of them counts.
+            Some(index) if taken[index].reply == self.replies && !action.change.is_empty() => {
                 return Err(
                     "an action counts once in an answer, so only the first call was carried out"
                         .to_owned(),
                 );
             }
-            Some(place) => taken[place] = chosen,
+            Some(index) => taken[index] = chosen,
             None if taken.len() == ACTIONS_MAX => {
                 return Err(format!("you can do at most {ACTIONS_MAX} things at once"));
             }
@@ -128,7 +136,7 @@ impl<'a> ActionChoice<'a> {
                     &chosen.action.change.with_arguments(&chosen.arguments),
                 )
             })
-            .map_err(|broken| plot.values.explain(&broken))
+            .map_err(|broken_rule| plot.values.explain(&broken_rule))
     }
 
     /// True if this very call is among those that were accepted.
@@ -148,7 +156,7 @@ impl<'a> ActionChoice<'a> {
     }
 
     pub(super) fn has_wrong_calls(&self) -> bool {
-        self.wrong > 0
+        self.uncorrected_calls > 0
     }
 
     pub(super) fn refusals(&self) -> &[String] {
@@ -159,8 +167,8 @@ impl<'a> ActionChoice<'a> {
         !self.taken.is_empty()
     }
 
-    /// What the actions so far do to the numbers that the speaker knows, as a sentence after a space. Empty if there is
-    /// nothing to say.
+    /// A sentence on how the actions so far change the numbers that the speaker knows. It begins with a space, so that
+    /// it can be appended to another sentence. It is empty if nothing changes.
     pub(super) fn effects_in_words(&self) -> String {
         let effects: Vec<_> = self
             .prompt
@@ -174,13 +182,13 @@ impl<'a> ActionChoice<'a> {
                 _ => None,
             })
             .collect();
-        match effects.is_empty() {
-            true => String::new(),
-            false => format!(
-                " In all, their values change by exactly this: {}.",
-                effects.join(", ")
-            ),
+        if effects.is_empty() {
+            return String::new();
         }
+        format!(
+            " In all, their values change by exactly this: {}.",
+            effects.join(", ")
+        )
     }
 
     /// The actions so far, for a model that hasn't seen the results of its calls.
@@ -190,9 +198,10 @@ impl<'a> ActionChoice<'a> {
             .iter()
             .map(|taken| format!("{} {}", taken.action.name, taken.arguments))
             .collect();
-        match taken.is_empty() {
-            true => "nothing".to_owned(),
-            false => taken.join(", "),
+        if taken.is_empty() {
+            "nothing".to_owned()
+        } else {
+            taken.join(", ")
         }
     }
 
@@ -200,21 +209,21 @@ impl<'a> ActionChoice<'a> {
     pub(super) fn report_dropped(&self) {
         if self.has_wrong_calls() {
             let world = self.prompt.setting.world.clone();
-            tracing::warn!(world.name = world, character.slug = %self.prompt.speaker.slug, calls = self.wrong,
+            tracing::warn!(world.name = world, character.slug = %self.prompt.speaker.slug, calls = self.uncorrected_calls,
                 "a model's wrong actions were dropped");
             metrics::counter!(metric::ACTIONS_DROPPED, "world" => world)
-                .increment(self.wrong as u64);
+                .increment(self.uncorrected_calls as u64);
         }
     }
 
-    /// The line with the accepted calls, and with a mark if a call stays refused. A model that has only ever called tools
-    /// says an ellipsis.
-    pub(super) fn accompany(self, mut said: Utterance) -> Utterance {
-        if said.text.is_empty() {
-            NO_WORDS.clone_into(&mut said.text);
+    /// Attaches the accepted calls to the line, and marks it if a refused call was never corrected. A line without
+    /// words becomes an ellipsis.
+    pub(super) fn accompany(self, mut line: Utterance) -> Utterance {
+        if line.text.is_empty() {
+            NO_WORDS.clone_into(&mut line.text);
         }
-        said.marks.has_refused_action |= self.has_wrong_calls();
-        said.calls = self
+        line.marks.has_refused_action |= self.has_wrong_calls();
+        line.calls = self
             .taken
             .into_iter()
             .map(|taken| ToolCall {
@@ -223,6 +232,6 @@ impl<'a> ActionChoice<'a> {
                 ..ToolCall::default()
             })
             .collect();
-        said
+        line
     }
 }

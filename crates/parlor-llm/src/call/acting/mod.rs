@@ -20,6 +20,7 @@ use std::sync::Arc;
 
 const TOOLS_HINT: &str = "\nTo do something, call its tool, and say your line as well. Words alone do nothing, and an action counts once in an answer.\n";
 const REACTION_HINT: &str = "\nTo do something, call its tool. You may speak, act, or both. Words alone do nothing, and an action counts once in an answer.\n";
+// What the model is told as the result of a call.
 const ACCEPTED: &str = "Passed on. You will learn what comes of it. Do not call it again.";
 const DONE: &str = "Done, once. Do not call it again.";
 const SAY_IT_ANEW: &str = "Nobody has heard your words, so say your whole line anew.";
@@ -29,7 +30,7 @@ const ROUNDS_WITH_TOOLS: u32 = 2;
 impl Call<'_> {
     /// Offers the actions as tools. An invalid call is sent back once for correction, and the words that came with it are
     /// replaced. A model that has only called tools is then asked for its line, unless it reacts to an event.
-    pub(crate) async fn acting(
+    pub(crate) async fn line_with_tools(
         &self,
         prompt: impl Fn(&PromptLimits) -> ModelRequest + Sync,
         wanted: LineWanted<'_>,
@@ -38,57 +39,51 @@ impl Call<'_> {
         let mut form = offer(wanted.prompt.actions());
         let mut rounds = Vec::new();
         let mut streamed = wanted.unless_values_at_stake();
-        // The words that came with a refused call.
-        let mut doubtful = None;
-        let mut settled = None;
+        let mut line_with_refused_call = None;
+        let mut final_line = None;
 
         for number in 1..=ROUNDS_WITH_TOOLS {
-            let said = match self.round(&prompt, streamed, &form, &rounds).await {
-                Ok(said) => said,
+            let reply = match self.round(&prompt, streamed, &form, &rounds).await {
+                Ok(reply) => reply,
                 Err(error) if rounds.is_empty() => return Err(error),
+                // Only the correction has failed, so the first reply can still be used.
                 Err(_) => break,
             };
-            let refused_before = choice.refusals().len();
-            rounds.push(turn_with_results(&said, &mut choice, number));
+            let refusals_before = choice.refusals().len();
+            rounds.push(turn_with_results(&reply, &mut choice, number));
+            let has_new_refusal = choice.refusals().len() != refusals_before;
 
-            let said = Some(said).filter(|said| !said.text.is_empty());
-            if said.is_some() {
-                // Pieces can't be taken back. The whole line replaces them at the end.
+            let line = Some(reply).filter(|reply| !reply.text.is_empty());
+            if line.is_some() {
+                // Streamed pieces can't be taken back, so later rounds aren't streamed. The whole line replaces them at
+                // the end.
                 streamed.watcher = None;
             }
-            // A model that insists keeps its second words, which get the mark of a refused action.
-            if choice.refusals().len() == refused_before || number == ROUNDS_WITH_TOOLS {
-                settled = said;
+            // If the last round has a refused call too, its line is kept, and is marked by `accompany`.
+            if !has_new_refusal || number == ROUNDS_WITH_TOOLS {
+                final_line = line;
                 break;
             }
-            doubtful = said;
+            line_with_refused_call = line;
         }
         choice.report_dropped();
 
         let is_silent_reaction = wanted.prompt.event().is_some() && choice.has_taken_any();
-        let said = match settled {
-            Some(said) => said,
+        let line = match final_line {
+            Some(line) => line,
             None if is_silent_reaction => Utterance::new(""),
             None => {
+                // The model has only called tools, so it is asked for its words alone.
                 form.tool_choice = Some(ToolChoice::Never);
-                let words = self.round(&prompt, streamed, &form, &rounds).await;
-                match (words, doubtful) {
-                    (Ok(words), _) if !words.text.is_empty() => {
-                        // A server may let a model call tools although it was told not to.
-                        match words.calls.iter().all(|call| choice.has_taken(call)) {
-                            true => words,
-                            false => marked(words),
-                        }
-                    }
-                    (_, Some(doubtful)) => marked(doubtful),
-                    (Err(_), None) if choice.has_taken_any() => Utterance::new(""),
-                    (words, None) => words?,
-                }
+                let reply = self.round(&prompt, streamed, &form, &rounds).await;
+                best_line(reply, line_with_refused_call, &choice)?
             }
         };
-        Ok(wanted.release(choice.accompany(said)))
+        Ok(wanted.release(choice.accompany(line)))
     }
 
+    /// Makes one request with the tools in `form`. `earlier` holds the previous rounds, with the results of their
+    /// calls.
     async fn round(
         &self,
         prompt: &(impl Fn(&PromptLimits) -> ModelRequest + Sync),
@@ -96,6 +91,11 @@ impl Call<'_> {
         form: &ReplyForm,
         earlier: &[PromptTurn],
     ) -> Result<Utterance, ModelError> {
+        let hint = if wanted.prompt.event().is_some() {
+            REACTION_HINT
+        } else {
+            TOOLS_HINT
+        };
         self.line_or_calls(
             |limits| {
                 let mut request = ModelRequest {
@@ -103,8 +103,7 @@ impl Call<'_> {
                     ..prompt(limits)
                 };
                 if let Some(last) = request.turns.last_mut() {
-                    last.text
-                        .push_str(wanted.prompt.event().map_or(TOOLS_HINT, |_| REACTION_HINT));
+                    last.text.push_str(hint);
                 }
                 request.turns.extend_from_slice(earlier);
                 request
@@ -129,9 +128,13 @@ impl LineWanted<'_> {
             .any(|action| !action.change.is_empty())
     }
 
-    /// The same, but without a watcher if the words must be held back.
+    /// Removes the watcher if the words must be held back.
     fn unless_values_at_stake(self) -> Self {
-        let watcher = self.watcher.filter(|_| !self.has_values_at_stake());
+        let watcher = if self.has_values_at_stake() {
+            None
+        } else {
+            self.watcher
+        };
         Self { watcher, ..self }
     }
 
@@ -140,17 +143,40 @@ impl LineWanted<'_> {
         if let Some(watcher) = self.watcher
             && self.has_values_at_stake()
         {
-            // A watcher that has gone, or has no space, gets the whole line anyway.
+            // The error is ignored, because the caller gets the whole line as the result anyway.
             let _ = watcher.try_send(utterance.text.clone());
         }
         utterance
     }
 }
 
+/// Chooses the line after the model was asked for words alone: that `reply` if it has words, or else the earlier line
+/// whose call was refused. If there is neither, accepted actions go ahead without words.
+fn best_line(
+    reply: Result<Utterance, ModelError>,
+    line_with_refused_call: Option<Utterance>,
+    choice: &ActionChoice<'_>,
+) -> Result<Utterance, ModelError> {
+    match (reply, line_with_refused_call) {
+        (Ok(line), _) if !line.text.is_empty() => {
+            // A server may let a model call tools although it was told not to. Such calls are not carried out.
+            let has_new_call = !line.calls.iter().all(|call| choice.has_taken(call));
+            Ok(if has_new_call {
+                with_refusal_mark(line)
+            } else {
+                line
+            })
+        }
+        (_, Some(line)) => Ok(with_refusal_mark(line)),
+        (Err(_), None) if choice.has_taken_any() => Ok(Utterance::new("")),
+        (reply, None) => reply,
+    }
+}
+
 /// Marks words that came with a call which is not carried out.
-fn marked(mut said: Utterance) -> Utterance {
-    said.marks.has_refused_action = true;
-    said
+fn with_refusal_mark(mut line: Utterance) -> Utterance {
+    line.marks.has_refused_action = true;
+    line
 }
 
 fn offer(actions: &[Arc<WorldAction>]) -> ReplyForm {
@@ -167,15 +193,16 @@ fn offer(actions: &[Arc<WorldAction>]) -> ReplyForm {
 }
 
 /// Converts a reply and the result of each of its calls to a turn for the next request.
-fn turn_with_results(said: &Utterance, choice: &mut ActionChoice<'_>, round: u32) -> PromptTurn {
-    let results = choice.take(&said.calls);
-    let uses = said
+fn turn_with_results(reply: &Utterance, choice: &mut ActionChoice<'_>, round: u32) -> PromptTurn {
+    let results = choice.accept(&reply.calls);
+    let uses = reply
         .calls
         .iter()
         .zip(results)
         .enumerate()
         .map(|(number, (call, result))| {
             let mut call = ToolCall::clone(call);
+            // Providers match a result to its call by the id, and a call that was written into the text has none.
             if call.id.is_empty() {
                 call.id = format!("call{round}{number:04}");
             }
@@ -189,12 +216,12 @@ fn turn_with_results(said: &Utterance, choice: &mut ActionChoice<'_>, round: u32
                     format!("{DONE}{}", choice.effects_in_words())
                 }
                 Ok(()) => ACCEPTED.to_owned(),
-                Err(why) => format!("Not done: {why}. {SAY_IT_ANEW}"),
+                Err(reason) => format!("Not done: {reason}. {SAY_IT_ANEW}"),
             };
             ToolUse { call, result }
         });
     PromptTurn {
         uses: uses.collect(),
-        ..PromptTurn::new(TurnRole::Assistant, said.text.clone())
+        ..PromptTurn::new(TurnRole::Assistant, reply.text.clone())
     }
 }

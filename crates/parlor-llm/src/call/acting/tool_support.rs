@@ -21,17 +21,18 @@ pub(crate) struct ToolSupport(Mutex<HashMap<String, (u32, Instant)>>);
 impl ToolSupport {
     pub(crate) fn takes_tools(&self, model: &dyn Model) -> bool {
         let rejections = self.0.lock().get(model.name()).copied();
-        let is_paused =
-            rejections.is_some_and(|(count, at)| count >= REJECTIONS_MAX && at.elapsed() < PAUSE);
+        let is_paused = rejections.is_some_and(|(count, rejected_at)| {
+            count >= REJECTIONS_MAX && rejected_at.elapsed() < PAUSE
+        });
         !is_paused && !model.habits().ignores_tools
     }
 
     /// True if the error says that the model or its server never takes tools, rather than objecting to a certain one.
-    pub(crate) fn is_lacking(error: &ModelError) -> bool {
-        let said = error.provider_said.as_deref().unwrap_or_default();
+    pub(crate) fn is_tool_support_missing(error: &ModelError) -> bool {
+        let message = error.provider_said.as_deref().unwrap_or_default();
         error.kind == ModelFault::BadRequest
-            && LASTING_WORDS.iter().any(|word| said.contains(word))
-            && !said.to_lowercase().contains("schema")
+            && LASTING_WORDS.iter().any(|word| message.contains(word))
+            && !message.to_lowercase().contains("schema")
     }
 
     pub(crate) fn note_success(&self, model: &dyn Model) {
@@ -45,11 +46,11 @@ impl ToolSupport {
         }
 
         let mut models = self.0.lock();
-        let before = models.get(model.name()).map_or(0, |(count, _)| *count);
-        let count = if Self::is_lacking(error) {
+        let earlier_count = models.get(model.name()).map_or(0, |(count, _)| *count);
+        let count = if Self::is_tool_support_missing(error) {
             REJECTIONS_MAX
         } else {
-            REJECTIONS_MAX.min(before + 1)
+            REJECTIONS_MAX.min(earlier_count + 1)
         };
         models.insert(model.name().to_owned(), (count, Instant::now()));
     }

@@ -1,13 +1,12 @@
 //! A model that does not support tools says its line first, and is then asked for its actions as JSON.
 
 use super::choice::ActionChoice;
-use super::marked;
+use super::with_refusal_mark;
 use crate::call::client::ReplyLimit;
 use crate::call::{Call, LineWanted, unfenced};
 use crate::clean::NOTE_BEGINS;
 use crate::model::{CallKind, ModelError, ModelRequest, PromptTurn, Schema, TurnRole};
 use crate::prompt::PromptLimits;
-use parking_lot::Mutex;
 use parlor_model::Utterance;
 use parlor_model::generation::client::{ReplyForm, ToolCall};
 use parlor_world::plot::{NO_WORDS, WorldAction};
@@ -15,7 +14,8 @@ use serde_json::{Value, json};
 use std::sync::Arc;
 
 impl Call<'_> {
-    pub(crate) async fn acting_without_tools(
+    /// Asks for the line, then for its actions. If one of them is refused, the line is asked for again.
+    pub(crate) async fn line_without_tools(
         &self,
         prompt: impl Fn(&PromptLimits) -> ModelRequest + Sync,
         wanted: LineWanted<'_>,
@@ -26,9 +26,9 @@ impl Call<'_> {
             .map(|action| action.description.as_str())
             .collect();
         let abilities = format!("\nWhat you can do now: {}\n", abilities.join(" "));
-        // A call that it writes into its line is left out. The next request asks for all of them.
+        // Any call that the model writes into its line is removed, because the next request asks for all of them.
         let no_tools = ReplyForm::default();
-        let mut said = self
+        let mut line = self
             .line_or_calls(
                 |limits: &PromptLimits| with_note(prompt(limits), &abilities),
                 wanted.unless_values_at_stake(),
@@ -36,8 +36,8 @@ impl Call<'_> {
                 ReplyLimit::Server,
             )
             .await?;
-        if said.text.is_empty() {
-            NO_WORDS.clone_into(&mut said.text);
+        if line.text.is_empty() {
+            NO_WORDS.clone_into(&mut line.text);
         }
 
         let schema = schema_of(actions);
@@ -49,7 +49,7 @@ impl Call<'_> {
             let mut request = prompt(limits);
             request
                 .turns
-                .push(PromptTurn::new(TurnRole::Assistant, said.text.clone()));
+                .push(PromptTurn::new(TurnRole::Assistant, line.text.clone()));
             request
                 .turns
                 .push(PromptTurn::new(TurnRole::User, question.clone()));
@@ -61,12 +61,12 @@ impl Call<'_> {
             request
         };
 
-        let choice = Mutex::new(ActionChoice::new(wanted.prompt));
+        let mut choice = ActionChoice::new(wanted.prompt);
         let answer = self
             .text(request, |reply| {
+                // The first refusal is sent back to the model, which may then correct its calls.
                 choice
-                    .lock()
-                    .take(&calls_in(reply))
+                    .accept(&calls_in(reply))
                     .into_iter()
                     .collect::<Result<(), _>>()
             })
@@ -75,15 +75,14 @@ impl Call<'_> {
             tracing::warn!(%error, "a model has not said what its character does");
         }
 
-        let choice = choice.into_inner();
         choice.report_dropped();
         if !choice.refusals().is_empty() {
-            said = self
+            line = self
                 .corrected_words(&prompt, wanted, &choice)
                 .await
-                .unwrap_or_else(|| marked(said));
+                .unwrap_or_else(|| with_refusal_mark(line));
         }
-        Ok(wanted.release(choice.accompany(said)))
+        Ok(wanted.release(choice.accompany(line)))
     }
 
     /// Asks for the line again, now that it is known which actions have happened.
@@ -111,7 +110,7 @@ impl Call<'_> {
         )
         .await
         .ok()
-        .filter(|said| !said.text.is_empty())
+        .filter(|line| !line.text.is_empty())
     }
 }
 
@@ -144,9 +143,9 @@ fn calls_in(reply: &str) -> Vec<ToolCall> {
     match reply["actions"].as_array() {
         Some(chosen) => chosen
             .iter()
-            .map(|chosen| ToolCall {
-                name: chosen["name"].as_str().unwrap_or_default().to_owned(),
-                arguments: chosen
+            .map(|call| ToolCall {
+                name: call["name"].as_str().unwrap_or_default().to_owned(),
+                arguments: call
                     .get("arguments")
                     .map_or_else(|| "{}".to_owned(), Value::to_string),
                 ..ToolCall::default()

@@ -20,10 +20,12 @@ use parlor_world::Prompt;
 
 /// The lines get at least 1/n of the context.
 const HISTORY_SHARE: usize = 5;
-/// A block of lines has 1/n of what the card leaves. So have the character's life and the examples together, at most.
+/// A block of lines, which is dropped at once, has 1/n of what the card leaves. The character's life and the examples
+/// together have at most as much.
 const BLOCK_SHARE: usize = 3;
-/// If a summary empties the model's cache, it is written only when the history has 1/n of a block left, and its block is
-/// dropped with the next line. The talk is then read again once, and not twice.
+/// For a model whose cache a summary would empty, the summary is written only when the history has 1/n of a block left,
+/// and the block is dropped with the next line. The model then reads the talk again only once, instead of after each of
+/// the two.
 const LATE_NOTICE_SHARE: usize = 4;
 /// Beside a full history, memories get at most 1/n of the context, and at most this many tokens.
 const MEMORY_SHARE: usize = 7;
@@ -38,9 +40,10 @@ pub(super) struct PromptBudget {
     pub(super) examples: usize,
     /// What the lines and the memories share.
     pub(super) shared: usize,
-    /// The most that the lines may take of that.
+    /// The part of `shared` that the lines may take.
     pub(super) history: usize,
     overflow: Option<PersonaOverflow>,
+    /// A client's parts and the lines to answer don't fit.
     is_overfull: bool,
     /// How much more context the required parts need beside the smallest history.
     shortfall: usize,
@@ -68,13 +71,13 @@ impl<'a> ChatLayout<'a> {
             return 0;
         }
 
-        let constant: usize = prompt
+        let constant_lore_tokens: usize = prompt
             .lore
             .iter()
             .filter(|lore| lore.constant)
             .map(|lore| estimate(&lore.text))
             .sum();
-        constant
+        constant_lore_tokens
             .saturating_sub(LoreBudget::within(context, persona).constant_tokens)
             .max(Self::of_required_parts(prompt, limits).budget.shortfall)
     }
@@ -107,7 +110,8 @@ impl<'a> ChatLayout<'a> {
     /// Counts what must be sent, and cuts the persona if that leaves the lines less than their share.
     pub(super) fn fit_required_parts(&mut self) {
         let context = self.context();
-        let least = context / HISTORY_SHARE;
+        let history_min = context / HISTORY_SHARE;
+        // The examples are optional, so the system text is measured without them.
         let examples = std::mem::take(&mut self.texts.examples);
         let system = TURN_TOKENS + estimate(&self.standing_text());
         self.texts.examples = examples;
@@ -115,33 +119,36 @@ impl<'a> ChatLayout<'a> {
         // A client's parts take space from the history, never from the persona.
         let required = system.saturating_sub(self.client.leading_tokens())
             + self.note_tokens()
-            + self.deep_lore_tokens();
-        let over = (required + least).saturating_sub(context);
-        if over > 0 {
+            + self.inserted_lore_tokens();
+        let excess = (required + history_min).saturating_sub(context);
+        if excess > 0 {
             let tokens = estimate(&self.texts.persona);
-            let tokens_max = tokens.saturating_sub(over).max(PERSONA_TOKENS_MIN);
+            let tokens_max = tokens.saturating_sub(excess).max(PERSONA_TOKENS_MIN);
             self.report.persona_cut = tokens > tokens_max;
             self.budget.overflow =
                 (tokens > tokens_max).then_some(PersonaOverflow { tokens, tokens_max });
             self.texts.persona = head(&self.texts.persona, tokens_max).to_owned();
         }
 
-        let available = context.saturating_sub(required).max(least);
-        let of_client = self.client.kept_tokens();
-        let latest = self.latest_tokens();
-        self.budget.beside_card = context.saturating_sub(system).max(least);
-        self.budget.shared = available.saturating_sub(of_client).max(latest);
-        self.budget.is_overfull = of_client + latest > available;
+        let available = context.saturating_sub(required).max(history_min);
+        let client_tokens = self.client.kept_tokens();
+        let lines_to_answer = self.latest_tokens();
+        self.budget.beside_card = context.saturating_sub(system).max(history_min);
+        self.budget.shared = available.saturating_sub(client_tokens).max(lines_to_answer);
+        self.budget.is_overfull = client_tokens + lines_to_answer > available;
 
-        // A long message is no reason to grow, but the results of tools are, because a client can't shorten those.
-        let latest = self.client.first_latest()..self.prompt.memory.len();
-        let rounds: usize = latest.map(|index| self.client.round_tokens(index)).sum();
-        let later = self.inactive_lore_tokens() + self.memory_share();
-        self.budget.shortfall =
-            (required + of_client + rounds + later + least).saturating_sub(context);
+        // The context is not enlarged for a long message, but it is for the results of tools, because a client can't
+        // shorten those.
+        let latest_indices = self.client.first_line_to_answer()..self.prompt.memory.len();
+        let rounds: usize = latest_indices
+            .map(|index| self.client.round_tokens(index))
+            .sum();
+        let future_tokens = self.inactive_lore_tokens() + self.memory_share();
+        self.budget.shortfall = (required + client_tokens + rounds + future_tokens + history_min)
+            .saturating_sub(context);
     }
 
-    fn deep_lore_tokens(&self) -> usize {
+    fn inserted_lore_tokens(&self) -> usize {
         self.moving_lore
             .iter()
             .filter(|lore| matches!(lore.place, LorePlace::Depth(_)))
@@ -157,52 +164,56 @@ impl<'a> ChatLayout<'a> {
             .card
             .as_deref()
             .and_then(|card| card.book());
-        let keyed: usize = book
+        let keyed_tokens: usize = book
             .iter()
             .flat_map(|book| &book.entries)
             .filter(|entry| entry.enabled && !entry.is_constant())
             .map(|entry| estimate(&entry.content))
             .sum();
         let active = self.moving_lore.iter().filter(|lore| !lore.constant);
-        keyed
+        keyed_tokens
             .min(LoreBudget::within(self.context(), 0).tokens)
             .saturating_sub(active.map(|lore| estimate(&lore.text)).sum())
     }
 
     /// Keeps as many of the examples, and as much of the character's life, as their share holds.
     fn fit_life_and_examples(&mut self) {
-        let least = (self.context() / HISTORY_SHARE).max(self.latest_tokens());
-        let available =
-            (self.budget.beside_card / BLOCK_SHARE).min(self.budget.shared.saturating_sub(least));
+        let history_min = (self.context() / HISTORY_SHARE).max(self.latest_tokens());
+        let available = (self.budget.beside_card / BLOCK_SHARE)
+            .min(self.budget.shared.saturating_sub(history_min));
 
-        let mut tokens = 0;
         let examples = &mut self.texts.examples;
-        let fitting = examples.iter().map_while(|text| {
-            tokens += TURN_TOKENS + estimate(text);
-            (tokens <= available).then_some(tokens)
-        });
-        let (count, tokens) = (1..).zip(fitting).last().unwrap_or_default();
+        let mut count = 0;
+        let mut tokens = 0;
+        for example in examples.iter() {
+            let with_example = tokens + TURN_TOKENS + estimate(example);
+            if with_example > available {
+                break;
+            }
+            tokens = with_example;
+            count += 1;
+        }
         self.report.examples_dropped = examples.len() - count;
         examples.truncate(count);
         self.budget.examples = tokens;
 
         self.life = life::text(self.prompt, available - tokens);
-        let life = estimate(&self.life);
-        self.budget.beside_card -= life;
-        self.budget.shared -= life;
+        let life_tokens = estimate(&self.life);
+        self.budget.beside_card -= life_tokens;
+        self.budget.shared -= life_tokens;
     }
 
     /// Drops the examples, and then blocks of the oldest lines, until the other lines fit.
     fn fit_history(&mut self) {
         let lines = &self.prompt.memory;
-        let last = self.costs_from(lines.len().saturating_sub(1)).sum();
-        let least = (self.context() / HISTORY_SHARE)
+        let last_line_tokens = self.costs_from(lines.len().saturating_sub(1)).sum();
+        let history_min = (self.context() / HISTORY_SHARE)
             .max(self.latest_tokens())
-            .max(last);
+            .max(last_line_tokens);
         let shared = self.budget.shared;
         self.budget.history = shared
             .saturating_sub(self.essential_memory_tokens())
-            .max(least.min(shared));
+            .max(history_min.min(shared));
 
         let first = self.chat.memories.history_start;
         let mut costs: Vec<_> = self.costs_from(first).collect();
@@ -210,6 +221,7 @@ impl<'a> ChatLayout<'a> {
         self.lines_out_of_sight = first + dropped;
         self.line_tokens = costs.split_off(dropped);
 
+        // The examples give way before any line does.
         if self.lines_out_of_sight > 0
             || self.tokens_in_sight() + self.budget.examples > self.budget.history
         {
@@ -234,7 +246,7 @@ impl<'a> ChatLayout<'a> {
 
     /// The tokens of the lines that a client wants answered.
     fn latest_tokens(&self) -> usize {
-        self.costs_from(self.client.first_latest()).sum()
+        self.costs_from(self.client.first_line_to_answer()).sum()
     }
 
     /// Counts the tokens of each line, from the one with this index on.
@@ -244,7 +256,7 @@ impl<'a> ChatLayout<'a> {
             .iter()
             .enumerate()
             .skip(first)
-            .map(|(index, line)| self.cost(index, line))
+            .map(|(index, line)| self.line_cost(index, line))
     }
 
     /// The tokens of the lines that fit.

@@ -7,6 +7,7 @@ use parlor_model::Name;
 use parlor_world::Prompt;
 use std::collections::HashSet;
 
+/// The headings and marks in this prompt that the cleaner has to remove if the model copies them.
 pub(crate) fn marks_of(prompt: &Prompt, is_small_model: bool) -> PromptMarks {
     let Some(chat) = &prompt.chat else {
         return PromptMarks::default();
@@ -30,11 +31,12 @@ pub(crate) fn marks_of(prompt: &Prompt, is_small_model: bool) -> PromptMarks {
         .chain(&prompt.present)
         .map(Name::as_str)
         .collect();
+    // Lines have marks only in a talk with more than two speakers.
     if names.len() > 2 {
-        marks = marks.at_table(names);
+        marks = marks.with_names_in_room(names);
     }
     if is_small_model {
-        marks = marks.of_small_model(prompt.is_roleplay());
+        marks = marks.for_small_model(prompt.is_roleplay());
     }
     marks
 }

@@ -67,8 +67,10 @@ impl ChatLayout<'_> {
 
     pub(super) fn group_of(&self, line: &RecalledLine) -> MemoryGroup {
         let calendar = &self.chat.calendar;
-        let is_undated =
-            calendar.is_of_one_talk || calendar.begins_undated && calendar.period_at(line.at) == 0;
+        // The story's dates don't apply to another talk if they belong to this talk alone, or if the line is older than
+        // they are.
+        let is_undated = calendar.is_of_one_talk
+            || (calendar.begins_undated && calendar.period_at(line.at) == 0);
         MemoryGroup {
             day: (line.is_from_here || !is_undated).then(|| self.day_of(line.at)),
             is_from_here: line.is_from_here,

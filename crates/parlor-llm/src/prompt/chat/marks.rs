@@ -17,13 +17,13 @@ impl ChatLayout<'_> {
         let Some(mark) = self.chat.marks.get(&index) else {
             return String::new();
         };
-        match (
-            self.prompt.memory[index].from == self.prompt.speaker.name,
-            &mark.missed_by[..],
-        ) {
-            (false, _) => format!("({}) ", wording(mark)),
-            (true, []) => String::new(),
-            (true, _) => format!("({}: your next line)", wording(mark)),
+        let is_own_line = self.prompt.memory[index].from == self.prompt.speaker.name;
+        if !is_own_line {
+            format!("({}) ", wording(mark))
+        } else if mark.missed_by.is_empty() {
+            String::new()
+        } else {
+            format!("({}: your next line)", wording(mark))
         }
     }
 
@@ -53,9 +53,10 @@ impl ChatLayout<'_> {
             .collect();
 
         if let Some(change) = self.date_change_before(index) {
+            // The change of date goes after the events that still belong to the old day.
             let new_day = self.chat.times.get(&index).map(|at| self.day_of(*at));
-            let place = events.partition_point(|event| Some(self.day_of(event.at)) < new_day);
-            rows.insert(place, change);
+            let position = events.partition_point(|event| Some(self.day_of(event.at)) < new_day);
+            rows.insert(position, change);
         }
         (!rows.is_empty()).then(|| format!("{NOTE_BEGINS} {}]", rows.join("\n")))
     }
@@ -77,15 +78,16 @@ impl ChatLayout<'_> {
             .narration
             .get(&index)
             .map_or(&[][..], Vec::as_slice);
+        // Count from the latest event backwards, to find the first one that no longer fits.
         let mut tokens = 0;
         let too_early = events.iter().rposition(|event| {
             tokens += LABEL_TOKENS + estimate(&event.text);
             tokens > self.limits.context_tokens_max as usize / NARRATION_SHARE
         });
-        &events[too_early.map_or(0, |place| place + 1)..]
+        &events[too_early.map_or(0, |position| position + 1)..]
     }
 
-    /// `None` if the prompt holds no secret.
+    /// Tells the model from whom whispers must be kept. `None` if the prompt holds no secret.
     pub(super) fn secrecy_rule(&self) -> Option<String> {
         let others: BTreeSet<_> = self
             .chat
@@ -105,6 +107,7 @@ impl ChatLayout<'_> {
     }
 }
 
+/// The words of a mark: to whom a line was whispered, or else who has missed it.
 pub(super) fn wording(mark: &HearingMark) -> String {
     match &mark.whispered_to[..] {
         [] => format!("{NOT_HEARD_BY} {}", listed(&mark.missed_by)),

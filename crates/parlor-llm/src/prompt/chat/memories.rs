@@ -24,16 +24,18 @@ const RELEVANT_TOKENS_MIN: usize = 650;
 const QUESTION_TOKENS: usize = 3_000;
 /// If this many of the best matches are too long for the usual budget, they get that of a question.
 const BEST_MATCHES: usize = 3;
-/// A remark brings back no further line of its own talk once those have this many tokens.
+/// For a line that asks nothing, older lines of the same talk are recalled only until they have this many tokens.
 const REMARK_TOKENS_FROM_HERE: usize = 150;
 /// Tokens for a recalled line's speaker and date.
 const ROW_TOKENS: usize = 16;
-/// The system text leaves the history this percentage of what the card leaves, then the next, and at last all of it.
+/// The space that the system text leaves to a growing history, in percent of what the card leaves. After the last step,
+/// the history may have all of it.
 const HISTORY_STEPS: [usize; 2] = [8, 42];
-/// By default, memories fill the system text and greeting of a talk up to this size. Beside a long card they keep the
-/// second number of tokens, or the third if the person has only said hello.
+/// By default, memories are added until the system text and the greeting of a talk have this size.
 const MODEST_FIRST_PROMPT_TOKENS: usize = 3_700;
+/// What memories keep even beside a long card.
 const MODEST_MEMORY_TOKENS_MIN: usize = 1_800;
+/// What they keep beside a long card if the person has only said hello.
 const HELLO_MEMORY_TOKENS_MIN: usize = 300;
 /// Tokens for the headings and today's date.
 const HEADINGS_TOKENS: usize = 40;
@@ -61,8 +63,8 @@ fn tokens_of<'a>(lines: impl IntoIterator<Item = &'a RecalledLine>) -> usize {
         .sum()
 }
 
-/// Removes the lines of this talk but the best, which is all that a remark needs beside the summary. `lines` are ordered best
-/// first.
+/// Keeps only the best few of the lines from this talk, which is all that a remark needs beside the summary. Lines from
+/// other talks all stay. `lines` are ordered best first.
 fn keep_best_from_here(lines: &mut Vec<&RecalledLine>) {
     let mut tokens = 0;
     lines.retain(|line| {
@@ -92,9 +94,10 @@ impl<'a> DatedLines<'a> {
 
     /// Adds lines in order, and stops at the first that doesn't fit in `budget`. Returns false if it stopped early.
     fn fill(&mut self, lines: impl IntoIterator<Item = &'a RecalledLine>, budget: usize) -> bool {
-        let told = self.layout.narration_from(self.layout.lines_out_of_sight);
+        let narration_in_history = self.layout.narration_from(self.layout.lines_out_of_sight);
         for line in lines {
-            if line.is_narration && line.is_from_here && told.contains(&&line.text) {
+            if line.is_narration && line.is_from_here && narration_in_history.contains(&&line.text)
+            {
                 continue;
             }
 
@@ -123,10 +126,10 @@ impl<'a> DatedLines<'a> {
         let mut row = match &line.source {
             _ if line.is_narration => format!("This happened: \"{words}\""),
             MemorySource::Own => match &line.other_persona {
-                Some(name) => format!("You said to {} \"{words}\"", layout.called(name)),
+                Some(name) => format!("You said to {} \"{words}\"", layout.display_name(name)),
                 None => format!("You said \"{words}\""),
             },
-            MemorySource::Heard(name) => format!("{} said \"{words}\"", layout.called(name)),
+            MemorySource::Heard(name) => format!("{} said \"{words}\"", layout.display_name(name)),
             MemorySource::Notebook if layout.chat.memories.has_personas => {
                 format!("You were left the note \"{words}\"")
             }
@@ -157,6 +160,7 @@ impl<'a> DatedLines<'a> {
 
         let mut text = title.to_owned();
         for (day, mut rows) in days {
+            // The sort is stable, so the reversal decides the order of lines with the same time.
             rows.reverse();
             rows.sort_by_key(|(line, _)| line.at);
             text = text + "\n" + &self.layout.heading_of(day);
@@ -167,7 +171,8 @@ impl<'a> DatedLines<'a> {
 }
 
 impl ChatLayout<'_> {
-    /// Memories are chosen for at least their share, because the lines yield to some of them.
+    /// How much the caller should recall. It is never less than the memories' share, even beside a full history,
+    /// because the lines yield to some memories.
     pub(crate) fn memory_budget(&self) -> MemoryBudget {
         let share = self.memory_share().saturating_sub(HEADINGS_TOKENS);
         let tokens = self.budget_beside(self.tokens_in_sight()).max(share);
@@ -198,7 +203,7 @@ impl ChatLayout<'_> {
 
     /// The tokens of the best matches for a question, up to half of the memories' share. A remark has none.
     fn evidence_tokens(&self) -> usize {
-        if !self.is_asked() {
+        if !self.is_question() {
             return 0;
         }
         tokens_of(self.chat.memories.relevant.iter().take(BEST_MATCHES))
@@ -227,7 +232,7 @@ impl ChatLayout<'_> {
         if !self.has_default_memory_limit() || self.is_first_answer() {
             return budget;
         }
-        let extra = self.question_tokens() - self.usual_tokens();
+        let extra = self.question_tokens() - self.usual_relevant_tokens();
         self.free_beside(history).min(budget + extra)
     }
 
@@ -246,20 +251,24 @@ impl ChatLayout<'_> {
                 .map_or(usize::MAX, |tokens| tokens as usize);
         }
 
-        let card = self.context() - self.budget.beside_card + self.budget.examples;
+        let card_tokens = self.context() - self.budget.beside_card + self.budget.examples;
         let greeting = self
             .prompt
             .memory
             .first()
             .filter(|line| line.from == self.prompt.speaker.name);
+        let greeting_tokens = greeting.map_or(0, |line| self.line_cost(0, line));
+        let tokens_min = if self.prompt.has_heard_only_hello() {
+            HELLO_MEMORY_TOKENS_MIN
+        } else {
+            MODEST_MEMORY_TOKENS_MIN
+        };
         MODEST_FIRST_PROMPT_TOKENS
-            .saturating_sub(card + greeting.map_or(0, |line| self.cost(0, line)))
-            .max(match self.prompt.has_heard_only_hello() {
-                true => HELLO_MEMORY_TOKENS_MIN,
-                false => MODEST_MEMORY_TOKENS_MIN,
-            })
+            .saturating_sub(card_tokens + greeting_tokens)
+            .max(tokens_min)
     }
 
+    /// True if the others have said at most one line so far.
     fn is_first_answer(&self) -> bool {
         self.prompt
             .memory
@@ -269,21 +278,23 @@ impl ChatLayout<'_> {
             .is_none()
     }
 
-    pub(super) fn is_asked(&self) -> bool {
+    /// True if the line to answer asks something.
+    pub(super) fn is_question(&self) -> bool {
         self.prompt
             .heard()
             .is_some_and(|line| asks_something(&line.text))
     }
 
-    fn usual_tokens(&self) -> usize {
+    fn usual_relevant_tokens(&self) -> usize {
         RELEVANT_TOKENS_MIN.max(self.limits.context_tokens_max as usize / RELEVANT_SHARE)
     }
 
-    /// The most tokens that the relevant lines may take. Nothing is cached before a talk's first answer, so the system
-    /// text can then give way to them.
+    /// The most tokens that the relevant lines may take. Space for a question is kept free even while none is asked, so
+    /// that the cached system text needn't change. A talk's first answer is the exception, because nothing is cached
+    /// before it.
     fn question_tokens(&self) -> usize {
-        let usual = self.usual_tokens();
-        if self.is_first_answer() && !self.is_asked() {
+        let usual = self.usual_relevant_tokens();
+        if self.is_first_answer() && !self.is_question() {
             return usual;
         }
         usual.max(QUESTION_TOKENS)
@@ -291,18 +302,20 @@ impl ChatLayout<'_> {
 
     /// The tokens that the note gives to `lines`, which are ordered best first.
     fn relevant_tokens(&self, lines: &[&RecalledLine]) -> usize {
-        if self.is_asked() {
+        if self.is_question() {
             return self.question_tokens();
         }
         let best = tokens_of(lines.iter().copied().take(BEST_MATCHES));
-        best.clamp(self.usual_tokens(), self.question_tokens())
+        best.clamp(self.usual_relevant_tokens(), self.question_tokens())
     }
 
     /// Returns the tokens that the system text has for remembered lines, next to a summary of this many tokens. They don't
     /// depend on the parts that change from line to line.
-    fn standing_budget(&self, summary: usize) -> usize {
+    fn standing_budget(&self, summary_tokens: usize) -> usize {
         let used = self.tokens_in_sight();
         let budget = self.budget.beside_card.saturating_sub(self.budget.examples);
+        // The space that is kept for the history: the first step that holds it, or everything once lines have been
+        // dropped.
         let step = HISTORY_STEPS
             .into_iter()
             .map(|percent| budget * percent / 100)
@@ -312,17 +325,19 @@ impl ChatLayout<'_> {
             .min(self.question_budget_beside(0))
             .saturating_sub(self.question_tokens() + SUMMARY_TOKENS_USUAL + TURN_TOKENS);
         let share = self.memory_share().saturating_sub(HEADINGS_TOKENS);
-        spare.max((share / 2).saturating_sub(summary))
+        spare.max((share / 2).saturating_sub(summary_tokens))
     }
 
-    pub(super) fn called(&self, name: &str) -> String {
+    /// What a speaker of a remembered line is called.
+    pub(super) fn display_name(&self, name: &str) -> String {
         match name {
-            NAMELESS if self.prompt.to == [NAMELESS] => self.whom(),
+            NAMELESS if self.prompt.to == [NAMELESS] => self.addressee(),
             NAMELESS => "somebody else".to_owned(),
             name => data::name(name),
         }
     }
 
+    /// Chooses the memories that fit, and formats them for the system text and the note.
     pub(crate) fn memories(&self) -> FittedMemories {
         let memories = &self.chat.memories;
         let summary = self.summary();
@@ -330,59 +345,13 @@ impl ChatLayout<'_> {
         let mut dropped = self.prompt.recalled.len() - recalled.len();
         let (conversations, meanwhile) = self.witnessed();
         let recollections = [recalled, meanwhile].concat();
-        let taken = estimate(&summary)
+        let taken_tokens = estimate(&summary)
             + estimate(&conversations)
             + recollections
                 .iter()
                 .map(|part| estimate(part) + 1)
                 .sum::<usize>();
-        let left = self
-            .budget_beside(self.tokens_in_sight())
-            .saturating_sub(taken);
-
-        let mut standing = DatedLines::new(self);
-        let mut relevant = DatedLines::new(self);
-        let may_fit = memories
-            .whole
-            .iter()
-            .map(|line| estimate(&line.text))
-            .sum::<usize>()
-            <= left;
-        let is_whole =
-            !memories.whole.is_empty() && may_fit && standing.fill(&memories.whole, left);
-        if !is_whole {
-            standing = DatedLines::new(self);
-            // After a busy day of the character's own, the standing lines would leave a question no evidence.
-            let reserved = match self.evidence_tokens() {
-                0 => 0,
-                evidence => evidence + HEADINGS_TOKENS,
-            };
-            let standing_budget = self
-                .standing_budget(estimate(&summary))
-                .min(left.saturating_sub(reserved));
-            standing.fill(&memories.standing, standing_budget);
-
-            // A long line may appear twice, because a different part of it may be relevant.
-            let mut placed: HashSet<_> = standing
-                .lines()
-                .map(|line| (line.key, &line.text))
-                .collect();
-            let mut others: Vec<_> = memories
-                .relevant
-                .iter()
-                .chain(&memories.standing)
-                .filter(|line| placed.insert((line.key, &line.text)))
-                .collect();
-            if !self.is_asked() {
-                keep_best_from_here(&mut others);
-            }
-
-            let free = self
-                .question_budget_beside(self.tokens_in_sight())
-                .saturating_sub(taken + standing.tokens);
-            let tokens = self.relevant_tokens(&others).min(free);
-            relevant.fill(others, tokens);
-        }
+        let (standing, relevant) = self.fit_remembered_lines(taken_tokens, estimate(&summary));
 
         let in_sight: HashSet<_> = standing
             .lines()
@@ -414,25 +383,84 @@ impl ChatLayout<'_> {
         }
     }
 
+    /// Returns the remembered lines for the system text, and those for the note. Other memories have `taken_tokens`
+    /// already, of which `summary_tokens` are the summary's.
+    fn fit_remembered_lines(
+        &self,
+        taken_tokens: usize,
+        summary_tokens: usize,
+    ) -> (DatedLines<'_>, DatedLines<'_>) {
+        let memories = &self.chat.memories;
+        let left = self
+            .budget_beside(self.tokens_in_sight())
+            .saturating_sub(taken_tokens);
+        let mut relevant = DatedLines::new(self);
+
+        // If the whole past fits, nothing has to be chosen. The sum is a quick test that saves formatting a long past.
+        let whole_tokens: usize = memories.whole.iter().map(|line| estimate(&line.text)).sum();
+        if !memories.whole.is_empty() && whole_tokens <= left {
+            let mut whole = DatedLines::new(self);
+            if whole.fill(&memories.whole, left) {
+                return (whole, relevant);
+            }
+        }
+
+        // Space is reserved for a question's evidence, or the standing lines could take all that the character's own
+        // life has left.
+        let reserved = match self.evidence_tokens() {
+            0 => 0,
+            evidence => evidence + HEADINGS_TOKENS,
+        };
+        let standing_budget = self
+            .standing_budget(summary_tokens)
+            .min(left.saturating_sub(reserved));
+        let mut standing = DatedLines::new(self);
+        standing.fill(&memories.standing, standing_budget);
+
+        // The text is part of the key, because a different part of a long line may be relevant.
+        let mut placed: HashSet<_> = standing
+            .lines()
+            .map(|line| (line.key, &line.text))
+            .collect();
+        let mut others: Vec<_> = memories
+            .relevant
+            .iter()
+            .chain(&memories.standing)
+            .filter(|line| placed.insert((line.key, &line.text)))
+            .collect();
+        if !self.is_question() {
+            keep_best_from_here(&mut others);
+        }
+
+        let free = self
+            .question_budget_beside(self.tokens_in_sight())
+            .saturating_sub(taken_tokens + standing.tokens);
+        let tokens = self.relevant_tokens(&others).min(free);
+        relevant.fill(others, tokens);
+        (standing, relevant)
+    }
+
     fn remembered_person(&self) -> String {
         match &self.chat.memories.person {
-            Some(name) => self.called(name),
-            None => self.whom(),
+            Some(name) => self.display_name(name),
+            None => self.addressee(),
         }
     }
 
-    /// The summary changes more often than the remembered lines, so it comes after them.
+    /// The summary of the person, with its heading. It changes more often than the remembered lines, so it comes after
+    /// them.
     fn summary(&self) -> String {
         let memories = &self.chat.memories;
-        let summary = data::noted(&memories.summary, &self.names);
+        let summary = data::summary(&memories.summary, &self.names);
         let summary = head(&summary, SUMMARY_TOKENS_MAX.min(self.memory_share() / 2));
         if summary.is_empty() {
             return String::new();
         }
 
-        let subject = match memories.has_personas {
-            true => "the people you have met".to_owned(),
-            false => self.remembered_person(),
+        let subject = if memories.has_personas {
+            "the people you have met".to_owned()
+        } else {
+            self.remembered_person()
         };
         let mark = match &memories.other_characters[..] {
             [] => String::new(),

@@ -19,7 +19,8 @@ const FACTS_SHARE: usize = 5;
 /// How much is quoted of a line to answer that is not the last one.
 const ANSWERED_TOKENS_MAX: usize = 30;
 
-/// The note is part of the person's turn, and lore may contain questions in their name.
+/// Lore needs this heading, because the note is part of the person's turn, and lore may hold questions that seem to be
+/// theirs.
 const LORE_HEADING: &str = "Background, which nobody has said in this chat:";
 const UNSHARED_RULE: &str =
     "Some earlier lines are not shown, because not everybody here heard them. Don't make them up.";
@@ -34,7 +35,7 @@ impl ChatLayout<'_> {
         facts::standing_rows(self.prompt, &self.names, self.facts_tokens_max())
     }
 
-    /// The other facts, without the narration that a history which begins with the line `first` has in its place.
+    /// The facts for the note. They leave out the narration that the history already has, from the line `first` on.
     fn facts(&self, first: usize) -> Vec<String> {
         let standing = self.standing_facts();
         let elsewhere = FactsElsewhere {
@@ -77,12 +78,13 @@ impl ChatLayout<'_> {
         (!parts.is_empty()).then(|| format!("{NOTE_BEGINS} {}]", parts.join("\n")))
     }
 
+    /// The parts of the note in their order, each with its kind. `memories` are those that change from line to line.
     pub(super) fn note_parts(
         &self,
         memories: Vec<(PromptPartKind, String)>,
     ) -> Vec<(PromptPartKind, String)> {
         let prompt = self.prompt;
-        let whom = self.whom();
+        let addressee = self.addressee();
 
         let mut parts = Vec::new();
         let lore: String = self
@@ -101,11 +103,12 @@ impl ChatLayout<'_> {
         }
 
         let mood = prompt.mood.and_then(words::mood).map(str::to_owned);
-        // A model returns the kindness that it sees in the lines. It has to be told only to bear a grudge, or what a game has set.
+        // A model returns the kindness that it sees in the lines by itself. So it is told only about a bad bond, or
+        // about one that a game has set.
         let bond = prompt
             .bond
             .filter(|bond| *bond < 0.0 || self.chat.has_standing)
-            .and_then(|bond| words::bond(bond, &whom));
+            .and_then(|bond| words::bond(bond, &addressee));
         parts.extend(mood.into_iter().chain(bond).map(situation));
         parts.extend(self.later_quarrels().into_iter().map(situation));
         if self.chat.lacks_unshared {
@@ -116,7 +119,7 @@ impl ChatLayout<'_> {
             parts.extend(self.cue().map(situation));
         }
         if self.chat.is_whisper {
-            parts.push(situation(format!("You whisper your reply to {whom}.")));
+            parts.push(situation(format!("You whisper your reply to {addressee}.")));
         }
 
         let mut closing = Vec::new();
@@ -125,10 +128,11 @@ impl ChatLayout<'_> {
                 .map(|note| (PromptPartKind::AuthorsNote, note)),
         );
         closing.extend(self.reply_direction().map(situation));
-        closing.extend(crisis::rule(prompt, &whom).map(situation));
+        closing.extend(crisis::rule(prompt, &addressee).map(situation));
         closing.extend(self.client.form_rule().map(situation));
 
-        // Parlor's own reminder is in the system text, and is no reason for a note. But it keeps a model from imitating one.
+        // Parlor's own reminder is in the system text already, so it alone is no reason for a note. But if there is a
+        // note, the reminder is repeated in it, which keeps the model from imitating the note.
         let reminder = self.reminder();
         let has_note = !(parts.is_empty() && closing.is_empty());
         if !self.is_for_program() && (has_note || reminder != self.own_reminder()) {
@@ -143,7 +147,8 @@ impl ChatLayout<'_> {
         self.prompt.form().is_some_and(ReplyForm::needs_model)
     }
 
-    /// A client that sends its own conversation may have its own idea of the date, so none is added for it.
+    /// The sentence that states today's date. A client that sends its own conversation may have its own idea of the
+    /// date, so it gets none.
     pub(super) fn today(&self) -> Option<String> {
         if self.prompt.client().is_some() {
             return None;
@@ -163,42 +168,49 @@ impl ChatLayout<'_> {
 
     /// Parlor's own rule on style and length.
     fn own_reminder(&self) -> String {
-        let me = &self.me;
+        let speaker = &self.speaker_name;
         if self.client.has_closing_instruction() {
-            // It may ask for something else, such as the person's next line.
+            // The client's instruction may ask for something else, such as the person's next line.
             String::new()
         } else if self.prompt.is_roleplay() {
-            format!("Reply as {me}.")
+            format!("Reply as {speaker}.")
         } else if self.chat.reply_length != ReplyLength::Auto {
-            format!("Reply as {me}, in spoken words, unless you are asked for more.")
+            format!("Reply as {speaker}, in spoken words, unless you are asked for more.")
         } else {
-            format!("Reply as {me}, briefly and in spoken words, unless you are asked for more.")
+            format!(
+                "Reply as {speaker}, briefly and in spoken words, unless you are asked for more."
+            )
         }
     }
 
     /// The reminder for the system text. It is empty if the note has other rules on style, which come with their own.
     pub(super) fn standing_reminder(&self) -> String {
-        let own = self.own_reminder();
-        if self.is_for_program() || self.reminder() != own {
+        let own_reminder = self.own_reminder();
+        if self.is_for_program() || self.reminder() != own_reminder {
             return String::new();
         }
-        own
+        own_reminder
     }
 
     /// The rules on style and length. Each overrides those before it: Parlor's own, the card's closing instruction, and
     /// the length that was chosen for the talk.
     fn reminder(&self) -> String {
-        let own = self.own_reminder();
-        let authors = self
+        let own_reminder = self.own_reminder();
+        let card_instruction = self
             .prompt
             .speaker
             .card
             .as_ref()
-            .and_then(|card| card.after(&self.prompt.macro_values(), &own));
-        let mut rules = match authors.map(|text| authored::text(self.prompt, &text)) {
-            Some(authors) if self.prompt.is_roleplay() || authors.contains(&own) => vec![authors],
-            Some(authors) => vec![own, authors],
-            None => vec![own],
+            .and_then(|card| card.after(&self.prompt.macro_values(), &own_reminder));
+        let mut rules = match card_instruction.map(|text| authored::text(self.prompt, &text)) {
+            // The card's instruction stands alone in role-play, or if it has embedded Parlor's own.
+            Some(card_instruction)
+                if self.prompt.is_roleplay() || card_instruction.contains(&own_reminder) =>
+            {
+                vec![card_instruction]
+            }
+            Some(card_instruction) => vec![own_reminder, card_instruction],
+            None => vec![own_reminder],
         };
         rules.extend(length_rule(self.chat.reply_length).map(str::to_owned));
         rules.join("\n")
@@ -225,8 +237,8 @@ impl ChatLayout<'_> {
         ))
     }
 
-    /// People can see their own texts in a prompt even if they may not read the card, so their macros can't quote it, or
-    /// read a hidden value.
+    /// The macros for texts that people have written. They can't quote the card or read a hidden value, because people
+    /// can see their own texts in a prompt even if they may not read the card.
     fn macros_for_people(&self) -> MacroValues {
         let mut macros = MacroValues {
             shared: None,
@@ -253,7 +265,7 @@ impl ChatLayout<'_> {
 
     /// Says what to answer, unless that is simply the last line.
     fn cue(&self) -> Option<String> {
-        let whom = self.whom();
+        let addressee = self.addressee();
         if let Some(event) = self.prompt.event() {
             let event = data::quoted(event, &self.names);
             return Some(format!("This has just happened: \"{event}\" React to it."));
@@ -264,11 +276,11 @@ impl ChatLayout<'_> {
             ChatTask::CheckIn(reason) => {
                 let reason = data::quoted(reason, &self.names);
                 Some(format!(
-                    "Some time has passed, and now you write to {whom} first. They have asked for it: \"{reason}\""
+                    "Some time has passed, and now you write to {addressee} first. They have asked for it: \"{reason}\""
                 ))
             }
             ChatTask::Welcome => Some(format!(
-                "You notice that {whom} has just joined you. Greet them in one or two sentences, and draw them in."
+                "You notice that {addressee} has just joined you. Greet them in one or two sentences, and draw them in."
             )),
             // Having the model repeat the last word is the only way to tell whether the reply stopped inside that word.
             ChatTask::Continue if last.is_some_and(stops_at_word) => Some(
@@ -282,7 +294,7 @@ impl ChatLayout<'_> {
             ChatTask::Answer if self.chat.answered.is_some() => self.cue_for_earlier_line(),
             ChatTask::Answer if last.is_some_and(|line| line.from == self.prompt.speaker.name) => Some("Go on.".to_owned()),
             ChatTask::Answer if last.is_some_and(|line| self.prompt.to.contains(&line.from)) => None,
-            ChatTask::Answer => (self.prompt.present.len() > 2).then(|| format!("You talk to {whom}.")),
+            ChatTask::Answer => (self.prompt.present.len() > 2).then(|| format!("You talk to {addressee}.")),
         }
     }
 }

@@ -78,7 +78,7 @@ impl<'a> ChatLayout<'a> {
         parts.push((PromptPartKind::Story, self.story()));
         parts.extend(self.note_parts(memories.changing));
 
-        let (sent, _) = self.history(first);
+        let (sent_turns, _) = self.history(first);
 
         // Lore between the lines belongs to the card, so it is taken out before the conversation is written.
         for lore in std::mem::take(&mut self.moving_lore) {
@@ -92,9 +92,12 @@ impl<'a> ChatLayout<'a> {
 
         let (mut turns, _) = self.history(first);
 
-        // A filler is put before a greeting only if no lore stands there.
+        // Without the lore, the history may get an opening turn before its greeting that the real prompt doesn't have.
         let begins_with_unsent_filler = turns.first().is_some_and(|turn| {
-            turn.name.is_none() && !sent.iter().any(|sent| sent.text.contains(&turn.text))
+            turn.name.is_none()
+                && !sent_turns
+                    .iter()
+                    .any(|sent_turn| sent_turn.text.contains(&turn.text))
         });
         if begins_with_unsent_filler {
             turns.remove(0);

@@ -15,9 +15,9 @@ use std::ops::Range;
 /// Token limit for one remembered line.
 const LINE_TOKENS_MAX: usize = 80;
 
-/// With a local model, what was witnessed fills the system text only up to this size. It gets at least the second number
-/// of tokens.
+/// With a local model, what was witnessed fills the system text only up to this size.
 const LOCAL_FILLED_SYSTEM_TOKENS: usize = 960;
+/// What was witnessed gets this many tokens even if the system text is full.
 const WITNESSED_TOKENS_MIN: usize = 200;
 /// Token limit for what was witnessed in the note, which is never cached.
 const MEANWHILE_TOKENS_MAX: usize = 500;
@@ -30,6 +30,7 @@ const MEANWHILE_TITLE: &str =
 impl ChatLayout<'_> {
     /// Formats the lines that the person's words have reminded the character of.
     pub(super) fn recollections(&self) -> Vec<String> {
+        // In a session, these share the memories' space with what is remembered of the person.
         let mut budget = self.memory_share() / if self.chat.in_session { 3 } else { 1 };
         self.prompt
             .recalled
@@ -55,7 +56,8 @@ impl ChatLayout<'_> {
             .iter()
             .filter(|grudge| self.is_earlier(grudge))
             .collect();
-        // Their usual order changes with every new insult.
+        // They are sorted by their cause, because their usual order changes with every new insult, which would empty
+        // the cache.
         earlier.sort_by_key(|grudge| Reverse(grudge.cause.created_at));
         quarrels::described(earlier, self.prompt, &self.names, self.chat.resumed_at)
     }
@@ -81,27 +83,31 @@ impl ChatLayout<'_> {
             .is_none_or(|at| grudge.cause.created_at <= at)
     }
 
-    /// What the character has witnessed, and its mood: the text that ends the system text before the memories, and the parts for the note.
-    /// The former has only what came before the talk was resumed, so that it stays the same while the world goes on.
+    /// What the character has witnessed, and its mood. Returns the text for the system text and the parts for the note.
+    /// The system text has only what came before the talk was resumed, so that it stays the same while the world goes
+    /// on.
     pub(super) fn witnessed(&self) -> (String, Vec<String>) {
-        let all = &self.chat.witnessed.experiences;
-        let since = all.partition_point(|experience| Some(experience.at) > self.chat.resumed_at);
+        let experiences = &self.chat.witnessed.experiences;
+        // The experiences are newest first, so those since the talk was resumed are at the front.
+        let recent_count =
+            experiences.partition_point(|experience| Some(experience.at) > self.chat.resumed_at);
         let share = self.memory_share() / 4;
 
-        let system = self.context() - self.budget.beside_card;
-        let filled = match self.limits.is_local {
-            true => LOCAL_FILLED_SYSTEM_TOKENS,
-            false => filled_tokens_max(self.limits),
+        let system_tokens = self.context() - self.budget.beside_card;
+        let filled = if self.limits.is_local {
+            LOCAL_FILLED_SYSTEM_TOKENS
+        } else {
+            filled_tokens_max(self.limits)
         };
         let budget = filled
-            .saturating_sub(system)
+            .saturating_sub(system_tokens)
             .max(WITNESSED_TOKENS_MIN)
             .min(2 * share);
         let standing = self
             .witnessed_format(WITNESSED_TITLE, self.chat.resumed_at)
-            .fit(since..all.len(), budget);
+            .fit(recent_count..experiences.len(), budget);
 
-        let note = self.witnessed_note(since..since + standing.count, share);
+        let note = self.witnessed_note(recent_count..recent_count + standing.count, share);
         let mood = self.chat.companion_mood.and_then(words::companion_mood);
         let text = [standing.text.as_str(), mood.unwrap_or_default()]
             .into_iter()
@@ -116,21 +122,26 @@ impl ChatLayout<'_> {
     /// line, so it gets none for a mere remark.
     fn witnessed_note(&self, standing: Range<usize>, share: usize) -> Vec<String> {
         let named = &self.chat.named;
-        let is_remark = named.is_empty() && !self.is_asked();
-        if self.prompt.is_gentle() || is_remark && self.limits.caches_one_prompt {
+        let is_remark = named.is_empty() && !self.is_question();
+        if self.prompt.is_gentle() || (is_remark && self.limits.caches_one_prompt) {
             return Vec::new();
         }
 
-        let all = &self.chat.witnessed.experiences;
-        let since = 0..standing.start;
-        let with_named = since
+        let experiences = &self.chat.witnessed.experiences;
+        let recent = 0..standing.start;
+        let with_named = recent
             .clone()
-            .chain(standing.end..all.len())
-            .filter(|index| all[*index].others.iter().any(|name| named.contains(name)));
+            .chain(standing.end..experiences.len())
+            .filter(|index| {
+                experiences[*index]
+                    .others
+                    .iter()
+                    .any(|name| named.contains(name))
+            });
         let wanted = relevant(&self.chat.witnessed, standing)
             .into_iter()
             .chain(with_named)
-            .chain(since);
+            .chain(recent);
         let meanwhile = self
             .witnessed_format(MEANWHILE_TITLE, self.prompt.at)
             .fit(wanted, share.min(MEANWHILE_TOKENS_MAX));
@@ -152,31 +163,41 @@ impl ChatLayout<'_> {
             names: &self.names,
             witnessed: &self.chat.witnessed,
             title,
-            // A story with its own date gets no figure.
-            now: now.filter(|_| *self.chat.calendar.today() == StoryDate::Real),
+            now: self.if_real_time(now),
         }
     }
 
     fn speaker_and_words(&self, line: &PromptLine) -> (String, String) {
-        let who = match line.from == self.prompt.speaker.name {
-            true => "you".to_owned(),
-            false => self.called(&line.from),
+        let who = if line.from == self.prompt.speaker.name {
+            "you".to_owned()
+        } else {
+            self.display_name(&line.from)
         };
         let words = data::quoted(&line.text, &self.names);
         (who, head(&words, LINE_TOKENS_MAX).to_owned())
     }
 
-    /// How long before `now` something was said. A story with its own date gets no figure.
+    /// Returns `now` unless the story has a date of its own. Real ages, such as "3 days ago", would contradict that
+    /// date.
+    fn if_real_time(&self, now: Option<DateTime<Utc>>) -> Option<DateTime<Utc>> {
+        if *self.chat.calendar.today() == StoryDate::Real {
+            now
+        } else {
+            None
+        }
+    }
+
+    /// How long before `now` something was said, or just "earlier".
     fn when(&self, at: DateTime<Utc>, now: Option<DateTime<Utc>>) -> String {
-        now.filter(|_| *self.chat.calendar.today() == StoryDate::Real)
+        self.if_real_time(now)
             .map(|now| words::ago(at, now))
             .filter(|ago| ago != words::JUST_NOW)
             .unwrap_or_else(|| "earlier".to_owned())
     }
 }
 
-fn whereabouts(known: &PromptWhereabouts) -> String {
-    match known {
+fn whereabouts(whereabouts: &PromptWhereabouts) -> String {
+    match whereabouts {
         PromptWhereabouts::At(place) => format!("You are at {} now.", data::line(place)),
         PromptWhereabouts::OnTheWayTo(place) => {
             format!("You are on your way to {} now.", data::line(place))

@@ -5,7 +5,7 @@ use crate::prompt::{authored, data, words};
 use crate::tokens::head;
 use parlor_model::text::nameless::NAMELESS;
 
-/// Together they take at most 1/n of the context.
+/// The people's descriptions of themselves together take at most 1/n of the context.
 const PERSONAS_SHARE: usize = 4;
 /// The same for the introductions of the other characters.
 const COMPANY_SHARE: usize = 10;

@@ -4,11 +4,12 @@ use super::{ChatLayout, marks};
 use crate::prompt::data;
 use crate::tokens::head;
 
-/// The summary takes at most 1/n of the context, 1/n of what the card leaves, and this many tokens.
+/// The summary takes at most 1/n of the context.
 const CONTEXT_SHARE: usize = 8;
+/// It takes at most 1/n of what the card leaves.
 const BUDGET_SHARE: usize = 4;
 const STORY_TOKENS_MAX: usize = 2_500;
-/// Of those, this many are for the heading.
+/// The part of the summary's tokens that its heading takes.
 const HEADING_TOKENS: usize = 24;
 /// No summary is shorter than this, however small the context is.
 const STORY_TOKENS_MIN: usize = 24;
@@ -30,11 +31,12 @@ impl ChatLayout<'_> {
             return String::new();
         }
 
-        let missed = match story.missed_by.is_empty() {
-            true => String::new(),
-            false => format!(" ({} missed some of it)", marks::listed(&story.missed_by)),
+        let missed = if story.missed_by.is_empty() {
+            String::new()
+        } else {
+            format!(" ({} missed some of it)", marks::listed(&story.missed_by))
         };
-        let text = data::noted(&story.text, &self.names);
+        let text = data::summary(&story.text, &self.names);
         let title = if story.has_gap {
             "How the story began"
         } else {

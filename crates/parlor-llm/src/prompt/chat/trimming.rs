@@ -6,6 +6,7 @@
 pub(super) struct Trimming {
     /// What the history may have in this prompt.
     pub(super) budget: usize,
+    /// How much is dropped at once.
     pub(super) block: usize,
     /// The next block is announced once the history has less space left than this.
     pub(super) notice: usize,
@@ -37,7 +38,8 @@ impl Trimming {
     }
 }
 
-/// How many of the first of these lines come closest to a block's size. The last line is never among them.
+/// How many of the first of these lines come closest to a block's size: a line counts if at least half of it fits. The
+/// result is at least 1, except that the last line is never among them.
 fn lines_in(block: usize, costs: &[usize]) -> usize {
     let mut tokens = 0;
     costs

@@ -25,7 +25,7 @@ impl ModelAttempt<'_> {
             return Err(self.errors.filtered(reason));
         }
 
-        // The library may be unable to read a reply that has no text.
+        // This comes before the check of `ending`, because the library may fail on a reply that has no text.
         let is_at_limit = facts.stop.as_ref().is_some_and(StopReason::is_max_tokens);
         let is_empty = self.incoming.text.trim().is_empty();
         if is_at_limit && is_empty {
@@ -35,7 +35,10 @@ impl ModelAttempt<'_> {
         match ending? {
             ReplyEnd::Enough => return Ok(false),
             ReplyEnd::Closed if !has_events => {
-                return Err(self.errors.closed_early(BROKE_OFF).with(Clue::CannotStream));
+                return Err(self
+                    .errors
+                    .closed_early(BROKE_OFF)
+                    .with_clue(Clue::CannotStream));
             }
             ReplyEnd::Closed if facts.stop.is_none() => {
                 return Err(self.errors.closed_early(BROKE_OFF));
@@ -43,7 +46,7 @@ impl ModelAttempt<'_> {
             ReplyEnd::Closed | ReplyEnd::Complete => {}
         }
 
-        if let Some(reason) = facts.unfinished() {
+        if let Some(reason) = facts.unfinished_reason() {
             if facts.is_invalid() || !self.can_be_continued() {
                 return Err(self.errors.unfinished(reason));
             }
@@ -52,7 +55,7 @@ impl ModelAttempt<'_> {
 
         // Not every server names the limit as the reason for a reply that reasoning has left empty.
         let is_used_up = facts.tokens.count().written >= self.plan.reply_tokens().into();
-        Ok(is_at_limit || is_empty && is_used_up)
+        Ok(is_at_limit || (is_empty && is_used_up))
     }
 
     /// Checks that the reply is usable, and returns whether it is truncated.
@@ -67,7 +70,7 @@ impl ModelAttempt<'_> {
                 clue: Some(Clue::RanOut),
                 ..
             }) => {
-                self.incoming.used_up(self.plan.reply_tokens());
+                self.incoming.note_limit_reached(self.plan.reply_tokens());
                 true
             }
             checked => checked?,
@@ -79,19 +82,22 @@ impl ModelAttempt<'_> {
             && !self.plan.is_at_clients_limit()
             && is_all_thought(text, self.transport.begins_with_thoughts());
         if !has_run_out && tools::lacks_required_call(&request.form, &self.incoming.calls.lock()) {
-            let what = "did not call the tool that was required";
-            return Err(self.failure(ModelFault::BadRequest, what));
+            let problem = "did not call the tool that was required";
+            return Err(self.failure(ModelFault::BadRequest, problem));
         }
 
         let has_calls = self.incoming.calls.lock().calls().next().is_some();
-        if has_calls || is_cut && self.plan.is_at_clients_limit() {
+        // Calls need no text, and a client gets whatever was written up to its own limit, even nothing.
+        if has_calls || (is_cut && self.plan.is_at_clients_limit()) {
             return self.check_size(0).map(|()| is_cut);
         }
 
         if has_run_out {
-            let what = "used up its tokens on reasoning before it said anything; use a model that reasons less, or one \
+            let problem = "used up its tokens on reasoning before it said anything; use a model that reasons less, or one \
                         with a larger context";
-            return Err(self.failure(ModelFault::Garbage, what).with(Clue::RanOut));
+            return Err(self
+                .failure(ModelFault::Garbage, problem)
+                .with_clue(Clue::RanOut));
         }
         if text.trim().is_empty() {
             return Err(self.failure(ModelFault::Garbage, "sent an empty reply"));
