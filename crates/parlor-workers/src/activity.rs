@@ -14,7 +14,8 @@ const WAITING_MAX: usize = 256;
 
 #[derive(Debug, Default)]
 pub struct ActivityLog {
-    shown: OnceLock<mpsc::Sender<Happening>>,
+    /// The channel to the terminal, once [`Self::show`] has been called.
+    terminal: OnceLock<mpsc::Sender<Happening>>,
     quota: LogQuota,
 }
 
@@ -22,13 +23,13 @@ impl ActivityLog {
     /// Sends future activity to the returned channel instead of the log. Only the first caller receives it.
     pub fn show(&self) -> mpsc::Receiver<Happening> {
         let (sender, receiver) = mpsc::channel(WAITING_MAX);
-        let _ = self.shown.set(sender);
+        let _ = self.terminal.set(sender);
         receiver
     }
 
     /// Whether activity is reported at all: a cheap check for callers with a lot to report.
     pub fn is_wanted(&self) -> bool {
-        self.shown.get().is_some() || enabled!(Level::INFO)
+        self.terminal.get().is_some() || enabled!(Level::INFO)
     }
 
     /// Reports effects that were written.
@@ -84,20 +85,21 @@ impl ActivityLog {
         }
     }
 
-    fn report(&self, what: impl FnOnce() -> Happening) {
+    fn report(&self, make_happening: impl FnOnce() -> Happening) {
         if !self.may_report() {
             return;
         }
-        let what = what();
-        match self.shown.get() {
-            Some(shown) => {
+        let happening = make_happening();
+        match self.terminal.get() {
+            Some(terminal) => {
                 // A stalled terminal misses events rather than holding up the step.
-                let _ = shown.try_send(what);
+                let _ = terminal.try_send(happening);
             }
-            None => log(&what),
+            None => log(&happening),
         }
     }
 
+    /// Uses up one report of the log quota. Returns false if none is left.
     fn may_report(&self) -> bool {
         match self.quota.take() {
             Permit::Granted => true,
@@ -112,8 +114,8 @@ impl ActivityLog {
     }
 }
 
-fn log(what: &Happening) {
-    match what {
+fn log(happening: &Happening) {
+    match happening {
         Happening::Opened(conversation) => {
             info!(conversation = %conversation.id, world.name = %conversation.world, "a conversation begins");
         }

@@ -49,7 +49,7 @@ impl WorldDirector {
     }
 
     /// Commits an opening and sends its outbox rows. It is stale if the conversation exists already.
-    async fn open(&self, opening: Effects) -> PortResult<CommitOutcome> {
+    async fn commit_opening(&self, opening: Effects) -> PortResult<CommitOutcome> {
         let writer = OpeningWriter {
             runner: self.runner.clone(),
             relay: self.relay.clone(),
@@ -57,15 +57,17 @@ impl WorldDirector {
         self.openings.write(writer, opening).await
     }
 
-    async fn begin(&self, run: NewTravelRun) -> Result<RunId, DirectorError> {
+    /// Stores a new run of travel and sends its first events.
+    async fn start_run(&self, run: NewTravelRun) -> Result<RunId, DirectorError> {
         let id = run.id;
         let sends = run.sends.clone();
         let span = RootSpan::begin(&self.runner);
         let store = self.runner.store().clone();
-        let begin = async move { store.begin_travel(run).await };
-        if self.relay.write_and_send(sends.clone(), begin).await? {
+        let write_run = async move { store.begin_travel(run).await };
+        let is_new = self.relay.write_and_send(sends.clone(), write_run).await?;
+        if is_new {
             // Each group of a run has its own trace, and the request that began the run belongs to none of them.
-            // Asking for the request's place fixes its trace, so that it can't join a group's.
+            // Asking for the request's span context fixes its trace, so that it can't join a group's.
             if let Some(request) = ActiveSpan::now() {
                 request.place();
             }
@@ -96,21 +98,29 @@ impl WorldDirector {
         group: &TravelParty,
         id: EventId,
     ) -> Result<Option<Move>, DirectorError> {
-        let Some(first) = group.go.first() else {
+        let Some(first) = group.members.first() else {
             return Ok(None);
         };
         let store = self.runner.store();
         let world = &world.name;
-        let who = &first.slug;
+        let traveller = &first.slug;
 
-        let latest = store.where_is(world, who).await?;
-        let before = latest.map_or(0, |found| found.moves.saturating_sub(RECENT_MOVES.into()));
+        let latest = store.where_is(world, traveller).await?;
+        // A journey's cursor counts the character's moves, so this one skips all but the latest.
+        let skipped_moves =
+            latest.map_or(0, |found| found.moves.saturating_sub(RECENT_MOVES.into()));
         let after = Cursor {
             major: 0,
-            minor: i64::try_from(before).unwrap_or(i64::MAX),
+            minor: i64::try_from(skipped_moves).unwrap_or(i64::MAX),
         };
         let journey = store
-            .journey(world, who, RunFilter::Latest, Some(after), RECENT_MOVES)
+            .journey(
+                world,
+                traveller,
+                RunFilter::Latest,
+                Some(after),
+                RECENT_MOVES,
+            )
             .await?;
         Ok(journey.items.into_iter().find(|made| made.id == id))
     }
@@ -129,19 +139,20 @@ const BY_HAND_MAX: usize = 20;
 
 /// The characters to send, and their destination.
 struct TravelParty {
-    go: Vec<Arc<Character>>,
+    members: Vec<Arc<Character>>,
     to: Arc<Place>,
 }
 
 impl TravelParty {
-    fn of(world: &World, request: &ManualMove) -> Result<Self, DirectorError> {
-        let mut go: Vec<Arc<Character>> = Vec::with_capacity(request.who.len().min(BY_HAND_MAX));
+    fn from_request(world: &World, request: &ManualMove) -> Result<Self, DirectorError> {
+        let mut members: Vec<Arc<Character>> =
+            Vec::with_capacity(request.who.len().min(BY_HAND_MAX));
         for name in &request.who {
-            let found = character(world, name)?;
-            if !go.iter().any(|known| known.slug == found.slug) {
-                go.push(found);
+            let member = find_public_character(world, name)?;
+            if !members.iter().any(|known| known.slug == member.slug) {
+                members.push(member);
             }
-            if go.len() > BY_HAND_MAX {
+            if members.len() > BY_HAND_MAX {
                 let reason = format!("at most {BY_HAND_MAX} travel in one message");
                 return Err(DirectorError::Refused(reason));
             }
@@ -152,15 +163,16 @@ impl TravelParty {
                 .find_place(&request.to)
                 .cloned()
                 .ok_or_else(|| DirectorError::UnknownPlace {
+                    // The name is the caller's text, so the error repeats only its start.
                     name: request.to.chars().take(80).collect(),
                     world: world.name.clone(),
                     places: list_choices(world.places.iter().map(|place| &place.slug)),
                 })?;
-        if go.is_empty() {
+        if members.is_empty() {
             let reason = "name at least one character to send";
             return Err(DirectorError::Refused(reason.to_owned()));
         }
-        Ok(Self { go, to })
+        Ok(Self { members, to })
     }
 
     /// Builds the move, provided that all are at the same place and it is not the destination.
@@ -168,18 +180,19 @@ impl TravelParty {
         &self,
         world: &World,
         whereabouts: &[Whereabouts],
-        (id, run): (EventId, RunId),
+        id: EventId,
+        run: RunId,
         now: DateTime<Utc>,
     ) -> Result<NewMove, DirectorError> {
         let from = self.common_place(world, whereabouts)?;
         let departure = Departure {
-            go: self.go.clone(),
+            go: self.members.clone(),
             to: self.to.clone(),
             bound_for: None,
             stay: Vec::new(),
         };
         let travellers: Vec<_> = self
-            .go
+            .members
             .iter()
             .zip(whereabouts)
             .map(|(character, found)| {
@@ -200,7 +213,7 @@ impl TravelParty {
                 to: self.to.named(),
                 bound_for: None,
                 inbox: world.inbox_of_place(&self.to),
-                characters: self.go.iter().map(|c| c.named()).collect(),
+                characters: self.members.iter().map(|c| c.named()).collect(),
                 tired: travellers.iter().map(|who| who.tired).collect(),
                 incident: travel::incident_of(from, &departure, None),
                 by: MovedBy::Hand,
@@ -219,15 +232,15 @@ impl TravelParty {
         world: &'w World,
         whereabouts: &[Whereabouts],
     ) -> Result<&'w Arc<Place>, DirectorError> {
-        let first = whereabouts.first().map(|found| &found.place);
-        for (character, found) in self.go.iter().zip(whereabouts).rev() {
+        let first_place = whereabouts.first().map(|found| &found.place);
+        for (character, found) in self.members.iter().zip(whereabouts).rev() {
             let name = &character.name;
             let place = world
                 .place(&found.place)
                 .map_or(found.place.as_str(), |place| &place.name);
             let refusal = if found.state == MoveState::Sent {
                 format!("{name} is on the way to {place}: wait until they arrive")
-            } else if Some(&found.place) != first {
+            } else if Some(&found.place) != first_place {
                 format!("{name} is elsewhere, at {place}: send them separately")
             } else if found.place == self.to.slug {
                 format!("{name} is at {place} already")
@@ -237,13 +250,15 @@ impl TravelParty {
             return Err(DirectorError::NotTogether(refusal));
         }
 
-        first.and_then(|slug| world.place(slug)).ok_or_else(|| {
-            DirectorError::NotTogether("their place is not in the world any more".to_owned())
-        })
+        first_place
+            .and_then(|slug| world.place(slug))
+            .ok_or_else(|| {
+                DirectorError::NotTogether("their place is not in the world any more".to_owned())
+            })
     }
 }
 
-fn travels(engine: &Engine) -> Result<&Travel, DirectorError> {
+fn require_travel(engine: &Engine) -> Result<&Travel, DirectorError> {
     engine.travel().ok_or_else(|| {
         let world = &engine.world().name;
         DirectorError::Refused(format!(
@@ -252,7 +267,7 @@ fn travels(engine: &Engine) -> Result<&Travel, DirectorError> {
     })
 }
 
-fn character(world: &World, name: &str) -> Result<Arc<Character>, DirectorError> {
+fn find_public_character(world: &World, name: &str) -> Result<Arc<Character>, DirectorError> {
     world
         .find(name)
         .filter(|character| character.is_public())
@@ -283,14 +298,15 @@ impl Director for WorldDirector {
         let opening = OpeningRequest {
             from: request
                 .from
-                .map(|name| character(engine.world(), &name))
+                .map(|name| find_public_character(engine.world(), &name))
                 .transpose()?,
             to: request
                 .to
-                .map(|name| character(engine.world(), &name))
+                .map(|name| find_public_character(engine.world(), &name))
                 .transpose()?,
             topic: request.topic,
             message: request.message,
+            // A dialect that keeps own life scripted overrides the request.
             scripted: request.scripted
                 || runtime
                     .dialects
@@ -311,7 +327,7 @@ impl Director for WorldDirector {
 
         let sends = opened.effects.sends.clone();
         let span = RootSpan::begin(&self.runner);
-        let conversation = if self.open(opened.effects).await? == CommitOutcome::Applied {
+        let conversation = if self.commit_opening(opened.effects).await? == CommitOutcome::Applied {
             metrics::counter!(metric::CONVERSATIONS_OPENED).increment(1);
             let trace = opened.conversation.id.0;
             span.started("start conversation", world, trace, &sends);
@@ -337,19 +353,23 @@ impl Director for WorldDirector {
     async fn close(&self, id: ConversationId) -> Result<Conversation, DirectorError> {
         let now = self.runner.clock().now();
         let closed = self.runner.store().close_conversation(id, now).await?;
-        if closed.as_ref().is_some_and(|c| c.ended_at == Some(now)) {
+        // A conversation that was closed before has an earlier end, and is not counted again.
+        let is_newly_closed = closed.as_ref().is_some_and(|c| c.ended_at == Some(now));
+        if is_newly_closed {
             metrics::counter!(metric::CONVERSATIONS_CLOSED).increment(1);
         }
         closed.ok_or(DirectorError::UnknownConversation(id))
     }
 
     async fn set_paused(&self, world: &Slug, paused: bool) -> Result<(), DirectorError> {
+        // This fails for an unknown world.
         self.runtime(world)?;
         let now = self.runner.clock().now();
         Ok(self.runner.store().set_paused(world, paused, now).await?)
     }
 
     async fn set_pace(&self, world: &Slug, pace: Pace) -> Result<(), DirectorError> {
+        // This fails for an unknown world.
         self.runtime(world)?;
         let now = self.runner.clock().now();
         Ok(self.runner.store().set_pace(world, pace, now).await?)
@@ -362,27 +382,27 @@ impl Director for WorldDirector {
     async fn begin_run(&self, world: &Slug, key: Uuid) -> Result<RunId, DirectorError> {
         let runtime = self.runtime(world)?;
         let engine = &runtime.engine;
-        let travel = travels(engine)?;
+        let travel = require_travel(engine)?;
         let id = RunId::derive(key, "run");
         let now = self.runner.clock().now();
         let pace = self.runner.pace_now(engine).await?;
         let run = travel::begin(engine.world(), travel, id, engine.seed(), now, pace);
-        self.begin(run).await
+        self.start_run(run).await
     }
 
     async fn send_home(&self, world: &Slug, key: Uuid) -> Result<RunId, DirectorError> {
         let runtime = self.runtime(world)?;
-        travels(&runtime.engine)?;
+        require_travel(&runtime.engine)?;
         let id = RunId::derive(key, "reset");
         let now = self.runner.clock().now();
-        self.begin(travel::at_home(runtime.engine.world(), id, now))
+        self.start_run(travel::at_home(runtime.engine.world(), id, now))
             .await
     }
 
     async fn send_by_hand(&self, world: &Slug, request: ManualMove) -> Result<Move, DirectorError> {
         let runtime = self.runtime(world)?;
         let engine = &runtime.engine;
-        travels(engine)?;
+        require_travel(engine)?;
         let world = engine.world();
         let store = self.runner.store();
         let Some(run) = store.run(&world.name).await? else {
@@ -390,10 +410,10 @@ impl Director for WorldDirector {
             return Err(DirectorError::NotTogether(reason.to_owned()));
         };
 
-        let group = TravelParty::of(world, &request)?;
+        let group = TravelParty::from_request(world, &request)?;
         let id = EventId::derive(request.key, "by hand");
-        let mut whereabouts = Vec::with_capacity(group.go.len());
-        for character in &group.go {
+        let mut whereabouts = Vec::with_capacity(group.members.len());
+        for character in &group.members {
             let found = store.where_is(&world.name, &character.slug).await?;
             whereabouts.push(found.ok_or_else(|| {
                 let name = &character.name;
@@ -401,22 +421,23 @@ impl Director for WorldDirector {
             })?);
         }
         let now = self.runner.clock().now();
-        let made = match group.build_move(world, &whereabouts, (id, run.id), now) {
-            Ok(made) => made,
+        let new_move = match group.build_move(world, &whereabouts, id, run.id, now) {
+            Ok(new_move) => new_move,
+            // The refusal may be due to an earlier attempt of the same request, which has moved the group.
             Err(refusal) => return self.earlier_move(world, &group, id).await?.ok_or(refusal),
         };
 
-        let row = travel::row(&made.made, self.runner.pace_now(engine).await?);
+        let row = travel::row(&new_move.made, self.runner.pace_now(engine).await?);
         let mut effects = Effects::none(id);
         effects.guard = Guard::Travel {
             world: world.name.clone(),
             run: run.id,
             arrives: None,
-            at: made.made.sent_at,
+            at: new_move.made.sent_at,
         };
         effects.sends = vec![row.clone()];
-        let result = made.made.clone();
-        effects.moves = vec![made];
+        let result = new_move.made.clone();
+        effects.moves = vec![new_move];
 
         let span = RootSpan::begin(&self.runner);
         if !self.commit(effects).await? {

@@ -13,10 +13,10 @@ use std::sync::Arc;
 use tokio::sync::mpsc;
 use uuid::Uuid;
 
-/// How many lines are kept distinct, as long as the dialects have enough variety. It is more than a conversation of the
-/// Friends has with its gossip.
+/// How many lines are kept distinct, as long as the dialects have enough variety. A conversation in the world
+/// `friends`, with its gossip, has fewer.
 const FRESH_LINES: usize = 96;
-/// How often a repeated line is drawn again. After that, it is drawn as often again with the heard
+/// How many times a repeated line is drawn again. If all are repeats, as many draws follow with the text of the heard
 /// line cleared.
 const DRAWS: u8 = 12;
 /// A speaker who uses this many words in a row for a second time repeats themselves, even if the rest differs.
@@ -32,7 +32,7 @@ impl FirstLines {
         for dialect in runtime.dialects.values_mut() {
             *dialect = Arc::new(FreshDialect {
                 inner: dialect.clone(),
-                said: self.clone(),
+                first_lines: self.clone(),
             });
         }
         runtime
@@ -56,13 +56,14 @@ impl FirstLines {
         self.0.lock().len() >= FRESH_LINES
     }
 
+    /// Whether `text` repeats neither anybody's line nor a phrase of the same speaker.
     fn allows(&self, prompt: &Prompt, text: &str) -> bool {
         let topic = prompt.topic.as_deref();
-        let words = own_words(text, topic);
-        let is_repeat = self.0.lock().iter().any(|(speaker, said)| {
-            said == text
+        let words = significant_words(text, topic);
+        let is_repeat = self.0.lock().iter().any(|(speaker, earlier)| {
+            earlier == text
                 || (*speaker == prompt.speaker.name
-                    && shares_a_phrase(&words, &own_words(said, topic)))
+                    && shares_a_phrase(&words, &significant_words(earlier, topic)))
         });
         !is_repeat
     }
@@ -75,25 +76,29 @@ fn shares_a_phrase<T: PartialEq>(words: &[T], earlier: &[T]) -> bool {
 }
 
 /// The words of a line, without the topic and without quotations, which anybody may say twice.
-fn own_words(text: &str, topic: Option<&str>) -> Vec<String> {
-    let mut own = String::from_iter(text.split('"').step_by(2)).to_lowercase();
+fn significant_words(text: &str, topic: Option<&str>) -> Vec<String> {
+    // After a split at quotation marks, every second piece is a quotation.
+    let mut unquoted = String::from_iter(text.split('"').step_by(2)).to_lowercase();
     if let Some(topic) = topic.filter(|topic| !topic.is_empty()) {
-        own = own.replace(&topic.to_lowercase(), " ");
+        unquoted = unquoted.replace(&topic.to_lowercase(), " ");
     }
-    own.split_whitespace()
+    unquoted
+        .split_whitespace()
         .map(|word| word.trim_matches(|c: char| !c.is_alphanumeric()))
         .filter(|word| !word.is_empty())
         .map(str::to_owned)
         .collect()
 }
 
+/// Wraps a dialect, and draws a scripted line again if it repeats one of the first lines.
 struct FreshDialect {
     inner: Arc<dyn Dialect>,
-    said: FirstLines,
+    first_lines: FirstLines,
 }
 
 impl FreshDialect {
-    /// True if a script says this line to another character. Asking a model again would cost money.
+    /// Whether a script says this line to another character. Only such lines are drawn again, because asking a model
+    /// again would cost money.
     fn is_scripted(&self, prompt: &Prompt) -> bool {
         prompt.chat.is_none()
             && (!self.inner.is_slow()
@@ -103,18 +108,19 @@ impl FreshDialect {
 
     /// Draws a line that has not been said yet. Returns `None` if every draw is a repeat.
     async fn draw_again(&self, prompt: &Prompt) -> PortResult<Option<Utterance>> {
-        let mut again = prompt.clone();
+        let mut retry_prompt = prompt.clone();
         for draw in 0..2 * DRAWS {
-            again.dice = prompt
+            // Each draw gets its own dice, derived from the prompt's.
+            retry_prompt.dice = prompt
                 .dice
                 .about(Uuid::new_v5(&prompt.dice.event(), &[draw]));
             if draw == DRAWS
-                && let Some(heard) = again.memory.last_mut()
+                && let Some(heard) = retry_prompt.memory.last_mut()
             {
                 heard.text.clear();
             }
-            let line = self.inner.speak(&again).await?;
-            if self.said.allows(prompt, &line.text) {
+            let line = self.inner.speak(&retry_prompt).await?;
+            if self.first_lines.allows(prompt, &line.text) {
                 return Ok(Some(line));
             }
         }
@@ -127,14 +133,14 @@ impl FreshDialect {
 impl Dialect for FreshDialect {
     async fn speak(&self, prompt: &Prompt) -> PortResult<Utterance> {
         let mut line = self.inner.speak(prompt).await?;
-        if !self.is_scripted(prompt) || self.said.is_full() {
+        if !self.is_scripted(prompt) || self.first_lines.is_full() {
             return Ok(line);
         }
 
-        if !self.said.allows(prompt, &line.text) {
+        if !self.first_lines.allows(prompt, &line.text) {
             line = self.draw_again(prompt).await?.unwrap_or(line);
         }
-        self.said.add(&prompt.speaker.name, &line.text);
+        self.first_lines.add(&prompt.speaker.name, &line.text);
         Ok(line)
     }
 

@@ -26,14 +26,15 @@ const PAUSE_MAX: Duration = Duration::from_secs(1);
 
 pub async fn run(store: Arc<dyn LineLogStore>, clock: Arc<dyn Clock>, cancel: CancellationToken) {
     let mut backoff = Backoff::new(uuid::Uuid::nil());
-    let mut latest = Cursor::START;
+    let mut previous_change = Cursor::START;
     loop {
         let started = Instant::now();
         let pause = match index_batch(&*store, &*clock).await {
-            Ok((indexed, change)) => {
+            Ok((indexed, latest_change)) => {
                 backoff = Backoff::new(uuid::Uuid::nil());
-                let is_busy = std::mem::replace(&mut latest, change) != change;
-                pause(indexed, started.elapsed(), is_busy)
+                let is_busy = latest_change != previous_change;
+                previous_change = latest_change;
+                pause_after_batch(indexed, started.elapsed(), is_busy)
             }
             Err(error) => {
                 tracing::warn!(%error, "words can't be indexed, trying again");
@@ -59,7 +60,7 @@ async fn index_batch(store: &dyn LineLogStore, clock: &dyn Clock) -> PortResult<
 }
 
 /// How long to wait after a batch, given its size and duration.
-fn pause(indexed: u32, took: Duration, is_busy: bool) -> Duration {
+fn pause_after_batch(indexed: u32, took: Duration, is_busy: bool) -> Duration {
     if indexed < BATCH_MAX {
         POLL_EVERY
     } else if is_busy {
@@ -77,9 +78,12 @@ mod tests {
     #[test]
     fn the_pause_depends_on_the_backlog_and_on_other_writers() {
         let took = Duration::from_millis(4);
-        assert_eq!(pause(BATCH_MAX - 1, took, false), POLL_EVERY);
-        assert_eq!(pause(BATCH_MAX, took, false), took);
-        assert_eq!(pause(BATCH_MAX, took, true), Duration::from_millis(128));
-        assert_eq!(pause(BATCH_MAX, PAUSE_MAX, true), PAUSE_MAX);
+        assert_eq!(pause_after_batch(BATCH_MAX - 1, took, false), POLL_EVERY);
+        assert_eq!(pause_after_batch(BATCH_MAX, took, false), took);
+        assert_eq!(
+            pause_after_batch(BATCH_MAX, took, true),
+            Duration::from_millis(128)
+        );
+        assert_eq!(pause_after_batch(BATCH_MAX, PAUSE_MAX, true), PAUSE_MAX);
     }
 }

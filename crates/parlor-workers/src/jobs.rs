@@ -66,12 +66,12 @@ impl JobsRole {
             return Ok(());
         }
 
-        let going_on = ConversationFilter {
+        let active_in_world = ConversationFilter {
             world: Some(world.clone()),
             status: Some(ConversationStatus::Active),
             ..ConversationFilter::default()
         };
-        let active = self.store.conversations(&going_on, None, 1).await?;
+        let active = self.store.conversations(&active_in_world, None, 1).await?;
         if active.items.is_empty() {
             let request = StartRequest {
                 key: (self.keys)(),

@@ -56,7 +56,7 @@ pub async fn play(
     if runner.store().commit(steps).await? == [CommitOutcome::Applied] {
         queue.extend(opened.effects.sends);
     }
-    go_on(runner, clock, &mut queue, Cursor::START, show).await
+    play_until_idle(runner, clock, &mut queue, Cursor::START, show).await
 }
 
 /// Plays a run of travel as [`play`] does a conversation, for at most `moves_max` moves. In a world without travel
@@ -73,19 +73,19 @@ pub async fn play_travel(
         .runtime(world)
         .ok_or_else(|| PlayError::UnknownWorld(world.clone()))?;
     let engine = &runtime.engine;
-    let Some(own) = engine.travel() else {
+    let Some(settings) = engine.travel() else {
         return Ok(());
     };
 
-    let short = Travel {
-        max_moves: Some(own.max_moves.unwrap_or(moves_max).min(moves_max)),
-        ..own.clone()
+    let limited_settings = Travel {
+        max_moves: Some(settings.max_moves.unwrap_or(moves_max).min(moves_max)),
+        ..settings.clone()
     };
     let id = RunId::derive(key, "run");
     let now = runner.clock().now();
     let run = travel::begin(
         engine.world(),
-        &short,
+        &limited_settings,
         id,
         engine.seed(),
         now,
@@ -95,11 +95,11 @@ pub async fn play_travel(
     let mut queue = DueQueue::default();
     queue.extend(run.sends.clone());
     runner.store().begin_travel(run).await?;
-    go_on(runner, clock, &mut queue, Cursor::START, show).await
+    play_until_idle(runner, clock, &mut queue, Cursor::START, show).await
 }
 
 /// Handles the events in `queue`, and those they cause, until none is left. Shows the changes after `cursor`.
-pub(crate) async fn go_on(
+pub(crate) async fn play_until_idle(
     runner: &StepRunner,
     clock: &ManualClock,
     queue: &mut DueQueue,
@@ -111,6 +111,7 @@ pub(crate) async fn go_on(
         let Some((_, row)) = queue.rows.pop_first() else {
             return Ok(());
         };
+        // The conversion fails for a row that is already due.
         if let Ok(wait) = (row.due_at - runner.clock().now()).to_std() {
             clock.advance(wait);
         }
@@ -119,6 +120,7 @@ pub(crate) async fn go_on(
     Err(PlayError::Endless)
 }
 
+/// Shows all changes after `cursor`, and returns the cursor of the last one.
 pub(crate) async fn show_changes(
     runner: &StepRunner,
     mut cursor: Cursor,
@@ -137,16 +139,18 @@ pub(crate) async fn show_changes(
 /// Rows ordered by due time, then by arrival.
 #[derive(Debug, Default)]
 pub(crate) struct DueQueue {
+    /// The key is the due time in microseconds and the row's arrival number.
     rows: BTreeMap<(i64, usize), OutboxRow>,
-    came: usize,
+    /// How many rows have been added so far.
+    arrivals: usize,
 }
 
 impl DueQueue {
     pub(crate) fn extend(&mut self, rows: Vec<OutboxRow>) {
         for row in rows {
-            self.came += 1;
+            self.arrivals += 1;
             self.rows
-                .insert((row.due_at.timestamp_micros(), self.came), row);
+                .insert((row.due_at.timestamp_micros(), self.arrivals), row);
         }
     }
 
@@ -182,8 +186,8 @@ impl DueQueue {
     }
 
     /// Removes and returns the first matching row.
-    pub(crate) fn take(&mut self, fits: impl Fn(&OutboxRow) -> bool) -> Option<OutboxRow> {
-        let key = *self.rows.iter().find(|(_, row)| fits(row))?.0;
+    pub(crate) fn remove_first(&mut self, fits: impl Fn(&OutboxRow) -> bool) -> Option<OutboxRow> {
+        let (&key, _) = self.rows.iter().find(|(_, row)| fits(row))?;
         self.rows.remove(&key)
     }
 }

@@ -41,16 +41,16 @@ async fn keep_reporting(
     let mut beat = tokio::time::interval(BEAT_EVERY);
     beat.set_missed_tick_behavior(MissedTickBehavior::Delay);
     let mut was_recorded = true;
-    let mut described = None;
+    let mut reported_worlds = None;
     loop {
         beat.tick().await;
 
         // Finding the models takes a pass over each cast, so it is repeated only after a change.
         let worlds = runner.worlds().all();
-        if described
+        let is_unchanged = reported_worlds
             .as_ref()
-            .is_none_or(|known| !Arc::ptr_eq(known, &worlds))
-        {
+            .is_some_and(|reported| Arc::ptr_eq(reported, &worlds));
+        if !is_unchanged {
             report.models = worlds
                 .iter()
                 .filter_map(|world| Some((world.name.clone(), models_of(world)?)))
@@ -64,7 +64,7 @@ async fn keep_reporting(
                 .iter()
                 .map(|world| (world.name.clone(), world.routing.by_key()))
                 .collect();
-            described = Some(worlds);
+            reported_worlds = Some(worlds);
         }
         report.worlds = runner.worlds().names();
         (report.inboxes, report.stored) = runner.traffic.sample();
@@ -73,6 +73,7 @@ async fn keep_reporting(
             .store()
             .heartbeat(id, &report, runner.clock().now())
             .await;
+        // Only the first of several failures in a row is logged.
         if was_recorded && let Err(error) = &recorded {
             tracing::warn!(%error, "this process's heartbeat can't be recorded");
         }

@@ -64,9 +64,9 @@ pub enum PreviewError {
 pub async fn rehearse(
     engine: &Engine,
     store: &dyn Store,
-    wanted: LineChoice,
+    choice: LineChoice,
 ) -> Result<PromptPreview, PreviewError> {
-    let id = wanted.conversation;
+    let id = choice.conversation;
     let conversation = store
         .conversation(id)
         .await?
@@ -77,15 +77,16 @@ pub async fn rehearse(
     }
 
     let said = conversation.lines();
+    // A conversation that is over has no next line, so its last one is the latest that can be previewed.
     let next = said + u32::from(conversation.is_active());
-    let order = wanted.line.unwrap_or(next);
+    let order = choice.line.unwrap_or(next);
     if order == 0 || order > next {
         return Err(PreviewError::NoSuchLine { said, next });
     }
 
     let heard = line_before(store, id, order).await?;
-    let event = event_of(engine, &conversation, heard, wanted.speaker)?;
-    let mut scene = scene(engine, store, event, order).await?;
+    let event = triggering_event(engine, &conversation, heard, choice.speaker)?;
+    let mut scene = load_scene(engine, store, event, order).await?;
     if let Some(rules) = engine.grudges().cloned() {
         let world = engine.world();
         let at = scene.envelope.time;
@@ -93,10 +94,11 @@ pub async fn rehearse(
         quarrels.add_to(world, &mut scene);
     }
 
-    let mut prompt = prompt(engine, &scene)?;
+    let mut prompt = decide_prompt(engine, &scene)?;
     let world = engine.world();
     let mut lines =
         witnessed::lines(store, world, &scene.me, Some(id), WITNESSED_LINES_MAX).await?;
+    // The speaker could not have witnessed what was said after the event.
     lines.retain(|line| line.created_at <= scene.envelope.time);
     let background = background_of(world, &scene, &prompt, &lines);
     prompt.background = Some(Box::new(background));
@@ -116,6 +118,7 @@ async fn line_before(
     conversation: ConversationId,
     order: u32,
 ) -> Result<Option<Message>, PreviewError> {
+    // The page must begin with line `order - 1`, so the cursor points at the line before that.
     let after = match order {
         ..=1 => return Ok(None),
         2 => MessageCursor::Start,
@@ -129,7 +132,7 @@ async fn line_before(
 }
 
 /// The event that leads to the line, as it was or will be sent.
-fn event_of(
+fn triggering_event(
     engine: &Engine,
     conversation: &Conversation,
     heard: Option<Message>,
@@ -165,7 +168,7 @@ fn first_named(engine: &Engine, names: &[Name]) -> Result<Arc<Character>, Previe
 }
 
 /// Loads the event's scene as it was before the line.
-async fn scene(
+async fn load_scene(
     engine: &Engine,
     store: &dyn Store,
     event: Envelope,
@@ -196,6 +199,7 @@ async fn scene(
 
     let is_first = message.is_none();
     let conversation = Conversation {
+        // Rewind the conversation to just before the line.
         exchanges: record.conversation.carried + order - 1,
         status: ConversationStatus::Active,
         ended_at: None,
@@ -216,7 +220,7 @@ async fn scene(
     })
 }
 
-fn prompt(engine: &Engine, scene: &Scene) -> Result<Box<Prompt>, PreviewError> {
+fn decide_prompt(engine: &Engine, scene: &Scene) -> Result<Box<Prompt>, PreviewError> {
     let first_words = match engine.decide(scene) {
         Decision::Speak(plan) => plan.lines.into_iter().next().map(|line| line.words),
         Decision::Nothing | Decision::Unheard => None,

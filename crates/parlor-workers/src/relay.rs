@@ -10,7 +10,7 @@ mod local;
 pub use local::{ChatInbox, LocalInboxes};
 
 use crate::step::StepRunner;
-use crate::step::spans::about;
+use crate::step::spans::with_messaging_attributes;
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_model::{Envelope, EventId, OutboxRow, Slug};
 use parlor_ports::bus::{Bus, OutgoingEnvelope};
@@ -38,9 +38,10 @@ const BATCHES_MAX: usize = 64;
 const IN_FLIGHT_MAX: Duration = Duration::from_secs(5);
 /// How often the table is polled.
 const SWEEP_EVERY: Duration = Duration::from_millis(250);
-/// How often the table is searched for rows whose process is gone. If rows stay in the table while their deliveries
-/// wait, there may be very many, and a previous process's rows exist only at startup.
+/// How often the table is searched for rows whose process is gone.
 const SEARCH_EVERY: Duration = Duration::from_secs(1);
+/// The same interval if rows stay in the table while their deliveries wait. It is longer because there may be very many
+/// rows, and a previous process's rows exist only at startup.
 const SEARCH_EVERY_WHERE_ROWS_STAY: Duration = Duration::from_secs(10);
 /// A new process immediately takes over its predecessor's rows, and those that fall due within this time.
 const TAKEOVER: Duration = Duration::from_secs(5);
@@ -53,33 +54,35 @@ const TIDY_EVERY: Duration = Duration::from_millis(50);
 #[derive(Clone)]
 pub struct RelayHandle {
     shared: Arc<RelayState>,
-    later: mpsc::Sender<Vec<OutboxRow>>,
+    /// Hands rows that are not due yet to the [`Relay`].
+    delayed_rows: mpsc::Sender<Vec<OutboxRow>>,
 }
 
 struct RelayState {
     runner: Arc<StepRunner>,
     bus: Arc<dyn Bus>,
     local: LocalInboxes,
+    /// Whether this process sweeps the outbox for rows that nobody is sending.
     sweeps: bool,
 }
 
 /// The service behind the handles of one process.
 pub struct Relay {
     shared: Arc<RelayState>,
-    later: mpsc::Receiver<Vec<OutboxRow>>,
+    delayed_rows: mpsc::Receiver<Vec<OutboxRow>>,
     /// The worlds of the latest sweep.
-    swept: Vec<Slug>,
+    swept_worlds: Vec<Slug>,
     /// Rows that a sweep took for the placeholder of a closed world, and that need the world itself.
     set_aside: HashMap<EventId, OutboxRow>,
     started: DateTime<Utc>,
     /// When the table was last searched for rows of processes that are gone.
-    searched: DateTime<Utc>,
+    searched_at: DateTime<Utc>,
 }
 
 impl Relay {
     /// With `sweeps`, the outbox of the runner's worlds is swept for rows that nobody is sending.
     pub fn new(runner: Arc<StepRunner>, bus: Arc<dyn Bus>, sweeps: bool) -> (Self, RelayHandle) {
-        let (sender, later) = mpsc::channel(BATCHES_MAX);
+        let (sender, delayed_rows) = mpsc::channel(BATCHES_MAX);
         let started = runner.clock().now();
         let shared = Arc::new(RelayState {
             local: LocalInboxes::new(runner.clone()),
@@ -89,15 +92,15 @@ impl Relay {
         });
         let handle = RelayHandle {
             shared: shared.clone(),
-            later: sender,
+            delayed_rows: sender,
         };
         let relay = Self {
             shared,
-            later,
-            swept: Vec::new(),
+            delayed_rows,
+            swept_worlds: Vec::new(),
             set_aside: HashMap::new(),
             started,
-            searched: DateTime::UNIX_EPOCH,
+            searched_at: DateTime::UNIX_EPOCH,
         };
         (relay, handle)
     }
@@ -115,10 +118,10 @@ impl Relay {
             let wait = self.until_due(&waiting);
             tokio::select! {
                 () = cancel.cancelled() => break,
-                rows = self.later.recv(), if waiting.len() < WAITING_MAX => match rows {
+                rows = self.delayed_rows.recv(), if waiting.len() < WAITING_MAX => match rows {
                     Some(rows) => {
                         hold(&mut waiting, rows);
-                        while let Ok(rows) = self.later.try_recv() {
+                        while let Ok(rows) = self.delayed_rows.try_recv() {
                             hold(&mut waiting, rows);
                         }
                     }
@@ -132,26 +135,30 @@ impl Relay {
                     // With a slow store the next sweep is due at once, and would win every time.
                     self.send_due(&mut waiting).await;
                 }
-                _ = tidy.tick() => warn_if_not_cleared(runner.clear_left().await),
+                _ = tidy.tick() => warn_if_not_cleared(runner.clear_sent_if_idle().await),
             }
         }
         warn_if_not_cleared(runner.clear_sent().await);
     }
 
+    /// The time until the earliest waiting row is due.
     fn until_due(&self, waiting: &BinaryHeap<Reverse<ByDue>>) -> Duration {
         let now = self.shared.runner.clock().now();
-        waiting.peek().map_or(Duration::MAX, |Reverse(row)| {
-            (row.0.due_at - now).to_std().unwrap_or(Duration::ZERO)
-        })
+        match waiting.peek() {
+            Some(Reverse(ByDue(row))) => (row.due_at - now).to_std().unwrap_or(Duration::ZERO),
+            None => Duration::MAX,
+        }
     }
 
     async fn send_due(&self, waiting: &mut BinaryHeap<Reverse<ByDue>>) {
         let now = self.shared.runner.clock().now();
-        let is_due = |Reverse(row): &Reverse<ByDue>| row.0.due_at <= now;
+        let is_due = |Reverse(ByDue(row)): &Reverse<ByDue>| row.due_at <= now;
         while waiting.peek().is_some_and(is_due) {
             let mut batch = Vec::new();
             while batch.len() < BATCH_MAX && waiting.peek().is_some_and(is_due) {
-                batch.extend(waiting.pop().map(|Reverse(row)| row.0));
+                if let Some(Reverse(ByDue(row))) = waiting.pop() {
+                    batch.push(row);
+                }
             }
             self.shared.publish(batch).await;
         }
@@ -164,20 +171,27 @@ impl Relay {
         let now = runner.clock().now();
         let running = runner.worlds().with_placeholders();
         let worlds: Vec<_> = running.iter().map(|world| world.name.clone()).collect();
-        if worlds != self.swept {
+        if worlds != self.swept_worlds {
             // A world that was just opened may have rows from an earlier process.
-            self.searched = DateTime::UNIX_EPOCH;
-            self.swept = worlds;
+            self.searched_at = DateTime::UNIX_EPOCH;
+            self.swept_worlds = worlds;
         }
 
         let set_aside = std::mem::take(&mut self.set_aside);
         self.send_swept(set_aside.into_values().collect()).await;
 
-        let abandoned = self.search_is_due(now).then(|| self.abandoned(now));
+        let abandoned = if self.begin_search_if_due(now) {
+            Some(self.abandoned(now))
+        } else {
+            None
+        };
         let store = runner.store();
         let limit = BATCH_MAX as u32;
         loop {
-            match store.take_outbox(&self.swept, now, abandoned, limit).await {
+            match store
+                .take_outbox(&self.swept_worlds, now, abandoned, limit)
+                .await
+            {
                 Ok(rows) if rows.is_empty() => return,
                 Ok(rows) => {
                     metrics::counter!(metric::RELAYED).increment(rows.len() as u64);
@@ -215,7 +229,8 @@ impl Relay {
         }
     }
 
-    fn search_is_due(&mut self, now: DateTime<Utc>) -> bool {
+    /// Whether it is time to search for abandoned rows. If it is, `now` is recorded as the time of the latest search.
+    fn begin_search_if_due(&mut self, now: DateTime<Utc>) -> bool {
         let pause = if now - self.started < TimeDelta::from_std(TAKEOVER).unwrap_or_default() {
             Duration::ZERO
         } else if self.shared.runner.outbox_is_the_durability() {
@@ -224,11 +239,11 @@ impl Relay {
             SEARCH_EVERY
         };
 
-        let due = (now - self.searched)
+        let due = (now - self.searched_at)
             .to_std()
             .is_ok_and(|since| since >= pause);
         if due {
-            self.searched = now;
+            self.searched_at = now;
         }
         due
     }
@@ -278,7 +293,7 @@ impl RelayHandle {
         }
         if !later.is_empty() {
             // If the relay has ended, the rows stay in the table for the next one.
-            let _ = self.later.send(later).await;
+            let _ = self.delayed_rows.send(later).await;
         }
     }
 
@@ -309,6 +324,7 @@ impl RelayHandle {
     }
 }
 
+/// Converts rows into the form in which the bus takes them.
 fn outgoing(rows: Vec<OutboxRow>) -> Vec<OutgoingEnvelope> {
     rows.into_iter()
         .map(|row| OutgoingEnvelope {
@@ -326,16 +342,16 @@ impl RelayState {
         self.deliver_renamed(&mut batch, &mut results).await;
 
         let durable = self.bus.capabilities().durable;
-        let mut sent = Vec::with_capacity(batch.len());
+        let mut clearable = Vec::with_capacity(batch.len());
         for (outgoing, result) in batch.iter().zip(results) {
             match result {
-                Ok(()) if durable => sent.push(outgoing.envelope.id),
+                Ok(()) if durable => clearable.push(outgoing.envelope.id),
                 Ok(()) => {}
                 // The recipient has left, and their inbox is gone.
                 Err(error)
                     if !error.is_retryable() && self.recipient_has_left(&outgoing.envelope) =>
                 {
-                    sent.push(outgoing.envelope.id);
+                    clearable.push(outgoing.envelope.id);
                 }
                 // A bot joins the cast shortly before its inbox is created, and leaves shortly after it is deleted.
                 Err(error) if !error.is_retryable() && self.is_for_bot(&outgoing.envelope) => {
@@ -351,7 +367,7 @@ impl RelayState {
                 ),
             }
         }
-        self.runner.sent(sent);
+        self.runner.sent(clearable);
     }
 
     /// Delivers rows written before the prefix of bus names changed, whose inbox matches no current name.
@@ -378,16 +394,16 @@ impl RelayState {
     }
 
     async fn send(&self, batch: &[OutgoingEnvelope]) -> Vec<PortResult<()>> {
-        let began = trace::tracer().map(|tracer| (tracer, self.runner.clock().now()));
+        let tracing_start = trace::tracer().map(|tracer| (tracer, self.runner.clock().now()));
         let started = Instant::now();
         let results = self.bus.publish(batch).await;
         let took = started.elapsed();
 
-        let first = batch.first().map(|first| first.envelope.trace_id());
-        exemplar::of(first, || {
+        let first_trace = batch.first().map(|outgoing| outgoing.envelope.trace_id());
+        exemplar::of(first_trace, || {
             metrics::histogram!(metric::PUBLISH_SECONDS).record(took);
         });
-        if let Some((tracer, began)) = began {
+        if let Some((tracer, began)) = tracing_start {
             self.record_send_spans(tracer, batch, &results, began, took);
         }
 
@@ -397,33 +413,37 @@ impl RelayState {
             .filter(|(_, sent)| sent.is_ok())
             .map(|(outgoing, _)| outgoing.inbox.as_str());
         self.runner.traffic.published(inboxes);
-        self.count(&results);
+        self.record_publish_counts(&results);
         results
     }
 
     /// Sends a batch. Envelopes for a conversation inbox that another process consumes are sent one by one.
     async fn deliver(&self, batch: &[OutgoingEnvelope]) -> Vec<PortResult<()>> {
         let worlds = self.runner.worlds();
-        let mut apart = Vec::new();
-        for (at, outgoing) in batch.iter().enumerate() {
+        let mut sent_singly = Vec::new();
+        for (index, outgoing) in batch.iter().enumerate() {
             if let Some(world) = worlds.get(&outgoing.envelope.world)
                 && world.routing.inbox == InboxKind::Conversation
                 && !self.runner.served.has(&outgoing.inbox).await
             {
-                apart.push((at, world));
+                sent_singly.push((index, world));
             }
         }
-        if apart.is_empty() {
+        if sent_singly.is_empty() {
             return self.send(batch).await;
         }
 
         let together: Vec<_> = (0..batch.len())
-            .filter(|at| apart.iter().all(|(other, _)| other != at))
-            .map(|at| batch[at].clone())
+            .filter(|index| sent_singly.iter().all(|(other, _)| other != index))
+            .map(|index| batch[index].clone())
             .collect();
         let mut results = self.send(&together).await;
-        for (at, world) in apart {
-            results.insert(at, self.send_to_conversation(&world, &batch[at]).await);
+        // The indexes ascend, so each insertion puts a result at the position of its envelope.
+        for (index, world) in sent_singly {
+            results.insert(
+                index,
+                self.send_to_conversation(&world, &batch[index]).await,
+            );
         }
         results
     }
@@ -436,14 +456,14 @@ impl RelayState {
         outgoing: &OutgoingEnvelope,
     ) -> PortResult<()> {
         let conversation = outgoing.envelope.conversation;
-        let Some(found) = self.runner.store().conversation(conversation).await? else {
+        let Some(stored) = self.runner.store().conversation(conversation).await? else {
             return Ok(());
         };
-        if world.inbox_between(&found.participants) != outgoing.inbox {
+        if world.inbox_between(&stored.participants) != outgoing.inbox {
             // The hearer has an inbox of its own.
             return self.send_one(outgoing).await;
         }
-        if !found.is_active() {
+        if !stored.is_active() {
             return Ok(());
         }
 
@@ -471,7 +491,7 @@ impl RelayState {
             })
     }
 
-    fn count(&self, results: &[PortResult<()>]) {
+    fn record_publish_counts(&self, results: &[PortResult<()>]) {
         let bus = self.bus.capabilities().name;
         let ok = results.iter().filter(|result| result.is_ok()).count();
         let failed = results.len() - ok;
@@ -492,16 +512,17 @@ impl RelayState {
         took: Duration,
     ) {
         for (OutgoingEnvelope { inbox, envelope }, result) in batch.iter().zip(results) {
-            let made = envelope.traceparent;
-            if !tracer.wants(made.trace) {
+            let parent = envelope.traceparent;
+            if !tracer.wants(parent.trace) {
                 continue;
             }
 
-            let sending = began.timestamp_micros().unsigned_abs();
-            let id = trace::within_id(trace::made_id(envelope.id), sending);
+            // An envelope may be sent more than once, so the span's id includes the time.
+            let began_micros = began.timestamp_micros().unsigned_abs();
+            let id = trace::within_id(trace::made_id(envelope.id), began_micros);
             let span =
-                Span::new(made, id, SpanKind::Client, format!("send {inbox}")).at(began, took);
-            let mut span = about(span, "send", envelope, inbox);
+                Span::new(parent, id, SpanKind::Client, format!("send {inbox}")).at(began, took);
+            let mut span = with_messaging_attributes(span, "send", envelope, inbox);
             if let Err(error) = result {
                 span = span.failed_with(error);
             }
@@ -534,7 +555,7 @@ impl PartialOrd for ByDue {
 impl Ord for ByDue {
     fn cmp(&self, other: &Self) -> std::cmp::Ordering {
         // The envelopes are elsewhere in memory, so they are only read to break a tie.
-        let first = self.0.due_at.cmp(&other.0.due_at);
-        first.then_with(|| self.0.envelope.id.cmp(&other.0.envelope.id))
+        let by_due_time = self.0.due_at.cmp(&other.0.due_at);
+        by_due_time.then_with(|| self.0.envelope.id.cmp(&other.0.envelope.id))
     }
 }

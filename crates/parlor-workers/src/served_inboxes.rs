@@ -23,6 +23,7 @@ impl ServedInboxes {
         topology: &Topology,
         send: impl Future<Output = T>,
     ) -> PortResult<T> {
+        // The lock is held throughout, so that this process can't start or stop consuming an inbox meanwhile.
         let served = self.0.lock().await;
         bus.declare(topology).await?;
         let sent = send.await;

@@ -49,17 +49,19 @@ impl StoreWatch {
     async fn measure(&self) -> PortResult<()> {
         let size = self.store.size().await?;
         let mut samples = self.store.size_samples().await?;
-        let new = SizeSample {
+        let sample = SizeSample {
             at: self.clock.now(),
             bytes: size.bytes,
             capacity_bytes: self.capacity_bytes,
         };
+        // The absolute difference also covers a clock that was set back.
         let is_due = samples.last().is_none_or(|last| {
-            (new.at - last.at).abs() >= SAMPLE_EVERY || last.capacity_bytes != new.capacity_bytes
+            (sample.at - last.at).abs() >= SAMPLE_EVERY
+                || last.capacity_bytes != sample.capacity_bytes
         });
-        samples.push(new);
+        samples.push(sample);
 
-        let growth = StoreGrowth::of(size, &samples, new.at);
+        let growth = StoreGrowth::of(size, &samples, sample.at);
         metrics::gauge!(metric::STORE_BYTES).set(size.bytes as f64);
         metrics::gauge!(metric::STORE_GROWTH).set(growth.bytes_per_day.unwrap_or_default());
         if growth.size.free_bytes.is_some() {
@@ -68,7 +70,7 @@ impl StoreWatch {
         }
 
         if is_due {
-            self.store.add_size_sample(new).await?;
+            self.store.add_size_sample(sample).await?;
         }
         Ok(())
     }

@@ -98,17 +98,18 @@ pub async fn time_lapse(
     lapse.cursor = talks.runner.store().latest_change().await?;
     let tick = (lapse.runtime.engine.pace() / 2).clamp(TICK_MIN, TICK_MAX);
 
-    let (posted, mut posts) = mpsc::channel(POSTS_AHEAD_MAX);
-    let feeds = run_feeds(feeds, lapse.runtime.clone(), key, end, posted);
-    let feeds = AbortOnDropHandle::new(tokio::spawn(feeds));
+    let (post_sender, mut posts) = mpsc::channel(POSTS_AHEAD_MAX);
+    let feed_run = run_feeds(feeds, lapse.runtime.clone(), key, end, post_sender);
+    let feed_task = AbortOnDropHandle::new(tokio::spawn(feed_run));
 
     let mut next_post = posts.recv().await;
     while clock.now() < end {
         lapse.open_conversations(tick).await?;
         lapse.handle_due(&mut show).await?;
         clock.advance(tick);
+        // Show the posts that were made up to the new time.
         while let Some((_, post)) = next_post.take_if(|(at, _)| *at < clock.now()) {
-            count(&post.what, &mut lapse.busy, &mut lapse.totals);
+            tally_change(&post.what, &mut lapse.busy, &mut lapse.totals);
             show(&post);
             next_post = posts.recv().await;
         }
@@ -116,7 +117,7 @@ pub async fn time_lapse(
         tokio::task::consume_budget().await;
     }
 
-    feeds
+    feed_task
         .await
         .map_err(|error| PortError::terminal("the feeds have stopped", error))??;
     Ok(lapse.totals)
@@ -128,7 +129,7 @@ async fn run_feeds(
     runtime: Arc<WorldRuntime>,
     key: Uuid,
     end: DateTime<Utc>,
-    posted: mpsc::Sender<(DateTime<Utc>, Change)>,
+    post_sender: mpsc::Sender<(DateTime<Utc>, Change)>,
 ) -> PortResult<()> {
     let world = runtime.engine.world();
     let key = Uuid::new_v5(&key, b"feeds");
@@ -143,7 +144,7 @@ async fn run_feeds(
         cursor = show_changes(&runner, cursor, &mut |change| changes.push(change.clone())).await?;
         for change in changes.drain(..) {
             // If nobody receives it, this task is being stopped.
-            let _ = posted.send((clock.now(), change)).await;
+            let _ = post_sender.send((clock.now(), change)).await;
         }
         clock.advance(FEED_TICK);
         tokio::task::consume_budget().await;
@@ -194,8 +195,8 @@ impl TimeLapse {
                 continue;
             };
 
-            for one in [from, to] {
-                *self.busy.entry(one.name.clone()).or_default() += 1;
+            for participant in [from, to] {
+                *self.busy.entry(participant.name.clone()).or_default() += 1;
             }
             let request = OpeningRequest {
                 from: Some(from.clone()),
@@ -220,7 +221,7 @@ impl TimeLapse {
         for events in due.chunks(BATCH_MAX) {
             self.queue.perform(&self.runner, events).await?;
             self.cursor = show_changes(&self.runner, self.cursor, &mut |change| {
-                count(&change.what, &mut self.busy, &mut self.totals);
+                tally_change(&change.what, &mut self.busy, &mut self.totals);
                 show(change);
             })
             .await?;
@@ -230,8 +231,12 @@ impl TimeLapse {
 }
 
 /// Adds a change to the totals, and keeps track of who is busy.
-fn count(what: &Happening, busy: &mut HashMap<Name, u32>, totals: &mut TimeLapseTotals) {
-    match what {
+fn tally_change(
+    happening: &Happening,
+    busy: &mut HashMap<Name, u32>,
+    totals: &mut TimeLapseTotals,
+) {
+    match happening {
         Happening::Message(post) if post.conversation_kind == ConversationKind::Feed => {
             totals.posts += 1;
         }

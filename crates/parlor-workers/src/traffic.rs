@@ -19,15 +19,16 @@ pub struct Traffic(Mutex<Counters>);
 struct Counters {
     inboxes: HashMap<String, InboxCounters>,
     worlds: HashMap<Slug, WorldCounters>,
-    sampled: Option<Instant>,
+    sampled_at: Option<Instant>,
 }
 
 #[derive(Debug, Default)]
 struct InboxCounters {
-    /// The current count.
+    /// Deliveries that are not settled yet. A sample does not reset this count.
     unacked: u64,
-    /// Since the last sample.
+    /// Messages published since the last sample.
     published: u64,
+    /// Messages delivered since the last sample.
     delivered: u64,
 }
 
@@ -39,7 +40,7 @@ impl InboxCounters {
 
 #[derive(Debug, Default)]
 struct WorldCounters {
-    /// Since the last sample.
+    /// Messages stored since the last sample.
     stored: u64,
     /// Each sample's duration and count, latest first.
     samples: VecDeque<(Duration, u64)>,
@@ -48,12 +49,12 @@ struct WorldCounters {
 impl Traffic {
     /// Counts one published message for each occurrence of an inbox.
     pub fn published<'a>(&self, inboxes: impl Iterator<Item = &'a str>) {
-        self.each(inboxes, |inbox| inbox.published += 1);
+        self.update_each(inboxes, |inbox| inbox.published += 1);
     }
 
     /// Counts deliveries from these inboxes.
     pub fn delivered<'a>(&self, inboxes: impl Iterator<Item = &'a str>) {
-        self.each(inboxes, |inbox| {
+        self.update_each(inboxes, |inbox| {
             inbox.delivered += 1;
             inbox.unacked += 1;
         });
@@ -61,7 +62,7 @@ impl Traffic {
 
     /// Counts deliveries from these inboxes as settled.
     pub fn settled<'a>(&self, inboxes: impl Iterator<Item = &'a str>) {
-        self.each(inboxes, |inbox| {
+        self.update_each(inboxes, |inbox| {
             inbox.unacked = inbox.unacked.saturating_sub(1);
         });
     }
@@ -72,11 +73,13 @@ impl Traffic {
         counters.inboxes.values().map(|inbox| inbox.unacked).sum()
     }
 
+    /// Counts messages that were stored for a world.
     pub fn stored(&self, world: &Slug, messages: u64) {
         if messages == 0 {
             return;
         }
         let mut counters = self.0.lock();
+        // Looking the key up first avoids cloning it for a known world.
         match counters.worlds.get_mut(world) {
             Some(counts) => counts.stored += messages,
             None => counters.worlds.entry(world.clone()).or_default().stored = messages,
@@ -87,27 +90,37 @@ impl Traffic {
     pub fn sample(&self) -> (Vec<InboxTraffic>, Vec<StoreRate>) {
         let mut counters = self.0.lock();
         let now = Instant::now();
+        // The first sample counts as endless, which makes its rates zero.
         let took = counters
-            .sampled
+            .sampled_at
             .replace(now)
             .map(|before| now - before)
             .unwrap_or(Duration::MAX);
-        (counters.inboxes(took), counters.stored(took))
+        (
+            counters.take_inbox_traffic(took),
+            counters.take_store_rates(took),
+        )
     }
 
-    fn each<'a>(&self, inboxes: impl Iterator<Item = &'a str>, count: impl Fn(&mut InboxCounters)) {
+    fn update_each<'a>(
+        &self,
+        inboxes: impl Iterator<Item = &'a str>,
+        update: impl Fn(&mut InboxCounters),
+    ) {
         let mut counters = self.0.lock();
         for name in inboxes {
+            // Looking the name up first avoids copying it for a known inbox.
             match counters.inboxes.get_mut(name) {
-                Some(inbox) => count(inbox),
-                None => count(counters.inboxes.entry(name.to_owned()).or_default()),
+                Some(inbox) => update(inbox),
+                None => update(counters.inboxes.entry(name.to_owned()).or_default()),
             }
         }
     }
 }
 
 impl Counters {
-    fn inboxes(&mut self, took: Duration) -> Vec<InboxTraffic> {
+    /// Returns the traffic of the busiest inboxes over the period `took`, and resets the counts of all inboxes.
+    fn take_inbox_traffic(&mut self, took: Duration) -> Vec<InboxTraffic> {
         self.inboxes.retain(|_, inbox| inbox.total() > 0);
 
         let mut busiest: Vec<_> = self.inboxes.iter_mut().collect();
@@ -129,7 +142,8 @@ impl Counters {
         reported
     }
 
-    fn stored(&mut self, took: Duration) -> Vec<StoreRate> {
+    /// Ends the current sample of each world, which lasted `took`, and returns the rates of stored messages.
+    fn take_store_rates(&mut self, took: Duration) -> Vec<StoreRate> {
         for world in self.worlds.values_mut() {
             let stored = std::mem::take(&mut world.stored);
             world.samples.push_front((took, stored));
@@ -149,12 +163,15 @@ impl Counters {
 }
 
 impl WorldCounters {
-    fn rate(&self, samples: usize) -> f64 {
-        let samples = self.samples.iter().take(samples);
-        let took = samples
-            .clone()
-            .fold(Duration::ZERO, |sum, (took, _)| sum.saturating_add(*took));
-        rate(samples.map(|(_, stored)| stored).sum(), took)
+    /// Stored messages per second over the latest `sample_count` samples.
+    fn rate(&self, sample_count: usize) -> f64 {
+        let mut total_time = Duration::ZERO;
+        let mut total_stored = 0;
+        for (took, stored) in self.samples.iter().take(sample_count) {
+            total_time = total_time.saturating_add(*took);
+            total_stored += stored;
+        }
+        rate(total_stored, total_time)
     }
 }
 
@@ -204,13 +221,20 @@ mod tests {
         let second = Duration::from_secs(1);
         for stored in [30, 0, 60] {
             counters.worlds.entry(friends.clone()).or_default().stored = stored;
-            counters.stored(second);
+            counters.take_store_rates(second);
         }
         counters.worlds.entry(friends.clone()).or_default().stored = 10;
-        assert_eq!(counters.stored(second)[0].per_second, [10.0, 25.0, 25.0]);
+        assert_eq!(
+            counters.take_store_rates(second)[0].per_second,
+            [10.0, 25.0, 25.0]
+        );
         for _ in 0..SAMPLES_MAX {
-            counters.stored(second);
+            counters.take_store_rates(second);
         }
-        assert_eq!(counters.stored(second), [], "a quiet world is forgotten");
+        assert_eq!(
+            counters.take_store_rates(second),
+            [],
+            "a quiet world is forgotten"
+        );
     }
 }

@@ -34,8 +34,16 @@ pub struct PlaceWatch {
     relay: RelayHandle,
     /// When watching began.
     since: DateTime<Utc>,
-    /// Each process's latest heartbeat, and when this process first saw it.
-    heard: HashMap<Uuid, (Option<DateTime<Utc>>, DateTime<Utc>)>,
+    /// The latest heartbeat of each process, by its id.
+    heartbeats: HashMap<Uuid, ObservedHeartbeat>,
+}
+
+#[derive(Clone, Copy)]
+struct ObservedHeartbeat {
+    /// The time that the store has for the heartbeat. It only serves to tell one heartbeat from the next.
+    beat_at: Option<DateTime<Utc>>,
+    /// When this process first saw the heartbeat, by its own clock.
+    noticed_at: DateTime<Utc>,
 }
 
 impl PlaceWatch {
@@ -43,7 +51,7 @@ impl PlaceWatch {
     pub fn new(world: Slug, runner: Arc<StepRunner>, relay: RelayHandle) -> Self {
         Self {
             since: runner.clock().now(),
-            heard: HashMap::new(),
+            heartbeats: HashMap::new(),
             world,
             runner,
             relay,
@@ -61,7 +69,7 @@ impl PlaceWatch {
             if let Err(error) = self.look().await {
                 tracing::debug!(%error, "can't check which places are down");
             }
-            let pause = Duration::from_secs((self.heard.len() / ROLES_PER_SECOND) as u64);
+            let pause = Duration::from_secs((self.heartbeats.len() / ROLES_PER_SECOND) as u64);
             tokio::select! {
                 () = cancel.cancelled() => return,
                 () = tokio::time::sleep(pause) => {}
@@ -105,25 +113,27 @@ impl PlaceWatch {
             .collect();
 
         self.log_changes(&down);
-        self.runner.keep_away_from(&self.world, down.clone());
+        self.runner.set_places_down(&self.world, down.clone());
         if down.is_empty() {
             return Ok(());
         }
-        self.relieve(&world, &down).await
+        self.reroute_waiting_groups(&world, &down).await
     }
 
-    /// The roles that are still sending heartbeats.
+    /// Records the latest heartbeats, and returns the roles that are still sending them.
     fn living<'r>(&mut self, roles: &'r [RoleRecord], now: DateTime<Utc>) -> Vec<&'r RoleRecord> {
-        let before = std::mem::take(&mut self.heard);
+        let previous_heartbeats = std::mem::take(&mut self.heartbeats);
         let mut living = Vec::new();
         for role in roles {
-            let (beat_at, new_at) = before
-                .get(&role.id)
-                .copied()
-                .filter(|(beat_at, _)| *beat_at == role.seen_at)
-                .unwrap_or((role.seen_at, now));
-            self.heard.insert(role.id, (beat_at, new_at));
-            if !role.ended && now <= LeaseTerm::PLACE.until(new_at) {
+            let heartbeat = match previous_heartbeats.get(&role.id) {
+                Some(previous) if previous.beat_at == role.seen_at => *previous,
+                _ => ObservedHeartbeat {
+                    beat_at: role.seen_at,
+                    noticed_at: now,
+                },
+            };
+            self.heartbeats.insert(role.id, heartbeat);
+            if !role.ended && now <= LeaseTerm::PLACE.until(heartbeat.noticed_at) {
                 living.push(role);
             }
         }
@@ -141,16 +151,20 @@ impl PlaceWatch {
         }
     }
 
-    async fn relieve(&self, world: &World, down: &[Slug]) -> PortResult<()> {
+    /// Lets each group whose move waits for one of the places in `down` continue from a place that is up.
+    async fn reroute_waiting_groups(&self, world: &World, down: &[Slug]) -> PortResult<()> {
         let store = self.runner.store();
         let waiting = store.waiting_groups(&self.world, down, GROUPS_MAX).await?;
-        let (false, Some(runtime)) = (waiting.is_empty(), self.runner.runtime(&self.world)) else {
+        if waiting.is_empty() {
+            return Ok(());
+        }
+        let Some(runtime) = self.runner.runtime(&self.world) else {
             return Ok(());
         };
 
         let engine = &runtime.engine;
         let pace = self.runner.pace_now(engine).await?;
-        let mut up: Vec<_> = store
+        let mut crowds_at_live_places: Vec<_> = store
             .crowds(&self.world, 1)
             .await?
             .into_iter()
@@ -159,15 +173,21 @@ impl PlaceWatch {
             .collect();
         let group_max = engine.travel().map_or(1, |travel| travel.group_max);
 
-        for waits in waiting {
+        for waiting_move in waiting {
             let now = self.runner.clock().now();
-            let Some(start) = travel::relief(world, &waits, &mut up, group_max, now) else {
+            let Some(start) = travel::relief(
+                world,
+                &waiting_move,
+                &mut crowds_at_live_places,
+                group_max,
+                now,
+            ) else {
                 continue;
             };
             let row = travel::row(&start, pace);
             let store = store.clone();
             let sends = row.clone();
-            let write = async move { store.relieve(waits.id, start, sends).await };
+            let write = async move { store.relieve(waiting_move.id, start, sends).await };
             self.relay.write_and_send(vec![row], write).await?;
         }
         Ok(())

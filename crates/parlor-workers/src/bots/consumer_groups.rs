@@ -15,7 +15,7 @@ pub(crate) struct ConsumerGroups(Vec<ConsumerGroup>);
 /// The bots that one role acts for, and the token that cancels it.
 struct ConsumerGroup {
     bots: HashSet<Slug>,
-    end: CancellationToken,
+    cancel: CancellationToken,
 }
 
 impl ConsumerGroups {
@@ -30,14 +30,14 @@ impl ConsumerGroups {
             self.0
                 .sort_unstable_by_key(|group| Reverse(group.bots.len()));
             for group in self.0.drain(GROUPS_MAX / 2..) {
-                group.end.cancel();
+                group.cancel.cancel();
                 bots.extend(group.bots);
             }
         }
         let end = parent.child_token();
         self.0.push(ConsumerGroup {
             bots: bots.iter().cloned().collect(),
-            end: end.clone(),
+            cancel: end.clone(),
         });
         (bots, end)
     }
@@ -49,7 +49,7 @@ impl ConsumerGroups {
                 group.bots.remove(bot);
             }
             if group.bots.is_empty() {
-                group.end.cancel();
+                group.cancel.cancel();
             }
             !group.bots.is_empty()
         });

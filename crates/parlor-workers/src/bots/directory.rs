@@ -84,11 +84,11 @@ impl DirectoryRole {
 
         let sweeping = runner.sweeping.lock().await;
         self.forget_returned().await?;
-        let mut gone: BTreeMap<Slug, Vec<Slug>> = BTreeMap::new();
+        let mut expired_bots: BTreeMap<Slug, Vec<Slug>> = BTreeMap::new();
         for (world, bot) in store.sweep_directory(expired_before).await? {
-            gone.entry(world).or_default().push(bot.name);
+            expired_bots.entry(world).or_default().push(bot.name);
         }
-        for (name, bots) in gone {
+        for (name, bots) in expired_bots {
             metrics::counter!(metric::BOTS_LOST).increment(bots.len() as u64);
             tracing::info!(world.name = %name, bots = bots.len(), "bots disappeared without leaving");
             self.swept.entry(name).or_default().extend(bots);
@@ -175,13 +175,14 @@ impl DirectoryRole {
 
         // A line renews a conversation as a heartbeat renews a lease, so a store outage does not count as silence.
         let patience = LeaseTerm::of_bots(bots.patience_seconds);
-        let before = self.runner.process.contact.expired_before(patience, now) - patience.length;
-        if before < self.paused_at {
+        let silent_since =
+            self.runner.process.contact.expired_before(patience, now) - patience.length;
+        if silent_since < self.paused_at {
             return Ok(());
         }
 
         let silent = store
-            .silent(&self.world, before, CONVERSATIONS_AT_ONCE)
+            .silent(&self.world, silent_since, CONVERSATIONS_AT_ONCE)
             .await?;
         for id in &silent {
             store.close_conversation(*id, now).await?;
@@ -198,6 +199,7 @@ async fn retain_unlisted(
     store: &dyn BotDirectoryStore,
 ) -> PortResult<()> {
     let mut after = None;
+    // The pages are read until one is empty. With the epoch as the cutoff, no lease counts as expired.
     loop {
         let listed: BTreeSet<_> = store
             .bots(
@@ -234,6 +236,7 @@ async fn orphaned_inboxes(
 
     let mut pages = ConversationPages::new(store, world, ConversationStatus::Closed);
     while let Some(page) = pages.next().await? {
+        // The pages run from new to old, so the last conversation of a page is its oldest.
         let age = page.last().map(|last| now - last.created_at);
         ended.extend(page);
         if age.is_some_and(|age| age > CLOSED_AGE_MAX) {
@@ -286,8 +289,8 @@ async fn close_conversations(
             .into_iter()
             .filter(|conversation| conversation.kind != ConversationKind::Feed)
         {
-            let mut who = conversation.participants.iter();
-            if who.any(|name| names.contains(name.as_str())) {
+            let mut participants = conversation.participants.iter();
+            if participants.any(|name| names.contains(name.as_str())) {
                 store.close_conversation(conversation.id, now).await?;
                 ended.push(conversation);
             }

@@ -17,10 +17,11 @@ impl BotsRole {
     pub(super) fn handle_lost_lease(&mut self, cancel: &CancellationToken) {
         let name = &self.options.world;
         tracing::warn!(world.name = %name, "the lease of the bots expired; they will rejoin");
+        // If the bots were already waiting to rejoin, that earlier list is the complete one.
         let earlier = self.returning.take().map(|(names, _)| names);
-        let held = std::mem::take(&mut self.held);
-        self.runner.local_cast.remove(name, &held);
-        self.returning = Some((earlier.unwrap_or(held), Instant::now()));
+        let hosted = std::mem::take(&mut self.hosted);
+        self.runner.local_cast.remove(name, &hosted);
+        self.returning = Some((earlier.unwrap_or(hosted), Instant::now()));
         self.arriving.clear();
 
         // Their inboxes are being removed. Cancel the roles that consumed them and ignore their results.
@@ -50,8 +51,8 @@ impl BotsRole {
 
         // `returning` is cleared last, so the bots keep their names if the store fails midway.
         let mut missing = names.clone();
-        let held: HashSet<_> = self.held.iter().collect();
-        missing.retain(|name| !held.contains(name));
+        let hosted: HashSet<_> = self.hosted.iter().collect();
+        missing.retain(|name| !hosted.contains(name));
         self.register_bots(&missing).await?;
         self.returning = None;
         Ok(true)
@@ -62,8 +63,8 @@ impl BotsRole {
         let Some(world) = self.runner.worlds().get(&self.options.world) else {
             return Ok(false);
         };
-        for some in names.chunks(AT_ONCE) {
-            let inboxes = self.bus.inboxes(&world.inboxes_of_bots(some)).await?;
+        for chunk in names.chunks(AT_ONCE) {
+            let inboxes = self.bus.inboxes(&world.inboxes_of_bots(chunk)).await?;
             if inboxes.iter().any(|inbox| inbox.exists) {
                 return Ok(true);
             }
@@ -74,28 +75,29 @@ impl BotsRole {
     /// Registers some of the missing bots. They join the cast in growing batches, because each batch rebuilds the
     /// cast, at a cost proportional to its full size.
     pub(super) async fn add_missing(&mut self, wanted: usize) -> PortResult<()> {
-        let mut fixed = self.options.names.clone();
-        fixed.retain(|name| !self.held.contains(name));
-        if let Some(name) = self.register_bots(&fixed).await?.first() {
+        let mut configured_names = self.options.names.clone();
+        configured_names.retain(|name| !self.hosted.contains(name));
+        let taken_names = self.register_bots(&configured_names).await?;
+        if let Some(name) = taken_names.first() {
             let context = format!("bot '{name}'");
             let reason = "another living bot has this name";
             return Err(PortError::retryable(&context, reason));
         }
 
-        let settled = self.held.len() - self.arriving.len();
-        let part = wanted.min(self.held.len() + settled.max(AT_ONCE));
+        let active_count = self.hosted.len() - self.arriving.len();
+        let target_count = wanted.min(self.hosted.len() + active_count.max(AT_ONCE));
         let mut failed_draws = 0;
-        while self.held.len() < part {
-            let missing = part - self.held.len();
+        while self.hosted.len() < target_count {
+            let missing = target_count - self.hosted.len();
             let mut names = HashSet::new();
             while names.len() < missing.min(AT_ONCE) {
                 names.insert(self.rules.names.draw(&mut self.roll));
             }
             let names: Vec<_> = names.into_iter().collect();
 
-            let before = self.held.len();
+            let before = self.hosted.len();
             self.register_bots(&names).await?;
-            let has_grown = self.held.len() > before;
+            let has_grown = self.hosted.len() > before;
             failed_draws = if has_grown { 0 } else { failed_draws + 1 };
             if failed_draws == DRAWS_MAX {
                 let context = format!("bots of '{}'", self.options.world);
@@ -108,8 +110,8 @@ impl BotsRole {
     /// Registers these bots in the directory. Returns the names that were already taken.
     async fn register_bots(&mut self, names: &[Slug]) -> PortResult<Vec<Slug>> {
         let mut refused = Vec::new();
-        for some in names.chunks(AT_ONCE) {
-            let bots: Vec<_> = some
+        for chunk in names.chunks(AT_ONCE) {
+            let bots: Vec<_> = chunk
                 .iter()
                 .map(|name| NewBot {
                     name: name.clone(),
@@ -124,9 +126,9 @@ impl BotsRole {
                 .register_bots(world, self.lease(), &bots)
                 .await?;
 
-            for (name, is_registered) in some.iter().zip(registered) {
+            for (name, is_registered) in chunk.iter().zip(registered) {
                 if is_registered {
-                    self.held.push(name.clone());
+                    self.hosted.push(name.clone());
                     self.arriving.push(name.clone());
                 } else {
                     refused.push(name.clone());
@@ -158,15 +160,23 @@ impl BotsRole {
             self.runner.local_cast.add(name, &arrived);
         }
 
-        let new = topology.inboxes.into_iter().map(|binding| binding.inbox);
         // A bot's own inbox is new; shared ones may be served already.
-        let own = world.routing.inbox == InboxKind::Character;
-        let (inboxes, end) = if own && self.rules.leaves_per_hour > 0.0 {
+        let has_own_inboxes = world.routing.inbox == InboxKind::Character;
+        let (inboxes, end) = if has_own_inboxes && self.rules.leaves_per_hour > 0.0 {
             let (consumer_group, end) = self.groups.add(arrived, &self.stop_acting);
             (world.inboxes_of_bots(&consumer_group), end)
         } else {
-            let inboxes = new.filter(|inbox| own || self.served.insert(inbox.clone()));
-            (inboxes.collect(), self.stop_acting.clone())
+            let mut new_inboxes = Vec::new();
+            for binding in topology.inboxes {
+                if !has_own_inboxes {
+                    let is_new = self.served.insert(binding.inbox.clone());
+                    if !is_new {
+                        continue;
+                    }
+                }
+                new_inboxes.push(binding.inbox);
+            }
+            (new_inboxes, self.stop_acting.clone())
         };
         if inboxes.is_empty() {
             return Ok(());

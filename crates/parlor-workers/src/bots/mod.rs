@@ -80,7 +80,7 @@ pub struct BotsRole {
     /// Covers all hosted bots.
     held_lease: Arc<HeldLease>,
     /// The hosted bots.
-    held: Vec<Slug>,
+    hosted: Vec<Slug>,
     /// The hosted bots that no role acts for yet.
     arriving: Vec<Slug>,
     /// Bots that are leaving but are still in the directory.
@@ -99,9 +99,9 @@ pub struct BotsRole {
     /// Each bot's number of conversations at the last refresh, plus those begun since.
     busy: foldhash::HashMap<Name, u32>,
     busy_read_at: Option<Instant>,
-    /// The partners that bots may pick, as of the world in `seen`.
-    others: Vec<Arc<Character>>,
-    seen: Option<Arc<World>>,
+    /// The partners that bots may pick, as of `partners_world`.
+    partners: Vec<Arc<Character>>,
+    partners_world: Option<Arc<World>>,
     /// The task that is opening conversations.
     opening: Option<AbortOnDropHandle<()>>,
     /// Makes the bots post and read on their feeds.
@@ -151,7 +151,7 @@ impl BotsRole {
             bus,
             factory,
             director,
-            held: Vec::new(),
+            hosted: Vec::new(),
             arriving: Vec::new(),
             leaving: Vec::new(),
             returning: None,
@@ -161,8 +161,8 @@ impl BotsRole {
             served: HashSet::new(),
             busy: foldhash::HashMap::default(),
             busy_read_at: None,
-            others: Vec::new(),
-            seen: None,
+            partners: Vec::new(),
+            partners_world: None,
             opening: None,
         })
     }
@@ -172,22 +172,23 @@ impl BotsRole {
     /// # Errors
     /// Fails if the bus permanently refuses a subscription, or on any other error that is not retryable.
     pub async fn run(mut self, cancel: CancellationToken) -> PortResult<()> {
-        let ending = cancel.child_token();
-        let ended = self.run_rounds(&ending).await;
-        ending.cancel();
+        let stop_roles = cancel.child_token();
+        let outcome = self.run_rounds(&stop_roles).await;
+        stop_roles.cancel();
+        // Wait until all roles have stopped.
         while self.acting.join_next().await.is_some() {}
-        self.leaving.append(&mut self.held);
+        self.leaving.append(&mut self.hosted);
         if let Err(error) = self.clean_up().await {
             tracing::debug!(%error, "these bots could not be removed; their lease will expire");
         }
-        ended
+        outcome
     }
 
     /// The final cleanup: all bots leave, and the inboxes of their conversations are removed.
     async fn clean_up(&mut self) -> PortResult<()> {
         self.remove_bots().await?;
         match self.runner.worlds().get(&self.options.world) {
-            Some(world) => self.listeners.end(&world).await,
+            Some(world) => self.listeners.remove_all(&world).await,
             None => Ok(()),
         }
     }
@@ -197,7 +198,7 @@ impl BotsRole {
         tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let mut backoff = Backoff::new(self.options.host);
         let mut acted_at = Instant::now();
-        let _kept = self.keep_lease();
+        let _lease_renewal = self.keep_lease();
         self.stop_acting = cancel.child_token();
 
         loop {
@@ -234,7 +235,7 @@ impl BotsRole {
     ) -> PortResult<()> {
         let wanted = usize::try_from(self.options.count).unwrap_or(usize::MAX);
         let lease = self.lease();
-        if !self.held.is_empty() && self.held_lease.has_lapsed(lease.now) {
+        if !self.hosted.is_empty() && self.held_lease.has_lapsed(lease.now) {
             let is_held = self.runner.store().renew_lease(lease).await?;
             self.held_lease.note_renewal(lease.now, is_held);
             if !is_held {
@@ -242,12 +243,13 @@ impl BotsRole {
             }
         }
 
-        if !self.rejoin().await? {
+        let has_rejoined = self.rejoin().await?;
+        if !has_rejoined {
             return Ok(());
         }
         self.start_arrivals().await?;
         self.remove_bots().await?;
-        if self.held.len() < wanted {
+        if self.hosted.len() < wanted {
             self.add_missing(wanted).await?;
         }
 
@@ -268,7 +270,8 @@ impl BotsRole {
             Ok(Err(error)) => error,
             Err(error) => PortError::terminal("can't act for bots", error),
         };
-        if self.runner.store().renew_lease(self.lease()).await != Ok(false) {
+        let is_lease_lost = self.runner.store().renew_lease(self.lease()).await == Ok(false);
+        if !is_lease_lost {
             return Err(error);
         }
         self.handle_lost_lease(cancel);
@@ -285,41 +288,52 @@ impl BotsRole {
         let Some(world) = self.runner.worlds().get(&name) else {
             return Ok(());
         };
-        let roles = (&mut self.acting, cancel);
-        self.listeners.look(&world, &self.held, roles).await?;
+        self.listeners
+            .refresh(&world, &self.hosted, &mut self.acting, cancel)
+            .await?;
         if self.runner.worlds().watchers().is_resting(&name) {
             return Ok(());
         }
 
-        let leaving = Bots::chance_within(self.rules.leaves_per_hour / 60.0, span);
-        for index in self.roll.which(self.held.len(), leaving).into_iter().rev() {
-            self.leaving.push(self.held.swap_remove(index));
+        let leave_chance = Bots::chance_within(self.rules.leaves_per_hour / 60.0, span);
+        // Removing from the back keeps the remaining indexes valid.
+        for index in self
+            .roll
+            .which(self.hosted.len(), leave_chance)
+            .into_iter()
+            .rev()
+        {
+            self.leaving.push(self.hosted.swap_remove(index));
         }
 
-        let opening = Bots::chance_within(self.rules.opens_per_minute, span);
-        let openers = self.roll.which(self.held.len(), opening);
-        if !openers.is_empty() && self.opening.as_ref().is_none_or(|task| task.is_finished()) {
-            if self
+        let open_chance = Bots::chance_within(self.rules.opens_per_minute, span);
+        let openers = self.roll.which(self.hosted.len(), open_chance);
+        let is_opening = self
+            .opening
+            .as_ref()
+            .is_some_and(|task| !task.is_finished());
+        if !openers.is_empty() && !is_opening {
+            let are_counts_stale = self
                 .busy_read_at
-                .is_none_or(|at| at.elapsed() >= READ_BUSY_EVERY)
-            {
+                .is_none_or(|at| at.elapsed() >= READ_BUSY_EVERY);
+            if are_counts_stale {
                 self.busy = self.runner.store().busy(&name).await?;
                 self.busy_read_at = Some(Instant::now());
             }
             let pairs = self.pick_partners(&world, &openers);
-            self.open(&world, pairs, cancel).await?;
+            self.open_conversations(&world, pairs, cancel).await?;
         }
 
-        self.habits.act(&self.held, span, &mut self.roll);
+        self.habits.act(&self.hosted, span, &mut self.roll);
         self.remove_bots().await
     }
 
-    /// Picks a partner, where there is one, for each of these openers (indexes into `held`).
+    /// Picks a partner, where there is one, for each of these openers (indexes into `hosted`).
     fn pick_partners(&mut self, world: &Arc<World>, openers: &[usize]) -> Vec<[Name; 2]> {
-        let known = self.seen.as_ref();
-        if !known.is_some_and(|seen| Arc::ptr_eq(seen, world)) {
-            self.others = world.registered().cloned().collect();
-            self.seen = Some(world.clone());
+        let cached_world = self.partners_world.as_ref();
+        if !cached_world.is_some_and(|seen| Arc::ptr_eq(seen, world)) {
+            self.partners = world.registered().cloned().collect();
+            self.partners_world = Some(world.clone());
         }
 
         // Conversation inboxes are created first, and must still be young when their conversations are stored.
@@ -330,7 +344,7 @@ impl BotsRole {
         let mut pairs = Vec::new();
         let mut missed = 0;
         for index in openers {
-            let bot = &self.held[*index];
+            let bot = &self.hosted[*index];
             // The bot may have become busy a moment ago.
             if self.busy.get(bot.as_str()).copied().unwrap_or(0) >= self.rules.talks_max {
                 continue;
@@ -339,7 +353,7 @@ impl BotsRole {
                 break;
             }
 
-            let Some(other) = self.rules.pick(&self.others, &self.busy, &mut self.roll) else {
+            let Some(other) = self.rules.pick(&self.partners, &self.busy, &mut self.roll) else {
                 missed += 1;
                 if missed == MISSED_MAX {
                     break;
@@ -361,7 +375,7 @@ impl BotsRole {
     }
 
     /// Opens these conversations, a limited number at a time. No others are begun until they are open.
-    async fn open(
+    async fn open_conversations(
         &mut self,
         world: &Arc<World>,
         pairs: Vec<[Name; 2]>,
@@ -369,9 +383,10 @@ impl BotsRole {
     ) -> PortResult<()> {
         if world.routing.inbox == InboxKind::Conversation {
             // Subscribe to the inboxes before opening the conversations.
-            let inboxes: Vec<_> = pairs.iter().map(|two| world.inbox_between(two)).collect();
-            let roles = (&mut self.acting, cancel);
-            self.listeners.listen(world, inboxes, roles).await?;
+            let inboxes: Vec<_> = pairs.iter().map(|pair| world.inbox_between(pair)).collect();
+            self.listeners
+                .listen(world, inboxes, &mut self.acting, cancel)
+                .await?;
         }
 
         let requests: Vec<_> = pairs
@@ -390,7 +405,9 @@ impl BotsRole {
         let opening = async move {
             let requests = futures::stream::iter(requests).take_until(stop_acting.cancelled());
             requests
-                .for_each_concurrent(OPENING_MAX, |request| start(&*director, &world, request))
+                .for_each_concurrent(OPENING_MAX, |request| {
+                    start_conversation(&*director, &world, request)
+                })
                 .await;
         };
         self.opening = Some(AbortOnDropHandle::new(tokio::spawn(opening)));
@@ -437,7 +454,7 @@ fn try_later(code: &'static str, detail: &str) -> BotError {
     }
 }
 
-async fn start(director: &dyn Director, world: &Slug, request: StartRequest) {
+async fn start_conversation(director: &dyn Director, world: &Slug, request: StartRequest) {
     match director.start(world, request).await {
         // One of the two has left meanwhile.
         Ok(_) | Err(DirectorError::UnknownCharacter { .. }) => {}

@@ -45,7 +45,8 @@ impl<'a> ConversationPages<'a> {
         let page = store
             .conversations(filter, self.after, CONVERSATIONS_AT_ONCE)
             .await?;
-        (self.after, self.is_at_end) = (page.next, page.next.is_none());
+        self.after = page.next;
+        self.is_at_end = page.next.is_none();
         Ok(Some(page.items))
     }
 }

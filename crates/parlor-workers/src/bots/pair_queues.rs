@@ -18,7 +18,7 @@ use tokio_util::sync::CancellationToken;
 /// How often the list of active conversations is checked.
 const CHECK_EVERY: Duration = Duration::from_secs(1);
 /// An inbox younger than this may belong to a conversation that is about to be stored.
-const YOUNG: Duration = Duration::from_secs(2);
+const NEW_INBOX_GRACE: Duration = Duration::from_secs(2);
 
 type Inboxes = HashSet<String>;
 
@@ -27,14 +27,14 @@ pub(crate) struct Listeners {
     factory: RoleFactory,
     checked_at: Option<Instant>,
     /// When listening began, for each inbox.
-    since: HashMap<String, Instant>,
+    listening_since: HashMap<String, Instant>,
     groups: Vec<ListenerGroup>,
 }
 
 /// Inboxes that share a listener, and the token that cancels it.
 struct ListenerGroup {
     inboxes: Vec<String>,
-    end: CancellationToken,
+    cancel: CancellationToken,
 }
 
 impl Listeners {
@@ -42,18 +42,19 @@ impl Listeners {
         Self {
             factory,
             checked_at: None,
-            since: HashMap::new(),
+            listening_since: HashMap::new(),
             groups: Vec::new(),
         }
     }
 
     /// Starts listening to these bots' new conversations, and stops for those that are over. Does nothing if
     /// conversations have no inboxes of their own, or if it has just checked.
-    pub(crate) async fn look(
+    pub(crate) async fn refresh(
         &mut self,
         world: &Arc<World>,
-        held: &[Slug],
-        (roles, cancel): (&mut JoinSet<PortResult<()>>, &CancellationToken),
+        hosted: &[Slug],
+        roles: &mut JoinSet<PortResult<()>>,
+        cancel: &CancellationToken,
     ) -> PortResult<()> {
         let due = self.checked_at.is_none_or(|at| at.elapsed() >= CHECK_EVERY);
         if world.routing.inbox != InboxKind::Conversation || !due {
@@ -62,28 +63,30 @@ impl Listeners {
         self.checked_at = Some(Instant::now());
 
         // Messages that arrived before an inbox was removed have been handled by now.
-        let since = &mut self.since;
+        let listening_since = &mut self.listening_since;
         self.groups.retain(|group| {
-            if group.end.is_cancelled() {
+            if group.cancel.is_cancelled() {
                 // The group's listener ended on its own; a new one will be started.
-                since.retain(|inbox, _| !group.inboxes.contains(inbox));
+                listening_since.retain(|inbox, _| !group.inboxes.contains(inbox));
                 return false;
             }
             if group.inboxes.is_empty() {
-                group.end.cancel();
+                group.cancel.cancel();
             }
             !group.inboxes.is_empty()
         });
 
-        let (open, ours) = self.active_inboxes(world, held).await?;
-        let over: Vec<_> = self
-            .since
+        let (active_inboxes, our_inboxes) = self.active_inboxes(world, hosted).await?;
+        let finished_inboxes: Vec<_> = self
+            .listening_since
             .iter()
-            .filter(|(inbox, at)| !open.contains(*inbox) && at.elapsed() >= YOUNG)
+            .filter(|(inbox, at)| {
+                !active_inboxes.contains(*inbox) && at.elapsed() >= NEW_INBOX_GRACE
+            })
             .map(|(inbox, _)| inbox.clone())
             .collect();
-        self.remove(world, over).await?;
-        self.listen(world, ours, (roles, cancel)).await
+        self.remove(world, finished_inboxes).await?;
+        self.listen(world, our_inboxes, roles, cancel).await
     }
 
     /// Starts listening to these inboxes, skipping those it already listens to.
@@ -91,11 +94,12 @@ impl Listeners {
         &mut self,
         world: &Arc<World>,
         inboxes: impl IntoIterator<Item = String>,
-        (roles, cancel): (&mut JoinSet<PortResult<()>>, &CancellationToken),
+        roles: &mut JoinSet<PortResult<()>>,
+        cancel: &CancellationToken,
     ) -> PortResult<()> {
         let new: Vec<_> = inboxes
             .into_iter()
-            .filter(|i| !self.since.contains_key(i))
+            .filter(|inbox| !self.listening_since.contains_key(inbox))
             .collect();
         let inboxes = self.declare(world, new).await?;
         if inboxes.is_empty() {
@@ -103,12 +107,12 @@ impl Listeners {
         }
 
         let now = Instant::now();
-        self.since
+        self.listening_since
             .extend(inboxes.iter().map(|inbox| (inbox.clone(), now)));
         let end = cancel.child_token();
         self.groups.push(ListenerGroup {
             inboxes: inboxes.clone(),
-            end: end.clone(),
+            cancel: end.clone(),
         });
 
         let role = self.factory.role(world.clone(), inboxes);
@@ -117,6 +121,7 @@ impl Listeners {
                 // An inbox may have been removed before listening began.
                 tracing::warn!(%error, "some conversations have no listener for a moment");
             }
+            // This tells `refresh` that the listener has ended.
             end.cancel();
             Ok(())
         });
@@ -134,6 +139,7 @@ impl Listeners {
         let declared = match self.declare_on_bus(world, &inboxes).await {
             Ok(()) => inboxes,
             Err(error) if error.is_retryable() => return Err(error),
+            // The bus refuses at least one of the names, so declare them one by one.
             Err(_) => {
                 let mut declared = Vec::with_capacity(inboxes.len());
                 for inbox in inboxes {
@@ -166,7 +172,7 @@ impl Listeners {
         self.factory.bus.remove(&world.name, &inboxes).await?;
         for inbox in &inboxes {
             served.remove(inbox);
-            self.since.remove(inbox);
+            self.listening_since.remove(inbox);
             for group in &mut self.groups {
                 group.inboxes.retain(|other| other != inbox);
             }
@@ -175,14 +181,18 @@ impl Listeners {
     }
 
     /// Removes all inboxes, after the bots that used them have left.
-    pub(crate) async fn end(&mut self, world: &World) -> PortResult<()> {
-        let all = self.since.keys().cloned().collect();
+    pub(crate) async fn remove_all(&mut self, world: &World) -> PortResult<()> {
+        let all = self.listening_since.keys().cloned().collect();
         self.remove(world, all).await
     }
 
     /// The inboxes of a world's active conversations, and those of them that this process should listen to.
-    async fn active_inboxes(&self, world: &World, held: &[Slug]) -> PortResult<(Inboxes, Inboxes)> {
-        let held: HashSet<&str> = held.iter().map(Slug::as_str).collect();
+    async fn active_inboxes(
+        &self,
+        world: &World,
+        hosted: &[Slug],
+    ) -> PortResult<(Inboxes, Inboxes)> {
+        let hosted: HashSet<&str> = hosted.iter().map(Slug::as_str).collect();
         let mut all = HashSet::new();
         let mut ours = HashSet::new();
         let store = &**self.factory.runner.store();
@@ -193,7 +203,7 @@ impl Listeners {
                 .filter(|conversation| conversation.kind != ConversationKind::Feed)
             {
                 let inbox = world.inbox_between(&conversation.participants);
-                if is_ours(world, &held, &conversation.participants) {
+                if is_ours(world, &hosted, &conversation.participants) {
                     ours.insert(inbox.clone());
                 }
                 all.insert(inbox);
@@ -205,13 +215,12 @@ impl Listeners {
 
 /// Whether the process that hosts these bots should listen to a conversation. The host of the first hosted
 /// participant does; if no bot takes part, every process does.
-fn is_ours(world: &World, held: &HashSet<&str>, participants: &[Name]) -> bool {
-    participants
-        .iter()
-        .find(|name| {
-            world
-                .named(name)
-                .is_none_or(|who| who.origin == Origin::Registered && who.inbox.is_none())
-        })
-        .is_none_or(|first| held.contains(first.as_str()))
+fn is_ours(world: &World, hosted: &HashSet<&str>, participants: &[Name]) -> bool {
+    // Somebody who is not in the cast may be a bot that this process doesn't know yet.
+    let first_hosted_bot = participants.iter().find(|name| {
+        world
+            .named(name)
+            .is_none_or(|who| who.origin == Origin::Registered && who.inbox.is_none())
+    });
+    first_hosted_bot.is_none_or(|name| hosted.contains(name.as_str()))
 }

@@ -33,7 +33,7 @@ const SETTING: &str = "You write what small companions of one person say among t
 
 impl Producer {
     /// Adjusts the options for runs that call models: small parts with long leases.
-    pub(super) fn options(&self, options: GenerationOptions) -> GenerationOptions {
+    pub(super) fn adjust_options(&self, options: GenerationOptions) -> GenerationOptions {
         if !self.world.takes_model() || (self.authors)().is_empty() {
             return options;
         }
@@ -46,7 +46,7 @@ impl Producer {
 
     /// Has the authors' models rewrite the conversations. A run for one person alone, outside the schedule, is paid
     /// from that person's budget.
-    pub(super) async fn write(&self, run: &GenerationRun, parts: &mut [BatchResult]) {
+    pub(super) async fn rewrite_with_models(&self, run: &GenerationRun, parts: &mut [BatchResult]) {
         let authors = (self.authors)();
         if authors.is_empty() {
             return;
@@ -62,13 +62,13 @@ impl Producer {
             })
             .collect();
 
-        let mut written = futures::stream::iter(calls).buffer_unordered(AT_ONCE);
+        let mut outcomes = futures::stream::iter(calls).buffer_unordered(AT_ONCE);
         let mut failed = 0_u32;
         let mut reason = String::new();
-        while let Some(outcome) = written.next().await {
-            if let Err(undecided) = outcome {
+        while let Some(outcome) = outcomes.next().await {
+            if let Err(error) = outcome {
                 failed += 1;
-                reason = undecided.reason;
+                reason = error.reason;
             }
         }
         if failed > 0 {

@@ -82,7 +82,7 @@ pub struct Producer {
     authors: CurrentAuthors,
     /// A companion that runs away whatever the dice say.
     runaway: Option<Uuid>,
-    pooled: topic_cache::TopicCache,
+    topic_cache: topic_cache::TopicCache,
 }
 
 /// Why a world's companions can't talk.
@@ -114,7 +114,7 @@ impl Producer {
             wording,
             authors: Arc::new(Authors::new),
             runaway: None,
-            pooled: topic_cache::TopicCache::default(),
+            topic_cache: topic_cache::TopicCache::default(),
         })
     }
 
@@ -143,8 +143,10 @@ impl Producer {
     /// The available topics: the world's own and the pool's.
     pub fn agenda(&self, pooled: &[Topic], now: DateTime<Utc>) -> Agenda {
         let mut topics = self.world.topics.clone();
-        let own: HashSet<&str> = self.world.topics.iter().map(|t| t.text.as_str()).collect();
-        let new = pooled.iter().filter(|t| !own.contains(t.text.as_str()));
+        let own_texts: HashSet<&str> = self.world.topics.iter().map(|t| t.text.as_str()).collect();
+        let new = pooled
+            .iter()
+            .filter(|t| !own_texts.contains(t.text.as_str()));
         topics.extend(new.cloned());
         Agenda::new(&self.generator, &topics, now.date_naive())
     }
@@ -173,36 +175,39 @@ impl Producer {
         batch: &ClaimedBatch,
         had_first_conversation: &HashSet<AccountId>,
     ) -> BatchResult {
-        let mut tally = RunTotals::default();
+        let mut totals = RunTotals::default();
         let households = batch.households.iter().map(|household| {
-            tally.accounts += 1;
+            totals.accounts += 1;
             if !is_rolled_out(household.owner, run.percent) {
-                skip(&mut tally, Skip::NotRolledOut);
-                return nothing(household.owner);
+                count_skip(&mut totals, Skip::NotRolledOut);
+                return unchanged_household(household.owner);
             }
             if had_first_conversation.contains(&household.owner) {
-                skip(&mut tally, Skip::HadFirstConversation);
-                return nothing(household.owner);
+                count_skip(&mut totals, Skip::HadFirstConversation);
+                return unchanged_household(household.owner);
             }
 
             let event = Uuid::new_v5(&run.id, household.owner.0.as_bytes());
             let dice = Dice::new(run.seed, event);
             let mut turn = self.generator.turn(agenda, household, dice, run.at);
-            let mut companions = household.companions.iter();
-            if let Some(place) = companions.position(|companion| Some(companion.id) == self.runaway)
-            {
-                turn.send_away(place);
+            let forced_runaway = household
+                .companions
+                .iter()
+                .position(|companion| Some(companion.id) == self.runaway);
+            if let Some(index) = forced_runaway {
+                turn.send_away(index);
             }
-            self.result(run, household, dice, turn, &mut tally)
+            self.household_result(run, household, dice, turn, &mut totals)
         });
         BatchResult {
             number: batch.number,
             households: households.collect(),
-            tally,
+            tally: totals,
         }
     }
 
-    fn result(
+    /// Converts a decided turn into what is stored for the household, and adds it to `tally`.
+    fn household_result(
         &self,
         run: &GenerationRun,
         household: &Household,
@@ -247,7 +252,7 @@ impl Producer {
             .collect();
 
         if let Err(reason) = &turn.conversation {
-            skip(tally, *reason);
+            count_skip(tally, *reason);
         }
         let conversation = self.write_conversation(household, dice, &mut turn);
         if let Some(conversation) = &conversation {
@@ -277,11 +282,11 @@ impl Producer {
         turn: &mut HouseholdTurn,
     ) -> Option<BulkConversation> {
         let conversation = turn.conversation.as_ref().ok()?;
-        let (lines, said) = self
-            .wording
-            .lines(&self.generator, household, conversation, dice);
+        let (lines, template_numbers) =
+            self.wording
+                .lines(&self.generator, household, conversation, dice);
         if let Some([.., latest]) = turn.past_conversations.as_deref_mut() {
-            latest.said = said;
+            latest.said = template_numbers;
         }
 
         let participants = conversation.participants.iter().map(|participant| {
@@ -325,15 +330,16 @@ fn is_rolled_out(account: AccountId, percent: f64) -> bool {
         .fold(0xcbf2_9ce4_8422_2325, |hash: u64, byte: &u8| {
             (hash ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01b3)
         });
-    let place = (hash ^ (hash >> 32)).wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 32;
-    ((place % 10_000) as f64) < percent * 100.0
+    // The final mixing spreads the accounts evenly over the 10,000 steps.
+    let mixed_hash = (hash ^ (hash >> 32)).wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 32;
+    ((mixed_hash % 10_000) as f64) < percent * 100.0
 }
 
-fn skip(tally: &mut RunTotals, reason: Skip) {
+fn count_skip(tally: &mut RunTotals, reason: Skip) {
     *tally.skipped.entry(reason.as_str().to_owned()).or_default() += 1;
 }
 
-fn nothing(owner: AccountId) -> HouseholdResult {
+fn unchanged_household(owner: AccountId) -> HouseholdResult {
     HouseholdResult {
         owner,
         conversation: None,
@@ -351,8 +357,8 @@ fn notices(
     dice: Dice,
     turn: &HouseholdTurn,
 ) -> Vec<Notice> {
-    let gone = turn.runaways.iter().map(|place| {
-        let companion = &household.companions[*place];
+    let runaway_notices = turn.runaways.iter().map(|index| {
+        let companion = &household.companions[*index];
         Notice {
             id: Uuid::new_v5(&dice.event(), companion.id.as_bytes()),
             kind: "runaway".to_owned(),
@@ -367,7 +373,7 @@ fn notices(
         }
     });
 
-    let found = turn
+    let coins_notice = turn
         .conversation
         .as_ref()
         .ok()
@@ -384,7 +390,7 @@ fn notices(
             created_at: run.at,
             read_at: None,
         });
-    gone.chain(found).collect()
+    runaway_notices.chain(coins_notice).collect()
 }
 
 #[cfg(test)]

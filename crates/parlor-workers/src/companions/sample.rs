@@ -16,8 +16,10 @@ impl Producer {
         round: u32,
         now: DateTime<Utc>,
     ) -> Option<BulkConversation> {
+        // Invalid rules and missing rules both mean that there is no sample.
         let rules = CompanionRules::of(&self.world).ok()??;
         let cast: Vec<_> = newcomers::candidates(&self.world).collect();
+        // The remainder is `None` for an empty cast.
         let chosen = cast[(round as usize).checked_rem(cast.len())?];
         let dice = Dice::new(0, Uuid::from_u128(round.into()));
 

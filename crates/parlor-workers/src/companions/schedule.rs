@@ -77,10 +77,10 @@ impl ScheduleRole {
         let store = &*self.store;
         let term = LeaseTerm::RUN_LEADER;
         let expired_before = self.expired_before(after, now);
-        if store
+        let is_leader = store
             .take_lease(&lease, self.holder, expired_before, term.until(now))
-            .await?
-        {
+            .await?;
+        if is_leader {
             self.producer.publish_topics(store, now).await?;
             if let Some(source) = &self.source {
                 self.producer.refresh_pool(store, &**source, now).await?;
@@ -100,6 +100,7 @@ impl ScheduleRole {
         Ok(())
     }
 
+    /// Begins the run for the first scheduled time after `after`, if that time has come.
     async fn begin_due(&self, after: DateTime<Utc>, now: DateTime<Utc>) -> PortResult<()> {
         let Some(schedule) = &self.schedule else {
             return Ok(());

@@ -13,7 +13,7 @@ use tokio::sync::Mutex;
 const RETRY_SOURCE: TimeDelta = TimeDelta::minutes(15);
 
 /// After this long the pool is reread even if it has not been refreshed.
-const KEPT_FOR: TimeDelta = TimeDelta::hours(6);
+const CACHE_TTL: TimeDelta = TimeDelta::hours(6);
 
 #[async_trait]
 pub trait TopicSource: Send + Sync {
@@ -24,7 +24,7 @@ pub trait TopicSource: Send + Sync {
 /// This process's cached view of the pool.
 #[derive(Default)]
 pub(super) struct TopicCache {
-    read: Mutex<Option<CachedTopics>>,
+    topics: Mutex<Option<CachedTopics>>,
     /// Whether the world's own topics have been published to the store.
     published: AtomicBool,
 }
@@ -77,10 +77,10 @@ impl Producer {
             topics.retain(|topic| !fetched.iter().any(|new| new.text == topic.text));
             topics.extend(fetched);
         }
-        Ok(in_order(topics))
+        Ok(sorted_by_text(topics))
     }
 
-    /// Fetches the source's topics if a refresh is due.
+    /// Fetches the source's topics if a refresh is due. Returns `None` if it is not; the inner error is the source's.
     async fn fetch_if_due(
         &self,
         store: &dyn TopicStore,
@@ -107,12 +107,12 @@ impl Producer {
         store: &dyn TopicStore,
         now: DateTime<Utc>,
     ) -> PortResult<()> {
-        if !self.pooled.published.load(Ordering::Relaxed) {
+        if !self.topic_cache.published.load(Ordering::Relaxed) {
             let world = self.world();
             store
                 .publish_topics(&world.name, &world.topics, now)
                 .await?;
-            self.pooled.published.store(true, Ordering::Relaxed);
+            self.topic_cache.published.store(true, Ordering::Relaxed);
         }
         Ok(())
     }
@@ -126,15 +126,15 @@ impl Producer {
     ) -> PortResult<Vec<Topic>> {
         let world = &self.world().name;
         let refreshed_at = store.pool_state(world).await?.refreshed_at;
-        let mut cached = self.pooled.read.lock().await;
+        let mut cached = self.topic_cache.topics.lock().await;
         let fresh = cached.as_ref().filter(|cached| {
-            cached.refreshed_at == refreshed_at && (at - cached.at).abs() < KEPT_FOR
+            cached.refreshed_at == refreshed_at && (at - cached.at).abs() < CACHE_TTL
         });
         if let Some(cached) = fresh {
             return Ok(cached.topics.clone());
         }
 
-        let topics = in_order(store.pooled_topics(world, at).await?);
+        let topics = sorted_by_text(store.pooled_topics(world, at).await?);
         *cached = Some(CachedTopics {
             at,
             refreshed_at,
@@ -145,7 +145,7 @@ impl Producer {
 }
 
 /// Sorts topics, because the dice pick by index and stores return topics in different orders.
-fn in_order(mut topics: Vec<Topic>) -> Vec<Topic> {
+fn sorted_by_text(mut topics: Vec<Topic>) -> Vec<Topic> {
     topics.sort_by(|a, b| a.text.cmp(&b.text));
     topics
 }

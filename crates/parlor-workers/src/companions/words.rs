@@ -16,7 +16,7 @@ type Phrasings = BTreeMap<String, Arc<dyn Phrasing>>;
 pub(super) struct Wording {
     phrasings: Vec<SpeakerPhrasing>,
     /// Each character's index into `phrasings`.
-    of: HashMap<Slug, usize>,
+    index_by_character: HashMap<Slug, usize>,
 }
 
 struct SpeakerPhrasing {
@@ -27,25 +27,30 @@ struct SpeakerPhrasing {
 
 impl Wording {
     /// The wording for a world's cast, or the name of a character that has no phrasing.
-    pub(super) fn new(world: &World, given: &Phrasings) -> Result<Self, String> {
-        let mut indexes: BTreeMap<&str, usize> = BTreeMap::new();
+    pub(super) fn new(world: &World, by_dialect: &Phrasings) -> Result<Self, String> {
+        let mut index_by_dialect: BTreeMap<&str, usize> = BTreeMap::new();
         let mut phrasings = Vec::new();
-        let mut of = HashMap::new();
+        let mut index_by_character = HashMap::new();
         for character in &world.cast {
-            let phrasing = given
+            let phrasing = by_dialect
                 .get(&character.dialect)
                 .ok_or_else(|| character.name.clone())?;
-            let index = *indexes.entry(&character.dialect).or_insert_with(|| {
-                let samples = phrasing.samples();
-                phrasings.push(SpeakerPhrasing {
-                    phrasing: Arc::clone(phrasing),
-                    sentiments: samples.iter().map(|text| sentiment::score(text)).collect(),
+            let index = *index_by_dialect
+                .entry(&character.dialect)
+                .or_insert_with(|| {
+                    let samples = phrasing.samples();
+                    phrasings.push(SpeakerPhrasing {
+                        phrasing: Arc::clone(phrasing),
+                        sentiments: samples.iter().map(|text| sentiment::score(text)).collect(),
+                    });
+                    phrasings.len() - 1
                 });
-                phrasings.len() - 1
-            });
-            of.insert(character.slug.clone(), index);
+            index_by_character.insert(character.slug.clone(), index);
         }
-        Ok(Self { phrasings, of })
+        Ok(Self {
+            phrasings,
+            index_by_character,
+        })
     }
 
     /// The lines of a conversation, and the numbers of their templates. A template of this conversation or of a
@@ -59,13 +64,13 @@ impl Wording {
     ) -> (Vec<BulkLine>, Vec<u16>) {
         let mut roll = dice.roll("words");
         // The numbers of different dialects are not kept apart. At worst, a fresh line is passed over.
-        let mut used: Vec<u32> = household
+        let mut used_templates: Vec<u32> = household
             .past_conversations
             .iter()
             .flat_map(|past| &past.said)
             .map(|number| u32::from(*number))
             .collect();
-        let remembered = used.len();
+        let remembered_count = used_templates.len();
 
         let mut lines = Vec::with_capacity(conversation.cues.len());
         for cue in &conversation.cues {
@@ -88,9 +93,13 @@ impl Wording {
             };
 
             // A companion whose character has left the cast uses the dialect of the cast's first member.
-            let speaker = &self.phrasings[self.of.get(&me.character).copied().unwrap_or(0)];
-            let (number, text) = speaker.phrasing.say(&phrase, &used, &mut roll);
-            used.push(number);
+            let speaker = &self.phrasings[self
+                .index_by_character
+                .get(&me.character)
+                .copied()
+                .unwrap_or(0)];
+            let (number, text) = speaker.phrasing.say(&phrase, &used_templates, &mut roll);
+            used_templates.push(number);
             let sentiment = speaker.sentiments.get(number as usize).copied();
             lines.push(BulkLine {
                 speaker: cue.speaker,
@@ -100,11 +109,10 @@ impl Wording {
             });
         }
 
-        let said = used[remembered..].iter();
-        (
-            lines,
-            said.filter_map(|number| u16::try_from(*number).ok())
-                .collect(),
-        )
+        let new_templates = used_templates[remembered_count..]
+            .iter()
+            .filter_map(|number| u16::try_from(*number).ok())
+            .collect();
+        (lines, new_templates)
     }
 }

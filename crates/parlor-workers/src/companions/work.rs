@@ -48,7 +48,7 @@ pub async fn work(
 ) -> PortResult<GenerationRun> {
     producer.publish_topics(&**store, run.at).await?;
     let pooled = producer.pooled(&**store, run.at).await?;
-    let options = producer.options(options);
+    let options = producer.adjust_options(options);
     let shared = Arc::new(RunWork {
         producer: Arc::clone(producer),
         store: Arc::clone(store),
@@ -94,15 +94,21 @@ struct RunWork {
     progress: mpsc::Sender<RunTotals>,
 }
 
+/// Whether any worker, in any process, still has work to do on a run.
+enum RunProgress {
+    Finished,
+    Unfinished,
+}
+
 impl RunWork {
     /// The loop of one worker.
     async fn work(self: Arc<Self>) -> PortResult<()> {
         let mut failing_since: Option<DateTime<Utc>> = None;
         let mut pause = RETRY_AFTER;
         loop {
-            match self.part().await {
-                Ok(true) => return Ok(()),
-                Ok(false) => {
+            match self.process_part().await {
+                Ok(RunProgress::Finished) => return Ok(()),
+                Ok(RunProgress::Unfinished) => {
                     failing_since = None;
                     pause = RETRY_AFTER;
                 }
@@ -122,17 +128,18 @@ impl RunWork {
     }
 
     /// How many batches to claim: fewer towards the end, so that no worker has much left when the others finish.
-    fn batches(&self) -> u32 {
-        let left = self.unclaimed.load(Ordering::Relaxed);
+    fn batches_to_claim(&self) -> u32 {
+        let unclaimed = self.unclaimed.load(Ordering::Relaxed);
         let workers = u64::try_from(self.options.workers).unwrap_or(1).max(1);
-        let each = left / (2 * workers * u64::from(DEFAULT_BATCH));
-        u32::try_from(each).map_or(self.options.batches, |each| {
-            each.clamp(1, self.options.batches.max(1))
-        })
+        let half_share = unclaimed / (2 * workers * u64::from(DEFAULT_BATCH));
+        match u32::try_from(half_share) {
+            Ok(batches) => batches.clamp(1, self.options.batches.max(1)),
+            Err(_) => self.options.batches,
+        }
     }
 
-    /// Claims, decides and writes one part. Returns true when the run is done.
-    async fn part(&self) -> PortResult<bool> {
+    /// Claims, decides and writes one part, which is the batches of one claim.
+    async fn process_part(&self) -> PortResult<RunProgress> {
         let now = self.clock.now();
         let batches = self.claim(now).await?;
         if batches.is_empty() {
@@ -140,18 +147,23 @@ impl RunWork {
         }
 
         let mut decided = self.decide(batches).await?;
-        self.producer.write(&self.run, &mut decided).await;
+        self.producer
+            .rewrite_with_models(&self.run, &mut decided)
+            .await;
         self.commit_and_report(decided).await?;
-        Ok(false)
+        Ok(RunProgress::Unfinished)
     }
 
     /// Claims the batches of the next part. Returns none if all are done or claimed by other workers.
     async fn claim(&self, now: DateTime<Utc>) -> PortResult<Vec<ClaimedBatch>> {
         let term = self.options.lease;
         let expired_before = self.contact.expired_before(term, now);
-        let claim =
-            self.store
-                .claim_batches(&self.run, expired_before, term.until(now), self.batches());
+        let claim = self.store.claim_batches(
+            &self.run,
+            expired_before,
+            term.until(now),
+            self.batches_to_claim(),
+        );
         let batches = self.timed("claim", claim).await?;
         self.contact.reached(self.clock.now());
 
@@ -165,17 +177,18 @@ impl RunWork {
         Ok(batches)
     }
 
-    /// Tries to finish the run, and returns true if it is done. Otherwise waits a moment for the other workers.
-    async fn finish_or_wait(&self, now: DateTime<Utc>) -> PortResult<bool> {
+    /// Tries to finish the run. If it is not done, waits a moment for the other workers.
+    async fn finish_or_wait(&self, now: DateTime<Utc>) -> PortResult<RunProgress> {
+        // The waiter is created before the check, so that it can't miss a notification.
         let done = self.done.notified();
         let run = self.store.finish_run(self.run.id, now).await?;
         if run.is_none_or(|run| run.status == RunStatus::Done) {
             self.done.notify_waiters();
-            return Ok(true);
+            return Ok(RunProgress::Finished);
         }
         // The caller checks again in either case, so a timeout is no error.
         let _ = tokio::time::timeout(RETRY_AFTER, done).await;
-        Ok(false)
+        Ok(RunProgress::Unfinished)
     }
 
     /// Decides the batches on a blocking thread.
@@ -208,7 +221,7 @@ impl RunWork {
                 tallies.retain(|number, _| numbers.contains(number));
                 let mut tally = RunTotals::default();
                 tallies.values().for_each(|part| tally.add(part));
-                self.count(&tally);
+                self.record_metrics(&tally);
                 // The receiver of progress reports may be gone.
                 let _ = self.progress.send(tally).await;
             }
@@ -236,7 +249,7 @@ impl RunWork {
         }
     }
 
-    /// Records how long a part took.
+    /// Awaits `work`, and records its duration under the label `part`.
     async fn timed<T>(&self, part: &'static str, work: impl Future<Output = T>) -> T {
         let start = Instant::now();
         let done = work.await;
@@ -245,7 +258,7 @@ impl RunWork {
         done
     }
 
-    fn count(&self, tally: &RunTotals) {
+    fn record_metrics(&self, tally: &RunTotals) {
         self.count_people("talked", tally.conversations);
         for (reason, count) in &tally.skipped {
             self.count_people(reason, *count);

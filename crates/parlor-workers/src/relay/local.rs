@@ -105,8 +105,11 @@ impl LocalInbox {
             tracing::warn!(event = %envelope.id, "too many lines wait for an answer; this one waits in the outbox");
             return;
         }
-        let before = events.unsettled.insert(envelope.id, envelope.clone());
-        if before.is_none() {
+        let is_new = events
+            .unsettled
+            .insert(envelope.id, envelope.clone())
+            .is_none();
+        if is_new {
             events.ready.push_back(envelope);
             self.arrival.notify_one();
         }
@@ -129,8 +132,8 @@ impl LocalInbox {
 
 #[async_trait]
 impl Settler for LocalInbox {
-    async fn settle(&self, ends: Vec<(Delivery, Verdict)>) -> PortResult<()> {
-        for (delivery, verdict) in ends {
+    async fn settle(&self, verdicts: Vec<(Delivery, Verdict)>) -> PortResult<()> {
+        for (delivery, verdict) in verdicts {
             let Ok(envelope) = delivery.content else {
                 continue;
             };

@@ -102,8 +102,12 @@ impl ChangeKind {
         }
     }
 
+    /// The id of the conversation that this change opens, if it opens one.
     pub(super) fn opened(&self) -> Option<ConversationId> {
-        matches!(self, Self::Opened(_)).then(|| self.conversation())
+        match self {
+            Self::Opened(conversation) => Some(conversation.id),
+            Self::Said(_) | Self::Closed(_) => None,
+        }
     }
 
     pub(super) fn conversation(&self) -> ConversationId {
@@ -155,19 +159,20 @@ pub struct Recording {
 
 impl Recording {
     /// Reads a recording, ignoring a partial last line.
-    pub fn read(mut from: impl BufRead) -> Result<Self, RecordingError> {
+    pub fn read(mut reader: impl BufRead) -> Result<Self, RecordingError> {
         let mut line = Vec::new();
-        if !next(&mut from, &mut line, 1)? {
+        if !read_line(&mut reader, &mut line, 1)? {
             return Err(RecordingError::NoHeader("it is empty".to_owned()));
         }
         if parlor_model::files::encoding::has_bom(&line) {
             return Err(RecordingError::Encoding);
         }
-        let header = header(&line)?;
+        let header = parse_header(&line)?;
 
         let mut whole_bytes = line.len() as u64;
         let mut entries = Vec::new();
-        while next(&mut from, &mut line, entries.len() + 2)? {
+        // Lines are numbered from 1, and the header is the first.
+        while read_line(&mut reader, &mut line, entries.len() + 2)? {
             if entries.len() >= ENTRIES_MAX {
                 return Err(RecordingError::TooLong);
             }
@@ -186,26 +191,38 @@ impl Recording {
     }
 }
 
-/// Reads line `n`. Returns false at the end of the input, even if a partial line remains.
-fn next(from: &mut impl BufRead, line: &mut Vec<u8>, n: usize) -> Result<bool, RecordingError> {
+/// Reads the next line into `line`; `line_number` is for errors. Returns false at the end of the input, even if a
+/// partial line remains.
+fn read_line(
+    reader: &mut impl BufRead,
+    line: &mut Vec<u8>,
+    line_number: usize,
+) -> Result<bool, RecordingError> {
     line.clear();
-    from.by_ref().take(LINE_BYTES_MAX).read_until(b'\n', line)?;
+    reader
+        .by_ref()
+        .take(LINE_BYTES_MAX)
+        .read_until(b'\n', line)?;
     if line.last() == Some(&b'\n') {
         return Ok(true);
     }
     if line.len() as u64 >= LINE_BYTES_MAX {
         let reason = format!("it is longer than {} MiB", LINE_BYTES_MAX >> 20);
-        return Err(RecordingError::Line { line: n, reason });
+        return Err(RecordingError::Line {
+            line: line_number,
+            reason,
+        });
     }
     Ok(false)
 }
 
-fn header(line: &[u8]) -> Result<RecordingHeader, RecordingError> {
+fn parse_header(line: &[u8]) -> Result<RecordingHeader, RecordingError> {
     #[derive(Deserialize)]
     struct VersionProbe {
         recording: u32,
     }
     let no_header = |error: serde_json::Error| RecordingError::NoHeader(error.to_string());
+    // The version is checked first, because the header of a later version may have other fields.
     let VersionProbe { recording: found } = serde_json::from_slice(line).map_err(no_header)?;
     if !(1..=VERSION).contains(&found) {
         return Err(RecordingError::Version { found });

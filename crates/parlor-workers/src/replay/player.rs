@@ -4,7 +4,7 @@
 use super::digest::digest;
 use super::file::{ChangeKind, RecordedLine, Recording};
 use super::prompt_notes::message_of;
-use crate::play::{DueQueue, PlayError, go_on, show_changes};
+use crate::play::{DueQueue, PlayError, play_until_idle, show_changes};
 use crate::step::{RecordedConfidants, StepResult, StepRunner};
 use async_trait::async_trait;
 use parking_lot::Mutex;
@@ -56,8 +56,8 @@ pub enum ReplayError {
 struct RecordedWords {
     lines: HashMap<MessageId, RecordedLine>,
     /// The first line of each conversation.
-    firsts: HashMap<ConversationId, MessageId>,
-    /// Prompts that differed from the recording.
+    first_lines: HashMap<ConversationId, MessageId>,
+    /// The prompts that differed from the recording: the id of each one's message, and its new digest.
     changed_prompts: Mutex<Vec<(MessageId, String)>>,
 }
 
@@ -65,23 +65,23 @@ struct RecordedWords {
 impl Dialect for RecordedWords {
     async fn speak(&self, prompt: &Prompt) -> PortResult<Utterance> {
         let id = message_of(prompt);
-        let Some(said) = self.lines.get(&id) else {
+        let Some(recorded) = self.lines.get(&id) else {
             let why = format!("the recording has no words for message {id}");
             return Err(PortError::retryable("replay", why));
         };
-        if let Some(then) = &said.prompt {
-            let now = digest(prompt);
-            if now != *then {
-                self.changed_prompts.lock().push((id, now));
+        if let Some(recorded_digest) = &recorded.prompt {
+            let new_digest = digest(prompt);
+            if new_digest != *recorded_digest {
+                self.changed_prompts.lock().push((id, new_digest));
             }
         }
         Ok(Utterance {
-            sentiment: said.meant,
+            sentiment: recorded.meant,
             marks: LineMarks {
-                fallback: said.message.fallback,
+                fallback: recorded.message.fallback,
                 ..LineMarks::default()
             },
-            ..Utterance::new(said.message.text.clone())
+            ..Utterance::new(recorded.message.text.clone())
         })
     }
 }
@@ -99,30 +99,35 @@ pub struct Player<'a> {
     recording: &'a Recording,
     words: Arc<RecordedWords>,
     queue: DueQueue,
+    /// How far the log of changes has been shown.
     cursor: Cursor,
-    done: HashSet<MessageId>,
+    /// The messages that have been replayed. One step may produce several.
+    replayed: HashSet<MessageId>,
 }
 
 impl<'a> Player<'a> {
     pub fn new(recording: &'a Recording) -> Self {
-        let said = recording
+        let recorded_lines = recording
             .entries
             .iter()
             .filter_map(|entry| entry.what.said());
-        let lines = said.clone().map(|s| (s.message.id, RecordedLine::clone(s)));
-        let firsts = said
-            .map(|s| &s.message)
-            .filter(|m| m.kind == MessageKind::Line && m.order == 1);
+        let lines = recorded_lines
+            .clone()
+            .map(|line| (line.message.id, RecordedLine::clone(line)));
+        let first_lines = recorded_lines
+            .map(|line| &line.message)
+            .filter(|message| message.kind == MessageKind::Line && message.order == 1)
+            .map(|message| (message.conversation_id, message.id));
         Self {
             recording,
             words: Arc::new(RecordedWords {
                 lines: lines.collect(),
-                firsts: firsts.map(|m| (m.conversation_id, m.id)).collect(),
+                first_lines: first_lines.collect(),
                 changed_prompts: Mutex::default(),
             }),
             queue: DueQueue::default(),
             cursor: Cursor::START,
-            done: HashSet::new(),
+            replayed: HashSet::new(),
         }
     }
 
@@ -143,7 +148,7 @@ impl<'a> Player<'a> {
             .lines
             .values()
             .map(|said| &said.message)
-            .filter(|message| is_meant(message, text));
+            .filter(|message| is_named_by(message, text));
         let excerpt = text.chars().take(100).collect();
         match (found.next(), found.next()) {
             (Some(message), None) => Ok(message.id),
@@ -164,7 +169,7 @@ impl<'a> Player<'a> {
     ) -> Result<(), ReplayError> {
         runner.recorded_confidants.get_or_init(|| self.confidants());
 
-        for (n, entry) in self.recording.entries.iter().enumerate() {
+        for (index, entry) in self.recording.entries.iter().enumerate() {
             match &entry.what {
                 ChangeKind::Opened(conversation) => self.open(runner, clock, conversation).await?,
                 // This has no effect if a step has already closed the conversation.
@@ -172,11 +177,12 @@ impl<'a> Player<'a> {
                     let at = closed.ended_at.unwrap_or(closed.created_at);
                     runner.store().close_conversation(closed.id, at).await?;
                 }
+                // An earlier step may have produced this message too.
+                ChangeKind::Said(said) if self.replayed.contains(&said.message.id) => {}
                 ChangeKind::Said(said) => {
-                    if !self.done.contains(&said.message.id)
-                        && !self.say(runner, clock, &said.message).await?
-                    {
-                        if self.nothing_comes_after(n) {
+                    let has_all_words = self.say(runner, clock, &said.message).await?;
+                    if !has_all_words {
+                        if self.nothing_comes_after(index) {
                             return Ok(());
                         }
                         return Err(ReplayError::Unexplained(said.message.id));
@@ -184,7 +190,7 @@ impl<'a> Player<'a> {
                 }
             }
 
-            self.show(runner, playback, &mut show).await?;
+            self.check_and_show(runner, playback, &mut show).await?;
             let said = entry.what.said();
             if said.is_some_and(|said| playback.until == Some(said.message.id)) {
                 return Ok(());
@@ -200,7 +206,7 @@ impl<'a> Player<'a> {
         clock: &ManualClock,
         show: impl FnMut(&Change),
     ) -> Result<(), ReplayError> {
-        Ok(go_on(runner, clock, &mut self.queue, self.cursor, show).await?)
+        Ok(play_until_idle(runner, clock, &mut self.queue, self.cursor, show).await?)
     }
 
     fn confidants(&self) -> RecordedConfidants {
@@ -235,7 +241,7 @@ impl<'a> Player<'a> {
         let runtime = runner
             .runtime(&conversation.world)
             .ok_or(ReplayError::Stranger(conversation.id))?;
-        let given = self.given(conversation);
+        let given = self.supplied_first_line(conversation);
         let effects = runtime
             .engine
             .reopen(conversation.clone(), given)
@@ -247,8 +253,8 @@ impl<'a> Player<'a> {
     }
 
     /// A conversation's first line, if the caller supplied it and so no dialect was asked.
-    fn given(&self, conversation: &Conversation) -> Option<String> {
-        let id = self.words.firsts.get(&conversation.id)?;
+    fn supplied_first_line(&self, conversation: &Conversation) -> Option<String> {
+        let id = self.words.first_lines.get(&conversation.id)?;
         let first = self.words.lines.get(id)?;
         first.prompt.is_none().then(|| first.message.text.clone())
     }
@@ -262,7 +268,7 @@ impl<'a> Player<'a> {
     ) -> Result<bool, ReplayError> {
         let row = self
             .queue
-            .take(|row| leads_to(row, message.id))
+            .remove_first(|row| leads_to(row, message.id))
             .ok_or(ReplayError::Unexplained(message.id))?;
         clock.set(message.created_at);
         for step in runner.perform(std::slice::from_ref(&row.envelope)).await {
@@ -281,16 +287,17 @@ impl<'a> Player<'a> {
         Ok(true)
     }
 
-    /// Whether no message is recorded after the `n`-th entry, which means that a process was killed mid-step.
-    fn nothing_comes_after(&self, n: usize) -> bool {
+    /// Whether no message is recorded after the entry at `index`, which means that a process was killed mid-step.
+    fn nothing_comes_after(&self, index: usize) -> bool {
         self.recording
             .entries
             .iter()
-            .skip(n + 1)
+            .skip(index + 1)
             .all(|entry| entry.what.said().is_none())
     }
 
-    async fn show(
+    /// Shows the changes since the last call. Unless the playback is lenient, each message must match the recording.
+    async fn check_and_show(
         &mut self,
         runner: &StepRunner,
         playback: &Playback,
@@ -303,7 +310,7 @@ impl<'a> Player<'a> {
         .await?;
         for change in &changes {
             if let Happening::Message(message) = &change.what {
-                self.done.insert(message.id);
+                self.replayed.insert(message.id);
                 if !playback.lenient {
                     self.compare(message)?;
                 }
@@ -313,12 +320,13 @@ impl<'a> Player<'a> {
         Ok(())
     }
 
-    fn compare(&self, now: &Message) -> Result<(), ReplayError> {
+    /// Fails if a replayed message, or its prompt, differs from the recording.
+    fn compare(&self, replayed: &Message) -> Result<(), ReplayError> {
         let said = self
             .words
             .lines
-            .get(&now.id)
-            .ok_or(ReplayError::Unexplained(now.id))?;
+            .get(&replayed.id)
+            .ok_or(ReplayError::Unexplained(replayed.id))?;
         let differs = |field, now, then| ReplayError::Different {
             id: said.message.id,
             field,
@@ -327,13 +335,13 @@ impl<'a> Player<'a> {
         };
 
         let mut changed_prompts = self.words.changed_prompts.lock();
-        if let Some((_, digest)) = changed_prompts.drain(..).find(|(id, _)| *id == now.id) {
+        if let Some((_, digest)) = changed_prompts.drain(..).find(|(id, _)| *id == replayed.id) {
             let then = said.prompt.clone().unwrap_or_default();
             return Err(differs("the digest of its prompt", digest, then));
         }
 
-        let json = json!(now);
-        let recorded = json!(said.message);
+        let replayed_json = json!(replayed);
+        let recorded_json = json!(said.message);
         let fields = [
             "from",
             "to",
@@ -350,12 +358,12 @@ impl<'a> Player<'a> {
             "role",
         ];
         for field in fields {
-            let now = json.get(field);
-            let then = recorded.get(field);
+            let now = replayed_json.get(field);
+            let then = recorded_json.get(field);
             if now != then {
-                let [now, then] =
-                    [now, then].map(|value| value.map(Value::to_string).unwrap_or_default());
-                return Err(differs(field, now, then));
+                let as_text =
+                    |value: Option<&Value>| value.map(Value::to_string).unwrap_or_default();
+                return Err(differs(field, as_text(now), as_text(then)));
             }
         }
         Ok(())
@@ -373,7 +381,8 @@ fn leads_to(row: &OutboxRow, message: MessageId) -> bool {
 /// Characters of a conversation's id that the terminal shows.
 const ID_CHARS_MIN: usize = 4;
 
-fn is_meant(message: &Message, text: &str) -> bool {
+/// Whether `text` names this message, by its id or as `CONVERSATION:ORDER`.
+fn is_named_by(message: &Message, text: &str) -> bool {
     if message.id.to_string() == text {
         return true;
     }

@@ -25,12 +25,13 @@ pub struct Recorder {
     file: File,
     notes: PromptNotes,
     /// Conversations that are recorded from their beginning.
-    known: HashSet<ConversationId>,
+    recorded_conversations: HashSet<ConversationId>,
     /// The last change in the recording.
     last: Option<Cursor>,
     /// The file's last entry at the time it was opened.
-    end: Option<RecordedChange>,
-    failed: bool,
+    last_entry_at_open: Option<RecordedChange>,
+    /// Whether a write has failed, and been logged.
+    has_failed: bool,
 }
 
 impl Recorder {
@@ -60,40 +61,46 @@ impl Recorder {
                     "it holds a run of another world, seed or command: name another file".into();
                 return Err(RecordingError::Line { line: 1, reason });
             }
+            // Cut off a partial last line.
             file.set_len(recording.whole_bytes)?;
             file.seek(SeekFrom::End(0))?;
             entries = recording.entries;
         }
 
-        let known: HashSet<_> = entries
+        let recorded_conversations: HashSet<_> = entries
             .iter()
             .filter_map(|entry| entry.what.opened())
             .collect();
-        let end = entries.pop();
+        let last_entry = entries.pop();
         Ok(Self {
             file,
             notes,
-            known,
-            last: end.as_ref().and_then(|entry| entry.cursor.parse().ok()),
-            end,
-            failed: false,
+            recorded_conversations,
+            last: last_entry
+                .as_ref()
+                .and_then(|entry| entry.cursor.parse().ok()),
+            last_entry_at_open: last_entry,
+            has_failed: false,
         })
     }
 
     /// Whether this store continues the run in the file. A different store does not, nor does one that has since
     /// been deleted or restored: the file's last change never happened there, so nothing would follow it.
     pub async fn goes_on_in(&self, store: &dyn LineLogStore) -> PortResult<bool> {
-        let (Some(last), Some(end)) = (self.last, &self.end) else {
+        let (Some(last), Some(last_entry)) = (self.last, &self.last_entry_at_open) else {
             return Ok(true);
         };
         if store.latest_change().await? < last {
             return Ok(false);
         }
-        let found = store.changes(before(last), 1).await?;
+        let found = store.changes(cursor_before(last), 1).await?;
         match found.first() {
-            Some(change) if change.cursor == last => Ok(records(end, change)),
+            Some(change) if change.cursor == last => Ok(is_entry_for(last_entry, change)),
             // The message was removed from the store along with the rest of its month.
-            _ => Ok(store.conversation(end.what.conversation()).await?.is_some()),
+            _ => Ok(store
+                .conversation(last_entry.what.conversation())
+                .await?
+                .is_some()),
         }
     }
 
@@ -114,8 +121,11 @@ impl Recorder {
             let Some(entry) = RecordedChange::of(change, note) else {
                 continue;
             };
-            self.known.extend(entry.what.opened());
-            if self.known.contains(&entry.what.conversation()) {
+            self.recorded_conversations.extend(entry.what.opened());
+            if self
+                .recorded_conversations
+                .contains(&entry.what.conversation())
+            {
                 serde_json::to_writer(&mut lines, &entry).expect("entries always serialise");
                 lines.push(b'\n');
             }
@@ -123,8 +133,10 @@ impl Recorder {
         }
 
         let written = self.file.write_all(&lines);
-        if let (Err(error), false) = (written, self.failed) {
-            self.failed = true;
+        if let Err(error) = written
+            && !self.has_failed
+        {
+            self.has_failed = true;
             tracing::error!(%error, "the recording can't be written; the world goes on without it");
         }
     }
@@ -134,23 +146,24 @@ impl Recorder {
         mut self,
         store: Arc<dyn LineLogStore>,
         world: Slug,
-        mut from: Cursor,
+        mut cursor: Cursor,
         cancel: CancellationToken,
     ) {
         let mut commits = store.commits();
         loop {
-            let ending = cancel.is_cancelled();
-            match store.changes(from, CHANGES_MAX).await {
+            // This is checked before the read, so that a read to the end follows the cancellation.
+            let is_cancelled = cancel.is_cancelled();
+            match store.changes(cursor, CHANGES_MAX).await {
                 Ok(changes) => {
                     self.write(&changes, &world);
                     if let Some(last) = changes.last() {
-                        from = last.cursor;
+                        cursor = last.cursor;
                         continue;
                     }
                 }
                 Err(error) => tracing::warn!(%error, "the recorder can't read, trying again"),
             }
-            if ending {
+            if is_cancelled {
                 return;
             }
             tokio::select! {
@@ -171,7 +184,7 @@ fn is_same_run(found: &RecordingHeader, ours: &RecordingHeader) -> bool {
 }
 
 /// The position immediately before `cursor` in the log.
-fn before(cursor: Cursor) -> Cursor {
+fn cursor_before(cursor: Cursor) -> Cursor {
     let (major, minor) = match cursor.minor {
         0 => (cursor.major - 1, i64::MAX),
         minor => (cursor.major, minor - 1),
@@ -180,7 +193,7 @@ fn before(cursor: Cursor) -> Cursor {
 }
 
 /// Whether the entry records this change.
-fn records(entry: &RecordedChange, change: &Change) -> bool {
+fn is_entry_for(entry: &RecordedChange, change: &Change) -> bool {
     match (&entry.what, &change.what) {
         (ChangeKind::Said(said), Happening::Message(message)) => said.message.id == message.id,
         (ChangeKind::Opened(ours), Happening::Opened(theirs))

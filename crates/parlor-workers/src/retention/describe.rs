@@ -77,14 +77,14 @@ pub(super) async fn describe_notice(
     now: DateTime<Utc>,
 ) -> PortResult<RetentionWait> {
     let retention = notice.request.retention;
-    let at = notice.takes_effect_at().max(now);
-    let counts = ExpiryCounts::preview(store, scope, retention, at).await?;
+    let effective_at = notice.takes_effect_at().max(now);
+    let counts = ExpiryCounts::preview(store, scope, retention, effective_at).await?;
 
     let what = format!(
         "a retention of {retention} is announced for {scope}. It takes effect at {} if a server still asks for it, and \
          will then delete {}",
-        minute(at),
-        in_brackets(&counts)
+        format_minute(effective_at),
+        describe_counts(&counts)
     );
     let remedy = match scope {
         RetentionScope::World(_) => {
@@ -125,10 +125,10 @@ pub(super) async fn describe_jump(
     };
     let what = format!(
         "{cause} from {} to {}, so nothing is deleted before {}. Retention will then delete {}",
-        minute(jump.from),
-        minute(jump.to),
-        minute(until),
-        in_brackets(&counts)
+        format_minute(jump.from),
+        format_minute(jump.to),
+        format_minute(until),
+        describe_counts(&counts)
     );
     Ok(Some(RetentionWait {
         what,
@@ -137,7 +137,7 @@ pub(super) async fn describe_jump(
     }))
 }
 
-fn in_brackets(counts: &ExpiryCounts) -> String {
+fn describe_counts(counts: &ExpiryCounts) -> String {
     if counts.is_empty() {
         "nothing yet".to_owned()
     } else {
@@ -145,6 +145,6 @@ fn in_brackets(counts: &ExpiryCounts) -> String {
     }
 }
 
-pub(super) fn minute(at: DateTime<Utc>) -> String {
+pub(super) fn format_minute(at: DateTime<Utc>) -> String {
     at.format("%Y-%m-%d %H:%M UTC").to_string()
 }

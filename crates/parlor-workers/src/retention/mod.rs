@@ -28,7 +28,7 @@ use tokio_util::sync::CancellationToken;
 const ROUND_EVERY: Duration = Duration::from_secs(60);
 /// The pause between rounds while the operator may confirm something.
 const WAITING_ROUND_EVERY: Duration = Duration::from_secs(2);
-/// No index finds idle talks, since every line would have to update it.
+/// Idle talks are searched for only this often, because no index finds them: every line would have to update it.
 const TALKS_EVERY: TimeDelta = TimeDelta::hours(1);
 const RECLAIM_EVERY: TimeDelta = TimeDelta::days(1);
 
@@ -38,6 +38,7 @@ pub struct RetentionRole {
     policy: RetentionPolicy,
     /// The state of the previous round, whose changes have been logged.
     logged: RetentionState,
+    /// The retention under which talks were last swept, and when.
     talks_swept: Option<(Retention, DateTime<Utc>)>,
     reclaimed_at: Option<DateTime<Utc>>,
     has_space_to_reclaim: bool,
@@ -93,9 +94,9 @@ impl RetentionRole {
         }
 
         let retention = state.in_force(&RetentionScope::Talks);
-        let is_due = self
-            .talks_swept
-            .is_none_or(|(then, at)| then != retention || (now - at).abs() >= TALKS_EVERY);
+        let is_due = self.talks_swept.is_none_or(|(swept_retention, swept_at)| {
+            swept_retention != retention || (now - swept_at).abs() >= TALKS_EVERY
+        });
         if is_due {
             if let Some(sweep) = RetentionSweep::new(store, RetentionScope::Talks, retention, now) {
                 sweep.run().await?;
@@ -122,11 +123,12 @@ impl RetentionRole {
                 tracing::warn!("the retention for {scope} is now {}", rule.in_force);
             }
 
-            let known = earlier.and_then(|earlier| earlier.notice);
-            let new = rule.notice.filter(|notice| {
-                known.is_none_or(|known| known.takes_effect_at() != notice.takes_effect_at())
+            let logged_notice = earlier.and_then(|earlier| earlier.notice);
+            let new_notice = rule.notice.filter(|notice| {
+                logged_notice
+                    .is_none_or(|logged| logged.takes_effect_at() != notice.takes_effect_at())
             });
-            if let Some(notice) = new {
+            if let Some(notice) = new_notice {
                 let wait = describe_notice(&*self.store, &scope, notice, now).await?;
                 tracing::warn!("{}: {}", wait.what, wait.remedy);
             }

@@ -48,6 +48,7 @@ impl RetentionPolicy {
         self.update(store, worlds, now, self.setting).await
     }
 
+    /// Applies this process's requests to the stored state, and starts over if another process changes it meanwhile.
     async fn update(
         &self,
         store: &dyn ExpiryStore,
@@ -70,16 +71,18 @@ impl RetentionPolicy {
 
             for (scope, request) in self.requests(&stored, worlds) {
                 let is_new = stored.rule(&scope).is_none() && request.retention != Retention::Keep;
+                // A scope that has nothing in it yet needs no notice.
                 if is_new && expiry::is_empty(store, &scope, now).await? {
                     state.adopt(&scope, request);
                 } else {
                     state.request(&scope, request, now);
                 }
             }
-            if state
+            // The setting is remembered only once no world's retention waits for its notice to end.
+            let has_world_notice = state
                 .notices()
-                .all(|(scope, _)| scope == RetentionScope::Talks)
-            {
+                .any(|(scope, _)| scope != RetentionScope::Talks);
+            if !has_world_notice {
                 state.setting = self.setting.or(state.setting);
             }
 
@@ -96,27 +99,29 @@ impl RetentionPolicy {
         state: &RetentionState,
         worlds: &[Arc<World>],
     ) -> Vec<(RetentionScope, RetentionRequest)> {
-        let of_worlds = worlds.iter().filter_map(|world| {
+        let world_requests = worlds.iter().filter_map(|world| {
             let request = self.request_for(state, world)?;
             Some((RetentionScope::World(world.name.clone()), request))
         });
-        let of_talks = self.talks.map(|retention| RetentionRequest {
+        let talks_request = self.talks.map(|retention| RetentionRequest {
             retention,
             overrides_file: true,
             is_explicit: true,
         });
-        of_worlds
-            .chain(of_talks.map(|request| (RetentionScope::Talks, request)))
+        world_requests
+            .chain(talks_request.map(|request| (RetentionScope::Talks, request)))
             .collect()
     }
 
-    /// `None` if this process has no setting, and an earlier one's setting decides.
+    /// The retention that this process asks for in a world. Returns `None` if this process has no setting, and an
+    /// earlier process's setting decides.
     fn request_for(&self, state: &RetentionState, world: &World) -> Option<RetentionRequest> {
         let rule = state.rule(&RetentionScope::World(world.name.clone()));
         let setting = match (self.setting, rule) {
             (Some(own), _) => Some(own),
             (None, Some(rule)) if rule.overrides_file => return None,
-            (None, Some(_)) => state.setting.filter(|last| match last {
+            // The remembered setting applies unless it keeps less than the world's file does.
+            (None, Some(_)) => state.setting.filter(|remembered| match remembered {
                 RetentionSetting::World => true,
                 RetentionSetting::All(retention) => !retention.is_shorter_than(world.retention),
             }),

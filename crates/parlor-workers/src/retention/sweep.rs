@@ -3,7 +3,7 @@
 //! Each step is a transaction that finds what it deletes, so a sweep needs no lease: it may be killed at any point, and
 //! of several that run, one gets each item.
 
-use super::describe::minute;
+use super::describe::format_minute;
 use chrono::{DateTime, Utc};
 use parlor_model::Slug;
 use parlor_model::retention::{Retention, RetentionScope};
@@ -28,7 +28,8 @@ pub(super) struct RetentionSweep<'a> {
     store: &'a dyn ExpiryStore,
     scope: RetentionScope,
     retention: Retention,
-    before: DateTime<Utc>,
+    /// What is older than this has expired.
+    cutoff: DateTime<Utc>,
     unlogged: ExpiryCounts,
     logged_at: Instant,
     has_deleted: bool,
@@ -46,7 +47,7 @@ impl<'a> RetentionSweep<'a> {
             store,
             scope,
             retention,
-            before: retention.cutoff(now)?,
+            cutoff: retention.cutoff(now)?,
             unlogged: ExpiryCounts::default(),
             logged_at: Instant::now(),
             has_deleted: false,
@@ -80,7 +81,7 @@ impl<'a> RetentionSweep<'a> {
         let filter = HistoryFilter {
             world,
             kind,
-            before: self.before,
+            before: self.cutoff,
         };
         while self.may_continue().await? {
             let began = Instant::now();
@@ -98,7 +99,7 @@ impl<'a> RetentionSweep<'a> {
     async fn expire_chats(&mut self) -> PortResult<()> {
         let mut after = Uuid::nil();
         while self.may_continue().await? {
-            let idle = self.store.idle_chats(self.before, after, STEP_MAX).await?;
+            let idle = self.store.idle_chats(self.cutoff, after, STEP_MAX).await?;
             let Some(last) = idle.last() else {
                 break;
             };
@@ -106,7 +107,7 @@ impl<'a> RetentionSweep<'a> {
 
             for talk in idle {
                 // Its owner may have come back meanwhile.
-                if self.store.is_idle(talk.id, self.before).await? {
+                if self.store.is_idle(talk.id, self.cutoff).await? {
                     let began = Instant::now();
                     let is_deleted = self.store.delete_session(talk.id, talk.owner).await?;
                     self.end_step(began, "talks", CHATS, is_deleted.into())
@@ -120,14 +121,14 @@ impl<'a> RetentionSweep<'a> {
     async fn expire_rooms(&mut self) -> PortResult<()> {
         let mut after = Uuid::nil();
         while self.may_continue().await? {
-            let idle = self.store.idle_rooms(self.before, after, STEP_MAX).await?;
+            let idle = self.store.idle_rooms(self.cutoff, after, STEP_MAX).await?;
             let Some(last) = idle.last() else {
                 break;
             };
             after = last.id.0;
 
             // A host that was killed stays in its rooms until somebody opens them.
-            let hosts = self.store.room_hosts_since(self.before).await?;
+            let hosts = self.store.room_hosts_since(self.cutoff).await?;
             for talk in idle {
                 let Some(room) = self.store.room(talk.id).await? else {
                     continue;
@@ -137,7 +138,7 @@ impl<'a> RetentionSweep<'a> {
                     .iter()
                     .flat_map(|member| &member.hosts)
                     .any(|host| hosts.contains(host));
-                if !is_visited && self.store.is_idle(talk.id, self.before).await? {
+                if !is_visited && self.store.is_idle(talk.id, self.cutoff).await? {
                     let began = Instant::now();
                     self.store.delete_room(talk.id).await?;
                     self.end_step(began, "talks", ROOMS, 1).await;
@@ -150,7 +151,7 @@ impl<'a> RetentionSweep<'a> {
     async fn expire_notebooks(&mut self) -> PortResult<()> {
         while self.may_continue().await? {
             let began = Instant::now();
-            let deleted = self.store.expire_notebooks(self.before, STEP_MAX).await?;
+            let deleted = self.store.expire_notebooks(self.cutoff, STEP_MAX).await?;
             self.end_step(began, "notebooks", NOTEBOOK_ENTRIES, deleted)
                 .await;
             if deleted == 0 {
@@ -160,7 +161,8 @@ impl<'a> RetentionSweep<'a> {
         Ok(())
     }
 
-    /// Counts what a step has deleted, then leaves the store to others for a while. `label` is the metric's.
+    /// Counts what a step has deleted, then leaves the store to others for a while. `label` names the kind of data in
+    /// the metric, and `noun` names it in the log.
     async fn end_step(
         &mut self,
         began: Instant,
@@ -185,7 +187,7 @@ impl<'a> RetentionSweep<'a> {
                 "the retention of {} for {} has deleted what was older than {} ({deleted})",
                 self.retention,
                 self.scope,
-                minute(self.before)
+                format_minute(self.cutoff)
             );
         }
     }

@@ -27,7 +27,7 @@ pub(crate) struct StepBatch<'a> {
     /// The scenes of the lines that are not decided yet.
     scenes: IntoIter<Option<SceneRecord>>,
     /// The results of the arrivals.
-    arrived: Vec<BatchItem>,
+    arrival_results: Vec<BatchItem>,
     timer: BatchTimer,
     reach: Reach,
     settled: DecidedBatch,
@@ -47,9 +47,9 @@ impl<'a> StepBatch<'a> {
         events: &'a [Arc<Envelope>],
         chain: u16,
     ) -> Self {
-        let (lines, arrived) = if events.iter().any(is_arrival) {
+        let (lines, arrival_results) = if events.iter().any(is_arrival) {
             let (arrivals, lines): (Vec<_>, Vec<_>) = events.iter().cloned().partition(is_arrival);
-            (Cow::Owned(lines), arrive(runner, &arrivals).await)
+            (Cow::Owned(lines), handle_arrivals(runner, &arrivals).await)
         } else {
             (Cow::Borrowed(events), Vec::new())
         };
@@ -68,15 +68,16 @@ impl<'a> StepBatch<'a> {
             runner,
             events,
             lines,
-            arrived,
+            arrival_results,
             timer,
         }
     }
 
     /// Decides the next few events; `None` when all are decided.
     pub(crate) async fn decide(&mut self) -> Option<DecidedChunk> {
-        let left = &self.lines[self.lines.len().saturating_sub(self.scenes.len())..];
-        let events = left.chunks(CHUNK_EVENTS).next()?;
+        // Each decided line has used up its scene, so the undecided ones are the last.
+        let undecided = &self.lines[self.lines.len().saturating_sub(self.scenes.len())..];
+        let events = undecided.chunks(CHUNK_EVENTS).next()?;
         let mut steps = Vec::with_capacity(events.len());
         for (event, scene) in events.iter().zip(&mut self.scenes) {
             steps.push(self.runner.decide(event, scene, &self.timer, None).await);
@@ -111,43 +112,43 @@ impl<'a> StepBatch<'a> {
     /// Writes the effects, and returns the result of each event, in order.
     pub(crate) async fn commit(self) -> Vec<BatchItem> {
         if self.lines.is_empty() {
-            return self.arrived;
+            return self.arrival_results;
         }
 
-        let said = self.runner.commit(self.settled).await;
-        spans::refused(&self.lines, &said, self.timer.received_at);
+        let line_results = self.runner.commit(self.settled).await;
+        spans::record_refused(&self.lines, &line_results, self.timer.received_at);
         record_metrics(&self.lines, self.timer.started);
-        if self.arrived.is_empty() {
-            return said;
+        if self.arrival_results.is_empty() {
+            return line_results;
         }
 
         // Restore the order in which lines and arrivals were delivered.
-        let mut said = said.into_iter();
-        let mut arrived = self.arrived.into_iter();
+        let mut line_results = line_results.into_iter();
+        let mut arrival_results = self.arrival_results.into_iter();
         self.events
             .iter()
             .map(|event| {
-                let kind = if is_arrival(event) {
-                    &mut arrived
+                let result = if is_arrival(event) {
+                    arrival_results.next()
                 } else {
-                    &mut said
+                    line_results.next()
                 };
-                kind.next().unwrap_or(BatchItem::Over(StepResult::Nothing))
+                result.unwrap_or(BatchItem::Over(StepResult::Nothing))
             })
             .collect()
     }
 }
 
-async fn arrive(runner: &StepRunner, arrivals: &[Arc<Envelope>]) -> Vec<BatchItem> {
+async fn handle_arrivals(runner: &StepRunner, arrivals: &[Arc<Envelope>]) -> Vec<BatchItem> {
     let taken_at = runner.clock().now();
     let started = Instant::now();
     let steps = arrivals
         .iter()
         .filter_map(|event| ArrivalStep::of(event, taken_at));
-    let arrived = runner.receive(steps.collect()).await;
-    spans::refused(arrivals, &arrived, taken_at);
+    let results = runner.receive_arrivals(steps.collect()).await;
+    spans::record_refused(arrivals, &results, taken_at);
     record_metrics(arrivals, started);
-    arrived
+    results
 }
 
 /// The trace that represents a batch in the exemplars of metrics.

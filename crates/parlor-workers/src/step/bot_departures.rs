@@ -21,8 +21,8 @@ impl BotDepartures {
 
     /// Records that these bots have left the cast, if the world is watched.
     pub fn record(&self, world: &Slug, bots: impl Iterator<Item = Slug>, now: DateTime<Utc>) {
-        if let Some(left_at) = self.0.lock().get_mut(world) {
-            left_at.extend(bots.map(|bot| (bot, now)));
+        if let Some(departures) = self.0.lock().get_mut(world) {
+            departures.extend(bots.map(|bot| (bot, now)));
         }
     }
 
@@ -45,8 +45,8 @@ impl BotDepartures {
 
     /// Forgets what [`Self::older_than`] has returned for the same arguments. A bot that has left again since then is kept.
     pub(crate) fn forget_older_than(&self, world: &Slug, delay: TimeDelta, now: DateTime<Utc>) {
-        if let Some(left_at) = self.0.lock().get_mut(world) {
-            left_at.retain(|_, left_at| now - *left_at < delay);
+        if let Some(departures) = self.0.lock().get_mut(world) {
+            departures.retain(|_, left_at| now - *left_at < delay);
         }
     }
 }

@@ -30,7 +30,7 @@ pub trait Casting: Send + Sync {
 impl StepRunner {
     /// Sets what the runner consults when it meets an unknown character. Set once.
     pub fn ask_for_newcomers(&self, casting: Arc<dyn Casting>) {
-        // A second one would know no more than the first.
+        // A second `Casting` is ignored, because it would know no more than the first.
         let _ = self.casting.set(casting);
     }
 
@@ -87,7 +87,7 @@ impl StepRunner {
     }
 
     /// Retries the check until it succeeds: a failed lookup does not mean that a character has left.
-    pub(crate) async fn know_newcomers(&self, world: &Slug) {
+    pub(crate) async fn refresh_cast_until_known(&self, world: &Slug) {
         let mut backoff = Backoff::new(Uuid::nil());
         while !self.look_for_newcomers(world).await {
             backoff.wait("cast").await;
@@ -132,7 +132,7 @@ impl StepRunner {
         }
 
         for world in &outdated {
-            self.know_newcomers(world).await;
+            self.refresh_cast_until_known(world).await;
         }
     }
 }

@@ -43,9 +43,9 @@ struct Draft<'a> {
     conversation: Arc<Conversation>,
     pace: Option<Duration>,
     /// The messages in the first speaker's memory. The store does not report who else heard them.
-    loaded: Vec<Arc<Message>>,
-    /// True when there is nothing before `loaded`.
-    is_whole: bool,
+    loaded_memory: Vec<Arc<Message>>,
+    /// Whether `loaded_memory` reaches back to the start of the conversation.
+    is_memory_complete: bool,
     /// The messages that the chain has added, each with its audience.
     added: Vec<(Arc<Message>, Arc<[Name]>)>,
     /// The characters that this process is known to act or cover for.
@@ -67,12 +67,12 @@ enum Link {
 }
 
 impl StepRunner {
-    /// Determines how far the chains of a batch may go, given that the settings allow `wanted` lines.
-    pub(super) async fn reach(&self, scenes: &[Option<SceneRecord>], wanted: u16) -> Reach {
+    /// Determines how far the chains of a batch may go, given that the settings allow `chain_max` lines.
+    pub(super) async fn reach(&self, scenes: &[Option<SceneRecord>], chain_max: u16) -> Reach {
         let keeps_up = self.outbox_is_the_durability() && scenes.len() < CHAINED_BATCH_MIN;
         match scenes.iter().flatten().next() {
-            Some(scene) if wanted > 1 && !keeps_up => Reach {
-                steps_max: wanted.min(LINES_MAX).into(),
+            Some(scene) if chain_max > 1 && !keeps_up => Reach {
+                steps_max: chain_max.min(LINES_MAX).into(),
                 covered: self.covered_roles(scene).await,
             },
             _ => Reach::default(),
@@ -86,16 +86,17 @@ impl StepRunner {
         reach: &Reach,
         batch: &mut DecidedBatch,
     ) {
-        let draft = Draft::of(&first, reach);
+        let draft = Draft::begin(&first, reach);
         let first = self.settle(first);
         let Some(draft) = draft else {
             return batch.push(Progress::Commit(first));
         };
 
-        let before = batch.unwritten();
+        let steps_before = batch.unwritten();
         self.extend_chain(draft, first, batch).await;
 
-        if batch.unwritten() / YIELD_STEPS > before / YIELD_STEPS {
+        let has_passed_yield_mark = batch.unwritten() / YIELD_STEPS > steps_before / YIELD_STEPS;
+        if has_passed_yield_mark {
             if batch.unwritten() >= COMMIT_STEPS || !self.store().keeps_lines() {
                 self.commit_so_far(batch).await;
             }
@@ -103,6 +104,7 @@ impl StepRunner {
         }
     }
 
+    /// Adds `latest` to the batch, followed by the asides and answers that can be handled without the bus.
     async fn extend_chain(
         &self,
         mut draft: Draft<'_>,
@@ -120,6 +122,7 @@ impl StepRunner {
             };
             let answer = self.follow(&mut draft, &mut latest, is_said).await;
 
+            // The step is added only now, because `follow` removes the envelopes that it has handled from it.
             batch.add(latest);
             if let Some(aside) = aside {
                 batch.add(following_step(aside, trace));
@@ -144,16 +147,16 @@ impl StepRunner {
         let found = sends.iter().position(|row| {
             row.envelope.conversation == draft.conversation.id && is_wanted(&row.envelope.body)
         });
-        let Some(at) = found else {
+        let Some(index) = found else {
             return Link::Nothing;
         };
 
-        let link = self.step_on(draft, &sends[at].envelope).await;
+        let link = self.step_in_draft(draft, &sends[index].envelope).await;
         if let Link::Step(effects) = &link {
             draft.add(effects);
         }
         if !matches!(link, Link::Send) {
-            let handled = sends.remove(at);
+            let handled = sends.remove(index);
             if is_said(&handled.envelope.body) {
                 step.skips_bus = true;
             }
@@ -162,7 +165,7 @@ impl StepRunner {
     }
 
     /// Decides, speaks and settles an envelope against the draft instead of the store.
-    async fn step_on(&self, draft: &mut Draft<'_>, envelope: &Arc<Envelope>) -> Link {
+    async fn step_in_draft(&self, draft: &mut Draft<'_>, envelope: &Arc<Envelope>) -> Link {
         let Some(scene) = self.scene_in(draft, envelope) else {
             return Link::Send;
         };
@@ -239,7 +242,7 @@ fn following_step(mut effects: Effects, trace: Uuid) -> PreparedStep {
 
 impl<'a> Draft<'a> {
     /// Begins a draft with a step, or returns `None` if no chain can follow from that step.
-    fn of(first: &SpokenStep, reach: &'a Reach) -> Option<Self> {
+    fn begin(first: &SpokenStep, reach: &'a Reach) -> Option<Self> {
         let running = &first.lines.running;
         let scene = &first.lines.scene;
         let engine = &running.runtime.engine;
@@ -260,22 +263,23 @@ impl<'a> Draft<'a> {
             running: running.clone(),
             conversation: scene.conversation.clone(),
             pace: scene.pace,
-            loaded: scene.memory.clone(),
-            is_whole: scene.conversation.lines() == 0
+            loaded_memory: scene.memory.clone(),
+            is_memory_complete: scene.conversation.lines() == 0
                 || scene.memory.len() < running.runtime.window_of(&scene.me) as usize,
             added: Vec::new(),
             local: vec![scene.me.clone()],
         })
     }
 
+    /// Applies the effects of a step to the draft.
     fn add(&mut self, effects: &Effects) {
         let id = self.conversation.id;
-        let own = effects
+        let in_conversation = effects
             .messages
             .iter()
             .filter(|new| new.message.conversation_id == id);
         self.added
-            .extend(own.map(|new| (new.message.clone(), new.audience.clone())));
+            .extend(in_conversation.map(|new| (new.message.clone(), new.audience.clone())));
 
         if let Guard::Advance { close_at, .. } = effects.guard {
             let conversation = Arc::make_mut(&mut self.conversation);
@@ -291,6 +295,7 @@ impl<'a> Draft<'a> {
     /// contain messages that the draft does not have.
     fn memory(&self, me: &Character, heard: &Message) -> Option<Vec<Arc<Message>>> {
         let window = self.running.runtime.window_of(me) as usize;
+        // The memory is collected backwards from `heard`, and reversed at the end.
         let mut memory: Vec<_> = self
             .added
             .iter()
@@ -304,7 +309,7 @@ impl<'a> Draft<'a> {
         let takes_part = self.conversation.has(&me.name);
         if takes_part {
             let loaded = self
-                .loaded
+                .loaded_memory
                 .iter()
                 .rev()
                 .filter(|said| said.from == me.name || said.to.contains(&me.name));
@@ -312,7 +317,7 @@ impl<'a> Draft<'a> {
         }
 
         // A character outside the conversation may have overheard any of the loaded lines.
-        let knows_all = self.is_whole && (takes_part || self.loaded.is_empty());
+        let knows_all = self.is_memory_complete && (takes_part || self.loaded_memory.is_empty());
         memory.reverse();
         (memory.len() == window || knows_all).then_some(memory)
     }

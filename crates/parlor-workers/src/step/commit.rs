@@ -16,7 +16,8 @@ use uuid::Uuid;
 
 /// The events of a batch, decided one after the other.
 pub(super) struct DecidedBatch {
-    taken: Vec<BatchItem>,
+    /// The result of each event. For a step that is not written yet, it is a placeholder.
+    results: Vec<BatchItem>,
     /// The steps that need to be written, and their indexes in the batch.
     prepared: Vec<PreparedStep>,
     indexes: Vec<usize>,
@@ -25,23 +26,23 @@ pub(super) struct DecidedBatch {
 impl DecidedBatch {
     pub(super) fn with_capacity(events: usize) -> Self {
         Self {
-            taken: Vec::with_capacity(events),
+            results: Vec::with_capacity(events),
             prepared: Vec::with_capacity(events),
             indexes: Vec::with_capacity(events),
         }
     }
 
     pub(super) fn push(&mut self, progress: Progress) {
-        let taken = match progress {
+        let item = match progress {
             Progress::Over(step) => BatchItem::Over(step),
             Progress::Slow(deferred) => BatchItem::Slow(deferred),
             Progress::Commit(step) => {
                 self.prepared.push(step);
-                self.indexes.push(self.taken.len());
+                self.indexes.push(self.results.len());
                 BatchItem::Over(StepResult::Nothing)
             }
         };
-        self.taken.push(taken);
+        self.results.push(item);
     }
 
     /// How many steps wait to be written.
@@ -67,11 +68,11 @@ impl StepRunner {
     /// has decided an arrival but none of its choice still applies, the arrival is returned as slow again.
     pub async fn write_spoken(&self, mut prepared: Vec<PreparedStep>) -> Vec<BatchItem> {
         let indexes: Vec<_> = (0..prepared.len())
-            .filter(|n| is_decided_arrival(&prepared[*n]))
+            .filter(|index| is_decided_arrival(&prepared[*index]))
             .collect();
         let arrivals: Vec<_> = prepared
             .extract_if(.., |step| is_decided_arrival(step))
-            .filter_map(|step| match step.becomes {
+            .filter_map(|step| match step.pending_result {
                 PendingResult::Decided(arrival) => Some(*arrival),
                 _ => None,
             })
@@ -84,10 +85,10 @@ impl StepRunner {
             .map(|(step, _)| BatchItem::Over(step))
             .collect();
         if !arrivals.is_empty() {
-            let received = self.receive(arrivals).await;
+            let received = self.receive_arrivals(arrivals).await;
             // Put each arrival's result back at the position that its step had.
-            for (n, step) in indexes.into_iter().zip(received) {
-                steps.insert(n.min(steps.len()), step);
+            for (index, step) in indexes.into_iter().zip(received) {
+                steps.insert(index.min(steps.len()), step);
             }
         }
         steps
@@ -103,17 +104,17 @@ impl StepRunner {
         }
 
         let mut batch = Vec::with_capacity(prepared.len() + 1);
-        let mut ends = Vec::with_capacity(prepared.len());
-        let first = prepared.first().map(|first| first.trace);
+        let mut follow_ups = Vec::with_capacity(prepared.len());
+        let first_trace = prepared.first().map(|step| step.trace);
         for step in prepared {
             batch.push(step.effects);
-            ends.push((step.becomes, step.world, step.spans, step.skips_bus));
+            follow_ups.push((step.pending_result, step.world, step.spans, step.skips_bus));
         }
 
         let is_traced = trace::tracer().is_some();
-        let begun = is_traced.then(|| (self.clock().now(), Instant::now()));
-        let outcomes = self.write(&mut batch, first).await;
-        let commit = begun.map(|(began, started)| CommitTiming {
+        let commit_start = is_traced.then(|| (self.clock().now(), Instant::now()));
+        let outcomes = self.write(&mut batch, first_trace).await;
+        let commit = commit_start.map(|(began, started)| CommitTiming {
             began,
             took: started.elapsed(),
         });
@@ -121,17 +122,19 @@ impl StepRunner {
         let mut counts = BatchCounts::default();
         let logs_activity = self.activity.is_wanted();
         let mut steps = Vec::with_capacity(batch.len());
-        let written = batch.into_iter().zip(ends).zip(outcomes);
-        for ((effects, (becomes, world, spans, skips_bus)), outcome) in written {
+        // `write` may have appended a housekeeping step. It has no follow-up, so the zip leaves it out.
+        let written = batch.into_iter().zip(follow_ups).zip(outcomes);
+        for ((effects, (pending_result, world, spans, skips_bus)), outcome) in written {
+            let is_applied = outcome == CommitOutcome::Applied;
             counts.add(&effects, &outcome, world);
-            counts.skipped_bus += u64::from(skips_bus && outcome == CommitOutcome::Applied);
-            if logs_activity && outcome == CommitOutcome::Applied {
+            counts.skipped_bus += u64::from(skips_bus && is_applied);
+            if logs_activity && is_applied {
                 self.activity.settled(&effects);
             }
             if let (Some(spans), Some(commit)) = (spans, &commit) {
-                spans.end(&effects, &becomes, &outcome, commit);
+                spans.end(&effects, &pending_result, &outcome, commit);
             }
-            steps.push((result_of(effects, becomes, &outcome), outcome));
+            steps.push((result_of(effects, pending_result, &outcome), outcome));
         }
 
         if !self.outbox_is_the_durability() {
@@ -142,9 +145,10 @@ impl StepRunner {
         steps
     }
 
+    /// Writes the rest of the batch, and returns the result of each event.
     pub(super) async fn commit(&self, mut decided: DecidedBatch) -> Vec<BatchItem> {
         self.commit_so_far(&mut decided).await;
-        decided.taken
+        decided.results
     }
 
     /// Writes the steps that the batch has collected so far. Must not be called in the middle of a chain.
@@ -152,14 +156,14 @@ impl StepRunner {
         let prepared = std::mem::take(&mut decided.prepared);
         let written = self.write_spoken(prepared).await;
         for (index, written) in decided.indexes.drain(..).zip(written) {
-            match (&mut decided.taken[index], written) {
+            match (&mut decided.results[index], written) {
                 // The later steps of a chain add what they send to the first one's.
                 (BatchItem::Over(StepResult::Done(rows)), written) => {
                     if let BatchItem::Over(StepResult::Done(more)) = written {
                         rows.extend(more);
                     }
                 }
-                (taken, written) => *taken = written,
+                (result, written) => *result = written,
             }
         }
     }
@@ -167,7 +171,7 @@ impl StepRunner {
     /// Writes a batch. Rows sent earlier are cleared along with it, as one extra step. `trace` is the trace of the
     /// batch's first step.
     async fn write(&self, batch: &mut Vec<Effects>, trace: Option<Uuid>) -> Vec<CommitOutcome> {
-        let sent = std::mem::take(&mut *self.sent.lock());
+        let sent = std::mem::take(&mut *self.sent_rows.lock());
         if let Some(first) = sent.first() {
             let mut housekeeping = Effects::none(*first);
             housekeeping.clears = sent;
@@ -176,16 +180,16 @@ impl StepRunner {
         }
 
         let started = Instant::now();
-        let mut calls = 0;
+        let mut attempts = 0;
         let mut outcomes = self
             .retry_forever("commit", || {
-                calls += 1;
+                attempts += 1;
                 self.store().commit(batch)
             })
             .await;
         let took = started.elapsed();
 
-        if calls > 1 && self.outbox_is_the_durability() {
+        if attempts > 1 && self.outbox_is_the_durability() {
             assume_lines_applied(batch, &mut outcomes);
         }
         exemplar::of(trace, || {
@@ -215,7 +219,7 @@ impl StepRunner {
 }
 
 fn is_decided_arrival(step: &PreparedStep) -> bool {
-    matches!(step.becomes, PendingResult::Decided(_))
+    matches!(step.pending_result, PendingResult::Decided(_))
 }
 
 /// Treats the lines of a retried commit as applied. The failed attempt may have written them, in which case their rows
@@ -229,8 +233,12 @@ fn assume_lines_applied(batch: &[Effects], outcomes: &mut [CommitOutcome]) {
     }
 }
 
-fn result_of(effects: Effects, becomes: PendingResult, outcome: &CommitOutcome) -> StepResult {
-    match (outcome, becomes) {
+fn result_of(
+    effects: Effects,
+    pending_result: PendingResult,
+    outcome: &CommitOutcome,
+) -> StepResult {
+    match (outcome, pending_result) {
         (CommitOutcome::Stale, _) => StepResult::Nothing,
         (CommitOutcome::Applied, PendingResult::Parked) => StepResult::Parked,
         (CommitOutcome::Applied, PendingResult::Waits(row)) => StepResult::Waits(row),
@@ -244,8 +252,8 @@ fn result_of(effects: Effects, becomes: PendingResult, outcome: &CommitOutcome) 
 struct BatchCounts {
     stale: u64,
     skipped_bus: u64,
-    /// Messages of each kind, as [`kind_of`] numbers them.
-    said: [u64; KINDS.len()],
+    /// Messages of each kind, as [`kind_index`] numbers them.
+    messages_by_kind: [u64; KINDS.len()],
     fallbacks: u64,
     opened: u64,
     closed: u64,
@@ -255,7 +263,7 @@ struct BatchCounts {
 
 const KINDS: [&str; 3] = ["line", "aside", "scene"];
 
-fn kind_of(kind: MessageKind) -> usize {
+fn kind_index(kind: MessageKind) -> usize {
     match kind {
         MessageKind::Line => 0,
         MessageKind::Aside => 1,
@@ -264,7 +272,7 @@ fn kind_of(kind: MessageKind) -> usize {
 }
 
 /// Increments a counter, but avoids looking it up if there is nothing to add.
-fn count(name: &'static str, n: u64) {
+fn increment_if_nonzero(name: &'static str, n: u64) {
     if n > 0 {
         metrics::counter!(name).increment(n);
     }
@@ -273,49 +281,51 @@ fn count(name: &'static str, n: u64) {
 impl BatchCounts {
     fn add(&mut self, effects: &Effects, outcome: &CommitOutcome, world: Option<Arc<World>>) {
         if *outcome == CommitOutcome::Stale {
+            // A stale chain counts once, because it stands for a single delivery.
             self.stale += u64::from(!effects.follows);
             return;
         }
 
-        travel::count(effects);
+        travel::count_moves(effects);
         for new in &effects.messages {
-            self.said[kind_of(new.message.kind)] += 1;
+            self.messages_by_kind[kind_index(new.message.kind)] += 1;
             self.fallbacks += u64::from(new.message.fallback);
         }
         self.opened += effects.opened.len() as u64;
-        let ends = matches!(effects.guard, Guard::Advance { close_at, .. } if close_at.is_some());
+        let closes_conversation =
+            matches!(effects.guard, Guard::Advance { close_at, .. } if close_at.is_some());
         // A side thread near the end of its parent's count may end with its first line.
         let closed = effects.opened.iter().filter(|c| !c.is_active()).count();
-        self.closed += closed as u64 + u64::from(ends);
+        self.closed += closed as u64 + u64::from(closes_conversation);
 
-        let said = effects.messages.len() as u64;
+        let message_count = effects.messages.len() as u64;
         // The later steps of a chain carry no world; they belong to the world of the preceding step.
         match (world, self.worlds.last_mut()) {
-            _ if said == 0 => {}
-            (None, Some((_, messages))) if effects.follows => *messages += said,
+            _ if message_count == 0 => {}
+            (None, Some((_, messages))) if effects.follows => *messages += message_count,
             (Some(world), Some((latest, messages))) if Arc::ptr_eq(latest, &world) => {
-                *messages += said;
+                *messages += message_count;
             }
-            (Some(world), _) => self.worlds.push((world, said)),
+            (Some(world), _) => self.worlds.push((world, message_count)),
             (None, _) => {}
         }
     }
 
     fn record(self, traffic: &Traffic) {
-        count(metric::DELIVERIES_STALE, self.stale);
-        for (kind, said) in KINDS.into_iter().zip(self.said) {
-            if said > 0 {
-                metrics::counter!(metric::MESSAGES_STORED, "kind" => kind).increment(said);
+        increment_if_nonzero(metric::DELIVERIES_STALE, self.stale);
+        for (kind, count) in KINDS.into_iter().zip(self.messages_by_kind) {
+            if count > 0 {
+                metrics::counter!(metric::MESSAGES_STORED, "kind" => kind).increment(count);
             }
         }
-        count(metric::FALLBACKS, self.fallbacks);
-        count(metric::CONVERSATIONS_OPENED, self.opened);
-        count(metric::CONVERSATIONS_CLOSED, self.closed);
+        increment_if_nonzero(metric::FALLBACKS, self.fallbacks);
+        increment_if_nonzero(metric::CONVERSATIONS_OPENED, self.opened);
+        increment_if_nonzero(metric::CONVERSATIONS_CLOSED, self.closed);
 
-        for (world, said) in self.worlds {
-            traffic.stored(&world.name, said);
+        for (world, count) in self.worlds {
+            traffic.stored(&world.name, count);
             let name = world.name.as_str().to_owned();
-            metrics::counter!(metric::WORLD_MESSAGES, "world" => name).increment(said);
+            metrics::counter!(metric::WORLD_MESSAGES, "world" => name).increment(count);
         }
     }
 }

@@ -9,7 +9,7 @@ use parlor_ports::store::SceneRecord;
 use parlor_world::Character;
 
 /// A process with at least this many unsettled deliveries is behind, and its conversations are waiting for the broker.
-const BEHIND_FROM: u64 = 256;
+const BEHIND_THRESHOLD: u64 = 256;
 const ROLES_MAX: u32 = 1_000;
 
 /// The processes that this one may cover for.
@@ -34,8 +34,9 @@ impl StepRunner {
             let own_pace = running.runtime.engine.pace();
             scene.pace.map_or(own_pace, Pace::duration).is_zero() && !running.is_slow
         });
+        // Other processes can have characters only on a durable bus, and only if this one lacks some of the cast.
         let has_others = !self.outbox_is_the_durability() && !self.local_cast.has_all(world);
-        if !is_quick || !has_others || self.traffic.unsettled() < BEHIND_FROM {
+        if !is_quick || !has_others || self.traffic.unsettled() < BEHIND_THRESHOLD {
             return CoveredRoles::default();
         }
 

@@ -22,7 +22,7 @@ impl StepRunner {
         event: &Arc<Envelope>,
         record: Option<SceneRecord>,
         batch_timer: &BatchTimer,
-        given: Option<SuppliedWords>,
+        supplied_words: Option<SuppliedWords>,
     ) -> ControlFlow<Progress, DecidedStep> {
         let Some(running) = self.process.running(&event.world) else {
             return Break(refuse(unknown_world(event)));
@@ -54,7 +54,7 @@ impl StepRunner {
             quarrels: SceneQuarrels::default(),
             partners: Vec::new(),
             pace: record.pace.map(Pace::duration),
-            speaks_itself: given.is_some(),
+            speaks_itself: supplied_words.is_some(),
             shows_feelings: runtime.shows_feelings(me),
         };
         if let Some(quarrels) = &running.quarrels {
@@ -72,7 +72,7 @@ impl StepRunner {
         {
             decision = Decision::Unheard;
         }
-        if let Some(given) = given {
+        if let Some(given) = supplied_words {
             given.put_into(&mut decision);
         }
         if let Decision::Unheard = decision {
@@ -83,6 +83,7 @@ impl StepRunner {
         let plan = match decision {
             Decision::Speak(plan) => plan,
             Decision::Refuse(reason) => return Break(refuse(reason)),
+            // Even an event that leads to nothing needs a commit if its outbox row has to be deleted.
             Decision::Nothing | Decision::Unheard if self.clears_own_row => {
                 return Break(Progress::Commit(self.done_with(event)));
             }

@@ -8,6 +8,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 impl StepRunner {
+    /// Returns the scene of each event, in order, or `None` for an event whose conversation is not in the store.
     pub(super) async fn load(
         &self,
         events: &[Arc<Envelope>],
@@ -15,13 +16,15 @@ impl StepRunner {
         let started = Instant::now();
         let received_at = self.clock().now();
 
-        let requests: Vec<_> = events.iter().map(|event| self.request(event)).collect();
-        let records = match events {
-            [] => Vec::new(),
-            _ => {
-                self.retry_forever("scenes", || self.store().scenes(&requests))
-                    .await
-            }
+        let requests: Vec<_> = events
+            .iter()
+            .map(|event| self.scene_request(event))
+            .collect();
+        let records = if events.is_empty() {
+            Vec::new()
+        } else {
+            self.retry_forever("scenes", || self.store().scenes(&requests))
+                .await
         };
         self.refresh_casts(events, &records).await;
 
@@ -33,7 +36,9 @@ impl StepRunner {
         (records, timer)
     }
 
-    fn request(&self, event: &Envelope) -> SceneRequest {
+    /// The request for an event's scene. For an unknown world or recipient it asks for no memory; `decide` deals with
+    /// that event.
+    fn scene_request(&self, event: &Envelope) -> SceneRequest {
         let runtime = self.runtime(&event.world);
         let world = runtime.as_ref().map(|runtime| runtime.engine.world());
         let viewer = world.and_then(|world| world.character(&event.recipient));

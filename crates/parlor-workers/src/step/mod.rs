@@ -112,7 +112,8 @@ struct SpokenStep {
 /// A step that only needs to be written.
 pub struct PreparedStep {
     effects: Effects,
-    becomes: PendingResult,
+    /// The result that the step will have once it is written.
+    pending_result: PendingResult,
     /// The world, if the step says something.
     world: Option<Arc<World>>,
     /// The trace that the event belongs to.
@@ -141,7 +142,7 @@ impl PreparedStep {
     fn new(effects: Effects, trace: Uuid) -> Self {
         Self {
             effects,
-            becomes: PendingResult::Step,
+            pending_result: PendingResult::Step,
             world: None,
             trace,
             spans: None,
@@ -167,22 +168,23 @@ pub struct StepRunner {
     /// The places whose arrivals this process decides.
     place_cache: place_cache::PlaceCache,
     /// Each world's places that are down, if a [`crate::travel::PlaceWatch`] tracks them.
-    down: RwLock<HashMap<Slug, Arc<[Slug]>>>,
+    places_down: RwLock<HashMap<Slug, Arc<[Slug]>>>,
     /// Finds characters that have joined a cast.
     casting: OnceLock<Arc<dyn Casting>>,
     /// Set if this runner replays a recording.
     pub(crate) recorded_confidants: OnceLock<RecordedConfidants>,
-    /// What each world's file has lost while this process ran.
+    /// The characters and places that were removed from each world's file while this process ran.
     departed: RwLock<HashMap<Slug, casting::FormerCast>>,
     /// True if the bus is not durable, so an event's outbox row is deleted when its step commits.
     clears_own_row: bool,
     /// Outbox rows that were sent. The next commit deletes them.
-    sent: Mutex<Vec<EventId>>,
+    sent_rows: Mutex<Vec<EventId>>,
     /// Whether a commit has cleared some of those rows since the last check.
     cleared_by_commit: AtomicBool,
     pub traffic: Traffic,
     /// Reports what this process settles.
     pub activity: ActivityLog,
+    /// The inboxes of conversations that this process consumes.
     pub(crate) served: ServedInboxes,
     /// The characters for whom this process acts.
     pub local_cast: LocalCast,
@@ -244,12 +246,12 @@ impl StepRunner {
             reservations: reservations::Reservations::default(),
             leaving: reservations::Reservations::default(),
             place_cache: place_cache::PlaceCache::default(),
-            down: RwLock::default(),
+            places_down: RwLock::default(),
             casting: OnceLock::new(),
             recorded_confidants: OnceLock::new(),
             departed: RwLock::default(),
             clears_own_row: !bus_is_durable,
-            sent: Mutex::new(Vec::new()),
+            sent_rows: Mutex::new(Vec::new()),
             cleared_by_commit: AtomicBool::new(false),
             sweeping: tokio::sync::Mutex::new(()),
             traffic: Traffic::default(),
@@ -272,7 +274,10 @@ impl StepRunner {
     /// True when a world has a dialect, or a decision model, that is slow.
     pub fn is_slow(&self, world: &Slug) -> bool {
         self.decision_model(world).is_some()
-            || self.process.running(world).is_some_and(|p| p.is_slow)
+            || self
+                .process
+                .running(world)
+                .is_some_and(|running| running.is_slow)
     }
 
     /// Sets the models that decide where the characters of these worlds go. In all other worlds the rules decide.
@@ -286,18 +291,22 @@ impl StepRunner {
 
     /// A world's current pace: the pause between lines, and before a move arrives.
     pub(crate) async fn pace_now(&self, engine: &Engine) -> PortResult<Duration> {
-        let set = self.store().pace(&engine.world().name).await?;
-        Ok(set.map_or(engine.pace(), Pace::duration))
+        let stored_pace = self.store().pace(&engine.world().name).await?;
+        Ok(stored_pace.map_or(engine.pace(), Pace::duration))
     }
 
     /// Marks these places of a world (by slug) as down, so that nobody travels to them.
-    pub(crate) fn keep_away_from(&self, world: &Slug, places: Arc<[Slug]>) {
-        self.down.write().insert(world.clone(), places);
+    pub(crate) fn set_places_down(&self, world: &Slug, places: Arc<[Slug]>) {
+        self.places_down.write().insert(world.clone(), places);
     }
 
     /// A world's places that are down, which nobody travels to.
     pub(crate) fn places_down(&self, world: &Slug) -> Arc<[Slug]> {
-        self.down.read().get(world).cloned().unwrap_or_default()
+        self.places_down
+            .read()
+            .get(world)
+            .cloned()
+            .unwrap_or_default()
     }
 
     pub fn store(&self) -> &Arc<dyn Store> {
@@ -315,11 +324,11 @@ impl StepRunner {
 
     /// Remembers rows that were sent; the next commit clears them.
     pub fn sent(&self, ids: impl IntoIterator<Item = EventId>) {
-        self.sent.lock().extend(ids);
+        self.sent_rows.lock().extend(ids);
     }
 
     /// Clears sent rows, unless commits have been clearing them, in which case the next commit will.
-    pub async fn clear_left(&self) -> PortResult<()> {
+    pub async fn clear_sent_if_idle(&self) -> PortResult<()> {
         if self.cleared_by_commit.swap(false, Ordering::Relaxed) {
             return Ok(());
         }
@@ -328,7 +337,7 @@ impl StepRunner {
 
     /// Clears sent rows that no commit has cleared. If that fails, they are kept for the next try.
     pub async fn clear_sent(&self) -> PortResult<()> {
-        let ids = std::mem::take(&mut *self.sent.lock());
+        let ids = std::mem::take(&mut *self.sent_rows.lock());
         if ids.is_empty() {
             return Ok(());
         }
@@ -341,25 +350,27 @@ impl StepRunner {
     /// Runs a batch of events through the step and returns their results in order. Waits for the store as long as it
     /// takes, so an outage never loses an event.
     pub async fn perform(&self, events: &[Arc<Envelope>]) -> Vec<StepResult> {
-        let mut steps = vec![StepResult::Nothing; events.len()];
-        let mut taken: Vec<_> = self.take(events, 1).await.into_iter().enumerate().collect();
-        while !taken.is_empty() {
-            let mut indexes = Vec::new();
-            let mut slow = Vec::new();
-            for (index, taken) in taken {
-                match taken {
-                    BatchItem::Over(step) => steps[index] = step,
+        let mut results = vec![StepResult::Nothing; events.len()];
+        // A chain of 1 line means that no chains are formed.
+        let mut pending: Vec<_> = self.take(events, 1).await.into_iter().enumerate().collect();
+        // An arrival can come back as slow again, so this may take several rounds.
+        while !pending.is_empty() {
+            let mut slow_indexes = Vec::new();
+            let mut slow_steps = Vec::new();
+            for (index, item) in pending {
+                match item {
+                    BatchItem::Over(result) => results[index] = result,
                     BatchItem::Slow(deferred) => {
-                        indexes.push(index);
-                        slow.push(self.speak(*deferred));
+                        slow_indexes.push(index);
+                        slow_steps.push(self.speak(*deferred));
                     }
                 }
             }
 
-            let spoken = self.write_spoken(join_all(slow).await).await;
-            taken = indexes.into_iter().zip(spoken).collect();
+            let items = self.write_spoken(join_all(slow_steps).await).await;
+            pending = slow_indexes.into_iter().zip(items).collect();
         }
-        steps
+        results
     }
 
     /// As [`StepRunner::perform`], but does not wait for slow dialects: those steps are left to the
@@ -400,7 +411,7 @@ impl StepRunner {
             DeferredWork::Arrival(pending) => {
                 let arrival = self.ask_model(pending).await;
                 let mut prepared = self.done_with(&arrival.delivered);
-                prepared.becomes = PendingResult::Decided(Box::new(arrival));
+                prepared.pending_result = PendingResult::Decided(Box::new(arrival));
                 return prepared;
             }
         };
@@ -415,6 +426,7 @@ impl StepRunner {
         }
 
         let delivered = lines.delivered.clone();
+        // A late line is said even if its conversation is closed, so the end of the conversation must not cancel it.
         if lines.plan.lines.iter().any(|line| line.late) {
             return self.settle(self.find_words(lines).await);
         }
@@ -428,10 +440,12 @@ impl StepRunner {
 /// Words supplied from outside instead of by a dialect.
 struct SuppliedWords {
     text: String,
+    /// Whether the line ends its conversation.
     last: bool,
 }
 
 impl SuppliedWords {
+    /// Replaces the words of the decision's first line.
     fn put_into(self, decision: &mut Decision) {
         let Decision::Speak(plan) = decision else {
             return;

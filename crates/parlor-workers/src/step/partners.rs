@@ -39,13 +39,15 @@ impl StepRunner {
             Some(partners) => partners,
             None => self.stored_partners(running, scene).await,
         };
-        match scene.partners.contains(confidant) {
-            true => engine.decide(scene),
-            false => decision,
+        if scene.partners.contains(confidant) {
+            engine.decide(scene)
+        } else {
+            decision
         }
     }
 
-    /// In a replay, everybody counts as a partner except the one who was confided in.
+    /// In a replay, everybody counts as a partner except the one who was confided in. Returns `None` outside a replay,
+    /// and for the recording's last step, whose gossip may be missing.
     fn recorded_partners(&self, running: &RunningWorld, scene: &Scene) -> Option<Vec<Name>> {
         let recorded = self.recorded_confidants.get()?;
         let event = scene.envelope.id.0;

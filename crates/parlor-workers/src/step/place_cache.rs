@@ -28,7 +28,7 @@ pub(super) struct CachedPlace {
     /// When the place was read; `None` if it must be reloaded.
     read_at: Option<DateTime<Utc>>,
     /// The record's occupants who came with the batch being decided.
-    new: HashSet<Slug>,
+    newcomers: HashSet<Slug>,
 }
 
 /// What one arrival brings to a place.
@@ -69,7 +69,7 @@ impl Arrival {
     }
 
     /// Builds the arrival from the store's record.
-    pub(super) fn read(record: &PlaceRecord) -> Self {
+    pub(super) fn from_record(record: &PlaceRecord) -> Self {
         let people = record.here.iter().filter(|here| here.arriving);
         Self {
             state: record.arrival,
@@ -85,7 +85,7 @@ impl CachedPlace {
     }
 
     /// Whether the cached state can be relied on.
-    pub(super) fn is_known(&self, now: DateTime<Utc>) -> bool {
+    pub(super) fn is_reliable(&self, now: DateTime<Utc>) -> bool {
         self.read_at.is_some_and(|at| (now - at).abs() < FRESH_FOR)
             && !self.record.paused
             && self.record.run.is_some()
@@ -100,19 +100,19 @@ impl CachedPlace {
         now: DateTime<Utc>,
     ) {
         record.here.retain(|here| !here.arriving);
-        leaving.without(place_key, &mut record.here);
+        leaving.remove_reserved(place_key, &mut record.here);
         self.record = record;
         self.read_at = Some(now);
-        self.new.clear();
+        self.newcomers.clear();
     }
 
     /// Adds an arrival that is about to be decided.
     pub(super) fn receive(&mut self, arrival: Arrival) {
         self.record.arrival = arrival.state;
         self.record.relieved = arrival.relieved;
-        for here in arrival.people {
-            self.record.here.retain(|known| known.slug != here.slug);
-            self.record.here.push(here);
+        for occupant in arrival.people {
+            self.record.here.retain(|known| known.slug != occupant.slug);
+            self.record.here.push(occupant);
         }
     }
 
@@ -123,40 +123,49 @@ impl CachedPlace {
 
     /// Applies an arrival and its onward moves, so that the batch's next arrival sees them.
     pub(super) fn apply(&mut self, effects: &Effects, places: &[Arc<Place>]) {
-        let here = &mut self.record.here;
-        for new in &effects.moves {
-            here.retain(|here| new.travellers.iter().all(|t| t.slug != here.slug));
-            let people = u32::try_from(new.travellers.len()).unwrap_or(u32::MAX);
-            let from = new.made.from.as_ref().map(|from| &from.slug);
+        let occupants = &mut self.record.here;
+        for new_move in &effects.moves {
+            occupants.retain(|occupant| {
+                new_move
+                    .travellers
+                    .iter()
+                    .all(|traveller| traveller.slug != occupant.slug)
+            });
+
+            let group_size = u32::try_from(new_move.travellers.len()).unwrap_or(u32::MAX);
+            let origin = new_move.made.from.as_ref().map(|from| &from.slug);
             for (place, crowd) in places.iter().zip(&mut self.record.crowds) {
-                if place.slug == new.made.to.slug {
-                    *crowd = crowd.saturating_add(people);
-                } else if Some(&place.slug) == from {
-                    *crowd = crowd.saturating_sub(people);
+                if place.slug == new_move.made.to.slug {
+                    *crowd = crowd.saturating_add(group_size);
+                } else if Some(&place.slug) == origin {
+                    *crowd = crowd.saturating_sub(group_size);
                 }
             }
         }
-        for here in here.iter_mut().filter(|here| here.arriving) {
-            here.arriving = false;
-            self.new.insert(here.slug.clone());
+
+        for occupant in occupants.iter_mut().filter(|occupant| occupant.arriving) {
+            occupant.arriving = false;
+            self.newcomers.insert(occupant.slug.clone());
         }
     }
 
     /// Ends a decided batch. Removes and returns its newcomers who stay; they count as present once it is written.
     pub(super) fn take_newcomers(&mut self) -> Vec<Occupant> {
-        let new = std::mem::take(&mut self.new);
+        let newcomers = std::mem::take(&mut self.newcomers);
         self.record
             .here
-            .extract_if(.., |here| new.contains(&here.slug))
+            .extract_if(.., |here| newcomers.contains(&here.slug))
             .collect()
     }
 
     /// Adds the newcomers of a batch that has been written.
-    pub(super) fn add_newcomers(&mut self, stay: Vec<Occupant>) {
-        let here = &mut self.record.here;
-        for new in stay {
-            if here.len() < HERE_MAX as usize && here.iter().all(|known| known.slug != new.slug) {
-                here.push(new);
+    pub(super) fn add_newcomers(&mut self, newcomers: Vec<Occupant>) {
+        let occupants = &mut self.record.here;
+        for newcomer in newcomers {
+            if occupants.len() < HERE_MAX as usize
+                && occupants.iter().all(|known| known.slug != newcomer.slug)
+            {
+                occupants.push(newcomer);
             }
         }
     }
@@ -268,12 +277,12 @@ mod tests {
     fn a_cached_place_is_not_trusted_once_it_is_old_paused_or_invalidated() {
         let mut cached = hut(&["a"]);
         let soon = DateTime::UNIX_EPOCH + FRESH_FOR / 2;
-        assert!(cached.is_known(soon) && !cached.is_known(soon + FRESH_FOR));
+        assert!(cached.is_reliable(soon) && !cached.is_reliable(soon + FRESH_FOR));
         cached.record.paused = true;
-        assert!(!cached.is_known(soon));
+        assert!(!cached.is_reliable(soon));
         cached.record.paused = false;
         cached.invalidate();
-        assert!(!cached.is_known(soon));
+        assert!(!cached.is_reliable(soon));
     }
 
     #[test]
@@ -289,7 +298,7 @@ mod tests {
         cached.replace(&place_key, record(true), &nobody, DateTime::UNIX_EPOCH);
 
         for relieved in [true, false, true] {
-            cached.receive(Arrival::read(&record(relieved)));
+            cached.receive(Arrival::from_record(&record(relieved)));
             assert_eq!(cached.record().relieved, relieved);
         }
         cached.receive(Arrival::from_move(&made("hall", "hut", &["a"])).unwrap());

@@ -24,13 +24,13 @@ impl StepRunner {
     }
 
     /// Puts the event back into the outbox, to retry when words may be available.
-    pub(super) fn wait(&self, step: &DecidedStep, error: &PortError) -> PreparedStep {
+    pub(super) fn postpone(&self, step: &DecidedStep, error: &PortError) -> PreparedStep {
         let delivered = &step.delivered;
         let scene = &step.scene;
         let engine = &step.running.runtime.engine;
         let tries = delivered.tries();
         let event = scene.envelope.id;
-        let wait = speak::wait(engine.seed(), event, tries, error.retry_after());
+        let wait = speak::retry_delay(engine.seed(), event, tries, error.retry_after());
 
         metrics::counter!(metric::WAITS).increment(1);
         let trace_id = delivered.trace_id().simple();
@@ -59,7 +59,7 @@ impl StepRunner {
         let seed = self
             .runtime(&delivered.world)
             .map_or(0, |runtime| runtime.engine.seed());
-        let wait = speak::wait(seed, event, tries, error.retry_after());
+        let wait = speak::retry_delay(seed, event, tries, error.retry_after());
 
         metrics::counter!(metric::WAITS).increment(1);
         if tries == 0 {
@@ -96,10 +96,15 @@ impl StepRunner {
         self.put_back(delivered, row, PendingResult::Step)
     }
 
-    fn put_back(&self, event: &Envelope, row: OutboxRow, becomes: PendingResult) -> PreparedStep {
+    fn put_back(
+        &self,
+        event: &Envelope,
+        row: OutboxRow,
+        pending_result: PendingResult,
+    ) -> PreparedStep {
         let mut prepared = self.done_with(event);
         prepared.effects.sends.push(row);
-        prepared.becomes = becomes;
+        prepared.pending_result = pending_result;
         prepared
     }
 }

@@ -25,7 +25,7 @@ pub(super) struct Reservation {
 
 impl Reservations {
     /// Reserves a place's free occupants and returns its record with only those, or unchanged if none is free.
-    pub(super) fn of(
+    pub(super) fn reserve_free(
         &self,
         world: &Slug,
         place: &Slug,
@@ -45,7 +45,8 @@ impl Reservations {
         (free, Reservation { all, people })
     }
 
-    pub(super) fn take<'a>(
+    /// Reserves these characters at a place.
+    pub(super) fn reserve<'a>(
         &self,
         (world, place): &PlaceKey,
         people: impl Iterator<Item = &'a Slug>,
@@ -59,17 +60,19 @@ impl Reservations {
     }
 
     /// Removes the reserved characters from a place's occupants.
-    pub(super) fn without(&self, (world, place): &PlaceKey, here: &mut Vec<Occupant>) {
-        let taken = self.0.lock();
-        if !taken.is_empty() {
-            here.retain(|here| !taken.contains(&(world.clone(), place.clone(), here.slug.clone())));
+    pub(super) fn remove_reserved(&self, (world, place): &PlaceKey, occupants: &mut Vec<Occupant>) {
+        let reserved = self.0.lock();
+        if !reserved.is_empty() {
+            occupants.retain(|occupant| {
+                !reserved.contains(&(world.clone(), place.clone(), occupant.slug.clone()))
+            });
         }
     }
 
     /// Whether any character at a place is reserved.
-    pub(super) fn any_of(&self, (world, place): &PlaceKey) -> bool {
-        let taken = self.0.lock();
-        taken.iter().any(|(w, p, _)| w == world && p == place)
+    pub(super) fn has_any_at(&self, (world, place): &PlaceKey) -> bool {
+        let reserved = self.0.lock();
+        reserved.iter().any(|(w, p, _)| w == world && p == place)
     }
 }
 
@@ -108,20 +111,29 @@ mod tests {
             here: people.iter().map(|slug| here(slug)).collect(),
             ..PlaceRecord::default()
         };
-        let (first, held) = reservations.of(&world, &hut, &record(&["a", "b"]));
+        let (first, held) = reservations.reserve_free(&world, &hut, &record(&["a", "b"]));
         assert_eq!(names(&first), ["a", "b"]);
-        let (second, _also_held) = reservations.of(&world, &hut, &record(&["a", "b", "c"]));
+        let (second, _also_held) =
+            reservations.reserve_free(&world, &hut, &record(&["a", "b", "c"]));
         assert_eq!(names(&second), ["c"]);
-        let (third, nobody_held) = reservations.of(&world, &hut, &record(&["a"]));
+        let (third, nobody_held) = reservations.reserve_free(&world, &hut, &record(&["a"]));
         assert_eq!(names(&third), ["a"]);
         drop(nobody_held);
         assert_eq!(
-            names(&reservations.of(&world, &hut, &record(&["a", "d"])).0),
+            names(
+                &reservations
+                    .reserve_free(&world, &hut, &record(&["a", "d"]))
+                    .0
+            ),
             ["d"]
         );
         drop(held);
         assert_eq!(
-            names(&reservations.of(&world, &hut, &record(&["a", "d"])).0),
+            names(
+                &reservations
+                    .reserve_free(&world, &hut, &record(&["a", "d"]))
+                    .0
+            ),
             ["a", "d"]
         );
     }

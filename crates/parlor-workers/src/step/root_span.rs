@@ -1,7 +1,7 @@
 //! The root spans of traces. They cover what people start and say, and are recorded after it has been written.
 
 use super::StepRunner;
-use super::spans::{CommitTiming, NO_PARENT, created};
+use super::spans::{CommitTiming, NO_PARENT, record_creation};
 use chrono::{DateTime, Utc};
 use parlor_model::{ConversationId, EventId, MessageId, OutboxRow, Slug};
 use parlor_ports::trace::{self, ActiveSpan, Span, SpanContext, SpanKind, Tracer};
@@ -69,7 +69,7 @@ impl RootSpan {
                 .with("parlor.conversation", conversation),
         );
         for row in sends {
-            created(tracer, row, cause, &CommitTiming { began, took });
+            record_creation(tracer, row, cause, &CommitTiming { began, took });
         }
     }
 }

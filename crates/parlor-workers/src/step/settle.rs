@@ -21,7 +21,7 @@ impl StepRunner {
         let parent = delivered.traceparent;
         let spoken = speak::speak(running, &lines.plan, parent, line_spans.as_ref()).await;
         if let (Some(spans), Some(line_spans)) = (&mut spans, line_spans) {
-            spans.spoken(line_spans);
+            spans.add_line_spans(line_spans);
         }
         SpokenStep {
             latency: lines.timer.spoken(),
@@ -36,7 +36,7 @@ impl StepRunner {
         let lines = step.lines;
         let spoken = match step.spoken {
             Ok(spoken) => spoken,
-            Err(error) => return self.wait(&lines, &error).tracked(step.spans),
+            Err(error) => return self.postpone(&lines, &error).tracked(step.spans),
         };
 
         let engine = &lines.running.runtime.engine;
@@ -50,7 +50,7 @@ impl StepRunner {
 
         PreparedStep {
             effects,
-            becomes: PendingResult::Step,
+            pending_result: PendingResult::Step,
             world: Some(engine.world().clone()),
             trace: lines.delivered.trace_id(),
             spans: step.spans,

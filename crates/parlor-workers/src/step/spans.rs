@@ -26,7 +26,7 @@ pub struct StepSpans {
     inbox: String,
     began: DateTime<Utc>,
     /// The base of this attempt's span ids; each attempt at the same event has its own.
-    base: u64,
+    base_id: u64,
     parts: Vec<Span>,
 }
 
@@ -49,7 +49,7 @@ impl StepSpans {
             delivered: delivered.clone(),
             inbox: inbox(),
             began,
-            base: base(delivered, began),
+            base_id: attempt_id(delivered, began),
             parts: Vec::new(),
         }))
     }
@@ -62,22 +62,27 @@ impl StepSpans {
     ) -> Option<Box<Self>> {
         let mut spans = Self::begin(delivered, inbox, timer.received_at)?;
         let loaded = Duration::from_micros(timer.spoken().loaded);
-        spans.part("load", timer.received_at, loaded);
+        spans.add_part("load", timer.received_at, loaded);
         Some(spans)
     }
 
     /// The parent of the step's parts while the step is running.
-    fn place(&self) -> SpanContext {
-        SpanContext::new(self.delivered.trace_id(), self.base)
+    fn context(&self) -> SpanContext {
+        SpanContext::new(self.delivered.trace_id(), self.base_id)
     }
 
-    fn next_part(&self) -> u64 {
-        trace::within_id(self.base, PARTS_FROM + self.parts.len() as u64)
+    fn next_part_id(&self) -> u64 {
+        trace::within_id(self.base_id, PARTS_FROM + self.parts.len() as u64)
     }
 
     /// Adds a finished part of the step.
-    pub(crate) fn part(&mut self, name: &str, began: DateTime<Utc>, took: Duration) {
-        let span = Span::new(self.place(), self.next_part(), SpanKind::Internal, name);
+    pub(crate) fn add_part(&mut self, name: &str, began: DateTime<Utc>, took: Duration) {
+        let span = Span::new(
+            self.context(),
+            self.next_part_id(),
+            SpanKind::Internal,
+            name,
+        );
         self.parts.push(span.at(began, took));
     }
 
@@ -91,11 +96,14 @@ impl StepSpans {
         let Some(spans) = spans else {
             return ActiveSpan::at(delivered.traceparent).during(work).await;
         };
-        let here = ActiveSpan::at(SpanContext::new(spans.place().trace, spans.next_part()));
+        let active_span = ActiveSpan::at(SpanContext::new(
+            spans.context().trace,
+            spans.next_part_id(),
+        ));
         let began = spans.tracer.now();
         let started = Instant::now();
-        let done = here.during(work).await;
-        spans.part(name, began, started.elapsed());
+        let done = active_span.during(work).await;
+        spans.add_part(name, began, started.elapsed());
         done
     }
 
@@ -103,13 +111,13 @@ impl StepSpans {
     pub(super) fn line_spans(&self) -> LineSpans {
         LineSpans {
             tracer: self.tracer,
-            place: self.place(),
+            parent: self.context(),
             spans: Mutex::default(),
         }
     }
 
     /// Adds the spans of the step's lines, whether or not words were found.
-    pub(super) fn spoken(&mut self, line_spans: LineSpans) {
+    pub(super) fn add_line_spans(&mut self, line_spans: LineSpans) {
         self.parts.extend(line_spans.spans.into_inner());
     }
 
@@ -117,11 +125,11 @@ impl StepSpans {
     pub(super) fn end(
         mut self,
         effects: &Effects,
-        becomes: &PendingResult,
+        pending_result: &PendingResult,
         outcome: &CommitOutcome,
-        written: &CommitTiming,
+        commit: &CommitTiming,
     ) {
-        let (is_handled, became) = match (outcome, becomes) {
+        let (is_handled, label) = match (outcome, pending_result) {
             // Lost a race at the place: the arrival is retried and recorded then.
             (CommitOutcome::Stale, PendingResult::Arrived(_)) => return,
             (CommitOutcome::Stale, _) => (false, "handled before"),
@@ -131,34 +139,34 @@ impl StepSpans {
             (_, PendingResult::Waits(_)) => (false, "waits"),
         };
 
-        self.add_commit(written);
+        self.add_commit(commit);
         if is_handled {
-            self.record_handled(written, &effects.sends);
+            self.record_handled(commit, &effects.sends);
         } else {
-            let id = self.base;
-            self.record(id, became, written, &[]);
+            let id = self.base_id;
+            self.record(id, label, commit, &[]);
         }
     }
 
     fn add_commit(&mut self, written: &CommitTiming) {
-        let id = trace::within_id(self.base, 1);
-        let commit = Span::new(self.place(), id, SpanKind::Client, "commit");
+        let id = trace::within_id(self.base_id, 1);
+        let commit = Span::new(self.context(), id, SpanKind::Client, "commit");
         self.parts.push(commit.at(written.began, written.took));
     }
 
     /// Records an answer to a person, which is sent without a commit.
     pub fn answered(self, answer: &OutboxRow) {
-        let found = CommitTiming {
+        let no_commit = CommitTiming {
             began: self.tracer.now(),
             took: Duration::ZERO,
         };
-        self.record_handled(&found, slice::from_ref(answer));
+        self.record_handled(&no_commit, slice::from_ref(answer));
     }
 
     /// Records a line that was stored.
-    pub fn stored(mut self, written: &CommitTiming) {
-        self.add_commit(written);
-        self.record_handled(written, &[]);
+    pub fn stored(mut self, commit: &CommitTiming) {
+        self.add_commit(commit);
+        self.record_handled(commit, &[]);
     }
 
     /// Records the attempt that has handled the event. Its span's id is derived from the event alone.
@@ -168,25 +176,25 @@ impl StepSpans {
     }
 
     /// Records the step's span, its parts (ending with `last`), and the events that it created.
-    fn record(self, id: u64, became: &str, last: &CommitTiming, sends: &[OutboxRow]) {
+    fn record(self, id: u64, label: &str, last: &CommitTiming, sends: &[OutboxRow]) {
         let took = (last.began - self.began).to_std().unwrap_or_default() + last.took;
-        let process = process(&self.delivered, id, &self.inbox)
-            .with("parlor.step", became)
+        let process = process_span(&self.delivered, id, &self.inbox)
+            .with("parlor.step", label)
             .at(self.began, took);
         self.tracer.record(process);
 
         for span in self.parts {
             self.tracer.record(Span { parent: id, ..span });
         }
-        let within = SpanContext::new(self.delivered.trace_id(), id);
+        let step_context = SpanContext::new(self.delivered.trace_id(), id);
         for row in sends {
-            created(self.tracer, row, within, last);
+            record_creation(self.tracer, row, step_context, last);
         }
     }
 }
 
 /// Records the events of a batch that can never be handled.
-pub(super) fn refused(events: &[Arc<Envelope>], taken: &[BatchItem], began: DateTime<Utc>) {
+pub(super) fn record_refused(events: &[Arc<Envelope>], taken: &[BatchItem], began: DateTime<Utc>) {
     let Some(tracer) = trace::tracer() else {
         return;
     };
@@ -194,20 +202,20 @@ pub(super) fn refused(events: &[Arc<Envelope>], taken: &[BatchItem], began: Date
         if let BatchItem::Over(StepResult::Refused(reason)) = taken
             && tracer.wants(event.trace_id())
         {
-            let id = base(event, began);
+            let id = attempt_id(event, began);
             let inbox = event.recipient.as_str();
-            let span = process(event, id, inbox).failed("refused", reason);
+            let span = process_span(event, id, inbox).failed("refused", reason);
             tracer.record(span.at(began, Duration::ZERO));
         }
     }
 }
 
 /// Records the creation of an event, as a child of `cause`.
-pub(crate) fn created(
+pub(crate) fn record_creation(
     tracer: &dyn Tracer,
     row: &OutboxRow,
     cause: SpanContext,
-    written: &CommitTiming,
+    commit: &CommitTiming,
 ) {
     let trace = row.envelope.trace_id();
     let parent = if trace == cause.trace {
@@ -215,29 +223,38 @@ pub(crate) fn created(
     } else {
         NO_PARENT
     };
-    let place = SpanContext::new(trace, parent);
+    let context = SpanContext::new(trace, parent);
     let id = trace::made_id(row.envelope.id);
     let name = format!("create {}", row.inbox);
-    let span = Span::new(place, id, SpanKind::Producer, name);
-    let mut span = about(span, "create", &row.envelope, &row.inbox).at(written.began, written.took);
+    let span = Span::new(context, id, SpanKind::Producer, name);
+    let mut span = with_messaging_attributes(span, "create", &row.envelope, &row.inbox)
+        .at(commit.began, commit.took);
+    // An event that begins another trace is linked to its cause instead.
     span.link = (parent == NO_PARENT).then_some((cause.trace, cause.span));
     tracer.record(span);
 }
 
-fn process(delivered: &Envelope, id: u64, inbox: &str) -> Span {
-    let made = delivered.traceparent;
-    let span = Span::new(made, id, SpanKind::Consumer, format!("process {inbox}"));
-    let recipient = if delivered.arriving().is_some() {
+/// The consumer's span for handling a delivered event.
+fn process_span(delivered: &Envelope, id: u64, inbox: &str) -> Span {
+    let parent = delivered.traceparent;
+    let span = Span::new(parent, id, SpanKind::Consumer, format!("process {inbox}"));
+    let recipient_attribute = if delivered.arriving().is_some() {
         "parlor.place"
     } else {
         "parlor.character"
     };
-    about(span, "process", delivered, inbox).with(recipient, delivered.recipient.as_str())
+    with_messaging_attributes(span, "process", delivered, inbox)
+        .with(recipient_attribute, delivered.recipient.as_str())
 }
 
 /// Adds the attributes of a messaging operation, following OpenTelemetry's conventions. The messaging system is
 /// added to all spans when they are exported.
-pub(crate) fn about(span: Span, operation: &'static str, envelope: &Envelope, inbox: &str) -> Span {
+pub(crate) fn with_messaging_attributes(
+    span: Span,
+    operation: &'static str,
+    envelope: &Envelope,
+    inbox: &str,
+) -> Span {
     let conversation = envelope.conversation.to_string();
     span.with("messaging.operation.name", operation)
         .with("messaging.operation.type", operation)
@@ -247,7 +264,8 @@ pub(crate) fn about(span: Span, operation: &'static str, envelope: &Envelope, in
         .with("parlor.world", envelope.world.as_str())
 }
 
-fn base(delivered: &Envelope, began: DateTime<Utc>) -> u64 {
+/// The id of the attempt to handle an event that began at this time.
+fn attempt_id(delivered: &Envelope, began: DateTime<Utc>) -> u64 {
     let micros = began.timestamp_micros().unsigned_abs();
     trace::within_id(trace::handled_id(delivered.id), micros)
 }

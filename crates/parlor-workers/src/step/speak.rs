@@ -33,54 +33,56 @@ pub(crate) fn is_slow(dialects: &Dialects, plan: &Plan) -> bool {
     })
 }
 
-/// Generates the words of all lines of a plan concurrently, within the span `place`.
+/// Generates the words of all lines of a plan concurrently, within the span `parent`.
 ///
 /// # Errors
 /// Retryable: words for one of the lines may be available later, so none of the plan is said now.
 pub(crate) async fn speak(
     running: &RunningWorld,
     plan: &Plan,
-    place: SpanContext,
+    parent: SpanContext,
     line_spans: Option<&LineSpans>,
 ) -> PortResult<Vec<Utterance>> {
     let Some(line_spans) = line_spans else {
+        // A single line needs no join.
         if let [line] = plan.lines.as_slice() {
-            let here = ActiveSpan::at(place);
-            return Ok(vec![here.during(speak_line(running, line)).await?]);
+            let active_span = ActiveSpan::at(parent);
+            return Ok(vec![active_span.during(speak_line(running, line)).await?]);
         }
         let lines = plan.lines.iter().map(|line| speak_line(running, line));
-        return ActiveSpan::at(place).during(try_join_all(lines)).await;
+        return ActiveSpan::at(parent).during(try_join_all(lines)).await;
     };
     let lines = (0..).zip(&plan.lines);
-    try_join_all(lines.map(|(n, line)| line_spans.line(running, line, n))).await
+    try_join_all(lines.map(|(index, line)| line_spans.speak_traced(running, line, index))).await
 }
 
-/// Collects the spans of a plan's lines, which are children of `place`.
+/// Collects the spans of a plan's lines, which are children of `parent`.
 pub(crate) struct LineSpans {
     pub(super) tracer: &'static dyn Tracer,
-    pub(super) place: SpanContext,
+    pub(super) parent: SpanContext,
     pub(super) spans: Mutex<Vec<Span>>,
 }
 
 impl LineSpans {
-    async fn line(
+    /// Generates the words of the plan's line at `index`, and adds a span if a dialect was asked.
+    async fn speak_traced(
         &self,
         running: &RunningWorld,
         line: &PlannedLine,
-        n: u64,
+        index: u64,
     ) -> PortResult<Utterance> {
         let WordSource::Prompt(prompt) = &line.words else {
             return speak_line(running, line).await;
         };
 
-        let id = trace::within_id(self.place.span, LINES_FROM + n);
-        let here = ActiveSpan::at(SpanContext::new(self.place.trace, id));
+        let id = trace::within_id(self.parent.span, LINES_FROM + index);
+        let active_span = ActiveSpan::at(SpanContext::new(self.parent.trace, id));
         let began = self.tracer.now();
         let started = Instant::now();
-        let spoken = here.during(speak_line(running, line)).await;
+        let spoken = active_span.during(speak_line(running, line)).await;
 
         let name = format!("speak {}", prompt.speaker.dialect);
-        let mut span = Span::new(self.place, id, SpanKind::Internal, name)
+        let mut span = Span::new(self.parent, id, SpanKind::Internal, name)
             .at(began, started.elapsed())
             .with("parlor.character", prompt.speaker.slug.as_str())
             .with("parlor.dialect", prompt.speaker.dialect.as_str());
@@ -126,7 +128,7 @@ pub fn unknown_dialect(name: &str) -> PortError {
 /// How long an event waits after `tries` earlier failures to get words. The limit doubles each time, up to a minute,
 /// and the event's own dice pick between half and all of it, so that events that failed together don't retry
 /// together. Any delay that the other side asked for is added first.
-pub(crate) fn wait(
+pub(crate) fn retry_delay(
     seed: u64,
     event: EventId,
     tries: u32,
@@ -136,8 +138,8 @@ pub(crate) fn wait(
         .saturating_mul(1_u32.checked_shl(tries).unwrap_or(u32::MAX))
         .min(WAIT_LONGEST);
     let mut roll = Dice::new(seed, event.0).roll(&format!("wait {tries}"));
-    let own = ceiling / 2 + (ceiling / 2).mul_f64(roll.unit());
-    retry_after.unwrap_or_default().min(RETRY_AFTER_MAX) + own
+    let backoff = ceiling / 2 + (ceiling / 2).mul_f64(roll.unit());
+    retry_after.unwrap_or_default().min(RETRY_AFTER_MAX) + backoff
 }
 
 #[cfg(test)]
@@ -149,7 +151,7 @@ mod tests {
     fn waits_double_up_to_a_minute_and_differ_between_events() {
         let event = |n| EventId(Uuid::from_u128(n));
         let waits: Vec<_> = (0..200)
-            .map(|tries| wait(7, event(1), tries, None))
+            .map(|tries| retry_delay(7, event(1), tries, None))
             .collect();
 
         assert!(waits[0] >= WAIT_FIRST / 2 && waits[0] <= WAIT_FIRST);
@@ -159,14 +161,14 @@ mod tests {
                 .iter()
                 .all(|w| (WAIT_LONGEST / 2..=WAIT_LONGEST).contains(w))
         );
-        assert_eq!(wait(7, event(1), 5, None), waits[5]);
-        assert_ne!(wait(7, event(2), 5, None), waits[5]);
+        assert_eq!(retry_delay(7, event(1), 5, None), waits[5]);
+        assert_ne!(retry_delay(7, event(2), 5, None), waits[5]);
     }
 
     #[test]
     fn a_wait_is_at_least_the_requested_delay() {
         let retry_after = Duration::from_secs(90);
-        let wait = wait(7, EventId(Uuid::from_u128(1)), 0, Some(retry_after));
+        let wait = retry_delay(7, EventId(Uuid::from_u128(1)), 0, Some(retry_after));
         assert!(wait > retry_after && wait <= retry_after + WAIT_FIRST);
     }
 }

@@ -48,9 +48,9 @@ pub(super) struct ArrivalStep {
     /// The move of a storyline for which the model was asked to tell the scene.
     storyline: Option<Arc<(Departure, Incident)>>,
     /// How often a model was asked.
-    asked: u32,
+    times_asked: u32,
     /// The model returned nothing usable.
-    undecided: bool,
+    model_failed: bool,
     /// Reserves the characters that the model chose from until the move is written.
     _reservation: Option<Arc<Reservation>>,
     /// The step's spans, if its trace is sampled.
@@ -60,7 +60,7 @@ pub(super) struct ArrivalStep {
 /// What is asked of a model about an arrival.
 pub(super) struct PendingDecision {
     pub(super) arrival: ArrivalStep,
-    asked: TravelQuestion,
+    question: TravelQuestion,
     /// Selects the history to load, of the place and its occupants.
     past: PastRequest,
     decision_model: Arc<dyn DecisionModel>,
@@ -75,8 +75,8 @@ impl ArrivalStep {
             event: delivered.event(),
             choice: None,
             storyline: None,
-            asked: 0,
-            undecided: false,
+            times_asked: 0,
+            model_failed: false,
             _reservation: None,
             spans: StepSpans::begin(delivered, || made.inbox.clone(), taken_at),
         })
@@ -100,30 +100,32 @@ pub(super) fn is_arrival(event: &Arc<Envelope>) -> bool {
 impl StepRunner {
     /// Runs arrivals through the step, both new ones and those that a model has decided. Returns their results in
     /// order.
-    pub(super) async fn receive(&self, arrivals: Vec<ArrivalStep>) -> Vec<BatchItem> {
-        let mut taken: Vec<_> = (0..arrivals.len())
+    pub(super) async fn receive_arrivals(&self, arrivals: Vec<ArrivalStep>) -> Vec<BatchItem> {
+        let mut results: Vec<_> = (0..arrivals.len())
             .map(|_| BatchItem::Over(StepResult::Nothing))
             .collect();
-        let mut open: Vec<_> = arrivals.into_iter().enumerate().collect();
-        while let Some((_, first)) = open.first() {
+        let mut unhandled: Vec<_> = arrivals.into_iter().enumerate().collect();
+        // The arrivals are handled place by place.
+        while let Some((_, first)) = unhandled.first() {
             let place_key = first.place_key();
-            let mut here: Vec<_> = open
+            let mut at_place: Vec<_> = unhandled
                 .extract_if(.., |(_, arrival)| arrival.place_key() == place_key)
                 .collect();
 
             let mut attempts = 0;
-            while !here.is_empty() {
+            while !at_place.is_empty() {
                 attempts += 1;
-                let ends = self.attempt(&place_key, &here, attempts).await;
-                for ((n, arrival), end) in std::mem::take(&mut here).into_iter().zip(ends) {
-                    match end {
-                        Some(end) => taken[n] = end,
-                        None => here.push((n, arrival)),
+                let outcomes = self.attempt(&place_key, &at_place, attempts).await;
+                let attempted = std::mem::take(&mut at_place);
+                for ((index, arrival), outcome) in attempted.into_iter().zip(outcomes) {
+                    match outcome {
+                        Some(result) => results[index] = result,
+                        None => at_place.push((index, arrival)),
                     }
                 }
             }
         }
-        taken
+        results
     }
 
     /// One attempt: loads the place, decides, and commits once. Returns `None` for an arrival that must be retried,
@@ -134,7 +136,8 @@ impl StepRunner {
         arrivals: &[(usize, ArrivalStep)],
         attempts: u32,
     ) -> Vec<Option<BatchItem>> {
-        let world = self.worlds().get(&place_key.0);
+        let (world_name, _) = place_key;
+        let world = self.worlds().get(world_name);
         let places = world.as_ref().map_or(&[][..], |world| &world.places);
         let began = self.clock().now();
         let started = Instant::now();
@@ -147,30 +150,34 @@ impl StepRunner {
             .await;
         let took = started.elapsed();
 
-        let mut taken: Vec<Option<BatchItem>> = Vec::with_capacity(arrivals.len());
+        let mut results: Vec<Option<BatchItem>> = Vec::with_capacity(arrivals.len());
         let mut prepared = Vec::new();
         let mut indexes = Vec::new();
-        let mut leaving = Vec::new();
-        for (n, ((_, arrival), group)) in arrivals.iter().zip(incoming).enumerate() {
+        let mut leaving_reservations = Vec::new();
+        for (index, ((_, arrival), group)) in arrivals.iter().zip(incoming).enumerate() {
             cached.receive(group);
             let mut arrival = arrival.clone();
             if let Some(spans) = &mut arrival.spans {
-                spans.part("load", began, took);
+                spans.add_part("load", began, took);
             }
-            taken.push(match self.arrive(arrival, cached.record()).await {
+            // A prepared step gets its result after the commit below.
+            results.push(match self.decide_arrival(arrival, cached.record()).await {
                 Progress::Commit(step) if step.effects.is_travel() => {
                     let moves = step.effects.moves.iter();
-                    let who = moves.flat_map(|new| &new.travellers).map(|who| &who.slug);
-                    leaving.push(self.leaving.take(place_key, who));
+                    let travellers = moves
+                        .flat_map(|new| &new.travellers)
+                        .map(|traveller| &traveller.slug);
+                    leaving_reservations.push(self.leaving.reserve(place_key, travellers));
                     cached.apply(&step.effects, places);
                     prepared.push(step);
-                    indexes.push(n);
+                    indexes.push(index);
                     None
                 }
+                // Only a move is checked by a guard, so any other outcome is decided again from the store's record.
                 _ if !is_from_store => None,
                 Progress::Commit(step) => {
                     prepared.push(step);
-                    indexes.push(n);
+                    indexes.push(index);
                     None
                 }
                 Progress::Over(step) => Some(BatchItem::Over(step)),
@@ -178,22 +185,24 @@ impl StepRunner {
             });
             cached.drop_arriving();
         }
-        let stay = cached.take_newcomers();
+        let newcomers = cached.take_newcomers();
+        // The place is unlocked during the write, so that the next batch can be decided meanwhile.
         drop(cached);
 
-        let written = self.write_moves(prepared, attempts > ATTEMPTS_MAX).await;
+        let is_last_attempt = attempts > ATTEMPTS_MAX;
+        let written = self.write_moves(prepared, is_last_attempt).await;
         let mut cached = self.place_cache.lock(place_key).await;
         if written.iter().all(Option::is_some) {
-            cached.add_newcomers(stay);
+            cached.add_newcomers(newcomers);
         } else {
             cached.invalidate();
         }
-        drop((cached, leaving));
+        drop((cached, leaving_reservations));
 
-        for (n, step) in indexes.into_iter().zip(written) {
-            taken[n] = step.map(BatchItem::Over);
+        for (index, step) in indexes.into_iter().zip(written) {
+            results[index] = step.map(BatchItem::Over);
         }
-        taken
+        results
     }
 
     /// Loads the arrivals at a place. On the first attempt the moves' own data is enough, and the place is only reloaded
@@ -206,15 +215,17 @@ impl StepRunner {
         attempts: u32,
     ) -> LoadedArrivals {
         let now = self.clock().now();
+        let (world_name, _) = place_key;
         if attempts == 1
-            && self.decision_model(&place_key.0).is_none()
+            && self.decision_model(world_name).is_none()
             && let Some(incoming) = arrivals_from_moves(arrivals)
         {
-            if !cached.is_known(now) {
-                let record = self.places(place_key, &[None]).await.pop();
+            if !cached.is_reliable(now) {
+                let record = self.read_place(place_key, &[None]).await.pop();
                 cached.replace(place_key, record.unwrap_or_default(), &self.leaving, now);
             }
-            if cached.is_known(now) {
+            // Even a record that was just read is not relied on if the world is paused or has no run.
+            if cached.is_reliable(now) {
                 return LoadedArrivals {
                     incoming,
                     is_from_store: false,
@@ -226,8 +237,8 @@ impl StepRunner {
             .iter()
             .map(|(_, arrival)| Some(arrival.event.id))
             .collect();
-        let records = self.places(place_key, &ids).await;
-        let incoming = records.iter().map(Arrival::read).collect();
+        let records = self.read_place(place_key, &ids).await;
+        let incoming = records.iter().map(Arrival::from_record).collect();
         let record = records.into_iter().next().unwrap_or_default();
         cached.replace(place_key, record, &self.leaving, now);
         LoadedArrivals {
@@ -236,9 +247,15 @@ impl StepRunner {
         }
     }
 
-    /// Reads a place from the store for each of these arrivals. Crowds are only counted at places with a capacity.
-    async fn places(&self, place_key: &PlaceKey, arrivals: &[Option<EventId>]) -> Vec<PlaceRecord> {
-        let world = self.worlds().get(&place_key.0);
+    /// Reads a place from the store for each of these arrivals; `None` reads the place alone. Crowds are only counted
+    /// at places with a capacity.
+    async fn read_place(
+        &self,
+        place_key: &PlaceKey,
+        arrivals: &[Option<EventId>],
+    ) -> Vec<PlaceRecord> {
+        let (world_name, place_slug) = place_key;
+        let world = self.worlds().get(world_name);
         let places = world.as_ref().map_or(&[][..], |world| &world.places);
         let limited: Vec<_> = places
             .iter()
@@ -248,8 +265,8 @@ impl StepRunner {
         let requests: Vec<_> = arrivals
             .iter()
             .map(|arrival| PlaceRequest {
-                world: place_key.0.clone(),
-                place: place_key.1.clone(),
+                world: world_name.clone(),
+                place: place_slug.clone(),
                 arrival: *arrival,
                 crowds: limited.clone(),
             })
@@ -270,7 +287,7 @@ impl StepRunner {
     }
 
     /// Decides one arrival.
-    async fn arrive(&self, mut arrival: ArrivalStep, record: &PlaceRecord) -> Progress {
+    async fn decide_arrival(&self, mut arrival: ArrivalStep, record: &PlaceRecord) -> Progress {
         let event = arrival.event.clone();
         let Some(running) = self.process.running(&event.world) else {
             return refuse(unknown_world(&event));
@@ -318,7 +335,7 @@ impl StepRunner {
             ArrivalOutcome::Nothing => return Progress::Over(StepResult::Nothing),
             ArrivalOutcome::Stay => None,
             ArrivalOutcome::Wait => {
-                let is_busy = self.leaving.any_of(&arrival.place_key());
+                let is_busy = self.leaving.has_any_at(&arrival.place_key());
                 let wait = if is_busy { BUSY_WAIT } else { NOBODY_WAIT };
                 return Progress::Commit(self.retry_arrival(world, place, arrival, wait));
             }
@@ -332,10 +349,12 @@ impl StepRunner {
                 Some(storyline) => choice.in_storyline(&stop, travel, storyline),
                 None => choice.at(&stop, travel),
             });
+        // Ask the model if somebody travels on and it has no choice that applies, unless it has failed or was asked
+        // enough.
         if let (Some(_), Some(decision_model)) = (&departure, self.decision_model(&world.name))
             && chosen.is_none()
-            && !arrival.undecided
-            && arrival.asked < ASKED_MAX
+            && !arrival.model_failed
+            && arrival.times_asked < ASKED_MAX
         {
             let pending = self.prepare_question(arrival, &stop, travel, decision_model);
             return defer(DeferredWork::Arrival(pending));
@@ -346,7 +365,8 @@ impl StepRunner {
             // The model's choice wins over the rules, if any of it still applies.
             (Some(_), Some(chosen)) => Some((chosen, MovedBy::Model)),
             (Some(departure), None) => {
-                let scripted = script(&running, &stop, travel, departure, &mut arrival).await;
+                let scripted =
+                    scripted_departure(&running, &stop, travel, departure, &mut arrival).await;
                 Some((scripted, MovedBy::Script))
             }
         };
@@ -378,7 +398,7 @@ impl StepRunner {
             trace: arrival.event.trace_id(),
             spans: arrival.spans.clone(),
             skips_bus: false,
-            becomes: PendingResult::Arrived(Box::new(arrival)),
+            pending_result: PendingResult::Arrived(Box::new(arrival)),
         }
     }
 
@@ -392,7 +412,9 @@ impl StepRunner {
     ) -> PendingDecision {
         let (world, place) = (stop.world, stop.place);
         let present = stop.record;
-        let (free, reservation) = self.reservations.of(&world.name, &place.slug, present);
+        let (free, reservation) = self
+            .reservations
+            .reserve_free(&world.name, &place.slug, present);
         let stop = Stop {
             record: &free,
             ..*stop
@@ -400,7 +422,7 @@ impl StepRunner {
 
         let storyline = stop.storyline(travel);
         PendingDecision {
-            asked: travel::question_of(&stop, present, travel, storyline.as_ref()),
+            question: travel::question_of(&stop, present, travel, storyline.as_ref()),
             arrival: ArrivalStep {
                 choice: None,
                 storyline: storyline.map(Arc::new),
@@ -419,18 +441,18 @@ impl StepRunner {
 
     pub(super) async fn ask_model(&self, pending: PendingDecision) -> ArrivalStep {
         let mut arrival = pending.arrival;
-        let before = self.history(&arrival, &pending.past).await;
-        let question = question(pending.asked, &before);
-        let decides = pending.decision_model.decide(&question);
-        let decided = arrival.during("decide", decides).await;
+        let history = self.history(&arrival, &pending.past).await;
+        let request = decision_request(pending.question, &history);
+        let decision = pending.decision_model.decide(&request);
+        let decided = arrival.during("decide", decision).await;
 
-        arrival.asked += 1;
+        arrival.times_asked += 1;
         match decided.map(|answer| TravelChoice::read(&answer)) {
             Ok(Ok(choice)) => arrival.choice = Some(choice),
-            Ok(Err(_)) => arrival.undecided = true,
-            Err(undecided) => {
-                tracing::debug!(reason = %undecided.reason, "a place decides by its rules");
-                arrival.undecided = true;
+            Ok(Err(_)) => arrival.model_failed = true,
+            Err(error) => {
+                tracing::debug!(reason = %error.reason, "a place decides by its rules");
+                arrival.model_failed = true;
             }
         }
         arrival
@@ -458,11 +480,11 @@ impl StepRunner {
     async fn write_moves(
         &self,
         prepared: Vec<PreparedStep>,
-        is_last: bool,
+        is_last_attempt: bool,
     ) -> Vec<Option<StepResult>> {
         let arrivals: Vec<_> = prepared
             .iter()
-            .map(|step| match &step.becomes {
+            .map(|step| match &step.pending_result {
                 PendingResult::Arrived(arrival) => Some(ArrivalStep::clone(arrival)),
                 _ => None,
             })
@@ -473,7 +495,7 @@ impl StepRunner {
         for ((step, outcome), arrival) in steps.into_iter().zip(arrivals) {
             written.push(match (outcome, arrival) {
                 (CommitOutcome::Applied, _) | (CommitOutcome::Stale, None) => Some(step),
-                (CommitOutcome::Stale, Some(_)) if !is_last => None,
+                (CommitOutcome::Stale, Some(_)) if !is_last_attempt => None,
                 (CommitOutcome::Stale, Some(arrival)) => Some(self.requeue_arrival(arrival).await),
             });
         }
@@ -525,15 +547,15 @@ fn arrivals_from_moves(arrivals: &[(usize, ArrivalStep)]) -> Option<Vec<Arrival>
 }
 
 /// What happens without a model: a storyline goes on or begins, or else `departure` sets out after a single scene.
-async fn script(
+async fn scripted_departure(
     running: &RunningWorld,
     stop: &Stop<'_>,
     travel: &Travel,
     departure: Departure,
     arrival: &mut ArrivalStep,
 ) -> (Departure, Incident) {
-    if let Some(told) = stop.storyline(travel) {
-        return told;
+    if let Some(storyline) = stop.storyline(travel) {
+        return storyline;
     }
     let incident = match stop.written_incident(travel, &departure) {
         Some(written) => written,
@@ -570,14 +592,14 @@ async fn narrate(
     travel::incident_of(place, departure, said.ok().map(|said| said.text))
 }
 
-fn question(asked: TravelQuestion, before: &str) -> DecisionRequest {
-    let text = asked.text(before);
-    DecisionRequest::new("next_move", &asked.setting, &text, asked.schema)
+fn decision_request(question: TravelQuestion, history: &str) -> DecisionRequest {
+    let text = question.text(history);
+    DecisionRequest::new("next_move", &question.setting, &text, question.schema)
         .checked(|answer| TravelChoice::read(answer).map(|_| ()))
 }
 
 /// Counts the committed moves in the metrics.
-pub(super) fn count(effects: &Effects) {
+pub(super) fn count_moves(effects: &Effects) {
     for new in &effects.moves {
         metrics::counter!(metric::MOVES, "by" => new.made.by.word()).increment(1);
     }

@@ -40,6 +40,7 @@ impl CastRole {
         let mut served = HashSet::new();
         let mut roles = JoinSet::new();
         let ended = loop {
+            // Marking the current worlds as seen makes `changed` wait for the next change.
             changes.borrow_and_update();
             if let Some(role) = self.role_for_newcomers(&mut served) {
                 roles.spawn(role.run(cancel.clone()));
@@ -69,17 +70,27 @@ impl CastRole {
             return None;
         }
 
-        let new: Vec<_> = world
-            .cast
-            .iter()
-            .filter(|character| match character.origin {
+        let mut new_inboxes = Vec::new();
+        for character in &world.cast {
+            let is_included = match character.origin {
                 Origin::World => self.whom == CastFilter::All,
                 Origin::Catalogue => true,
                 Origin::Registered => false,
-            })
-            .map(|character| world.inbox_of(character))
-            .filter(|inbox| served.insert(inbox.clone()))
-            .collect();
-        (!new.is_empty()).then(|| self.factory.role(world, new))
+            };
+            if !is_included {
+                continue;
+            }
+
+            let inbox = world.inbox_of(character);
+            let is_new = served.insert(inbox.clone());
+            if is_new {
+                new_inboxes.push(inbox);
+            }
+        }
+
+        if new_inboxes.is_empty() {
+            return None;
+        }
+        Some(self.factory.role(world, new_inboxes))
     }
 }

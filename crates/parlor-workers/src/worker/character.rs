@@ -130,7 +130,9 @@ impl RoleFactory {
         if !self.handling.effort.is_zero() {
             // One message at a time.
             let load = &mut factory.load;
-            (load.prefetch, load.batch_max, load.lanes) = (1, 1, 1);
+            load.prefetch = 1;
+            load.batch_max = 1;
+            load.lanes = 1;
         }
         CharacterRole {
             factory,
@@ -164,6 +166,7 @@ impl CharacterRole {
         .await
     }
 
+    /// How many extra deliveries to prefetch for slow lines.
     fn slow_max(&self) -> u16 {
         let RoleFactory { runner, load, .. } = &self.factory;
         let is_slow = runner.is_slow(&self.world.name);
@@ -195,21 +198,22 @@ impl CharacterRole {
 
         let batch_max = load.batch_max.max(1);
         // Every world gets a slow path, even without a slow dialect, because a model may be connected later.
-        let (slow, spoken) = SlowPath::new(lane.runner.clone(), load.slow_max.into(), batch_max);
-        let weak = slow.downgrade();
+        let (slow_path, spoken) =
+            SlowPath::new(lane.runner.clone(), load.slow_max.into(), batch_max);
+        let weak_slow_path = slow_path.downgrade();
         let writer = tokio::spawn(lane.clone().write_spoken(
             spoken,
             batch_max,
             move |delivery, deferred| {
-                if let Some(slow) = weak.upgrade() {
+                if let Some(slow) = weak_slow_path.upgrade() {
                     slow.start(delivery, deferred);
                 }
             },
         ));
-        let _abandon_on_drop = slow.guard();
+        let _abandon_on_drop = slow_path.abandon_on_drop();
 
-        let ended = dispatch_batches(&mut *subscription, load, lane, &slow, &cancel).await;
-        slow.end().await;
+        let ended = dispatch_batches(&mut *subscription, load, lane, &slow_path, &cancel).await;
+        slow_path.end().await;
         if let Err(error) = writer.await {
             tracing::error!(%error, "the writer of slow lines failed; they will be redelivered");
         }
@@ -311,17 +315,17 @@ impl Lane {
         deliveries: Vec<Delivery>,
     ) -> (Vec<Arc<Envelope>>, UnsettledDeliveries) {
         self.count_received(&deliveries);
-        let world = self.world(&deliveries).await;
+        let world = self.current_world(&deliveries).await;
 
         let mut verdicts = Vec::with_capacity(deliveries.len());
         let mut events = Vec::with_capacity(deliveries.len());
-        let mut handled = Vec::with_capacity(deliveries.len());
+        let mut accepted = Vec::with_capacity(deliveries.len());
         let mut unheard = Vec::new();
         for delivery in deliveries {
             match event_of(&world, &delivery) {
                 Ok(event) => {
                     events.push(event);
-                    handled.push(delivery);
+                    accepted.push(delivery);
                 }
                 Err(_) if self.recipient_has_left(&world, &delivery) => {
                     unheard.extend(delivery.content.as_ref().ok().cloned());
@@ -336,12 +340,12 @@ impl Lane {
             self.runner.sent(unheard.iter().map(|envelope| envelope.id));
         }
         if let AckMode::OnReceipt(host) = self.handling.ack {
-            self.ack_on_receipt(host, &handled).await;
+            self.ack_on_receipt(host, &accepted).await;
         }
         if !self.handling.effort.is_zero() && !events.is_empty() {
             tokio::time::sleep(self.handling.effort).await;
         }
-        (events, UnsettledDeliveries { handled, verdicts })
+        (events, UnsettledDeliveries { accepted, verdicts })
     }
 
     /// Whether the event is for a character that was free to leave and has left, or that the world's file has lost.
@@ -352,23 +356,23 @@ impl Lane {
         })
     }
 
-    /// Writes spoken steps, batching whatever is waiting. Steps that need to be spoken again go to `again`; any that it
-    /// drops stay unsettled and are redelivered.
+    /// Writes spoken steps, batching whatever is waiting. Steps that need to be spoken again go to `speak_again`; any
+    /// that it drops stay unsettled and are redelivered.
     pub async fn write_spoken(
         self,
         mut spoken: mpsc::Receiver<(Delivery, PreparedStep)>,
         batch_max: usize,
-        again: impl Fn(Delivery, Box<DeferredStep>),
+        speak_again: impl Fn(Delivery, Box<DeferredStep>),
     ) {
         let mut batch = Vec::with_capacity(batch_max);
         while spoken.recv_many(&mut batch, batch_max).await > 0 {
             let (deliveries, prepared): (Vec<_>, Vec<_>) = batch.drain(..).unzip();
             let mut steps = Vec::with_capacity(deliveries.len());
             let written = self.runner.write_spoken(prepared).await;
-            for (delivery, taken) in deliveries.into_iter().zip(written) {
-                match taken {
+            for (delivery, item) in deliveries.into_iter().zip(written) {
+                match item {
                     BatchItem::Over(step) => steps.push((delivery, step)),
-                    BatchItem::Slow(deferred) => again(delivery, deferred),
+                    BatchItem::Slow(deferred) => speak_again(delivery, deferred),
                 }
             }
             self.end(steps, Vec::new()).await;
@@ -388,26 +392,29 @@ impl Lane {
 
     /// Acknowledges these deliveries early: from now on they exist only in this process.
     async fn ack_on_receipt(&self, host: Uuid, deliveries: &[Delivery]) {
-        let ids = ids(deliveries);
+        let ids = event_ids(deliveries);
         if ids.is_empty() {
             return;
         }
 
         let store = self.runner.store();
         if let Err(error) = store.record_in_flight(&self.world.name, host, &ids).await {
+            // Without the record, a loss could not be counted, so the deliveries are not acknowledged early.
             tracing::warn!(%error, "the bus keeps these messages until they are done");
             return;
         }
 
         self.runner.sent(ids);
-        let done = deliveries.iter().map(|d| (d.clone(), Verdict::Ack));
-        if let Err(error) = self.settler.settle(done.collect()).await {
+        let acks = deliveries
+            .iter()
+            .map(|delivery| (delivery.clone(), Verdict::Ack));
+        if let Err(error) = self.settler.settle(acks.collect()).await {
             tracing::warn!(%error, "some deliveries could not be settled and will be redelivered");
         }
     }
 
     /// The current world, refreshed if a delivery is for a character that it doesn't know yet.
-    async fn world(&self, deliveries: &[Delivery]) -> Arc<World> {
+    async fn current_world(&self, deliveries: &[Delivery]) -> Arc<World> {
         let worlds = self.runner.worlds();
         let world = worlds
             .get(&self.world.name)
@@ -424,7 +431,7 @@ impl Lane {
             return world;
         }
 
-        self.runner.know_newcomers(&world.name).await;
+        self.runner.refresh_cast_until_known(&world.name).await;
         self.runner.worlds().get(&self.world.name).unwrap_or(world)
     }
 
@@ -439,7 +446,7 @@ impl Lane {
         }
 
         let in_flight = match self.handling.ack {
-            AckMode::OnReceipt(_) => ids(verdicts.iter().map(|(delivery, _)| delivery)),
+            AckMode::OnReceipt(_) => event_ids(verdicts.iter().map(|(delivery, _)| delivery)),
             AckMode::AfterCommit => Vec::new(),
         };
         if let Err(error) = self.settler.settle(verdicts).await {
@@ -456,7 +463,7 @@ impl Lane {
 /// The deliveries of a batch whose events are going through the step.
 struct UnsettledDeliveries {
     /// One for each event.
-    handled: Vec<Delivery>,
+    accepted: Vec<Delivery>,
     /// The deliveries that were rejected before the step, with their verdicts.
     verdicts: Vec<(Delivery, Verdict)>,
 }
@@ -469,7 +476,7 @@ impl UnsettledDeliveries {
         slow: &SlowPath,
     ) -> (Vec<OutboxRow>, Vec<(Delivery, Verdict)>) {
         let mut steps = Vec::with_capacity(results.len());
-        for (delivery, result) in self.handled.into_iter().zip(results) {
+        for (delivery, result) in self.accepted.into_iter().zip(results) {
             match result {
                 BatchItem::Over(step) => steps.push((delivery, step)),
                 BatchItem::Slow(deferred) => slow.start(delivery, deferred),
@@ -508,7 +515,7 @@ fn report_dead_letter(delivery: &Delivery, reason: &str) {
         "put aside as a dead letter");
 }
 
-fn ids<'a>(deliveries: impl IntoIterator<Item = &'a Delivery>) -> Vec<EventId> {
+fn event_ids<'a>(deliveries: impl IntoIterator<Item = &'a Delivery>) -> Vec<EventId> {
     deliveries
         .into_iter()
         .filter_map(|delivery| Some(delivery.content.as_ref().ok()?.id))
@@ -550,8 +557,9 @@ fn event_of(world: &World, delivery: &Delivery) -> Result<Arc<Envelope>, String>
             .character(&envelope.recipient)
             .ok_or_else(|| unknown_character(envelope))?;
         // Only the store can confirm an inbox that depends on the conversation.
-        let is_known = world.routing.inbox != InboxKind::Conversation || recipient.inbox.is_some();
-        if is_known && !world.is_inbox_of(recipient, &delivery.inbox) {
+        let can_check_inbox =
+            world.routing.inbox != InboxKind::Conversation || recipient.inbox.is_some();
+        if can_check_inbox && !world.is_inbox_of(recipient, &delivery.inbox) {
             return Err(wrong_inbox(world.inbox_of(recipient)));
         }
     }

@@ -26,6 +26,7 @@ pub(super) struct BatchGuard {
 }
 
 impl Gathering {
+    /// Notes that a batch begins. Unless it is full, the next batch waits for the returned guard.
     pub(super) fn begin_batch(&mut self, deliveries: usize, batch_max: usize) -> BatchGuard {
         let (hold, released) = oneshot::channel();
         self.previous = (deliveries < batch_max).then_some(released);

@@ -22,7 +22,7 @@ const GRACE: Duration = Duration::from_secs(3);
 #[derive(Clone)]
 pub(crate) struct SlowPath<Queue = mpsc::Sender<(Delivery, PreparedStep)>> {
     runner: Arc<StepRunner>,
-    speaking: Arc<Semaphore>,
+    permits: Arc<Semaphore>,
     spoken: Queue,
     tasks: TaskTracker,
     give_up: CancellationToken,
@@ -35,7 +35,7 @@ impl<Queue> SlowPath<Queue> {
     fn with_queue<Other>(&self, spoken: Other) -> SlowPath<Other> {
         SlowPath {
             runner: self.runner.clone(),
-            speaking: self.speaking.clone(),
+            permits: self.permits.clone(),
             spoken,
             tasks: self.tasks.clone(),
             give_up: self.give_up.clone(),
@@ -54,7 +54,7 @@ impl SlowPath {
         let (spoken, to_write) = mpsc::channel(batch_max.max(1));
         let path = Self {
             runner,
-            speaking: Arc::new(Semaphore::new(speaking_max.max(1))),
+            permits: Arc::new(Semaphore::new(speaking_max.max(1))),
             spoken,
             tasks: TaskTracker::new(),
             give_up: CancellationToken::new(),
@@ -71,28 +71,28 @@ impl SlowPath {
     pub(crate) fn start(&self, delivery: Delivery, deferred: Box<DeferredStep>) {
         let runner = self.runner.clone();
         let spoken = self.spoken.clone();
-        let speaking = self.speaking.clone();
+        let permits = self.permits.clone();
         let give_up = self.give_up.clone();
 
         self.tasks.spawn(async move {
             let speak = async {
-                let _permit = speaking.acquire_owned().await.expect("never closed");
+                let _permit = permits.acquire_owned().await.expect("never closed");
                 let gauge = metrics::gauge!(metric::SPEAKING);
                 gauge.increment(1.0);
-                let _count = InFlightGuard(gauge);
+                let _in_flight = InFlightGuard(gauge);
                 runner.speak(*deferred).await
             };
             let prepared = tokio::select! {
                 () = give_up.cancelled() => return,
                 prepared = speak => prepared,
             };
-            // The writer outlives the last sender.
+            // This fails only if the writer has ended, which it normally does after the last sender is gone.
             let _ = spoken.send((delivery, prepared)).await;
         });
     }
 
     /// A guard that abandons the lines being spoken when it is dropped.
-    pub(crate) fn guard(&self) -> DropGuard {
+    pub(crate) fn abandon_on_drop(&self) -> DropGuard {
         self.give_up.clone().drop_guard()
     }
 

@@ -32,7 +32,7 @@ impl BotApiRole {
     pub async fn run(self, cancel: CancellationToken) -> PortResult<()> {
         let (world, _) = self
             .api
-            .world(&self.world)
+            .world_with_bots(&self.world)
             .map_err(|error| PortError::terminal("the bot API can't start", error))?;
         let options = SubscribeOptions {
             group: format!("{}-directory", world.bus_name()),
@@ -63,6 +63,7 @@ impl BotApiRole {
     }
 
     async fn serve(&self, delivery: Delivery) -> (Delivery, Verdict) {
+        // A request is not an envelope, so the bus delivers it as a foreign message, in `Err`.
         let verdict = match &delivery.content {
             Ok(_) => Verdict::DeadLetter("an event is not a request to the directory".to_owned()),
             Err(foreign) => self.reply(foreign).await,
@@ -88,12 +89,15 @@ impl BotApiRole {
             // The sender expects no reply.
             return Verdict::Ack;
         };
-        let world = self.api.world(&self.world);
+        let world = self.api.world_with_bots(&self.world);
         if !world.is_ok_and(|(world, _)| is_reply_address(to, &world)) {
             return Verdict::DeadLetter(format!("replies don't go to '{to}'"));
         }
 
-        let reply = outcome.map_or_else(|error| json!(error), |reply| json!(reply));
+        let reply = match outcome {
+            Ok(reply) => json!(reply),
+            Err(error) => json!(error),
+        };
         let body = Bytes::from(reply.to_string());
         let correlation = header(request, "correlation-id");
         if let Err(error) = self.api.bus.note(to, correlation, body).await {

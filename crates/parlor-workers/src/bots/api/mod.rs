@@ -46,7 +46,8 @@ pub struct BotService {
 }
 
 impl BotService {
-    fn world(&self, name: &Slug) -> Result<(Arc<World>, Bots), BotError> {
+    /// Finds a world and its rules for bots. Fails if it has no bots.
+    fn world_with_bots(&self, name: &Slug) -> Result<(Arc<World>, Bots), BotError> {
         let found = self.runner.runtime(name).and_then(|runtime| {
             let bots = runtime.engine.bots()?.clone();
             Some((runtime.engine.world().clone(), bots))
@@ -55,20 +56,22 @@ impl BotService {
     }
 
     async fn register(&self, world: &Slug, name: Option<String>) -> Result<BotReply, BotError> {
-        let (world, bots) = self.world(world)?;
+        let (world, bots) = self.world_with_bots(world)?;
         let expired_before = self.expired_before(self.runner.clock().now());
         let store = self.runner.store();
         if store.bots_count(&world.name, expired_before).await? >= FOREIGN_MAX {
             return Err(BotError::refused("full", "the directory is full"));
         }
 
-        let wanted = name.as_deref().map(slug).transpose()?;
+        let requested_name = name.as_deref().map(parse_slug).transpose()?;
         let host = (self.ids)();
         let secret = format!("{}{}", (self.ids)().simple(), (self.ids)().simple());
         let mut roll = Dice::new(0, (self.ids)()).roll("name");
 
         for _ in 0..DRAWS_MAX {
-            let name = wanted.clone().unwrap_or_else(|| bots.names.draw(&mut roll));
+            let name = requested_name
+                .clone()
+                .unwrap_or_else(|| bots.names.draw(&mut roll));
             let key = format!("{}.{name}.{secret}", world.name);
             let bot = NewBot {
                 name: name.clone(),
@@ -97,7 +100,7 @@ impl BotService {
                     lease_seconds: bots.lease_seconds,
                 }));
             }
-            if wanted.is_some() {
+            if requested_name.is_some() {
                 return Err(name_taken(&name));
             }
         }
@@ -105,12 +108,12 @@ impl BotService {
     }
 
     /// Finds the bot that a key belongs to, and renews its lease.
-    async fn bot_of(&self, key: &str) -> Result<(Arc<World>, Bots, BotRecord), BotError> {
+    async fn authenticate(&self, key: &str) -> Result<(Arc<World>, Bots, BotRecord), BotError> {
         // A key has the form `world.name.secret`.
         let mut parts = key.splitn(3, '.');
         let world = Slug::new(parts.next().unwrap_or_default()).map_err(|_| unknown_key())?;
         let name = Slug::new(parts.next().unwrap_or_default()).map_err(|_| unknown_key())?;
-        let (world, bots) = self.world(&world)?;
+        let (world, bots) = self.world_with_bots(&world)?;
 
         let store = self.runner.store();
         let expired_before = self.expired_before(self.runner.clock().now());
@@ -120,7 +123,7 @@ impl BotService {
             .filter(|bot| {
                 bot.key_digest
                     .as_deref()
-                    .is_some_and(|kept| is_same_digest(kept, &digest(key)))
+                    .is_some_and(|stored| is_same_digest(stored, &digest(key)))
             })
             .ok_or_else(unknown_key)?;
 
@@ -131,27 +134,29 @@ impl BotService {
         Ok((world, bots, bot))
     }
 
+    /// Returns the world, one page of its bots, and the cursor of the next page if there is one.
     async fn list(
         &self,
         world: &Slug,
         after: Option<String>,
         limit: Option<u32>,
     ) -> Result<(Arc<World>, Vec<BotRecord>, Option<String>), BotError> {
-        let (world, _) = self.world(world)?;
-        let after = after.as_deref().map(slug).transpose()?;
+        let (world, _) = self.world_with_bots(world)?;
+        let after = after.as_deref().map(parse_slug).transpose()?;
         let limit = limit.unwrap_or(LISTED_MAX).clamp(1, LISTED_MAX);
 
         let expired_before = self.expired_before(self.runner.clock().now());
+        // One bot more than the limit is read, to learn whether there is a next page.
         let mut bots = self
             .runner
             .store()
             .bots(&world.name, expired_before, after.as_ref(), limit + 1)
             .await?;
 
-        let more = bots.len() > limit as usize;
+        let has_next_page = bots.len() > limit as usize;
         bots.truncate(limit as usize);
         let next = match bots.last() {
-            Some(last) if more => Some(last.name.to_string()),
+            Some(last) if has_next_page => Some(last.name.to_string()),
             _ => None,
         };
         Ok((world, bots, next))
@@ -191,12 +196,13 @@ impl BotService {
         topic: Option<String>,
         text: Option<String>,
     ) -> Result<BotReply, BotError> {
-        let (world, bots, bot) = self.bot_of(key).await?;
+        let (world, bots, bot) = self.authenticate(key).await?;
         if let Some(text) = &text {
             check_length("line", text)?;
         }
 
         self.runner.look_for_newcomers(&world.name).await;
+        // The world is fetched again, because its cast may just have grown.
         let world = self.runner.worlds().get(&world.name).unwrap_or(world);
         let to = match to {
             Some(to) => to,
@@ -220,7 +226,7 @@ impl BotService {
         if let Some(text) = text {
             let event = Envelope::opening(&started.conversation, &bot.name, None);
             let is_last_line = false;
-            self.step(event, text, is_last_line).await?;
+            self.say_line(event, text, is_last_line).await?;
         }
         Ok(BotReply::Opened {
             conversation: id.0,
@@ -255,9 +261,9 @@ impl BotService {
         conversation: Uuid,
         message: Option<Uuid>,
         text: String,
-        last: bool,
+        is_last_line: bool,
     ) -> Result<BotReply, BotError> {
-        let (world, _, bot) = self.bot_of(key).await?;
+        let (world, _, bot) = self.authenticate(key).await?;
         check_length("line", &text)?;
 
         let store = self.runner.store();
@@ -284,26 +290,34 @@ impl BotService {
                 Envelope::said(&world.name, &message, &bot.name, conversation.id.0)
             }
         };
-        self.step(event, text, last).await?;
+        self.say_line(event, text, is_last_line).await?;
         Ok(BotReply::Said {
             conversation: conversation.id.0,
         })
     }
 
-    async fn step(&self, event: Envelope, text: String, last: bool) -> Result<(), BotError> {
+    /// Says `text` as the bot's answer to `event`, and sends what follows from it.
+    async fn say_line(
+        &self,
+        event: Envelope,
+        text: String,
+        is_last_line: bool,
+    ) -> Result<(), BotError> {
         let runner = self.runner.clone();
         let relay = self.relay.clone();
         // Spawned so that it finishes even if the caller is gone: committed rows must be sent.
-        let step = tokio::spawn(async move {
-            let step = runner.say(&Arc::new(event), text, last).await;
-            if let StepResult::Done(sends) = &step {
+        let task = tokio::spawn(async move {
+            let result = runner.say(&Arc::new(event), text, is_last_line).await;
+            if let StepResult::Done(sends) = &result {
                 relay.send(sends.clone()).await;
             }
-            step
+            result
         });
 
-        let step = step.await;
-        match step.map_err(|error| PortError::terminal("the line could not be said", error))? {
+        let result = task
+            .await
+            .map_err(|error| PortError::terminal("the line could not be said", error))?;
+        match result {
             StepResult::Done(_) => Ok(()),
             StepResult::Nothing => Err(BotError::refused(
                 "stale",
@@ -318,7 +332,7 @@ impl BotService {
     }
 
     async fn leave(&self, key: &str) -> Result<BotReply, BotError> {
-        let (world, _, bot) = self.bot_of(key).await?;
+        let (world, _, bot) = self.authenticate(key).await?;
         let names = [bot.name.clone()];
         let store = self.runner.store();
         let now = self.runner.clock().now();
@@ -344,12 +358,15 @@ impl BotApi for BotService {
             BotRequest::List { after, limit } => {
                 let (world, bots, next) = self.list(world, after, limit).await?;
                 let busy = self.runner.store().busy(&world.name).await?;
-                let items = bots.iter().map(|bot| listed(&world, bot, &busy)).collect();
+                let items = bots
+                    .iter()
+                    .map(|bot| to_listed_bot(&world, bot, &busy))
+                    .collect();
                 Ok(BotReply::Bots { items, next })
             }
             BotRequest::Inboxes { after, limit } => self.list_inboxes(world, after, limit).await,
             BotRequest::Renew { key } => {
-                let (_, Bots { lease_seconds, .. }, _) = self.bot_of(&key).await?;
+                let (_, Bots { lease_seconds, .. }, _) = self.authenticate(&key).await?;
                 Ok(BotReply::Renewed { lease_seconds })
             }
             BotRequest::Leave { key } => self.leave(&key).await,
@@ -378,19 +395,19 @@ impl BotApi for BotService {
             BotRequest::Follow { key, name } => self.follow(&key, name, true).await,
             BotRequest::Unfollow { key, name } => self.follow(&key, name, false).await,
             BotRequest::Feed { name, after, limit } => {
-                let (feeds, after, limit) = self.reader(world, after, limit)?;
-                Ok(feeds.feed(&slug(&name)?, after, limit).await?.into())
+                let (feeds, after, limit) = self.feed_page_request(world, after, limit)?;
+                Ok(feeds.feed(&parse_slug(&name)?, after, limit).await?.into())
             }
             BotRequest::Posts { after, limit } => {
-                let (feeds, after, limit) = self.reader(world, after, limit)?;
+                let (feeds, after, limit) = self.feed_page_request(world, after, limit)?;
                 Ok(feeds.posts(PostFilter::All, after, limit).await?.into())
             }
             BotRequest::Profile { name } => {
                 let feeds = FeedService::of(&self.runner, world)?;
-                Ok(BotReply::Profile(feeds.profile(&slug(&name)?).await?))
+                Ok(BotReply::Profile(feeds.profile(&parse_slug(&name)?).await?))
             }
             BotRequest::Replies { post, after, limit } => {
-                let (feeds, after, limit) = self.reader(world, after, limit)?;
+                let (feeds, after, limit) = self.feed_page_request(world, after, limit)?;
                 let replies = PostFilter::RepliesTo(feeds.find(post).await?.original());
                 Ok(feeds.posts(replies, after, limit).await?.into())
             }
@@ -400,8 +417,8 @@ impl BotApi for BotService {
                 after,
                 limit,
             } => {
-                let (feeds, after, limit) = self.reader(world, after, limit)?;
-                let name = slug(&name)?;
+                let (feeds, after, limit) = self.feed_page_request(world, after, limit)?;
+                let name = parse_slug(&name)?;
                 let by = by.unwrap_or(feeds.rules.by);
                 Ok(feeds.timeline(&name, by, after, limit).await?.into())
             }
@@ -410,7 +427,7 @@ impl BotApi for BotService {
     }
 
     async fn holder(&self, key: &str) -> Result<KeyHolder, BotError> {
-        let (world, bots, bot) = self.bot_of(key).await?;
+        let (world, bots, bot) = self.authenticate(key).await?;
         // The bot may have registered through another process.
         let character = world.foreign_bot(&bot.name);
         let inbox = world.inbox_of(&character);
@@ -431,7 +448,7 @@ impl BotApi for BotService {
     }
 }
 
-fn slug(name: &str) -> Result<Slug, BotError> {
+fn parse_slug(name: &str) -> Result<Slug, BotError> {
     Slug::new(name).map_err(|error| BotError::refused("invalid_name", error.to_string()))
 }
 
@@ -462,7 +479,7 @@ fn refusal(error: DirectorError) -> BotError {
     }
 }
 
-fn listed(world: &World, bot: &BotRecord, busy: &foldhash::HashMap<Name, u32>) -> ListedBot {
+fn to_listed_bot(world: &World, bot: &BotRecord, busy: &foldhash::HashMap<Name, u32>) -> ListedBot {
     let character = character_of(world, bot);
     ListedBot {
         inbox: world.inbox_of(&character),
@@ -481,5 +498,9 @@ fn digest(key: &str) -> Vec<u8> {
 
 /// Compares two digests in constant time.
 fn is_same_digest(one: &[u8], other: &[u8]) -> bool {
-    one.len() == other.len() && one.iter().zip(other).fold(0, |sum, (a, b)| sum | (a ^ b)) == 0
+    if one.len() != other.len() {
+        return false;
+    }
+    let differing_bits = one.iter().zip(other).fold(0, |bits, (a, b)| bits | (a ^ b));
+    differing_bits == 0
 }

@@ -1,6 +1,6 @@
 //! The feed requests of the bot API.
 
-use super::{BotService, character_of, check_length, slug};
+use super::{BotService, character_of, check_length, parse_slug};
 use crate::bots::feeds::FeedService;
 use parlor_model::Slug;
 use parlor_ports::page::Cursor;
@@ -14,11 +14,12 @@ const TRENDS_LISTED: u32 = 10;
 impl BotService {
     /// The bot that a key belongs to, and its world's feeds.
     async fn poster(&self, key: &str) -> Result<(FeedService, Character), BotError> {
-        let (world, _, bot) = self.bot_of(key).await?;
+        let (world, _, bot) = self.authenticate(key).await?;
         let feeds = FeedService::of(&self.runner, &world.name)?;
         Ok((feeds, character_of(&world, &bot)))
     }
 
+    /// Adds a post to the bot's feed. With `about`, it is a reply to that post.
     pub(super) async fn post(
         &self,
         key: &str,
@@ -59,12 +60,12 @@ impl BotService {
         follows: bool,
     ) -> Result<BotReply, BotError> {
         let (feeds, me) = self.poster(key).await?;
-        feeds.follow(&me.slug, &slug(&name)?, follows).await?;
+        feeds.follow(&me.slug, &parse_slug(&name)?, follows).await?;
         Ok(BotReply::Follows { name, follows })
     }
 
     /// A world's feeds, with the cursor and the limit of the page that a request asks for.
-    pub(super) fn reader(
+    pub(super) fn feed_page_request(
         &self,
         world: &Slug,
         after: Option<String>,

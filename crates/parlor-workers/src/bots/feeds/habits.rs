@@ -59,7 +59,7 @@ impl Habits {
         let Ok(feeds) = FeedService::of(&self.runner, &self.world) else {
             return;
         };
-        for (act, per_hour) in feeds.rates() {
+        for (action, per_hour) in feeds.rates() {
             for _ in 0..how_many(bots.len(), per_hour, span, roll) {
                 let Some(bot) = roll.pick(bots) else { return };
                 let Ok(slot) = self.slots.clone().try_acquire_owned() else {
@@ -73,7 +73,7 @@ impl Habits {
                 let seen = self.seen.clone();
                 let key = (self.keys)();
                 tokio::spawn(async move {
-                    feeds.act(act, &me, key, &seen).await;
+                    feeds.act(action, &me, key, &seen).await;
                     drop(slot);
                 });
             }
@@ -86,10 +86,10 @@ impl Habits {
             return;
         };
         let world = feeds.runtime.engine.world();
-        for (act, per_hour) in feeds.rates() {
+        for (action, per_hour) in feeds.rates() {
             for _ in 0..how_many(bots.len(), per_hour, span, roll) {
                 if let Some(me) = roll.pick(bots).and_then(|bot| world.character(bot)) {
-                    feeds.act(act, me, (self.keys)(), &self.seen).await;
+                    feeds.act(action, me, (self.keys)(), &self.seen).await;
                 }
             }
         }
@@ -113,8 +113,14 @@ impl FeedService {
         ]
     }
 
-    async fn act(&self, act: FeedAction, me: &Arc<Character>, key: Uuid, seen: &Mutex<SeenPosts>) {
-        let done = match act {
+    async fn act(
+        &self,
+        action: FeedAction,
+        me: &Arc<Character>,
+        key: Uuid,
+        seen: &Mutex<SeenPosts>,
+    ) {
+        let done = match action {
             FeedAction::Post => self.say_something(me, key).await,
             FeedAction::Read => self.read(me, seen).await,
         };
@@ -126,7 +132,7 @@ impl FeedService {
     /// Posts something in the bot's own words.
     async fn say_something(&self, me: &Arc<Character>, key: Uuid) -> Result<(), BotError> {
         let dice = Dice::new(self.runtime.engine.seed(), key);
-        let text = self.words(me, None, dice).await?;
+        let text = self.generate_text(me, None, dice).await?;
         self.post(me, key, text, None).await?;
         Ok(())
     }
@@ -134,6 +140,7 @@ impl FeedService {
     /// Reads new posts, and reacts to each as the dice for that reader and post decide.
     async fn read(&self, me: &Arc<Character>, seen: &Mutex<SeenPosts>) -> Result<(), BotError> {
         self.check_running().await?;
+        // Enough posts are read that new ones remain after those that the bot has seen are dropped.
         let limit = self.rules.sees + u32::try_from(SEEN_MAX).unwrap_or(0);
         let name = &me.slug;
         let mut posts = self.timeline(name, self.rules.by, None, limit).await?.items;
@@ -142,14 +149,17 @@ impl FeedService {
             posts = self.timeline(name, By::Interest, None, limit).await?.items;
         }
 
-        let new = seen.lock().new_to(name, posts, self.rules.sees);
-        let authors: Vec<_> = new.iter().map(|post| post.author.clone()).collect();
+        let unseen_posts = seen.lock().take_unseen(name, posts, self.rules.sees);
+        let authors: Vec<_> = unseen_posts
+            .iter()
+            .map(|post| post.author.clone())
+            .collect();
         let mut followed = self
             .runner
             .store()
             .follows(self.world(), name, &authors)
             .await?;
-        for post in &new {
+        for post in &unseen_posts {
             let dice = of_reading(self.runtime.engine.seed(), name.as_str(), post.original().0);
             let interest = self.tastes_of(name).interest(&post.message.text);
             match self.rules.react(dice, interest) {
@@ -159,24 +169,26 @@ impl FeedService {
                     self.repost(me, post).await?;
                 }
                 Reaction::Reply => {
-                    let text = self.words(me, Some(post), dice).await?;
+                    let text = self.generate_text(me, Some(post), dice).await?;
                     self.post(me, dice.event(), text, Some(post)).await?;
                 }
             }
 
-            let before = followed.contains(&post.author);
-            let after = self.rules.follows_after(dice, interest, before);
-            if before != after {
-                self.follow(name, &post.author, after).await?;
+            let followed_before = followed.contains(&post.author);
+            let follows_now = self.rules.follows_after(dice, interest, followed_before);
+            if followed_before != follows_now {
+                self.follow(name, &post.author, follows_now).await?;
                 followed.retain(|author| *author != post.author);
-                followed.extend(after.then(|| post.author.clone()));
+                if follows_now {
+                    followed.push(post.author.clone());
+                }
             }
         }
         Ok(())
     }
 
     /// Generates the text of a bot's post or reply.
-    async fn words(
+    async fn generate_text(
         &self,
         me: &Arc<Character>,
         about: Option<&Post>,
@@ -199,7 +211,7 @@ struct SeenPosts(HashMap<Slug, VecDeque<MessageId>>);
 
 impl SeenPosts {
     /// Returns up to `limit` of these posts that `reader` has not seen, and marks them as seen.
-    fn new_to(&mut self, reader: &Slug, posts: Vec<Post>, limit: u32) -> Vec<Post> {
+    fn take_unseen(&mut self, reader: &Slug, posts: Vec<Post>, limit: u32) -> Vec<Post> {
         if self.0.len() >= READERS_MAX && !self.0.contains_key(reader) {
             self.0.clear();
         }

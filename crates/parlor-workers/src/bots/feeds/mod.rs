@@ -75,18 +75,19 @@ impl FeedService {
         let id = MessageId::derive(feed.0, &key.simple().to_string());
         let now = self.runner.clock().now();
         let engine = &self.runtime.engine;
-        self.put(engine.post(author, id, text, about, now)).await
+        self.store_post(engine.post(author, id, text, about, now))
+            .await
     }
 
     /// Reposts a post to `author`'s followers. Reposting it again has no effect.
     pub(crate) async fn repost(&self, author: &Character, about: &Post) -> Result<Uuid, BotError> {
         self.check_running().await?;
         let now = self.runner.clock().now();
-        self.put(self.runtime.engine.repost(author, about, now))
+        self.store_post(self.runtime.engine.repost(author, about, now))
             .await
     }
 
-    async fn put(&self, post: NewPost) -> Result<Uuid, BotError> {
+    async fn store_post(&self, post: NewPost) -> Result<Uuid, BotError> {
         let id = post.message.id.0;
         let kind = post.kind.word();
         match self.runner.store().put_post(post).await? {
@@ -126,6 +127,7 @@ impl FeedService {
         let now = self.runner.clock().now();
         let changed = store.set_follows(world, who, whom, follows, now).await?;
         let whom = std::slice::from_ref(whom);
+        // Nothing changes if `who` already follows `whom`, or is at the limit. Only the limit is an error.
         if follows && !changed && store.follows(world, who, whom).await?.is_empty() {
             let detail = format!("nobody follows more than {FOLLOWING_MAX}: unfollow somebody");
             return Err(BotError::refused("refused", detail));
@@ -155,8 +157,9 @@ impl FeedService {
         after: Option<Cursor>,
         limit: u32,
     ) -> Result<Page<Post>, BotError> {
-        let own = PostFilter::Of(name.clone());
-        let page = self.posts(own, after, limit).await?;
+        let by_author = PostFilter::Of(name.clone());
+        let page = self.posts(by_author, after, limit).await?;
+        // An empty first page may mean that there is nobody of this name.
         if page.items.is_empty() && after.is_none() {
             self.check_known(name).await?;
         }
@@ -166,12 +169,12 @@ impl FeedService {
     /// The world's posts that pass the filter, newest first.
     pub(crate) async fn posts(
         &self,
-        which: PostFilter,
+        filter: PostFilter,
         after: Option<Cursor>,
         limit: u32,
     ) -> Result<Page<Post>, BotError> {
         let store = self.runner.store();
-        Ok(store.posts(self.world(), &which, after, limit).await?)
+        Ok(store.posts(self.world(), &filter, after, limit).await?)
     }
 
     /// A bot's profile: its counts, follows and followers.
@@ -206,6 +209,7 @@ impl FeedService {
                 next: None,
             },
         };
+        // An empty first page may mean that there is nobody of this name.
         if page.items.is_empty() && after.is_none() {
             self.check_known(name).await?;
         }
@@ -242,6 +246,7 @@ impl FeedService {
                 reposts: post.reposts,
                 followed: index < followed_count,
             });
+            // The `Option` lets each post be moved out by its index below.
             posts.push(Some(post));
         }
 
@@ -263,14 +268,16 @@ impl FeedService {
         let world = self.world();
         let now = self.runner.clock().now();
         let span = TimeDelta::hours(self.rules.trends_hours.into());
-        let since = now - span;
-        let before = now - span * (1 + BASELINE_PERIODS);
+        let trend_start = now - span;
+        let baseline_start = now - span * (1 + BASELINE_PERIODS);
         // Include posts made at this very moment.
         let until = now + TimeDelta::seconds(1);
 
-        let new = store.posted_words(world, since, until, COUNTED_MAX).await?;
-        let usual = store
-            .posted_words(world, before, since, COUNTED_MAX)
+        let recent_words = store
+            .posted_words(world, trend_start, until, COUNTED_MAX)
+            .await?;
+        let baseline_words = store
+            .posted_words(world, baseline_start, trend_start, COUNTED_MAX)
             .await?;
         let topics: Vec<_> = self
             .runtime
@@ -280,7 +287,7 @@ impl FeedService {
             .iter()
             .map(|topic| topic.text.as_str())
             .collect();
-        Ok(trends(&new, &usual, &topics, limit))
+        Ok(trends(&recent_words, &baseline_words, &topics, limit))
     }
 
     /// Fails if the world is paused, since nothing is posted then.
@@ -297,13 +304,13 @@ impl FeedService {
         let store = self.runner.store();
         let world = self.runtime.engine.world();
         let expired_before = super::expired_before(&self.runner, self.runner.clock().now());
-        let known = world.character(name).is_some()
+        let is_known = world.character(name).is_some()
             || store
                 .bot(&world.name, name, expired_before)
                 .await?
                 .is_some()
             || store.standing(&world.name, name).await? != Default::default();
-        if known {
+        if is_known {
             return Ok(());
         }
         let detail = format!("nobody in '{}' is called '{name}'", world.name);
