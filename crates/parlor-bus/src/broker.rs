@@ -28,8 +28,8 @@ pub(crate) fn attribute(header: &str) -> Option<&str> {
         return Some(header);
     }
     PREFIXES.iter().find_map(|prefix| {
-        let (head, tail) = header.split_at_checked(prefix.len())?;
-        head.eq_ignore_ascii_case(prefix).then_some(tail)
+        let (start, name) = header.split_at_checked(prefix.len())?;
+        start.eq_ignore_ascii_case(prefix).then_some(name)
     })
 }
 

@@ -24,12 +24,14 @@ pub(super) struct AmqpConnection {
     has_unusable_numbers: AtomicBool,
     /// Set when the connection is given up for lack of usable channel numbers.
     is_used_up: AtomicBool,
+    /// One permit for each batch that may be published at the same time.
     pub(super) publishing: Arc<Semaphore>,
-    idle: Mutex<Vec<Channel>>,
+    /// Channels in confirm mode that no batch is using.
+    idle_publishers: Mutex<Vec<Channel>>,
 }
 
-/// A channel in confirm mode for one batch. [`Publisher::done`] returns it to the pool. If it is dropped instead (an
-/// error, a cancelled call) it is closed, because its pending confirms would mix with the next batch's.
+/// A channel in confirm mode for one batch. [`Publisher::return_to_pool`] returns it to the pool. If it is dropped
+/// instead (an error, a cancelled call) it is closed, because its pending confirms would mix with the next batch's.
 pub(super) struct Publisher {
     pub(super) channel: Channel,
     connection: Arc<AmqpConnection>,
@@ -37,8 +39,8 @@ pub(super) struct Publisher {
 }
 
 impl Publisher {
-    pub(super) fn done(self) {
-        self.connection.idle.lock().push(self.channel);
+    pub(super) fn return_to_pool(self) {
+        self.connection.idle_publishers.lock().push(self.channel);
     }
 }
 
@@ -52,7 +54,7 @@ impl AmqpConnection {
             has_unusable_numbers: AtomicBool::new(false),
             is_used_up: AtomicBool::new(false),
             publishing: Arc::new(Semaphore::new(PUBLISHERS_MAX)),
-            idle: Mutex::default(),
+            idle_publishers: Mutex::default(),
         }
     }
 
@@ -92,7 +94,7 @@ impl AmqpConnection {
             .await
             .map_err(|_| fault::closed())?;
 
-        let idle = self.idle.lock().pop();
+        let idle = self.idle_publishers.lock().pop();
         let channel = match idle.filter(|channel| channel.status().connected()) {
             Some(channel) => channel,
             None => self
@@ -122,7 +124,7 @@ impl AmqpConnection {
     }
 
     /// Waits until the connection is given up or lost.
-    pub(super) async fn gone(&self) {
+    pub(super) async fn wait_until_lost(&self) {
         self.lost.cancelled().await;
     }
 

@@ -35,10 +35,11 @@ const REFUSALS_MAX: u32 = 2;
 const START_TIME_MAX: Duration = Duration::from_secs(10);
 
 pub(super) struct AmqpSubscription {
+    /// Identifies the subscription among the stalled ones.
     number: u64,
     options: SubscribeOptions,
     /// Refusals since consuming last started successfully.
-    refused: u32,
+    refusals: u32,
     settler: Arc<AmqpSettler>,
     /// `None` between the loss of a channel and the next one.
     consuming: Option<ChannelConsumer>,
@@ -70,16 +71,16 @@ impl AmqpSubscription {
         let mut subscription = Self {
             number: core.next_epoch(),
             options,
-            refused: 0,
+            refusals: 0,
             settler,
             consuming: None,
         };
 
-        let begun = match core.connection().await {
-            Ok(connection) => subscription.begin(connection).await,
+        let started = match core.connection().await {
+            Ok(connection) => subscription.start_consuming(connection).await,
             Err(error) => Err(error),
         };
-        match begun {
+        match started {
             Err(error) if !error.is_retryable() => return Err(error),
             // The first call to `next` waits for the broker, as after any other connection loss.
             Err(error) => tracing::debug!(bus = "amqp", %error, "can't consume yet"),
@@ -89,28 +90,29 @@ impl AmqpSubscription {
     }
 
     /// Consumes on this connection. A missing queue is declared again, once.
-    async fn begin(&mut self, connection: Arc<AmqpConnection>) -> PortResult<()> {
+    async fn start_consuming(&mut self, connection: Arc<AmqpConnection>) -> PortResult<()> {
         let core = Arc::clone(&self.settler.core);
         self.drop_removed_inboxes(&core);
         if self.options.inboxes.is_empty() {
             return Ok(());
         }
 
-        let mut begun = self.attempt(&core, &connection).await;
-        if matches!(&begun, Err(error) if fault::code(error) == Some(NOT_FOUND)) {
+        let mut started = self.attempt(&core, &connection).await;
+        if matches!(&started, Err(error) if fault::code(error) == Some(NOT_FOUND)) {
             core.redeclare(&connection, &self.options.inboxes).await?;
-            begun = self.attempt(&core, &connection).await;
+            started = self.attempt(&core, &connection).await;
         }
-        let (consuming, channel) = begun.map_err(|error| {
+        let (consuming, channel) = started.map_err(|error| {
+            // A refusal closes the channel, so this inbox must not share one with others again.
             if fault::code(&error).is_some()
                 && let [inbox] = &self.options.inboxes[..]
             {
                 connection.shared.keep_apart(inbox);
             }
-            self.refusal(&core, &error)
+            self.record_refusal(&core, &error)
         })?;
 
-        self.refused = 0;
+        self.refusals = 0;
         if core.stalled.clear(self.number) {
             tracing::info!(bus = "amqp", group = %self.options.group, "receiving messages again");
         }
@@ -126,25 +128,25 @@ impl AmqpSubscription {
         core: &AmqpState,
         connection: &Arc<AmqpConnection>,
     ) -> lapin::Result<(ChannelConsumer, Channel)> {
-        let mut begun = std::pin::pin!(consume(core, connection, &self.options));
-        match timeout(START_TIME_MAX, &mut begun).await {
-            Ok(begun) => begun,
+        let mut starting = std::pin::pin!(consume(core, connection, &self.options));
+        match timeout(START_TIME_MAX, &mut starting).await {
+            Ok(started) => started,
             Err(late) => {
                 let context = format!("can't consume as '{}' yet", self.options.group);
                 let why = format!("the broker has not answered: {late}");
                 core.stalled
                     .note(self.number, PortError::retryable(&context, why));
-                begun.await
+                starting.await
             }
         }
     }
 
     /// Converts a failed attempt into a port error. Lost connections are reported by the supervisor.
-    fn refusal(&mut self, core: &AmqpState, error: &lapin::Error) -> PortError {
+    fn record_refusal(&mut self, core: &AmqpState, error: &lapin::Error) -> PortError {
         let refusal = fault::consuming(&self.options.group, error);
         if fault::code(error).is_some() {
-            self.refused += 1;
-            if self.refused > REFUSALS_MAX {
+            self.refusals += 1;
+            if self.refusals > REFUSALS_MAX {
                 core.stalled.note(self.number, refusal.clone());
             }
         }
@@ -165,19 +167,19 @@ impl AmqpSubscription {
         let mut backoff = PAUSE_MIN;
         loop {
             let connection = core.connection_within(None).await?;
-            match self.begin(Arc::clone(&connection)).await {
+            match self.start_consuming(Arc::clone(&connection)).await {
                 Err(_) if core.closing.is_cancelled() => return Err(fault::closed()),
                 Err(error) if error.is_retryable() || connection.is_connected() => {
                     tracing::debug!(bus = "amqp", %error, "can't consume yet");
                     core.pause(&mut backoff).await;
                 }
-                done => return done,
+                result => return result,
             }
         }
     }
 
     /// Stops consuming and requeues the unsettled deliveries.
-    fn leave(&mut self) {
+    fn stop_consuming(&mut self) {
         // Dropping a channel's last handle closes it; the broker then redelivers its unsettled messages.
         let channel = self.settler.channel.lock().take();
         // Stop new deliveries first.
@@ -206,23 +208,24 @@ impl Subscription for AmqpSubscription {
             };
 
             let closing = &self.settler.core.closing;
-            let limit = usize::from(self.options.prefetch.max(1));
+            let unsettled_max = usize::from(self.options.prefetch.max(1));
             let first = tokio::select! {
                 biased;
                 () = closing.cancelled() => return Err(fault::closed()),
-                () = consuming.connection.gone() => None,
+                () = consuming.connection.wait_until_lost() => None,
                 item = async {
-                    self.settler.wait_for_capacity(limit).await;
+                    self.settler.wait_for_capacity(unsettled_max).await;
                     consuming.items.next().await
                 } => item,
             };
 
             // No awaits from here on, so a cancelled call loses no deliveries.
-            let max = max.clamp(1, limit);
-            let (deliveries, ended) = consuming.gather(&self.settler, first, max, limit);
-            if let Some(reason) = ended {
+            let max = max.clamp(1, unsettled_max);
+            let (deliveries, end_reason) =
+                consuming.gather(&self.settler, first, max, unsettled_max);
+            if let Some(reason) = end_reason {
                 tracing::info!(bus = "amqp", group = %self.options.group, reason, "restarting the consumers");
-                self.leave();
+                self.stop_consuming();
             }
             if !deliveries.is_empty() {
                 return Ok(deliveries);
@@ -237,34 +240,34 @@ impl Subscription for AmqpSubscription {
 
 impl Drop for AmqpSubscription {
     fn drop(&mut self) {
-        self.leave();
+        self.stop_consuming();
         self.settler.core.stalled.clear(self.number);
     }
 }
 
 impl Drop for ChannelConsumer {
     fn drop(&mut self) {
-        if let Some((slot, consumer)) = self.slot.take() {
-            let waiting = mem::take(&mut self.items).filter_map(|item| {
+        if let Some((slot, consumer_tag)) = self.slot.take() {
+            let undelivered_tags = mem::take(&mut self.items).filter_map(|item| {
                 ready(match item {
                     ConsumerEvent::Delivered(_, message) => Some(message.delivery_tag),
                     ConsumerEvent::Ended(..) => None,
                 })
             });
-            slot.leave(consumer, waiting);
+            slot.leave(consumer_tag, undelivered_tags);
         }
     }
 }
 
 impl ChannelConsumer {
-    /// Collects the first item and any others that are ready, up to `max` deliveries and `limit` unsettled ones.
-    /// Also returns the reason if the consumer ended.
+    /// Collects the first item and any others that are ready, up to `max` deliveries and `unsettled_max` unsettled
+    /// ones. Also returns the reason if the consumer ended.
     fn gather(
         &mut self,
         settler: &AmqpSettler,
         first: Option<ConsumerEvent>,
         max: usize,
-        limit: usize,
+        unsettled_max: usize,
     ) -> (Vec<Delivery>, Option<String>) {
         let mut deliveries = Vec::new();
         let mut channel = settler.channel.lock();
@@ -279,11 +282,11 @@ impl ChannelConsumer {
                     deliveries.push(self.receive(channel, &inbox, *message))
                 }
                 // The inbox was removed on purpose; the other consumers continue.
-                Some(ConsumerEvent::Ended(inbox, _)) if !settler.knows(&inbox) => {}
+                Some(ConsumerEvent::Ended(inbox, _)) if !settler.is_declared(&inbox) => {}
                 Some(ConsumerEvent::Ended(_, reason)) => return (deliveries, Some(reason)),
                 None => return (deliveries, Some("the connection was lost".to_owned())),
             }
-            if deliveries.len() >= max || channel.unsettled() >= limit {
+            if deliveries.len() >= max || channel.unsettled() >= unsettled_max {
                 return (deliveries, None);
             }
             match self.items.next().now_or_never() {
@@ -359,17 +362,17 @@ async fn consume_dedicated(
         .inboxes
         .iter()
         .enumerate()
-        .map(|(n, inbox)| {
-            let tag = format!("{}.{epoch}.{n}", options.group);
+        .map(|(index, inbox)| {
+            let tag = format!("{}.{epoch}.{index}", options.group);
             consume_inbox(channel.clone(), inbox.as_str().into(), tag)
         })
         .collect();
     // Wait for all of them, even if one has failed.
-    let begun: Vec<_> = stream::iter(starting)
+    let results: Vec<_> = stream::iter(starting)
         .buffered(STARTING_MAX)
         .collect()
         .await;
-    let consumers = begun.into_iter().collect::<lapin::Result<Vec<_>>>()?;
+    let consumers = results.into_iter().collect::<lapin::Result<Vec<_>>>()?;
 
     let consuming = ChannelConsumer {
         connection: Arc::clone(connection),
@@ -385,18 +388,18 @@ async fn consume_shared(
     connection: Arc<AmqpConnection>,
     options: &SubscribeOptions,
 ) -> lapin::Result<(ChannelConsumer, Channel)> {
-    let consumer = format!("{}.{epoch}", options.group);
+    let consumer_tag = format!("{}.{epoch}", options.group);
     let inbox: Arc<str> = options.inboxes.first().map_or("", String::as_str).into();
     let prefetch = options.prefetch.max(1);
     let new_channel = connection.channel();
     let slot = connection.shared.slot(prefetch, new_channel).await?;
     let channel = slot.channel.clone();
-    let items = consume_inbox(channel.clone(), inbox, consumer.clone()).await?;
+    let items = consume_inbox(channel.clone(), inbox, consumer_tag.clone()).await?;
     let consuming = ChannelConsumer {
         connection,
         epoch,
         items: stream::select_all([items]),
-        slot: Some((slot, consumer)),
+        slot: Some((slot, consumer_tag)),
     };
     Ok((consuming, channel))
 }

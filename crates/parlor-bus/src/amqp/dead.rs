@@ -1,7 +1,7 @@
 //! A world's dead letters, kept in a durable queue: listing, replaying and dropping.
 
 use super::connection::AmqpConnection;
-use super::dead_headers::{DeadMark, TRACES, returns, without_traces};
+use super::dead_headers::{DEATH_HEADERS, DeadMark, requeue_count, without_death_headers};
 use super::link::AmqpState;
 use super::look::{DeadLetterBrowser, UnackedLetter};
 use super::publish::{self, OutgoingMessage, PublishResult};
@@ -27,10 +27,10 @@ pub(super) async fn list(
         return Ok(letters);
     };
 
-    while let Some(found) = browser.next().await? {
+    while let Some(unacked) = browser.next().await? {
         // A quorum queue delivers requeued messages first, and in a different order.
-        let was_requeued = returns(&found.message) > 0;
-        letters.push(letter(core, world, found));
+        let was_requeued = requeue_count(&unacked.message) > 0;
+        letters.push(to_dead_letter(core, world, unacked));
         if letters.len() >= limit && !was_requeued {
             break;
         }
@@ -42,24 +42,24 @@ pub(super) async fn list(
     Ok(letters)
 }
 
-fn letter(core: &AmqpState, world: &Slug, found: &UnackedLetter) -> DeadLetter {
+fn to_dead_letter(core: &AmqpState, world: &Slug, unacked: &UnackedLetter) -> DeadLetter {
     let now = core.clock.now();
-    let mark = DeadMark::of(&found.message, now).unwrap_or_else(|| DeadMark {
+    let mark = DeadMark::read_from(&unacked.message, now).unwrap_or_else(|| DeadMark {
         inbox: String::new(),
         reason: NO_REASON.to_owned(),
         at: now,
     });
-    let mut headers = header_texts(&found.message.properties);
-    headers.retain(|(name, _)| !TRACES.contains(&name.as_str()));
+    let mut headers = header_texts(&unacked.message.properties);
+    headers.retain(|(name, _)| !DEATH_HEADERS.contains(&name.as_str()));
     let DeadMark { inbox, reason, at } = mark;
     DeadLetter {
-        id: found.id.clone(),
+        id: unacked.id.clone(),
         world: world.clone(),
         inbox,
         reason,
         at,
         headers,
-        body: listed_body(&found.message.body),
+        body: listed_body(&unacked.message.body),
     }
 }
 
@@ -79,11 +79,15 @@ pub(super) async fn take_out(
 
     let wanted: HashSet<&str> = ids.iter().map(String::as_str).collect();
     let mut count = 0;
-    while let Some(found) = browser.next().await? {
-        if !wanted.is_empty() && !wanted.contains(found.id.as_str()) {
+    while let Some(unacked) = browser.next().await? {
+        if !wanted.is_empty() && !wanted.contains(unacked.id.as_str()) {
             continue;
         }
-        if action == DeadLetterAction::Drop || replay(core, &connection, found).await? {
+        let may_remove = match action {
+            DeadLetterAction::Drop => true,
+            DeadLetterAction::Replay => replay(core, &connection, unacked).await?,
+        };
+        if may_remove {
             browser.take_out().await?;
             count += 1;
         }
@@ -96,20 +100,22 @@ pub(super) async fn take_out(
 async fn replay(
     core: &AmqpState,
     connection: &Arc<AmqpConnection>,
-    found: &UnackedLetter,
+    unacked: &UnackedLetter,
 ) -> PortResult<bool> {
-    let Some(mark) = DeadMark::of(&found.message, core.clock.now()) else {
-        tracing::warn!(bus = "amqp", id = %found.id, "a dead letter is kept because it names no inbox");
+    let Some(mark) = DeadMark::read_from(&unacked.message, core.clock.now()) else {
+        tracing::warn!(bus = "amqp", id = %unacked.id, "a dead letter is kept because it names no inbox");
         return Ok(false);
     };
 
-    let message = found.message.with_headers(without_traces(&found.message));
+    let message = unacked
+        .message
+        .with_headers(without_death_headers(&unacked.message));
     let outgoing = OutgoingMessage::to_queue(short(&mark.inbox), message);
     match publish::send(connection, &[outgoing]).await.pop() {
         Some(PublishResult::Confirmed) => Ok(true),
         Some(PublishResult::Failed(error)) => Err(error),
         Some(PublishResult::Unroutable) | None => {
-            let id = &found.id;
+            let id = &unacked.id;
             let inbox = &mark.inbox;
             tracing::warn!(bus = "amqp", %id, %inbox, "a dead letter is kept because its inbox is gone");
             Ok(false)

@@ -10,16 +10,16 @@ const BROKER_DEATH: &str = "x-death";
 /// Set on a copy: the name of the letter it replaces. See [`super::look`].
 const COPY: &str = "x-parlor-copy-of";
 /// How often a message was requeued to a quorum queue, and the extra counter that newer brokers keep.
-const RETURNS: &str = "x-delivery-count";
-const TAKEN: &str = "x-acquired-count";
+const DELIVERY_COUNT: &str = "x-delivery-count";
+const ACQUIRED_COUNT: &str = "x-acquired-count";
 /// Headers that record the dead-lettering. They are stripped for a replay.
-pub(super) const TRACES: [&str; 13] = [
+pub(super) const DEATH_HEADERS: [&str; 13] = [
     REASON,
     INBOX,
     AT,
     COPY,
-    RETURNS,
-    TAKEN,
+    DELIVERY_COUNT,
+    ACQUIRED_COUNT,
     BROKER_DEATH,
     "x-first-death-exchange",
     "x-first-death-queue",
@@ -40,7 +40,7 @@ pub(super) struct DeadMark {
 impl DeadMark {
     /// Returns the message with this mark added to its headers. The body is unchanged.
     pub(super) fn put_on(&self, message: &AmqpMessage) -> AmqpMessage {
-        let mut headers = without_traces(message);
+        let mut headers = without_death_headers(message);
         self.write(&mut headers);
         let mut marked = message.with_headers(headers);
         marked.properties = marked.properties.with_delivery_mode(wire::PERSISTENT);
@@ -56,7 +56,7 @@ impl DeadMark {
     }
 
     /// Reads our mark, or else the broker's. `None` for a message that was never in an inbox.
-    pub(super) fn of(message: &AmqpMessage, now: DateTime<Utc>) -> Option<Self> {
+    pub(super) fn read_from(message: &AmqpMessage, now: DateTime<Utc>) -> Option<Self> {
         if let Some(inbox) = message.text(INBOX) {
             return Some(Self {
                 inbox: inbox.to_owned(),
@@ -73,11 +73,11 @@ impl DeadMark {
         };
         let death = death.inner();
 
-        let at = match death.get("time") {
+        let unix_seconds = match death.get("time") {
             Some(AMQPValue::Timestamp(seconds)) => i64::try_from(*seconds).ok(),
             _ => None,
         };
-        let at = at.and_then(|at| DateTime::from_timestamp(at, 0));
+        let at = unix_seconds.and_then(|seconds| DateTime::from_timestamp(seconds, 0));
         let why = death
             .get("reason")
             .and_then(as_text)
@@ -91,18 +91,26 @@ impl DeadMark {
 }
 
 /// How often a message was requeued, if the broker counts that.
-pub(super) fn returns(message: &AmqpMessage) -> u64 {
-    message.header(RETURNS).and_then(as_count).unwrap_or(0)
+pub(super) fn requeue_count(message: &AmqpMessage) -> u64 {
+    message
+        .header(DELIVERY_COUNT)
+        .and_then(as_count)
+        .unwrap_or(0)
 }
 
 /// A name that distinguishes letters with the same id: where and when the letter was dead-lettered. The broker's own
 /// timestamp has one-second resolution, which is only enough for envelopes.
 pub(super) fn name_of(message: &AmqpMessage, is_envelope: bool) -> Option<String> {
-    copied_from(message).or_else(|| {
-        let is_ours = message.text(AT).is_some();
-        let mark = DeadMark::of(message, DateTime::UNIX_EPOCH)?;
-        (is_ours || is_envelope).then(|| format!("{} {}", mark.at.timestamp_micros(), mark.inbox))
-    })
+    if let Some(original_name) = copied_from(message) {
+        return Some(original_name);
+    }
+
+    let has_our_timestamp = message.text(AT).is_some();
+    let mark = DeadMark::read_from(message, DateTime::UNIX_EPOCH)?;
+    if !has_our_timestamp && !is_envelope {
+        return None;
+    }
+    Some(format!("{} {}", mark.at.timestamp_micros(), mark.inbox))
 }
 
 /// For a copy, the name of the letter it replaces.
@@ -112,8 +120,8 @@ pub(super) fn copied_from(message: &AmqpMessage) -> Option<String> {
 
 /// Copies a letter, to replace the one with this name.
 pub(super) fn copy(message: &AmqpMessage, name: Option<&str>) -> AmqpMessage {
-    let mut headers = without_traces(message);
-    if let Some(mark) = DeadMark::of(message, DateTime::UNIX_EPOCH) {
+    let mut headers = without_death_headers(message);
+    if let Some(mark) = DeadMark::read_from(message, DateTime::UNIX_EPOCH) {
         mark.write(&mut headers);
     }
     if let Some(name) = name {
@@ -122,10 +130,10 @@ pub(super) fn copy(message: &AmqpMessage, name: Option<&str>) -> AmqpMessage {
     message.with_headers(headers)
 }
 
-pub(super) fn without_traces(message: &AmqpMessage) -> FieldTable {
+pub(super) fn without_death_headers(message: &AmqpMessage) -> FieldTable {
     let mut headers = FieldTable::default();
     for (name, value) in message.properties.headers().iter().flatten() {
-        if !TRACES.contains(&name.as_str()) {
+        if !DEATH_HEADERS.contains(&name.as_str()) {
             headers.insert(name.clone(), value.clone());
         }
     }

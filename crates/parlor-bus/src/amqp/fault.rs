@@ -36,6 +36,7 @@ pub(super) fn connecting(address: &str, error: &Error) -> PortError {
     PortError::terminal(&context, format!("{error}: {remedy}"))
 }
 
+/// The error for a failed attempt to start consuming.
 pub(super) fn consuming(group: &str, error: &Error) -> PortError {
     let context = format!("can't consume as '{group}'");
     match code(error) {
@@ -55,6 +56,7 @@ pub(super) fn consuming(group: &str, error: &Error) -> PortError {
     }
 }
 
+/// The error for a failed attempt to declare a world's topology.
 pub(super) fn declaring(world: &str, error: &Error) -> PortError {
     let context = format!("can't declare the queues of world '{world}'");
     match code(error) {

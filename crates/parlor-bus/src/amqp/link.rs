@@ -47,7 +47,7 @@ pub(super) struct AmqpState {
     pub(super) stalled: StalledConsumers,
     /// Serializes access to the dead letters, because a reader briefly holds them unacknowledged.
     pub(super) reading_dead_letters: tokio::sync::Mutex<()>,
-    link: watch::Sender<ConnectionState>,
+    connection_state: watch::Sender<ConnectionState>,
     jitter: Mutex<Roll>,
     epochs: AtomicU64,
 }
@@ -77,6 +77,7 @@ impl AmqpState {
             "{}://{}:{} (vhost {})",
             uri.scheme, authority.host, authority.port, uri.vhost
         );
+        // The time and the process id seed the jitter, so that processes don't reconnect in step.
         let moment = clock.now().timestamp_micros().unsigned_abs();
         let process = uuid::Uuid::from_u128(u128::from(std::process::id()));
         Ok(Self {
@@ -87,7 +88,7 @@ impl AmqpState {
             closing: CancellationToken::new(),
             stalled: StalledConsumers::default(),
             reading_dead_letters: tokio::sync::Mutex::new(()),
-            link: watch::Sender::new(ConnectionState::Down("not connected yet".into())),
+            connection_state: watch::Sender::new(ConnectionState::Down("not connected yet".into())),
             jitter: Mutex::new(Dice::new(moment, process).roll("amqp.backoff")),
             epochs: AtomicU64::new(0),
             uri,
@@ -115,7 +116,7 @@ impl AmqpState {
             self.pause(&mut backoff).await;
         };
 
-        self.link
+        self.connection_state
             .send_replace(ConnectionState::Up(Arc::clone(&connection)));
         tokio::spawn(supervise(Arc::clone(self), connection));
         Ok(())
@@ -163,22 +164,25 @@ impl AmqpState {
         &self,
         patience: Option<Duration>,
     ) -> PortResult<Arc<AmqpConnection>> {
-        let mut link = self.link.subscribe();
-        let up = link.wait_for(|link| matches!(link, ConnectionState::Up(up) if !up.is_used_up()));
+        let mut states = self.connection_state.subscribe();
+        let usable = states.wait_for(
+            |state| matches!(state, ConnectionState::Up(connection) if !connection.is_used_up()),
+        );
         let wait = async {
-            match patience {
-                Some(patience) => timeout(patience, up).await.ok().and_then(Result::ok),
-                None => up.await.ok(),
-            }
-            .map(|link| link.clone())
+            let state = match patience {
+                Some(patience) => timeout(patience, usable).await.ok().and_then(Result::ok),
+                None => usable.await.ok(),
+            };
+            state.map(|state| state.clone())
         };
-        let found = tokio::select! {
+        let usable_state = tokio::select! {
             biased;
             () = self.closing.cancelled() => return Err(fault::closed()),
-            found = wait => found,
+            state = wait => state,
         };
 
-        match found.unwrap_or_else(|| self.link.borrow().clone()) {
+        // After a timeout, the current state decides the result.
+        match usable_state.unwrap_or_else(|| self.connection_state.borrow().clone()) {
             ConnectionState::Up(connection) => Ok(connection),
             ConnectionState::Down(reason) => {
                 let context = format!("RabbitMQ at {} is unavailable", self.address);
@@ -225,7 +229,7 @@ impl AmqpState {
                         tracing::warn!(bus = "amqp", %error, "refused; trying again");
                         has_warned = true;
                     }
-                    self.link
+                    self.connection_state
                         .send_replace(ConnectionState::Down(error.to_string().into()));
                 }
             }
@@ -239,8 +243,8 @@ impl AmqpState {
         connection: &AmqpConnection,
         consumed: &[String],
     ) -> PortResult<()> {
-        let all = self.topologies.lock().to_redeclare(consumed);
-        for topology in &all {
+        let topologies = self.topologies.lock().to_redeclare(consumed);
+        for topology in &topologies {
             match topology::declare(connection, topology).await {
                 Err(error) if error.is_retryable() => return Err(error),
                 Err(error) => {
@@ -255,13 +259,14 @@ impl AmqpState {
     /// Closes the connection once in-flight publishes are confirmed.
     pub(super) async fn close(&self) {
         self.closing.cancel();
-        let link = self.link.borrow().clone();
-        let ConnectionState::Up(connection) = link else {
+        let state = self.connection_state.borrow().clone();
+        let ConnectionState::Up(connection) = state else {
             return;
         };
 
-        let all = u32::try_from(PUBLISHERS_MAX).unwrap_or(u32::MAX);
-        let idle = timeout(CONNECT_MAX, connection.publishing.acquire_many(all)).await;
+        // Holding every permit means that no batch is being published.
+        let all_permits = u32::try_from(PUBLISHERS_MAX).unwrap_or(u32::MAX);
+        let idle = timeout(CONNECT_MAX, connection.publishing.acquire_many(all_permits)).await;
         if idle.is_err() {
             tracing::warn!(
                 bus = "amqp",
@@ -269,11 +274,12 @@ impl AmqpState {
             );
         }
 
+        // 200 is AMQP's reply code for success.
         let closing = timeout(CONNECT_MAX, connection.client.close(200, short("bye"))).await;
         if let Ok(Err(error)) = closing {
             tracing::debug!(bus = "amqp", %error, "the connection was gone already");
         }
-        self.link
+        self.connection_state
             .send_replace(ConnectionState::Down("closed".into()));
     }
 }
@@ -314,7 +320,8 @@ async fn supervise(core: Arc<AmqpState>, mut connection: Arc<AmqpConnection>) {
         };
 
         tracing::warn!(bus = "amqp", address = %core.address, %reason, "connection lost");
-        core.link.send_replace(ConnectionState::Down(reason.into()));
+        core.connection_state
+            .send_replace(ConnectionState::Down(reason.into()));
         connection.give_up();
         // Close in the background: a half-open connection would block until its heartbeat times out.
         tokio::spawn(async move {
@@ -325,7 +332,7 @@ async fn supervise(core: Arc<AmqpState>, mut connection: Arc<AmqpConnection>) {
             return;
         };
         tracing::info!(bus = "amqp", address = %core.address, "connected again");
-        core.link
+        core.connection_state
             .send_replace(ConnectionState::Up(Arc::clone(&next)));
         connection = next;
     }

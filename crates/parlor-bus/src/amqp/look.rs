@@ -27,10 +27,10 @@ use tokio::time::{Instant, sleep};
 
 /// A letter is renewed after this many requeues. The number is low because the broker does not expose its limit, and
 /// an interrupted browse counts too.
-const RETURNS_MAX: u64 = 2;
+const REQUEUES_MAX: u64 = 2;
 /// How long the broker may take to requeue the browsed letters. Quorum queues do so after replying.
-const RETURNING_MAX: Duration = Duration::from_millis(500);
-const RETURNING_EVERY: Duration = Duration::from_millis(2);
+const REQUEUE_WAIT_MAX: Duration = Duration::from_millis(500);
+const REQUEUE_POLL_EVERY: Duration = Duration::from_millis(2);
 /// Maximum number of letters, and of body bytes, held at once.
 const HELD_MAX: usize = 10_000;
 const HELD_BYTES_MAX: usize = 64 * 1_024 * 1_024;
@@ -41,15 +41,16 @@ pub(super) struct DeadLetterBrowser<'a> {
     channel: Channel,
     queue: ShortString,
     /// Letters left to fetch, counted at the start. Later arrivals are ignored.
-    left: u32,
+    unfetched_count: u32,
     /// How many of the initial letters will remain in the queue.
-    stay: u32,
+    remaining_count: u32,
     /// The letters to requeue or renew, in queue order.
     held: Vec<UnackedLetter>,
     held_bytes: usize,
     /// The letters held or removed so far, and whether each is a copy.
     seen: HashMap<LetterKey, bool>,
-    renewing: bool,
+    /// Whether the letters are renewed, and not just requeued, when the pass ends.
+    must_renew: bool,
 }
 
 /// A dead letter that has been fetched but not acknowledged.
@@ -75,7 +76,7 @@ impl UnackedLetter {
         }
     }
 
-    fn name(&self) -> Option<LetterKey> {
+    fn key(&self) -> Option<LetterKey> {
         Some((self.id.clone(), self.name.clone()?))
     }
 
@@ -92,21 +93,21 @@ impl<'a> DeadLetterBrowser<'a> {
         world: &Slug,
     ) -> PortResult<Option<Self>> {
         let queue = core.topologies.lock().dead_letters_of(world);
-        let channel = connection.channel().await.map_err(failed)?;
+        let channel = connection.channel().await.map_err(read_error)?;
         match inspect(&channel, queue.clone()).await {
             Ok(state) => Ok(Some(Self {
                 connection,
                 channel,
                 queue,
-                left: state.message_count(),
-                stay: state.message_count(),
+                unfetched_count: state.message_count(),
+                remaining_count: state.message_count(),
                 held: Vec::new(),
                 held_bytes: 0,
                 seen: HashMap::new(),
-                renewing: false,
+                must_renew: false,
             })),
             Err(error) if fault::code(&error) == Some(NOT_FOUND) => Ok(None),
-            Err(error) => Err(failed(error)),
+            Err(error) => Err(read_error(error)),
         }
     }
 
@@ -116,11 +117,11 @@ impl<'a> DeadLetterBrowser<'a> {
             self.renew_held().await?;
         }
 
-        while self.left > 0 {
-            self.left -= 1;
+        while self.unfetched_count > 0 {
+            self.unfetched_count -= 1;
             let options = BasicGetOptions::default();
-            let got = self.channel.basic_get(self.queue.clone(), options).await;
-            let Some(fetched) = got.map_err(failed)? else {
+            let reply = self.channel.basic_get(self.queue.clone(), options).await;
+            let Some(fetched) = reply.map_err(read_error)? else {
                 return Ok(None);
             };
             let message = AmqpMessage {
@@ -129,12 +130,12 @@ impl<'a> DeadLetterBrowser<'a> {
             };
             let letter = UnackedLetter::new(message, fetched.delivery.delivery_tag);
 
-            if self.is_known(&letter) {
-                self.stay = self.stay.saturating_sub(1);
+            if self.note_and_check_duplicate(&letter) {
+                self.remaining_count = self.remaining_count.saturating_sub(1);
                 self.acknowledge(AckFrame::One(letter.tag)).await?;
                 continue;
             }
-            self.renewing |= dead_headers::returns(&letter.message) >= RETURNS_MAX;
+            self.must_renew |= dead_headers::requeue_count(&letter.message) >= REQUEUES_MAX;
             self.held_bytes += letter.message.body.len();
             self.held.push(letter);
             return Ok(self.held.last());
@@ -142,16 +143,17 @@ impl<'a> DeadLetterBrowser<'a> {
         Ok(None)
     }
 
-    /// Whether the letter is a copy of one already seen in this pass, or the original of such a copy.
-    fn is_known(&mut self, letter: &UnackedLetter) -> bool {
-        let Some(name) = letter.name() else {
+    /// Notes that the letter has been seen. Returns true if it is a duplicate: a copy of one already seen in this pass,
+    /// or the original of such a copy.
+    fn note_and_check_duplicate(&mut self, letter: &UnackedLetter) -> bool {
+        let Some(key) = letter.key() else {
             return false;
         };
         let is_copy = letter.is_copy();
-        match self.seen.get(&name) {
+        match self.seen.get(&key) {
             Some(was_copy) => is_copy || *was_copy,
             None => {
-                self.seen.insert(name, is_copy);
+                self.seen.insert(key, is_copy);
                 false
             }
         }
@@ -163,13 +165,13 @@ impl<'a> DeadLetterBrowser<'a> {
             return Ok(());
         };
         self.held_bytes -= letter.message.body.len();
-        self.stay = self.stay.saturating_sub(1);
+        self.remaining_count = self.remaining_count.saturating_sub(1);
         self.acknowledge(AckFrame::One(letter.tag)).await
     }
 
     /// Returns the held letters to the queue.
     pub(super) async fn close(mut self) {
-        if self.renewing
+        if self.must_renew
             && let Err(error) = self.renew_all().await
         {
             tracing::warn!(bus = "amqp", queue = %self.queue, %error,
@@ -183,47 +185,51 @@ impl<'a> DeadLetterBrowser<'a> {
         }
     }
 
+    /// Requeues all held letters, and waits briefly until the queue has them again.
     async fn requeue(&self) {
         let options = BasicNackOptions {
             multiple: true,
             requeue: true,
         };
-        // Newer brokers don't count a nack as a requeue, but they do count a closed channel.
+        // Newer brokers don't count a nack as a requeue, but they do count a closed channel. Tag 0 with `multiple`
+        // means all unacknowledged messages. If the nack fails, closing the channel requeues them.
         let _ = self.channel.basic_nack(0, options).await;
-        let until = Instant::now() + RETURNING_MAX;
+        let until = Instant::now() + REQUEUE_WAIT_MAX;
         while Instant::now() < until {
             match inspect(&self.channel, self.queue.clone()).await {
-                Ok(state) if state.message_count() < self.stay => {}
+                Ok(state) if state.message_count() < self.remaining_count => {}
                 _ => return,
             }
-            sleep(RETURNING_EVERY).await;
+            sleep(REQUEUE_POLL_EVERY).await;
         }
     }
 
     /// Renews the held letters, then the rest of the queue.
     async fn renew_all(&mut self) -> PortResult<()> {
         self.renew_held().await?;
+        // Fetching a letter adds it to the held ones.
         while self.next().await?.is_some() {}
         self.renew_held().await
     }
 
+    /// Appends a copy of each held letter to the queue, and acknowledges the originals once all copies are confirmed.
     async fn renew_held(&mut self) -> PortResult<()> {
-        self.renewing = true;
-        let Some(last) = self.held.last().map(|letter| letter.tag) else {
+        self.must_renew = true;
+        let Some(last_tag) = self.held.last().map(|letter| letter.tag) else {
             return Ok(());
         };
 
-        let mut names: HashMap<LetterKey, u32> = HashMap::new();
-        for name in self.held.iter().filter_map(UnackedLetter::name) {
-            *names.entry(name).or_default() += 1;
+        let mut key_counts: HashMap<LetterKey, u32> = HashMap::new();
+        for key in self.held.iter().filter_map(UnackedLetter::key) {
+            *key_counts.entry(key).or_default() += 1;
         }
         let copies: Vec<_> = self
             .held
             .iter()
             .map(|letter: &UnackedLetter| {
                 // Two letters with the same name are distinct: neither may be mistaken for a copy of the other.
-                let unique = letter.name().filter(|name| names.get(name) == Some(&1));
-                let name = unique.as_ref().map(|(_, name)| name.as_str());
+                let unique_key = letter.key().filter(|key| key_counts.get(key) == Some(&1));
+                let name = unique_key.as_ref().map(|(_, name)| name.as_str());
                 let message = dead_headers::copy(&letter.message, name);
                 OutgoingMessage::to_queue(self.queue.clone(), message)
             })
@@ -240,10 +246,10 @@ impl<'a> DeadLetterBrowser<'a> {
         }
 
         // Removed letters are already acknowledged.
-        self.acknowledge(AckFrame::UpTo(last)).await?;
+        self.acknowledge(AckFrame::UpTo(last_tag)).await?;
         for letter in self.held.drain(..) {
-            if let Some(name) = letter.name() {
-                self.seen.remove(&name);
+            if let Some(key) = letter.key() {
+                self.seen.remove(&key);
             }
         }
         self.held_bytes = 0;
@@ -259,6 +265,6 @@ impl<'a> DeadLetterBrowser<'a> {
     }
 }
 
-fn failed(error: lapin::Error) -> PortError {
+fn read_error(error: lapin::Error) -> PortError {
     PortError::retryable("can't read the dead letters", error)
 }

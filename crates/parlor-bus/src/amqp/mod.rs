@@ -53,7 +53,7 @@ use std::time::Duration;
 use wire::short;
 
 /// The oldest server version that is tested.
-const OLDEST: &str = "3.10";
+const OLDEST_TESTED_VERSION: &str = "3.10";
 const PING_MAX: Duration = Duration::from_secs(2);
 const CANT_ASK: &str = "can't ask about an inbox";
 
@@ -79,6 +79,7 @@ impl AmqpBus {
         loop {
             let connection = self.core.connection().await?;
             match connection.channel().await {
+                // The next pass waits for the replacement.
                 Err(_) if connection.is_used_up() => {}
                 opened => return opened.map_err(|error| PortError::retryable(CANT_ASK, error)),
             }
@@ -173,30 +174,30 @@ impl Bus for AmqpBus {
     }
 
     async fn inboxes(&self, names: &[String]) -> PortResult<Vec<InboxStatus>> {
-        let mut all = Vec::with_capacity(names.len());
+        let mut statuses = Vec::with_capacity(names.len());
         let mut channel: Option<Channel> = None;
         for name in names {
-            let asking = match channel.take() {
+            let open_channel = match channel.take() {
                 Some(channel) => channel,
                 None => self.inspection_channel().await?,
             };
-            let queue = match topology::inspect(&asking, short(name)).await {
+            let queue = match topology::inspect(&open_channel, short(name)).await {
                 Ok(queue) => {
-                    channel = Some(asking);
+                    channel = Some(open_channel);
                     Some(queue)
                 }
                 // The broker closes the channel on this answer.
                 Err(error) if fault::code(&error) == Some(fault::NOT_FOUND) => None,
                 Err(error) => return Err(PortError::retryable(CANT_ASK, error)),
             };
-            all.push(InboxStatus {
+            statuses.push(InboxStatus {
                 name: name.clone(),
                 exists: queue.is_some(),
                 ready: queue.as_ref().map_or(0, Queue::message_count).into(),
                 consumers: queue.as_ref().map_or(0, Queue::consumer_count).into(),
             });
         }
-        Ok(all)
+        Ok(statuses)
     }
 
     async fn ping(&self) -> PortResult<()> {
@@ -204,17 +205,21 @@ impl Bus for AmqpBus {
         let context = "RabbitMQ does not answer";
         // Needs no permissions, and has no effect on a channel without consumers.
         let options = BasicQosOptions::default();
-        let asking = connection.ping_channel.basic_qos(1, options);
-        match tokio::time::timeout(PING_MAX, asking).await {
+        let request = connection.ping_channel.basic_qos(1, options);
+        match tokio::time::timeout(PING_MAX, request).await {
             Ok(answer) => answer.map_err(|error| PortError::retryable(context, error))?,
-            Err(late) => return Err(PortError::retryable(context, late)),
+            Err(elapsed) => return Err(PortError::retryable(context, elapsed)),
         }
-        self.core.stalled.first().map_or(Ok(()), Err)
+        // The bus is not ready while one of its subscriptions can't consume.
+        match self.core.stalled.first() {
+            Some(error) => Err(error),
+            None => Ok(()),
+        }
     }
 
     async fn server_report(&self) -> PortResult<ServerReport> {
         Ok(match version::ask(&self.core.uri).await {
-            Some(version) => ServerReport::of("RabbitMQ", &version, OLDEST),
+            Some(version) => ServerReport::of("RabbitMQ", &version, OLDEST_TESTED_VERSION),
             None => ServerReport::default(),
         })
     }

@@ -18,7 +18,7 @@ use parlor_ports::store::StoreIdentity;
 use parlor_ports::{PortError, PortResult};
 
 /// An argument that must match when an exchange is redeclared, and that accepts any value.
-const NAMES_STORE: &str = "alternate-exchange";
+const STORE_ARGUMENT: &str = "alternate-exchange";
 
 /// [`parlor_ports::bus::Bus::claim`].
 pub(super) async fn claim(
@@ -28,7 +28,7 @@ pub(super) async fn claim(
 ) -> PortResult<Ownership> {
     let channel = connection.channel().await.map_err(failed)?;
     let mut arguments = FieldTable::default();
-    arguments.insert(short(NAMES_STORE), long(format!("{mark}.{}", store.id)));
+    arguments.insert(short(STORE_ARGUMENT), long(format!("{mark}.{}", store.id)));
     let options = ExchangeDeclareOptions {
         durable: !store.passing,
         auto_delete: store.passing,
@@ -39,6 +39,7 @@ pub(super) async fn claim(
         .await;
     if let Err(error) = declared {
         return match fault::code(&error) {
+            // The exchange exists with other properties, so another store has declared it.
             Some(PRECONDITION_FAILED) => Ok(Ownership::Theirs),
             Some(ACCESS_REFUSED) => Ok(Ownership::Unknown(error.to_string())),
             _ => Err(failed(error)),
@@ -46,6 +47,7 @@ pub(super) async fn claim(
     }
 
     if store.passing {
+        // The broker deletes an exclusive queue with its connection, and then the auto-delete exchange too.
         let options = QueueDeclareOptions::exclusive();
         let queue = channel
             .queue_declare(short(""), options, FieldTable::default())
@@ -76,9 +78,10 @@ pub(super) async fn ask(
     };
     let kind = ExchangeKind::Fanout;
     let arguments = FieldTable::default();
-    let there = channel.exchange_declare(short(mark), kind, options, arguments);
+    let passive_declare = channel.exchange_declare(short(mark), kind, options, arguments);
 
-    match there.await {
+    match passive_declare.await {
+        // The mark exists, so claiming it only compares the stores.
         Ok(()) => claim(connection, mark, store).await,
         Err(error) if fault::code(&error) == Some(NOT_FOUND) => Ok(Ownership::Nobodys),
         Err(error) if fault::code(&error) == Some(ACCESS_REFUSED) => {

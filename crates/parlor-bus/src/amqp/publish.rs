@@ -52,10 +52,10 @@ pub(super) async fn publish(core: &AmqpState, batch: &[OutgoingEnvelope]) -> Vec
     let mut routes = Vec::with_capacity(batch.len());
     {
         let topologies = core.topologies.lock();
-        for (at, out) in batch.iter().enumerate() {
-            match topologies.route(&out.inbox) {
-                Some(route) => routes.push((at, route)),
-                None => results[at] = Err(undeclared(&out.inbox)),
+        for (index, outgoing) in batch.iter().enumerate() {
+            match topologies.route(&outgoing.inbox) {
+                Some(route) => routes.push((index, route)),
+                None => results[index] = Err(undeclared(&outgoing.inbox)),
             }
         }
     }
@@ -63,30 +63,31 @@ pub(super) async fn publish(core: &AmqpState, batch: &[OutgoingEnvelope]) -> Vec
         return results;
     }
 
-    let is_permanent = |at: usize| core.topologies.lock().is_permanent(&batch[at].inbox);
+    let is_permanent = |index: usize| core.topologies.lock().is_permanent(&batch[index].inbox);
     let outcomes = match core.connection().await {
         Ok(connection) => {
             let outgoing = routes
                 .iter()
-                .map(|(at, route)| OutgoingMessage {
+                .map(|(index, route)| OutgoingMessage {
                     exchange: route.exchange.clone(),
                     key: route.key.clone(),
-                    message: wire::encode(&batch[*at].envelope),
+                    message: wire::encode(&batch[*index].envelope),
                 })
                 .collect();
-            send_or_redeclare(core, &connection, outgoing, |sent| {
-                is_permanent(routes[sent].0)
+            send_or_redeclare(core, &connection, outgoing, |route_index| {
+                let (batch_index, _) = routes[route_index];
+                is_permanent(batch_index)
             })
             .await
         }
         Err(error) => vec![PublishResult::Failed(error); routes.len()],
     };
 
-    for ((at, _), sent) in routes.into_iter().zip(outcomes) {
-        results[at] = match sent {
+    for ((index, _), outcome) in routes.into_iter().zip(outcomes) {
+        results[index] = match outcome {
             PublishResult::Confirmed => Ok(()),
-            PublishResult::Unroutable if !is_permanent(at) => Err(absent(&batch[at].inbox)),
-            PublishResult::Unroutable => Err(unroutable(&batch[at].inbox)),
+            PublishResult::Unroutable if !is_permanent(index) => Err(absent(&batch[index].inbox)),
+            PublishResult::Unroutable => Err(unroutable(&batch[index].inbox)),
             PublishResult::Failed(error) => Err(error),
         };
     }
@@ -98,30 +99,30 @@ pub(super) async fn publish(core: &AmqpState, batch: &[OutgoingEnvelope]) -> Vec
 pub(super) async fn send_or_redeclare(
     core: &AmqpState,
     connection: &Arc<AmqpConnection>,
-    all: Vec<OutgoingMessage>,
+    messages: Vec<OutgoingMessage>,
     may_redeclare: impl Fn(usize) -> bool,
 ) -> Vec<PublishResult> {
-    let mut outcomes = send(connection, &all).await;
-    let (lost, left): (Vec<usize>, Vec<OutgoingMessage>) = all
+    let mut outcomes = send(connection, &messages).await;
+    let (retry_indexes, retry_messages): (Vec<usize>, Vec<OutgoingMessage>) = messages
         .into_iter()
         .enumerate()
-        .filter(|(at, _)| outcomes[*at] == PublishResult::Unroutable && may_redeclare(*at))
+        .filter(|(index, _)| outcomes[*index] == PublishResult::Unroutable && may_redeclare(*index))
         .unzip();
-    if lost.is_empty() {
+    if retry_indexes.is_empty() {
         return outcomes;
     }
 
     tracing::warn!(
         bus = "amqp",
-        messages = lost.len(),
+        messages = retry_indexes.len(),
         "queues are missing: declaring again"
     );
-    let again = match core.redeclare(connection, &[]).await {
-        Ok(()) => send(connection, &left).await,
-        Err(error) => vec![PublishResult::Failed(error); lost.len()],
+    let retry_outcomes = match core.redeclare(connection, &[]).await {
+        Ok(()) => send(connection, &retry_messages).await,
+        Err(error) => vec![PublishResult::Failed(error); retry_indexes.len()],
     };
-    for (at, sent) in lost.into_iter().zip(again) {
-        outcomes[at] = sent;
+    for (index, outcome) in retry_indexes.into_iter().zip(retry_outcomes) {
+        outcomes[index] = outcome;
     }
     outcomes
 }
@@ -130,23 +131,23 @@ pub(super) async fn send_or_redeclare(
 /// resends everything.
 pub(super) async fn send(
     connection: &Arc<AmqpConnection>,
-    all: &[OutgoingMessage],
+    messages: &[OutgoingMessage],
 ) -> Vec<PublishResult> {
-    let mut outcomes = Vec::with_capacity(all.len());
+    let mut outcomes = Vec::with_capacity(messages.len());
     let publisher = match connection.publisher().await {
         Ok(publisher) => publisher,
-        Err(error) => return vec![PublishResult::Failed(error); all.len()],
+        Err(error) => return vec![PublishResult::Failed(error); messages.len()],
     };
-    for part in all.chunks(IN_FLIGHT_MAX) {
+    for part in messages.chunks(IN_FLIGHT_MAX) {
         match send_part(connection, &publisher, part).await {
             Ok(sent) => outcomes.extend(sent),
             Err(error) => {
-                outcomes.resize(all.len(), PublishResult::Failed(error));
+                outcomes.resize(messages.len(), PublishResult::Failed(error));
                 return outcomes;
             }
         }
     }
-    publisher.done();
+    publisher.return_to_pool();
     outcomes
 }
 
@@ -155,6 +156,7 @@ async fn send_part(
     publisher: &Publisher,
     part: &[OutgoingMessage],
 ) -> PortResult<Vec<PublishResult>> {
+    // First wait until all messages are written, then for the broker's confirms.
     let mut confirms = Vec::with_capacity(part.len());
     for confirm in enqueue(publisher, part) {
         confirms.push(wait_for_broker(connection, confirm).await?);
@@ -254,8 +256,11 @@ fn unroutable(inbox: &str) -> PortError {
 /// Fails if one of the inboxes is not declared by any topology.
 pub(super) fn check_declared(core: &AmqpState, inboxes: &[String]) -> PortResult<()> {
     let topologies = core.topologies.lock();
-    inboxes
+    match inboxes
         .iter()
         .find(|inbox| topologies.route(inbox).is_none())
-        .map_or(Ok(()), |inbox| Err(undeclared(inbox)))
+    {
+        Some(inbox) => Err(undeclared(inbox)),
+        None => Ok(()),
+    }
 }

@@ -38,10 +38,10 @@ pub(super) struct ConsumerChannel {
 #[derive(Debug, Default)]
 struct Tags {
     /// Deliveries handed to the caller, each with its message in case it is dead-lettered.
-    taken: BTreeMap<u64, AmqpMessage>,
-    /// Tags below `seen` that have not been handed to the caller yet.
+    unsettled: BTreeMap<u64, AmqpMessage>,
+    /// Tags below `highest_seen` that have not been handed to the caller yet.
     gaps: BTreeSet<u64>,
-    seen: u64,
+    highest_seen: u64,
     is_shared: bool,
 }
 
@@ -63,43 +63,50 @@ impl AckFrame {
 }
 
 impl Tags {
+    /// Records that a delivery is handed to the caller.
     fn take(&mut self, tag: u64, message: AmqpMessage) {
         if self.is_shared {
             // Gaps can't be tracked: the tags in between may belong to other subscriptions.
-        } else if tag > self.seen {
-            self.gaps.extend(self.seen + 1..tag);
-            self.seen = tag;
+        } else if tag > self.highest_seen {
+            self.gaps.extend(self.highest_seen + 1..tag);
+            self.highest_seen = tag;
         } else {
             self.gaps.remove(&tag);
         }
-        self.taken.insert(tag, message);
+        self.unsettled.insert(tag, message);
     }
 
     /// The lowest tag that a cumulative acknowledgement must not cover.
     fn floor(&self) -> u64 {
         if self.is_shared {
+            // Any lower tag may belong to another subscription, so nothing is acknowledged cumulatively.
             return 0;
         }
-        let taken = self.taken.keys().next().map_or(u64::MAX, |tag| *tag);
-        let gap = self.gaps.first().map_or(u64::MAX, |tag| *tag);
-        taken.min(gap).min(self.seen + 1)
+        let first_unsettled = self.unsettled.keys().next().map_or(u64::MAX, |tag| *tag);
+        let first_gap = self.gaps.first().map_or(u64::MAX, |tag| *tag);
+        first_unsettled.min(first_gap).min(self.highest_seen + 1)
     }
 
     /// Removes these tags and returns the fewest frames that acknowledge them: one frame covers all tags below the
     /// lowest unsettled one.
     fn acknowledge(&mut self, mut tags: Vec<u64>) -> Vec<AckFrame> {
-        tags.retain(|tag| self.taken.remove(tag).is_some());
+        // Forget the tags, and skip those that were settled before.
+        tags.retain(|tag| self.unsettled.remove(tag).is_some());
         tags.sort_unstable();
         let floor = self.floor();
-        let below = tags.partition_point(|tag| *tag < floor);
+        let cumulative_count = tags.partition_point(|tag| *tag < floor);
 
-        let mut frames = Vec::with_capacity(tags.len() - below + 1);
-        match below {
+        let mut frames = Vec::with_capacity(tags.len() - cumulative_count + 1);
+        match cumulative_count {
             0 => {}
             1 => frames.push(AckFrame::One(tags[0])),
-            _ => frames.push(AckFrame::UpTo(tags[below - 1])),
+            _ => frames.push(AckFrame::UpTo(tags[cumulative_count - 1])),
         }
-        frames.extend(tags[below..].iter().map(|tag| AckFrame::One(*tag)));
+        frames.extend(
+            tags[cumulative_count..]
+                .iter()
+                .map(|tag| AckFrame::One(*tag)),
+        );
         frames
     }
 }
@@ -119,18 +126,21 @@ impl ConsumerChannel {
     /// Requeues the unsettled deliveries. A dedicated channel does that by itself when it closes.
     pub(super) fn end(mut self) {
         if self.tags.is_shared {
-            let taken: Vec<u64> = self.tags.taken.keys().copied().collect();
-            taken.into_iter().for_each(|tag| self.release(tag));
+            let unsettled_tags: Vec<u64> = self.tags.unsettled.keys().copied().collect();
+            for tag in unsettled_tags {
+                self.release(tag);
+            }
         }
     }
 
+    /// Records that a delivery is handed to the caller.
     pub(super) fn take(&mut self, tag: u64, message: AmqpMessage) {
         self.tags.take(tag, message);
     }
 
     /// The number of deliveries handed to the caller and not yet settled.
     pub(super) fn unsettled(&self) -> usize {
-        self.tags.taken.len()
+        self.tags.unsettled.len()
     }
 
     /// Queues the frames by polling each future once. There is no need to wait for the write: if a frame is lost
@@ -143,7 +153,7 @@ impl ConsumerChannel {
     }
 
     fn release(&mut self, tag: u64) {
-        if self.tags.taken.remove(&tag).is_some() {
+        if self.tags.unsettled.remove(&tag).is_some() {
             // As in `acknowledge`, there is no need to wait: if the frame is lost, the message is redelivered anyway.
             let _ = self.channel.basic_nack(tag, REQUEUE_ONE).now_or_never();
         }
@@ -170,7 +180,7 @@ impl Settler for AmqpSettler {
 
 impl AmqpSettler {
     /// Whether an inbox is still declared.
-    pub(super) fn knows(&self, inbox: &str) -> bool {
+    pub(super) fn is_declared(&self, inbox: &str) -> bool {
         self.core.topologies.lock().route(inbox).is_some()
     }
 
@@ -196,24 +206,25 @@ impl AmqpSettler {
             return Vec::new();
         };
 
-        let mut done = Vec::with_capacity(verdicts.len());
+        let mut acked_tags = Vec::with_capacity(verdicts.len());
         let mut rejected = Vec::new();
         for (delivery, verdict) in verdicts {
             let token = delivery.token;
+            // The delivery's channel is gone, and the broker redelivers the message.
             if token.epoch != channel.epoch {
                 continue;
             }
             match verdict {
-                Verdict::Ack => done.push(token.tag),
+                Verdict::Ack => acked_tags.push(token.tag),
                 Verdict::Release => channel.release(token.tag),
                 Verdict::DeadLetter(reason) => {
-                    if let Some(message) = channel.tags.taken.get(&token.tag) {
+                    if let Some(message) = channel.tags.unsettled.get(&token.tag) {
                         rejected.push((token, self.dead_letter(&delivery.inbox, message, reason)));
                     }
                 }
             }
         }
-        channel.acknowledge(done);
+        channel.acknowledge(acked_tags);
         rejected
     }
 
@@ -244,12 +255,13 @@ impl AmqpSettler {
             let channel = channel.as_mut().filter(|channel| channel.epoch == epoch);
             match (sent, channel) {
                 (PublishResult::Confirmed, Some(channel)) => channel.acknowledge(vec![tag]),
+                // The channel was lost meanwhile, so there is nothing to acknowledge on.
                 (PublishResult::Confirmed, None) => {}
                 (failed, channel) => {
                     if let Some(channel) = channel {
                         channel.release(tag);
                     }
-                    outcome = Err(not_kept(failed));
+                    outcome = Err(dead_letter_error(failed));
                 }
             }
         }
@@ -257,7 +269,7 @@ impl AmqpSettler {
     }
 }
 
-fn not_kept(sent: PublishResult) -> PortError {
+fn dead_letter_error(sent: PublishResult) -> PortError {
     let context = "can't keep a dead letter";
     match sent {
         PublishResult::Failed(error) => PortError::retryable(context, error),

@@ -34,9 +34,9 @@ pub(super) const REQUEUE_ONE: BasicNackOptions = BasicNackOptions {
 
 #[derive(Default)]
 pub(super) struct SharedChannels {
-    all: tokio::sync::Mutex<Vec<SharedChannel>>,
+    channels: tokio::sync::Mutex<Vec<SharedChannel>>,
     /// Inboxes that the broker refused.
-    apart: Mutex<HashSet<String>>,
+    refused_inboxes: Mutex<HashSet<String>>,
 }
 
 struct SharedChannel {
@@ -59,12 +59,12 @@ impl SharedChannels {
         let [inbox] = &options.inboxes[..] else {
             return false;
         };
-        options.prefetch <= PREFETCH_MAX && !self.apart.lock().contains(inbox)
+        options.prefetch <= PREFETCH_MAX && !self.refused_inboxes.lock().contains(inbox)
     }
 
     /// Gives this inbox a channel of its own from now on.
     pub(super) fn keep_apart(&self, inbox: &str) {
-        self.apart.lock().insert(inbox.to_owned());
+        self.refused_inboxes.lock().insert(inbox.to_owned());
     }
 
     /// Returns a slot on a channel with this prefetch limit. Awaits `new_channel` only if none has a free one.
@@ -73,9 +73,10 @@ impl SharedChannels {
         prefetch: u16,
         new_channel: impl Future<Output = lapin::Result<Channel>>,
     ) -> lapin::Result<ChannelSlot> {
-        let mut all = self.all.lock().await;
-        all.retain(|shared| shared.channel.status().connected());
-        let free = all.iter().find(|shared| {
+        let mut channels = self.channels.lock().await;
+        channels.retain(|shared| shared.channel.status().connected());
+        let free = channels.iter().find(|shared| {
+            // The count includes the channel's own reference, hence `<=`.
             shared.prefetch == prefetch && Arc::strong_count(&shared.users) <= CONSUMERS_MAX
         });
         if let Some(shared) = free {
@@ -91,7 +92,7 @@ impl SharedChannels {
             users: Arc::default(),
         };
         let slot = shared.slot();
-        all.push(shared);
+        channels.push(shared);
         Ok(slot)
     }
 }
@@ -108,22 +109,27 @@ impl SharedChannel {
 impl ChannelSlot {
     /// Cancels the named consumer and requeues the deliveries in `waiting`, a stream that ends with the consumer.
     /// Anything sent on the channel afterwards is ordered after the cancellation.
-    pub(super) fn leave(self, consumer: String, waiting: impl Stream<Item = u64> + Send + 'static) {
+    pub(super) fn leave(
+        self,
+        consumer_tag: String,
+        waiting: impl Stream<Item = u64> + Send + 'static,
+    ) {
+        // Without a runtime, the task below can't be spawned.
         let Ok(runtime) = Handle::try_current() else {
             return;
         };
         let channel = self.channel.clone();
-        let mut ending = Box::pin(async move {
+        let mut cancellation = Box::pin(async move {
             let options = BasicCancelOptions::default();
-            channel.basic_cancel(short(&consumer), options).await
+            channel.basic_cancel(short(&consumer_tag), options).await
         });
         // The first poll puts the frame into the client's queue.
-        let ended = (&mut ending).now_or_never();
+        let immediate_result = (&mut cancellation).now_or_never();
 
         let requeuing = async move {
-            match ended {
-                Some(ended) => ended?,
-                None => ending.await?,
+            match immediate_result {
+                Some(result) => result?,
+                None => cancellation.await?,
             }
             let mut waiting = pin!(waiting);
             while let Some(tag) = waiting.next().await {

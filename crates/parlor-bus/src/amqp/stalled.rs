@@ -11,8 +11,8 @@ pub(super) struct StalledConsumers(Mutex<BTreeMap<u64, PortError>>);
 impl StalledConsumers {
     /// Records why a subscription is stalled, and logs it once.
     pub(super) fn note(&self, subscription: u64, why: PortError) {
-        let before = self.0.lock().insert(subscription, why.clone());
-        if before.is_none() {
+        let is_new = self.0.lock().insert(subscription, why.clone()).is_none();
+        if is_new {
             tracing::warn!(bus = "amqp", error = %why, "not receiving messages; trying again");
         }
     }

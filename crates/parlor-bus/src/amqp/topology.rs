@@ -19,7 +19,7 @@ use std::sync::Arc;
 
 /// The broker deletes a conversation's inbox after this many milliseconds without a consumer, since its owner must
 /// be gone. This is longer than any outage after which the conversation would be resumed.
-const FORGOTTEN_MS: u32 = 600_000;
+const ABANDONED_INBOX_EXPIRY_MS: u32 = 600_000;
 /// Maximum number of declarations in flight.
 const DECLARING_MAX: usize = 128;
 
@@ -48,30 +48,32 @@ impl Topologies {
 
     /// The dead-letter queue of a world, even one that was not declared through this bus.
     pub(super) fn dead_letters_of(&self, world: &Slug) -> ShortString {
-        self.all.iter().find(|t| t.world == *world).map_or_else(
-            || short(&format!("{world}-dead-letters")),
-            |t| short(&t.dead_letters),
-        )
+        match self.all.iter().find(|topology| topology.world == *world) {
+            Some(topology) => short(&topology.dead_letters),
+            None => short(&format!("{world}-dead-letters")),
+        }
     }
 
+    /// Adds a topology. If one with the same setup is known, only the new bindings are added to that one.
     pub(super) fn remember(&mut self, topology: &Topology) {
         let known = self
             .all
             .iter_mut()
             .find(|known| has_same_setup(known, topology));
         if let Some(known) = known {
-            let had: HashSet<_> = known
+            let known_bindings: HashSet<_> = known
                 .inboxes
                 .iter()
                 .map(|binding| (&binding.inbox, &binding.key))
                 .collect();
-            let mut new = topology.inboxes.clone();
-            new.retain(|binding| !had.contains(&(&binding.inbox, &binding.key)));
-            known.inboxes.extend(new);
+            let mut new_bindings = topology.inboxes.clone();
+            new_bindings
+                .retain(|binding| !known_bindings.contains(&(&binding.inbox, &binding.key)));
+            known.inboxes.extend(new_bindings);
         } else {
             self.all.push(topology.clone());
         }
-        self.routes = routes(&self.all);
+        self.routes = build_routes(&self.all);
     }
 
     pub(super) fn remember_transient(&mut self, topology: &Topology) {
@@ -104,10 +106,16 @@ impl Topologies {
             self.transient.remove(inbox);
         }
         let gone: HashSet<&String> = inboxes.iter().collect();
-        for topology in self.all.iter_mut().filter(|t| t.world == *world) {
-            topology.inboxes.retain(|b| !gone.contains(&b.inbox));
+        for topology in self
+            .all
+            .iter_mut()
+            .filter(|topology| topology.world == *world)
+        {
+            topology
+                .inboxes
+                .retain(|binding| !gone.contains(&binding.inbox));
         }
-        self.routes = routes(&self.all);
+        self.routes = build_routes(&self.all);
     }
 }
 
@@ -122,18 +130,20 @@ fn has_same_setup(known: &Topology, other: &Topology) -> bool {
 
 /// Routes a message through the world's exchange if its key matches only that inbox. Otherwise (fan-out, patterns, a
 /// key shared by several inboxes) uses the default exchange and the queue's name.
-fn routes(all: &[Topology]) -> HashMap<String, Arc<QueueRoute>> {
-    let mut users: HashMap<(&str, &str), HashSet<&str>> = HashMap::new();
-    let mut shared_exchanges: HashSet<&str> = HashSet::from([""]);
+fn build_routes(all: &[Topology]) -> HashMap<String, Arc<QueueRoute>> {
+    let mut inboxes_by_key: HashMap<(&str, &str), HashSet<&str>> = HashMap::new();
+    // On these exchanges a key may match several inboxes. The empty name stands for the default exchange.
+    let mut ambiguous_exchanges: HashSet<&str> = HashSet::from([""]);
     for topology in all {
         for Binding { inbox, key } in &topology.inboxes {
-            users
+            inboxes_by_key
                 .entry((&topology.exchange, key))
                 .or_default()
                 .insert(inbox);
-            let pattern = topology.exchange_kind == ExchangeKind::Topic && key.contains(['*', '#']);
-            if pattern || topology.exchange_kind == ExchangeKind::Fanout {
-                shared_exchanges.insert(&topology.exchange);
+            let is_pattern =
+                topology.exchange_kind == ExchangeKind::Topic && key.contains(['*', '#']);
+            if is_pattern || topology.exchange_kind == ExchangeKind::Fanout {
+                ambiguous_exchanges.insert(&topology.exchange);
             }
         }
     }
@@ -142,11 +152,15 @@ fn routes(all: &[Topology]) -> HashMap<String, Arc<QueueRoute>> {
     for topology in all {
         let exchange = topology.exchange.as_str();
         for Binding { inbox, key } in &topology.inboxes {
-            let alone = !shared_exchanges.contains(exchange)
-                && users
+            let is_key_unique = !ambiguous_exchanges.contains(exchange)
+                && inboxes_by_key
                     .get(&(exchange, key.as_str()))
-                    .is_some_and(|who| who.len() == 1);
-            let (exchange, key) = if alone { (exchange, key) } else { ("", inbox) };
+                    .is_some_and(|inboxes| inboxes.len() == 1);
+            let (exchange, key) = if is_key_unique {
+                (exchange, key)
+            } else {
+                ("", inbox)
+            };
             let dead_letters = short(&topology.dead_letters);
             let route = QueueRoute {
                 exchange: short(exchange),
@@ -183,17 +197,18 @@ async fn create_missing(connection: &AmqpConnection, topology: &Topology) -> lap
     }
     let channel = declare_dead_letters(connection, channel, topology).await?;
 
-    let others = Mutex::new(None);
+    // An error that is not a refusal is returned only if no refusal explains it.
+    let other_error = Mutex::new(None);
     stream::iter(topology.inboxes.iter().map(Ok))
         .try_for_each_concurrent(DECLARING_MAX, |binding| {
             let declaring = declare_inbox(&channel, topology, binding);
-            let others = &others;
+            let other_error = &other_error;
             async move {
                 match declaring.await {
                     // The broker closes the channel when it refuses one declaration. That fails the others too,
                     // sometimes before the refusal itself arrives.
                     Err(error) if fault::code(&error).is_none() => {
-                        *others.lock() = Some(error);
+                        *other_error.lock() = Some(error);
                         Ok(())
                     }
                     done => done,
@@ -201,7 +216,10 @@ async fn create_missing(connection: &AmqpConnection, topology: &Topology) -> lap
             }
         })
         .await?;
-    others.into_inner().map_or(Ok(()), Err)
+    match other_error.into_inner() {
+        Some(error) => Err(error),
+        None => Ok(()),
+    }
 }
 
 /// Declares the dead-letter queue. An existing queue is accepted as it is, since it may have been created with its
@@ -218,9 +236,9 @@ async fn declare_dead_letters(
         .await;
     match declared {
         Err(error) if fault::code(&error) == Some(fault::PRECONDITION_FAILED) => {
-            let another = connection.channel().await?;
-            inspect(&another, name).await?;
-            Ok(another)
+            let new_channel = connection.channel().await?;
+            inspect(&new_channel, name).await?;
+            Ok(new_channel)
         }
         declared => declared.map(|_| channel),
     }
@@ -271,7 +289,10 @@ async fn declare_inbox(
     let dead_letters = long(topology.dead_letters.clone());
     arguments.insert(short("x-dead-letter-routing-key"), dead_letters);
     if topology.passing {
-        arguments.insert(short("x-expires"), AMQPValue::LongUInt(FORGOTTEN_MS));
+        arguments.insert(
+            short("x-expires"),
+            AMQPValue::LongUInt(ABANDONED_INBOX_EXPIRY_MS),
+        );
     }
 
     let queue = short(&binding.inbox);
@@ -295,7 +316,7 @@ fn check_names(topology: &Topology) -> PortResult<()> {
     let too_long = topology
         .inboxes
         .iter()
-        .flat_map(|b| [&b.inbox, &b.key])
+        .flat_map(|binding| [&binding.inbox, &binding.key])
         .chain([&topology.exchange, &topology.dead_letters])
         .find(|name| name.len() > MAX_SHORT_STRING_LENGTH);
     let Some(name) = too_long else {

@@ -21,11 +21,15 @@ pub(super) async fn ask(uri: &AMQPUri) -> Option<String> {
     if uri.scheme != AMQPScheme::AMQP {
         return None;
     }
-    let greeting = greeting((uri.authority.host.as_str(), uri.authority.port));
-    version_in(&timeout(ANSWER_MAX, greeting).await.ok()?.ok()?)
+    let address = (uri.authority.host.as_str(), uri.authority.port);
+    let greeting = timeout(ANSWER_MAX, read_greeting(address))
+        .await
+        .ok()?
+        .ok()?;
+    version_in(&greeting)
 }
 
-async fn greeting(address: (&str, u16)) -> io::Result<Vec<u8>> {
+async fn read_greeting(address: (&str, u16)) -> io::Result<Vec<u8>> {
     let mut stream = TcpStream::connect(address).await?;
     stream.write_all(HELLO).await?;
     let mut head = [0; HEAD_BYTES];
@@ -38,10 +42,10 @@ async fn greeting(address: (&str, u16)) -> io::Result<Vec<u8>> {
 }
 
 fn version_in(greeting: &[u8]) -> Option<String> {
-    let at = greeting
+    let key_start = greeting
         .windows(VERSION.len())
         .position(|part| part == VERSION)?;
-    let (length, text) = greeting[at + VERSION.len()..].split_first_chunk()?;
+    let (length, text) = greeting[key_start + VERSION.len()..].split_first_chunk()?;
     let length = usize::try_from(u32::from_be_bytes(*length)).ok()?;
     String::from_utf8(text.get(..length)?.to_vec()).ok()
 }

@@ -69,22 +69,27 @@ pub(super) fn encode(envelope: &Envelope) -> AmqpMessage {
     }
 }
 
+/// Decodes an envelope, or returns the message as a foreign one if it is not an envelope.
 pub(super) fn decode(message: &AmqpMessage) -> Result<Arc<Envelope>, ForeignMessage> {
-    let mut found: [Option<&str>; ATTRIBUTES.len()] = Default::default();
+    // The value of each of `ATTRIBUTES`, in the same order.
+    let mut values: [Option<&str>; ATTRIBUTES.len()] = Default::default();
     for (name, value) in message.properties.headers().iter().flatten() {
-        let known = attribute(name.as_str())
-            .and_then(|name| ATTRIBUTES.iter().position(|a| a.eq_ignore_ascii_case(name)));
-        if let Some(at) = known {
-            found[at] = as_text(value);
+        let index = attribute(name.as_str()).and_then(|name| {
+            ATTRIBUTES
+                .iter()
+                .position(|known| known.eq_ignore_ascii_case(name))
+        });
+        if let Some(index) = index {
+            values[index] = as_text(value);
         }
     }
     Envelope::decode(
-        |name| found[ATTRIBUTES.iter().position(|a| *a == name)?],
+        |name| values[ATTRIBUTES.iter().position(|known| *known == name)?],
         &message.body,
     )
     .map(Arc::new)
     .map_err(|error| ForeignMessage {
-        headers: with_reply(&message.properties),
+        headers: headers_with_reply_address(&message.properties),
         body: message.body.clone(),
         reason: error.to_string(),
     })
@@ -100,13 +105,13 @@ pub(super) fn header_texts(properties: &BasicProperties) -> Vec<(String, String)
 }
 
 /// The headers, plus `reply-to` and `correlation-id`.
-fn with_reply(properties: &BasicProperties) -> Vec<(String, String)> {
+fn headers_with_reply_address(properties: &BasicProperties) -> Vec<(String, String)> {
     let mut headers = header_texts(properties);
-    let asked = [
+    let reply_properties = [
         ("reply-to", properties.reply_to()),
         ("correlation-id", properties.correlation_id()),
     ];
-    for (name, value) in asked {
+    for (name, value) in reply_properties {
         if let Some(value) = value {
             headers.push((name.to_owned(), value.to_string()));
         }
@@ -159,6 +164,7 @@ pub(super) fn short(text: &str) -> ShortString {
     ShortString::try_new(&text[..end]).unwrap_or_default()
 }
 
+/// Converts a text to an AMQP long string.
 pub(super) fn long(text: impl Into<String>) -> AMQPValue {
     AMQPValue::LongString(LongString::from(text.into()))
 }

@@ -77,7 +77,7 @@ impl Bus for EmbeddedBus {
         let mut queues = self.core.queues.lock();
         batch
             .iter()
-            .map(|out| queues.push(&out.inbox, Arc::clone(&out.envelope)))
+            .map(|outgoing| queues.push(&outgoing.inbox, Arc::clone(&outgoing.envelope)))
             .collect()
     }
 
@@ -115,13 +115,19 @@ impl Bus for EmbeddedBus {
     async fn replay_dead_letters(&self, world: &Slug, ids: &[String]) -> PortResult<u64> {
         let store = &self.core.store;
         let now = self.core.clock.now();
-        store.take_dead_letters(world, ids, true, now).await
+        let should_replay = true;
+        store
+            .take_dead_letters(world, ids, should_replay, now)
+            .await
     }
 
     async fn drop_dead_letters(&self, world: &Slug, ids: &[String]) -> PortResult<u64> {
         let store = &self.core.store;
         let now = self.core.clock.now();
-        store.take_dead_letters(world, ids, false, now).await
+        let should_replay = false;
+        store
+            .take_dead_letters(world, ids, should_replay, now)
+            .await
     }
 
     async fn close(&self) {
@@ -171,11 +177,12 @@ impl Settler for EmbeddedState {
             let mut queues = self.queues.lock();
             for (delivery, verdict) in verdicts {
                 match verdict {
-                    Verdict::Ack => queues.settle(delivery.token, false),
-                    Verdict::Release => queues.settle(delivery.token, true),
+                    Verdict::Ack => queues.acknowledge(delivery.token),
+                    Verdict::Release => queues.release(delivery.token),
                     Verdict::DeadLetter(reason) => {
-                        let world = queues.world_of(delivery.token);
-                        dead.extend(world.map(|world| (world, delivery, reason)));
+                        if let Some(world) = queues.world_of(delivery.token) {
+                            dead.push((world, delivery, reason));
+                        }
                     }
                 }
             }
@@ -184,16 +191,25 @@ impl Settler for EmbeddedState {
         let mut outcome = Ok(());
         for (world, delivery, reason) in dead {
             let token = delivery.token;
-            let kept = self.keep(world, delivery, reason).await;
-            self.queues.lock().settle(token, kept.is_err());
-            outcome = outcome.and(kept);
+            let stored = self.store_dead_letter(world, delivery, reason).await;
+            // A letter that could not be stored is delivered again.
+            match stored {
+                Ok(()) => self.queues.lock().acknowledge(token),
+                Err(_) => self.queues.lock().release(token),
+            }
+            outcome = outcome.and(stored);
         }
         outcome
     }
 }
 
 impl EmbeddedState {
-    async fn keep(&self, world: Slug, delivery: Delivery, reason: String) -> PortResult<()> {
+    async fn store_dead_letter(
+        &self,
+        world: Slug,
+        delivery: Delivery,
+        reason: String,
+    ) -> PortResult<()> {
         let Ok(envelope) = &delivery.content else {
             // Only envelopes can be published here.
             return Ok(());

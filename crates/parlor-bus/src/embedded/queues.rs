@@ -50,7 +50,7 @@ struct Consumer {
     prefetch: usize,
     /// Inboxes that may have messages, each listed at most once.
     ready: VecDeque<usize>,
-    /// Unsettled deliveries, by tag.
+    /// Unsettled deliveries by tag, each with the slot of its inbox.
     unsettled: HashMap<u64, (usize, QueuedEnvelope)>,
     wake: Arc<Notify>,
 }
@@ -58,11 +58,13 @@ struct Consumer {
 /// All inboxes and consumers.
 #[derive(Debug, Default)]
 pub(super) struct Queues {
-    names: HashMap<Arc<str>, usize>,
+    /// The slot in `inboxes` of each inbox, by name.
+    slots_by_name: HashMap<Arc<str>, usize>,
     inboxes: Vec<InboxQueue>,
     /// Unused slots in `inboxes`.
     free: Vec<usize>,
     consumers: HashMap<u64, Consumer>,
+    /// The number of envelopes queued in all inboxes.
     waiting: usize,
     /// Next `seq`, tag or consumer number.
     counter: u64,
@@ -83,7 +85,7 @@ impl Queues {
     }
 
     fn index_of(&self, inbox: &str) -> PortResult<usize> {
-        self.names
+        self.slots_by_name
             .get(inbox)
             .copied()
             .ok_or_else(|| undeclared(inbox))
@@ -92,12 +94,13 @@ impl Queues {
     /// Creates the missing inboxes. If one belongs to another world, creates nothing.
     pub(super) fn declare(&mut self, topology: &Topology) -> PortResult<()> {
         let ours = &topology.world;
-        let mut existing = topology
+        let foreign_slot = topology
             .inboxes
             .iter()
-            .filter_map(|binding| self.names.get(binding.inbox.as_str()));
-        if let Some(at) = existing.find(|at| self.inboxes[**at].world != *ours) {
-            let InboxQueue { name, world, .. } = &self.inboxes[*at];
+            .filter_map(|binding| self.slots_by_name.get(binding.inbox.as_str()))
+            .find(|slot| self.inboxes[**slot].world != *ours);
+        if let Some(slot) = foreign_slot {
+            let InboxQueue { name, world, .. } = &self.inboxes[*slot];
             let context = format!("can't declare inbox '{name}' of world '{ours}'");
             let remedy = "give one of them another queue template";
             let why = format!("world '{world}' has an inbox of that name: {remedy}");
@@ -105,7 +108,7 @@ impl Queues {
         }
 
         for binding in &topology.inboxes {
-            if self.names.contains_key(binding.inbox.as_str()) {
+            if self.slots_by_name.contains_key(binding.inbox.as_str()) {
                 continue;
             }
             let name: Arc<str> = binding.inbox.as_str().into();
@@ -117,17 +120,17 @@ impl Queues {
                 unsettled: 0,
                 removed: false,
             };
-            let at = match self.free.pop() {
-                Some(at) => {
-                    self.inboxes[at] = inbox;
-                    at
+            let slot = match self.free.pop() {
+                Some(slot) => {
+                    self.inboxes[slot] = inbox;
+                    slot
                 }
                 None => {
                     self.inboxes.push(inbox);
                     self.inboxes.len() - 1
                 }
             };
-            self.names.insert(name, at);
+            self.slots_by_name.insert(name, slot);
         }
         Ok(())
     }
@@ -136,42 +139,45 @@ impl Queues {
     pub(super) fn remove(&mut self, world: &Slug, names: &[String]) -> Vec<EventId> {
         let mut dropped = Vec::new();
         let mut removed = Vec::new();
-        let mut left: HashMap<u64, HashSet<usize>> = HashMap::new();
+        let mut lost_slots_by_consumer: HashMap<u64, HashSet<usize>> = HashMap::new();
         for name in names {
-            let Some(at) = self.names.get(name.as_str()).copied() else {
+            let Some(slot) = self.slots_by_name.get(name.as_str()).copied() else {
                 continue;
             };
-            if self.inboxes[at].world != *world {
+            if self.inboxes[slot].world != *world {
                 continue;
             }
-            self.names.remove(name.as_str());
-            let inbox = &mut self.inboxes[at];
+            self.slots_by_name.remove(name.as_str());
+            let inbox = &mut self.inboxes[slot];
             inbox.removed = true;
-            removed.push(at);
+            removed.push(slot);
             let waiting = std::mem::take(&mut inbox.waiting);
             self.waiting -= waiting.len();
             dropped.extend(waiting.into_iter().map(|waiting| waiting.envelope.id));
             for attached in std::mem::take(&mut inbox.consumers) {
-                left.entry(attached.consumer).or_default().insert(at);
+                lost_slots_by_consumer
+                    .entry(attached.consumer)
+                    .or_default()
+                    .insert(slot);
             }
         }
 
-        for (consumer, left) in &left {
-            if let Some(consumer) = self.consumers.get_mut(consumer) {
-                consumer.inboxes.retain(|inbox| !left.contains(inbox));
-                consumer.ready.retain(|inbox| !left.contains(inbox));
+        for (consumer_id, lost_slots) in &lost_slots_by_consumer {
+            if let Some(consumer) = self.consumers.get_mut(consumer_id) {
+                consumer.inboxes.retain(|inbox| !lost_slots.contains(inbox));
+                consumer.ready.retain(|inbox| !lost_slots.contains(inbox));
             }
         }
-        for at in removed {
-            self.vacate(at);
+        for slot in removed {
+            self.vacate(slot);
         }
         dropped
     }
 
     /// Frees a removed inbox's slot once it has no unsettled deliveries.
-    fn vacate(&mut self, at: usize) {
-        if self.inboxes[at].removed && self.inboxes[at].unsettled == 0 {
-            self.free.push(at);
+    fn vacate(&mut self, slot: usize) {
+        if self.inboxes[slot].removed && self.inboxes[slot].unsettled == 0 {
+            self.free.push(slot);
         }
     }
 
@@ -257,22 +263,23 @@ impl Queues {
                 .retain(|attached| attached.consumer != id);
         }
 
-        let mut back: Vec<_> = consumer.unsettled.into_values().collect();
-        back.sort_unstable_by_key(|(_, waiting)| std::cmp::Reverse(waiting.seq));
-        for (inbox, waiting) in back {
+        let mut unsettled: Vec<_> = consumer.unsettled.into_values().collect();
+        unsettled.sort_unstable_by_key(|(_, waiting)| std::cmp::Reverse(waiting.seq));
+        for (inbox, waiting) in unsettled {
             self.inboxes[inbox].unsettled -= 1;
             self.put_back(inbox, waiting);
         }
     }
 
+    /// Requeues an envelope at its position in publish order, unless its inbox was removed.
     fn put_back(&mut self, inbox: usize, mut waiting: QueuedEnvelope) {
         if self.inboxes[inbox].removed {
             return self.vacate(inbox);
         }
         let queue = &mut self.inboxes[inbox].waiting;
-        let at = queue.partition_point(|other| other.seq < waiting.seq);
+        let position = queue.partition_point(|other| other.seq < waiting.seq);
         waiting.redelivered = true;
-        queue.insert(at, waiting);
+        queue.insert(position, waiting);
         self.waiting += 1;
         self.announce(inbox);
     }
@@ -288,25 +295,26 @@ impl Queues {
             .saturating_sub(consumer.unsettled.len())
             .min(max);
 
-        let mut out = Vec::with_capacity(free_slots.min(consumer.ready.len()));
-        while out.len() < free_slots {
-            let Some(at) = consumer.ready.pop_front() else {
+        let mut deliveries = Vec::with_capacity(free_slots.min(consumer.ready.len()));
+        while deliveries.len() < free_slots {
+            let Some(slot) = consumer.ready.pop_front() else {
                 break;
             };
-            let inbox = &mut self.inboxes[at];
+            let inbox = &mut self.inboxes[slot];
             let next = inbox.waiting.pop_front();
-            let more = !inbox.waiting.is_empty();
-            if more {
-                consumer.ready.push_back(at);
+            let has_more = !inbox.waiting.is_empty();
+            if has_more {
+                consumer.ready.push_back(slot);
             } else {
                 inbox.went_empty(id);
             }
 
+            // Another consumer of the inbox may have emptied it.
             let Some(next) = next else { continue };
             inbox.unsettled += 1;
             self.waiting -= 1;
             self.counter += 1;
-            out.push(Delivery {
+            deliveries.push(Delivery {
                 token: DeliveryToken {
                     epoch: id,
                     tag: self.counter,
@@ -316,9 +324,9 @@ impl Queues {
                 content: Ok(Arc::clone(&next.envelope)),
                 redelivered: next.redelivered,
             });
-            consumer.unsettled.insert(self.counter, (at, next));
+            consumer.unsettled.insert(self.counter, (slot, next));
         }
-        out
+        deliveries
     }
 
     /// The world of an unsettled delivery's inbox.
@@ -328,29 +336,38 @@ impl Queues {
         Some(self.inboxes[*inbox].world.clone())
     }
 
-    /// Settles a delivery, requeuing it if `again` is set. Unknown tokens are ignored.
-    pub(super) fn settle(&mut self, token: DeliveryToken, again: bool) {
-        let Some(consumer) = self.consumers.get_mut(&token.epoch) else {
-            return;
-        };
-        let full = consumer.unsettled.len() >= consumer.prefetch;
-        let Some((inbox, waiting)) = consumer.unsettled.remove(&token.tag) else {
-            return;
-        };
-        if full && !consumer.ready.is_empty() {
-            consumer.wake.notify_one();
-        }
-
-        self.inboxes[inbox].unsettled -= 1;
-        if again {
-            self.put_back(inbox, waiting);
-        } else {
+    /// Settles a delivery for good. Unknown tokens are ignored.
+    pub(super) fn acknowledge(&mut self, token: DeliveryToken) {
+        if let Some((inbox, _)) = self.take_unsettled(token) {
             self.vacate(inbox);
         }
     }
 
+    /// Requeues a delivery. Unknown tokens are ignored.
+    pub(super) fn release(&mut self, token: DeliveryToken) {
+        if let Some((inbox, envelope)) = self.take_unsettled(token) {
+            self.put_back(inbox, envelope);
+        }
+    }
+
+    /// Removes a delivery from the unsettled ones, and returns the slot of its inbox and its envelope.
+    fn take_unsettled(&mut self, token: DeliveryToken) -> Option<(usize, QueuedEnvelope)> {
+        let consumer = self.consumers.get_mut(&token.epoch)?;
+        let was_at_prefetch_limit = consumer.unsettled.len() >= consumer.prefetch;
+        let (inbox, envelope) = consumer.unsettled.remove(&token.tag)?;
+        if was_at_prefetch_limit && !consumer.ready.is_empty() {
+            consumer.wake.notify_one();
+        }
+
+        self.inboxes[inbox].unsettled -= 1;
+        Some((inbox, envelope))
+    }
+
     pub(super) fn status(&self, name: &str) -> InboxStatus {
-        let inbox = self.names.get(name).map(|at| &self.inboxes[*at]);
+        let inbox = self
+            .slots_by_name
+            .get(name)
+            .map(|slot| &self.inboxes[*slot]);
         InboxStatus {
             name: name.to_owned(),
             exists: inbox.is_some(),
@@ -369,8 +386,13 @@ impl Queues {
 }
 
 impl InboxQueue {
+    /// Notes that the inbox has left this consumer's ready list, and frees a large buffer.
     fn went_empty(&mut self, consumer: u64) {
-        if let Some(attached) = self.consumers.iter_mut().find(|a| a.consumer == consumer) {
+        if let Some(attached) = self
+            .consumers
+            .iter_mut()
+            .find(|attached| attached.consumer == consumer)
+        {
             attached.listed = false;
         }
         if self.waiting.capacity() > IDLE_CAPACITY_MAX {

@@ -44,7 +44,7 @@ impl BrokerLink {
         self.is_on(FaultKind::Cut) || self.is_on(FaultKind::BrokerAway)
     }
 
-    async fn until(&self, is_over: impl Fn() -> bool) {
+    async fn wait_until(&self, is_over: impl Fn() -> bool) {
         while !is_over() {
             tokio::time::sleep(POLL_EVERY).await;
         }
@@ -52,7 +52,7 @@ impl BrokerLink {
 
     /// Runs before each call: waits while the network is cut, and fails while the broker is unavailable.
     async fn reach(&self) -> PortResult<()> {
-        self.until(|| !self.is_on(FaultKind::Cut)).await;
+        self.wait_until(|| !self.is_on(FaultKind::Cut)).await;
         if self.is_on(FaultKind::BrokerAway) {
             return Err(PortError::retryable(
                 "the broker is away",
@@ -77,7 +77,7 @@ impl FaultyBus {
         let inner = self.inner.clone();
         let link = self.link.clone();
         tokio::spawn(async move {
-            link.until(|| !link.is_down()).await;
+            link.wait_until(|| !link.is_down()).await;
             inner.publish(&batch).await
         });
     }
@@ -86,15 +86,16 @@ impl FaultyBus {
 #[async_trait]
 impl Bus for FaultyBus {
     async fn publish(&self, batch: &[OutgoingEnvelope]) -> Vec<PortResult<()>> {
-        if let Err(away) = self.link.reach().await {
+        if let Err(error) = self.link.reach().await {
             if self.inner.capabilities().durable {
-                return vec![Err(away); batch.len()];
+                return vec![Err(error); batch.len()];
             }
             self.publish_later(batch.to_vec());
             return vec![Ok(()); batch.len()];
         }
 
         let results = self.inner.publish(batch).await;
+        // The fault `Double` sends some envelopes a second time. The results of the duplicates are ignored.
         let doubled: Vec<_> = batch
             .iter()
             .filter(|_| self.link.switches.hits(FaultKind::Double).is_some())

@@ -12,7 +12,7 @@ use tokio::time::{Instant, sleep, timeout};
 struct HeldDelivery {
     delivery: Delivery,
     /// The fault that delays it, and until when.
-    hit: Option<(FaultKind, Instant)>,
+    delay: Option<(FaultKind, Instant)>,
 }
 
 pub(super) struct FaultySubscription {
@@ -31,6 +31,7 @@ impl FaultySubscription {
         }
     }
 
+    /// Holds a delivery, with the delay of the first fault that hits it, if any does.
     fn hold(&mut self, delivery: Delivery) {
         let kinds = [
             FaultKind::Lose,
@@ -38,26 +39,26 @@ impl FaultySubscription {
             FaultKind::Reorder,
             FaultKind::Delay,
         ];
-        let hit = kinds
+        let delay = kinds
             .into_iter()
             .find_map(|kind| self.link.switches.hits(kind))
             .map(|fault| (fault.kind, Instant::now() + fault.by.unwrap_or_default()));
-        self.held.push(HeldDelivery { delivery, hit });
+        self.held.push(HeldDelivery { delivery, delay });
     }
 
     /// Returns the deliveries whose delay is over. Lost ones are released to the broker instead.
-    fn arrived(&mut self, max: usize) -> Vec<Delivery> {
+    fn take_arrived(&mut self, max: usize) -> Vec<Delivery> {
         let now = Instant::now();
         let link = &self.link;
         let due = self.held.extract_if(.., |held| {
-            held.hit
+            held.delay
                 .is_none_or(|(kind, until)| until <= now || !link.is_on(kind))
         });
 
         let mut arrived = Vec::new();
         let mut lost = Vec::new();
-        for HeldDelivery { delivery, hit } in due.take(max) {
-            match hit {
+        for HeldDelivery { delivery, delay } in due.take(max) {
+            match delay {
                 Some((FaultKind::Lose, _)) => lost.push((delivery, Verdict::Release)),
                 _ => arrived.push(delivery),
             }
@@ -74,25 +75,28 @@ impl FaultySubscription {
 impl Subscription for FaultySubscription {
     async fn next(&mut self, max: usize) -> PortResult<Vec<Delivery>> {
         loop {
-            self.link.until(|| !self.link.is_down()).await;
-            let arrived = self.arrived(max);
+            self.link.wait_until(|| !self.link.is_down()).await;
+            let arrived = self.take_arrived(max);
             if !arrived.is_empty() {
                 return Ok(arrived);
             }
 
             let is_slow = self.link.is_on(FaultKind::Slow);
-            let most = if is_slow { 1 } else { max };
-            let more = if self.held.is_empty() {
-                self.inner.next(most).await?
+            let batch_max = if is_slow { 1 } else { max };
+            // While deliveries are held, the wait is short, so that they are handed out when their delay ends.
+            let received = if self.held.is_empty() {
+                self.inner.next(batch_max).await?
             } else if is_slow {
                 sleep(POLL_EVERY).await;
                 Vec::new()
             } else {
-                timeout(POLL_EVERY, self.inner.next(most))
+                timeout(POLL_EVERY, self.inner.next(batch_max))
                     .await
                     .unwrap_or(Ok(Vec::new()))?
             };
-            more.into_iter().for_each(|delivery| self.hold(delivery));
+            for delivery in received {
+                self.hold(delivery);
+            }
         }
     }
 

@@ -12,7 +12,7 @@ pub(super) type TopicPartition = (Arc<str>, i32);
 pub(super) struct UnsettledRecord {
     pub(super) record: KafkaRecord,
     /// True if handed out to the caller, false if still buffered here.
-    pub(super) out: bool,
+    pub(super) is_handed_out: bool,
 }
 
 /// A partition from its assignment to its revocation. If it is assigned again, it gets a new number.
@@ -39,7 +39,8 @@ pub(super) struct Assignments {
     next_number: u32,
     waiting: VecDeque<WaitingRecord>,
     waiting_bytes: usize,
-    out: usize,
+    /// The number of records that are handed out and unsettled.
+    handed_out_count: usize,
     prefetch: usize,
 }
 
@@ -78,9 +79,13 @@ impl Assignments {
             return;
         };
         if let Some(assigned) = self.by_number.remove(&number) {
-            self.out -= assigned.offsets.values().filter(|held| held.out).count();
-            let here = assigned.offsets.values().filter(|held| !held.out);
-            self.waiting_bytes -= here.map(|held| held.record.bytes()).sum::<usize>();
+            self.handed_out_count -= assigned
+                .offsets
+                .values()
+                .filter(|held| held.is_handed_out)
+                .count();
+            let buffered = assigned.offsets.values().filter(|held| !held.is_handed_out);
+            self.waiting_bytes -= buffered.map(|held| held.record.bytes()).sum::<usize>();
         }
         self.waiting.retain(|waiting| waiting.number != number);
     }
@@ -90,7 +95,7 @@ impl Assignments {
         self.numbers.clear();
         self.waiting.clear();
         self.waiting_bytes = 0;
-        self.out = 0;
+        self.handed_out_count = 0;
     }
 
     pub(super) fn receive(&mut self, partition: &TopicPartition, offset: i64, record: KafkaRecord) {
@@ -102,8 +107,12 @@ impl Assignments {
             return;
         };
         let bytes = record.bytes();
-        let held = UnsettledRecord { record, out: false };
-        if assigned.offsets.receive(offset, held) {
+        let held = UnsettledRecord {
+            record,
+            is_handed_out: false,
+        };
+        let is_new = assigned.offsets.receive(offset, held);
+        if is_new {
             self.waiting.push_back(WaitingRecord {
                 number,
                 offset,
@@ -113,23 +122,30 @@ impl Assignments {
         }
     }
 
+    /// The number of records that wait to be handed out, and their size in bytes.
     pub(super) fn waiting(&self) -> (usize, usize) {
         (self.waiting.len(), self.waiting_bytes)
     }
 
     /// How many records of these partitions are handed out and unsettled.
-    pub(super) fn out_of(&self, partitions: &[TopicPartition]) -> usize {
+    pub(super) fn handed_out_in(&self, partitions: &[TopicPartition]) -> usize {
         partitions
             .iter()
             .filter_map(|partition| self.numbers.get(partition))
             .filter_map(|number| self.by_number.get(number))
-            .map(|assigned| assigned.offsets.values().filter(|held| held.out).count())
+            .map(|assigned| {
+                assigned
+                    .offsets
+                    .values()
+                    .filter(|held| held.is_handed_out)
+                    .count()
+            })
             .sum()
     }
 
     /// Hands out up to `max` records, within the prefetch limit.
     pub(super) fn hand_out(&mut self, max: usize) -> Vec<Delivery> {
-        let free_slots = self.prefetch.saturating_sub(self.out).min(max);
+        let free_slots = self.prefetch.saturating_sub(self.handed_out_count).min(max);
         let mut deliveries = Vec::with_capacity(free_slots.min(self.waiting.len()));
         while deliveries.len() < free_slots {
             let Some(WaitingRecord {
@@ -147,8 +163,8 @@ impl Assignments {
                 continue;
             };
 
-            held.out = true;
-            self.out += 1;
+            held.is_handed_out = true;
+            self.handed_out_count += 1;
             self.waiting_bytes -= held.record.bytes();
             deliveries.push(Delivery {
                 token: DeliveryToken {
@@ -164,31 +180,33 @@ impl Assignments {
         deliveries
     }
 
-    fn partition_of(&mut self, token: DeliveryToken) -> Option<(&mut AssignedPartition, i64)> {
+    /// The partition and the offset of a delivery, or `None` if its assignment has ended or it is not handed out.
+    fn locate(&mut self, token: DeliveryToken) -> Option<(&mut AssignedPartition, i64)> {
         if token.epoch != self.epoch {
             return None;
         }
         let offset = i64::try_from(token.tag).ok()?;
         let assigned = self.by_number.get_mut(&token.lane)?;
-        let is_out = assigned.offsets.get(offset)?.out;
+        let is_out = assigned.offsets.get(offset)?.is_handed_out;
         is_out.then_some((assigned, offset))
     }
 
     pub(super) fn acknowledge(&mut self, token: DeliveryToken) {
-        if let Some((assigned, offset)) = self.partition_of(token) {
+        if let Some((assigned, offset)) = self.locate(token) {
             assigned.offsets.settle(offset);
-            self.out -= 1;
+            self.handed_out_count -= 1;
         }
     }
 
+    /// Puts a delivery at the front of the queue, to be handed out again.
     pub(super) fn release(&mut self, token: DeliveryToken) {
-        let Some((assigned, offset)) = self.partition_of(token) else {
+        let Some((assigned, offset)) = self.locate(token) else {
             return;
         };
         if let Some(held) = assigned.offsets.get_mut(offset) {
-            held.out = false;
+            held.is_handed_out = false;
             let bytes = held.record.bytes();
-            self.out -= 1;
+            self.handed_out_count -= 1;
             self.waiting_bytes += bytes;
             self.waiting.push_front(WaitingRecord {
                 number: token.lane,
@@ -199,15 +217,17 @@ impl Assignments {
     }
 
     pub(super) fn record(&mut self, token: DeliveryToken) -> Option<KafkaRecord> {
-        let (assigned, offset) = self.partition_of(token)?;
+        let (assigned, offset) = self.locate(token)?;
         assigned.offsets.get(offset).map(|held| held.record.clone())
     }
 
     /// Takes the pending commits, of all partitions or only the given ones.
-    pub(super) fn take_commits(&mut self, of: Option<&[TopicPartition]>) -> Vec<Commit> {
+    pub(super) fn take_commits(&mut self, only: Option<&[TopicPartition]>) -> Vec<Commit> {
         self.by_number
             .values_mut()
-            .filter(|assigned| of.is_none_or(|partitions| partitions.contains(&assigned.partition)))
+            .filter(|assigned| {
+                only.is_none_or(|partitions| partitions.contains(&assigned.partition))
+            })
             .filter_map(|assigned| {
                 let (offset, metadata) = assigned.offsets.take_commit()?;
                 let partition = assigned.partition.clone();

@@ -68,6 +68,7 @@ impl KafkaSettings {
         let mut settings = Self {
             brokers: brokers.to_owned(),
             partitions: 1,
+            // -1 leaves the replication factor to the broker.
             replication: -1,
             key: PartitionKey::Conversation,
             native: Vec::new(),
@@ -84,6 +85,7 @@ impl KafkaSettings {
         Ok(settings)
     }
 
+    /// Adds the settings for logging in with `name:password`.
     fn log_in(&mut self, user: &str) -> PortResult<()> {
         let (name, password) = user.split_once(':').unwrap_or((user, ""));
         self.native.extend([
@@ -142,6 +144,7 @@ impl KafkaSettings {
         config
     }
 
+    /// Whether the URL or the environment says where the certificates of authorities are.
     fn has_own_authorities(&self) -> bool {
         self.native
             .iter()
@@ -151,7 +154,8 @@ impl KafkaSettings {
                 .any(|name| std::env::var_os(name).is_some())
     }
 
-    fn finish(&self, mut config: ClientConfig) -> ClientConfig {
+    /// Applies the URL's own settings, which override the defaults in `config`.
+    fn with_url_settings(&self, mut config: ClientConfig) -> ClientConfig {
         for (name, value) in &self.native {
             config.set(name, value);
         }
@@ -166,11 +170,11 @@ impl KafkaSettings {
             // Records sent while a request is in flight are batched into the next one anyway.
             .set("linger.ms", "0")
             .set("message.timeout.ms", timeout.as_millis().to_string());
-        self.finish(config)
+        self.with_url_settings(config)
     }
 
     pub(super) fn admin(&self) -> ClientConfig {
-        self.finish(self.client())
+        self.with_url_settings(self.client())
     }
 
     pub(super) fn consumer(&self, group: &str) -> ClientConfig {
@@ -187,7 +191,7 @@ impl KafkaSettings {
             .set("fetch.error.backoff.ms", "50")
             .set("queued.min.messages", "2000")
             .set("queued.max.messages.kbytes", "16384");
-        self.finish(config)
+        self.with_url_settings(config)
     }
 
     /// Configuration for a client that assigns itself partitions and reads them to the end.

@@ -54,9 +54,10 @@ struct ConsumerState {
     /// Notified when records are handed out or settled.
     progress: Condvar,
     stop: CancellationToken,
-    failed: Mutex<Option<PortError>>,
+    /// The error that has ended the polling thread.
+    fatal_error: Mutex<Option<PortError>>,
     /// The final offsets, saved when the subscription ends.
-    last: Mutex<Vec<Commit>>,
+    final_commits: Mutex<Vec<Commit>>,
     group: String,
 }
 
@@ -69,15 +70,15 @@ impl KafkaSubscription {
         core.check_open()?;
         core.topics
             .lock()
-            .consumed_by(&options.inboxes, &options.group)?;
+            .record_consumer_group(&options.inboxes, &options.group)?;
         let shared = Arc::new(ConsumerState {
             core: Arc::clone(core),
             assignments: Mutex::new(Assignments::new(core.next_epoch(), options.prefetch)),
             records_ready: Notify::new(),
             progress: Condvar::new(),
             stop: core.closing.child_token(),
-            failed: Mutex::new(None),
-            last: Mutex::new(Vec::new()),
+            fatal_error: Mutex::new(None),
+            final_commits: Mutex::new(Vec::new()),
             group: options.group.clone(),
         });
 
@@ -90,24 +91,24 @@ impl KafkaSubscription {
         let context = format!("can't consume as '{}'", options.group);
         consumer
             .subscribe(&names)
-            .map_err(|error| fault::of(&context, &error))?;
+            .map_err(|error| fault::from_error(&context, &error))?;
 
-        let (ended, end) = tokio::sync::oneshot::channel::<()>();
-        let polling = Arc::clone(&shared);
+        let (end_sender, end_receiver) = tokio::sync::oneshot::channel::<()>();
+        let thread_state = Arc::clone(&shared);
         let runtime = Handle::current();
         std::thread::Builder::new()
             .name("kafka-consumer".to_owned())
             .spawn(move || {
-                let _signals_end = ended;
+                let _signals_end = end_sender;
                 // Dropped before the guard above, so it has left its group when the end is signalled.
                 let consumer = consumer;
-                poll(&polling, &consumer, &runtime);
-                finish(&polling, &consumer);
+                poll(&thread_state, &consumer, &runtime);
+                commit_final_offsets(&thread_state, &consumer);
             })
             .map_err(|error| PortError::retryable(&context, error))?;
         core.consuming.spawn(async move {
             // Nothing is ever sent: the thread signals its end by dropping the sender.
-            let _ = end.await;
+            let _ = end_receiver.await;
         });
         Ok(Self { shared })
     }
@@ -120,7 +121,7 @@ impl Subscription for KafkaSubscription {
         let shared = &self.shared;
         loop {
             shared.core.check_open()?;
-            if let Some(error) = shared.failed.lock().clone() {
+            if let Some(error) = shared.fatal_error.lock().clone() {
                 return Err(error);
             }
             let deliveries = shared.assignments.lock().hand_out(max.max(1));
@@ -143,7 +144,10 @@ impl Subscription for KafkaSubscription {
 impl Drop for KafkaSubscription {
     fn drop(&mut self) {
         let mut assignments = self.shared.assignments.lock();
-        self.shared.last.lock().extend(assignments.last_commits());
+        self.shared
+            .final_commits
+            .lock()
+            .extend(assignments.last_commits());
         assignments.revoke_all();
         drop(assignments);
         self.shared.stop.cancel();
@@ -153,16 +157,18 @@ impl Drop for KafkaSubscription {
 
 /// Polls the library until the subscription ends.
 fn poll(shared: &ConsumerState, consumer: &BaseConsumer<RebalanceListener>, runtime: &Handle) {
-    let mut committed = Instant::now();
+    let mut committed_at = Instant::now();
     let mut paused = false;
-    let mut reported: Option<Instant> = None;
+    let mut reported_at: Option<Instant> = None;
     while !shared.stop.is_cancelled() {
-        if is_full(shared, 1) {
-            if !wait_for_capacity(shared) {
-                paused |= set_paused(consumer, true);
+        if is_full(shared) {
+            let has_capacity = wait_for_capacity(shared);
+            if !has_capacity && pause_partitions(consumer) {
+                paused = true;
             }
-        } else if paused && !is_full(shared, 2) {
-            paused = !set_paused(consumer, false);
+        } else if paused && !is_half_full(shared) {
+            let has_resumed = resume_partitions(consumer);
+            paused = !has_resumed;
         }
 
         match consumer.poll(POLL) {
@@ -177,32 +183,32 @@ fn poll(shared: &ConsumerState, consumer: &BaseConsumer<RebalanceListener>, runt
                 shared.records_ready.notify_one();
             }
             Some(Err(error)) if error.rdkafka_error_code().is_some_and(fault::is_unreadable) => {
-                let is_due = reported.is_none_or(|at| at.elapsed() >= REPORT_EVERY);
+                let is_due = reported_at.is_none_or(|at| at.elapsed() >= REPORT_EVERY);
                 if is_due {
                     report_unreadable(shared, consumer, &error);
-                    reported = Some(Instant::now());
+                    reported_at = Some(Instant::now());
                 }
             }
             Some(Err(error)) => {
                 if let Err(error) = handle_error(shared, &error, runtime) {
-                    *shared.failed.lock() = Some(error);
+                    *shared.fatal_error.lock() = Some(error);
                     shared.records_ready.notify_one();
                     return;
                 }
             }
         }
 
-        if committed.elapsed() >= COMMIT_EVERY {
+        if committed_at.elapsed() >= COMMIT_EVERY {
             let commits = shared.assignments.lock().take_commits(None);
             commit(consumer, &commits, CommitMode::Async);
-            committed = Instant::now();
+            committed_at = Instant::now();
         }
     }
 }
 
 /// Commits the final offsets. The consumer leaves its group afterwards, when it is dropped.
-fn finish(shared: &ConsumerState, consumer: &BaseConsumer<RebalanceListener>) {
-    let mut commits = std::mem::take(&mut *shared.last.lock());
+fn commit_final_offsets(shared: &ConsumerState, consumer: &BaseConsumer<RebalanceListener>) {
+    let mut commits = std::mem::take(&mut *shared.final_commits.lock());
     let mut assignments = shared.assignments.lock();
     commits.extend(assignments.last_commits());
     assignments.revoke_all();
@@ -210,14 +216,21 @@ fn finish(shared: &ConsumerState, consumer: &BaseConsumer<RebalanceListener>) {
     commit(consumer, &commits, CommitMode::Sync);
 }
 
-fn is_full(shared: &ConsumerState, part: usize) -> bool {
+/// Whether the buffer of waiting records has reached one of its limits.
+fn is_full(shared: &ConsumerState) -> bool {
     let (count, bytes) = shared.assignments.lock().waiting();
-    count >= WAITING_MAX / part || bytes >= WAITING_BYTES_MAX / part
+    count >= WAITING_MAX || bytes >= WAITING_BYTES_MAX
 }
 
+fn is_half_full(shared: &ConsumerState) -> bool {
+    let (count, bytes) = shared.assignments.lock().waiting();
+    count >= WAITING_MAX / 2 || bytes >= WAITING_BYTES_MAX / 2
+}
+
+/// Waits until the buffer is no longer full, or the subscription ends. Returns false if it gives up first.
 fn wait_for_capacity(shared: &ConsumerState) -> bool {
     for _ in 0..PAUSES_MAX {
-        if shared.stop.is_cancelled() || !is_full(shared, 1) {
+        if shared.stop.is_cancelled() || !is_full(shared) {
             return true;
         }
         let mut assignments = shared.assignments.lock();
@@ -226,13 +239,18 @@ fn wait_for_capacity(shared: &ConsumerState) -> bool {
     false
 }
 
-/// Pauses or resumes all assigned partitions. Returns false on failure.
-fn set_paused(consumer: &BaseConsumer<RebalanceListener>, paused: bool) -> bool {
-    match consumer.assignment() {
-        Ok(all) if paused => consumer.pause(&all).is_ok(),
-        Ok(all) => consumer.resume(&all).is_ok(),
-        Err(_) => false,
-    }
+/// Pauses all assigned partitions. Returns false on failure.
+fn pause_partitions(consumer: &BaseConsumer<RebalanceListener>) -> bool {
+    consumer
+        .assignment()
+        .is_ok_and(|assigned| consumer.pause(&assigned).is_ok())
+}
+
+/// Resumes all assigned partitions. Returns false on failure.
+fn resume_partitions(consumer: &BaseConsumer<RebalanceListener>) -> bool {
+    consumer
+        .assignment()
+        .is_ok_and(|assigned| consumer.resume(&assigned).is_ok())
 }
 
 /// Logs an unreadable record. The library does not report its partition, so all assigned partitions are listed.
@@ -251,13 +269,14 @@ fn report_unreadable(
     );
 }
 
+/// Handles an error from a poll. Returns an error only if consuming can't continue.
 fn handle_error(shared: &ConsumerState, error: &KafkaError, runtime: &Handle) -> PortResult<()> {
     use RDKafkaErrorCode as Code;
     let group = &shared.group;
     match error.rdkafka_error_code() {
         Some(Code::UnknownTopic | Code::UnknownTopicOrPartition) => {
             tracing::warn!(bus = "kafka", group, %error, "a topic is gone: creating it again");
-            let topologies = shared.core.topics.lock().consumed(group);
+            let topologies = shared.core.topics.lock().topologies_consumed_by(group);
             for topology in topologies {
                 if let Err(error) = runtime.block_on(topics::declare(&shared.core, &topology)) {
                     tracing::warn!(bus = "kafka", group, %error, "can't create the topic");
@@ -269,7 +288,10 @@ fn handle_error(shared: &ConsumerState, error: &KafkaError, runtime: &Handle) ->
             Code::GroupAuthorizationFailed
             | Code::TopicAuthorizationFailed
             | Code::SaslAuthenticationFailed,
-        ) => Err(fault::of(&format!("can't consume as '{group}'"), error)),
+        ) => Err(fault::from_error(
+            &format!("can't consume as '{group}'"),
+            error,
+        )),
         _ => {
             tracing::debug!(bus = "kafka", group, %error, "consuming continues");
             Ok(())
@@ -304,7 +326,7 @@ pub(super) struct RebalanceListener(Arc<ConsumerState>);
 fn partitions(list: &TopicPartitionList) -> Vec<TopicPartition> {
     list.elements()
         .iter()
-        .map(|e| (Arc::from(e.topic()), e.partition()))
+        .map(|element| (Arc::from(element.topic()), element.partition()))
         .collect()
 }
 
@@ -332,23 +354,24 @@ impl ConsumerContext for RebalanceListener {
         let mut assignments = shared.assignments.lock();
         assignments.withhold(&revoked);
         for _ in 0..REVOKE_STEPS {
-            if lost || shared.stop.is_cancelled() || assignments.out_of(&revoked) == 0 {
+            if lost || shared.stop.is_cancelled() || assignments.handed_out_in(&revoked) == 0 {
                 break;
             }
             shared.progress.wait_for(&mut assignments, REVOKE_STEP);
         }
-        let given_up = assignments.out_of(&revoked);
+        let given_up = assignments.handed_out_in(&revoked);
 
         assignments.commit_again();
         let mut commits = assignments.take_commits(Some(&revoked));
         // Commit an ended subscription's final offsets now: later they would undo the next member's commits.
-        let mut last = shared.last.lock();
-        commits.extend(last.extract_if(.., |commit| revoked.contains(&commit.partition)));
-        drop(last);
+        let mut final_commits = shared.final_commits.lock();
+        commits.extend(final_commits.extract_if(.., |commit| revoked.contains(&commit.partition)));
+        drop(final_commits);
         for partition in &revoked {
             assignments.revoke(partition);
         }
         drop(assignments);
+        // Partitions that were lost may already have another owner, so their offsets are not committed.
         if !lost {
             commit(consumer, &commits, CommitMode::Sync);
         }
@@ -386,8 +409,8 @@ impl ConsumerContext for RebalanceListener {
             return;
         }
 
-        let asked = consumer.committed_offsets((*list).clone(), ANSWER_MAX);
-        if let Err(error) = &asked {
+        let committed = consumer.committed_offsets((*list).clone(), ANSWER_MAX);
+        if let Err(error) = &committed {
             tracing::warn!(bus = "kafka", %error, "some records may be delivered twice");
         }
 
@@ -396,11 +419,12 @@ impl ConsumerContext for RebalanceListener {
             return;
         }
         for partition in assigned {
-            let last = asked
+            let (topic, number) = &partition;
+            let last_commit = committed
                 .as_ref()
                 .ok()
-                .and_then(|all| all.find_partition(&partition.0, partition.1));
-            let metadata = last.as_ref().map_or("", |last| last.metadata());
+                .and_then(|commits| commits.find_partition(topic, *number));
+            let metadata = last_commit.as_ref().map_or("", |commit| commit.metadata());
             assignments.assign(partition, metadata);
         }
     }

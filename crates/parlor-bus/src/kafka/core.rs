@@ -28,7 +28,7 @@ pub(super) const SEND_MAX: Duration = Duration::from_secs(10);
 pub(super) struct KafkaState {
     pub(super) settings: KafkaSettings,
     pub(super) clock: Arc<dyn Clock>,
-    /// The current producer; see [`KafkaState::replace`].
+    /// The current producer; see [`KafkaState::replace_failed_producer`].
     producer: Mutex<FutureProducer<Watcher>>,
     pub(super) admin: AdminClient<DefaultClientContext>,
     /// Queries metadata, offsets and groups; consumes nothing.
@@ -68,7 +68,10 @@ impl ClientContext for Watcher {
     }
 }
 
-fn producer(settings: &KafkaSettings, watcher: Watcher) -> KafkaResult<FutureProducer<Watcher>> {
+fn create_producer(
+    settings: &KafkaSettings,
+    watcher: Watcher,
+) -> KafkaResult<FutureProducer<Watcher>> {
     let config = settings.producer(SEND_MAX);
     config.create_with_context(watcher)
 }
@@ -78,7 +81,7 @@ impl KafkaState {
         let settings = KafkaSettings::parse(url)?;
         let watcher = Watcher::default();
         let producer =
-            producer(&settings, watcher.clone()).map_err(|error| fault::creating(&error))?;
+            create_producer(&settings, watcher.clone()).map_err(|error| fault::creating(&error))?;
         let admin = settings
             .admin()
             .create()
@@ -110,15 +113,16 @@ impl KafkaState {
     /// Replaces a producer that has hit a fatal error. The library raises one when broker and producer disagree
     /// about what was sent last, which can happen when a broker crashes; the producer then refuses every send.
     /// Senders retry, and consumers detect the duplicates.
-    pub(super) fn replace(&self, dead: &FutureProducer<Watcher>) {
+    pub(super) fn replace_failed_producer(&self, dead: &FutureProducer<Watcher>) {
         let Some((code, reason)) = dead.client().fatal_error() else {
             return;
         };
         let mut current = self.producer.lock();
+        // Another task may have replaced it already.
         if current.client().fatal_error().is_none() {
             return;
         }
-        match producer(&self.settings, self.watcher.clone()) {
+        match create_producer(&self.settings, self.watcher.clone()) {
             Ok(next) => {
                 tracing::warn!(bus = "kafka", %code, reason, "the producer failed: using a new one");
                 *current = next;
@@ -129,6 +133,7 @@ impl KafkaState {
         }
     }
 
+    /// Returns a number that is unique among this bus's subscriptions.
     pub(super) fn next_epoch(&self) -> u64 {
         self.epochs.fetch_add(1, Ordering::Relaxed) + 1
     }
@@ -141,7 +146,7 @@ impl KafkaState {
     }
 
     /// Checks that a broker can be reached.
-    pub(super) async fn find(&self) -> PortResult<()> {
+    pub(super) async fn check_reachable(&self) -> PortResult<()> {
         let Err(error) = self.probe(CONNECT_MAX).await else {
             return Ok(());
         };
@@ -159,7 +164,7 @@ impl KafkaState {
         self.check_open()?;
         self.probe(PING_MAX)
             .await
-            .map_err(|error| fault::of("Kafka does not answer", &error))
+            .map_err(|error| fault::from_error("Kafka does not answer", &error))
     }
 
     /// Asks for a topic that exists on any cluster with a consumer, since listing all topics is expensive.

@@ -32,7 +32,7 @@ struct DeadRecord {
     record: KafkaRecord,
 }
 
-/// Publishes dead letters and returns one result for each.
+/// Publishes dead letters, each given as its delivery, record and reason. Returns one result for each.
 pub(super) async fn keep(
     core: &KafkaState,
     rejected: Vec<(Delivery, KafkaRecord, String)>,
@@ -55,6 +55,7 @@ pub(super) async fn keep(
     let mut sent = publish::send(core, outgoing).await.into_iter();
 
     let context = "can't keep a dead letter";
+    // Only the letters that have a topic were sent, so only they use up a result.
     topics
         .iter()
         .map(|topic| match topic.as_ref().and_then(|_| sent.next()) {
@@ -64,6 +65,7 @@ pub(super) async fn keep(
         .collect()
 }
 
+/// Turns a record into a dead letter, with headers that say why, where and when, and with the letter's key.
 fn marked(
     delivery: &Delivery,
     record: KafkaRecord,
@@ -71,7 +73,7 @@ fn marked(
     at: DateTime<Utc>,
 ) -> KafkaRecord {
     let id = dead_letter_id(&delivery.content);
-    let mut record = unmarked(record).0;
+    let (mut record, _) = unmarked(record);
     if record.bytes() > WHOLE_BYTES_MAX {
         let mut body = record.body.unwrap_or_default();
         body.truncate(WHOLE_BYTES_MAX);
@@ -111,14 +113,17 @@ fn unmarked(mut record: KafkaRecord) -> (KafkaRecord, Option<String>) {
     (record, inbox)
 }
 
-/// All letters of a world, oldest first.
+/// The name of a world's dead-letter topic, and all its letters, oldest first.
 async fn load(core: &KafkaState, world: &Slug) -> PortResult<(String, Vec<DeadRecord>)> {
     core.check_open()?;
     let topic = core.topics.lock().dead_letters_of(world);
     let context = format!("can't read the dead letters '{topic}'");
     let name = topic.clone();
-    let found = core.with_reader(move |reader| read(reader, &name)).await;
-    Ok((topic, found.map_err(|error| fault::of(&context, &error))?))
+    let letters = core.with_reader(move |reader| read(reader, &name)).await;
+    Ok((
+        topic,
+        letters.map_err(|error| fault::from_error(&context, &error))?,
+    ))
 }
 
 fn read(reader: &BaseConsumer, topic: &str) -> KafkaResult<Vec<DeadRecord>> {
@@ -132,10 +137,11 @@ fn read(reader: &BaseConsumer, topic: &str) -> KafkaResult<Vec<DeadRecord>> {
             .key
             .clone()
             .unwrap_or_else(|| offset.to_be_bytes().into());
-        if let Some(before) = by_key.remove(&key)
-            && let Some(gone) = letters.remove(&before)
+        // A later record with the same key replaces the letter, or removes it if it is a tombstone.
+        if let Some(earlier_offset) = by_key.remove(&key)
+            && let Some(earlier_letter) = letters.remove(&earlier_offset)
         {
-            bytes -= gone.record.bytes();
+            bytes -= earlier_letter.record.bytes();
         }
         if record.body.is_some() && bytes < LOADED_BYTES_MAX {
             bytes += record.bytes();
@@ -153,22 +159,22 @@ pub(super) async fn list(
     world: &Slug,
     limit: usize,
 ) -> PortResult<Vec<DeadLetter>> {
-    let (_, found) = load(core, world).await?;
+    let (_, letters) = load(core, world).await?;
     let now = core.clock.now();
-    Ok(found
+    Ok(letters
         .into_iter()
         .take(limit)
-        .map(|found| letter(world, found, now))
+        .map(|stored| to_dead_letter(world, stored, now))
         .collect())
 }
 
-fn letter(world: &Slug, found: DeadRecord, now: DateTime<Utc>) -> DeadLetter {
-    let record = found.record;
+fn to_dead_letter(world: &Slug, stored: DeadRecord, now: DateTime<Utc>) -> DeadLetter {
+    let record = stored.record;
     let at = record.text(AT).and_then(parse_time).unwrap_or(now);
     let reason = record.text(REASON).unwrap_or(NO_REASON).to_owned();
     let (record, inbox) = unmarked(record);
     DeadLetter {
-        id: found.id,
+        id: stored.id,
         world: world.clone(),
         inbox: inbox.unwrap_or_default(),
         reason,
@@ -188,25 +194,25 @@ pub(super) async fn take_out(
 ) -> PortResult<u64> {
     let _one_at_a_time = core.reading_dead_letters.lock().await;
     let wanted: HashSet<&str> = ids.iter().map(String::as_str).collect();
-    let (topic, found) = load(core, world).await?;
+    let (topic, letters) = load(core, world).await?;
 
     let mut count = 0;
-    for found in found {
-        if !wanted.is_empty() && !wanted.contains(found.id.as_str()) {
+    for letter in letters {
+        if !wanted.is_empty() && !wanted.contains(letter.id.as_str()) {
             continue;
         }
         if action == DeadLetterAction::Replay {
-            let (record, inbox) = unmarked(found.record);
+            let (record, inbox) = unmarked(letter.record);
             let declared = inbox.filter(|inbox| core.topics.lock().route(inbox).is_some());
             let Some(inbox) = declared else {
-                tracing::warn!(bus = "kafka", id = %found.id, "a dead letter is kept because it names no declared inbox");
+                tracing::warn!(bus = "kafka", id = %letter.id, "a dead letter is kept because it names no declared inbox");
                 continue;
             };
             send_one(core, &inbox, record).await?;
         }
 
         let tombstone = KafkaRecord {
-            key: Some(found.key),
+            key: Some(letter.key),
             ..KafkaRecord::default()
         };
         send_one(core, &topic, tombstone).await?;

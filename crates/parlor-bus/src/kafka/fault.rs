@@ -7,7 +7,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 /// Pause before a request is retried.
-const AGAIN_AFTER: Duration = Duration::from_millis(50);
+const RETRY_AFTER: Duration = Duration::from_millis(50);
 
 /// Whether retrying with the same settings is pointless.
 fn is_final(code: Code) -> bool {
@@ -64,42 +64,42 @@ pub(super) fn is_unreadable(code: Code) -> bool {
 }
 
 /// Retries a request for a few seconds while a partition or group has no leader or coordinator. Blocks.
-pub(super) fn until_led<T>(ask: impl FnMut() -> KafkaResult<T>) -> KafkaResult<T> {
-    again_while(is_leaderless, ask)
+pub(super) fn retry_while_leaderless<T>(ask: impl FnMut() -> KafkaResult<T>) -> KafkaResult<T> {
+    retry_while(is_leaderless, ask)
 }
 
-/// Like [`until_led`], for a request that lists the topics first. If a topic is removed after the listing, the retry
-/// no longer finds it.
-pub(super) fn until_settled<T>(ask: impl FnMut() -> KafkaResult<T>) -> KafkaResult<T> {
-    again_while(|code| is_leaderless(code) || is_gone(code), ask)
+/// Like [`retry_while_leaderless`], for a request that lists the topics first. If a topic is removed after the listing,
+/// the retry no longer finds it.
+pub(super) fn retry_while_topics_change<T>(ask: impl FnMut() -> KafkaResult<T>) -> KafkaResult<T> {
+    retry_while(|code| is_leaderless(code) || is_gone(code), ask)
 }
 
-fn again_while<T>(
+fn retry_while<T>(
     is_temporary: impl Fn(Code) -> bool,
     mut ask: impl FnMut() -> KafkaResult<T>,
 ) -> KafkaResult<T> {
-    let until = Instant::now() + ANSWER_MAX;
+    let deadline = Instant::now() + ANSWER_MAX;
     loop {
-        let asked = ask();
-        let code = asked
+        let result = ask();
+        let code = result
             .as_ref()
             .err()
             .and_then(KafkaError::rdkafka_error_code);
-        if Instant::now() >= until || !code.is_some_and(&is_temporary) {
-            return asked;
+        if Instant::now() >= deadline || !code.is_some_and(&is_temporary) {
+            return result;
         }
-        thread::sleep(AGAIN_AFTER);
+        thread::sleep(RETRY_AFTER);
     }
 }
 
-pub(super) fn of(context: &str, error: &KafkaError) -> PortError {
+pub(super) fn from_error(context: &str, error: &KafkaError) -> PortError {
     match error.rdkafka_error_code() {
-        Some(code) => of_code(context, code),
+        Some(code) => from_code(context, code),
         None => PortError::retryable(context, error),
     }
 }
 
-pub(super) fn of_code(context: &str, code: Code) -> PortError {
+pub(super) fn from_code(context: &str, code: Code) -> PortError {
     if is_final(code) {
         PortError::terminal(context, code)
     } else {
@@ -140,10 +140,10 @@ mod tests {
             Err(KafkaError::OffsetFetch(Code::NotLeaderForPartition)),
             Err(KafkaError::MetadataFetch(Code::LeaderNotAvailable)),
         ];
-        let asked = until_led(|| answers.pop().unwrap());
+        let asked = retry_while_leaderless(|| answers.pop().unwrap());
         assert_eq!(asked, Ok(7));
         let mut count = 0;
-        let asked: Result<(), _> = until_led(|| {
+        let asked: Result<(), _> = retry_while_leaderless(|| {
             count += 1;
             Err(KafkaError::OffsetFetch(Code::TopicAuthorizationFailed))
         });
@@ -157,6 +157,6 @@ mod tests {
             Ok(7),
             Err(KafkaError::OffsetFetch(Code::UnknownTopicOrPartition)),
         ];
-        assert_eq!(until_settled(|| answers.pop().unwrap()), Ok(7));
+        assert_eq!(retry_while_topics_change(|| answers.pop().unwrap()), Ok(7));
     }
 }

@@ -58,7 +58,7 @@ impl KafkaBus {
     /// answers within ten seconds. Errors never contain the password.
     pub async fn connect(url: &str, clock: Arc<dyn Clock>) -> PortResult<Self> {
         let core = Arc::new(KafkaState::new(url, clock)?);
-        core.find().await?;
+        core.check_reachable().await?;
         Ok(Self { core })
     }
 }

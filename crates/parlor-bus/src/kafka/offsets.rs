@@ -28,7 +28,7 @@ impl<T> Offsets<T> {
     pub(super) fn new(metadata: &str) -> Self {
         Self {
             unsettled: BTreeMap::new(),
-            settled: read(metadata),
+            settled: decode_metadata(metadata),
             next: None,
             dirty: false,
         }
@@ -40,8 +40,9 @@ impl<T> Offsets<T> {
             return false;
         }
         self.next = Some(offset + 1);
+        // The partition's previous owner has settled this record out of order.
         if self.settled.contains(&offset) {
-            self.tidy();
+            self.prune_settled();
             self.dirty = true;
             return false;
         }
@@ -65,12 +66,13 @@ impl<T> Offsets<T> {
     pub(super) fn settle(&mut self, offset: i64) -> Option<T> {
         let record = self.unsettled.remove(&offset)?;
         self.settled.insert(offset);
-        self.tidy();
+        self.prune_settled();
         self.dirty = true;
         Some(record)
     }
 
-    fn tidy(&mut self) {
+    /// Forgets the settled offsets below the floor, which the committed offset covers.
+    fn prune_settled(&mut self) {
         if let Some(floor) = self.floor() {
             self.settled = self.settled.split_off(&floor);
         }
@@ -86,11 +88,13 @@ impl<T> Offsets<T> {
 
     /// Offset and metadata to commit, when there is something new.
     pub(super) fn take_commit(&mut self) -> Option<(i64, String)> {
-        if !std::mem::take(&mut self.dirty) {
+        if !self.dirty {
             return None;
         }
+        self.dirty = false;
+
         let floor = self.floor()?;
-        Some((floor, write(floor, &self.settled)))
+        Some((floor, encode_metadata(floor, &self.settled)))
     }
 
     /// Marks the current offset to be committed again, after a failed commit.
@@ -101,7 +105,8 @@ impl<T> Offsets<T> {
 
 /// Encodes the settled offsets as runs: `floor`, then for each run its distance from the end of the previous one,
 /// and its length. Runs that don't fit are omitted, so their records are redelivered.
-fn write(floor: i64, settled: &BTreeSet<i64>) -> String {
+fn encode_metadata(floor: i64, settled: &BTreeSet<i64>) -> String {
+    // Each run is its first offset and the offset after its last.
     let mut runs: Vec<(i64, i64)> = Vec::new();
     for &offset in settled {
         match runs.last_mut() {
@@ -114,22 +119,22 @@ fn write(floor: i64, settled: &BTreeSet<i64>) -> String {
     }
 
     let mut text = format!("{VERSION}{floor:x}");
-    let mut at = floor;
+    let mut previous_end = floor;
     for (start, end) in runs {
-        let before = text.len();
+        let fitting_len = text.len();
         // Writing to a string can't fail.
-        let _ = write!(text, ",{:x}+{:x}", start - at, end - start);
+        let _ = write!(text, ",{:x}+{:x}", start - previous_end, end - start);
         if text.len() > METADATA_BYTES_MAX {
-            text.truncate(before);
+            text.truncate(fitting_len);
             break;
         }
-        at = end;
+        previous_end = end;
     }
     text
 }
 
-/// Parses the output of [`write`]. Empty if the metadata is foreign or corrupt.
-pub(super) fn read(metadata: &str) -> BTreeSet<i64> {
+/// Parses the output of [`encode_metadata`]. Empty if the metadata is foreign or corrupt.
+pub(super) fn decode_metadata(metadata: &str) -> BTreeSet<i64> {
     parse(metadata).unwrap_or_default()
 }
 
@@ -138,19 +143,19 @@ fn parse(metadata: &str) -> Option<BTreeSet<i64>> {
     const SETTLED_MAX: i64 = 1 << 20;
 
     let mut parts = metadata.strip_prefix(VERSION)?.split(',');
-    let mut at = parse_hex(parts.next()?)?;
+    let mut previous_end = parse_hex(parts.next()?)?;
     let mut settled = BTreeSet::new();
-    let mut left = SETTLED_MAX;
+    let mut allowance = SETTLED_MAX;
     for part in parts {
         let (skip, length) = part.split_once('+')?;
-        let start = at.checked_add(parse_hex(skip)?)?;
+        let start = previous_end.checked_add(parse_hex(skip)?)?;
         let length = parse_hex(length)?;
-        left -= length.min(left + 1);
-        if left < 0 {
+        if length > allowance {
             return None;
         }
-        at = start.checked_add(length)?;
-        settled.extend(start..at);
+        allowance -= length;
+        previous_end = start.checked_add(length)?;
+        settled.extend(start..previous_end);
     }
     Some(settled)
 }
@@ -163,7 +168,7 @@ fn parse_hex(text: &str) -> Option<i64> {
 
 /// How many of a group's records above the committed offset are settled, from a commit's metadata.
 pub(super) fn settled_above(metadata: &str) -> u64 {
-    read(metadata).len() as u64
+    decode_metadata(metadata).len() as u64
 }
 
 #[cfg(test)]
@@ -186,10 +191,13 @@ mod tests {
         offsets.settle(13);
         let (floor, metadata) = offsets.take_commit().unwrap();
         assert_eq!(floor, 10);
-        assert_eq!(read(&metadata), BTreeSet::from([11, 13]));
+        assert_eq!(decode_metadata(&metadata), BTreeSet::from([11, 13]));
         offsets.settle(10);
         let (floor, metadata) = offsets.take_commit().unwrap();
-        assert_eq!((floor, read(&metadata)), (12, BTreeSet::from([13])));
+        assert_eq!(
+            (floor, decode_metadata(&metadata)),
+            (12, BTreeSet::from([13]))
+        );
         offsets.settle(12);
         assert_eq!(offsets.take_commit(), Some((14, String::new())));
         assert_eq!(offsets.take_commit(), None);
@@ -241,7 +249,7 @@ mod tests {
         }
         let (_, metadata) = offsets.take_commit().unwrap();
         assert!(metadata.len() <= METADATA_BYTES_MAX, "{}", metadata.len());
-        let told = read(&metadata);
+        let told = decode_metadata(&metadata);
         assert!(told.len() > 500, "{}", told.len());
         assert!(told.iter().all(|offset| offset % 2 == 1));
     }
@@ -258,7 +266,7 @@ mod tests {
             "parlor1:7fffffffffffffff,1+1",
             "parlor1:-1,0+1",
         ] {
-            assert_eq!(read(text), BTreeSet::new(), "{text}");
+            assert_eq!(decode_metadata(text), BTreeSet::new(), "{text}");
         }
     }
 }

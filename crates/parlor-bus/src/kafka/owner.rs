@@ -31,11 +31,12 @@ pub(super) async fn claim(
             let why = format!("the user may not create the topic '{mark}'");
             return Ok(Ownership::Unknown(why));
         }
-        Err(code) => return Err(fault::of_code(WHAT, code)),
+        Err(code) => return Err(fault::from_code(ERROR_CONTEXT, code)),
         Ok(()) => {}
     }
 
     write(core, mark, store.id.to_string().into_bytes()).await?;
+    // Another store's claim may have come first, so the owner is read again.
     self::owner(core, mark, store).await
 }
 
@@ -54,6 +55,7 @@ pub(super) async fn owner(
             if value == NOBODYS {
                 owner = None;
             } else {
+                // The first claim since the last release wins.
                 owner.get_or_insert(value);
             }
         })?;
@@ -66,7 +68,7 @@ pub(super) async fn owner(
             let why = format!("the user may not read the topic '{mark}'");
             return Ok(Ownership::Unknown(why));
         }
-        Err(error) => return Err(fault::of(WHAT, &error)),
+        Err(error) => return Err(fault::from_error(ERROR_CONTEXT, &error)),
     };
     Ok(match owner {
         None => Ownership::Nobodys,
@@ -79,11 +81,11 @@ pub(super) async fn owner(
 pub(super) async fn disown(core: &KafkaState, mark: &str) -> PortResult<()> {
     topics::create_log(core, mark)
         .await
-        .map_err(|code| fault::of_code(WHAT, code))?;
+        .map_err(|code| fault::from_code(ERROR_CONTEXT, code))?;
     write(core, mark, NOBODYS.to_vec()).await
 }
 
-const WHAT: &str = "can't find out which store owns the topics";
+const ERROR_CONTEXT: &str = "can't find out which store owns the topics";
 
 async fn write(core: &KafkaState, mark: &str, value: Vec<u8>) -> PortResult<()> {
     let now = core.clock.now().timestamp_micros();
@@ -95,5 +97,5 @@ async fn write(core: &KafkaState, mark: &str, value: Vec<u8>) -> PortResult<()> 
     };
     send_one(core, mark, record)
         .await
-        .map_err(|error| PortError::retryable(WHAT, error))
+        .map_err(|error| PortError::retryable(ERROR_CONTEXT, error))
 }

@@ -24,24 +24,29 @@ pub(super) struct OutgoingRecord<'a> {
 pub(super) async fn publish(core: &KafkaState, batch: &[OutgoingEnvelope]) -> Vec<PortResult<()>> {
     let mut results = Vec::with_capacity(batch.len());
     for part in batch.chunks(IN_FLIGHT_MAX) {
-        let known: Vec<bool> = {
+        let declared: Vec<bool> = {
             let topics = core.topics.lock();
             part.iter()
-                .map(|out| topics.route(&out.inbox).is_some())
+                .map(|outgoing| topics.route(&outgoing.inbox).is_some())
                 .collect()
         };
-        let outgoing = part
+        let records = part
             .iter()
-            .zip(&known)
-            .filter(|(_, known)| **known)
-            .map(|(out, _)| OutgoingRecord {
-                topic: &out.inbox,
-                record: wire::encode(&out.envelope, key(core, &out.inbox, &out.envelope)),
+            .zip(&declared)
+            .filter(|(_, is_declared)| **is_declared)
+            .map(|(outgoing, _)| OutgoingRecord {
+                topic: &outgoing.inbox,
+                record: wire::encode(
+                    &outgoing.envelope,
+                    key(core, &outgoing.inbox, &outgoing.envelope),
+                ),
             });
-        let mut sent = send(core, outgoing.collect()).await.into_iter();
-        for (out, known) in part.iter().zip(known) {
-            let outcome = if known { sent.next() } else { None };
-            results.push(outcome.unwrap_or_else(|| Err(undeclared(&out.inbox))));
+
+        // Only the envelopes for declared inboxes are sent, so only they use up a result.
+        let mut sent = send(core, records.collect()).await.into_iter();
+        for (outgoing, is_declared) in part.iter().zip(declared) {
+            let outcome = if is_declared { sent.next() } else { None };
+            results.push(outcome.unwrap_or_else(|| Err(undeclared(&outgoing.inbox))));
         }
     }
     results
@@ -65,7 +70,7 @@ pub(super) async fn send(
     }
 
     let producer = core.producer();
-    let waiting: Vec<_> = outgoing
+    let in_flight: Vec<_> = outgoing
         .iter()
         .map(|record| {
             // This is looked up before sending, because the inbox may be forgotten while the record is in flight.
@@ -74,10 +79,10 @@ pub(super) async fn send(
         })
         .collect();
 
-    let mut results = Vec::with_capacity(waiting.len());
-    let mut missing = HashSet::new();
-    for (topic, is_transient, waiting) in waiting {
-        let outcome = match waiting {
+    let mut results = Vec::with_capacity(in_flight.len());
+    let mut missing_topics = HashSet::new();
+    for (topic, is_transient, enqueued) in in_flight {
+        let outcome = match enqueued {
             Ok(delivery) => match delivery.await {
                 Ok(Ok(_)) => Ok(()),
                 Ok(Err((error, _))) => Err(error),
@@ -85,24 +90,30 @@ pub(super) async fn send(
             },
             Err(error) => Err(error),
         };
-        results.push(outcome.map_err(|error| {
-            use RDKafkaErrorCode as Code;
-            let code = error.rdkafka_error_code();
-            if let Some(Code::UnknownTopic | Code::UnknownTopicOrPartition) = code {
-                if is_transient {
-                    return absent(topic);
-                }
-                missing.insert(topic);
-                return PortError::retryable(&format!("topic '{topic}'"), "it is missing");
-            }
-            fault::of(&format!("can't send to topic '{topic}'"), &error)
-        }));
+        let Err(error) = outcome else {
+            results.push(Ok(()));
+            continue;
+        };
+
+        let is_topic_missing = matches!(
+            error.rdkafka_error_code(),
+            Some(RDKafkaErrorCode::UnknownTopic | RDKafkaErrorCode::UnknownTopicOrPartition)
+        );
+        let failure = if !is_topic_missing {
+            fault::from_error(&format!("can't send to topic '{topic}'"), &error)
+        } else if is_transient {
+            absent(topic)
+        } else {
+            missing_topics.insert(topic);
+            PortError::retryable(&format!("topic '{topic}'"), "it is missing")
+        };
+        results.push(Err(failure));
     }
 
     if results.iter().any(Result::is_err) {
-        core.replace(&producer);
+        core.replace_failed_producer(&producer);
     }
-    for topic in missing {
+    for topic in missing_topics {
         tracing::warn!(bus = "kafka", topic, "the topic is gone: creating it again");
         if let Err(error) = topics::declare_again(core, topic).await {
             tracing::warn!(bus = "kafka", topic, %error, "can't create the topic");

@@ -31,26 +31,30 @@ impl Topics {
         let dead_letters: Arc<str> = topology.dead_letters.as_str().into();
         let cast_group: Arc<str> = topology.cast_group.as_str().into();
         for binding in &topology.inboxes {
-            let before = self.routes.remove(&binding.inbox);
+            let previous_route = self.routes.remove(&binding.inbox);
             let route = TopicRoute {
                 world: topology.world.clone(),
                 dead_letters: Arc::clone(&dead_letters),
                 cast_group: Arc::clone(&cast_group),
-                group: before.and_then(|route| route.group),
+                group: previous_route.and_then(|route| route.group),
             };
             self.routes.insert(binding.inbox.clone(), route);
         }
 
         match self.worlds.get_mut(&topology.world) {
             Some(known) => {
-                let had: HashSet<&str> = known.inboxes.iter().map(|b| b.inbox.as_str()).collect();
-                let new: Vec<_> = topology
+                let known_inboxes: HashSet<&str> = known
                     .inboxes
                     .iter()
-                    .filter(|b| !had.contains(b.inbox.as_str()))
+                    .map(|binding| binding.inbox.as_str())
+                    .collect();
+                let new_bindings: Vec<_> = topology
+                    .inboxes
+                    .iter()
+                    .filter(|binding| !known_inboxes.contains(binding.inbox.as_str()))
                     .cloned()
                     .collect();
-                known.inboxes.extend(new);
+                known.inboxes.extend(new_bindings);
             }
             None => {
                 self.worlds.insert(topology.world.clone(), topology.clone());
@@ -75,7 +79,9 @@ impl Topics {
         }
         let gone: HashSet<&String> = inboxes.iter().collect();
         if let Some(known) = self.worlds.get_mut(world) {
-            known.inboxes.retain(|b| !gone.contains(&b.inbox));
+            known
+                .inboxes
+                .retain(|binding| !gone.contains(&binding.inbox));
         }
     }
 
@@ -102,8 +108,15 @@ impl Topics {
     }
 
     /// Records which group consumes these inboxes.
-    pub(super) fn consumed_by(&mut self, inboxes: &[String], group: &str) -> PortResult<()> {
-        if let Some(unknown) = inboxes.iter().find(|i| !self.routes.contains_key(*i)) {
+    pub(super) fn record_consumer_group(
+        &mut self,
+        inboxes: &[String],
+        group: &str,
+    ) -> PortResult<()> {
+        if let Some(unknown) = inboxes
+            .iter()
+            .find(|inbox| !self.routes.contains_key(*inbox))
+        {
             return Err(undeclared(unknown));
         }
         for inbox in inboxes {
@@ -115,7 +128,7 @@ impl Topics {
     }
 
     /// The topologies of the worlds in which this group consumes an inbox, without the transient inboxes of others.
-    pub(super) fn consumed(&self, group: &str) -> Vec<Topology> {
+    pub(super) fn topologies_consumed_by(&self, group: &str) -> Vec<Topology> {
         self.worlds
             .iter()
             .filter(|(world, _)| self.is_consumed_by(world, group))
@@ -135,17 +148,18 @@ impl Topics {
         if let Some(group) = route.and_then(|route| route.group.clone()) {
             return Some(group);
         }
-        let place = inbox
+        let place_group = inbox
             .strip_suffix("-messages")
             .map(|place| format!("{place}-group"));
-        let cast = route.map(|route| route.cast_group.to_string());
-        place.or(cast)
+        let cast_group = route.map(|route| route.cast_group.to_string());
+        place_group.or(cast_group)
     }
 
+    /// The dead-letter topic of a world, even one that was not declared through this bus.
     pub(super) fn dead_letters_of(&self, world: &Slug) -> String {
-        self.worlds.get(world).map_or_else(
-            || format!("{world}-dead-letters"),
-            |topology| topology.dead_letters.clone(),
-        )
+        match self.worlds.get(world) {
+            Some(topology) => topology.dead_letters.clone(),
+            None => format!("{world}-dead-letters"),
+        }
     }
 }

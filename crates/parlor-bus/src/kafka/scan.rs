@@ -8,19 +8,21 @@ use rdkafka::error::{KafkaError, KafkaResult, RDKafkaErrorCode as Code};
 use rdkafka::message::Message;
 use rdkafka::{Offset, TopicPartitionList};
 
-/// Calls `see` with each offset and record, in order. A missing topic counts as empty. Blocks. The reader must be
+/// Calls `visit` with each offset and record, in order. A missing topic counts as empty. Blocks. The reader must be
 /// configured by [`super::config::KafkaSettings::reader`].
 pub(super) fn scan(
     reader: &BaseConsumer,
     topic: &str,
-    mut see: impl FnMut(i64, KafkaRecord),
+    mut visit: impl FnMut(i64, KafkaRecord),
 ) -> KafkaResult<()> {
-    let (low, end) = fault::until_led(|| match reader.fetch_watermarks(topic, 0, ANSWER_MAX) {
-        Err(error) if error.rdkafka_error_code().is_some_and(fault::is_gone) => {
-            confirm_missing(reader, topic).map(|()| (0, 0))
-        }
-        marks => marks,
-    })?;
+    // The topic's only partition has the number 0.
+    let (low, end) =
+        fault::retry_while_leaderless(|| match reader.fetch_watermarks(topic, 0, ANSWER_MAX) {
+            Err(error) if error.rdkafka_error_code().is_some_and(fault::is_gone) => {
+                confirm_missing(reader, topic).map(|()| (0, 0))
+            }
+            marks => marks,
+        })?;
     if low >= end {
         return Ok(());
     }
@@ -41,7 +43,7 @@ pub(super) fn scan(
         };
         let offset = message.offset();
         if offset < end {
-            see(offset, KafkaRecord::of(&message));
+            visit(offset, KafkaRecord::of(&message));
         }
         if offset + 1 >= end {
             return Ok(());
@@ -54,6 +56,7 @@ pub(super) fn scan(
 fn confirm_missing(reader: &BaseConsumer, topic: &str) -> KafkaResult<()> {
     let metadata = reader.fetch_metadata(Some(topic), ANSWER_MAX)?;
     let error = metadata.topics().first().and_then(|topic| topic.error());
+    // Without an error the topic exists, so report a temporary error, which the caller retries.
     match error.map_or(Code::LeaderNotAvailable, Code::from) {
         code if fault::is_gone(code) => Ok(()),
         code => Err(KafkaError::MetadataFetch(code)),

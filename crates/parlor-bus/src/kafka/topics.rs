@@ -27,7 +27,11 @@ const NAME_BYTES_MAX: usize = 249;
 pub(super) async fn declare(core: &KafkaState, topology: &Topology) -> PortResult<()> {
     core.check_open()?;
     let context = format!("can't declare the topics of world '{}'", topology.world);
-    let mut names: Vec<&str> = topology.inboxes.iter().map(|b| b.inbox.as_str()).collect();
+    let mut names: Vec<&str> = topology
+        .inboxes
+        .iter()
+        .map(|binding| binding.inbox.as_str())
+        .collect();
     names.push(&topology.dead_letters);
     for name in &names {
         check_name(&context, name)?;
@@ -35,38 +39,41 @@ pub(super) async fn declare(core: &KafkaState, topology: &Topology) -> PortResul
 
     let partitions = core.settings.partitions;
     let replication = core.settings.replication;
-    let options = options();
+    let options = admin_options();
     let mut missing = Vec::new();
     let mut created = HashMap::new();
-    for some in names.chunks(AT_ONCE) {
-        let topics: Vec<_> = some
+    for chunk in names.chunks(AT_ONCE) {
+        let topics: Vec<_> = chunk
             .iter()
             .map(|name| {
                 if *name == topology.dead_letters {
                     // Each letter has its own key, whose newest record says whether the letter still exists.
-                    log(core, name)
+                    compacted_topic(core, name)
                 } else {
                     NewTopic::new(name, partitions, TopicReplication::Fixed(replication))
                 }
             })
             .collect();
         let results = core.admin.create_topics(&topics, &options).await;
-        for result in results.map_err(|error| fault::of(&context, &error))? {
+        for result in results.map_err(|error| fault::from_error(&context, &error))? {
             match result {
                 Ok(name) if name != topology.dead_letters => {
                     created.insert(name, partitions);
                 }
                 Ok(_) | Err((_, Code::TopicAlreadyExists)) => {}
                 Err((name, code)) if is_forbidden(code) => {
-                    if !exists(core, &name)
+                    let is_present = exists(core, &name)
                         .await
-                        .map_err(|code| fault::of_code(&context, code))?
-                    {
+                        .map_err(|code| fault::from_code(&context, code))?;
+                    if !is_present {
                         missing.push(name);
                     }
                 }
                 Err((name, code)) => {
-                    return Err(fault::of_code(&format!("{context}: topic '{name}'"), code));
+                    return Err(fault::from_code(
+                        &format!("{context}: topic '{name}'"),
+                        code,
+                    ));
                 }
             }
         }
@@ -92,7 +99,7 @@ pub(super) async fn declare(core: &KafkaState, topology: &Topology) -> PortResul
 async fn wait_for_leaders(core: &KafkaState, partitions: HashMap<String, i32>) {
     let inspector = Arc::clone(&core.inspector);
     let began = Instant::now();
-    let asking = blocking(move || {
+    let result = blocking(move || {
         loop {
             match watch::offsets_at(&inspector, &partitions, Offset::End) {
                 Err(_) if began.elapsed() < ANSWER_MAX => std::thread::sleep(READY_POLL),
@@ -101,7 +108,7 @@ async fn wait_for_leaders(core: &KafkaState, partitions: HashMap<String, i32>) {
         }
     })
     .await;
-    if let Err(error) = asking {
+    if let Err(error) = result {
         tracing::warn!(bus = "kafka", %error, "new topics don't answer yet");
     }
 }
@@ -135,23 +142,23 @@ async fn exists(core: &KafkaState, name: &str) -> Result<bool, Code> {
     })
 }
 
-fn options() -> AdminOptions {
+fn admin_options() -> AdminOptions {
     AdminOptions::new()
         .request_timeout(Some(CREATE_MAX))
         .operation_timeout(Some(ANSWER_MAX))
 }
 
 /// A compacted topic with one partition: it keeps the last record per key, in a single order.
-fn log<'a>(core: &KafkaState, name: &'a str) -> NewTopic<'a> {
+fn compacted_topic<'a>(core: &KafkaState, name: &'a str) -> NewTopic<'a> {
     let replication = TopicReplication::Fixed(core.settings.replication);
     NewTopic::new(name, 1, replication).set("cleanup.policy", "compact")
 }
 
 /// Creates a compacted single-partition topic if it is missing.
 pub(super) async fn create_log(core: &KafkaState, name: &str) -> Result<(), Code> {
-    let topics = [log(core, name)];
-    let options = options();
-    let asked = core
+    let topics = [compacted_topic(core, name)];
+    let options = admin_options();
+    let results = core
         .admin
         .create_topics(&topics, &options)
         .await
@@ -160,7 +167,7 @@ pub(super) async fn create_log(core: &KafkaState, name: &str) -> Result<(), Code
                 .rdkafka_error_code()
                 .unwrap_or(Code::OperationTimedOut)
         })?;
-    match asked.into_iter().next() {
+    match results.into_iter().next() {
         Some(Err((_, code))) if is_forbidden(code) && exists(core, name).await? => Ok(()),
         Some(Err((_, code))) if code != Code::TopicAlreadyExists => Err(code),
         _ => Ok(()),
@@ -173,11 +180,11 @@ pub(super) async fn remove(core: &KafkaState, world: &Slug, inboxes: &[String]) 
     core.topics.lock().forget(world, inboxes);
 
     let context = format!("can't delete topics of world '{world}'");
-    let options = options();
-    for some in inboxes.chunks(AT_ONCE) {
-        let names: Vec<&str> = some.iter().map(String::as_str).collect();
+    let options = admin_options();
+    for chunk in inboxes.chunks(AT_ONCE) {
+        let names: Vec<&str> = chunk.iter().map(String::as_str).collect();
         let results = core.admin.delete_topics(&names, &options).await;
-        for result in results.map_err(|error| fault::of(&context, &error))? {
+        for result in results.map_err(|error| fault::from_error(&context, &error))? {
             match result {
                 Ok(_) | Err((_, Code::UnknownTopic | Code::UnknownTopicOrPartition)) => {}
                 Err((topic, code)) if is_forbidden(code) => {
@@ -188,7 +195,10 @@ pub(super) async fn remove(core: &KafkaState, world: &Slug, inboxes: &[String]) 
                     );
                 }
                 Err((name, code)) => {
-                    return Err(fault::of_code(&format!("{context}: topic '{name}'"), code));
+                    return Err(fault::from_code(
+                        &format!("{context}: topic '{name}'"),
+                        code,
+                    ));
                 }
             }
         }

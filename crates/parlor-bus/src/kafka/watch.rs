@@ -21,57 +21,72 @@ const OBSERVERS_MAX: usize = 64;
 /// An offset for each topic and partition.
 type OffsetMap = HashMap<(String, i32), Offset>;
 
+/// The counts that an inbox's status reports.
+#[derive(Clone, Copy, Default)]
+struct InboxLoad {
+    ready: u64,
+    consumers: u64,
+}
+
 /// [`parlor_ports::bus::Bus::inboxes`].
 pub(super) async fn inboxes(
     core: &Arc<KafkaState>,
     names: &[String],
 ) -> PortResult<Vec<InboxStatus>> {
     core.check_open()?;
-    let asking = Arc::clone(core);
+    let state = Arc::clone(core);
     let names = names.to_vec();
-    blocking(move || fault::until_settled(|| statuses_of(&asking, &names)))
+    blocking(move || fault::retry_while_topics_change(|| statuses_of(&state, &names)))
         .await
-        .map_err(|error| fault::of("can't ask about inboxes", &error))
+        .map_err(|error| fault::from_error("can't ask about inboxes", &error))
 }
 
 fn statuses_of(core: &KafkaState, names: &[String]) -> KafkaResult<Vec<InboxStatus>> {
-    let partitions = partitions(core, names)?;
+    let partitions = partition_counts(core, names)?;
     let low = offsets_at(&core.inspector, &partitions, Offset::Beginning)?;
     let high = offsets_at(&core.inspector, &partitions, Offset::End)?;
 
     let mut by_group: HashMap<String, Vec<(&str, i32)>> = HashMap::new();
-    let mut strays = Vec::new();
+    // No group is known for these inboxes, so every group that might consume them is asked.
+    let mut ungrouped = Vec::new();
     for (name, count) in &partitions {
         let group = core.topics.lock().group_of(name);
         match group {
             Some(group) => by_group.entry(group).or_default().push((name, *count)),
-            None => strays.push((name.as_str(), *count)),
+            None => ungrouped.push((name.as_str(), *count)),
         }
     }
-    if !strays.is_empty() {
+    if !ungrouped.is_empty() {
         for group in groups_like_ours(core)? {
-            by_group.entry(group).or_default().extend(&strays);
+            by_group.entry(group).or_default().extend(&ungrouped);
         }
     }
 
-    let mut statuses: HashMap<&str, (u64, u64)> = HashMap::new();
+    // Until a group's commits say otherwise, all records of an inbox count as ready.
+    let mut statuses: HashMap<&str, InboxLoad> = HashMap::new();
     for (name, count) in &partitions {
-        let waiting = (0..*count).map(|partition| {
+        let record_counts = (0..*count).map(|partition| {
             let key = (name.clone(), partition);
-            number(high.get(&key)).saturating_sub(number(low.get(&key)))
+            offset_or_zero(high.get(&key)).saturating_sub(offset_or_zero(low.get(&key)))
         });
-        statuses.insert(name, (waiting.sum(), 0));
+        let load = InboxLoad {
+            ready: record_counts.sum(),
+            consumers: 0,
+        };
+        statuses.insert(name, load);
     }
+
     for (group, inboxes) in by_group {
         let lag = lag(core, &group, &inboxes, &low, &high)?;
         for (name, ready) in &lag {
-            statuses.entry(name).or_default().0 = *ready;
+            statuses.entry(name).or_default().ready = *ready;
         }
         let member_counts = members(core, &group, &inboxes, |name| {
-            lag.contains_key(name) || !strays.iter().any(|(stray, _)| *stray == name)
+            let is_ungrouped = ungrouped.iter().any(|(other, _)| *other == name);
+            lag.contains_key(name) || !is_ungrouped
         })?;
         for (name, members) in member_counts {
-            statuses.entry(name).or_default().1 += members;
+            statuses.entry(name).or_default().consumers += members;
         }
     }
 
@@ -79,7 +94,7 @@ fn statuses_of(core: &KafkaState, names: &[String]) -> KafkaResult<Vec<InboxStat
         .iter()
         .map(|name| {
             let found = statuses.get(name.as_str());
-            let (ready, consumers) = found.copied().unwrap_or_default();
+            let InboxLoad { ready, consumers } = found.copied().unwrap_or_default();
             InboxStatus {
                 name: name.clone(),
                 exists: found.is_some(),
@@ -96,8 +111,10 @@ pub(super) fn offsets_at(
     partitions: &HashMap<String, i32>,
     offset: Offset,
 ) -> KafkaResult<OffsetMap> {
-    let inboxes = partitions.iter().map(|(name, n)| (name.as_str(), *n));
-    let list = list(inboxes, offset)?;
+    let inboxes = partitions
+        .iter()
+        .map(|(name, count)| (name.as_str(), *count));
+    let list = partition_list(inboxes, offset)?;
     if list.count() == 0 {
         return Ok(HashMap::new());
     }
@@ -121,13 +138,13 @@ fn groups_like_ours(core: &KafkaState) -> KafkaResult<Vec<String>> {
         .collect())
 }
 
-fn number(offset: Option<&Offset>) -> u64 {
+fn offset_or_zero(offset: Option<&Offset>) -> u64 {
     let raw = offset.and_then(|offset| offset.to_raw()).unwrap_or(0);
     u64::try_from(raw).unwrap_or(0)
 }
 
 /// The partition count of each topic. Missing topics are omitted.
-fn partitions(core: &KafkaState, names: &[String]) -> KafkaResult<HashMap<String, i32>> {
+fn partition_counts(core: &KafkaState, names: &[String]) -> KafkaResult<HashMap<String, i32>> {
     let mut found = HashMap::new();
     if names.len() > SINGLY_MAX {
         let all = core.inspector.fetch_metadata(None, ANSWER_MAX)?;
@@ -148,7 +165,8 @@ fn partition_count(topic: &MetadataTopic) -> Option<(String, i32)> {
     (topic.error().is_none() && count > 0).then(|| (topic.name().to_owned(), count))
 }
 
-fn list<'a>(
+/// Lists all partitions of these topics, each given with its partition count, at the same offset.
+fn partition_list<'a>(
     inboxes: impl Iterator<Item = (&'a str, i32)>,
     offset: Offset,
 ) -> KafkaResult<TopicPartitionList> {
@@ -163,15 +181,15 @@ fn list<'a>(
 
 /// The client that queries a group's offsets.
 fn observer(core: &KafkaState, group: &str) -> KafkaResult<Arc<BaseConsumer>> {
-    let mut all = core.observers.lock();
-    if let Some(observer) = all.get(group) {
+    let mut observers = core.observers.lock();
+    if let Some(observer) = observers.get(group) {
         return Ok(Arc::clone(observer));
     }
-    if all.len() >= OBSERVERS_MAX {
-        all.clear();
+    if observers.len() >= OBSERVERS_MAX {
+        observers.clear();
     }
     let observer: Arc<BaseConsumer> = Arc::new(core.settings.consumer(group).create()?);
-    all.insert(group.to_owned(), Arc::clone(&observer));
+    observers.insert(group.to_owned(), Arc::clone(&observer));
     Ok(observer)
 }
 
@@ -186,52 +204,56 @@ fn lag<'a>(
     let observer = observer(core, group)?;
     // Serves the client's pending events. It consumes no records.
     drop(observer.poll(std::time::Duration::ZERO));
-    let asked = list(inboxes.iter().copied(), Offset::Invalid)?;
-    let committed = observer.committed_offsets(asked, ANSWER_MAX)?;
+    let request = partition_list(inboxes.iter().copied(), Offset::Invalid)?;
+    let committed = observer.committed_offsets(request, ANSWER_MAX)?;
 
     let mut lag = HashMap::new();
     for &(name, count) in inboxes {
         let mut waiting = 0;
-        let mut ever = false;
+        let mut has_committed = false;
         for partition in 0..count {
             let key = (name.to_owned(), partition);
-            let low = number(low.get(&key));
-            let high = number(high.get(&key));
+            let low = offset_or_zero(low.get(&key));
+            let high = offset_or_zero(high.get(&key));
             let element = committed.find_partition(name, partition);
-            waiting += match element.as_ref().map(|e| (e.offset(), e.metadata())) {
-                Some((Offset::Offset(at), metadata)) => {
-                    ever = true;
-                    let at = u64::try_from(at).unwrap_or(0).max(low);
-                    high.saturating_sub(at)
+            waiting += match element
+                .as_ref()
+                .map(|element| (element.offset(), element.metadata()))
+            {
+                Some((Offset::Offset(committed_offset), metadata)) => {
+                    has_committed = true;
+                    let first_unread = u64::try_from(committed_offset).unwrap_or(0).max(low);
+                    high.saturating_sub(first_unread)
                         .saturating_sub(settled_above(metadata))
                 }
                 _ => high.saturating_sub(low),
             };
         }
-        if ever {
+        if has_committed {
             lag.insert(name, waiting);
         }
     }
     Ok(lag)
 }
 
-/// How many members of the group consume each inbox.
+/// How many members of the group consume each inbox. `is_known_to_consume` decides for a member whose subscription is
+/// unknown.
 fn members<'a>(
     core: &KafkaState,
     group: &str,
     inboxes: &[(&'a str, i32)],
-    ours: impl Fn(&str) -> bool,
+    is_known_to_consume: impl Fn(&str) -> bool,
 ) -> KafkaResult<HashMap<&'a str, u64>> {
     let groups = core.inspector.fetch_group_list(Some(group), ANSWER_MAX)?;
     let mut counts = HashMap::new();
-    let members = groups.groups().iter().filter(|g| g.name() == group);
-    for member in members.flat_map(|group| group.members()) {
+    let matching_groups = groups.groups().iter().filter(|info| info.name() == group);
+    for member in matching_groups.flat_map(|info| info.members()) {
         // During a rebalance the members' subscriptions are unknown, so every member counts for each inbox that the
         // group is known to consume.
-        let topics = subscribed(member.metadata().unwrap_or_default());
+        let topics = subscribed_topics(member.metadata().unwrap_or_default());
         for &(name, _) in inboxes {
             let is_listed = topics.as_ref().map(|topics| topics.contains(&name));
-            if is_listed.unwrap_or_else(|| ours(name)) {
+            if is_listed.unwrap_or_else(|| is_known_to_consume(name)) {
                 *counts.entry(name).or_default() += 1;
             }
         }
@@ -240,7 +262,7 @@ fn members<'a>(
 }
 
 /// The topics in a member's metadata (Kafka's `ConsumerProtocolSubscription`).
-fn subscribed(metadata: &[u8]) -> Option<Vec<&str>> {
+fn subscribed_topics(metadata: &[u8]) -> Option<Vec<&str>> {
     let (_version, rest) = metadata.split_at_checked(2)?;
     let (count, mut rest) = rest.split_first_chunk::<4>()?;
     let mut topics = Vec::new();
@@ -261,10 +283,10 @@ mod tests {
     #[test]
     fn member_metadata_is_parsed_and_truncated_metadata_is_rejected() {
         let metadata = b"\0\x03\0\0\0\x02\0\x01a\0\x02bc\xff\xff\xff\xff";
-        assert_eq!(subscribed(metadata), Some(vec!["a", "bc"]));
+        assert_eq!(subscribed_topics(metadata), Some(vec!["a", "bc"]));
         for end in 0..13 {
-            assert_eq!(subscribed(&metadata[..end]), None, "{end}");
+            assert_eq!(subscribed_topics(&metadata[..end]), None, "{end}");
         }
-        assert_eq!(subscribed(b"\0\x03\x7f\xff\xff\xff\0\x01a"), None);
+        assert_eq!(subscribed_topics(b"\0\x03\x7f\xff\xff\xff\0\x01a"), None);
     }
 }

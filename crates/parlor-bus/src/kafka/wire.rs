@@ -26,7 +26,7 @@ impl KafkaRecord {
         let headers = message.headers().map_or_else(Vec::new, |headers| {
             headers
                 .iter()
-                .map(|h| (h.key.to_owned(), h.value.map(<[u8]>::to_vec)))
+                .map(|header| (header.key.to_owned(), header.value.map(<[u8]>::to_vec)))
                 .collect()
         });
         Self {
@@ -38,22 +38,23 @@ impl KafkaRecord {
 
     /// The last header with this name, if it is valid UTF-8.
     pub(super) fn text(&self, name: &str) -> Option<&str> {
-        let found = self.headers.iter().rev().find(|(key, _)| key == name)?;
-        std::str::from_utf8(found.1.as_deref()?).ok()
+        let (_, value) = self.headers.iter().rev().find(|(key, _)| key == name)?;
+        std::str::from_utf8(value.as_deref()?).ok()
     }
 
     pub(super) fn native_headers(&self) -> OwnedHeaders {
-        let headers = OwnedHeaders::new_with_capacity(self.headers.len());
-        self.headers.iter().fold(headers, |all, (key, value)| {
+        let mut headers = OwnedHeaders::new_with_capacity(self.headers.len());
+        for (key, value) in &self.headers {
             // Kafka writes names as C strings: one with a zero byte can't be written.
             if key.contains('\0') {
-                return all;
+                continue;
             }
-            all.insert(Header {
+            headers = headers.insert(Header {
                 key,
                 value: value.as_ref(),
-            })
-        })
+            });
+        }
+        headers
     }
 
     /// The record's size, for memory limits.

@@ -32,13 +32,17 @@ impl Settler for ConsumerState {
             return Ok(());
         }
 
-        let tokens: Vec<DeliveryToken> = rejected.iter().map(|(d, ..)| d.token).collect();
-        let kept = dead::keep(&self.core, rejected).await;
+        let tokens: Vec<DeliveryToken> = rejected
+            .iter()
+            .map(|(delivery, ..)| delivery.token)
+            .collect();
+        // A delivery is acknowledged only once its dead letter is published, and is released otherwise.
+        let results = dead::keep(&self.core, rejected).await;
         let mut outcome = Ok(());
         {
             let mut assignments = self.assignments.lock();
-            for (token, kept) in tokens.into_iter().zip(kept) {
-                match kept {
+            for (token, result) in tokens.into_iter().zip(results) {
+                match result {
                     Ok(()) => assignments.acknowledge(token),
                     Err(error) => {
                         assignments.release(token);
@@ -53,6 +57,7 @@ impl Settler for ConsumerState {
 }
 
 impl ConsumerState {
+    /// Wakes the subscriber and the polling thread, which may be waiting for deliveries to be settled.
     fn notify(&self) {
         self.records_ready.notify_one();
         self.progress.notify_all();
