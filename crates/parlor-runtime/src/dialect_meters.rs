@@ -15,6 +15,7 @@ struct DialectMeter {
     seconds: Histogram,
     spoken: Counter,
     fallback: Counter,
+    /// Lines that failed with a retryable error.
     later: Counter,
     failed: Counter,
 }
@@ -28,6 +29,7 @@ impl DialectMeters {
         )
     }
 
+    /// Records the outcome and the duration of one line.
     pub fn count(&self, dialect: &str, spoken: &PortResult<Utterance>, took: Duration) {
         match self.0.get(dialect) {
             Some(meter) => meter.count(spoken, took),

@@ -11,7 +11,8 @@ pub fn random_id() -> Uuid {
     Uuid::new_v4()
 }
 
-/// A seed that is exact as a number in JavaScript too.
+/// A random seed of at most 52 bits, so that it is exact as a number in JavaScript too.
 pub fn random_seed() -> u64 {
-    random_id().as_u64_pair().0 >> 12
+    let (high_bits, _) = random_id().as_u64_pair();
+    high_bits >> 12
 }

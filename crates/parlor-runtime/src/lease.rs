@@ -21,7 +21,7 @@ use tokio::time::{Instant, sleep_until};
 /// How long a process may need to notice that the store is back, and to connect to it again.
 const RECONNECTING: Duration = Duration::from_secs(15);
 /// A process contacts the store once a second, so a gap of up to this length is not an outage.
-const SILENCE_USUAL: Duration = Duration::from_millis(2_500);
+const USUAL_SILENCE_MAX: Duration = Duration::from_millis(2_500);
 /// Maximum number of outages remembered; beyond that, the two oldest are merged.
 const OUTAGES_MAX: usize = 32;
 /// A renewal that failed is tried again this soon.
@@ -54,7 +54,7 @@ impl LeaseTerm {
     /// Held by a worker for a part of a run that language models write.
     pub const RUN_PART_WITH_MODELS: Self = Self::of_seconds(1_800);
 
-    /// Held by a process for all its connections to rooms.
+    /// Held by a process for all its connections to rooms. It is renewed five times in its length.
     pub const fn of_room_host(seconds: NonZeroU32) -> Self {
         let seconds = seconds.get() as u64;
         Self::of_seconds(seconds).renewed_every(Duration::from_millis(seconds * 200))
@@ -78,6 +78,7 @@ impl LeaseTerm {
         Self::of_seconds(seconds as u64).destructive()
     }
 
+    /// A term that is renewed four times in its length.
     const fn of_seconds(seconds: u64) -> Self {
         Self {
             length: Duration::from_secs(seconds),
@@ -144,7 +145,7 @@ impl StoreContact {
         let mut history = self.0.lock();
         let from = history.reached_at.replace(now).unwrap_or(now);
         let outage = StoreOutage { from, to: now };
-        if !outage.is_longer_than(SILENCE_USUAL) {
+        if !outage.is_longer_than(USUAL_SILENCE_MAX) {
             return;
         }
 
@@ -161,24 +162,27 @@ impl StoreContact {
     pub fn expired_before(&self, term: LeaseTerm, now: DateTime<Utc>) -> DateTime<Utc> {
         let history = self.0.lock();
         // A holder that renews on time has more than half of its lease left at any moment.
-        let harmless = SILENCE_USUAL.max(term.length / 2);
+        let harmless_outage_max = USUAL_SILENCE_MAX.max(term.length / 2);
         let grace = RECONNECTING.max(term.length);
 
+        // The time since the last contact counts as an outage too. From the newest outage to the oldest, each one whose
+        // grace period covers the cutoff moves the cutoff back to its own start.
         let current = history.reached_at.map(|from| StoreOutage { from, to: now });
-        let mut before = now;
+        let mut cutoff = now;
         for outage in current.iter().chain(history.outages.iter().rev()) {
-            if outage.is_longer_than(harmless) && before < outage.to + grace {
-                before = before.min(outage.from);
+            if outage.is_longer_than(harmless_outage_max) && cutoff < outage.to + grace {
+                cutoff = cutoff.min(outage.from);
             }
         }
 
         let has_just_joined = history
             .joined_at
-            .is_some_and(|joined_at| before < joined_at + RECONNECTING);
+            .is_some_and(|joined_at| cutoff < joined_at + RECONNECTING);
         if term.is_destructive && has_just_joined {
+            // No lease ended before the epoch, so nobody is presumed dead.
             return DateTime::UNIX_EPOCH;
         }
-        before
+        cutoff
     }
 }
 
@@ -206,13 +210,13 @@ impl HeldLease {
         }
     }
 
-    /// True if it is time to renew it, or nothing is held.
+    /// True if it is time to renew the lease, or nothing is held.
     pub fn is_due(&self, now: DateTime<Utc>) -> bool {
         let renewed_at = *self.renewed_at.lock();
         renewed_at.is_none_or(|at| now >= at + self.term.renew_every)
     }
 
-    /// True if it has run out, or nothing is held.
+    /// True if the lease has expired, or nothing is held.
     pub fn has_lapsed(&self, now: DateTime<Utc>) -> bool {
         let renewed_at = *self.renewed_at.lock();
         renewed_at.is_none_or(|at| now > self.term.until(at))
@@ -243,6 +247,7 @@ impl HeldLease {
             match &written {
                 Ok(is_held) => self.note_renewal(now, *is_held),
                 Err(error) => {
+                    // Only the first of several failures in a row is logged.
                     if was_written {
                         tracing::warn!(%error, "a lease can't be renewed yet");
                     }

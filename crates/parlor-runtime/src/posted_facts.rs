@@ -1,4 +1,4 @@
-//! This process's copy of the facts that programs have posted, and its way to those of single playthroughs.
+//! This process's copy of the facts that programs have posted, and access to the facts of single playthroughs.
 
 use parlor_model::Slug;
 use parlor_model::talks::plot::Playthrough;
@@ -20,12 +20,13 @@ pub struct PostedFacts(parking_lot::Mutex<HashMap<Slug, Arc<Mutex<FactsCopy>>>>)
 #[derive(Default)]
 struct FactsCopy {
     book: Arc<FactBook>,
+    /// The revision of the latest change that has been applied.
     revision: u64,
     /// When the latest read began.
     read_at: Option<Instant>,
     /// Once the world has had a playthrough with anything stored for it, this stays true.
     has_playthroughs: bool,
-    /// When the latest search for one began.
+    /// When the latest search for a playthrough began.
     searched_at: Option<Instant>,
 }
 
@@ -33,12 +34,12 @@ impl PostedFacts {
     /// Returns the posted facts of a world. Concurrent callers share one read from the store. While the store is
     /// unavailable, the previous copy is returned.
     pub async fn of(&self, world: &World, store: &dyn PlotStore) -> Arc<FactBook> {
-        let wanted_at = Instant::now();
+        let called_at = Instant::now();
         let shared = self.0.lock().entry(world.name.clone()).or_default().clone();
         let mut copy = shared.lock().await;
         let is_stale = copy
             .read_at
-            .is_none_or(|at| at + FACTS_FRESH_FOR <= wanted_at);
+            .is_none_or(|at| at + FACTS_FRESH_FOR <= called_at);
         if is_stale {
             let began = Instant::now();
             match store
@@ -57,12 +58,12 @@ impl PostedFacts {
 
     /// False if no game has added anything to a playthrough of this world. Answers there need not look for one.
     pub async fn has_playthroughs(&self, world: &Slug, store: &dyn PlotStore) -> PortResult<bool> {
-        let wanted_at = Instant::now();
+        let called_at = Instant::now();
         let shared = self.0.lock().entry(world.clone()).or_default().clone();
         let mut copy = shared.lock().await;
         let is_stale = copy
             .searched_at
-            .is_none_or(|at| at + FACTS_FRESH_FOR <= wanted_at);
+            .is_none_or(|at| at + FACTS_FRESH_FOR <= called_at);
         if is_stale && !copy.has_playthroughs {
             let began = Instant::now();
             copy.has_playthroughs = store.has_playthroughs(world).await?;
@@ -78,7 +79,7 @@ impl PostedFacts {
         person: Option<Uuid>,
         store: &dyn PlotStore,
     ) -> PortResult<Playthrough> {
-        // A script's answer under load doesn't know whose chat it is in.
+        // Under load, a script's answer doesn't know whose chat it is in, and the person is missing or nil.
         let Some(owner) = person.filter(|person| !person.is_nil()) else {
             return Ok(Playthrough::default());
         };

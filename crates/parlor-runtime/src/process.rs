@@ -93,9 +93,9 @@ impl ProcessRuntime {
         };
 
         // A large cast takes long to free, so that is done without the lock.
-        let before = std::mem::replace(entry, running);
+        let replaced = std::mem::replace(entry, running);
         drop(runtimes);
-        drop(before);
+        drop(replaced);
         self.worlds.replace(world);
         true
     }

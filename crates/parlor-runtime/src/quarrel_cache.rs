@@ -36,6 +36,7 @@ pub struct QuarrelCache {
 #[derive(Clone, Copy)]
 struct QuarrelRead {
     began_at: DateTime<Utc>,
+    /// The newest line that the read found.
     newest: Option<MessageId>,
     /// The budget allows no further read before this time.
     paid_until: DateTime<Utc>,
@@ -81,8 +82,9 @@ impl QuarrelCache {
             return Ok(());
         }
 
-        let known = last_read.and_then(|read| read.newest);
-        let lines = lines_back_to(store, world, known).await?;
+        let newest_known = last_read.and_then(|read| read.newest);
+        let lines = lines_back_to(store, world, newest_known).await?;
+        // The budget is kept as a time. It can't lag further behind the present than the most that may be saved up.
         let saved_since = now - SAVED_BUDGET_MAX;
         let paid_until = last_read.map_or(saved_since, |read| read.paid_until.max(saved_since));
         *last_read = Some(QuarrelRead {
@@ -92,21 +94,21 @@ impl QuarrelCache {
         });
 
         // If lines were deleted or skipped since the last read, the book may hold a quarrel that is over.
-        let has_gap = known.is_some_and(|known| lines.iter().all(|line| line.id != known));
-        let found = quarrel_lines(lines);
+        let has_gap = newest_known.is_some_and(|id| lines.iter().all(|line| line.id != id));
+        let new_quarrel_lines = quarrel_lines(lines);
         let mut book = self.book.lock();
         if has_gap {
             *book = QuarrelBook::default();
         }
-        record_all(&mut book, found);
+        record_all(&mut book, new_quarrel_lines);
         Ok(())
     }
 
     /// Records the latest lines of a scene, and gives the scene its character's quarrels.
     pub fn add_to(&self, world: &World, scene: &mut Scene) {
         // The line before the one that was heard is the character's own, which no scene of theirs has had yet.
-        let own = scene.memory.iter().rev().nth(1);
-        let lines = own.into_iter().chain(&scene.heard);
+        let own_previous_line = scene.memory.iter().rev().nth(1);
+        let lines = own_previous_line.into_iter().chain(&scene.heard);
         for line in lines.filter_map(QuarrelLine::of) {
             self.book.lock().record(line);
         }
@@ -122,21 +124,22 @@ impl QuarrelCache {
         now: DateTime<Utc>,
     ) -> SceneQuarrels {
         let since = self.rules.remembered_since(now);
-        let mut own = self.book.lock().of(&me.name, here, since);
-        own.grudges
+        let mut quarrels = self.book.lock().of(&me.name, here, since);
+        quarrels
+            .grudges
             .retain(|grudge| is_remembered(world, &grudge.cause));
-        own
+        quarrels
     }
 
     /// The latest quarrel of each pair, the most recent first.
     pub fn all(&self, world: &World, now: DateTime<Utc>) -> Vec<Quarrel> {
-        let mut all = self.book.lock().all(self.rules.remembered_since(now));
-        all.retain_mut(|quarrel| {
+        let mut quarrels = self.book.lock().all(self.rules.remembered_since(now));
+        quarrels.retain_mut(|quarrel| {
             let grudges = &mut quarrel.grudges;
             grudges.retain(|grudge| is_remembered(world, &grudge.cause));
             !grudges.is_empty()
         });
-        all
+        quarrels
     }
 }
 

@@ -8,8 +8,8 @@ use std::time::Duration;
 use tokio::time::Instant;
 use uuid::Uuid;
 
-const FIRST: Duration = Duration::from_millis(50);
-const LONGEST: Duration = Duration::from_secs(3);
+const FIRST_WAIT_MAX: Duration = Duration::from_millis(50);
+const WAIT_MAX: Duration = Duration::from_secs(3);
 
 /// Subscribes, and keeps trying for `wait` if the bus is unavailable. Once it exists, a subscription reconnects by itself.
 pub async fn subscribe(
@@ -28,6 +28,7 @@ pub async fn subscribe(
             result => return result,
         }
     }
+    // The last try returns any error.
     bus.subscribe(options).await
 }
 
@@ -43,7 +44,7 @@ impl Backoff {
     /// Starts at the shortest wait. `salt` gives each waiter different jitter.
     pub fn new(salt: Uuid) -> Self {
         Self {
-            ceiling: FIRST,
+            ceiling: FIRST_WAIT_MAX,
             roll: Dice::new(u64::from(std::process::id()), salt).roll("backoff"),
         }
     }
@@ -51,7 +52,7 @@ impl Backoff {
     /// How long to wait before the next try.
     pub fn next_wait(&mut self) -> Duration {
         let wait = self.ceiling.mul_f64(self.roll.unit());
-        self.ceiling = (self.ceiling * 2).min(LONGEST);
+        self.ceiling = (self.ceiling * 2).min(WAIT_MAX);
         wait
     }
 
@@ -71,8 +72,8 @@ mod tests {
     fn retry_delays_grow_up_to_a_limit() {
         let mut backoff = Backoff::new(Uuid::nil());
         let waits: Vec<_> = (0..100).map(|_| backoff.next_wait()).collect();
-        assert!(waits[0] <= FIRST);
-        assert!(waits.iter().all(|w| *w <= LONGEST));
-        assert!(waits.iter().any(|w| *w > LONGEST / 2));
+        assert!(waits[0] <= FIRST_WAIT_MAX);
+        assert!(waits.iter().all(|w| *w <= WAIT_MAX));
+        assert!(waits.iter().any(|w| *w > WAIT_MAX / 2));
     }
 }

@@ -49,17 +49,20 @@ pub async fn lines(
         if line.kind != MessageKind::Line || !world.may_remember(me, &line) {
             continue;
         }
-        if Some(line.conversation_id) == current
-            || world.plot.mystery.is_none()
-                && began_among_characters(store, &mut ancestry, line.conversation_id).await?
-        {
+        let is_current = Some(line.conversation_id) == current;
+        let is_mystery = world.plot.mystery.is_some();
+        let may_draw_on = is_current
+            || (!is_mystery
+                && began_among_characters(store, &mut ancestry, line.conversation_id).await?);
+        if may_draw_on {
             lines.push(line);
         }
     }
     Ok(lines)
 }
 
-/// False for gossip that goes back to a person's line, which other people must not hear of in this way.
+/// Whether the conversation at the root of `id` is a duet of characters. It is not for gossip that goes back to a
+/// person's line, which other people must not hear of in this way.
 async fn began_among_characters(
     store: &dyn Store,
     ancestry: &mut Ancestry,
@@ -108,11 +111,14 @@ pub async fn companion_life(
     let Some(household) = store.household(&world.name, owner).await? else {
         return Ok(None);
     };
-    let at_home = household.companions.iter().find(|one| match companion {
-        Some(id) => one.id == id,
-        None => one.character == me.slug,
-    });
-    let Some(id) = companion.or(at_home.map(|one| one.id)) else {
+    let at_home = household
+        .companions
+        .iter()
+        .find(|candidate| match companion {
+            Some(id) => candidate.id == id,
+            None => candidate.character == me.slug,
+        });
+    let Some(id) = companion.or(at_home.map(|candidate| candidate.id)) else {
         return Ok(None);
     };
 
@@ -120,7 +126,7 @@ pub async fn companion_life(
         .owned_conversations(&world.name, owner, None, COMPANION_CONVERSATIONS_READ)
         .await?;
     Ok(Some(CompanionLife {
-        mood: at_home.map(|one| one.mood),
+        mood: at_home.map(|candidate| candidate.mood),
         experiences: records
             .items
             .iter()
@@ -135,11 +141,11 @@ fn companion_experiences(
     id: Uuid,
     name: &Name,
 ) -> Vec<PromptExperience> {
-    let (own, others): (Vec<_>, Vec<_>) = record
+    let (own_entries, others): (Vec<_>, Vec<_>) = record
         .participants
         .iter()
         .partition(|participant| participant.companion == id);
-    let Some(own) = own.first() else {
+    let Some(own_entry) = own_entries.first() else {
         return Vec::new();
     };
 
@@ -160,9 +166,11 @@ fn companion_experiences(
         .last()
         .map(|last| experience(ExperienceKind::Outcome, outcome_of(record), last.created_at));
     let lines = record.messages.iter().rev().map(|line| {
-        let from = match line.from == own.name.as_str() {
-            true => name.clone(),
-            false => line.from.clone(),
+        // The companion may have had another name at the time.
+        let from = if line.from == own_entry.name.as_str() {
+            name.clone()
+        } else {
+            line.from.clone()
         };
         experience(
             ExperienceKind::Exchanged { from },
@@ -175,9 +183,10 @@ fn companion_experiences(
 
 /// What the owner's screen says of a conversation, as its participants are told it.
 fn outcome_of(record: &ConversationRecord) -> String {
-    let ending = match record.details.conflict {
-        true => "You quarrelled, and fell out.",
-        false => "You got on well.",
+    let ending = if record.details.conflict {
+        "You quarrelled, and fell out."
+    } else {
+        "You got on well."
     };
     match &record.conversation.topic {
         Some(topic) => format!("The topic was: {topic}. {ending}"),
@@ -198,17 +207,17 @@ pub async fn scenes(
         people: vec![me.slug.clone()],
         limit: MOVES_READ,
     };
-    let known = moves(store, &request).await?;
+    let recent_moves = moves(store, &request).await?;
 
     // Whoever has never left has seen all that happened at their place.
-    let has_stayed = !known.iter().any(|made| has_taken_part(me, made));
-    Ok(known
+    let has_stayed = !recent_moves.iter().any(|made| has_taken_part(me, made));
+    Ok(recent_moves
         .iter()
         .filter(|made| me.since.is_none_or(|since| since <= made.sent_at))
         .filter(|made| {
             has_stayed
                 || has_taken_part(me, made)
-                || has_watched(&me.slug, made, &known, MOVES_READ)
+                || has_watched(&me.slug, made, &recent_moves, MOVES_READ)
         })
         .cloned()
         .collect())
@@ -220,27 +229,28 @@ fn has_taken_part(me: &Character, made: &Move) -> bool {
 
 /// The latest moves from a place, and those whose scenes the people there took part in or watched, oldest first.
 pub async fn moves(store: &dyn Store, past: &PastRequest) -> PortResult<Vec<Move>> {
-    let own = store.recent_moves(past).await?;
-    let visited: BTreeSet<_> = own
+    // These are the moves from the place, and the people's own moves.
+    let direct_moves = store.recent_moves(past).await?;
+    let visited: BTreeSet<_> = direct_moves
         .iter()
         .filter_map(|made| Some(&made.from.as_ref()?.slug))
         .filter(|place| **place != past.place)
         .collect();
 
-    let mut moves = own.clone();
+    let mut moves = direct_moves.clone();
     for place in visited {
-        let there = PastRequest {
+        let visited_place = PastRequest {
             place: place.clone(),
             people: Vec::new(),
             ..past.clone()
         };
-        let mut scenes = store.recent_moves(&there).await?;
+        let mut scenes = store.recent_moves(&visited_place).await?;
         scenes.retain(|scene| {
-            own.iter().all(|known| known.id != scene.id)
+            direct_moves.iter().all(|known| known.id != scene.id)
                 && past
                     .people
                     .iter()
-                    .any(|who| has_watched(who, scene, &own, past.limit))
+                    .any(|who| has_watched(who, scene, &direct_moves, past.limit))
         });
         moves.extend(scenes);
     }
