@@ -42,9 +42,9 @@ const NEEDS_BACKEND: &str = "this needs the key of a game's backend: 'parlor key
 /// The caller of a request, as far as it matters for what they may see and do.
 #[derive(Debug, Clone)]
 pub(crate) struct Viewer {
-    who: Identity,
+    identity: Identity,
     /// `Ok` if they may operate the server, else the reason why not.
-    operates: Result<(), Problem>,
+    operator_check: Result<(), Problem>,
 }
 
 #[derive(Debug, Clone)]
@@ -63,19 +63,19 @@ impl From<Person> for Viewer {
     /// A person with access to their own data only, whatever other rights they have.
     fn from(person: Person) -> Self {
         let is_admin = false;
-        Self::plain(Identity::Person { person, is_admin })
+        Self::non_operator(Identity::Person { person, is_admin })
     }
 }
 
 impl From<Option<KeyRecord>> for Viewer {
     /// A program with this key, or an anonymous caller.
     fn from(key: Option<KeyRecord>) -> Self {
-        Self::plain(key.map_or(Identity::Nobody(None), Identity::Key))
+        Self::non_operator(key.map_or(Identity::Nobody(None), Identity::Key))
     }
 }
 
 impl Identity {
-    async fn of(parts: &Parts, auth: &Auth, store: &dyn AccountStore) -> Self {
+    async fn of_request(parts: &Parts, auth: &Auth, store: &dyn AccountStore) -> Self {
         let person = match Person::of_request(auth, &parts.method, &parts.headers).await {
             Ok(Some(person)) => person,
             Ok(None) => return Self::Nobody(None),
@@ -99,23 +99,26 @@ impl Identity {
 
 impl Viewer {
     /// Identifies the caller from the request's head.
-    pub(crate) async fn of(
+    pub(crate) async fn of_request(
         parts: &mut Parts,
         auth: &Auth,
         store: &dyn AccountStore,
         ops: Ops,
         allowed_hosts: &[String],
     ) -> Self {
-        let who = Identity::of(parts, auth, store).await;
-        let operates = operator::check(parts, ops, allowed_hosts, who.is_admin()).await;
-        Self { who, operates }
+        let identity = Identity::of_request(parts, auth, store).await;
+        let operator_check = operator::check(parts, ops, allowed_hosts, identity.is_admin()).await;
+        Self {
+            identity,
+            operator_check,
+        }
     }
 
     /// The holder of this access token, with access to their own data only.
     pub(crate) async fn with_token(token: &str, auth: &Auth) -> Self {
         match Person::of_token(auth, token).await {
             Ok(person) => person.into(),
-            Err(problem) => Self::plain(Identity::Nobody(Some(problem))),
+            Err(problem) => Self::non_operator(Identity::Nobody(Some(problem))),
         }
     }
 
@@ -134,31 +137,34 @@ impl Viewer {
         let key = auth.key(secret).await?;
         if key.signs_in && key.is_for(&world.name) {
             return Ok(Self {
-                who: Identity::Key(key),
+                identity: Identity::Key(key),
                 ..self
             });
         }
-        self.may_enter(world)
-            .then_some(self)
-            .ok_or_else(|| AccountError::InvalidKey(NEEDS_BACKEND.to_owned()).into())
+        // Any other valid key is ignored if the caller may enter the world without it.
+        if self.may_enter(world) {
+            Ok(self)
+        } else {
+            Err(AccountError::InvalidKey(NEEDS_BACKEND.to_owned()).into())
+        }
     }
 
-    fn plain(who: Identity) -> Self {
+    fn non_operator(identity: Identity) -> Self {
         Self {
-            who,
-            operates: Err(operator::not_operator()),
+            identity,
+            operator_check: Err(operator::not_operator()),
         }
     }
 
     pub(crate) fn account(&self) -> Option<Uuid> {
-        match &self.who {
+        match &self.identity {
             Identity::Person { person, .. } => Some(person.account.0),
             Identity::Nobody(_) | Identity::Key(_) => None,
         }
     }
 
     pub(crate) fn person(&self) -> Option<&Person> {
-        match &self.who {
+        match &self.identity {
             Identity::Person { person, .. } => Some(person),
             Identity::Nobody(_) | Identity::Key(_) => None,
         }
@@ -166,19 +172,19 @@ impl Viewer {
 
     /// True if the caller's account is currently an administrator.
     pub(crate) fn is_admin(&self) -> bool {
-        self.who.is_admin()
+        self.identity.is_admin()
     }
 
     pub(crate) fn has_key(&self) -> bool {
-        matches!(self.who, Identity::Key(_))
+        matches!(self.identity, Identity::Key(_))
     }
 
     /// A name for the log. For a person this is the account id, never the login name.
     pub(crate) fn name(&self) -> String {
-        match &self.who {
+        match &self.identity {
             Identity::Person { person, .. } => person.account.to_string(),
             Identity::Key(key) => key.name.clone(),
-            Identity::Nobody(_) if self.operates.is_ok() => {
+            Identity::Nobody(_) if self.operator_check.is_ok() => {
                 "(an operator who has not signed in)".to_owned()
             }
             Identity::Nobody(_) => "(nobody)".to_owned(),
@@ -186,18 +192,18 @@ impl Viewer {
     }
 
     /// Checks that they may operate the server: do things that affect everybody, such as pausing a world.
-    pub(crate) fn operate(&self) -> Result<(), Problem> {
-        self.operates.clone()
+    pub(crate) fn require_operator(&self) -> Result<(), Problem> {
+        self.operator_check.clone()
     }
 
     /// True if they may see who owns a public character, and unlist it.
     pub(crate) fn may_moderate(&self) -> bool {
-        self.is_admin() || self.operates.is_ok()
+        self.is_admin() || self.operator_check.is_ok()
     }
 
     /// True if the quota for their own characters, and for requests about those, doesn't apply to them.
     pub(crate) fn has_no_quota(&self) -> bool {
-        self.is_admin() || self.operates.is_ok()
+        self.is_admin() || self.operator_check.is_ok()
     }
 
     /// The casts as they see them.
@@ -224,21 +230,25 @@ impl Viewer {
     ///
     /// # Errors
     /// Returns the reason. A character that the caller can't list is reported as unknown.
-    pub(crate) fn may_remove(&self, world: &World, kept: &CatalogueListing) -> Result<(), Problem> {
-        if kept.owner.is_none() || self.is_admin() {
+    pub(crate) fn may_remove(
+        &self,
+        world: &World,
+        listing: &CatalogueListing,
+    ) -> Result<(), Problem> {
+        if listing.owner.is_none() || self.is_admin() {
             return Ok(());
         }
 
-        let character = world.character(&kept.slug);
+        let character = world.character(&listing.slug);
         if !character.is_some_and(|character| self.may_list(character)) {
-            return Err(unknown_character(world, kept.address.as_str()));
+            return Err(unknown_character(world, listing.address.as_str()));
         }
         Err(Problem::forbidden(
             "not_admin",
             format!(
                 "'{}' belongs to somebody: only an administrator may remove them here; their owner can do so \
                  with DELETE /api/characters/id/..",
-                kept.address
+                listing.address
             ),
         ))
     }
@@ -265,7 +275,7 @@ impl Viewer {
     /// True if they may enter a world and see what happens in it.
     pub(crate) fn may_enter(&self, world: &World) -> bool {
         world.access == Access::Open
-            || match &self.who {
+            || match &self.identity {
                 Identity::Person { is_admin, .. } => *is_admin,
                 Identity::Key(key) => key.is_for(&world.name),
                 Identity::Nobody(_) => false,
@@ -274,20 +284,22 @@ impl Viewer {
 
     /// Their rank when they post or withdraw a fact, given that they may enter its world.
     pub(crate) fn as_poster(&self) -> FactPoster {
-        match &self.who {
+        match &self.identity {
             Identity::Person { is_admin: true, .. } => FactPoster::Game,
             Identity::Key(key) if key.signs_in => FactPoster::Game,
-            _ if self.operates.is_ok() => FactPoster::Operator,
+            _ if self.operator_check.is_ok() => FactPoster::Operator,
             _ => FactPoster::Visitor,
         }
     }
 
     /// Checks that they may change any player's playthrough, given that they may enter its world. An operator who has not
     /// signed in may not, since on their own machine that is the player too.
-    pub(crate) fn direct_game(&self) -> Result<(), Problem> {
-        (self.as_poster() == FactPoster::Game)
-            .then_some(())
-            .ok_or_else(|| Problem::forbidden("not_a_backend", NEEDS_BACKEND))
+    pub(crate) fn require_game_backend(&self) -> Result<(), Problem> {
+        if self.as_poster() == FactPoster::Game {
+            Ok(())
+        } else {
+            Err(Problem::forbidden("not_a_backend", NEEDS_BACKEND))
+        }
     }
 
     /// True if they may make something happen in a talk, given that they may enter its world.
@@ -298,7 +310,7 @@ impl Viewer {
     /// True if they may see what language models cost in every world, and why they failed. These figures identify
     /// nobody, and whoever chooses the model needs to know what it costs.
     pub(crate) fn may_see_all_usage(&self) -> bool {
-        self.is_admin() || self.operates.is_ok()
+        self.is_admin() || self.operator_check.is_ok()
     }
 
     /// True if they may ask a world's characters for a line. A person may do so wherever they could have a chat.
@@ -313,16 +325,16 @@ impl Viewer {
 
     /// The error for the token they presented, if it is invalid.
     pub(crate) fn bad_token(&self) -> Option<&Problem> {
-        match &self.who {
+        match &self.identity {
             Identity::Nobody(problem) => problem.as_ref(),
             Identity::Person { .. } | Identity::Key(_) => None,
         }
     }
 
     /// The error that explains why they may not enter a world.
-    pub(crate) fn kept_out(&self, world: &World) -> Problem {
+    pub(crate) fn entry_refusal(&self, world: &World) -> Problem {
         let name = &world.name;
-        match &self.who {
+        match &self.identity {
             Identity::Nobody(Some(problem)) => problem.clone(),
             Identity::Nobody(None) | Identity::Key(_) => sign_in_required(&format!(
                 "the world '{name}' is for signed-in people (access = \"session\"), and only administrators \

@@ -12,25 +12,25 @@ static QUOTA: LogQuota = LogQuota::new();
 
 /// Logs a response if it refused a token or a sign-in. Requests without any credentials are not logged; they are
 /// just told how to sign in.
-pub(crate) fn answered(route: &str, response: &Response) {
+pub(crate) fn log_if_refused(route: &str, response: &Response) {
     let status = response.status();
-    let refuses = matches!(
+    let is_refusal = matches!(
         status,
         StatusCode::UNAUTHORIZED | StatusCode::FORBIDDEN | StatusCode::TOO_MANY_REQUESTS
     );
-    if !refuses {
+    if !is_refusal {
         return;
     }
     match response.extensions().get::<Problem>() {
         Some(problem) if problem.code() == "sign_in_required" => {}
-        Some(problem) => refused(route, problem),
+        Some(problem) => log_refusal(route, problem),
         None if may_log() => info!(http.route = route, http.status = status.as_u16(), "refused"),
         None => {}
     }
 }
 
 /// Logs a refused token or sign-in.
-pub(crate) fn refused(route: &str, problem: &Problem) {
+pub(crate) fn log_refusal(route: &str, problem: &Problem) {
     if may_log() {
         let status = problem.status().as_u16();
         let code = problem.code();
@@ -45,13 +45,13 @@ pub(crate) fn refused(route: &str, problem: &Problem) {
     }
 }
 
-pub(crate) fn closed(code: u16, why: &str) {
+pub(crate) fn log_closed_connection(code: u16, why: &str) {
     if may_log() {
         info!(code, why, "a connection is closed");
     }
 }
 
-/// Whether the quota allows another access log line.
+/// Whether the quota allows another access log line. Each call counts against the quota.
 pub(crate) fn may_log() -> bool {
     if !enabled!(Level::INFO) {
         return false;

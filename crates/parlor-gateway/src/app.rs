@@ -22,7 +22,7 @@ use crate::problem::Problem;
 use crate::request_memory::{RequestMemory, share_memory};
 use crate::responses::send_in_pieces;
 use crate::state::AppState;
-use crate::web::page_beneath;
+use crate::web::serve_page_as_fallback;
 use crate::{docs, quota};
 use axum::Router;
 use axum::middleware::{from_fn, from_fn_with_state, map_request_with_state};
@@ -42,15 +42,23 @@ use utoipa_axum::router::OpenApiRouter;
 /// The HTTP side of a server.
 pub struct Gateway {
     app: AppState,
-    /// Some routes depend on the worlds' files: these are the routes for the editions with these numbers.
-    routes: Mutex<(Vec<u64>, Router)>,
+    routes: Mutex<CachedRoutes>,
+}
+
+/// Some routes depend on the worlds' files, so a router is only valid for the editions that it was built from.
+struct CachedRoutes {
+    edition_numbers: Vec<u64>,
+    router: Router,
 }
 
 impl Gateway {
     /// Builds a gateway on these ports. Does no I/O.
     pub fn new(options: GatewayOptions) -> Self {
         let app = AppState::new(options);
-        let routes = Mutex::new((editions(&app.worlds.all()).collect(), all_routes(&app)));
+        let routes = Mutex::new(CachedRoutes {
+            edition_numbers: editions(&app.worlds.all()).collect(),
+            router: all_routes(&app),
+        });
         Self { app, routes }
     }
 
@@ -65,8 +73,8 @@ impl Gateway {
         let app = &self.app;
         let shutdown = app.shutdown.clone();
         tokio::spawn(app.live.clone().tail(shutdown.clone()));
-        let forgetting = forget_silent_guests(app.store.clone(), app.clock.clone());
-        tokio::spawn(shutdown.run_until_cancelled_owned(forgetting));
+        let guest_cleanup = forget_silent_guests(app.store.clone(), app.clock.clone());
+        tokio::spawn(shutdown.run_until_cancelled_owned(guest_cleanup));
 
         let gateway = Arc::new(self);
         Router::new().fallback_service(service_fn(move |request| {
@@ -78,10 +86,13 @@ impl Gateway {
     pub fn routes_now(&self) -> Router {
         let mut routes = self.routes.lock();
         let worlds = self.app.worlds.all();
-        if !editions(&worlds).eq(routes.0.iter().copied()) {
-            *routes = (editions(&worlds).collect(), all_routes(&self.app));
+        if !editions(&worlds).eq(routes.edition_numbers.iter().copied()) {
+            *routes = CachedRoutes {
+                edition_numbers: editions(&worlds).collect(),
+                router: all_routes(&self.app),
+            };
         }
-        routes.1.clone()
+        routes.router.clone()
     }
 }
 
@@ -93,32 +104,33 @@ fn editions(worlds: &[Arc<World>]) -> impl Iterator<Item = u64> {
 fn all_routes(app: &AppState) -> Router {
     let options = &*app.options;
     let worlds = options.worlds.all();
-    let triggers = Aliases::new(&worlds, None, options.director.clone(), options.ids.clone())
-        .with(app.clone());
+    let aliases = Aliases::new(&worlds, None, options.director.clone(), options.ids.clone())
+        .with_sign_in(app.clone());
     // The prefix is the same for all worlds.
     let prefix = worlds.first().map(|world| world.routing.prefix.as_str());
-    let guard = HostGuard::new(&options.allowed_hosts, triggers.paths().cloned().collect());
+    let guard = HostGuard::new(&options.allowed_hosts, aliases.paths().cloned().collect());
 
-    let documented = worlds.clone();
-    let router = counted(routes::gateway(), app)
+    let documented_worlds = worlds.clone();
+    let router = with_account_limits(routes::gateway(), app)
         .route_layer(from_fn_with_state(
             app.auth.clone(),
             last_use::record_request,
         ))
         .merge(health("gateway", options))
-        .merge(by_auth(&options.sign_in, routes::auth()))
-        .merge(guests(options))
+        .merge(auth_routes(&options.sign_in, routes::auth()))
+        .merge(guest_routes(options))
         .merge(sign_ins::watch_router(app.clone()))
-        .merge(characters(app))
+        .merge(character_routes(app))
         .merge(docs::router(
-            move || document(&documented),
+            move || document(&documented_worlds),
             prefix.unwrap_or_default(),
         ))
         .merge(talk_routes(app))
-        .fallback_service(beneath(triggers, options.web.then(|| app.clone())));
+        .fallback_service(fallback_router(aliases, options.web.then(|| app.clone())));
 
+    // The routes that wait for a model get their own middleware, with a longer deadline.
     let origins = Origins::new(&options.allowed_origins);
-    let chats = layered(
+    let chats = with_common_middleware(
         v1::router(app.clone()),
         guard.clone().with_origins(origins.clone()),
         options.limits.waiting_for_model(),
@@ -129,15 +141,15 @@ fn all_routes(app: &AppState) -> Router {
         None => chats,
     };
 
-    let trials = routes::model_trials().merge(routes::world_editor());
-    let trials = layered(
-        trials.with_state(app.clone()).into(),
+    let trial_routes = routes::model_trials().merge(routes::world_editor());
+    let trials = with_common_middleware(
+        trial_routes.with_state(app.clone()).into(),
         guard.clone(),
         options.limits.waiting_for_model(),
         &app.memory,
     );
 
-    let router = layered(router, guard, options.limits, &app.memory)
+    let router = with_common_middleware(router, guard, options.limits, &app.memory)
         .merge(trials)
         .merge(chats)
         .layer(from_fn(v1::openai_errors));
@@ -158,17 +170,17 @@ fn all_routes(app: &AppState) -> Router {
 pub fn characters_router(options: GatewayOptions) -> Router {
     let app = AppState::new(options);
     let guard = HostGuard::new(&app.allowed_hosts, HashSet::new());
-    let characters = counted(routes::chat_characters(), &app);
+    let characters = with_account_limits(routes::chat_characters(), &app);
     let router = characters.merge(health("characters", &app));
-    layered(router, guard, app.limits, &app.memory)
+    with_common_middleware(router, guard, app.limits, &app.memory)
 }
 
 /// Serves these routes under the limits of each account, and the costly ones under its rate limit too.
-fn counted(routes: OpenApiRouter<AppState>, app: &AppState) -> Router {
+fn with_account_limits(routes: OpenApiRouter<AppState>, app: &AppState) -> Router {
     let router = Router::from(routes.with_state(app.clone()));
     router
         .route_layer(from_fn(send_in_pieces))
-        .route_layer(from_fn_with_state(app.clone(), quota::count))
+        .route_layer(from_fn_with_state(app.clone(), quota::enforce))
         .route_layer(from_fn_with_state(app.admission.clone(), require_storage))
         .route_layer(from_fn_with_state(app.admission.clone(), restrict_players))
         .route_layer(from_fn_with_state(app.admission.clone(), limit_requests))
@@ -185,18 +197,18 @@ fn health(role: &str, options: &GatewayOptions) -> Router {
 }
 
 /// Routes of the `auth` role: served here, or proxied to it.
-fn by_auth(mode: &AuthMode, routes: OpenApiRouter<AuthService>) -> Router {
+fn auth_routes(mode: &AuthMode, routes: OpenApiRouter<AuthService>) -> Router {
     match mode {
         AuthMode::Here(service) => routes.with_state(service.clone()).into(),
         AuthMode::There(proxy) => proxy.router(routes),
     }
 }
 
-/// Only a gateway knows whether any world allows guests.
-fn guests(options: &GatewayOptions) -> Router {
+/// The route that creates a guest. It is refused here if no world allows guests, because only a gateway knows that.
+fn guest_routes(options: &GatewayOptions) -> Router {
     let worlds = options.worlds.all();
     if worlds.iter().any(|world| world.visiting.guests) {
-        return by_auth(&options.sign_in, routes::auth_guests());
+        return auth_routes(&options.sign_in, routes::auth_guests());
     }
     Router::new().route(
         "/guests",
@@ -205,10 +217,10 @@ fn guests(options: &GatewayOptions) -> Router {
 }
 
 /// Routes for chat characters: served here, or proxied to the `characters` role.
-fn characters(app: &AppState) -> Router {
+fn character_routes(app: &AppState) -> Router {
     match &app.upstreams.characters {
         Some(proxy) => proxy.router(routes::chat_characters()),
-        None => counted(routes::chat_characters(), app),
+        None => with_account_limits(routes::chat_characters(), app),
     }
 }
 
@@ -222,19 +234,19 @@ fn talk_routes(app: &AppState) -> Router {
         text_bytes_max: app.limits.text_bytes_max,
         shutdown: app.shutdown.clone(),
     };
-    let of_sessions = recorded(
+    let session_routes = with_talk_middleware(
         routes::chat_talk().with_state(endpoint.clone()),
         &app.auth,
         &app.admission,
     );
-    let of_rooms = recorded(
+    let room_routes = with_talk_middleware(
         routes::room_talk().with_state(app.clone()),
         &app.auth,
         &app.admission,
     )
     .merge(rooms::connection::router(endpoint.clone()));
 
-    let has_chats = app.chat_endpoint
+    let serves_chats_here = app.chat_endpoint
         && app.chat.is_some()
         && app.store.keeps_lines()
         && app
@@ -242,17 +254,15 @@ fn talk_routes(app: &AppState) -> Router {
             .with_placeholders()
             .iter()
             .any(|world| has_talks(world));
-    if has_chats {
-        return of_sessions
-            .merge(of_rooms)
+    if serves_chats_here {
+        return session_routes
+            .merge(room_routes)
             .merge(endpoint::router(endpoint));
     }
 
-    let router = diverting_chats(of_sessions, app, RouteFamily::Sessions).merge(diverting_chats(
-        of_rooms,
-        app,
-        RouteFamily::Rooms,
-    ));
+    let session_routes = diverting_chats(session_routes, app, RouteFamily::Sessions);
+    let room_routes = diverting_chats(room_routes, app, RouteFamily::Rooms);
+    let router = session_routes.merge(room_routes);
     match app.upstreams.chat.clone() {
         Some(proxy) => router.merge(proxy.router(app.limits)),
         None => router,
@@ -270,7 +280,7 @@ fn diverting_chats(routes: Router, app: &AppState, family: RouteFamily) -> Route
 pub(crate) fn chat_router(chat: ChatEndpoint) -> Router {
     // Behind a gateway it can't tell who is on the server's own machine, so only administrators count as operators.
     let admission = AccountGate::new(chat.auth.clone(), chat.talks.clone(), Ops::Off, &[]);
-    recorded(
+    with_talk_middleware(
         routes::chat_role().with_state(chat.clone()),
         &chat.auth,
         &Arc::new(admission),
@@ -280,7 +290,11 @@ pub(crate) fn chat_router(chat: ChatEndpoint) -> Router {
 }
 
 /// Serves these routes of talks, a few requests of each account at a time, and records that their callers are active.
-fn recorded(routes: OpenApiRouter, auth: &Auth, admission: &Arc<AccountGate>) -> Router {
+fn with_talk_middleware(
+    routes: OpenApiRouter,
+    auth: &Auth,
+    admission: &Arc<AccountGate>,
+) -> Router {
     Router::from(routes)
         .route_layer(from_fn(send_in_pieces))
         .route_layer(from_fn_with_state(auth.clone(), last_use::record_request))
@@ -293,27 +307,25 @@ pub fn alias_warnings(world: &World) -> impl Iterator<Item = String> {
     static PATHS: LazyLock<Vec<String>> =
         LazyLock::new(|| routes::described().paths.paths.into_keys().collect());
 
-    let taken = world.trigger.aliases.iter().filter(|alias| {
+    let shadowed_aliases = world.trigger.aliases.iter().filter(|alias| {
         alias.starts_with(v1::PATH_PREFIX) || alias.starts_with("/me/") || PATHS.contains(alias)
     });
-    taken.map(|alias| format!("the alias '{alias}' is among the server's own paths, which take precedence: choose another"))
+    shadowed_aliases.map(|alias| format!("the alias '{alias}' is among the server's own paths, which take precedence: choose another"))
 }
 
 /// The fallback for unmatched routes: the worlds' aliases, and the web page if it is enabled.
-fn beneath(triggers: Aliases, page: Option<AppState>) -> Router {
-    let router = Router::new()
-        .fallback(alias_or_nothing)
-        .with_state(triggers);
+fn fallback_router(aliases: Aliases, page: Option<AppState>) -> Router {
+    let router = Router::new().fallback(alias_or_nothing).with_state(aliases);
     match page {
-        Some(app) => router.layer(from_fn_with_state(app, page_beneath)),
+        Some(app) => router.layer(from_fn_with_state(app, serve_page_as_fallback)),
         None => router,
     }
 }
 
 /// Wraps a router in the middleware that every request passes through; the last layer is the outermost.
-pub(crate) fn layered(
+pub(crate) fn with_common_middleware(
     router: Router,
-    guarded: HostGuard,
+    host_guard: HostGuard,
     limits: RequestLimits,
     memory: &RequestMemory,
 ) -> Router {
@@ -322,6 +334,6 @@ pub(crate) fn layered(
         .layer(CatchPanicLayer::custom(panicked))
         .layer(from_fn(drain_body))
         .layer(from_fn_with_state(limits.request_time_max, deadline))
-        .layer(from_fn_with_state(guarded, guard))
+        .layer(from_fn_with_state(host_guard, guard))
         .layer(from_fn(measure))
 }

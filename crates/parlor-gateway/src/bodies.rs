@@ -38,7 +38,7 @@ pub(crate) struct ReceivedBody {
 #[derive(Clone, Copy)]
 pub(crate) struct BodyLimit {
     /// The subject of the refusal, such as "the card".
-    pub(crate) what: &'static str,
+    pub(crate) subject: &'static str,
     pub(crate) bytes_max: usize,
     pub(crate) remedy: &'static str,
 }
@@ -50,7 +50,7 @@ impl BodyLimit {
         }
         let detail = format!(
             "{} is larger than {}: {}",
-            self.what,
+            self.subject,
             byte_size(self.bytes_max),
             self.remedy
         );
@@ -80,16 +80,17 @@ impl BodyMemory {
         let mut received = ReceivedBody::default();
         let mut block = Vec::new();
         let mut stream = body.into_data_stream();
-        let mut due = Instant::now() + BLOCK_TIME_MAX;
+        let mut block_deadline = Instant::now() + BLOCK_TIME_MAX;
         loop {
-            let chunk = match timeout_at(due, stream.next()).await {
+            let chunk = match timeout_at(block_deadline, stream.next()).await {
                 Ok(Some(chunk)) => chunk,
                 Ok(None) => break,
                 Err(_) if self.is_used_up() && !received.permits.is_empty() => {
                     return Err(too_slow());
                 }
+                // A slow body is tolerated as long as it keeps no other body waiting.
                 Err(_) => {
-                    due += BLOCK_TIME_MAX;
+                    block_deadline += BLOCK_TIME_MAX;
                     continue;
                 }
             };
@@ -99,12 +100,13 @@ impl BodyMemory {
             received.bytes += chunk.len();
             limit.check(received.bytes as u64)?;
 
+            // Fill and store whole blocks, and reserve memory for the next block before starting it.
             while block.len() + chunk.len() > BLOCK_BYTES {
                 block.extend_from_slice(&chunk.split_to(BLOCK_BYTES - block.len()));
                 received.blocks.push(block);
                 self.reserve_block(&mut received).await;
                 block = Vec::with_capacity(BLOCK_BYTES);
-                due = Instant::now() + BLOCK_TIME_MAX;
+                block_deadline = Instant::now() + BLOCK_TIME_MAX;
             }
             block.extend_from_slice(&chunk);
         }
@@ -117,9 +119,11 @@ impl BodyMemory {
     }
 
     async fn reserve_block(&self, body: &mut ReceivedBody) {
+        // The body that holds the overdraft may grow without further permits.
         if body.has_overdraft {
             return;
         }
+        // `biased` takes the overdraft only if the shared memory has no block free.
         let permit = tokio::select! {
             biased;
             permit = self.bytes.clone().acquire_many_owned(BLOCK_BYTES as u32) => permit,
@@ -145,11 +149,12 @@ fn too_slow() -> Problem {
 /// Reads a body that is not an upload, failing if it is too large.
 pub(crate) async fn read_body(request: Request, bytes_max: usize) -> Result<Vec<u8>, Problem> {
     let limit = BodyLimit {
-        what: "the body",
+        subject: "the body",
         bytes_max,
         remedy: "send less text in one request",
     };
     let (mut head, body) = request.into_parts();
+    // The middleware `share_memory` has put it there.
     let memory: BodyMemory = head.extensions.remove().ok_or_else(Problem::internal)?;
     Ok(memory.receive(body, limit).await?.blocks.concat())
 }
@@ -161,7 +166,7 @@ mod tests {
     use futures::{FutureExt, stream};
 
     const LIMIT: BodyLimit = BodyLimit {
-        what: "the file",
+        subject: "the file",
         bytes_max: 1 << 20,
         remedy: "split it",
     };

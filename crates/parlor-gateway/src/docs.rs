@@ -44,22 +44,26 @@ pub(crate) fn router(document: impl FnOnce() -> Value + Send + 'static, prefix: 
     Router::new()
         .route(
             "/openapi.json",
-            json(move || {
+            lazy_json_route(move || {
                 let text = serde_json::to_vec_pretty(&document());
                 Bytes::from(text.expect("a document has only string keys"))
             }),
         )
-        .route("/asyncapi.json", json(move || Bytes::from(contract)))
+        .route(
+            "/asyncapi.json",
+            lazy_json_route(move || Bytes::from(contract)),
+        )
         .route("/docs", get(async || Redirect::to("/docs/")))
-        .route("/docs/", get(async || file("index.html")))
+        .route("/docs/", get(async || serve_file("index.html")))
         .route(
             "/docs/{*rest}",
-            get(async |Path(name): Path<String>| file(&name)),
+            get(async |Path(name): Path<String>| serve_file(&name)),
         )
 }
 
-/// The document is made when it is first asked for, so that it doesn't delay the server's start.
-fn json(make: impl FnOnce() -> Bytes + Send + 'static) -> MethodRouter {
+/// A route that serves a JSON document. It is made when it is first asked for, so that it doesn't delay the server's
+/// start.
+fn lazy_json_route(make: impl FnOnce() -> Bytes + Send + 'static) -> MethodRouter {
     let document = Arc::new(LazyLock::new(make));
     get(move || async move {
         let body = LazyLock::force(&document).clone();
@@ -70,23 +74,27 @@ fn json(make: impl FnOnce() -> Bytes + Send + 'static) -> MethodRouter {
 /// The contract for external bots, with the names that worlds have on this bus.
 fn contract(prefix: &str) -> String {
     let names = ["`chatter-exchange`", "`chatter.NAME`", "`{world}.reply.`"];
-    names.iter().fold(ASYNC_API.to_owned(), |text, name| {
-        text.replace(name, &name.replacen('`', &format!("`{prefix}"), 1))
-    })
+    let mut text = ASYNC_API.to_owned();
+    for name in names {
+        // The prefix goes after the opening backtick.
+        let prefixed_name = name.replacen('`', &format!("`{prefix}"), 1);
+        text = text.replace(name, &prefixed_name);
+    }
+    text
 }
 
-fn file(name: &str) -> Response {
+fn serve_file(name: &str) -> Response {
     let Some(bytes) = FILES.get(name) else {
         return StatusCode::NOT_FOUND.into_response();
     };
-    let kind = match name.rsplit('.').next() {
+    let content_type = match name.rsplit('.').next() {
         Some("html") => "text/html",
         Some("css") => "text/css",
         Some("js") => "text/javascript",
         Some("png") => "image/png",
         _ => "application/octet-stream",
     };
-    ([(header::CONTENT_TYPE, kind)], bytes.clone()).into_response()
+    ([(header::CONTENT_TYPE, content_type)], bytes.clone()).into_response()
 }
 
 /// The archive holds all of Swagger UI's sources; the built files are in `swagger-ui-VERSION/dist`.

@@ -44,7 +44,7 @@ mod tests {
     use crate::api::routes;
 
     fn derived() -> Value {
-        let mut document = openapi::frame();
+        let mut document = openapi::base_document();
         document.merge(routes::described());
         openapi::complete(&mut document);
         document.info.version = "[version]".to_owned();

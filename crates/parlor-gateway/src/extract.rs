@@ -84,14 +84,14 @@ pub(crate) fn parse_json(bytes: &[u8]) -> Result<Value, Problem> {
 }
 
 pub(crate) fn parse_object<T: DeserializeOwned>(value: Value) -> Result<T, Problem> {
-    let known = field_names::<T>();
+    let known_fields = field_names::<T>();
     let Value::Object(object) = &value else {
-        let fields = known.join(", ");
+        let fields = known_fields.join(", ");
         let detail = format!("the body must be a JSON object with the fields {fields}");
         return Err(Problem::malformed("wrong_type", detail));
     };
     for name in object.keys() {
-        check_name(name, known)?;
+        check_field_name(name, known_fields)?;
     }
     serde_path_to_error::deserialize(value).map_err(|e| {
         Problem::malformed("wrong_type", describe_mismatch(&e)).with("field", e.path().to_string())
@@ -116,13 +116,13 @@ impl<T: DeserializeOwned, S: Send + Sync> FromRequestParts<S> for Query<T> {
 
     async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, Self::Rejection> {
         let pairs = axum::extract::Query::<Vec<(String, String)>>::try_from_uri(&parts.uri)
-            .map_err(|error| unreadable(&error))?;
-        let known = field_names::<T>();
+            .map_err(|error| invalid_query(&error))?;
+        let known_fields = field_names::<T>();
         for (name, _) in &pairs.0 {
-            check_name(name, known)?;
+            check_field_name(name, known_fields)?;
         }
         let query = axum::extract::Query::<T>::try_from_uri(&parts.uri)
-            .map_err(|error| unreadable(&error))?;
+            .map_err(|error| invalid_query(&error))?;
         Ok(Self(query.0))
     }
 }
@@ -135,12 +135,12 @@ impl<T: DeserializeOwned, S: Send + Sync> FromRequestParts<S> for LenientQuery<T
 
     async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, Self::Rejection> {
         let query = axum::extract::Query::<T>::try_from_uri(&parts.uri)
-            .map_err(|error| unreadable(&error))?;
+            .map_err(|error| invalid_query(&error))?;
         Ok(Self(query.0))
     }
 }
 
-fn unreadable(error: &QueryRejection) -> Problem {
+fn invalid_query(error: &QueryRejection) -> Problem {
     let text = error.body_text();
     let reason = text
         .strip_prefix("Failed to deserialize query string: ")
@@ -182,19 +182,20 @@ pub(crate) fn parse_id<T: FromStr>(text: &str) -> Result<T, Problem> {
     })
 }
 
-fn check_name(name: &str, known: &[&'static str]) -> Result<(), Problem> {
-    if known.contains(&name) {
+/// Refuses an unknown field name, and suggests a known one that is at most three edits away.
+fn check_field_name(name: &str, known_fields: &[&'static str]) -> Result<(), Problem> {
+    if known_fields.contains(&name) {
         return Ok(());
     }
 
     let shown = excerpt(name);
-    let nearest = known
+    let nearest = known_fields
         .iter()
-        .map(|known| (strsim::damerau_levenshtein(&shown, known), *known))
+        .map(|field| (strsim::damerau_levenshtein(&shown, field), *field))
         .min()
         .filter(|(distance, _)| *distance <= 3);
 
-    let fields = known.join(", ");
+    let fields = known_fields.join(", ");
     let problem = match nearest {
         Some((_, nearest)) => {
             let detail = format!(

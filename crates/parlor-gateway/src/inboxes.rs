@@ -17,28 +17,32 @@ pub(crate) struct InboxAddress {
 
 impl InboxAddress {
     /// True if the viewer, who may enter the `entered` worlds, may see this inbox.
-    pub(crate) fn is_for(&self, viewer: &Viewer, entered: &[Slug]) -> bool {
+    pub(crate) fn is_visible_to(&self, viewer: &Viewer, entered: &[Slug]) -> bool {
         let character = self.character.as_ref();
         entered.contains(&self.world)
             && character.is_none_or(|character| viewer.may_list(character))
     }
 }
 
-pub(crate) fn of(world: &World) -> Vec<InboxAddress> {
+/// The inboxes of a world's characters and places, each listed once.
+pub(crate) fn of_world(world: &World) -> Vec<InboxAddress> {
     let mut inboxes: Vec<InboxAddress> = Vec::with_capacity(world.cast.len());
-    let mut known = HashMap::new();
+    let mut index_by_name = HashMap::new();
     for character in world
         .cast
         .iter()
         .filter(|character| has_listed_inbox(world, character))
     {
         let name = world.inbox_of(character);
-        if let Some(inbox) = known.get(&name).and_then(|at: &usize| inboxes.get_mut(*at)) {
+        if let Some(inbox) = index_by_name
+            .get(&name)
+            .and_then(|index: &usize| inboxes.get_mut(*index))
+        {
             // An inbox that several characters share belongs to none of them.
             inbox.character = None;
             continue;
         }
-        known.insert(name.clone(), inboxes.len());
+        index_by_name.insert(name.clone(), inboxes.len());
         inboxes.push(InboxAddress {
             name,
             world: world.name.clone(),

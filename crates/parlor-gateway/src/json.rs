@@ -558,37 +558,41 @@ pub(crate) struct StorylinePart {
 }
 
 impl From<model::Move> for Move {
-    fn from(made: model::Move) -> Self {
-        let storyline = made.incident.part_of().map(|told| StorylinePart {
-            title: told.title.clone(),
-            part: told.part,
-            parts: told.parts,
+    fn from(movement: model::Move) -> Self {
+        let storyline = movement.incident.part_of().map(|storyline| StorylinePart {
+            title: storyline.title.clone(),
+            part: storyline.part,
+            parts: storyline.parts,
         });
         Self {
-            id: made.id.0,
-            world: made.world.to_string(),
-            run: made.run.0,
-            group: made.group.0,
-            from: made.from.as_ref().map(|place| place.name.clone()),
-            to: made.to.name.clone(),
-            from_slug: made.from.as_ref().map(|place| place.slug.to_string()),
-            to_slug: made.to.slug.to_string(),
-            bound_for: made.bound_for.map(|place| place.name),
-            queue: made.inbox,
-            characters: made.characters.iter().map(|who| who.name.clone()).collect(),
-            slugs: made
+            id: movement.id.0,
+            world: movement.world.to_string(),
+            run: movement.run.0,
+            group: movement.group.0,
+            from: movement.from.as_ref().map(|place| place.name.clone()),
+            to: movement.to.name.clone(),
+            from_slug: movement.from.as_ref().map(|place| place.slug.to_string()),
+            to_slug: movement.to.slug.to_string(),
+            bound_for: movement.bound_for.map(|place| place.name),
+            queue: movement.inbox,
+            characters: movement
                 .characters
                 .iter()
-                .map(|who| who.slug.to_string())
+                .map(|character| character.name.clone())
                 .collect(),
-            state: made.state,
-            scene: made.incident.text,
-            took_part: strings(made.incident.took_part),
-            consequence: made.incident.consequence,
+            slugs: movement
+                .characters
+                .iter()
+                .map(|character| character.slug.to_string())
+                .collect(),
+            state: movement.state,
+            scene: movement.incident.text,
+            took_part: strings(movement.incident.took_part),
+            consequence: movement.incident.consequence,
             storyline,
-            by: made.by.word().to_owned(),
-            at: made.sent_at,
-            arrived_at: made.arrived_at,
+            by: movement.by.word().to_owned(),
+            at: movement.sent_at,
+            arrived_at: movement.arrived_at,
         }
     }
 }
@@ -644,7 +648,7 @@ impl World {
             pace: pace.to_string(),
             characters: viewer
                 .cast(world)
-                .map(|c| c.address().to_string())
+                .map(|character| character.address().to_string())
                 .collect(),
             mechanics: world.mechanics.keys().cloned().collect(),
             stage: Stage::of(world),
@@ -670,8 +674,8 @@ impl World {
             own_life: models
                 .own_life(world, pace.duration())
                 .map(|life| OwnLifeState::of(life, world, models.model_of(world))),
-            may_operate: viewer.may_enter(world) && viewer.operate().is_ok(),
-            may_operate_server: viewer.operate().is_ok(),
+            may_operate: viewer.may_enter(world) && viewer.require_operator().is_ok(),
+            may_operate_server: viewer.require_operator().is_ok(),
             opened: world.edition.standing == parlor_world::WorldStanding::Opened,
             line_bytes_max,
         }
@@ -702,18 +706,23 @@ impl Character {
     ) -> Option<String> {
         let may_read = viewer.may_read_persona(world, character);
         // People read a companion's persona when they choose one.
-        let is_kind = world.mechanics.contains_key("group")
+        let is_companion_kind = world.mechanics.contains_key("group")
             && character.origin == parlor_world::Origin::World;
-        // A card's description is for the model and may give the story away; its creator's notes are for people.
-        match character.about.trim() {
-            "" => (may_read || is_kind)
-                .then(|| match &character.card {
-                    Some(card) if !is_kind => card.blurb(),
-                    _ => character.description().trim().to_owned(),
-                })
-                .filter(|text| !text.is_empty()),
-            about => Some(about.to_owned()),
+
+        let about = character.about.trim();
+        if !about.is_empty() {
+            return Some(about.to_owned());
         }
+        if !may_read && !is_companion_kind {
+            return None;
+        }
+
+        // A card's description is for the model and may give the story away; its creator's notes are for people.
+        let introduction = match &character.card {
+            Some(card) if !is_companion_kind => card.blurb(),
+            _ => character.description().trim().to_owned(),
+        };
+        (!introduction.is_empty()).then_some(introduction)
     }
 
     pub(crate) fn without_persona(

@@ -2,8 +2,9 @@
 //!
 //! A request passes through `middleware`, from the outside in: `observe` (records metrics, turns every error into a
 //! problem), `guard` (checks host and origin), a deadline, `drain_body` (so that no client is cut off while
-//! sending), a panic catcher, `admission` (the limits of an account), then its handler in `api`. A handler receives what `extract` has validated, calls a
-//! service, and returns a [`json`] type or a [`Problem`]. `responses` bounds the memory that large ones take.
+//! sending), a panic catcher, `admission` (the limits of an account), then its handler in `api`. A handler receives
+//! what `extract` has validated, calls a service, and returns a [`json`] type or a [`Problem`]. `responses` bounds the
+//! memory that large responses take.
 //!
 //! Live events take another path: `live` reads the store's log of changes once, renders each change as a frame once,
 //! and sends the same bytes to every reader.

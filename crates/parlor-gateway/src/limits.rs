@@ -28,6 +28,7 @@ pub struct RequestLimits {
 pub(crate) const MODEL_TIME_MAX: Duration = Duration::from_secs(3_600);
 
 impl RequestLimits {
+    /// The same limits, with the long deadline of routes that wait for a language model.
     pub(crate) fn waiting_for_model(self) -> Self {
         Self {
             request_time_max: MODEL_TIME_MAX,

@@ -5,7 +5,7 @@ use crate::api::chat::endpoint::ChatEndpoint;
 use crate::api::compat::{Aliases, alias_or_nothing};
 use crate::api::operations::health::Vitals;
 use crate::api::routes;
-use crate::app::{chat_router, layered};
+use crate::app::{chat_router, with_common_middleware};
 use crate::auth::AuthService;
 use crate::limits::RequestLimits;
 use crate::middleware::guard::HostGuard;
@@ -74,16 +74,16 @@ pub fn role_router(options: RoleListener) -> Router {
     if let Some(chat_endpoint) = options.chat_endpoint {
         router = router.merge(chat_router(chat_endpoint));
     }
-    let mut paths = HashSet::new();
+    let mut alias_paths = HashSet::new();
     if let Some(trigger) = options.trigger {
         let from = Some(trigger.from.as_str());
-        let triggers = Aliases::new(&[trigger.world], from, trigger.director, trigger.ids);
-        paths.extend(triggers.paths().cloned());
-        let aliases = Router::new().fallback(alias_or_nothing);
-        router = router.fallback_service(aliases.with_state(triggers));
+        let aliases = Aliases::new(&[trigger.world], from, trigger.director, trigger.ids);
+        alias_paths.extend(aliases.paths().cloned());
+        let alias_router = Router::new().fallback(alias_or_nothing);
+        router = router.fallback_service(alias_router.with_state(aliases));
     }
-    let guard = HostGuard::new(&options.allowed_hosts, paths);
-    layered(
+    let guard = HostGuard::new(&options.allowed_hosts, alias_paths);
+    with_common_middleware(
         router,
         guard,
         RequestLimits::default(),

@@ -34,7 +34,7 @@ const RING_BATCHES: usize = 64;
 const POLL: Duration = Duration::from_millis(100);
 /// The pause after a batch. It doesn't delay an isolated change, and keeps the number of wake-ups (batches times
 /// readers) low under load.
-const GATHER: Duration = Duration::from_millis(5);
+const BATCH_PAUSE: Duration = Duration::from_millis(5);
 /// Pause after a failure of the store; doubles up to [`RETRY_MAX`].
 const RETRY_MIN: Duration = Duration::from_millis(100);
 const RETRY_MAX: Duration = Duration::from_secs(2);
@@ -44,7 +44,7 @@ pub(crate) struct LiveView {
     /// Worlds whose changes are shown.
     worlds: Worlds,
     batches: broadcast::Sender<Arc<FrameBatch>>,
-    readers: watch::Sender<usize>,
+    reader_count: watch::Sender<usize>,
     readers_max: usize,
     keep_alive: Duration,
 }
@@ -55,7 +55,7 @@ impl LiveView {
             store: options.store.clone(),
             worlds: options.worlds.clone(),
             batches: broadcast::Sender::new(RING_BATCHES),
-            readers: watch::Sender::new(0),
+            reader_count: watch::Sender::new(0),
             readers_max: options.limits.live_readers_max,
             keep_alive: options.limits.live_keep_alive,
         }
@@ -64,7 +64,7 @@ impl LiveView {
     /// Broadcasts changes until `shutdown`. Idle while nobody is listening.
     pub(crate) async fn tail(self: Arc<Self>, shutdown: CancellationToken) {
         let work = async {
-            let mut readers = self.readers.subscribe();
+            let mut readers = self.reader_count.subscribe();
             while readers.wait_for(|count| *count > 0).await.is_ok() {
                 self.follow().await;
             }
@@ -76,25 +76,27 @@ impl LiveView {
     async fn follow(&self) {
         let mut commits = self.store.commits();
         let mut retry = Retry::default();
-        let mut at: Option<Cursor> = None;
-        while *self.readers.borrow() > 0 {
+        let mut cursor: Option<Cursor> = None;
+        while *self.reader_count.borrow() > 0 {
+            // Mark the commits so far as seen, so that only a later one ends the wait below.
             commits.borrow_and_update();
-            match self.step(at).await {
-                Ok((cursor, read)) => {
+            match self.broadcast_batch(cursor).await {
+                Ok((batch_end, change_count)) => {
                     retry.succeeded();
-                    at = Some(cursor);
-                    if read == BATCH_MAX as usize {
+                    cursor = Some(batch_end);
+                    // After a full batch, more changes are probably waiting.
+                    if change_count == BATCH_MAX as usize {
                         continue;
                     }
-                    if read > 0 {
-                        tokio::time::sleep(GATHER).await;
+                    if change_count > 0 {
+                        tokio::time::sleep(BATCH_PAUSE).await;
                     }
                 }
                 Err(error) => {
                     if !retry.is_failing() {
                         tracing::warn!(%error, "live events are waiting for the store");
                     }
-                    retry.failed().await;
+                    retry.back_off().await;
                 }
             }
 
@@ -105,24 +107,25 @@ impl LiveView {
         }
     }
 
-    /// Reads and broadcasts one batch; returns its end cursor and the number of changes.
-    async fn step(&self, at: Option<Cursor>) -> Result<(Cursor, usize), PortError> {
-        let Some(at) = at else {
-            let now = self.store.latest_change().await?;
+    /// Reads and broadcasts the batch after `cursor`; returns its end cursor and the number of changes. Without a
+    /// cursor, it starts at the end of the log.
+    async fn broadcast_batch(&self, cursor: Option<Cursor>) -> Result<(Cursor, usize), PortError> {
+        let Some(cursor) = cursor else {
+            let log_end = self.store.latest_change().await?;
             // Tells readers whose cursor is before this point that they must catch up from the store.
-            self.send(FrameBatch::render(now, Vec::new(), &self.worlds));
-            return Ok((now, 0));
+            self.send(FrameBatch::render(log_end, Vec::new(), &self.worlds));
+            return Ok((log_end, 0));
         };
 
-        let changes = self.store.changes(at, BATCH_MAX).await?;
-        let read = changes.len();
-        if read == 0 {
-            return Ok((at, 0));
+        let changes = self.store.changes(cursor, BATCH_MAX).await?;
+        let change_count = changes.len();
+        if change_count == 0 {
+            return Ok((cursor, 0));
         }
-        let batch = FrameBatch::render(at, changes, &self.worlds);
-        let to = batch.to;
+        let batch = FrameBatch::render(cursor, changes, &self.worlds);
+        let batch_end = batch.to;
         self.send(batch);
-        Ok((to, read))
+        Ok((batch_end, change_count))
     }
 
     fn send(&self, batch: FrameBatch) {
@@ -131,17 +134,19 @@ impl LiveView {
     }
 
     pub(crate) fn readers(&self) -> usize {
-        *self.readers.borrow()
+        *self.reader_count.borrow()
     }
 
     fn take_slot(self: &Arc<Self>) -> Result<ReaderSlot, Problem> {
         let max = self.readers_max;
-        let taken = self.readers.send_if_modified(|count| {
-            let free = *count < max;
-            *count += usize::from(free);
-            free
+        let got_slot = self.reader_count.send_if_modified(|count| {
+            let has_free_slot = *count < max;
+            if has_free_slot {
+                *count += 1;
+            }
+            has_free_slot
         });
-        if !taken {
+        if !got_slot {
             return Err(Problem::new(
                 StatusCode::SERVICE_UNAVAILABLE,
                 "too_many_readers",
@@ -161,7 +166,7 @@ struct ReaderSlot(Arc<LiveView>);
 
 impl Drop for ReaderSlot {
     fn drop(&mut self) {
-        self.0.readers.send_modify(|count| *count -= 1);
+        self.0.reader_count.send_modify(|count| *count -= 1);
         gauge!(LIVE_READERS).decrement(1);
     }
 }
@@ -181,7 +186,7 @@ impl Retry {
         self.pause = None;
     }
 
-    async fn failed(&mut self) {
+    async fn back_off(&mut self) {
         let pause = self
             .pause
             .map_or(RETRY_MIN, |pause| (pause * 2).min(RETRY_MAX));

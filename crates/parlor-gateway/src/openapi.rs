@@ -56,7 +56,7 @@ struct BaseDocument;
 
 /// The document before the routes are added.
 #[cfg(test)]
-pub(crate) fn frame() -> OpenApi {
+pub(crate) fn base_document() -> OpenApi {
     let mut document = BaseDocument::openapi();
     document.info.license = None;
     document.info.contact = None;
@@ -76,12 +76,13 @@ pub(crate) fn also_at<S>(
     operation_id: &str,
     mut route: UtoipaMethodRouter<S>,
 ) -> UtoipaMethodRouter<S> {
-    let paths = &mut route.1.paths;
-    let (first, item) = paths.iter().next().expect("a route has a path");
+    let (_schemas, described_paths, _router) = &mut route;
+    let paths = &mut described_paths.paths;
+    let (first_path, item) = paths.iter().next().expect("a route has a path");
     let mut item = item.clone();
     for operation in item.get.iter_mut().chain(&mut item.post) {
         operation.operation_id = Some(operation_id.to_owned());
-        operation.description = Some(format!("The same as `{first}`."));
+        operation.description = Some(format!("The same as `{first_path}`."));
     }
     paths.insert(path.to_owned(), item);
     route
@@ -89,7 +90,7 @@ pub(crate) fn also_at<S>(
 
 /// The description of a world's alias.
 pub(crate) fn alias_item(alias: &str) -> PathItem {
-    let mut operation = trigger(alias);
+    let mut operation = alias_operation(alias);
     complete_operation(&mut operation, &Method::GET, alias);
     PathItem::new(HttpMethod::Get, operation)
 }
@@ -121,12 +122,13 @@ fn complete_operation(operation: &mut Operation, method: &Method, path: &str) {
     errors::add_shared(operation, method, path);
     add_problem_bodies(operation);
     describe_responses(operation);
-    add_common(operation);
+    add_common_errors(operation);
     if let Some(RefOr::T(body)) = &mut operation.request_body {
         let description = body.description.as_deref().unwrap_or_default();
-        body.required = Some(match description.starts_with(OPTIONAL_BODY) {
-            true => Required::False,
-            false => Required::True,
+        body.required = Some(if description.starts_with(OPTIONAL_BODY) {
+            Required::False
+        } else {
+            Required::True
         });
         body.content.iter_mut().for_each(mark_file);
     }
@@ -148,7 +150,7 @@ fn describe_responses(operation: &mut Operation) {
 fn mark_file((media, content): (&String, &mut RefOr<Content>)) {
     let is_file = media.starts_with("image/")
         || ["application/octet-stream", "application/zip"].contains(&media.as_str());
-    if let (true, RefOr::T(content)) = (is_file, content) {
+    if is_file && let RefOr::T(content) = content {
         let binary = SchemaFormat::KnownFormat(KnownFormat::Binary);
         content.schema = Some(
             ObjectBuilder::new()
@@ -159,7 +161,8 @@ fn mark_file((media, content): (&String, &mut RefOr<Content>)) {
     }
 }
 
-/// Client generators treat a field with a default as always present, even in a request.
+/// Removes the default values from a schema, because client generators treat a field with a default as always present,
+/// even in a request.
 fn drop_defaults(schema: &mut RefOr<Schema>) {
     match schema {
         RefOr::T(Schema::Object(object)) => {
@@ -176,7 +179,7 @@ fn drop_defaults(schema: &mut RefOr<Schema>) {
     }
 }
 
-fn trigger(alias: &str) -> Operation {
+fn alias_operation(alias: &str) -> Operation {
     let accepted = response("Started.", "application/json", "Started");
     OperationBuilder::new()
         .tag("conversations")
@@ -200,7 +203,7 @@ fn add_problem_bodies(operation: &mut Operation) {
     }
 }
 
-fn add_common(operation: &mut Operation) {
+fn add_common_errors(operation: &mut Operation) {
     let responses = &mut operation.responses.responses;
     for (status, description) in [
         (

@@ -9,7 +9,7 @@ use std::convert::Infallible;
 use std::net::{IpAddr, SocketAddr};
 
 /// Prefixes of header names that show that a request came through a proxy.
-const PROXIED: [&str; 6] = [
+const PROXY_HEADER_PREFIXES: [&str; 6] = [
     "forwarded",
     "x-forwarded-",
     "x-real-ip",
@@ -86,17 +86,22 @@ pub(crate) fn not_operator() -> Problem {
 /// header. But such a request usually carries the server's public name, or uses HTTP/1.0, as nginx before 1.29.7
 /// does by default.
 pub(crate) async fn is_from_here(parts: &mut Parts) -> bool {
-    let is_near = ConnectInfo::<SocketAddr>::from_request_parts(parts, &())
+    let is_peer_loopback = ConnectInfo::<SocketAddr>::from_request_parts(parts, &())
         .await
         .is_ok_and(|peer| peer.0.ip().to_canonical().is_loopback());
-    is_near
+    is_peer_loopback
         && !is_from_foreign_page(parts)
         && parts.version > Version::HTTP_10
-        && !parts
-            .headers
-            .keys()
-            .any(|name| PROXIED.iter().any(|begin| name.as_str().starts_with(begin)))
-        && names(parts).all(is_local)
+        && !has_proxy_header(&parts.headers)
+        && host_names(parts).all(is_local)
+}
+
+fn has_proxy_header(headers: &HeaderMap) -> bool {
+    headers.keys().any(|name| {
+        PROXY_HEADER_PREFIXES
+            .iter()
+            .any(|prefix| name.as_str().starts_with(prefix))
+    })
 }
 
 fn is_from_foreign_page(parts: &Parts) -> bool {
@@ -104,20 +109,21 @@ fn is_from_foreign_page(parts: &Parts) -> bool {
 }
 
 /// The host names in a request: the one the caller used, and those of the page that made the call.
-fn names(parts: &Parts) -> impl Iterator<Item = &str> {
-    let pages = ["origin", "referer"]
+fn host_names(parts: &Parts) -> impl Iterator<Item = &str> {
+    let page_authorities = ["origin", "referer"]
         .into_iter()
         .filter_map(|name| header_or_placeholder(&parts.headers, name))
         .map(|address| {
-            let rest = address.split_once("://").map_or("?", |(_, rest)| rest);
-            rest.split('/').next().unwrap_or_default()
+            // An address without a scheme, such as the origin `null`, becomes "?", which matches no host.
+            let after_scheme = address.split_once("://").map_or("?", |(_, rest)| rest);
+            after_scheme.split('/').next().unwrap_or_default()
         });
     parts
         .uri
         .host()
         .into_iter()
         .chain(header_or_placeholder(&parts.headers, "host"))
-        .chain(pages)
+        .chain(page_authorities)
         .map(host_of)
 }
 
@@ -129,8 +135,8 @@ pub(crate) fn header_or_placeholder<'h>(headers: &'h HeaderMap, name: &str) -> O
 /// True for a name or address that only refers to this machine when used on it.
 fn is_local(host: &str) -> bool {
     let host = host.trim_end_matches('.').to_ascii_lowercase();
-    let bare = host.trim_start_matches('[').trim_end_matches(']');
-    let address = bare.parse::<IpAddr>();
+    let without_brackets = host.trim_start_matches('[').trim_end_matches(']');
+    let address = without_brackets.parse::<IpAddr>();
     host == "localhost"
         || host.ends_with(".localhost")
         || address.is_ok_and(|address| {

@@ -90,11 +90,11 @@ pub async fn report(
     let mut usernames = HashMap::new();
     for usage in store.person_usage(account, from).await? {
         let username = match usernames.entry(usage.account) {
-            Entry::Occupied(known) => known.into_mut(),
-            Entry::Vacant(new) => {
+            Entry::Occupied(entry) => entry.into_mut(),
+            Entry::Vacant(entry) => {
                 let account = store.account(AccountId(usage.account)).await?;
                 let username = account.map(|account| account.username.to_string());
-                new.insert(username.unwrap_or_default())
+                entry.insert(username.unwrap_or_default())
             }
         };
         items.push(PersonDayUsage::of(usage, username));

@@ -142,6 +142,7 @@ impl Problem {
         )
     }
 
+    /// Adds a named fact to the problem's JSON, such as the `limit` that was exceeded.
     #[must_use]
     pub fn with(mut self, name: &str, value: impl Into<Value>) -> Self {
         self.details.facts.insert(name.to_owned(), value.into());
@@ -212,8 +213,8 @@ impl From<TalkError> for Problem {
             TalkError::UnknownTalk(_) => Self::not_found("unknown_talk", detail),
             TalkError::UnknownPlace(_) => Self::not_found("unknown_place", detail),
             TalkError::AdminsOnly(_) => {
-                let own = "your own data there is at /characters, /me/sessions and /api/chatroom/conversations";
-                Self::forbidden("not_admin", format!("{detail}; {own}"))
+                let hint = "your own data there is at /characters, /me/sessions and /api/chatroom/conversations";
+                Self::forbidden("not_admin", format!("{detail}; {hint}"))
             }
             TalkError::NobodyThere => Self::conflict("nobody_there", detail),
             TalkError::MissingCharacters { names, .. } => {

@@ -62,13 +62,13 @@ pub struct HttpProxy {
     role: &'static str,
     proxies: Proxies,
     /// See [`HttpProxy::on_own_machine`].
-    is_private: bool,
+    listens_only_locally: bool,
 }
 
 impl HttpProxy {
     /// A proxy to the role at this address (`host:port` or `http://host:port`), itself behind `proxies`.
     pub fn new(role: &'static str, address: &str, proxies: Proxies) -> Result<Self, String> {
-        let base = base_of(role, address)?;
+        let base = base_url_of(role, address)?;
         let client = reqwest::Client::builder()
             .redirect(reqwest::redirect::Policy::none())
             .no_proxy()
@@ -79,15 +79,18 @@ impl HttpProxy {
             base: base.into(),
             role,
             proxies,
-            is_private: false,
+            listens_only_locally: false,
         })
     }
 
     /// Sets whether this process listens only on its own machine. If so, a request that was made here is not marked
     /// as forwarded, and the role judges it as if it had been asked directly.
     #[must_use]
-    pub fn on_own_machine(self, is_private: bool) -> Self {
-        Self { is_private, ..self }
+    pub fn on_own_machine(self, listens_only_locally: bool) -> Self {
+        Self {
+            listens_only_locally,
+            ..self
+        }
     }
 
     /// A router that proxies the paths of these routes.
@@ -102,35 +105,37 @@ impl HttpProxy {
         router.with_state(self.clone())
     }
 
-    /// Sends the request to the role, with `more` added to the forwarded headers.
-    pub(crate) async fn ask(
+    /// Sends the request to the role, with `extra_headers` added to the forwarded headers.
+    pub(crate) async fn send_upstream(
         &self,
         request: Request,
-        more: HeaderMap,
+        extra_headers: HeaderMap,
     ) -> Result<reqwest::Response, Problem> {
         let (mut parts, body) = request.into_parts();
-        let address = if self.is_private && is_from_here(&mut parts).await {
+        let client_address = if self.listens_only_locally && is_from_here(&mut parts).await {
             None
         } else {
             self.proxies.origin(&mut parts).await
         };
         let path = parts.uri.path_and_query().map_or("/", |path| path.as_str());
         let url = format!("{}{path}", self.base);
-        let mut headers = copied(&parts.headers, &REQUEST_HEADERS);
-        headers.extend(more);
-        if let Some(here) = ActiveSpan::now()
-            && let Ok(place) = HeaderValue::from_str(&here.place().to_string())
+
+        let mut headers = copy_headers(&parts.headers, &REQUEST_HEADERS);
+        headers.extend(extra_headers);
+        if let Some(span) = ActiveSpan::now()
+            && let Ok(traceparent) = HeaderValue::from_str(&span.place().to_string())
         {
-            headers.insert(TRACEPARENT, place);
+            headers.insert(TRACEPARENT, traceparent);
         }
         if let Some(proto) = parts.headers.get(FORWARDED_PROTO) {
             headers.insert(FORWARDED_PROTO, proto.clone());
         }
-        if let Some(address) = address
+        if let Some(address) = client_address
             && let Ok(address) = HeaderValue::from_str(&address.to_string())
         {
             headers.insert(FORWARDED_FOR, address);
         }
+
         let mut upstream = self.client.request(parts.method, url).headers(headers);
         if !body.is_end_stream() {
             if let Some(bytes) = body.size_hint().exact() {
@@ -147,9 +152,9 @@ impl HttpProxy {
 }
 
 /// Streams a role's response back to the caller.
-pub(crate) fn hand_back(answer: reqwest::Response) -> Response {
+pub(crate) fn relay_response(answer: reqwest::Response) -> Response {
     let status = answer.status();
-    let headers = copied(answer.headers(), &RESPONSE_HEADERS);
+    let headers = copy_headers(answer.headers(), &RESPONSE_HEADERS);
     let mut response = Response::new(Body::new(TimeoutBody::new(
         SILENCE_MAX,
         reqwest::Body::from(answer),
@@ -160,7 +165,7 @@ pub(crate) fn hand_back(answer: reqwest::Response) -> Response {
 }
 
 /// The URL of a role at this address.
-fn base_of(role: &str, address: &str) -> Result<String, String> {
+fn base_url_of(role: &str, address: &str) -> Result<String, String> {
     let base = if address.contains("://") {
         address.trim_end_matches('/').to_owned()
     } else {
@@ -177,13 +182,16 @@ fn base_of(role: &str, address: &str) -> Result<String, String> {
 }
 
 pub(crate) async fn forward(
-    State(forward): State<HttpProxy>,
+    State(proxy): State<HttpProxy>,
     request: Request,
 ) -> Result<Response, Problem> {
-    forward.ask(request, HeaderMap::new()).await.map(hand_back)
+    proxy
+        .send_upstream(request, HeaderMap::new())
+        .await
+        .map(relay_response)
 }
 
-pub(crate) fn copied(from: &HeaderMap, names: &[HeaderName]) -> HeaderMap {
+pub(crate) fn copy_headers(from: &HeaderMap, names: &[HeaderName]) -> HeaderMap {
     let mut headers = HeaderMap::new();
     for name in names {
         for value in from.get_all(name) {
@@ -205,7 +213,7 @@ mod tests {
             "http://auth:3001",
             "http://[::1]:3001/",
         ] {
-            assert!(base_of("auth", good).is_ok(), "{good}");
+            assert!(base_url_of("auth", good).is_ok(), "{good}");
         }
         for bad in [
             "",
@@ -214,7 +222,7 @@ mod tests {
             "ftp://auth",
             "a b:1",
         ] {
-            assert!(base_of("auth", bad).is_err(), "{bad}");
+            assert!(base_url_of("auth", bad).is_err(), "{bad}");
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Limits how often one person may call the routes that cost as much as a line, and say none.
+//! Limits how often one person may call the routes that are as costly as a line of a talk, but add no line.
 
 use crate::auth::Person;
 use crate::problem::Problem;
@@ -9,7 +9,7 @@ use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 use parlor_services::talk::error::TalkError;
 
-/// Each has a count of its own, so that many searches keep nobody from exporting or from talking.
+/// The rate-limited routes. Each has a count of its own, so that many searches keep nobody from exporting or talking.
 const COUNTED: &[(Method, &str)] = &[
     (Method::GET, "/me/search"),
     (Method::GET, "/me/export"),
@@ -49,8 +49,9 @@ pub(crate) fn is_counted(method: &Method, route: &str) -> bool {
         .any(|(its_method, its_route)| its_method == method && *its_route == route)
 }
 
-/// Whoever is not signed in passes, and is refused by the route.
-pub(crate) async fn count(
+/// Middleware that counts a request against its sender's quota for that route, and refuses it if the quota is spent. A
+/// caller who is not signed in passes here, and is refused by the route itself.
+pub(crate) async fn enforce(
     State(app): State<AppState>,
     route: MatchedPath,
     request: Request,

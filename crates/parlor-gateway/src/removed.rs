@@ -1,4 +1,4 @@
-//! What is said of things that have left the store.
+//! How the API reports data that has been archived or has expired, and so is no longer in the store.
 
 use crate::described::ToSchema;
 use crate::problem::Problem;

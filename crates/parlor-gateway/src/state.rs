@@ -90,7 +90,7 @@ impl FromRequestParts<AppState> for Operator {
 
     async fn from_request_parts(parts: &mut Parts, app: &AppState) -> Result<Self, Problem> {
         let viewer = app.viewer(parts).await;
-        viewer.operate().map(|()| Self)
+        viewer.require_operator().map(|()| Self)
     }
 }
 
@@ -128,7 +128,7 @@ impl AppState {
     /// Identifies the caller from the request's head.
     pub(crate) async fn viewer(&self, parts: &mut Parts) -> Viewer {
         let hosts = &self.allowed_hosts;
-        Viewer::of(parts, &self.auth, &*self.store, self.ops, hosts).await
+        Viewer::of_request(parts, &self.auth, &*self.store, self.ops, hosts).await
     }
 
     /// The inboxes of all worlds; recomputed when a cast has changed.
@@ -136,9 +136,14 @@ impl AppState {
         let worlds = self.worlds.all();
         let mut cache = self.inboxes.lock();
         match &*cache {
-            Some((of, addresses)) if Arc::ptr_eq(of, &worlds) => addresses.clone(),
+            Some((cached_worlds, addresses)) if Arc::ptr_eq(cached_worlds, &worlds) => {
+                addresses.clone()
+            }
             _ => {
-                let addresses: Arc<[_]> = worlds.iter().flat_map(|w| inboxes::of(w)).collect();
+                let addresses: Arc<[_]> = worlds
+                    .iter()
+                    .flat_map(|world| inboxes::of_world(world))
+                    .collect();
                 *cache = Some((worlds, addresses.clone()));
                 addresses
             }
@@ -146,7 +151,7 @@ impl AppState {
     }
 
     /// The latest reports of the live roles.
-    pub(crate) async fn living(&self) -> Result<Vec<RoleReport>, Problem> {
+    pub(crate) async fn live_role_reports(&self) -> Result<Vec<RoleReport>, Problem> {
         let now = self.clock.now();
         let records = self.store.roles(ROLES_MAX).await?;
         Ok(records
@@ -173,11 +178,11 @@ impl AppState {
             self.worlds.watchers().note_look(Some(&world.name));
             return Ok(world);
         }
-        Err(viewer.kept_out(&world))
+        Err(viewer.entry_refusal(&world))
     }
 
     /// The worlds that the viewer may enter.
-    pub(crate) fn entered(&self, viewer: &Viewer) -> Vec<Arc<World>> {
+    pub(crate) fn enterable_worlds(&self, viewer: &Viewer) -> Vec<Arc<World>> {
         self.worlds
             .all()
             .iter()
@@ -194,7 +199,7 @@ impl AppState {
     ) -> Result<Vec<Slug>, Problem> {
         let worlds = match name {
             Some(name) => vec![self.enter(viewer, name)?],
-            None => self.entered(viewer),
+            None => self.enterable_worlds(viewer),
         };
         Ok(worlds.iter().map(|world| world.name.clone()).collect())
     }
@@ -216,8 +221,14 @@ impl AppState {
         Ok(worlds)
     }
 
+    /// True if this world is among the viewer's [`AppState::overhearable_worlds`].
+    pub(crate) fn may_overhear(&self, viewer: &Viewer, world: &World) -> Result<bool, Problem> {
+        let worlds = self.overhearable_worlds(viewer, None)?;
+        Ok(worlds.contains(&world.name))
+    }
+
     /// A world's current state, as the viewer may see it.
-    pub(crate) async fn standing(
+    pub(crate) async fn world_state(
         &self,
         viewer: &Viewer,
         world: &World,
@@ -230,7 +241,7 @@ impl AppState {
             .or_else(|| self.director.own_pace(&world.name))
             .unwrap_or_default();
 
-        let mut standing = json::World::seen_by(
+        let mut state = json::World::seen_by(
             viewer,
             world,
             paused,
@@ -238,21 +249,24 @@ impl AppState {
             &*self.models,
             self.limits.text_bytes_max,
         );
-        if standing.takes_model {
+
+        // Roles that run in other processes may use other models than this process does.
+        if state.takes_model {
             let now = self.clock.now();
             let mut records = self.store.roles(ROLES_MAX).await?;
             records
                 .retain(|record| matches!(record.status(now), RoleStatus::Up | RoleStatus::Late));
             let running: Vec<_> = records.into_iter().map(|record| record.report).collect();
-            standing.follow_roles(world, &running);
+            state.follow_roles(world, &running);
         }
-        if let Some(life) = standing.own_life.as_mut().filter(|life| life.uses_model) {
+
+        if let Some(life) = state.own_life.as_mut().filter(|life| life.uses_model) {
             let limits = self.models.daily_limits();
             life.spent_until =
                 crate::usage::own_life_spent_until(&*self.store, world, limits, self.clock.now())
                     .await?;
         }
-        Ok(standing)
+        Ok(state)
     }
 
     /// The conversation with this id, if the viewer may see it. Somebody else's conversation is reported as unknown.
@@ -272,8 +286,9 @@ impl AppState {
         };
         // A store can hold the conversations of worlds that this server does not show.
         let world = self.worlds.open(&conversation.world).ok_or_else(unknown)?;
+
         let may_look = match (conversation.kind, viewer.account()) {
-            // Only companions talk in groups.
+            // Only companions talk in groups, and only their owner may read what they say.
             (ConversationKind::Group, Some(account)) => self
                 .store
                 .owned_conversation(AccountId(account), id)
@@ -282,7 +297,11 @@ impl AppState {
             (ConversationKind::Group, None) => false,
             _ => viewer.may_enter(&world),
         };
-        may_look.then_some(conversation).ok_or_else(unknown)
+        if may_look {
+            Ok(conversation)
+        } else {
+            Err(unknown())
+        }
     }
 
     /// Fails if the conversation is in an archive of a world that the caller may know of.
@@ -291,17 +310,13 @@ impl AppState {
         id: ConversationId,
         may_know: impl Fn(&World) -> bool,
     ) -> Result<(), Problem> {
-        match self.store.archived_in(id.0).await? {
-            Some((world, month))
-                if self
-                    .worlds
-                    .open(&world)
-                    .is_some_and(|world| may_know(&world)) =>
-            {
-                Err(crate::removed::archived(id, month))
-            }
-            _ => Ok(()),
+        if let Some((world_name, month)) = self.store.archived_in(id.0).await?
+            && let Some(world) = self.worlds.open(&world_name)
+            && may_know(&world)
+        {
+            return Err(crate::removed::archived(id, month));
         }
+        Ok(())
     }
 
     /// The chat service, if this world or an open one has chat.
@@ -312,20 +327,20 @@ impl AppState {
 }
 
 /// How long cached statistics stay valid.
-const FRESH: Duration = Duration::from_secs(1);
+const STATS_AGE_MAX: Duration = Duration::from_secs(1);
 
 /// Statistics that were computed a moment ago, by their scope.
 #[derive(Debug, Default)]
 pub(crate) struct StatsCache(Mutex<HashMap<String, (Instant, json::Stats)>>);
 
 impl StatsCache {
-    pub(crate) fn fresh(&self, of: &str) -> Option<json::Stats> {
+    pub(crate) fn fresh(&self, scope: &str) -> Option<json::Stats> {
         let cache = self.0.lock();
-        let (at, stats) = cache.get(of)?;
-        (at.elapsed() < FRESH).then(|| stats.clone())
+        let (computed_at, stats) = cache.get(scope)?;
+        (computed_at.elapsed() < STATS_AGE_MAX).then(|| stats.clone())
     }
 
-    pub(crate) fn keep(&self, of: String, stats: json::Stats) {
-        self.0.lock().insert(of, (Instant::now(), stats));
+    pub(crate) fn insert(&self, scope: String, stats: json::Stats) {
+        self.0.lock().insert(scope, (Instant::now(), stats));
     }
 }

@@ -27,8 +27,9 @@ use tokio::time::timeout;
 use uuid::Uuid;
 
 const SMALL_BYTES_MAX: usize = 6 << 20;
-/// A sender can have this many small files on their way at once, or else one large file and one small one.
-const SHARE: u32 = 4;
+/// The size of a sender's share, in permits. A small file takes one and a large file all but one, so a sender can have
+/// this many small files on their way at once, or else one large file and one small one.
+const SHARE_PERMITS: u32 = 4;
 /// How long a response waits for the memory that other people's responses take.
 const RESPONSE_WAIT_MAX: Duration = Duration::from_secs(5);
 const RESPONSES_BYTES_MAX: usize = 48 << 20;
@@ -37,8 +38,9 @@ const NEVER_CLOSED: &str = "the semaphores are never closed";
 pub(crate) struct UploadMemory {
     small_files: BodyMemory,
     large_files: BodyMemory,
+    /// Limits how many uploads are parsed and stored at once.
     parse_slots: Arc<Semaphore>,
-    /// How many of those permits large files may have.
+    /// Limits how many of the `parse_slots` large files may have.
     large_parse_slots: Arc<Semaphore>,
     /// The bytes by which the responses that are being sent may exceed their requests.
     responses: Arc<Semaphore>,
@@ -59,21 +61,21 @@ impl Default for UploadMemory {
 }
 
 pub(crate) const CARD_LIMIT: BodyLimit = BodyLimit {
-    what: "the file",
+    subject: "the file",
     bytes_max: limits::FILE_BYTES_MAX,
     remedy: "export it as JSON, or with a smaller picture",
 };
 
 /// For the JSON with which an editor saves a card.
 pub(crate) const EDITED_CARD_LIMIT: BodyLimit = BodyLimit {
-    what: "the character",
+    subject: "the character",
     bytes_max: 2 * limits::JSON_BYTES_MAX,
     remedy: "remove some entries from the lorebook, or choose a smaller picture",
 };
 
 pub(crate) const fn picture_limit(bytes_max: usize) -> BodyLimit {
     BodyLimit {
-        what: "the picture",
+        subject: "the picture",
         bytes_max,
         remedy: "scale it down, or save it as JPEG",
     }
@@ -93,6 +95,7 @@ impl From<&Person> for Uploader {
 }
 
 struct UploaderShare {
+    /// The sender's [`SHARE_PERMITS`], which their uploads take before they start to arrive.
     arriving: Arc<Semaphore>,
     /// Only one upload of a sender waits for a permit, has one, or is being answered.
     active: Arc<Semaphore>,
@@ -106,9 +109,10 @@ impl UploadMemory {
         }
 
         let share = Arc::new(UploaderShare {
-            arriving: Arc::new(Semaphore::new(SHARE as usize)),
+            arriving: Arc::new(Semaphore::new(SHARE_PERMITS as usize)),
             active: Arc::new(Semaphore::new(1)),
         });
+        // Forget the senders whose uploads have all ended.
         shares.retain(|_, share| share.strong_count() > 0);
         shares.insert(uploader, Arc::downgrade(&share));
         share
@@ -118,7 +122,7 @@ impl UploadMemory {
 /// What an upload holds until its response has been sent.
 struct UploadReservations {
     _share: Arc<UploaderShare>,
-    _of_share: [OwnedSemaphorePermit; 2],
+    _share_permits: [OwnedSemaphorePermit; 2],
     _memory: Vec<OwnedSemaphorePermit>,
 }
 
@@ -126,9 +130,10 @@ struct UploadReservations {
 #[derive(Clone)]
 pub(crate) struct UploadPermit {
     memory: Arc<UploadMemory>,
-    /// `None` while the upload [stands aside](Self::stand_aside).
+    /// The parse slots that the upload holds. `None` before it has any, and after [`Self::release_slots_if_small`].
     slots: Option<Arc<[OwnedSemaphorePermit]>>,
     reservations: Arc<UploadReservations>,
+    /// The size of the request's body.
     bytes: usize,
 }
 
@@ -151,19 +156,23 @@ pub(crate) async fn receive_upload(
         .get()
         .cloned()
         .ok_or_else(Problem::internal)?;
-    let storage = request.extensions().get::<StorageCheck>().cloned();
+    let storage_check = request.extensions().get::<StorageCheck>().cloned();
     let is_small = declared.upper().unwrap_or(limit.bytes_max as u64) <= SMALL_BYTES_MAX as u64;
-    let (files, part) = if is_small {
+    let (body_memory, permits_needed) = if is_small {
         (&memory.small_files, 1)
     } else {
-        (&memory.large_files, SHARE - 1)
+        (&memory.large_files, SHARE_PERMITS - 1)
     };
     let share = memory.share_of(uploader.into());
-    let arriving = share.arriving.clone().acquire_many_owned(part).await;
-    let body = files.receive(request.into_body(), limit).await?;
+    let arriving = share
+        .arriving
+        .clone()
+        .acquire_many_owned(permits_needed)
+        .await;
+    let body = body_memory.receive(request.into_body(), limit).await?;
 
     let active = share.active.clone().acquire_owned().await;
-    if let Some(storage) = storage {
+    if let Some(storage) = storage_check {
         storage.admit_upload(body.bytes).await?;
     }
 
@@ -172,12 +181,12 @@ pub(crate) async fn receive_upload(
         slots: None,
         reservations: Arc::new(UploadReservations {
             _share: share,
-            _of_share: [arriving, active].map(|permit| permit.expect(NEVER_CLOSED)),
+            _share_permits: [arriving, active].map(|permit| permit.expect(NEVER_CLOSED)),
             _memory: body.permits,
         }),
         bytes: body.bytes,
     };
-    Ok((permit.resume().await, body.blocks.concat()))
+    Ok((permit.acquire_slots().await, body.blocks.concat()))
 }
 
 /// Receives a JSON object that may be as large as a file.
@@ -196,16 +205,16 @@ pub(crate) async fn receive_json<T: DeserializeOwned + Send + 'static>(
 }
 
 impl UploadPermit {
-    /// Lets others have the permit during long work, if the `held_bytes` that the upload keeps meanwhile are at most twice
-    /// its body, which stays counted.
-    pub(crate) fn stand_aside(&mut self, held_bytes: usize) {
+    /// Lets others have the parse slots during long work. It does so only if the `held_bytes` that the upload keeps
+    /// meanwhile are at most twice its body, whose memory stays counted.
+    pub(crate) fn release_slots_if_small(&mut self, held_bytes: usize) {
         if held_bytes <= 2 * self.bytes {
             self.slots = None;
         }
     }
 
-    /// Waits for a permit, unless the upload has one.
-    pub(crate) async fn resume(mut self) -> Self {
+    /// Waits for the parse slots that the upload needs, unless it has them.
+    pub(crate) async fn acquire_slots(mut self) -> Self {
         if self.slots.is_none() {
             let mut permits = Vec::new();
             if self.bytes > SMALL_BYTES_MAX {
@@ -219,8 +228,8 @@ impl UploadPermit {
         self
     }
 
-    /// Runs work that can't be cancelled. It keeps the permit even if the client hangs up, which could otherwise start any
-    /// number of readers.
+    /// Runs work that can't be cancelled. The work keeps the permit even if the client hangs up, because a client could
+    /// otherwise start any number of parsers.
     pub(crate) async fn run<T: Send + 'static>(
         &self,
         work: impl Future<Output = T> + Send + 'static,
@@ -247,9 +256,12 @@ impl UploadPermit {
         self,
         contents: impl Serialize + Send + 'static,
     ) -> Result<Response, Problem> {
-        let blocks = self.parse(move || JsonBlocks::of(&contents)).await??;
+        let blocks = self
+            .parse(move || JsonBlocks::serialize(&contents))
+            .await??;
         let bytes: usize = blocks.iter().map(Vec::len).sum();
 
+        // Memory for the request's body is already reserved, so only what the response needs beyond that is reserved.
         let excess = bytes
             .saturating_sub(self.bytes + BLOCK_BYTES)
             .min(RESPONSES_BYTES_MAX);
@@ -267,11 +279,11 @@ impl UploadPermit {
         let permits = (self.reservations, memory);
         tokio::spawn(async move {
             for block in blocks {
-                if sender
+                let sent = sender
                     .send_timeout(Ok::<_, Infallible>(block), STALL_MAX)
-                    .await
-                    .is_err()
-                {
+                    .await;
+                if sent.is_err() {
+                    // The client has hung up or stalled.
                     break;
                 }
             }
@@ -292,7 +304,7 @@ impl UploadPermit {
 struct JsonBlocks(Vec<Vec<u8>>);
 
 impl JsonBlocks {
-    fn of(contents: &impl Serialize) -> Result<Vec<Vec<u8>>, Problem> {
+    fn serialize(contents: &impl Serialize) -> Result<Vec<Vec<u8>>, Problem> {
         let mut blocks = Self::default();
         serde_json::to_writer(&mut blocks, contents).map_err(|_| Problem::internal())?;
         Ok(blocks.0)
@@ -302,7 +314,10 @@ impl JsonBlocks {
 impl Write for JsonBlocks {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         match self.0.last_mut().filter(|block| block.len() < BLOCK_BYTES) {
-            Some(block) => block.write(&bytes[..bytes.len().min(BLOCK_BYTES - block.len())]),
+            Some(block) => {
+                let fitting_bytes = bytes.len().min(BLOCK_BYTES - block.len());
+                block.write(&bytes[..fitting_bytes])
+            }
             None => {
                 self.0.push(Vec::with_capacity(BLOCK_BYTES));
                 self.write(bytes)

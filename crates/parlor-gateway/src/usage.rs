@@ -227,14 +227,14 @@ pub async fn own_life_spent_until(
 ) -> PortResult<Option<DateTime<Utc>>> {
     let today = now.date_naive();
     let name = Some(&world.name);
-    for (of, part, limits) in [
+    for (budget_world, part, limits) in [
         (name, BudgetPart::OwnLife, own_life_limits_of(world)),
         (name, BudgetPart::Lines, limits_of(world).for_own_life()),
         (None, BudgetPart::Lines, server_limits.for_own_life()),
     ] {
-        // With a limit of zero, no calls will return.
+        // Skip a budget without a limit, and one with a limit of zero, which has no calls on the next day either.
         if limits.calls_max > Some(0) {
-            let (calls, _) = read_budget(store, of, part, today, limits).await?;
+            let (calls, _) = read_budget(store, budget_world, part, today, limits).await?;
             if calls.left == Some(0) {
                 return Ok(today
                     .succ_opt()
@@ -253,12 +253,12 @@ async fn read_budget(
     day: NaiveDate,
     limits: DailyLimits,
 ) -> PortResult<(Share, Share)> {
-    let of = BudgetKey {
+    let key = BudgetKey {
         world: world.cloned(),
         part,
         day,
     };
-    let spent = store.spent(&of).await?;
+    let spent = store.spent(&key).await?;
     let (calls_left, tokens_left) = limits.left(spent);
     let calls = Share {
         spent: spent.calls,
@@ -316,22 +316,28 @@ pub async fn report(
     }
 
     // The entries without a model count how often crisis help was shown.
-    let (models, others): (Vec<_>, Vec<_>) = entries
+    let (model_entries, crisis_entries): (Vec<_>, Vec<_>) = entries
         .into_iter()
         .partition(|entry| !entry.model.is_empty());
-    let help = others.iter().map(|entry| CrisisHelpShown {
+    let crisis_help = crisis_entries.iter().map(|entry| CrisisHelpShown {
         day: entry.of.day,
         world: entry.of.world.to_string(),
         times: entry.usage.crisis_help,
     });
+
     let since = from.and_time(NaiveTime::MIN).and_utc();
     let mut failures = store.latest_failures(since).await?;
-    failures.retain(|failure| models.iter().any(|entry| entry.model == failure.model));
+    // Failures are recorded per model, not per world, so only those of the models in this report are kept.
+    failures.retain(|failure| {
+        model_entries
+            .iter()
+            .any(|entry| entry.model == failure.model)
+    });
     Ok(UsageReport {
-        items: models.into_iter().map(DayUsage::of).collect(),
+        items: model_entries.into_iter().map(DayUsage::of).collect(),
         budgets,
         server_budget,
-        crisis_help: help.collect(),
+        crisis_help: crisis_help.collect(),
         latest_failures: failures.into_iter().map(LatestFailure::of).collect(),
         hides_worlds: false,
         currency: None,

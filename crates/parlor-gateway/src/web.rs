@@ -25,11 +25,11 @@ use std::io::Write as _;
 use std::sync::{LazyLock, OnceLock};
 use uuid::Uuid;
 
-static BUILT: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/../../web/dist/page");
+static BUILT_PAGE: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/../../web/dist/page");
 
-const PAGE: &str = "/index.html";
+const INDEX_PATH: &str = "/index.html";
 /// Files under this path have a content hash in their names.
-const HASHED: &str = "/assets/";
+const HASHED_PREFIX: &str = "/assets/";
 /// Paths for programs, which a page would only mislead.
 const API_PATHS: [&str; 6] = [
     "/api",
@@ -87,30 +87,33 @@ const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; \
      trusted-types svelte-trusted-html parlor-worker parlor-service-worker";
 
 /// Serves the page, or one of its files, if nothing else handles the path. An alias can't hide the page from a browser.
-pub(crate) async fn page_beneath(
+pub(crate) async fn serve_page_as_fallback(
     State(app): State<AppState>,
     request: Request,
     next: Next,
 ) -> Response {
     let asset = AssetRequest::of(&request);
+    // A request for the page skips the aliases, as if none had matched.
     let response = if asset.as_ref().is_some_and(AssetRequest::is_for_page) {
         StatusCode::NOT_FOUND.into_response()
     } else {
         next.run(request).await
     };
-    let taken = response.status() != StatusCode::NOT_FOUND
+
+    // A 404 that has a route's label is a handler's own answer, not a path that nothing matched.
+    let is_handled = response.status() != StatusCode::NOT_FOUND
         || response.extensions().get::<RouteLabel>().is_some();
-    if taken {
+    if is_handled {
         return response;
     }
     let Some(asset) = asset else {
         return response;
     };
-    let Some((mut found, route)) = asset.answer(&app).await else {
+    let Some((mut page_response, route)) = asset.answer(&app).await else {
         return response;
     };
-    found.extensions_mut().insert(RouteLabel(route));
-    found
+    page_response.extensions_mut().insert(RouteLabel(route));
+    page_response
 }
 
 /// Whether the page is a suitable response if nothing else matches.
@@ -146,10 +149,10 @@ impl AssetRequest {
         let headers = request.headers();
         let path = request.uri().path();
         let is_view = is_view(path);
-        let is_browser = lists(headers, &header::ACCEPT, |kind| kind == "text/html");
+        let is_browser = header_accepts(headers, &header::ACCEPT, |kind| kind == "text/html");
         let fallback = if is_browser {
             PageFallback::Wanted
-        } else if is_view && !lists(headers, &header::ACCEPT, is_json) {
+        } else if is_view && !header_accepts(headers, &header::ACCEPT, is_json) {
             PageFallback::Acceptable
         } else {
             PageFallback::Unwanted
@@ -160,53 +163,56 @@ impl AssetRequest {
             is_head,
             is_view,
             fallback,
-            accepts_gzip: lists(headers, &header::ACCEPT_ENCODING, |name| name == "gzip"),
+            accepts_gzip: header_accepts(headers, &header::ACCEPT_ENCODING, |name| name == "gzip"),
             if_none_match: headers.get(header::IF_NONE_MATCH).cloned(),
         })
     }
 
     /// True for one of the page's files, and for a browser that opens one of its views.
     fn is_for_page(&self) -> bool {
-        TABLE.contains_key(self.path.as_str())
-            || self.is_view && self.fallback == PageFallback::Wanted
+        ASSETS.contains_key(self.path.as_str())
+            || (self.is_view && self.fallback == PageFallback::Wanted)
     }
 
+    /// The response and its route label for the metrics, or `None` if neither a file nor the page suits the request.
     async fn answer(mut self, app: &AppState) -> Option<(Response, &'static str)> {
-        if self.path != PAGE
-            && let Some(entry) = TABLE.get(self.path.as_str())
+        if self.path != INDEX_PATH
+            && let Some(entry) = ASSETS.get(self.path.as_str())
         {
-            return Some((self.file(entry), "asset"));
+            return Some((self.respond_with(entry), "asset"));
         }
-        let is_asset = self.path.starts_with(HASHED);
+        let is_asset = self.path.starts_with(HASHED_PREFIX);
         if self.fallback == PageFallback::Unwanted || is_asset {
             return None;
         }
+
+        // Outside a view, the page is sent with a 404, which must have its body even if the browser has cached it.
         if !self.is_view {
             self.if_none_match = None;
         }
-        let page = std::str::from_utf8(&TABLE.get(PAGE)?.plain).ok()?;
+        let template = std::str::from_utf8(&ASSETS.get(INDEX_PATH)?.plain).ok()?;
         let preview = preview::of(app, &self.path).await.unwrap_or_default();
-        let page = preview.written_into(page, &self.origin);
-        let mut response = self.file(&PageAsset::new(PAGE.to_owned(), page.into()));
+        let page = preview.written_into(template, &self.origin);
+        let mut response = self.respond_with(&PageAsset::new(INDEX_PATH.to_owned(), page.into()));
         if !self.is_view {
             *response.status_mut() = StatusCode::NOT_FOUND;
         }
         Some((response, PAGE_ROUTE))
     }
 
-    fn file(&self, entry: &PageAsset) -> Response {
-        let caching = if entry.path.starts_with(HASHED) {
+    fn respond_with(&self, entry: &PageAsset) -> Response {
+        let caching = if entry.path.starts_with(HASHED_PREFIX) {
             CACHE_FOREVER
         } else {
             REVALIDATE
         };
         let headers = [
             (header::CACHE_CONTROL, caching),
-            (header::VARY, varies(&entry.path)),
+            (header::VARY, vary_header(&entry.path)),
             (header::CONTENT_SECURITY_POLICY, POLICY),
         ];
-        let tag = [(header::ETAG, entry.tag.clone())];
-        if self.if_none_match.as_ref() == Some(&entry.tag) {
+        let tag = [(header::ETAG, entry.etag.clone())];
+        if self.if_none_match.as_ref() == Some(&entry.etag) {
             return (StatusCode::NOT_MODIFIED, tag, headers).into_response();
         }
         let (bytes, encoding) = entry.encoded(self.accepts_gzip);
@@ -231,15 +237,21 @@ fn is_view(path: &str) -> bool {
     fn parts(path: &str) -> impl Iterator<Item = &str> {
         path.split('/').filter(|part| !part.is_empty())
     }
-    let asked: Vec<_> = parts(path).collect();
+    let segments: Vec<_> = parts(path).collect();
     VIEWS.into_iter().any(|view| {
-        parts(view).count() == asked.len()
-            && parts(view).zip(&asked).all(|(part, asked)| match part {
-                "{id}" => asked.len() == UUID_CHARS && asked.parse::<Uuid>().is_ok(),
-                name if name.starts_with('{') => true,
-                fixed => fixed == *asked,
-            })
+        parts(view).count() == segments.len()
+            && parts(view)
+                .zip(&segments)
+                .all(|(pattern, segment)| matches_segment(pattern, segment))
     })
+}
+
+fn matches_segment(pattern: &str, segment: &str) -> bool {
+    match pattern {
+        "{id}" => segment.len() == UUID_CHARS && segment.parse::<Uuid>().is_ok(),
+        placeholder if placeholder.starts_with('{') => true,
+        literal => literal == segment,
+    }
 }
 
 fn is_json(kind: &str) -> bool {
@@ -247,7 +259,11 @@ fn is_json(kind: &str) -> bool {
 }
 
 /// Whether a list header contains a matching value whose weight is not zero.
-fn lists(headers: &HeaderMap, name: &header::HeaderName, is_it: impl Fn(&str) -> bool) -> bool {
+fn header_accepts(
+    headers: &HeaderMap,
+    name: &header::HeaderName,
+    is_match: impl Fn(&str) -> bool,
+) -> bool {
     headers
         .get_all(name)
         .iter()
@@ -255,13 +271,14 @@ fn lists(headers: &HeaderMap, name: &header::HeaderName, is_it: impl Fn(&str) ->
         .flat_map(|list| list.split(','))
         .any(|item| {
             let mut parts = item.split(';').map(str::trim);
-            parts.next().is_some_and(&is_it) && !parts.any(|part| matches!(part, "q=0" | "q=0.0"))
+            parts.next().is_some_and(&is_match)
+                && !parts.any(|part| matches!(part, "q=0" | "q=0.0"))
         })
 }
 
 /// The `Vary` header: what the response depends on besides its path.
-fn varies(file: &str) -> &'static str {
-    if file == PAGE {
+fn vary_header(file: &str) -> &'static str {
+    if file == INDEX_PATH {
         "accept, accept-encoding"
     } else {
         "accept-encoding"
@@ -273,17 +290,18 @@ struct PageAsset {
     /// The path as browsers request it, with a leading slash.
     path: String,
     plain: Bytes,
-    tag: HeaderValue,
+    etag: HeaderValue,
     /// Compressed on first use; `None` if that would not make it smaller, as with fonts.
     gzipped: OnceLock<Option<Bytes>>,
 }
 
-static TABLE: LazyLock<HashMap<String, PageAsset>> = LazyLock::new(|| {
+/// The page's files, by the path at which browsers request them.
+static ASSETS: LazyLock<HashMap<String, PageAsset>> = LazyLock::new(|| {
     #[cfg(quick_build)]
     if let Some(directory) = std::env::var_os("PARLOR_WEB_DIR") {
         return read_directory(directory.as_ref()).expect("PARLOR_WEB_DIR names a built page");
     }
-    let mut folders = vec![&BUILT];
+    let mut folders = vec![&BUILT_PAGE];
     let mut entries = HashMap::new();
     while let Some(folder) = folders.pop() {
         folders.extend(folder.dirs());
@@ -323,7 +341,7 @@ impl PageAsset {
         Self {
             path,
             plain,
-            tag,
+            etag: tag,
             gzipped: OnceLock::new(),
         }
     }
@@ -385,7 +403,8 @@ mod tests {
             header::ACCEPT_ENCODING,
             HeaderValue::from_static("gzip;q=0.8, br;q=0, zstd"),
         );
-        let accepts = |wanted| lists(&headers, &header::ACCEPT_ENCODING, |name| name == wanted);
+        let accepts =
+            |wanted| header_accepts(&headers, &header::ACCEPT_ENCODING, |name| name == wanted);
         assert!(accepts("gzip"));
         assert!(!accepts("br"));
         assert!(!accepts("deflate"));

@@ -1,5 +1,5 @@
-//! The limits of an account that every route gets without asking: few requests in progress, no more data than
-//! there is space for, and no edits where players only play.
+//! The limits that apply to an account on every route: only a few requests may be in progress at once, no more data is
+//! accepted than there is space for, and players can't edit in a world where they may only play.
 
 mod finishing;
 mod players;
@@ -60,9 +60,8 @@ struct AdmittedPerson {
 #[derive(Clone, Copy)]
 pub(crate) struct LimitedRead;
 
-/// Lets an upload check for space again when it has waited for its sender's earlier ones, which may have used that
-/// space up.
-/// [`require_storage`] adds it to the request's extensions.
+/// Lets an upload check for space again after it has waited for its sender's earlier uploads, which may have used that
+/// space up. [`require_storage`] adds it to the request's extensions.
 #[derive(Clone)]
 pub(crate) struct StorageCheck {
     admission: Arc<AccountGate>,
@@ -87,8 +86,9 @@ impl AccountGate {
         }
     }
 
-    /// Whose slots a request takes. An operator's takes none, so that they can act while their other requests hang.
-    async fn caller(&self, parts: &mut Parts) -> Option<Uuid> {
+    /// Identifies whose slots a request takes, and adds [`AdmittedPerson`] to it if a person has sent it. `None` means
+    /// that it takes no slot, as for an operator, who must be able to act while their other requests hang.
+    async fn identify_caller(&self, parts: &mut Parts) -> Option<Uuid> {
         // A credential that is wrong is refused by the route, if that needs one.
         let Ok(Some(person)) = Person::of_request(&self.auth, &parts.method, &parts.headers).await
         else {
@@ -114,7 +114,7 @@ impl AccountGate {
         if let Some(player) = player_of_backend(parts).await {
             return Some(player);
         }
-        // Only their reads share slots, because anybody could keep those for ever by sending a body slowly.
+        // Visitors share one set of slots, for reads only: anybody could keep a slot for ever by sending a body slowly.
         let is_limited = parts.method.is_safe()
             && operator::check(parts, self.ops, &self.allowed_hosts, false)
                 .await
@@ -123,14 +123,15 @@ impl AccountGate {
     }
 }
 
-/// A game's key acts for many players, so each has slots of their own. The key is part of the result, because it has not
-/// been checked yet, and nobody else may fill a player's queue.
+/// The caller id for a request that a game's key makes for the player in its path. A key acts for many players, so each
+/// has slots of their own. The id is derived from the key too, because the key has not been checked yet, and nobody
+/// else may fill a player's queue.
 async fn player_of_backend(parts: &mut Parts) -> Option<Uuid> {
     let key = bearer(&parts.headers).filter(|secret| secret.starts_with(KEY_SIGN))?;
-    let of_key = Uuid::new_v5(&Uuid::nil(), key.as_bytes());
+    let key_namespace = Uuid::new_v5(&Uuid::nil(), key.as_bytes());
     let parameters = RawPathParams::from_request_parts(parts, &()).await.ok()?;
     let (_, player) = parameters.iter().find(|(name, _)| *name == "player")?;
-    Some(Uuid::new_v5(&of_key, player.as_bytes()))
+    Some(Uuid::new_v5(&key_namespace, player.as_bytes()))
 }
 
 /// Middleware that makes a request wait while its caller has too many others in progress. Its body stays unread
@@ -146,7 +147,7 @@ pub(crate) async fn limit_requests(
     }
 
     let (mut parts, body) = request.into_parts();
-    let Some(caller) = admission.caller(&mut parts).await else {
+    let Some(caller) = admission.identify_caller(&mut parts).await else {
         return Ok(next.run(Request::from_parts(parts, body)).await);
     };
     let slot = admission
@@ -194,6 +195,7 @@ pub(crate) async fn require_storage(
             account: person.account,
         });
 
+        // A body of unknown size counts as large.
         let body_bytes = request.body().size_hint().exact().unwrap_or(u64::MAX);
         let response = next.run(request).await;
         admission
@@ -205,6 +207,7 @@ pub(crate) async fn require_storage(
     Ok(next.run(request).await)
 }
 
+/// True if the request may add to what the person stores, to judge by its method and the size of its body.
 fn brings_data(request: &Request, person: AdmittedPerson) -> bool {
     let body_bytes = request.body().size_hint().exact().unwrap_or(u64::MAX);
     match *request.method() {

@@ -15,6 +15,7 @@ use parlor_talks::{TalkRef, Talks};
 use std::sync::Arc;
 use uuid::Uuid;
 
+/// The routes that count as playing, and so stay open to players.
 const PLAY_ROUTES: [&str; 8] = [
     "/me/sessions/{id}/messages",
     "/me/sessions/{id}/stop",
@@ -26,7 +27,8 @@ const PLAY_ROUTES: [&str; 8] = [
     "/me/cases/{world}/accusation",
 ];
 
-/// Middleware that runs inside [`super::limit_requests`], which has found out who the caller is.
+/// Middleware that refuses a player's edit in a world where players only play. It must run inside
+/// [`super::limit_requests`], which finds out who the caller is.
 pub(crate) async fn restrict_players(
     State(admission): State<Arc<AccountGate>>,
     route: MatchedPath,
@@ -66,7 +68,7 @@ async fn world_in_path(
     }
 
     let is_talk = route.starts_with("/me/sessions/") || route.starts_with("/me/rooms/");
-    // Most servers have no such world, and are spared the read.
+    // Most servers have no world with `players_only_play`, and need not load the talk.
     let is_any_restricted = talks
         .worlds
         .all()
@@ -78,15 +80,14 @@ async fn world_in_path(
     let Ok(id) = crate::extract::parse_id::<ConversationId>(value) else {
         return Ok(None);
     };
-    Ok(talks
-        .load(TalkRef::from(id))
-        .await?
-        .filter(|talk| {
-            talk.members
-                .iter()
-                .any(|member| member.account == Some(account))
-        })
-        .map(|talk| talk.world))
+    let Some(talk) = talks.load(TalkRef::from(id)).await? else {
+        return Ok(None);
+    };
+    let is_member = talk
+        .members
+        .iter()
+        .any(|member| member.account == Some(account));
+    Ok(is_member.then_some(talk.world))
 }
 
 #[cfg(test)]

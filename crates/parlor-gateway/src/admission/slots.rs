@@ -34,9 +34,9 @@ struct CallerQueue {
     requests: usize,
 }
 
-/// A request's place in its caller's queue, and then its slot.
+/// A request's entry in its caller's queue. It holds one of the caller's slots once it has a `permit`.
 pub(super) struct RequestSlot {
-    all: Arc<RequestSlots>,
+    queues: Arc<RequestSlots>,
     caller: Uuid,
     permit: Option<OwnedSemaphorePermit>,
 }
@@ -66,7 +66,7 @@ impl RequestSlots {
 
         queue.requests += 1;
         let slot = RequestSlot {
-            all: self.clone(),
+            queues: self.clone(),
             caller,
             permit: None,
         };
@@ -83,7 +83,7 @@ impl RequestSlot {
 
 impl Drop for RequestSlot {
     fn drop(&mut self) {
-        let mut queues = self.all.0.lock();
+        let mut queues = self.queues.0.lock();
         if let Some(queue) = queues.get_mut(&self.caller) {
             queue.requests -= 1;
             if queue.requests == 0 {

@@ -9,7 +9,7 @@ use parlor_macros::operation;
 use serde::Serialize;
 use std::net::{IpAddr, SocketAddr};
 
-/// How the names of interfaces begin that lead only to containers and virtual machines.
+/// The name prefixes of interfaces that lead only to containers and virtual machines.
 const VIRTUAL_INTERFACES: [&str; 10] = [
     "docker", "podman", "br-", "bridge", "veth", "virbr", "lxc", "lxd", "vbox", "vm",
 ];
@@ -69,17 +69,18 @@ fn interfaces() -> Vec<(String, IpAddr)> {
 
 impl SharedAddress {
     fn in_networks(listening_on: SocketAddr, interfaces: Vec<(String, IpAddr)>) -> Self {
-        let bound = listening_on.ip();
+        let bound_ip = listening_on.ip();
         let mut addresses: Vec<_> = interfaces
             .into_iter()
             .filter(|(name, _)| {
                 !VIRTUAL_INTERFACES
                     .iter()
-                    .any(|start| name.starts_with(start))
+                    .any(|prefix| name.starts_with(prefix))
             })
             .map(|(_, address)| address)
-            .filter(|address| !address.is_loopback() && (address.is_ipv4() || bound.is_ipv6()))
-            .filter(|address| bound.is_unspecified() || bound == *address)
+            // A socket that is bound to an IPv4 address can't be reached over IPv6.
+            .filter(|address| !address.is_loopback() && (address.is_ipv4() || bound_ip.is_ipv6()))
+            .filter(|address| bound_ip.is_unspecified() || bound_ip == *address)
             .collect();
         // Routers at home mostly hand out 192.168.x.x, and VPNs the other ranges.
         addresses.sort_by_key(|address| match address {
@@ -90,7 +91,7 @@ impl SharedAddress {
         });
 
         Self {
-            reach: if bound.is_loopback() {
+            reach: if bound_ip.is_loopback() {
                 AddressReach::Machine
             } else {
                 AddressReach::Network

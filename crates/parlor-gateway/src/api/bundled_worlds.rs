@@ -55,12 +55,13 @@ pub(crate) async fn bundled_worlds(
     let Some(bundled) = &app.bundled_worlds else {
         return Json(List::whole(Vec::new()));
     };
-    let items = bundled.list().await.into_iter().map(
-        |OpenableWorld {
-             world,
-             state,
-             is_own,
-         }| BundledWorld {
+    let items = bundled.list().await.into_iter().map(|openable| {
+        let OpenableWorld {
+            world,
+            state,
+            is_own,
+        } = openable;
+        BundledWorld {
             name: world.name.to_string(),
             title: world.title.clone(),
             about: world.about.clone(),
@@ -69,8 +70,8 @@ pub(crate) async fn bundled_worlds(
             open: state != BundledState::Closed,
             fixed: state == BundledState::Fixed,
             own: is_own,
-        },
-    );
+        }
+    });
     Json(items.collect())
 }
 
@@ -90,7 +91,7 @@ pub(crate) async fn open_world(
     State(app): State<AppState>,
     Path(name): Path<String>,
 ) -> Result<StatusCode, Problem> {
-    bundled_of(&app)?.open(&name).await?;
+    require_bundled_worlds(&app)?.open(&name).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -110,11 +111,11 @@ pub(crate) async fn close_world(
     State(app): State<AppState>,
     Path(name): Path<String>,
 ) -> Result<StatusCode, Problem> {
-    bundled_of(&app)?.close(&name).await?;
+    require_bundled_worlds(&app)?.close(&name).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
-fn bundled_of(app: &AppState) -> Result<&Arc<dyn BundledWorlds>, Problem> {
+fn require_bundled_worlds(app: &AppState) -> Result<&Arc<dyn BundledWorlds>, Problem> {
     app.bundled_worlds.as_ref().ok_or_else(|| {
         let detail = "where roles run apart or a run is recorded, worlds are named at the start: \
                       parlor up friends hogwarts, or --world for each role";

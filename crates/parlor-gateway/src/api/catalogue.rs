@@ -87,17 +87,19 @@ pub(crate) async fn import(
     require_changeable_cast(&app)?;
     let card = parse_card(&permit, bytes).await?;
 
-    let slug = query
-        .slug
-        .map(Slug::new)
-        .transpose()
-        .map_err(|error| Problem::malformed("invalid_query", error.to_string()))?
-        .map_or(SlugChoice::FromName, SlugChoice::Given);
+    let slug = match query.slug {
+        Some(text) => {
+            let slug = Slug::new(text)
+                .map_err(|error| Problem::malformed("invalid_query", error.to_string()))?;
+            SlugChoice::Given(slug)
+        }
+        None => SlugChoice::FromName,
+    };
     let imported = app
         .characters
         .import(&world, &card, slug, query.replace == Some(true))
         .await
-        .map_err(refused)?;
+        .map_err(import_problem)?;
 
     let status = if imported.replaced {
         StatusCode::OK
@@ -109,14 +111,14 @@ pub(crate) async fn import(
         let why = "the character belonged to somebody who has no account here: now everybody can meet them";
         warnings.push(why.to_owned());
     }
-    let imported = Imported {
+    let body = Imported {
         world: world.name.to_string(),
         slug: imported.address.to_string(),
         name: imported.name,
         replaced: imported.replaced,
         warnings,
     };
-    Ok((status, Json(imported)).into_response())
+    Ok((status, Json(body)).into_response())
 }
 
 /// Parses a card's file on a blocking thread, because a large one takes a while to unpack.
@@ -128,7 +130,7 @@ pub(super) async fn parse_card(permit: &UploadPermit, bytes: Vec<u8>) -> Result<
 }
 
 /// Converts a failed import to a problem with a suggested fix.
-fn refused(error: CardImportError) -> Problem {
+fn import_problem(error: CardImportError) -> Problem {
     let remedy = match &error {
         CardImportError::NameTaken { .. } => {
             "add replace=true to put this card in their place, or as=SLUG to have both"
@@ -172,11 +174,11 @@ pub(crate) async fn remove(
     State(app): State<AppState>,
     Path((world, slug)): Path<(String, String)>,
 ) -> Result<StatusCode, Problem> {
-    viewer.operate()?;
+    viewer.require_operator()?;
     let world = app.world(&world)?;
     require_changeable_cast(&app)?;
 
-    let Some(kept) = find_listing(&viewer, &app, &world, &slug).await? else {
+    let Some(listing) = find_listing(&viewer, &app, &world, &slug).await? else {
         return Err(match viewer.find(&world, &slug) {
             Some(character) if character.origin == Origin::World => Problem::conflict(
                 "not_in_catalogue",
@@ -186,14 +188,14 @@ pub(crate) async fn remove(
         });
     };
 
-    viewer.may_remove(&world, &kept)?;
-    if !app.characters.remove(&world, &kept.slug, None).await? {
+    viewer.may_remove(&world, &listing)?;
+    if !app.characters.remove(&world, &listing.slug, None).await? {
         return Err(unknown_character(&world, &slug));
     }
 
-    if let Some(owner) = kept.owner {
+    if let Some(owner) = listing.owner {
         tracing::warn!(admin = %viewer.name(), account = %owner,
-            world.name = %world.name, character.slug = %kept.address,
+            world.name = %world.name, character.slug = %listing.address,
             "an administrator deleted a character that somebody made");
     }
 
@@ -209,16 +211,16 @@ async fn find_listing(
     text: &str,
 ) -> Result<Option<CatalogueListing>, Problem> {
     let id: Option<Uuid> = text.parse().ok();
-    let mut listed = app.store.catalogue(&world.name).await?;
-    listed.retain(|listing| {
+    let mut candidates = app.store.catalogue(&world.name).await?;
+    candidates.retain(|listing| {
         let is_match = listing.address.as_str() == text
             || id == Some(character_id(&world.name, &listing.slug));
         is_match && (viewer.is_admin() || !listing.is_apart)
     });
 
     // A character in the shared cast comes before those that people keep to themselves.
-    listed.sort_by_key(|listing| listing.is_apart);
-    if listed.len() > 1 && listed[0].is_apart {
+    candidates.sort_by_key(|listing| listing.is_apart);
+    if candidates.len() > 1 && candidates[0].is_apart {
         return Err(Problem::conflict(
             "several_characters",
             format!(
@@ -226,7 +228,7 @@ async fn find_listing(
             ),
         ));
     }
-    Ok(listed.into_iter().next())
+    Ok(candidates.into_iter().next())
 }
 
 /// Fails if this server's casts are fixed, which they are while it records a run.

@@ -84,7 +84,7 @@ pub(crate) async fn character(
     let bonds = mood::bonds(&character.name, &lines);
 
     let present = app
-        .living()
+        .live_role_reports()
         .await?
         .into_iter()
         .any(|role| role.acts_for(&world.name, &character.slug));
@@ -131,7 +131,9 @@ pub(crate) async fn character_moods(
         .flat_map(|line| line.to.iter().chain([&line.from]))
         .collect();
     let moods = names.into_iter().filter_map(|name| {
-        let character = world.named(name).filter(|c| viewer.may_list(c))?;
+        let character = world
+            .named(name)
+            .filter(|character| viewer.may_list(character))?;
         Some(CharacterMood {
             character: character.slug.to_string(),
             name: character.name.to_string(),

@@ -44,9 +44,10 @@ pub(crate) async fn sync(
     Query(query): Query<SyncQuery>,
 ) -> Result<Json<Vec<SyncLine>>, Problem> {
     let worlds = app.worlds.all();
-    let first = worlds.first().map(|world| world.name.as_str());
-    let listened = app.overhearable_worlds(&viewer, query.world.as_deref().or(first))?;
-    let Some(world) = listened.first() else {
+    let default_world = worlds.first().map(|world| world.name.as_str());
+    let overhearable =
+        app.overhearable_worlds(&viewer, query.world.as_deref().or(default_world))?;
+    let Some(world) = overhearable.first() else {
         return Ok(Json(Vec::new()));
     };
     let page = app.store.world_messages(world, None, SYNC_LINES).await?;
@@ -96,7 +97,7 @@ impl Aliases {
     }
 
     /// Enables the aliases to recognise signed-in callers.
-    pub(crate) fn with(self, app: AppState) -> Self {
+    pub(crate) fn with_sign_in(self, app: AppState) -> Self {
         let app = Some(app);
         Self { app, ..self }
     }
@@ -108,7 +109,7 @@ impl Aliases {
     /// Starts a conversation, or a run if the world's characters travel.
     async fn start(&self, world: &World, viewer: &Viewer) -> Result<Response, Problem> {
         if !viewer.may_enter(world) {
-            return Err(viewer.kept_out(world));
+            return Err(viewer.entry_refusal(world));
         }
         if world.travels() {
             let run = self.director.begin_run(&world.name, (self.ids)()).await?;

@@ -70,17 +70,12 @@ pub(crate) async fn start(
 ) -> Result<Response, Problem> {
     let world = app.enter(&viewer, &world)?;
     // Validate before storing the key, so that a caller can fix a request and reuse its key.
-    check(&viewer, app.limits, &world, &body)?;
+    check_start_request(&viewer, app.limits, &world, &body)?;
 
     let key = match idempotency_key(&headers)? {
         Some(key) => {
-            derived_key(
-                &app,
-                &world,
-                key,
-                &[&body.from, &body.to, &body.topic, &body.message],
-            )
-            .await?
+            let request_content = [&body.from, &body.to, &body.topic, &body.message];
+            derived_key(&app, &world, key, &request_content).await?
         }
         None => (app.ids)(),
     };
@@ -100,7 +95,7 @@ pub(crate) async fn start(
     Ok((StatusCode::ACCEPTED, location, Json(started)).into_response())
 }
 
-fn check(
+fn check_start_request(
     viewer: &Viewer,
     limits: RequestLimits,
     world: &World,
@@ -109,12 +104,12 @@ fn check(
     let from = body
         .from
         .as_deref()
-        .map(|name| member(viewer, world, "from", name))
+        .map(|name| resolve_participant(viewer, world, "from", name))
         .transpose()?;
     let to = body
         .to
         .as_deref()
-        .map(|name| member(viewer, world, "to", name))
+        .map(|name| resolve_participant(viewer, world, "to", name))
         .transpose()?;
     if from.is_some() && from == to {
         return Err(Problem::refused(
@@ -134,7 +129,7 @@ fn check(
 
 /// Resolves a participant that the caller named. Conversations between characters are public, so only public
 /// characters can take part.
-fn member<'a>(
+fn resolve_participant<'a>(
     viewer: &Viewer,
     world: &'a World,
     field: &str,
@@ -172,12 +167,12 @@ fn check_text(
     field: &str,
     text: &str,
     limit: usize,
-    too_long: &'static str,
+    too_long_code: &'static str,
 ) -> Result<(), Problem> {
     let bytes = text.len();
     if bytes > limit {
         let detail = format!("'{field}' has {bytes} bytes: at most {limit} are allowed");
-        let problem = Problem::refused(too_long, detail).with("field", field);
+        let problem = Problem::refused(too_long_code, detail).with("field", field);
         return Err(problem.with("limit", limit));
     }
     if text.trim().is_empty() || text.contains('\0') {
@@ -192,21 +187,16 @@ pub(crate) fn idempotency_key(headers: &HeaderMap) -> Result<Option<&str>, Probl
     let Some(value) = headers.get(IDEMPOTENCY_KEY) else {
         return Ok(None);
     };
-    value
-        .to_str()
-        .ok()
-        .filter(|key| {
-            (1..=KEY_BYTES_MAX).contains(&key.len()) && key.bytes().all(|b| b.is_ascii_graphic())
-        })
-        .map(Some)
-        .ok_or_else(|| {
-            Problem::malformed(
-                "invalid_idempotency_key",
-                format!(
-                    "the idempotency key must be 1 to {KEY_BYTES_MAX} visible ASCII characters"
-                ),
-            )
-        })
+    let is_valid = |key: &str| {
+        (1..=KEY_BYTES_MAX).contains(&key.len()) && key.bytes().all(|b| b.is_ascii_graphic())
+    };
+    match value.to_str() {
+        Ok(key) if is_valid(key) => Ok(Some(key)),
+        _ => Err(Problem::malformed(
+            "invalid_idempotency_key",
+            format!("the idempotency key must be 1 to {KEY_BYTES_MAX} visible ASCII characters"),
+        )),
+    }
 }
 
 /// Derives a stable id from the world and the caller's idempotency key. Fails if the caller has already used
@@ -217,18 +207,18 @@ pub(crate) async fn derived_key(
     key: &str,
     body: &(impl Serialize + Sync),
 ) -> Result<Uuid, Problem> {
-    let name = format!("{}/{key}", world.name);
+    let scoped_key = format!("{}/{key}", world.name);
     let digest = digest(body);
     let store = &app.store;
     let now = app.clock.now();
-    let first = store.remember_key(&name, &digest, now).await?;
-    if first != digest {
+    let first_digest = store.remember_key(&scoped_key, &digest, now).await?;
+    if first_digest != digest {
         return Err(Problem::refused(
             "idempotency_key_reused",
             "this idempotency key was used for another request: use a new one",
         ));
     }
-    Ok(Uuid::new_v5(&Uuid::NAMESPACE_OID, name.as_bytes()))
+    Ok(Uuid::new_v5(&Uuid::NAMESPACE_OID, scoped_key.as_bytes()))
 }
 
 /// SHA-256 of the request's content, independent of its JSON formatting.
@@ -270,7 +260,8 @@ pub(crate) async fn close(
     State(app): State<AppState>,
     Id(id): Id<ConversationId>,
 ) -> Result<Json<model::Conversation>, Problem> {
+    // A conversation that the caller may not see is reported as unknown, before their rights are checked.
     app.conversation(&viewer, id).await?;
-    viewer.operate()?;
+    viewer.require_operator()?;
     Ok(Json(app.director.close(id).await?))
 }

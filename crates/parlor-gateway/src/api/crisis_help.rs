@@ -54,11 +54,11 @@ pub(crate) async fn crisis_help(
     let phrases = &world.crisis_phrases;
 
     // Help is returned even if the sign-in has expired or the store is down.
-    let of_talk = match person.ok().zip(query.talk) {
+    let talk_language = match person.ok().zip(query.talk) {
         Some((person, talk)) => language_in(&app, phrases, &person, ConversationId(talk)).await,
         None => None,
     };
-    let accepted = headers
+    let accepted_languages = headers
         .get(header::ACCEPT_LANGUAGE)
         .and_then(|value| value.to_str().ok())
         .unwrap_or_default()
@@ -68,9 +68,9 @@ pub(crate) async fn crisis_help(
     let language = query
         .language
         .iter()
-        .chain(&of_talk)
+        .chain(&talk_language)
         .map(String::as_str)
-        .chain(accepted)
+        .chain(accepted_languages)
         .find_map(|tag| phrases.find_language(tag.trim()))
         .unwrap_or_else(|| phrases.default_language());
     let help = ShownHelp::new(language, Danger::Unknown);
@@ -88,8 +88,8 @@ async fn language_in(
     talk: ConversationId,
 ) -> Option<String> {
     let account = person.account.0;
-    let found = app.talks.load(talk.into()).await.ok()?;
-    if found.is_some_and(|found| found.person(account).is_none()) {
+    let stored_talk = app.talks.load(talk.into()).await.ok()?;
+    if stored_talk.is_some_and(|stored_talk| stored_talk.person(account).is_none()) {
         return None;
     }
 

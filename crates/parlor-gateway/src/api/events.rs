@@ -1,6 +1,6 @@
 //! Live events.
 
-use super::cursor;
+use super::parse_cursor;
 use crate::access::Viewer;
 use crate::described::IntoParams;
 use crate::extract::Query;
@@ -79,11 +79,12 @@ pub(crate) async fn events(
     Query(query): Query<EventsQuery>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
+    // An id that is not ASCII becomes "?", so that it is refused as a cursor rather than ignored.
     let after = headers
         .get(LAST_EVENT_ID)
         .map(|value| value.to_str().unwrap_or("?"))
         .or(query.after.as_deref())
-        .map(cursor)
+        .map(parse_cursor)
         .transpose()?;
 
     let world = query
@@ -101,24 +102,28 @@ pub(crate) async fn events(
         conversation,
         closed: viewer.is_admin(),
     };
-    let signed_in = viewer.person().map(|person| app.auth.watch(person));
+    let sign_in_watch = viewer.person().map(|person| app.auth.watch(person));
     let watching = keep_watching(app.worlds.clone(), filter.world.clone());
     let reader = app.live.join(filter, after).await?;
 
     let shutdown = app.shutdown.clone();
-    let over = async move {
-        let signed_out = OptionFuture::from(signed_in.as_ref().map(SignInWatch::ended));
+    let stream_end = async move {
+        let signed_out = OptionFuture::from(sign_in_watch.as_ref().map(SignInWatch::ended));
         tokio::select! {
             () = shutdown.cancelled() => {}
             Some(_) = signed_out => {}
+            // This future never ends. It is polled here so that it runs for as long as the stream does.
             () = watching => {}
         }
     };
-    let stream = reader.stream().map(Ok::<_, Infallible>).take_until(over);
+    let stream = reader
+        .stream()
+        .map(Ok::<_, Infallible>)
+        .take_until(stream_end);
     Ok((EVENT_STREAM_HEADERS, Body::from_stream(stream)).into_response())
 }
 
-/// Keeps a world, or all worlds, from resting. It never ends.
+/// Marks a world, or all worlds, as watched again and again, so that they don't rest. It never returns.
 async fn keep_watching(worlds: Worlds, world: Option<Slug>) {
     loop {
         worlds.watchers().note_look(world.as_ref());

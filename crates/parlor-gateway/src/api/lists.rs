@@ -1,6 +1,6 @@
 //! Lists of conversations: of a world, and of all worlds.
 
-use super::{cursor, invalid_query, limit};
+use super::{invalid_query, page_limit, parse_cursor};
 use crate::access::Viewer;
 use crate::described::IntoParams;
 use crate::extract::{Path, Query};
@@ -73,7 +73,7 @@ pub(crate) async fn all_conversations(
     Query(query): Query<AllConversationsQuery>,
 ) -> Result<Json<List<model::Conversation>>, Problem> {
     let worlds = app.overhearable_worlds(&viewer, query.world.as_deref())?;
-    let of_one = ConversationQuery {
+    let list_query = ConversationQuery {
         status: query.status,
         kind: query.kind,
         parent: query.parent,
@@ -81,7 +81,7 @@ pub(crate) async fn all_conversations(
         cursor: query.cursor,
         limit: query.limit,
     };
-    list(&viewer, &app, worlds, of_one).await
+    list(&viewer, &app, worlds, list_query).await
 }
 
 /// Conversations of some worlds, newest first.
@@ -95,6 +95,7 @@ async fn list(
         .participant
         .as_deref()
         .map(|name| display_name(viewer, app, &worlds, name));
+    // The store's filter takes a single world as `world`, and any other number of them as `among`.
     let world = if worlds.len() == 1 {
         worlds.pop()
     } else {
@@ -109,8 +110,8 @@ async fn list(
         participant: participant.transpose()?,
     };
 
-    let after = query.cursor.as_deref().map(cursor).transpose()?;
-    let limit = limit(query.limit)?;
+    let after = query.cursor.as_deref().map(parse_cursor).transpose()?;
+    let limit = page_limit(query.limit)?;
     if filter.among.as_ref().is_some_and(Vec::is_empty) {
         return Ok(Json(List::whole(Vec::new())));
     }

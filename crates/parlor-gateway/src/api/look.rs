@@ -57,11 +57,7 @@ pub(crate) async fn look(
     Path(name): Path<String>,
 ) -> Result<Json<Sight>, Problem> {
     let world = app.world(&name)?;
-    if world.has_chat()
-        || !app
-            .overhearable_worlds(&viewer, None)?
-            .contains(&world.name)
-    {
+    if world.has_chat() || !app.may_overhear(&viewer, &world)? {
         return Ok(Json(Sight::default()));
     }
     app.worlds.watchers().note_look(Some(&world.name));
@@ -74,8 +70,8 @@ pub(crate) async fn look(
             .map(Json);
     }
 
-    // A run never ends, and the model can't be switched off for a single run.
-    let costs_nothing = own_life(&app, &world) != Some(OwnLifeMode::AsStarted);
+    // A run never ends, and the model can't be switched off for a single run, so none is begun if it would use a model.
+    let costs_nothing = own_life_mode(&app, &world) != Some(OwnLifeMode::AsStarted);
     if may_begin && costs_nothing && app.store.run(&world.name).await?.is_none() {
         let key = key_after(&app, &world, None).await?;
         app.director.begin_run(&world.name, key).await?;
@@ -83,7 +79,7 @@ pub(crate) async fn look(
     Ok(Json(Sight::default()))
 }
 
-fn own_life(app: &AppState, world: &World) -> Option<OwnLifeMode> {
+fn own_life_mode(app: &AppState, world: &World) -> Option<OwnLifeMode> {
     Some(app.models.own_life(world, Duration::ZERO)?.mode)
 }
 
@@ -104,15 +100,20 @@ async fn start_or_replay(
     // same key, so only one conversation starts.
     let latest = store.conversations(&duets, None, LATEST_MAX).await?.items;
 
-    let active = ConversationFilter {
+    let active_filter = ConversationFilter {
         kind: None,
         status: Some(ConversationStatus::Active),
         ..duets
     };
-    let active = store.conversations(&active, None, 1).await?.items.pop();
+    let active = store
+        .conversations(&active_filter, None, 1)
+        .await?
+        .items
+        .pop();
+    // While a conversation is going on, the visitor already has something to watch.
     if !is_paused && let Some(active) = active {
-        let mut latest = store.world_messages(&world.name, None, 1).await?;
-        let last_active_at = latest.items.pop().map_or(active.created_at, |line| {
+        let mut newest_lines = store.world_messages(&world.name, None, 1).await?;
+        let last_active_at = newest_lines.items.pop().map_or(active.created_at, |line| {
             line.created_at.max(active.created_at)
         });
         if now - last_active_at < STUCK_AFTER {
@@ -129,7 +130,7 @@ async fn start_or_replay(
         let request = StartRequest {
             key: key_after(app, world, last).await?,
             scripted: world.trigger.when_watched == WhenWatched::Scripted
-                && own_life(app, world) != Some(OwnLifeMode::Model),
+                && own_life_mode(app, world) != Some(OwnLifeMode::Model),
             ..StartRequest::default()
         };
         match app.director.start(&world.name, request).await {

@@ -1,6 +1,6 @@
 //! Messages of a world and of a conversation.
 
-use super::{cursor, limit};
+use super::{page_limit, parse_cursor};
 use crate::access::Viewer;
 use crate::described::IntoParams;
 use crate::extract::{Id, Path, Query};
@@ -43,8 +43,8 @@ pub(crate) async fn world_messages(
     Query(query): Query<WorldMessagesQuery>,
 ) -> Result<Json<List<model::Message>>, Problem> {
     let worlds = app.overhearable_worlds(&viewer, Some(&world))?;
-    let after = query.cursor.as_deref().map(cursor).transpose()?;
-    let limit = limit(query.limit)?;
+    let after = query.cursor.as_deref().map(parse_cursor).transpose()?;
+    let limit = page_limit(query.limit)?;
     let Some(world) = worlds.first() else {
         return Ok(Json(List::whole(Vec::new())));
     };
@@ -84,8 +84,8 @@ pub(crate) async fn conversation_messages(
     Id(id): Id<ConversationId>,
     Query(query): Query<ConversationMessagesQuery>,
 ) -> Result<Json<List<model::Message>>, Problem> {
-    let after = after(query.after.as_deref())?;
-    let limit = limit(query.limit)?;
+    let after = parse_message_cursor(query.after.as_deref())?;
+    let limit = page_limit(query.limit)?;
     let conversation = app.conversation(&viewer, id).await?;
     let page = app.store.messages(id, after, limit).await?;
 
@@ -93,11 +93,8 @@ pub(crate) async fn conversation_messages(
     let had_lines = conversation.lines() > 0
         && !conversation.is_active()
         && conversation.kind != model::ConversationKind::Feed;
-    if had_lines
-        && page.items.is_empty()
-        && after == MessageCursor::Start
-        && app.store.keeps_lines()
-    {
+    let has_no_stored_lines = page.items.is_empty() && after == MessageCursor::Start;
+    if had_lines && has_no_stored_lines && app.store.keeps_lines() {
         return Err(crate::removed::archived(
             id,
             Month::of(conversation.created_at),
@@ -109,7 +106,7 @@ pub(crate) async fn conversation_messages(
 
 /// Parses `after`. An order is all digits, an id has four hyphens and a cursor has one, so the
 /// forms are unambiguous.
-fn after(text: Option<&str>) -> Result<MessageCursor, Problem> {
+fn parse_message_cursor(text: Option<&str>) -> Result<MessageCursor, Problem> {
     let Some(text) = text else {
         return Ok(MessageCursor::Start);
     };
@@ -119,5 +116,5 @@ fn after(text: Option<&str>) -> Result<MessageCursor, Problem> {
     if let Ok(id) = text.parse::<MessageId>() {
         return Ok(MessageCursor::Message(id));
     }
-    cursor(text).map(MessageCursor::Cursor)
+    parse_cursor(text).map(MessageCursor::Cursor)
 }

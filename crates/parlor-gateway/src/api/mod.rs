@@ -45,12 +45,12 @@ const LIMIT_MAX: u32 = 200;
 const PAGE_BYTES_MAX: usize = 4 << 20;
 
 /// Validates the requested page size.
-fn limit(wanted: Option<u32>) -> Result<u32, Problem> {
-    one_to(LIMIT_MAX, "limit", wanted.unwrap_or(LIMIT_DEFAULT))
+fn page_limit(wanted: Option<u32>) -> Result<u32, Problem> {
+    check_one_to(LIMIT_MAX, "limit", wanted.unwrap_or(LIMIT_DEFAULT))
 }
 
 /// Checks that a field of the query is between 1 and `max`.
-fn one_to(max: u32, field: &str, value: u32) -> Result<u32, Problem> {
+fn check_one_to(max: u32, field: &str, value: u32) -> Result<u32, Problem> {
     if (1..=max).contains(&value) {
         return Ok(value);
     }
@@ -58,7 +58,7 @@ fn one_to(max: u32, field: &str, value: u32) -> Result<u32, Problem> {
     Err(invalid_query(field, detail))
 }
 
-fn cursor(text: &str) -> Result<Cursor, Problem> {
+fn parse_cursor(text: &str) -> Result<Cursor, Problem> {
     text.parse::<Cursor>().map_err(|reason| {
         Problem::malformed("invalid_cursor", format!("'{}' is {reason}", excerpt(text)))
     })

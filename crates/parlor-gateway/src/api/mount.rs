@@ -22,7 +22,8 @@ macro_rules! routes {
             let declared = utoipa_axum::routes!(@resolve_types $handler : schemas);
             route = $crate::api::mount::add(route, declared, $crate::api::mount::boxed($handler));
         )+
-        (schemas, route.1, route.2)
+        let (_, paths, router) = route;
+        (schemas, paths, router)
     }};
 }
 pub(super) use routes;
@@ -78,9 +79,9 @@ fn method_of(paths: &Paths) -> MethodFilter {
         (MethodFilter::PATCH, &item.patch),
         (MethodFilter::DELETE, &item.delete),
     ];
-    operations
+    let (method, _) = operations
         .into_iter()
         .find(|(_, operation)| operation.is_some())
-        .expect("a route has an operation")
-        .0
+        .expect("a route has an operation");
+    method
 }

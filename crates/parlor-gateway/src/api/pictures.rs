@@ -45,7 +45,7 @@ pub(crate) async fn picture(
     _: LargeRead,
 ) -> Result<Response, Problem> {
     let world = app.world_of_talks(&world)?;
-    let character = pictured(&viewer, &world, &slug)?;
+    let character = find_pictured_character(&viewer, &world, &slug)?;
     let file = app.characters.picture(&world, character).await?;
     Ok(respond_with(file, &headers))
 }
@@ -72,7 +72,7 @@ pub(crate) async fn thumbnail(
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let world = app.world_of_talks(&world)?;
-    let character = pictured(&viewer, &world, &slug)?;
+    let character = find_pictured_character(&viewer, &world, &slug)?;
     let file = app.characters.thumbnail(&world, character).await?;
     Ok(respond_with(file, &headers))
 }
@@ -109,12 +109,17 @@ pub(crate) fn thumbnail_for(
 }
 
 /// Finds a character whose picture the viewer may see.
-fn pictured<'a>(viewer: &Viewer, world: &'a World, slug: &str) -> Result<&'a Character, Problem> {
+fn find_pictured_character<'a>(
+    viewer: &Viewer,
+    world: &'a World,
+    slug: &str,
+) -> Result<&'a Character, Problem> {
     let character = viewer.find(world, slug);
+    // A face that comes with the world's file is shown even to those who may not meet the cast.
     let has_face =
         character.is_some_and(|character| world.visiting.faces.contains_key(&character.slug));
     if !has_face && !viewer.may_meet_cast(world) {
-        return Err(viewer.kept_out(world));
+        return Err(viewer.entry_refusal(world));
     }
     character
         .map(AsRef::as_ref)

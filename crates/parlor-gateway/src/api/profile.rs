@@ -112,74 +112,72 @@ pub(crate) async fn character_profile(
     Path((world, slug)): Path<(String, String)>,
 ) -> Result<Json<CharacterProfile>, Problem> {
     let world = app.world(&world)?;
-    let me = viewer
+    let subject = viewer
         .find_named(&world, &slug)
-        .filter(|me| viewer.may_list(me) || viewer.may_meet_cast(&world))
+        .filter(|subject| viewer.may_list(subject) || viewer.may_meet_cast(&world))
         .ok_or_else(|| unknown_character(&world, &slug))?;
 
     let mut lines = Vec::new();
     let mut moves = Vec::new();
-    if app
-        .overhearable_worlds(&viewer, None)?
-        .contains(&world.name)
-    {
+    if app.may_overhear(&viewer, &world)? {
         lines = app
             .store
-            .witnessed(&world.name, &me.name, LINES_READ)
+            .witnessed(&world.name, &subject.name, LINES_READ)
             .await?;
-        lines.retain(|line| world.may_remember(me, line));
-        moves = latest_moves(&app, &world, me).await?;
+        lines.retain(|line| world.may_remember(subject, line));
+        moves = latest_moves(&app, &world, subject).await?;
     }
 
     let present = app
-        .living()
+        .live_role_reports()
         .await?
         .into_iter()
-        .any(|role| role.acts_for(&world.name, &me.slug));
-    let character = Character::seen_by(&viewer, &world, me, present);
-    let home = me
+        .any(|role| role.acts_for(&world.name, &subject.slug));
+    let character = Character::seen_by(&viewer, &world, subject, present);
+    let home = subject
         .place
         .as_ref()
         .and_then(|slug| world.place(slug))
         .filter(|_| viewer.may_enter(&world));
     let place = moves
         .last()
-        .map(|made| made.to.clone())
+        .map(|last_move| last_move.to.clone())
         .or_else(|| home.map(|home| home.named()));
 
     Ok(Json(CharacterProfile {
         id: character.id,
         character,
-        mood: mood::mood(&me.name, &lines),
-        likes: likes(&viewer, &world, me, &lines),
+        mood: mood::mood(&subject.name, &lines),
+        likes: likes(&viewer, &world, subject, &lines),
         place: place.map(|NameAndSlug { name, slug }| ProfilePlace {
             slug: slug.to_string(),
             name: name.to_string(),
         }),
-        places: places(&moves),
-        best_lines: best_lines(me, lines),
+        places: visited_places(&moves),
+        best_lines: best_lines(subject, lines),
     }))
 }
 
-/// Oldest first.
+/// The character's last [`MOVES_READ`] moves in the latest run, oldest first.
 async fn latest_moves(
     app: &AppState,
     world: &World,
-    me: &parlor_world::Character,
+    character: &parlor_world::Character,
 ) -> Result<Vec<Move>, Problem> {
     let store = &app.store;
     if !world.travels() {
         return Ok(Vec::new());
     }
-    let found = store.where_is(&world.name, &me.slug).await?;
-    let made = found.map_or(0, |found| found.moves);
+    let whereabouts = store.where_is(&world.name, &character.slug).await?;
+    let move_count = whereabouts.map_or(0, |whereabouts| whereabouts.moves);
+    // A journey's cursor holds the number of a move in `minor`, so this skips all but the last moves.
     let after = Cursor {
         major: 0,
-        minor: i64::try_from(made.saturating_sub(MOVES_READ.into())).unwrap_or(i64::MAX),
+        minor: i64::try_from(move_count.saturating_sub(MOVES_READ.into())).unwrap_or(i64::MAX),
     };
     let runs = RunFilter::Latest;
     let journey = store
-        .journey(&world.name, &me.slug, runs, Some(after), MOVES_READ)
+        .journey(&world.name, &character.slug, runs, Some(after), MOVES_READ)
         .await?;
     Ok(journey.items)
 }
@@ -187,7 +185,7 @@ async fn latest_moves(
 fn likes(
     viewer: &Viewer,
     world: &World,
-    me: &parlor_world::Character,
+    character: &parlor_world::Character,
     lines: &[Message],
 ) -> Vec<Liking> {
     let liking = |name: String, warmth, lines| Liking {
@@ -199,13 +197,20 @@ fn likes(
         lines,
     };
 
-    let mut likes: Vec<_> = mood::bonds(&me.name, lines)
+    let mut likes: Vec<_> = mood::bonds(&character.name, lines)
         .into_iter()
         .map(|bond| liking(bond.with, bond.affinity, bond.lines))
         .collect();
-    for friend in me.friends.iter().filter_map(|slug| world.character(slug)) {
+    // Friends from the world's file are listed even if no lines have passed between them.
+    for friend in character
+        .friends
+        .iter()
+        .filter_map(|slug| world.character(slug))
+    {
         if viewer.may_meet_cast(world)
-            && likes.iter().all(|known| friend.name != known.name.as_str())
+            && likes
+                .iter()
+                .all(|listed| friend.name != listed.name.as_str())
         {
             likes.push(liking(friend.name.to_string(), FRIEND_WARMTH, 0));
         }
@@ -216,36 +221,39 @@ fn likes(
     likes
 }
 
-fn places(moves: &[Move]) -> Vec<VisitedPlace> {
+/// The places that these moves led to, the most recently visited first.
+fn visited_places(moves: &[Move]) -> Vec<VisitedPlace> {
     let mut places: Vec<VisitedPlace> = Vec::new();
-    for made in moves.iter().rev() {
-        let slug = made.to.slug.as_str();
-        if let Some(known) = places.iter_mut().find(|known| known.slug == slug) {
-            known.visits += 1;
+    for arrival in moves.iter().rev() {
+        let slug = arrival.to.slug.as_str();
+        if let Some(place) = places.iter_mut().find(|place| place.slug == slug) {
+            place.visits += 1;
             continue;
         }
         let scene = moves
             .iter()
-            .rfind(|later| later.from.as_ref() == Some(&made.to))
-            .map(|left| &left.incident.text);
+            .rfind(|departure| departure.from.as_ref() == Some(&arrival.to))
+            .map(|departure| &departure.incident.text);
         places.push(VisitedPlace {
             slug: slug.to_owned(),
-            name: made.to.name.to_string(),
+            name: arrival.to.name.to_string(),
             visits: 1,
-            last_at: made.sent_at,
+            last_at: arrival.sent_at,
             scene: scene.filter(|text| !text.is_empty()).cloned(),
         });
     }
     places
 }
 
-fn best_lines(me: &parlor_world::Character, mut lines: Vec<Message>) -> Vec<BestLine> {
-    lines.retain(|line| line.from == me.name && line.kind != MessageKind::Scene && !line.fallback);
+fn best_lines(character: &parlor_world::Character, mut lines: Vec<Message>) -> Vec<BestLine> {
+    lines.retain(|line| {
+        line.from == character.name && line.kind != MessageKind::Scene && !line.fallback
+    });
     lines.sort_by(|one, other| quotability(other).total_cmp(&quotability(one)));
 
     let mut best: Vec<BestLine> = Vec::new();
     for line in lines {
-        if best.len() < BEST_LINES_MAX && best.iter().all(|known| known.content != line.text) {
+        if best.len() < BEST_LINES_MAX && best.iter().all(|chosen| chosen.content != line.text) {
             best.push(BestLine {
                 id: line.id.0,
                 conversation_id: line.conversation_id.0,

@@ -51,12 +51,10 @@ pub(crate) async fn world_quarrels(
 ) -> Result<Json<List<QuarrelShape>>, Problem> {
     let world = app.enter(&viewer, &world)?;
     let mut quarrels = Vec::new();
-    if app
-        .overhearable_worlds(&viewer, None)?
-        .contains(&world.name)
-    {
+    if app.may_overhear(&viewer, &world)? {
         quarrels = app.director.quarrels(&world.name).await?;
     }
+    // Quarrels that still last come first.
     quarrels.sort_by_key(|quarrel| quarrel.apology.is_some());
 
     let mut items = Vec::new();

@@ -1,6 +1,6 @@
 //! Full-text search of what was said.
 
-use super::{cursor, invalid_query, limit};
+use super::{invalid_query, page_limit, parse_cursor};
 use crate::access::Viewer;
 use crate::described::{IntoParams, ToSchema};
 use crate::extract::Query;
@@ -103,8 +103,8 @@ pub(crate) async fn search(
 ) -> Result<Json<List<Hit>>, Problem> {
     let words = words_of(&query.q)?;
     let worlds = app.overhearable_worlds(&viewer, query.world.as_deref())?;
-    let after = query.cursor.as_deref().map(cursor).transpose()?;
-    let limit = limit(query.limit)?;
+    let after = query.cursor.as_deref().map(parse_cursor).transpose()?;
+    let limit = page_limit(query.limit)?;
     let request = SearchRequest {
         worlds,
         words,
@@ -114,6 +114,7 @@ pub(crate) async fn search(
     Ok(Json(List::mapped(page, |found| hit(found, &request.words))))
 }
 
+/// The distinct words of a search query. Fails if there are none, or if the query is too long.
 pub(super) fn words_of(query: &str) -> Result<Vec<String>, Problem> {
     check_query_size(query.len(), QUERY_BYTES_MAX, "bytes")?;
     let words = words::query(query);

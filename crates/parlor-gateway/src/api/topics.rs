@@ -49,7 +49,9 @@ impl CharacterTopics {
             .map(|(slug, lines)| {
                 let character = world.character(&slug);
                 Self {
-                    character: character.map_or(&slug, |me| me.address()).to_string(),
+                    character: character
+                        .map_or(&slug, |character| character.address())
+                        .to_string(),
                     lines,
                 }
             })
@@ -81,9 +83,10 @@ pub(crate) async fn topics(
         (Some(id), _) => {
             let talk = talks.find(account, ConversationId(id).into()).await?;
             let topics = talks.topics(account, &talk).await?;
-            app.worlds
-                .get(&talk.world)
-                .map_or_else(Vec::new, |world| CharacterTopics::all(&world, topics))
+            match app.worlds.get(&talk.world) {
+                Some(world) => CharacterTopics::all(&world, topics),
+                None => Vec::new(),
+            }
         }
         (None, Some(character)) => {
             let visitor = talks.visitor(account).await?;

@@ -58,14 +58,14 @@ pub(crate) async fn worlds(
     let worlds = app.worlds.all();
     let mut items = Vec::with_capacity(worlds.len());
     for world in worlds.iter() {
-        items.push(app.standing(&viewer, world).await?);
+        items.push(app.world_state(&viewer, world).await?);
     }
 
     let mut built_in = None;
     if query.built_in == Some(true)
         && let Some(world) = app.worlds.built_in()
     {
-        built_in = Some(app.standing(&viewer, &world).await?);
+        built_in = Some(app.world_state(&viewer, &world).await?);
     }
     Ok(Json(OpenWorlds {
         items,
@@ -87,7 +87,7 @@ pub(crate) async fn world(
     Path(name): Path<String>,
 ) -> Result<Json<World>, Problem> {
     let world = app.world(&name)?;
-    Ok(Json(app.standing(&viewer, &world).await?))
+    Ok(Json(app.world_state(&viewer, &world).await?))
 }
 
 /// Changes to a world; omitted fields keep their values.
@@ -126,8 +126,8 @@ pub(crate) async fn change(
     JsonBody(body): JsonBody<WorldChange>,
 ) -> Result<Json<World>, Problem> {
     let world = app.enter(&viewer, &name)?;
-    viewer.operate()?;
-    let pace = body.pace.as_deref().map(pace).transpose()?;
+    viewer.require_operator()?;
+    let pace = body.pace.as_deref().map(parse_pace).transpose()?;
     let director = &app.director;
     if let Some(pace) = pace {
         director.set_pace(&world.name, pace).await?;
@@ -135,10 +135,10 @@ pub(crate) async fn change(
     if let Some(paused) = body.paused {
         director.set_paused(&world.name, paused).await?;
     }
-    Ok(Json(app.standing(&viewer, &world).await?))
+    Ok(Json(app.world_state(&viewer, &world).await?))
 }
 
-fn pace(text: &str) -> Result<Pace, Problem> {
+fn parse_pace(text: &str) -> Result<Pace, Problem> {
     if let Ok(pace) = text.parse::<Pace>()
         && pace.duration() <= PACE_MAX
     {
@@ -173,14 +173,13 @@ pub(crate) async fn characters(
 ) -> Result<Response, Problem> {
     let world = app.world(&name)?;
     let is_brief = query.brief == Some(true);
+    // A brief list is the cast as a visitor sees it, without the caller's private and unlisted characters.
+    let account = if is_brief { None } else { viewer.account() };
     let cast = Arc::new(CastListing {
-        characters: world
-            .listed_for(viewer.account().filter(|_| !is_brief))
-            .cloned()
-            .collect(),
+        characters: world.listed_for(account).cloned().collect(),
         viewer,
         world,
-        living: app.living().await?,
+        live_roles: app.live_role_reports().await?,
         is_brief,
     });
 
@@ -189,14 +188,14 @@ pub(crate) async fn characters(
         let mut start = 0;
         while start < cast.characters.len() {
             let cast = cast.clone();
-            let (part, next) = writer
+            let (part, next_start) = writer
                 .parts
                 .make(PartKind::List, move || {
                     ready(Ok(cast.write_from(start))).boxed()
                 })
                 .await?;
             writer.items(part).await?;
-            start = next;
+            start = next_start;
         }
         writer.close_list(br#"],"nextCursor":null}"#);
         Ok(writer)
@@ -209,38 +208,33 @@ struct CastListing {
     viewer: Viewer,
     world: Arc<parlor_world::World>,
     characters: Vec<Arc<parlor_world::Character>>,
-    living: Vec<RoleReport>,
+    live_roles: Vec<RoleReport>,
     is_brief: bool,
 }
 
 impl CastListing {
     const PART_BYTES: usize = 64 << 10;
 
-    /// Writes some of the characters from this place in the cast on, and returns the place of the next.
-    fn write_from(&self, mut place: usize) -> (Vec<u8>, usize) {
+    /// Writes about [`Self::PART_BYTES`] of characters from this index on. Returns the JSON and the next index.
+    fn write_from(&self, mut index: usize) -> (Vec<u8>, usize) {
         let Self { viewer, world, .. } = self;
         let mut json = Vec::new();
         while json.len() < Self::PART_BYTES
-            && let Some(character) = self.characters.get(place)
+            && let Some(character) = self.characters.get(index)
         {
-            place += 1;
+            index += 1;
             let present = self
-                .living
+                .live_roles
                 .iter()
                 .any(|role| role.acts_for(&world.name, &character.slug));
-            if self.is_brief {
-                push_json_item(
-                    &mut json,
-                    &Character::without_persona(viewer, world, character, present),
-                );
+            let shape = if self.is_brief {
+                Character::without_persona(viewer, world, character, present)
             } else {
-                push_json_item(
-                    &mut json,
-                    &Character::seen_by(viewer, world, character, present),
-                );
-            }
+                Character::seen_by(viewer, world, character, present)
+            };
+            push_json_item(&mut json, &shape);
         }
-        (json, place)
+        (json, index)
     }
 }
 

@@ -87,7 +87,7 @@ impl EventReader {
             }
             // The tail task has already logged the error.
             Err(_) => {
-                self.retry.failed().await;
+                self.retry.back_off().await;
                 Some(Bytes::from_static(b": waiting for the store\n\n"))
             }
         }

@@ -45,7 +45,7 @@ pub(crate) async fn measure(request: Request, next: Next) -> Response {
     let status = response.status();
     let took = begun.elapsed();
     let seconds = took.as_secs_f64();
-    access_log::answered(&route, &response);
+    access_log::log_if_refused(&route, &response);
     let trace = span.map(|span| span.end(&route, status, took));
     tracing::debug!(http.method = %method, http.route = route, http.status = status.as_u16(), seconds, "request");
     counter!(HTTP_REQUESTS, "route" => route.clone(), "status" => status.as_str().to_owned())

@@ -46,7 +46,7 @@ error_sets! {
     FormErrors = ["400 invalid_form"];
     /// The extractor `Admin`.
     AdminErrors = SIGN_IN, &["403 not_admin"];
-    /// The extractor `Operator`, and `Viewer::operate`.
+    /// The extractor `Operator`, and `Viewer::require_operator`.
     OperatorErrors = ["403 not_operator", "403 ops_off"];
     /// A request to the model connector.
     ConnectErrors = ["409 model_is_set", "409 roles_apart", "409 recording", "422 invalid_model"];

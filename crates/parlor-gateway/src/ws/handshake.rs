@@ -118,7 +118,7 @@ pub(crate) async fn person(
         Ok(Some(person)) => Ok(person),
         Ok(None) => Err(CloseReason::NOT_SIGNED_IN),
         Err(problem) => {
-            access_log::refused(route, &problem);
+            access_log::log_refusal(route, &problem);
             Err(CloseReason::refusing(&problem))
         }
     }

@@ -5,7 +5,7 @@ use crate::access_log;
 use crate::auth::Proxies;
 use crate::limits::RequestLimits;
 use crate::problem::Problem;
-use crate::proxy::{HttpProxy, copied, hand_back};
+use crate::proxy::{HttpProxy, copy_headers, relay_response};
 use crate::ws::CloseReason;
 use axum::Router;
 use axum::extract::{Request, State};
@@ -98,17 +98,20 @@ async fn proxy_connection(
     mut request: Request,
 ) -> Result<Response, Problem> {
     let Some(client) = request.extensions_mut().remove::<OnUpgrade>() else {
-        let answer = proxy.forward.ask(request, HeaderMap::new()).await?;
-        return Ok(hand_back(answer));
+        let answer = proxy
+            .forward
+            .send_upstream(request, HeaderMap::new())
+            .await?;
+        return Ok(relay_response(answer));
     };
-    let more = copied(request.headers(), &REQUEST_HEADERS);
-    let answer = proxy.forward.ask(request, more).await?;
+    let more = copy_headers(request.headers(), &REQUEST_HEADERS);
+    let answer = proxy.forward.send_upstream(request, more).await?;
     if answer.status() != StatusCode::SWITCHING_PROTOCOLS {
-        return Ok(hand_back(answer));
+        return Ok(relay_response(answer));
     }
     let mut response = Response::default();
     *response.status_mut() = answer.status();
-    *response.headers_mut() = copied(answer.headers(), &RESPONSE_HEADERS);
+    *response.headers_mut() = copy_headers(answer.headers(), &RESPONSE_HEADERS);
     let upstream = answer.upgrade().await.map_err(|error| {
         tracing::warn!(error = %error.without_url(), "the upgrade of a connection to chat-ws failed");
         Problem::internal()

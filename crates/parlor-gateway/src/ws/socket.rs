@@ -237,7 +237,7 @@ async fn written_within(
 
 /// Ends a connection with a code.
 pub(crate) async fn close(mut socket: WebSocket, end: CloseReason, send_time_max: Duration) {
-    access_log::closed(end.0, end.1);
+    access_log::log_closed_connection(end.0, end.1);
     let frame = CloseFrame {
         code: end.0.into(),
         reason: tungstenite::Utf8Bytes::from_static(end.1),

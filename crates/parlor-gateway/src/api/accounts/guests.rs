@@ -1,6 +1,6 @@
 //! Signing in as a guest. The `auth` role also serves this on its own.
 
-use super::sign_in::{SignedIn, signed_in_now};
+use super::sign_in::{SignedIn, signed_in_response};
 use crate::auth::{AuthService, ClientAddress, user_agent};
 use crate::operator::FromHere;
 use crate::problem::Problem;
@@ -22,17 +22,17 @@ use parlor_macros::operation;
     ))]
 pub(crate) async fn come_as_guest(
     State(service): State<AuthService>,
-    origin: ClientAddress,
-    here: FromHere,
+    ClientAddress(address): ClientAddress,
+    FromHere(is_here): FromHere,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let (account, token) = match service.on_page(&headers).await? {
         Some(signed_in) => signed_in,
         None => {
             service
-                .welcome_guest(origin.0, here.0, user_agent(&headers))
+                .welcome_guest(address, is_here, user_agent(&headers))
                 .await?
         }
     };
-    signed_in_now(&service, account, &token, &headers).await
+    signed_in_response(&service, account, &token, &headers).await
 }

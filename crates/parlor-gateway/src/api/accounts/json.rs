@@ -83,29 +83,30 @@ impl Account {
     }
 
     /// Like `of`, but adds the time zone, the default note, and the guest details if the account is a guest.
-    pub(crate) async fn with_guest(
+    pub(crate) async fn with_details(
         store: &dyn Store,
         account: account::Account,
     ) -> PortResult<Self> {
-        let guest_lines = match account.username.is_guest() {
-            true => store.guest_lines(account.id).await?,
-            false => None,
+        let guest_lines = if account.username.is_guest() {
+            store.guest_lines(account.id).await?
+        } else {
+            None
         };
         let id = account.id;
         let zone = store.zone(id.0).await?;
-        let mut shown = Self {
+        let mut shape = Self {
             zone,
             default_note: store.default_note(id.0).await?,
             ..Self::of(account)
         };
         if let Some(guest_lines) = guest_lines {
-            shown.name = shown.chosen_name.as_deref().unwrap_or("Guest").to_owned();
-            shown.guest = Some(Guest {
+            shape.name = shape.chosen_name.as_deref().unwrap_or("Guest").to_owned();
+            shape.guest = Some(Guest {
                 lines_left: GUEST_LINES_MAX.saturating_sub(guest_lines),
                 unlimited: store.is_unlimited_guest(id).await?.then_some(true),
             });
         }
-        Ok(shown)
+        Ok(shape)
     }
 }
 

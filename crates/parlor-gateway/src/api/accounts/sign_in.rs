@@ -58,8 +58,8 @@ pub(crate) struct Register {
     ))]
 pub(crate) async fn register(
     State(service): State<AuthService>,
-    origin: ClientAddress,
-    here: FromHere,
+    ClientAddress(address): ClientAddress,
+    FromHere(is_here): FromHere,
     headers: HeaderMap,
     FormOrJson(body): FormOrJson<Register>,
 ) -> Result<Response, Problem> {
@@ -67,9 +67,9 @@ pub(crate) async fn register(
         username: body.username,
         name: body.name,
         password: body.password,
-        address: origin.0,
+        address,
         invitation: body.invitation,
-        is_here: here.0,
+        is_here,
         cookie: PresentedCredential::in_headers(&headers).into_cookie(),
     };
 
@@ -137,7 +137,7 @@ pub(crate) struct Tokens {
     ))]
 pub(crate) async fn login(
     State(service): State<AuthService>,
-    origin: ClientAddress,
+    ClientAddress(address): ClientAddress,
     headers: HeaderMap,
     FormOrJson(login): FormOrJson<Login>,
 ) -> Result<Response, Problem> {
@@ -146,16 +146,16 @@ pub(crate) async fn login(
             let credentials = Credentials {
                 username: login.username,
                 password: login.password,
-                address: origin.0,
+                address,
             };
             let (account, refresh) = service
                 .sign_in(credentials, GrantKind::Refresh, user_agent(&headers))
                 .await?;
-            Ok(tokens(&service.tokens(&account, refresh).await?))
+            Ok(token_response(&service.tokens(&account, refresh).await?))
         }
         Some("refresh_token") => {
             let token = login.refresh_token.unwrap_or_default();
-            Ok(tokens(&service.refreshed(&token).await?))
+            Ok(token_response(&service.refreshed(&token).await?))
         }
         Some(_) => Err(Problem::malformed(
             "unsupported_grant_type",
@@ -165,7 +165,7 @@ pub(crate) async fn login(
     }
 }
 
-fn tokens(pair: &TokenPair) -> Response {
+fn token_response(pair: &TokenPair) -> Response {
     let tokens = Tokens {
         access_token: pair.access.clone(),
         token_type: "bearer",
@@ -250,7 +250,9 @@ pub(crate) async fn refresh(
     State(service): State<AuthService>,
     FormOrJson(body): FormOrJson<Refresh>,
 ) -> Result<Response, Problem> {
-    Ok(tokens(&service.refreshed(&body.refresh_token).await?))
+    Ok(token_response(
+        &service.refreshed(&body.refresh_token).await?,
+    ))
 }
 
 /// Sign out
@@ -277,8 +279,10 @@ pub(crate) async fn logout(
     match PresentedCredential::in_headers(&headers) {
         PresentedCredential::Bearer(token) => service.end_of(&token).await?,
         PresentedCredential::Cookie(cookie) => {
+            // The result is not needed, but a request with a cookie must pass the check of its CSRF token.
             Person::of_request(&service.auth, &Method::POST, &headers).await?;
             service.end(&cookie).await?;
+            // An empty value with a lifetime of zero deletes the cookie.
             set_cookie(&mut response, "", 0, &headers);
         }
         PresentedCredential::Nothing => {}
@@ -343,31 +347,31 @@ impl From<SignUp> for SignUpShape {
     ))]
 pub(crate) async fn sign_in(
     State(service): State<AuthService>,
-    origin: ClientAddress,
+    ClientAddress(address): ClientAddress,
     headers: HeaderMap,
     FormOrJson(body): FormOrJson<PageSignIn>,
 ) -> Result<Response, Problem> {
     let credentials = Credentials {
         username: body.username,
         password: body.password,
-        address: origin.0,
+        address,
     };
-    let old = PresentedCredential::in_headers(&headers).into_cookie();
+    let old_cookie = PresentedCredential::in_headers(&headers).into_cookie();
     let (account, token) = service
-        .sign_in_on_page(credentials, old.as_ref(), user_agent(&headers))
+        .sign_in_on_page(credentials, old_cookie.as_ref(), user_agent(&headers))
         .await?;
-    signed_in_now(&service, account, &token, &headers).await
+    signed_in_response(&service, account, &token, &headers).await
 }
 
 /// Responds with the signed-in account, and sets its cookie.
-pub(super) async fn signed_in_now(
+pub(super) async fn signed_in_response(
     service: &AuthService,
     account: parlor_model::people::account::Account,
     token: &GrantToken,
     headers: &HeaderMap,
 ) -> Result<Response, Problem> {
     let mut response = no_store(Json(SignedIn {
-        account: Some(Account::with_guest(&*service.auth.store, account).await?),
+        account: Some(Account::with_details(&*service.auth.store, account).await?),
         csrf: Some(token.csrf()),
         sign_up: service.sign_up.into(),
     }));
@@ -389,7 +393,7 @@ pub(crate) async fn session(
         sign_up: service.sign_up.into(),
     };
     if let Some((account, cookie)) = service.on_page(&headers).await? {
-        session.account = Some(Account::with_guest(&*service.auth.store, account).await?);
+        session.account = Some(Account::with_details(&*service.auth.store, account).await?);
         session.csrf = Some(cookie.csrf());
     }
     Ok(no_store(Json(session)))
@@ -419,10 +423,10 @@ pub(crate) struct OwnPassword {
 pub(crate) async fn check_password(
     person: Person,
     State(service): State<AuthService>,
-    origin: ClientAddress,
+    ClientAddress(address): ClientAddress,
     FormOrJson(body): FormOrJson<OwnPassword>,
 ) -> Result<StatusCode, Problem> {
-    service.confirm(&person, body.password, origin.0).await?;
+    service.confirm(&person, body.password, address).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -452,10 +456,10 @@ pub(crate) struct NewPassword {
 pub(crate) async fn change_password(
     person: Person,
     State(service): State<AuthService>,
-    origin: ClientAddress,
+    ClientAddress(address): ClientAddress,
     FormOrJson(body): FormOrJson<NewPassword>,
 ) -> Result<StatusCode, Problem> {
-    service.confirm(&person, body.password, origin.0).await?;
+    service.confirm(&person, body.password, address).await?;
     service.change_password(&person, body.new).await?;
     Ok(StatusCode::NO_CONTENT)
 }

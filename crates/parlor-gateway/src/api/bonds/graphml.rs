@@ -39,13 +39,16 @@ impl WorldBonds {
         graph: &mut GraphmlWriter<Vec<u8>>,
         bond: &BondEdgeShape,
     ) -> io::Result<()> {
-        let whole = (bond.first_at, bond.lines, bond.warmth, bond.affinity);
-        let whole = self.every.is_none().then_some(whole);
-        let periods = (bond.periods.iter()).map(|p| (p.start, p.lines, p.warmth, p.affinity));
+        let total = (bond.first_at, bond.lines, bond.warmth, bond.affinity);
+        let total = self.every.is_none().then_some(total);
+        let periods = bond
+            .periods
+            .iter()
+            .map(|period| (period.start, period.lines, period.warmth, period.affinity));
 
         let from = escaped(&bond.from);
         let to = escaped(&bond.to);
-        for (start, lines, warmth, affinity) in whole.into_iter().chain(periods) {
+        for (start, lines, warmth, affinity) in total.into_iter().chain(periods) {
             let start = start.to_rfc3339_opts(SecondsFormat::Secs, true);
             graph.edge(
                 &from,

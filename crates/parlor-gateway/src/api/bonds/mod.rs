@@ -169,11 +169,12 @@ impl WorldBonds {
     ) -> PortResult<Self> {
         let mut graph = BondGraph::default();
         let mut after = None;
-        let mut read = 0;
+        let mut lines_read = 0;
         let is_early = |at| request.since.is_some_and(|since| at < since);
 
+        // A request for no lines reads nothing, and its empty graph counts as complete.
         let mut complete = request.lines_max == 0;
-        while !complete && read < request.lines_max {
+        while !complete && lines_read < request.lines_max {
             let page = store.world_messages(world, after, READ_AT_ONCE).await?;
             for line in &page.items {
                 let is_late = request.until.is_some_and(|until| line.created_at >= until);
@@ -182,7 +183,7 @@ impl WorldBonds {
                 }
             }
             after = page.next;
-            read += page.items.len();
+            lines_read += page.items.len();
             // The pages run from the newest line to the oldest, so a page of early lines ends the search.
             complete = after.is_none() || page.items.iter().all(|line| is_early(line.created_at));
         }
@@ -262,10 +263,10 @@ pub(crate) async fn world_bonds(
         return Ok(Json(bonds).into_response());
     }
 
-    let file = format!("attachment; filename=\"{}-bonds.graphml\"", world.name);
+    let disposition = format!("attachment; filename=\"{}-bonds.graphml\"", world.name);
     let headers = [
         (header::CONTENT_TYPE, "application/graphml+xml"),
-        (header::CONTENT_DISPOSITION, &file),
+        (header::CONTENT_DISPOSITION, &disposition),
     ];
     Ok((headers, bonds.graphml()).into_response())
 }
@@ -273,5 +274,5 @@ pub(crate) async fn world_bonds(
 fn parse_time(field: &'static str, text: Option<&str>) -> Result<Option<DateTime<Utc>>, Problem> {
     text.map(BondsRequest::time)
         .transpose()
-        .map_err(|how| invalid_query(field, format!("{field}: {how}")))
+        .map_err(|hint| invalid_query(field, format!("{field}: {hint}")))
 }

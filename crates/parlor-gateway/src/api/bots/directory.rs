@@ -2,7 +2,7 @@
 
 use crate::access::Viewer;
 use crate::api::bots::json::{Bot, BotList};
-use crate::api::limit;
+use crate::api::page_limit;
 use crate::described::IntoParams;
 use crate::extract::Query;
 use crate::openapi::errors::WorldErrors;
@@ -51,15 +51,16 @@ pub(crate) async fn directory(
     Query(query): Query<DirectoryQuery>,
 ) -> Result<Json<BotList>, Problem> {
     let world = bot_world(&viewer, &app, query.world.as_deref())?;
-    let limit = limit(query.limit)?;
+    let limit = page_limit(query.limit)?;
     let slug = &world.name;
-    let after = query.cursor.as_deref().map(after).transpose()?;
+    let after = query.cursor.as_deref().map(parse_name_cursor).transpose()?;
 
     let expired_before = app.bots.expired_before(app.clock.now());
     let store = &app.store;
+    // One bot more than the limit is read, to tell whether there is a next page.
     let mut bots = match query.name.as_deref() {
         Some(name) if !name.is_empty() => {
-            with_prefix(store.as_ref(), slug, expired_before, name, after, limit + 1).await?
+            bots_with_prefix(store.as_ref(), slug, expired_before, name, after, limit + 1).await?
         }
         _ => {
             store
@@ -69,7 +70,7 @@ pub(crate) async fn directory(
     };
 
     let count = store.bots_count(slug, expired_before).await?;
-    let busy = store.busy(slug).await?;
+    let conversation_counts = store.busy(slug).await?;
 
     let has_more = bots.len() > limit as usize;
     bots.truncate(limit as usize);
@@ -78,7 +79,10 @@ pub(crate) async fn directory(
         .filter(|_| has_more)
         .map(|bot| bot.name.to_string());
     let items = bots.into_iter().map(|bot| {
-        let conversations = busy.get(bot.name.as_str()).copied().unwrap_or(0);
+        let conversations = conversation_counts
+            .get(bot.name.as_str())
+            .copied()
+            .unwrap_or(0);
         Bot::of(&world, bot, conversations)
     });
     Ok(Json(BotList {
@@ -90,7 +94,7 @@ pub(crate) async fn directory(
 
 /// Up to `limit` bots after `after` whose names begin with `prefix`. The directory is sorted by name, so the matches
 /// are contiguous.
-async fn with_prefix(
+async fn bots_with_prefix(
     store: &dyn BotDirectoryStore,
     world: &Slug,
     expired_before: DateTime<Utc>,
@@ -100,15 +104,16 @@ async fn with_prefix(
 ) -> Result<Vec<BotRecord>, Problem> {
     let prefix = prefix.to_lowercase();
     // No name ends with a hyphen, and among names that begin with `ab`, those with `ab-` sort first.
-    let Ok(first) = Slug::new(prefix.trim_end_matches('-')) else {
+    let Ok(lowest_name) = Slug::new(prefix.trim_end_matches('-')) else {
         return Ok(Vec::new());
     };
 
+    // The store lists only the names after a given one, so the lowest name itself is looked up separately.
     let mut bots = Vec::new();
-    if after.as_ref().is_none_or(|after| *after < first) {
-        bots.extend(store.bot(world, &first, expired_before).await?);
+    if after.as_ref().is_none_or(|after| *after < lowest_name) {
+        bots.extend(store.bot(world, &lowest_name, expired_before).await?);
     }
-    let after = after.map_or(first.clone(), |after| after.max(first));
+    let after = after.map_or(lowest_name.clone(), |after| after.max(lowest_name));
     bots.extend(
         store
             .bots(world, expired_before, Some(&after), limit)
@@ -126,7 +131,7 @@ pub(crate) fn bot_world(
 ) -> Result<Arc<World>, Problem> {
     let Some(name) = name else {
         return app
-            .entered(viewer)
+            .enterable_worlds(viewer)
             .into_iter()
             .find(|world| world.has_bots())
             .ok_or_else(|| Problem::not_found("no_bots", "no world of this server has bots"));
@@ -140,6 +145,6 @@ pub(crate) fn bot_world(
     Ok(world)
 }
 
-fn after(name: &str) -> Result<Slug, Problem> {
+fn parse_name_cursor(name: &str) -> Result<Slug, Problem> {
     Slug::new(name).map_err(|error| Problem::malformed("invalid_cursor", error.to_string()))
 }

@@ -28,25 +28,26 @@ pub(super) struct BotTurn {
 
 impl BotTurn {
     pub(super) fn of(event: &Envelope) -> Self {
-        let heard = match &event.body {
+        let heard_line = match &event.body {
             EventBody::Said(message) => Some(message),
             _ => None,
         };
         Self {
             conversation: event.conversation,
-            message: heard.map(|message| message.id.0),
-            order: heard.map_or(0, |message| message.order),
+            message: heard_line.map(|message| message.id.0),
+            order: heard_line.map_or(0, |message| message.order),
         }
     }
 
     /// True if the line has been answered or its conversation has ended; false if the store is unavailable.
     pub(super) async fn is_over(&self, store: &dyn ConversationStore) -> bool {
-        let Ok(found) = store.conversation(self.conversation).await else {
+        let Ok(conversation) = store.conversation(self.conversation).await else {
             return false;
         };
-        found.is_none_or(|conversation| {
-            !conversation.is_active()
-                || conversation.exchanges.saturating_sub(conversation.carried) > self.order
+        conversation.is_none_or(|conversation| {
+            // A side thread's count of exchanges includes those that it carried over from its parent.
+            let lines_said = conversation.exchanges.saturating_sub(conversation.carried);
+            !conversation.is_active() || lines_said > self.order
         })
     }
 }
@@ -78,7 +79,7 @@ impl UnansweredLines {
     }
 
     /// Releases a line once the bot's answer to it is stored.
-    pub(super) fn answered(
+    pub(super) fn release_answered(
         &mut self,
         conversation: Uuid,
         message: Option<Uuid>,
@@ -91,15 +92,15 @@ impl UnansweredLines {
 
     /// Releases lines that were answered another way (over HTTP), no longer need an answer, or are too old.
     pub(super) async fn sweep(&mut self, store: &dyn ConversationStore) -> Vec<Delivery> {
-        let mut over = Vec::new();
+        let mut released = Vec::new();
         for held in std::mem::take(&mut self.0) {
             if held.since.elapsed() > HOLD_TIME_MAX || held.turn.is_over(store).await {
-                over.push(held.delivery);
+                released.push(held.delivery);
             } else {
                 self.0.push_back(held);
             }
         }
-        over
+        released
     }
 }
 

@@ -14,115 +14,131 @@ use parlor_services::talk::error::TalkError;
 use uuid::Uuid;
 
 /// Finds a character that the person may meet, by id or slug.
-pub(super) fn present(app: &AppState, person: &Person, id: &str) -> Result<Acquaintance, Problem> {
-    let (world, character) = person
-        .cast_view()
-        .find_partner(&app.worlds, None, id)
-        .ok_or_else(|| TalkError::UnknownCharacter(excerpt(id)))?;
-    Ok(acquaintance(person, &world.name, &character.slug))
-}
-
-/// Like `present`, but also finds a removed character by id if memories or check-ins remain, so that they can still
-/// be read and deleted.
-pub(super) async fn known(
+pub(super) fn find_present(
     app: &AppState,
     person: &Person,
     id: &str,
 ) -> Result<Acquaintance, Problem> {
-    let unknown = match present(app, person, id) {
+    let (world, character) = person
+        .cast_view()
+        .find_partner(&app.worlds, None, id)
+        .ok_or_else(|| TalkError::UnknownCharacter(excerpt(id)))?;
+    Ok(acquaintance_with(person, &world.name, &character.slug))
+}
+
+/// Like [`find_present`], but also finds a removed character by id if memories or check-ins remain, so that they
+/// can still be read and deleted.
+pub(super) async fn find_present_or_removed(
+    app: &AppState,
+    person: &Person,
+    id: &str,
+) -> Result<Acquaintance, Problem> {
+    let not_found = match find_present(app, person, id) {
         Ok(found) => return Ok(found),
-        Err(unknown) => unknown,
+        Err(not_found) => not_found,
     };
     let store = &app.store;
     let owner = person.account.0;
     let memories = store.memories(owner, None);
     let check_ins = store.check_ins(owner);
-    let remembered = memories.await?.into_iter().map(|(of, _)| of);
-    let allowed = check_ins.await?.into_iter().map(|kept| kept.of);
+    let remembered = memories.await?.into_iter().map(|(candidate, _)| candidate);
+    let with_check_ins = check_ins.await?.into_iter().map(|check_in| check_in.of);
     remembered
-        .chain(allowed)
-        .find(|of| id.parse() == Ok(character_id(&of.world, &of.character)))
-        .ok_or(unknown)
+        .chain(with_check_ins)
+        .find(|candidate| id.parse() == Ok(character_id(&candidate.world, &candidate.character)))
+        .ok_or(not_found)
 }
 
 /// Finds a character that may remember the person, in `world` if that is given. It may be a character of a world with
 /// chats or rooms, one of the person's companions, or one whom they have met. This counts as a use of the notebook.
-pub(super) async fn remembering(
+pub(super) async fn find_remembering(
     app: &AppState,
     person: &Person,
     id: &str,
     world: Option<&str>,
 ) -> Result<Acquaintance, Problem> {
-    let is_meant = |of: &Acquaintance| world.is_none_or(|name| of.world.as_str() == name);
-    let mut found = in_casts(app, person, id, world);
+    let is_in_named_world =
+        |candidate: &Acquaintance| world.is_none_or(|name| candidate.world.as_str() == name);
+    let mut found = find_in_casts(app, person, id, world);
     if found.is_empty() {
-        found = beyond_casts(app, person, id).await?;
-        found.retain(is_meant);
+        found = find_beyond_casts(app, person, id).await?;
+        found.retain(is_in_named_world);
     }
     if found.len() > 1 {
         found = narrowed_to_met(app, id, found).await?;
     }
 
-    let of = match found.into_iter().next() {
-        Some(of) => of,
-        None => Some(known(app, person, id).await?)
-            .filter(is_meant)
-            .ok_or_else(|| TalkError::UnknownCharacter(excerpt(id)))?,
+    let acquaintance = match found.into_iter().next() {
+        Some(acquaintance) => acquaintance,
+        None => {
+            let fallback = find_present_or_removed(app, person, id).await?;
+            if !is_in_named_world(&fallback) {
+                return Err(TalkError::UnknownCharacter(excerpt(id)).into());
+            }
+            fallback
+        }
     };
-    app.auth
-        .record_use(of.owner, UsedThing::Notebook(of.world.clone()));
-    Ok(of)
+    app.auth.record_use(
+        acquaintance.owner,
+        UsedThing::Notebook(acquaintance.world.clone()),
+    );
+    Ok(acquaintance)
 }
 
-/// Like [`remembering`], for a request that changes what the character remembers.
-pub(super) async fn editable(
+/// Like [`find_remembering`], for a request that changes what the character remembers.
+pub(super) async fn find_editable(
     app: &AppState,
     person: &Person,
     id: &str,
     world: Option<&str>,
 ) -> Result<Acquaintance, Problem> {
-    let of = remembering(app, person, id, world).await?;
-    person.check_may_edit(&app.talks, &of.world)?;
-    Ok(of)
+    let acquaintance = find_remembering(app, person, id, world).await?;
+    person.check_may_edit(&app.talks, &acquaintance.world)?;
+    Ok(acquaintance)
 }
 
 /// Finds the characters with this id or slug in the worlds' casts, those of chat worlds first. If the person owns any
 /// of them, only those are returned.
-fn in_casts(app: &AppState, person: &Person, id: &str, name: Option<&str>) -> Vec<Acquaintance> {
+fn find_in_casts(
+    app: &AppState,
+    person: &Person,
+    id: &str,
+    world_name: Option<&str>,
+) -> Vec<Acquaintance> {
     let viewer = Viewer::from(person.clone());
     let worlds = app.worlds.with_placeholders();
     let mut found: Vec<_> = worlds
         .iter()
         .filter(|world| has_talks(world) && viewer.may_meet_cast(world))
-        .filter(|world| name.is_none_or(|name| world.name.as_str() == name))
+        .filter(|world| world_name.is_none_or(|name| world.name.as_str() == name))
         .filter_map(|world| Some((world, viewer.find(world, id)?)))
         .collect();
 
-    if found.iter().any(|(_, me)| viewer.owns(me)) {
-        found.retain(|(_, me)| viewer.owns(me));
+    if found.iter().any(|(_, character)| viewer.owns(character)) {
+        found.retain(|(_, character)| viewer.owns(character));
     }
     found.sort_by_key(|(world, _)| !world.has_chat());
     found
         .into_iter()
-        .map(|(world, me)| acquaintance(person, &world.name, &me.slug))
+        .map(|(world, character)| acquaintance_with(person, &world.name, &character.slug))
         .collect()
 }
 
 /// Finds companions, and the characters of the person's rooms that are private to somebody else or have left. A
 /// companion resolves to the character of its kind.
-async fn beyond_casts(
+async fn find_beyond_casts(
     app: &AppState,
     person: &Person,
     id: &str,
 ) -> Result<Vec<Acquaintance>, Problem> {
     let uuid = id.parse::<Uuid>().ok();
     let mut found = Vec::new();
-    for (world, me) in app.talks.met_in_rooms(person.account.0).await? {
+    for (world, character) in app.talks.met_in_rooms(person.account.0).await? {
         let has_id = uuid.is_some_and(|uuid| {
-            me.companion == Some(uuid) || character_id(&world, &me.slug) == uuid
+            character.companion == Some(uuid) || character_id(&world, &character.slug) == uuid
         });
-        if has_id || me.slug.as_str() == id {
-            found.push(acquaintance(person, &world, &me.slug));
+        if has_id || character.slug.as_str() == id {
+            found.push(acquaintance_with(person, &world, &character.slug));
         }
     }
 
@@ -130,12 +146,13 @@ async fn beyond_casts(
     for world in worlds.iter() {
         if uuid.is_some() && matches!(CompanionRules::of(world), Ok(Some(_))) {
             let household = app.store.household(&world.name, person.account).await?;
-            let meant = household
+            let matching = household
                 .iter()
                 .flat_map(|household| &household.companions)
                 .filter(|companion| uuid == Some(companion.id));
             found.extend(
-                meant.map(|companion| acquaintance(person, &world.name, &companion.character)),
+                matching
+                    .map(|companion| acquaintance_with(person, &world.name, &companion.character)),
             );
         }
     }
@@ -153,14 +170,17 @@ async fn narrowed_to_met(
     found: Vec<Acquaintance>,
 ) -> Result<Vec<Acquaintance>, Problem> {
     let mut met = Vec::new();
-    for of in &found {
-        if app.talks.has_met(of).await? {
-            met.push(of.clone());
+    for candidate in &found {
+        if app.talks.has_met(candidate).await? {
+            met.push(candidate.clone());
         }
     }
 
     if met.len() > 1 {
-        let worlds: Vec<_> = met.iter().map(|of| of.world.as_str()).collect();
+        let worlds: Vec<_> = met
+            .iter()
+            .map(|candidate| candidate.world.as_str())
+            .collect();
         let detail = format!(
             "you have talked with a '{}' in several worlds ({}): add '?world=' with the one you mean, or use the \
              character's id",
@@ -172,7 +192,7 @@ async fn narrowed_to_met(
     Ok(if met.is_empty() { found } else { met })
 }
 
-fn acquaintance(person: &Person, world: &Slug, character: &Slug) -> Acquaintance {
+fn acquaintance_with(person: &Person, world: &Slug, character: &Slug) -> Acquaintance {
     Acquaintance {
         owner: person.account.0,
         world: world.clone(),

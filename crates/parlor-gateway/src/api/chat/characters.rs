@@ -13,7 +13,7 @@ pub(crate) mod versions;
 
 use crate::access::Viewer;
 use crate::api::pictures::thumbnail_url;
-use crate::api::{PAGE_BYTES_MAX, limit};
+use crate::api::{PAGE_BYTES_MAX, page_limit};
 use crate::auth::{NamedPerson, Person};
 use crate::described::{IntoParams, ToSchema};
 use crate::extract::{Path, Query};
@@ -149,7 +149,7 @@ impl GalleryCharacter {
         character: &Character,
     ) -> Result<Self, Problem> {
         let greeted = GreetedPerson::read(app, person).await?;
-        let mut shape = Self::greeting(app, person, &greeted, world, character);
+        let mut shape = Self::list_item(app, person, &greeted, world, character);
         shape.system_prompt = character
             .card
             .as_ref()
@@ -159,7 +159,7 @@ impl GalleryCharacter {
     }
 
     /// The character as a list shows them, when it is known already how the person is greeted.
-    fn greeting(
+    fn list_item(
         app: &AppState,
         person: Option<&Person>,
         greeted: &GreetedPerson,
@@ -171,10 +171,10 @@ impl GalleryCharacter {
             .map_or_else(|| Viewer::from(None), Viewer::from);
         let own = viewer.owns(character);
         let moment = world.greeting_at(app.clock.now(), greeted.zone.as_deref());
-        let greeted = [greeted.name.as_deref().unwrap_or(NAMELESS).into()];
+        let greeted_names = [greeted.name.as_deref().unwrap_or(NAMELESS).into()];
         let first_for_groups = character.first_group_greeting();
         let (greetings, group_greetings) = character
-            .greetings(&greeted, moment)
+            .greetings(&greeted_names, moment)
             .into_iter()
             .map(|(number, text)| NumberedGreeting { number, text })
             .partition(|greeting| first_for_groups.is_none_or(|first| greeting.number < first));
@@ -191,8 +191,8 @@ impl GalleryCharacter {
             about: crate::json::Character::about(&viewer, world, character),
             likes: character.likes.clone(),
             catchphrases: character.catchphrases.clone(),
-            greeting: character.first_words(&greeted, moment),
-            hello: world.hello_to(character, &greeted, moment),
+            greeting: character.first_words(&greeted_names, moment),
+            hello: world.hello_to(character, &greeted_names, moment),
             greetings,
             group_greetings,
             visibility: character.visibility,
@@ -207,7 +207,7 @@ impl GalleryCharacter {
         }
     }
 
-    /// The size of the texts that can be long.
+    /// The size of the texts that can be long. Each counts with a fixed overhead, so that many short ones add up too.
     fn text_bytes(&self) -> usize {
         let greetings = self
             .greetings
@@ -252,13 +252,13 @@ pub(crate) async fn gallery(
     Query(query): Query<GalleryQuery>,
 ) -> Result<Json<GalleryList>, Problem> {
     let greeted = GreetedPerson::read(&app, Some(&person)).await?;
-    let limit = limit(query.limit)? as usize;
+    let limit = page_limit(query.limit)? as usize;
     let skip = position_of(query.cursor.as_deref())?;
     let worlds = app.worlds.with_placeholders();
     let viewer = Viewer::from(person.clone());
 
     // The cursor is visible to the caller, so it counts only characters they may list.
-    let mut rest = worlds
+    let mut remaining = worlds
         .iter()
         .filter(|world| world.has_chat() && viewer.may_meet_cast(world))
         .filter(|world| {
@@ -279,14 +279,14 @@ pub(crate) async fn gallery(
     let mut bytes = 0;
     while items.len() < limit
         && bytes < PAGE_BYTES_MAX
-        && let Some((world, character)) = rest.next()
+        && let Some((world, character)) = remaining.next()
     {
-        let item = GalleryCharacter::greeting(&app, Some(&person), &greeted, world, character);
+        let item = GalleryCharacter::list_item(&app, Some(&person), &greeted, world, character);
         bytes += item.text_bytes();
         items.push(item);
     }
 
-    let next_cursor = rest.next().map(|_| (skip + items.len()).to_string());
+    let next_cursor = remaining.next().map(|_| (skip + items.len()).to_string());
     Ok(Json(GalleryList { items, next_cursor }))
 }
 
@@ -309,7 +309,7 @@ pub(crate) async fn gallery_character(
     State(app): State<AppState>,
     Path(id): Path<String>,
 ) -> Result<Json<GalleryCharacter>, Problem> {
-    let (world, character) = visible(&person, &app, &id)?;
+    let (world, character) = find_visible(&person, &app, &id)?;
     let shape = GalleryCharacter::seen_by(&app, Some(&person), &world, &character).await?;
     Ok(Json(shape))
 }
@@ -329,7 +329,7 @@ pub(crate) async fn gallery_details(
     Path(id): Path<String>,
 ) -> Result<Json<GalleryCharacter>, Problem> {
     let person = person.map(|NamedPerson(person)| person);
-    let (world, character) = visible_to_anybody(&person, &app, &id)?;
+    let (world, character) = find_visible_to_anybody(&person, &app, &id)?;
     let shape = GalleryCharacter::seen_by(&app, person.as_ref().ok(), &world, &character).await?;
     Ok(Json(shape))
 }
@@ -337,22 +337,22 @@ pub(crate) async fn gallery_details(
 type FoundCharacter = (Arc<World>, Arc<Character>);
 
 /// The character with this id or slug, if the caller may see them.
-fn visible(person: &Person, app: &AppState, id: &str) -> Result<FoundCharacter, Problem> {
+fn find_visible(person: &Person, app: &AppState, id: &str) -> Result<FoundCharacter, Problem> {
     let viewer = Viewer::from(person.clone());
     viewer
         .cast_view()
         .find_partner(&app.worlds, None, id)
-        .ok_or_else(|| unknown(id))
+        .ok_or_else(|| no_such_character(id))
 }
 
-/// Like [`visible`], but an anonymous caller finds what a guest would, so that a link can show where it leads.
-fn visible_to_anybody(
+/// Like [`find_visible`], but an anonymous caller finds what a guest would, so that a link can show where it leads.
+fn find_visible_to_anybody(
     person: &Result<Person, Problem>,
     app: &AppState,
     id: &str,
 ) -> Result<FoundCharacter, Problem> {
     match person {
-        Ok(person) => visible(person, app, id),
+        Ok(person) => find_visible(person, app, id),
         Err(refusal) => CastView::default()
             .find_partner(&app.worlds, None, id)
             .filter(|(world, _)| world.visiting.guests && refusal.code() == "sign_in_required")
@@ -360,14 +360,14 @@ fn visible_to_anybody(
     }
 }
 
-fn unknown(id: &str) -> Problem {
+fn no_such_character(id: &str) -> Problem {
     let detail = format!("there is no character '{}'", excerpt(id));
     Problem::not_found("unknown_character", detail)
 }
 
 /// Finds a character to change, and checks that the caller owns it.
-fn owned(person: &Person, app: &AppState, id: &str) -> Result<FoundCharacter, Problem> {
-    let (world, character) = visible(person, app, id)?;
+fn find_owned(person: &Person, app: &AppState, id: &str) -> Result<FoundCharacter, Problem> {
+    let (world, character) = find_visible(person, app, id)?;
     if Viewer::from(person.clone()).owns(&character) {
         return Ok((world, character));
     }

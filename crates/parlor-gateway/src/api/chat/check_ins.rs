@@ -1,6 +1,6 @@
 //! Check-ins: which characters may message the caller first.
 
-use super::acquaintance::{known, present};
+use super::acquaintance::{find_present, find_present_or_removed};
 use crate::auth::Person;
 use crate::described::ToSchema;
 use crate::extract::{JsonBody, Path};
@@ -38,15 +38,15 @@ pub(crate) struct CheckInShape {
 }
 
 impl From<KeptCheckIn> for CheckInShape {
-    fn from(kept: KeptCheckIn) -> Self {
+    fn from(stored: KeptCheckIn) -> Self {
         Self {
-            character_id: character_id(&kept.of.world, &kept.of.character),
-            world: kept.of.world.to_string(),
-            reason: kept.allowed.reason,
-            time: kept.allowed.time.format("%H:%M").to_string(),
-            zone: kept.allowed.zone,
-            per_week: kept.allowed.per_week,
-            next_at: kept.due_at,
+            character_id: character_id(&stored.of.world, &stored.of.character),
+            world: stored.of.world.to_string(),
+            reason: stored.allowed.reason,
+            time: stored.allowed.time.format("%H:%M").to_string(),
+            zone: stored.allowed.zone,
+            per_week: stored.allowed.per_week,
+            next_at: stored.due_at,
         }
     }
 }
@@ -65,9 +65,9 @@ pub(crate) async fn my_check_ins(
     person: Person,
     State(app): State<AppState>,
 ) -> Result<Json<CheckInList>, Problem> {
-    let kept = app.store.check_ins(person.account.0).await?;
+    let check_ins = app.store.check_ins(person.account.0).await?;
     Ok(Json(CheckInList {
-        items: kept.into_iter().map(CheckInShape::from).collect(),
+        items: check_ins.into_iter().map(CheckInShape::from).collect(),
     }))
 }
 
@@ -146,26 +146,27 @@ pub(crate) async fn allow_check_ins(
 ) -> Result<Json<CheckInShape>, Problem> {
     person.require_account()?;
     let mut allowed = settings.checked()?;
-    let of = present(&app, &person, &id)?;
-    person.check_may_edit(&app.talks, &of.world)?;
+    let acquaintance = find_present(&app, &person, &id)?;
+    person.check_may_edit(&app.talks, &acquaintance.world)?;
     let store = &app.store;
     // Check-ins already sent this week count against the new limit too.
-    let all = store.check_ins(of.owner).await?;
-    allowed.sent = all
+    let existing = store.check_ins(acquaintance.owner).await?;
+    allowed.sent = existing
         .into_iter()
-        .find(|kept| kept.of == of)
-        .map(|kept| kept.allowed.sent)
+        .find(|check_in| check_in.of == acquaintance)
+        .map(|check_in| check_in.allowed.sent)
         .unwrap_or_default();
     let due_at = allowed.next_after(app.clock.now());
-    let kept = KeptCheckIn {
-        of,
+    let check_in = KeptCheckIn {
+        of: acquaintance,
         allowed,
         due_at,
     };
-    if !store.keep_check_in(&kept, None).await? {
+    // The store refuses it if the account has been deleted meanwhile.
+    if !store.keep_check_in(&check_in, None).await? {
         return Err(signed_out().into());
     }
-    Ok(Json(kept.into()))
+    Ok(Json(check_in.into()))
 }
 
 /// Stop a character from writing first
@@ -180,7 +181,7 @@ pub(crate) async fn end_check_ins(
     State(app): State<AppState>,
     Path(id): Path<String>,
 ) -> Result<StatusCode, Problem> {
-    let of = known(&app, &person, &id).await?;
-    app.store.end_check_in(&of).await?;
+    let acquaintance = find_present_or_removed(&app, &person, &id).await?;
+    app.store.end_check_in(&acquaintance).await?;
     Ok(StatusCode::NO_CONTENT)
 }

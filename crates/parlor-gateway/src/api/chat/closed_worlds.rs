@@ -65,30 +65,32 @@ pub(crate) async fn closed_worlds(
     };
 
     let mut items = Vec::new();
-    for (slug, ties) in ties {
+    for (world_slug, character_ties) in ties {
         let world = openable
             .iter()
             .map(|openable| &*openable.world)
-            .find(|world| world.name == slug);
+            .find(|world| world.name == world_slug);
 
         let mut characters = Vec::new();
-        for (who, tie) in ties {
+        for (character_slug, tie) in character_ties {
             let own = matches!(tie, ClosedTie::Owns { .. });
             let name = match tie {
                 ClosedTie::Owns { name } => Some(name),
-                ClosedTie::ChatsWith { address } => match app.store.kept_card(&slug, &who).await? {
-                    Some(kept) => name_on_card(&kept.card),
-                    None => name_in_file(world, &who, &address),
-                },
+                ClosedTie::ChatsWith { address } => {
+                    match app.store.kept_card(&world_slug, &character_slug).await? {
+                        Some(stored) => name_on_card(&stored.card),
+                        None => name_in_file(world, &character_slug, &address),
+                    }
+                }
             };
-            let id = character_id(&slug, &who);
+            let id = character_id(&world_slug, &character_slug);
             characters.extend(name.map(|name| ClosedCharacter { id, name, own }));
         }
         characters.sort_by(|a, b| a.name.cmp(&b.name));
 
         items.push(ClosedWorld {
-            name: slug.to_string(),
-            title: world.map_or_else(|| slug.to_string(), |world| world.title.clone()),
+            name: world_slug.to_string(),
+            title: world.map_or_else(|| world_slug.to_string(), |world| world.title.clone()),
             characters,
         });
     }
@@ -101,6 +103,7 @@ async fn ties_of(
     owner: Uuid,
 ) -> Result<BTreeMap<Slug, BTreeMap<Slug, ClosedTie>>, Problem> {
     let mut ties: BTreeMap<_, BTreeMap<_, _>> = BTreeMap::new();
+    // A room only makes its world appear in the list, and adds no characters.
     for room in app.store.rooms_of(owner, ROOMS_LISTED_MAX).await? {
         ties.entry(room.world.clone()).or_default();
     }
@@ -114,6 +117,7 @@ async fn ties_of(
     })
     .await?;
 
+    // This replaces the tie of a chat with the same character.
     for own in app.store.characters_of(owner).await? {
         let in_world = ties.entry(own.world).or_default();
         in_world.insert(own.slug, ClosedTie::Owns { name: own.name });
@@ -128,17 +132,18 @@ fn name_on_card(json: &str) -> Option<String> {
 }
 
 /// The name of a character that has no card in the store; `None` if it was deleted.
-fn name_in_file(world: Option<&World>, who: &Slug, address: &Slug) -> Option<String> {
+fn name_in_file(world: Option<&World>, slug: &Slug, address: &Slug) -> Option<String> {
     if let Some(world) = world {
         let character = world
-            .character(who)
+            .character(slug)
             .filter(|character| character.is_for(None))?;
         return Some(character.name.to_string());
     }
 
-    // Only characters from the store have an address besides their slug.
-    (who == address).then(|| {
-        let words: Vec<_> = who.as_str().split('-').map(capitalized).collect();
+    // The world's file is unknown, so the name is made from the slug. An address that differs from the slug shows that
+    // the character came from the store, and so has been deleted.
+    (slug == address).then(|| {
+        let words: Vec<_> = slug.as_str().split('-').map(capitalized).collect();
         words.join(" ")
     })
 }

@@ -31,6 +31,7 @@ pub(crate) async fn divert_chats(
             proxy.forward(app.limits, request).await
         }
         None if is_chat && family == RouteFamily::Sessions => {
+            // A caller who is not signed in gets that error first.
             <Person as FromRequestParts<_>>::from_request_parts(&mut parts, &app).await?;
             let detail = "nobody talks with characters at this address: serve a world with chat or rooms ('parlor up \
                           companions') on a store that keeps lines, or tell the gateway where its chat-ws is (--chat-addr)";
@@ -40,13 +41,14 @@ pub(crate) async fn divert_chats(
     }
 }
 
-/// A request that names no stored talk is judged by its family.
+/// True if the request is about a chat rather than a room. A request that names no stored talk is judged by its family
+/// of routes.
 async fn is_about_chat(app: &AppState, family: RouteFamily, parts: &mut Parts) -> PortResult<bool> {
     let id: Option<ConversationId> =
         Path::<HashMap<String, String>>::from_request_parts(parts, app)
             .await
             .ok()
-            .and_then(|path| path.0.get("id")?.parse().ok());
+            .and_then(|Path(parameters)| parameters.get("id")?.parse().ok());
     Ok(match (id, family) {
         (Some(id), RouteFamily::Rooms) => app.store.session_state(id).await?.is_some(),
         (Some(id), RouteFamily::Sessions) => app.store.room_revisions(&[id]).await?.is_empty(),

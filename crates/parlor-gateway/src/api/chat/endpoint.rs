@@ -86,6 +86,7 @@ struct ChatQuery {
     stream: Option<String>,
     actions: Option<String>,
     world: Option<String>,
+    /// The version of the set of frames that the client understands. From 2 on, it has commands as well as lines.
     frames: Option<u32>,
 }
 
@@ -117,22 +118,24 @@ async fn upgrade_connection(
     request.accept(config, move |socket| async move {
         match person {
             Ok(person) => endpoint.serve(socket, person, &character, query).await,
-            Err(end) => close(socket, end, endpoint.limits.send_time_max).await,
+            Err(reason) => close(socket, reason, endpoint.limits.send_time_max).await,
         }
     })
 }
 
 impl ChatEndpoint {
     async fn serve(self, socket: WebSocket, person: Person, character: &str, query: ChatQuery) {
-        let signed_in = self.auth.watch(&person);
+        let sign_in_watch = self.auth.watch(&person);
         // The future is boxed, so that it takes no space in the task while the connection stays open.
-        let (session, client, first) = match Box::pin(self.join(&person, character, &query)).await {
+        let (session, client, first_frame) = match Box::pin(self.join(&person, character, &query))
+            .await
+        {
             Ok(joined) => joined,
-            Err(end) => return Box::pin(close(socket, end, self.limits.send_time_max)).await,
+            Err(reason) => return Box::pin(close(socket, reason, self.limits.send_time_max)).await,
         };
 
         let connection = TalkSocket::new(socket, client);
-        connection.serve(first, &signed_in).await;
+        connection.serve(first_frame, &sign_in_watch).await;
         if access_log::may_log() {
             tracing::info!(%session, "a client left a session");
         }
@@ -146,7 +149,7 @@ impl ChatEndpoint {
         query: &ChatQuery,
     ) -> Result<(ConversationId, TalkClient, Utf8Bytes), CloseReason> {
         let state = TalkHandlerState::from_ref(self);
-        let visitor = state.visitor(person).await.map_err(refusal)?;
+        let visitor = state.visitor(person).await.map_err(close_reason_for)?;
         let partner = state
             .talks
             .partner(&visitor, query.world.as_deref(), character)
@@ -171,18 +174,18 @@ impl ChatEndpoint {
             },
         };
         let username = visitor.username.clone();
-        let pieces = matches!(query.stream.as_deref(), Some("1" | "true"));
+        let wants_pieces = matches!(query.stream.as_deref(), Some("1" | "true"));
         let (chat, subscription) = state
             .talks
-            .join_chat(visitor, &partner, choice, pieces)
+            .join_chat(visitor, &partner, choice, wants_pieces)
             .await
-            .map_err(refusal)?;
+            .map_err(close_reason_for)?;
 
         let slug = &partner.character.slug;
         if access_log::may_log() {
             tracing::info!(session = %chat.id, character.slug = %slug, "a client joined a session");
         }
-        let first = ServerFrame::Connection {
+        let first_frame = ServerFrame::Connection {
             message: "Connected to chat",
             session_id: chat.id,
             username: &username,
@@ -199,11 +202,11 @@ impl ChatEndpoint {
 
         let client = TalkClient::new(state, &chat, subscription, query.frame_set())
             .with_actions(query.actions.as_deref());
-        Ok((chat.id, client, first.text()))
+        Ok((chat.id, client, first_frame.text()))
     }
 }
 
-fn refusal(error: TalkError) -> CloseReason {
+fn close_reason_for(error: TalkError) -> CloseReason {
     match error {
         TalkError::CharacterLeft | TalkError::TalkInClosedWorld { .. } => {
             CloseReason::CHARACTER_GONE

@@ -1,6 +1,6 @@
 //! The individual entries in a character's memory of the caller.
 
-use super::acquaintance::{editable, remembering};
+use super::acquaintance::{find_editable, find_remembering};
 use super::memories::MemoryQuery;
 use super::notebook::{EntryList, EntryShape, NotebookChange, entries, unknown_entry};
 use crate::auth::Person;
@@ -43,12 +43,12 @@ pub(crate) async fn search_entries(
     Query(search): Query<EntrySearch>,
     _: RecallingRead,
 ) -> Result<Json<EntryList>, Problem> {
-    let of = remembering(&app, &person, &id, search.world.as_deref()).await?;
+    let acquaintance = find_remembering(&app, &person, &id, search.world.as_deref()).await?;
     let query = search
         .q
         .filter(|words| !words.trim().is_empty())
         .map_or(NotebookQuery::Overview, NotebookQuery::Search);
-    Ok(Json(entries(&app, &of, query).await?.into()))
+    Ok(Json(entries(&app, &acquaintance, query).await?.into()))
 }
 
 /// Something for the character to remember.
@@ -80,15 +80,20 @@ pub(crate) async fn add_entry(
     State(app): State<AppState>,
     Path(id): Path<String>,
     Query(query): Query<MemoryQuery>,
-    JsonBody(new): JsonBody<NewEntry>,
+    JsonBody(new_entry): JsonBody<NewEntry>,
 ) -> Result<(StatusCode, Json<EntryShape>), Problem> {
-    let of = editable(&app, &person, &id, query.world.as_deref()).await?;
+    let acquaintance = find_editable(&app, &person, &id, query.world.as_deref()).await?;
     let mut change = NotebookChange::default();
-    let key = change.add(&of, &new.text, new.pinned, app.clock.now())?;
-    change.store(&app, &of).await?;
+    let key = change.add(
+        &acquaintance,
+        &new_entry.text,
+        new_entry.pinned,
+        app.clock.now(),
+    )?;
+    change.store(&app, &acquaintance).await?;
     Ok((
         StatusCode::CREATED,
-        Json(own_entry(&app, &of, key).await?.into()),
+        Json(own_entry(&app, &acquaintance, key).await?.into()),
     ))
 }
 
@@ -123,15 +128,15 @@ pub(crate) async fn change_entry(
     JsonBody(request): JsonBody<EntryChange>,
 ) -> Result<Json<EntryShape>, Problem> {
     let key = LineKey(parse_id(&entry)?);
-    let of = editable(&app, &person, &id, query.world.as_deref()).await?;
+    let acquaintance = find_editable(&app, &person, &id, query.world.as_deref()).await?;
     let mut change = NotebookChange::default();
     change.change(
-        &own_entry(&app, &of, key).await?,
+        &own_entry(&app, &acquaintance, key).await?,
         request.text.as_deref(),
         request.pinned,
     )?;
-    change.store(&app, &of).await?;
-    Ok(Json(own_entry(&app, &of, key).await?.into()))
+    change.store(&app, &acquaintance).await?;
+    Ok(Json(own_entry(&app, &acquaintance, key).await?.into()))
 }
 
 /// Have a character forget one thing
@@ -152,19 +157,20 @@ pub(crate) async fn delete_entry(
     Query(query): Query<MemoryQuery>,
 ) -> Result<StatusCode, Problem> {
     let key = LineKey(parse_id(&entry)?);
-    let of = editable(&app, &person, &id, query.world.as_deref()).await?;
+    let acquaintance = find_editable(&app, &person, &id, query.world.as_deref()).await?;
     let mut change = NotebookChange::default();
-    change.delete(&own_entry(&app, &of, key).await?);
-    change.store(&app, &of).await?;
+    change.delete(&own_entry(&app, &acquaintance, key).await?);
+    change.store(&app, &acquaintance).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
+/// The entry with this key. One that is not the person's to change is reported as unknown.
 async fn own_entry(
     app: &AppState,
-    of: &Acquaintance,
+    acquaintance: &Acquaintance,
     key: LineKey,
 ) -> Result<NotebookEntry, Problem> {
-    let found = entries(app, of, NotebookQuery::Keys(vec![key]))
+    let found = entries(app, acquaintance, NotebookQuery::Keys(vec![key]))
         .await?
         .pop();
     found

@@ -1,6 +1,6 @@
 //! Reading, correcting and deleting what a character remembers about the caller.
 
-use super::acquaintance::{editable, remembering};
+use super::acquaintance::{find_editable, find_remembering};
 use super::notebook::{EntryShape, NotebookChange, checked_text, entries, unknown_entry};
 use crate::auth::Person;
 use crate::described::{IntoParams, ToSchema};
@@ -61,16 +61,17 @@ pub(crate) struct MemoryShape {
 
 impl MemoryShape {
     /// Leaves `told` and `entries` empty.
-    pub(crate) fn of(worlds: &Worlds, of: &Acquaintance, memory: &PersonMemory) -> Self {
-        let world = worlds.get(&of.world);
+    pub(crate) fn of(worlds: &Worlds, acquaintance: &Acquaintance, memory: &PersonMemory) -> Self {
+        let world = worlds.get(&acquaintance.world);
         Self {
-            character_id: character_id(&of.world, &of.character),
-            world: of.world.to_string(),
+            character_id: character_id(&acquaintance.world, &acquaintance.character),
+            world: acquaintance.world.to_string(),
             lasting: world.is_some_and(|world| world.memory.people == PeopleMemory::Always),
             text: memory.with_notes(&memory.summary),
             told: Vec::new(),
             entries: Vec::new(),
             entries_through: None,
+            // The epoch means that nothing was forgotten.
             forgotten_until: Some(memory.since).filter(|since| *since != DateTime::UNIX_EPOCH),
         }
     }
@@ -91,27 +92,30 @@ pub(crate) async fn read_memory(
     Query(query): Query<MemoryQuery>,
     _: RecallingRead,
 ) -> Result<Json<MemoryShape>, Problem> {
-    let of = remembering(&app, &person, &id, query.world.as_deref()).await?;
-    memory_response(&app, &of).await
+    let acquaintance = find_remembering(&app, &person, &id, query.world.as_deref()).await?;
+    memory_response(&app, &acquaintance).await
 }
 
 /// The memory as it is shown to the person, without a summary that is too painful to be recalled.
-async fn shown_memory(app: &AppState, of: &Acquaintance) -> Result<MemoryShape, Problem> {
-    let mut memory = app.store.memory(of).await?;
-    let world = app.worlds.get(&of.world);
+async fn shown_memory(app: &AppState, acquaintance: &Acquaintance) -> Result<MemoryShape, Problem> {
+    let mut memory = app.store.memory(acquaintance).await?;
+    let world = app.worlds.get(&acquaintance.world);
     if world.is_some_and(|world| !is_recallable(&world.crisis_phrases, &memory.summary)) {
         memory.void_summary();
     }
-    Ok(MemoryShape::of(&app.worlds, of, &memory))
+    Ok(MemoryShape::of(&app.worlds, acquaintance, &memory))
 }
 
-async fn memory_response(app: &AppState, of: &Acquaintance) -> Result<Json<MemoryShape>, Problem> {
-    let mut shape = shown_memory(app, of).await?;
+async fn memory_response(
+    app: &AppState,
+    acquaintance: &Acquaintance,
+) -> Result<Json<MemoryShape>, Problem> {
+    let mut shape = shown_memory(app, acquaintance).await?;
     if !shape.lasting {
         return Ok(Json(shape));
     }
 
-    let entries = entries(app, of, NotebookQuery::Overview).await?;
+    let entries = entries(app, acquaintance, NotebookQuery::Overview).await?;
     shape.told = entries
         .iter()
         .filter(|entry| entry.is_by_them && entry.source != MemorySource::Notebook)
@@ -183,30 +187,35 @@ pub(crate) async fn correct_memory(
     Query(query): Query<MemoryQuery>,
     JsonBody(change): JsonBody<MemoryChange>,
 ) -> Result<Json<MemoryShape>, Problem> {
-    let of = editable(&app, &person, &id, query.world.as_deref()).await?;
+    let acquaintance = find_editable(&app, &person, &id, query.world.as_deref()).await?;
     let Some(wanted) = &change.entries else {
-        app.talks.forget(&of, checked_text(&change.text)?).await?;
-        return memory_response(&app, &of).await;
+        app.talks
+            .forget(&acquaintance, checked_text(&change.text)?)
+            .await?;
+        return memory_response(&app, &acquaintance).await;
     };
 
-    let is_unchanged = shown_memory(&app, &of).await?.text == change.text;
-    let notes = (!is_unchanged)
-        .then(|| checked_text(&change.text))
-        .transpose()?;
+    let is_unchanged = shown_memory(&app, &acquaintance).await?.text == change.text;
+    let notes = if is_unchanged {
+        None
+    } else {
+        Some(checked_text(&change.text)?)
+    };
 
-    let entries = entry_changes(&app, &of, wanted, change.entries_through).await?;
-    entries.store(&app, &of).await?;
+    let notebook_change =
+        entry_changes(&app, &acquaintance, wanted, change.entries_through).await?;
+    notebook_change.store(&app, &acquaintance).await?;
     if let Some(notes) = notes {
-        app.talks.replace_summary(&of, notes).await?;
+        app.talks.replace_summary(&acquaintance, notes).await?;
     }
-    memory_response(&app, &of).await
+    memory_response(&app, &acquaintance).await
 }
 
 /// Computes the changes that turn the notebook's entries into `wanted`. An entry that is missing from `wanted` is
 /// deleted only if it is no newer than `through`.
 async fn entry_changes(
     app: &AppState,
-    of: &Acquaintance,
+    acquaintance: &Acquaintance,
     wanted: &[WantedEntry],
     through: Option<DateTime<Utc>>,
 ) -> Result<NotebookChange, Problem> {
@@ -216,31 +225,28 @@ async fn entry_changes(
         .map(LineKey)
         .collect();
     let mut change = NotebookChange::default();
-    for listed in entries(app, of, NotebookQuery::Overview).await? {
+    for listed in entries(app, acquaintance, NotebookQuery::Overview).await? {
         if !keys.contains(&listed.key) && through.is_some_and(|through| listed.at <= through) {
             change.delete(&listed);
         }
     }
 
-    let known = entries(app, of, NotebookQuery::Keys(keys)).await?;
+    let stored_entries = entries(app, acquaintance, NotebookQuery::Keys(keys)).await?;
     for entry in wanted {
         let Some(id) = entry.id else {
             change.add(
-                of,
+                acquaintance,
                 &entry.text,
                 entry.pinned.unwrap_or(false),
                 app.clock.now(),
             )?;
             continue;
         };
-        let known = known
+        let stored = stored_entries
             .iter()
-            .find(|known| known.key.0 == id && known.is_theirs);
-        change.change(
-            known.ok_or_else(|| unknown_entry(id))?,
-            Some(&entry.text),
-            entry.pinned,
-        )?;
+            .find(|stored| stored.key.0 == id && stored.is_theirs)
+            .ok_or_else(|| unknown_entry(id))?;
+        change.change(stored, Some(&entry.text), entry.pinned)?;
     }
     Ok(change)
 }
@@ -261,7 +267,7 @@ pub(crate) async fn delete_memory(
     Path(id): Path<String>,
     Query(query): Query<MemoryQuery>,
 ) -> Result<StatusCode, Problem> {
-    let of = editable(&app, &person, &id, query.world.as_deref()).await?;
-    app.talks.forget(&of, "").await?;
+    let acquaintance = find_editable(&app, &person, &id, query.world.as_deref()).await?;
+    app.talks.forget(&acquaintance, "").await?;
     Ok(StatusCode::NO_CONTENT)
 }

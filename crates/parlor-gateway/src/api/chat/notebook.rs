@@ -94,10 +94,10 @@ impl From<Vec<NotebookEntry>> for EntryList {
 
 pub(super) async fn entries(
     app: &AppState,
-    of: &Acquaintance,
+    acquaintance: &Acquaintance,
     query: NotebookQuery,
 ) -> Result<Vec<NotebookEntry>, Problem> {
-    Ok(app.talks.notebook(of, query).await?)
+    Ok(app.talks.notebook(acquaintance, query).await?)
 }
 
 pub(super) fn checked_text(text: &str) -> Result<&str, Problem> {
@@ -121,11 +121,13 @@ fn entry_text(text: &str) -> Result<String, Problem> {
     }
 }
 
-/// Changes that are stored together.
+/// Changes that are stored together. They are stored as marks: a mark holds a text that the person wrote, pins a
+/// remembered line, or hides one.
 #[derive(Default)]
 pub(super) struct NotebookChange {
-    keep: Vec<NotebookMark>,
-    remove: Vec<LineKey>,
+    marks_to_store: Vec<NotebookMark>,
+    keys_to_remove: Vec<LineKey>,
+    /// The entries that were corrected or deleted, each with its talk. The answers to them are withheld too.
     taken_back: Vec<(Option<ConversationId>, TakenBackLine)>,
 }
 
@@ -133,7 +135,7 @@ impl NotebookChange {
     /// Returns the new entry's key.
     pub(super) fn add(
         &mut self,
-        of: &Acquaintance,
+        acquaintance: &Acquaintance,
         text: &str,
         is_pinned: bool,
         now: DateTime<Utc>,
@@ -141,11 +143,11 @@ impl NotebookChange {
         let text = entry_text(text)?;
         // The key is derived from the text, so a repeated request doesn't add a second entry.
         let key = LineKey(Uuid::new_v5(
-            &of.owner,
-            format!("{}/{}/{text}", of.world, of.character).as_bytes(),
+            &acquaintance.owner,
+            format!("{}/{}/{text}", acquaintance.world, acquaintance.character).as_bytes(),
         ));
-        self.keep.retain(|mark| mark.key != key);
-        self.keep.push(NotebookMark {
+        self.marks_to_store.retain(|mark| mark.key != key);
+        self.marks_to_store.push(NotebookMark {
             key,
             talk: None,
             at: now,
@@ -175,18 +177,19 @@ impl NotebookChange {
             self.take_back(entry, correction);
         }
 
-        let written = (entry.source == MemorySource::Notebook).then(|| entry.text.clone());
-        let text = correction.or(written);
-        self.keep.retain(|mark| mark.key != entry.key);
-        if text.is_none() && !is_pinned {
-            self.remove.push(entry.key);
+        let earlier_text = (entry.source == MemorySource::Notebook).then(|| entry.text.clone());
+        let mark_text = correction.or(earlier_text);
+        self.marks_to_store.retain(|mark| mark.key != entry.key);
+        // A line that is neither corrected nor pinned needs no mark.
+        if mark_text.is_none() && !is_pinned {
+            self.keys_to_remove.push(entry.key);
         } else {
-            let hides_line = text.is_some() && entry.talk.is_some();
-            self.keep.push(NotebookMark {
-                text,
+            let hides_line = mark_text.is_some() && entry.talk.is_some();
+            self.marks_to_store.push(NotebookMark {
+                text: mark_text,
                 hides_line,
                 is_pinned,
-                ..hiding(entry)
+                ..hiding_mark(entry)
             });
         }
         Ok(())
@@ -204,38 +207,49 @@ impl NotebookChange {
 
     pub(super) fn delete(&mut self, entry: &NotebookEntry) {
         self.take_back(entry, "");
+        // A line stays in its talk, so a mark has to hide it. An entry that the person added is only a mark.
         match entry.talk {
-            Some(_) => self.keep.push(hiding(entry)),
-            None => self.remove.push(entry.key),
+            Some(_) => self.marks_to_store.push(hiding_mark(entry)),
+            None => self.keys_to_remove.push(entry.key),
         }
     }
 
-    pub(super) async fn store(mut self, app: &AppState, of: &Acquaintance) -> Result<(), Problem> {
-        self.remove
-            .retain(|key| self.keep.iter().all(|mark| mark.key != *key));
-        if self.keep.is_empty() && self.remove.is_empty() {
+    pub(super) async fn store(
+        mut self,
+        app: &AppState,
+        acquaintance: &Acquaintance,
+    ) -> Result<(), Problem> {
+        self.keys_to_remove
+            .retain(|key| self.marks_to_store.iter().all(|mark| mark.key != *key));
+        if self.marks_to_store.is_empty() && self.keys_to_remove.is_empty() {
             return Ok(());
         }
 
         let marks = app
             .store
-            .notebook_marks(&of.world, &of.character, &[of.owner])
+            .notebook_marks(
+                &acquaintance.world,
+                &acquaintance.character,
+                &[acquaintance.owner],
+            )
             .await?;
-        let is_changed =
-            |key| self.remove.contains(key) || self.keep.iter().any(|mark| mark.key == *key);
-        let after: Vec<_> = marks
+        let is_changed = |key| {
+            self.keys_to_remove.contains(key)
+                || self.marks_to_store.iter().any(|mark| mark.key == *key)
+        };
+        let resulting_marks: Vec<_> = marks
             .iter()
             .map(|(_, mark)| mark)
             .filter(|mark| !mark.is_withholding() && !is_changed(&mark.key))
-            .chain(&self.keep)
+            .chain(&self.marks_to_store)
             .collect();
 
-        let bytes: usize = after
+        let bytes: usize = resulting_marks
             .iter()
             .filter_map(|mark| mark.text.as_ref())
             .map(String::len)
             .sum();
-        if after.len() > MARKS_MAX || bytes > MARK_BYTES_MAX {
+        if resulting_marks.len() > MARKS_MAX || bytes > MARK_BYTES_MAX {
             let detail = format!(
                 "a notebook holds {MARKS_MAX} changes and {MARK_BYTES_MAX} bytes of your own words: delete some that you \
                  added, or delete lines in their talks"
@@ -244,24 +258,24 @@ impl NotebookChange {
         }
 
         app.talks
-            .withhold_answers_to_entries(of, self.taken_back)
+            .withhold_answers_to_entries(acquaintance, self.taken_back)
             .await?;
 
         // An export lists only the memories that have a row, so make sure that this one has one.
-        let memory = app.store.memory(of).await?;
+        let memory = app.store.memory(acquaintance).await?;
         if memory.revision == 0 {
             app.store
-                .keep_memory(of, &memory, ReplacedText::Overwrite)
+                .keep_memory(acquaintance, &memory, ReplacedText::Overwrite)
                 .await?;
         }
         Ok(app
             .store
-            .change_notebook(of, &self.keep, &self.remove)
+            .change_notebook(acquaintance, &self.marks_to_store, &self.keys_to_remove)
             .await?)
     }
 }
 
-fn hiding(entry: &NotebookEntry) -> NotebookMark {
+fn hiding_mark(entry: &NotebookEntry) -> NotebookMark {
     NotebookMark {
         key: entry.key,
         talk: entry.talk,

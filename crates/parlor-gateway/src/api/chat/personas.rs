@@ -75,11 +75,10 @@ pub(crate) struct PersonaDraft {
 }
 
 impl From<PersonaDraft> for PersonaWords {
-    fn from(
-        PersonaDraft {
+    fn from(draft: PersonaDraft) -> Self {
+        let PersonaDraft {
             name, description, ..
-        }: PersonaDraft,
-    ) -> Self {
+        } = draft;
         Self { name, description }
     }
 }
@@ -159,8 +158,9 @@ pub(crate) async fn change_persona(
     let is_default = draft.is_default;
     let changed = app
         .talks
-        .change_persona(person.account.0, parse_id(&id)?, draft.into());
-    with_default(&app, changed.await?, is_default).await
+        .change_persona(person.account.0, parse_id(&id)?, draft.into())
+        .await?;
+    with_default(&app, changed, is_default).await
 }
 
 /// Stores whether a persona is the default, if the request says so.

@@ -10,8 +10,8 @@ use axum::Json;
 use axum::extract::State;
 use parlor_ports::notebook::NotebookQuery;
 
-/// Serves chats and rooms. Only keys are stored, and they are looked up in the person's own notebook, so nobody sees a
-/// line that they missed.
+/// Lists the memories that were recalled for an answer in a chat or a room. Only their keys are stored, and these are
+/// looked up in the person's own notebook, so nobody sees a line that they missed.
 pub(crate) async fn recalled(
     person: Person,
     State(app): State<AppState>,
@@ -19,6 +19,7 @@ pub(crate) async fn recalled(
     _: RecallingRead,
 ) -> Result<Json<EntryList>, Problem> {
     let talk = path.locate(&app.talks, &person).await?;
+    // This fails unless the talk is one of the person's.
     app.talks.find(person.account.0, talk).await?;
     let recall = app.store.answer_recall(talk.id, answer).await?;
     let found = match recall.filter(|recall| recall.of.owner == person.account.0) {

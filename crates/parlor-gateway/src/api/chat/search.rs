@@ -1,7 +1,7 @@
 //! Searches a person's own chats and rooms. These lines are not indexed, so that deleting one leaves no trace;
 //! instead the talks are scanned, newest first, up to a limit.
 
-use crate::api::{invalid_query, limit};
+use crate::api::{invalid_query, page_limit};
 use crate::auth::Person;
 use crate::described::{IntoParams, ToSchema};
 use crate::extract::Query;
@@ -94,20 +94,21 @@ pub(crate) async fn search_own_talks(
     let mut search = TalkSearch {
         app: &app,
         words,
-        limit: limit(query.limit)? as usize,
+        limit: page_limit(query.limit)? as usize,
         lines_left: LINES_MAX,
         bytes_left: BYTES_MAX,
         found: Vec::new(),
     };
     let latest = app.talks.list(owner, TALKS_MAX).await?;
     for talk in &latest.talks {
-        if search.is_over(talk.updated_at) {
+        if search.is_done_before(talk.updated_at) {
             break;
         }
         search.scan(talk, owner).await?;
     }
 
-    let complete = search.found.len() <= search.limit && !search.is_spent() && latest.has_all_chats;
+    let complete =
+        search.found.len() <= search.limit && !search.is_budget_spent() && latest.has_all_chats;
     search.found.truncate(search.limit);
     Ok(Json(TalkSearchResult {
         lines: search.found,
@@ -121,23 +122,23 @@ struct TalkSearch<'a> {
     limit: usize,
     lines_left: u32,
     bytes_left: usize,
-    /// Newest first; at most `limit` + 1 entries.
+    /// Newest first. It holds up to one line more than `limit`, which shows that the result is incomplete.
     found: Vec<FoundTalkLine>,
 }
 
 impl TalkSearch<'_> {
-    fn is_spent(&self) -> bool {
+    fn is_budget_spent(&self) -> bool {
         self.lines_left == 0 || self.bytes_left == 0
     }
 
     /// True if the search needs no lines from before this time.
-    fn is_over(&self, at: DateTime<Utc>) -> bool {
+    fn is_done_before(&self, at: DateTime<Utc>) -> bool {
         let oldest = self.found.get(self.limit);
-        self.is_spent() || oldest.is_some_and(|oldest| oldest.at > at)
+        self.is_budget_spent() || oldest.is_some_and(|oldest| oldest.at > at)
     }
 
     /// True if the text has all the words. This counts the line against the search's limits.
-    fn matches(&mut self, text: &str) -> bool {
+    fn examine(&mut self, text: &str) -> bool {
         self.lines_left = self.lines_left.saturating_sub(1);
         self.bytes_left = self.bytes_left.saturating_sub(text.len());
         let text = searchable(text);
@@ -145,26 +146,28 @@ impl TalkSearch<'_> {
     }
 
     fn add(&mut self, line: FoundTalkLine) {
-        let place = self.found.partition_point(|known| known.at >= line.at);
-        self.found.insert(place, line);
+        let index = self.found.partition_point(|other| other.at >= line.at);
+        self.found.insert(index, line);
         self.found.truncate(self.limit + 1);
     }
 
     /// Searches a talk from its end.
     async fn scan(&mut self, talk: &Talk, reader: Uuid) -> Result<(), Problem> {
-        let mut before = u32::MAX;
-        let mut at = talk.updated_at;
+        let mut before_order = u32::MAX;
+        let mut reached_at = talk.updated_at;
 
-        while before > 1 && !self.is_over(at) {
+        // Lines are numbered from 1, so there are none before that.
+        while before_order > 1 && !self.is_done_before(reached_at) {
             let lines = self
                 .app
                 .talks
-                .lines_before(talk, reader, before, LINES_AT_ONCE)
+                .lines_before(talk, reader, before_order, LINES_AT_ONCE)
                 .await?;
-            before = lines.first().map_or(0, |line| line.order);
+            before_order = lines.first().map_or(0, |line| line.order);
             for line in lines.into_iter().rev() {
-                at = line.said_at();
-                if self.matches(&line.text) {
+                reached_at = line.said_at();
+                let is_match = self.examine(&line.text);
+                if is_match {
                     self.add(FoundTalkLine::of(talk, line));
                 }
             }

@@ -240,14 +240,14 @@ pub(crate) struct Recovered {
 }
 
 impl Recovered {
-    pub(crate) fn of(made: RecoveryRecord) -> Self {
+    pub(crate) fn of(record: RecoveryRecord) -> Self {
         Self {
-            creature_id: made.companion,
-            success: made.success,
-            message: made.text,
-            difficulty: made.difficulty.to_string(),
-            price: made.price,
-            coins: made.coins,
+            creature_id: record.companion,
+            success: record.success,
+            message: record.text,
+            difficulty: record.difficulty.to_string(),
+            price: record.price,
+            coins: record.coins,
         }
     }
 }
@@ -287,8 +287,8 @@ impl Moods {
         let companions = household.companions;
 
         let count = |mood: ModelMood| {
-            let all = companions.iter().filter(|companion| companion.mood == mood);
-            u32::try_from(all.count()).unwrap_or(u32::MAX)
+            let matching = companions.iter().filter(|companion| companion.mood == mood);
+            u32::try_from(matching.count()).unwrap_or(u32::MAX)
         };
         let creatures = companions
             .iter()
@@ -331,15 +331,14 @@ pub(crate) struct CreatureBond {
 }
 
 impl CreatureBond {
+    /// The ties that are strong enough for friendship or rivalry, between companions who are both at home.
     fn all(household: &Household, rule: &Friendship) -> Vec<Self> {
         let id_of = |number: u8| {
-            Some(
-                household
-                    .companions
-                    .iter()
-                    .find(|companion| companion.number == number)?
-                    .id,
-            )
+            let companion = household
+                .companions
+                .iter()
+                .find(|companion| companion.number == number)?;
+            Some(companion.id)
         };
         household
             .ties

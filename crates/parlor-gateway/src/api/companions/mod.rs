@@ -5,7 +5,7 @@ pub(crate) mod json;
 pub(crate) mod sample;
 pub(crate) mod team;
 
-use super::{cursor, limit};
+use super::{page_limit, parse_cursor};
 use crate::api::companions::json::{
     CompanionTalk, Creature, Generated, Moods, Notification, Recovered, Runaway, Unread,
 };
@@ -64,13 +64,16 @@ pub(super) struct CompanionWorld {
 }
 
 impl CompanionWorld {
+    /// The world with this name, or else the first world that has companions.
     pub(super) fn of(app: &AppState, name: Option<&str>) -> Result<Self, Problem> {
         let worlds = match name {
             Some(name) => vec![app.world(name)?],
             None => app.worlds.all().iter().cloned().collect(),
         };
         let found = worlds.into_iter().find_map(|definition| {
-            let rules = CompanionRules::of(&definition).ok()??;
+            let Ok(Some(rules)) = CompanionRules::of(&definition) else {
+                return None;
+            };
             Some(Self { definition, rules })
         });
         let detail = "people have no companions there: start a server with a world that has [mechanics.group]";
@@ -83,7 +86,7 @@ impl CompanionWorld {
 
     /// An unscheduled run for everybody in the world.
     fn new_run(&self, app: &AppState, at: DateTime<Utc>) -> NewCompanionRun {
-        let random_seed = (app.ids)().as_u64_pair().0;
+        let (random_seed, _) = (app.ids)().as_u64_pair();
         let seed = self.definition.seed.unwrap_or(random_seed);
         NewCompanionRun::of(&self.definition.name, self.definition.run_batch(), seed, at)
     }
@@ -124,9 +127,10 @@ pub(crate) async fn chatroom_conversations(
     Query(query): Query<PageQuery>,
 ) -> Result<Json<List<CompanionTalk>>, Problem> {
     let world = CompanionWorld::of(&app, query.world.as_deref())?;
-    let limit = limit(query.limit)?;
-    let after = query.cursor.as_deref().map(cursor).transpose()?;
+    let limit = page_limit(query.limit)?;
+    let after = query.cursor.as_deref().map(parse_cursor).transpose()?;
     let store = &app.store;
+    // Only the first page counts as a visit.
     if after.is_none() {
         note_visit(&app, world.name(), person.account);
     }
@@ -308,14 +312,14 @@ pub(crate) async fn recover(
         .into_iter()
         .find(|record| record.id == id);
 
-    // A repeated request may name a companion who has since come back.
-    let attempt = attempt(&app, &world, &person, id, record.as_ref(), key);
+    // A missing runaway is not an error yet, because a repeated request may name a companion who has since come back.
+    let attempt = roll_attempt(&app, &world, &person, id, record.as_ref(), key);
     match store.attempt(&attempt).await? {
-        AttemptOutcome::Made(made) if made.companion != id => Err(Problem::refused(
+        AttemptOutcome::Made(outcome) if outcome.companion != id => Err(Problem::refused(
             "idempotency_key_reused",
             "the idempotency key was used for another attempt: use a new one",
         )),
-        AttemptOutcome::Made(made) => Ok(Json(Recovered::of(made))),
+        AttemptOutcome::Made(outcome) => Ok(Json(Recovered::of(outcome))),
         AttemptOutcome::Unknown => Err(unknown_creature(id)),
         AttemptOutcome::Stale => Err(Problem::conflict(
             "changed_meanwhile",
@@ -330,7 +334,9 @@ pub(crate) async fn recover(
     }
 }
 
-fn attempt(
+/// Rolls the dice for an attempt to win a runaway back. Without a `record` it uses placeholders, and the store either
+/// finds the earlier attempt with this key or reports the companion as unknown.
+fn roll_attempt(
     app: &AppState,
     world: &CompanionWorld,
     person: &Person,
@@ -340,21 +346,22 @@ fn attempt(
 ) -> Attempt {
     let rule = world.rules.runaway.clone().unwrap_or_default();
     let difficulty = record.map(|record| record.difficulty).unwrap_or_default();
-    let (chance, event) = (app.ids)().as_u64_pair();
-    let mut roll = Dice::new(chance, Uuid::from_u64_pair(event, chance)).roll("recover");
+    // A fresh id is the source of randomness, so every attempt has dice of its own.
+    let (high_bits, low_bits) = (app.ids)().as_u64_pair();
+    let mut roll = Dice::new(high_bits, Uuid::from_u64_pair(low_bits, high_bits)).roll("recover");
     let name = record.map_or("Nobody", |record| record.name.as_str());
-    let call = rule.call(name, difficulty, &mut roll);
+    let outcome = rule.call(name, difficulty, &mut roll);
 
     Attempt {
         owner: person.account,
         world: world.name().clone(),
         companion: id,
         attempts: record.map_or(0, |record| record.attempts),
-        price: call.price,
-        succeeds: call.succeeds,
-        difficulty: call.difficulty,
+        price: outcome.price,
+        succeeds: outcome.succeeds,
+        difficulty: outcome.difficulty,
         key,
-        text: call.text,
+        text: outcome.text,
         at: app.clock.now(),
     }
 }
@@ -447,8 +454,8 @@ pub(crate) async fn notifications(
     State(app): State<AppState>,
     Query(query): Query<PageQuery>,
 ) -> Result<Json<List<Notification>>, Problem> {
-    let limit = limit(query.limit)?;
-    let after = query.cursor.as_deref().map(cursor).transpose()?;
+    let limit = page_limit(query.limit)?;
+    let after = query.cursor.as_deref().map(parse_cursor).transpose()?;
     let page = app.store.notices(person.account, after, limit).await?;
     Ok(Json(List::mapped(page, Notification::of)))
 }

@@ -37,16 +37,16 @@ pub(crate) async fn sample_conversation(
 ) -> Result<Json<CompanionTalk>, Problem> {
     let world = CompanionWorld::of(&app, query.world.as_deref())?;
     let now = app.clock.now();
-    let mut pooled = Vec::new();
+    let mut pooled_topics = Vec::new();
     if world.definition.topics.is_empty() {
-        pooled = app.store.pooled_topics(world.name(), now).await?;
+        pooled_topics = app.store.pooled_topics(world.name(), now).await?;
     }
 
     let round = query.round.unwrap_or(0);
     let sample = app
         .companion_sampler
         .as_ref()
-        .and_then(|sampler| sampler.sample(&world.definition, &pooled, round, now))
+        .and_then(|sampler| sampler.sample(&world.definition, &pooled_topics, round, now))
         .ok_or_else(|| {
             let detail =
                 "these companions have nothing to talk about yet: give their world some [[topics]]";

@@ -133,12 +133,14 @@ pub(crate) async fn choose_first(
         store.pay(person.account, coins, &key, now).await?;
     }
 
-    let dice = Dice::new((app.ids)().as_u64_pair().0, person.account.0);
+    let (random_seed, _) = (app.ids)().as_u64_pair();
+    let dice = Dice::new(random_seed, person.account.0);
     let mut newcomers = newcomers::first_companions(chosen, &world.definition, &world.rules, dice);
     if let (Some(name), Some((first, others))) = (name, newcomers.split_first_mut()) {
         name.clone_into(&mut first.name);
-        let others = others.iter_mut().map(|other| &mut other.name);
-        for namesake in others.filter(|other| other.eq_ignore_ascii_case(name)) {
+        // Another newcomer who has the chosen name gets a suffix.
+        let other_names = others.iter_mut().map(|other| &mut other.name);
+        for namesake in other_names.filter(|other| other.eq_ignore_ascii_case(name)) {
             namesake.push_str(" II");
         }
     }

@@ -72,8 +72,8 @@ fn member_name(member: &CircleMember, viewer: &Viewer, world: &World) -> Option<
         CircleMember::Everybody => None,
         CircleMember::Character(slug) => world
             .character(slug)
-            .filter(|me| viewer.may_list(me))
-            .map(|me| me.address().to_string()),
+            .filter(|character| viewer.may_list(character))
+            .map(|character| character.address().to_string()),
         CircleMember::Place(slug) => Some(slug.to_string()),
         CircleMember::Group(group) => Some(group.clone()),
     }
@@ -119,12 +119,12 @@ pub(crate) struct PlayerFact {
 
 impl PlayerFact {
     pub(super) fn of(fact: PlaythroughFact, world: &World) -> Self {
-        let in_file = world.plot.facts.get(fact.id);
+        let file_fact = world.plot.facts.get(fact.id);
         Self {
             id: fact.id.0,
-            text: fact.text.or_else(|| Some(in_file?.text.clone())),
+            text: fact.text.or_else(|| Some(file_fact?.text.clone())),
             given: fact.given_at.is_some(),
-            in_world_file: in_file.is_some(),
+            in_world_file: file_fact.is_some(),
         }
     }
 }
@@ -144,18 +144,18 @@ pub(crate) struct PlayerFactList {
 
 impl PlayerFactList {
     pub(super) fn of(world: &World, case: &PlayerCase, playthrough: Playthrough) -> Self {
-        let in_file = &world.plot.facts;
+        let file_facts = &world.plot.facts;
         Self {
             known: case
                 .learned()
                 .iter()
                 .map(|id| {
-                    in_file
+                    file_facts
                         .get(*id)
                         .map_or_else(|| id.to_string(), |fact| fact.public_id())
                 })
                 .collect(),
-            off: in_file
+            off: file_facts
                 .all()
                 .filter(|fact| !fact.is_on_in(&playthrough))
                 .map(|fact| fact.public_id())

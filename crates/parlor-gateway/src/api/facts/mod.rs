@@ -54,10 +54,9 @@ pub(crate) async fn post_fact(
     headers: HeaderMap,
     JsonBody(body): JsonBody<NewFact>,
 ) -> Result<(StatusCode, Json<FactShape>), Problem> {
-    let (viewer, world) = enter(&app, viewer, &headers, &world).await?;
+    let (viewer, world) = enter_as_game(&app, viewer, &headers, &world).await?;
 
-    // Validate everything before storing the key, so that a caller can fix a request and reuse its
-    // key.
+    // Validate everything before storing the key, so that a caller can fix a request and reuse its key.
     let text = Talks::fact_text(&body.text)?;
     let known_by = app
         .talks
@@ -81,7 +80,8 @@ pub(crate) async fn post_fact(
         Talks::check_witnesses(talk, &world, &known_by)?;
     }
 
-    // A key counts for each playthrough and talk by itself, and a visitor can't use up one that the game will need.
+    // Idempotency keys are scoped to each playthrough and talk. Visitors have a scope of their own, so that they can't
+    // use up a key that the game will need.
     let scope = match (&player, body.talk) {
         (Some(player), _) => format!("fact for {}", player.owner),
         (None, Some(talk)) => format!("fact in {talk}"),
@@ -139,11 +139,12 @@ pub(crate) async fn posted_facts(
     Query(query): Query<FactsQuery>,
     headers: HeaderMap,
 ) -> Result<Json<FactList>, Problem> {
-    let (viewer, world) = enter(&app, viewer, &headers, &world).await?;
+    let (viewer, world) = enter_as_game(&app, viewer, &headers, &world).await?;
     let changes = app
         .store
         .fact_changes(&world.name, query.after.unwrap_or(0).into(), FACTS_PER_PAGE)
         .await?;
+    // Only a full page has a next one.
     let next_after = changes
         .get(FACTS_PER_PAGE as usize - 1)
         .map(|last| last.revision);
@@ -187,7 +188,7 @@ pub(crate) async fn withdraw_fact(
     Query(query): Query<WithdrawalQuery>,
     headers: HeaderMap,
 ) -> Result<StatusCode, Problem> {
-    let (viewer, world) = enter(&app, viewer, &headers, &world).await?;
+    let (viewer, world) = enter_as_game(&app, viewer, &headers, &world).await?;
     let id: FactId = id.parse().map_err(|_| unknown_fact())?;
     let is_known = match narrated_talk(&app, &viewer, &world, query.talk).await? {
         Some(talk) => app.talks.withdraw_narration(&talk, MessageId(id.0)).await?,
@@ -210,7 +211,7 @@ fn unknown_fact() -> Problem {
 }
 
 /// The caller, who may be a game's backend, and the world with this name if they may enter it.
-async fn enter(
+async fn enter_as_game(
     app: &AppState,
     viewer: Viewer,
     headers: &HeaderMap,

@@ -18,17 +18,20 @@ use parlor_talks::GivenFact;
 use parlor_world::World;
 use std::sync::Arc;
 
-/// The player whom the game names by its own id for them, or by the id of their account.
+/// The player whom the game names by its own id for them, or by the id of their account. Fails unless the caller is a
+/// game's backend or an administrator.
 pub(super) async fn player_named(
     app: &AppState,
     viewer: &Viewer,
     world: &World,
     name: &str,
 ) -> Result<WorldPlayer, Problem> {
-    viewer.direct_game()?;
+    viewer.require_game_backend()?;
 
     let mut account = app.auth.existing_backend_account(name).await?;
-    if let (None, Ok(id)) = (&account, name.parse()) {
+    if account.is_none()
+        && let Ok(id) = name.parse()
+    {
         account = app.store.account(AccountId(id)).await?;
     }
     let detail = "there is no such player: name the 'user' whom you have signed in with POST /api/tokens, or the id \
@@ -46,7 +49,7 @@ pub(crate) async fn player_in_path(
     headers: &HeaderMap,
     (world, player): &(String, String),
 ) -> Result<(Arc<World>, WorldPlayer), Problem> {
-    let (viewer, world) = super::enter(app, viewer, headers, world).await?;
+    let (viewer, world) = super::enter_as_game(app, viewer, headers, world).await?;
     let player = player_named(app, &viewer, &world, player).await?;
     Ok((world, player))
 }
@@ -251,6 +254,7 @@ pub(crate) async fn set_player_standing(
         ));
     };
     let trust = body.trust.and_then(FixedTrust::new);
+    // A trust that was given but is out of range must not be mistaken for null.
     if trust.is_none() && body.trust.is_some() {
         return Err(
             Problem::refused("invalid_trust", "'trust' must be between -1 and 1, or null")

@@ -3,7 +3,7 @@
 pub(crate) mod json;
 
 use super::bots::directory::bot_world;
-use super::limit;
+use super::page_limit;
 use crate::access::Viewer;
 use crate::api::feeds::json::{Post, Profile, Trend};
 use crate::described::IntoParams;
@@ -53,7 +53,7 @@ pub(crate) async fn feed(
     let request = BotRequest::Feed {
         name,
         after: query.cursor,
-        limit: Some(limit(query.limit)?),
+        limit: Some(page_limit(query.limit)?),
     };
     posts(&viewer, &app, query.world.as_deref(), request).await
 }
@@ -100,7 +100,7 @@ pub(crate) async fn latest(
 ) -> Result<Json<List<Post>>, Problem> {
     let request = BotRequest::Posts {
         after: query.cursor,
-        limit: Some(limit(query.limit)?),
+        limit: Some(page_limit(query.limit)?),
     };
     posts(&viewer, &app, query.world.as_deref(), request).await
 }
@@ -126,7 +126,7 @@ pub(crate) async fn replies(
     let request = BotRequest::Replies {
         post,
         after: query.cursor,
-        limit: Some(limit(query.limit)?),
+        limit: Some(page_limit(query.limit)?),
     };
     posts(&viewer, &app, query.world.as_deref(), request).await
 }
@@ -167,7 +167,7 @@ pub(crate) async fn timeline(
         name,
         by: query.by,
         after: query.cursor,
-        limit: Some(limit(query.limit)?),
+        limit: Some(page_limit(query.limit)?),
     };
     posts(&viewer, &app, query.world.as_deref(), request).await
 }
@@ -195,7 +195,7 @@ pub(crate) async fn trending(
     Query(query): Query<TrendsQuery>,
 ) -> Result<Json<List<Trend>>, Problem> {
     let request = BotRequest::Trends {
-        limit: Some(limit(query.limit)?),
+        limit: Some(page_limit(query.limit)?),
     };
     match ask(&viewer, &app, query.world.as_deref(), request).await? {
         BotReply::Trends { items } => Ok(Json(items.into_iter().map(Into::into).collect())),

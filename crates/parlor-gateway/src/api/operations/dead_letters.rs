@@ -1,8 +1,8 @@
 //! Messages that could not be handled: list, replay, drop.
 
 use crate::access::Viewer;
-use crate::api::limit;
 use crate::api::operations::json::{DeadLetter, DeadLettersTaken};
+use crate::api::page_limit;
 use crate::described::{IntoParams, ToSchema};
 use crate::extract::{JsonBody, Query};
 use crate::json::List;
@@ -40,11 +40,11 @@ pub(crate) async fn dead_letters(
     State(app): State<AppState>,
     Query(query): Query<DeadLettersQuery>,
 ) -> Result<Json<List<DeadLetter>>, Problem> {
-    let limit = limit(query.limit)? as usize;
+    let limit = page_limit(query.limit)? as usize;
     let mut items = Vec::new();
     let worlds = match query.world.as_deref() {
         Some(name) => vec![app.enter(&viewer, name)?],
-        None => app.entered(&viewer),
+        None => app.enterable_worlds(&viewer),
     };
     for world in worlds {
         let left = limit - items.len();
@@ -79,7 +79,7 @@ impl DeadLetterChoice {
     /// Checks that the viewer may operate the world, and returns it with the ids (empty means all).
     fn checked(self, viewer: &Viewer, app: &AppState) -> Result<(Slug, Vec<String>), Problem> {
         let world = app.enter(viewer, &self.world)?.name.clone();
-        viewer.operate()?;
+        viewer.require_operator()?;
         if self.all == self.ids.is_empty() && self.ids.len() <= IDS_MAX {
             return Ok((world, self.ids));
         }

@@ -3,7 +3,7 @@
 
 use crate::access::Viewer;
 use crate::api::operations::json::Inbox;
-use crate::api::{cursor, limit};
+use crate::api::{page_limit, parse_cursor};
 use crate::described::IntoParams;
 use crate::extract::Query;
 use crate::inboxes::InboxAddress;
@@ -86,8 +86,8 @@ pub(crate) async fn inboxes(
     Query(query): Query<InboxesQuery>,
 ) -> Result<Json<List<Inbox>>, Problem> {
     let entered = app.enter_or_all(&viewer, query.world.as_deref())?;
-    let from = query.cursor.as_deref().map(cursor).transpose()?;
-    let limit = limit(query.limit)?;
+    let from = query.cursor.as_deref().map(parse_cursor).transpose()?;
+    let limit = page_limit(query.limit)?;
 
     let mut all = app.inboxes();
     let temporary = of_conversations(&app, &entered).await?;
@@ -98,7 +98,7 @@ pub(crate) async fn inboxes(
         &all,
         |inbox| {
             let name = query.name.as_deref().unwrap_or_default();
-            inbox.name.contains(name) && inbox.is_for(&viewer, &entered)
+            inbox.name.contains(name) && inbox.is_visible_to(&viewer, &entered)
         },
         from,
         limit,
@@ -154,7 +154,7 @@ fn page_of(
 /// The traffic reported by live roles, summed by inbox.
 async fn traffic(app: &AppState) -> Result<HashMap<String, InboxTraffic>, Problem> {
     let mut sums: HashMap<String, InboxTraffic> = HashMap::new();
-    for report in app.living().await? {
+    for report in app.live_role_reports().await? {
         for traffic in report.inboxes {
             let sum = sums.entry(traffic.inbox).or_default();
             sum.unacked += traffic.unacked;

@@ -1,8 +1,8 @@
 //! Role processes: list, stop and start.
 
 use crate::access::Viewer;
-use crate::api::limit;
 use crate::api::operations::json::Role;
+use crate::api::page_limit;
 use crate::described::IntoParams;
 use crate::extract::{Id, Query};
 use crate::json::List;
@@ -40,11 +40,11 @@ pub(crate) async fn roles(
 ) -> Result<Json<List<Role>>, Problem> {
     let limit = match query.limit {
         None => ROLES_MAX,
-        wanted => limit(wanted)?,
+        wanted => page_limit(wanted)?,
     };
     let now = app.clock.now();
     let records = app.store.roles(limit).await?;
-    let operates = viewer.operate().is_ok();
+    let operates = viewer.require_operator().is_ok();
     let items = records
         .into_iter()
         .map(|record| Role::of(record, now, operates));

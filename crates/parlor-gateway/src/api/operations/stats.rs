@@ -45,7 +45,7 @@ pub(crate) async fn stats(
         return Ok(Json(stats));
     }
     let stats = measure(&app, &worlds).await?;
-    app.stats.keep(key, stats.clone());
+    app.stats.insert(key, stats.clone());
     Ok(Json(stats))
 }
 
@@ -63,7 +63,7 @@ async fn measure(app: &AppState, worlds: &[Slug]) -> Result<Stats, Problem> {
     }
 
     let mut rates = [0.0; 3];
-    for report in app.living().await? {
+    for report in app.live_role_reports().await? {
         let stored = report.stored.iter();
         for stored in stored.filter(|stored| worlds.contains(&stored.world)) {
             for (sum, rate) in rates.iter_mut().zip(stored.per_second) {

@@ -1,7 +1,7 @@
 //! Language model usage.
 
 use crate::access::Viewer;
-use crate::api::one_to;
+use crate::api::check_one_to;
 use crate::auth::{Admin, Person};
 use crate::described::IntoParams;
 use crate::extract::Query;
@@ -69,7 +69,7 @@ pub(crate) async fn model_usage(
 
     report.currency = app.limits.currency;
 
-    let entered = app.entered(&viewer);
+    let entered = app.enterable_worlds(&viewer);
     let is_entered = |name: &str| entered.iter().any(|world| world.name.as_str() == name);
     // The counts of crisis help are about people, so even operators see them only for worlds that
     // they may enter.
@@ -91,7 +91,7 @@ fn keep_only(report: &mut UsageReport, is_shown: impl Fn(&str) -> bool) {
 }
 
 fn days(wanted: Option<u32>) -> Result<u32, Problem> {
-    one_to(DAYS_MAX, "days", wanted.unwrap_or(DAYS_DEFAULT))
+    check_one_to(DAYS_MAX, "days", wanted.unwrap_or(DAYS_DEFAULT))
 }
 
 #[derive(Debug, Deserialize, IntoParams)]

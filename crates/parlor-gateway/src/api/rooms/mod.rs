@@ -11,7 +11,7 @@ use crate::api::talk::lines::{LinesQuery, next_cursor};
 use crate::api::talk::options::RoomRequest;
 use crate::api::talk::shapes::{LastWords, RoomList, RoomShape};
 use crate::api::talk::state::{TalkHandlerState, TalkPath};
-use crate::api::{cursor, limit};
+use crate::api::{page_limit, parse_cursor};
 use crate::auth::Person;
 use crate::described::IntoParams;
 use crate::extract::{JsonBody, LenientQuery, Query};
@@ -101,9 +101,9 @@ pub(crate) async fn list_rooms(
 ) -> Result<Json<RoomList>, Problem> {
     let account = person.account.0;
     let has_chats = query.chats == Some(true);
-    let after = query.cursor.as_deref().map(cursor).transpose()?;
+    let after = query.cursor.as_deref().map(parse_cursor).transpose()?;
     let limit = match has_chats || after.is_some() || query.limit.is_some() {
-        true => limit(query.limit)?,
+        true => page_limit(query.limit)?,
         false => ROOMS_LISTED_MAX,
     };
     let (selection, own_name) = match has_chats {

@@ -1,7 +1,7 @@
 //! Lists the lines of a talk, a page at a time.
 
 use super::state::{RouteFamily, TalkHandlerState, TalkPath};
-use crate::api::{cursor, limit};
+use crate::api::{page_limit, parse_cursor};
 use crate::auth::Person;
 use crate::described::IntoParams;
 use crate::extract::Query;
@@ -40,9 +40,11 @@ impl LinesQuery {
         let mut page = LinePage {
             after: self.after,
             before: self.before,
-            limit: limit(self.limit)?,
+            limit: page_limit(self.limit)?,
         };
-        if let Some(Cursor { major, minor }) = self.cursor.as_deref().map(cursor).transpose()? {
+        if let Some(Cursor { major, minor }) =
+            self.cursor.as_deref().map(parse_cursor).transpose()?
+        {
             let order = Some(u32::try_from(minor).unwrap_or(u32::MAX));
             match major {
                 BACKWARDS => page.before = order,

@@ -93,7 +93,7 @@ pub(crate) async fn prompt_behind(
     _: RecallingRead,
 ) -> Result<Json<PromptShape>, Problem> {
     let talk = path.locate(&app.talks, &person).await?;
-    let is_operator = viewer.operate().is_ok();
+    let is_operator = viewer.require_operator().is_ok();
     let view = app
         .talks
         .prompt_view(person.account.0, talk, answer, is_operator)

@@ -2,7 +2,7 @@
 
 pub(crate) mod json;
 
-use super::{cursor, invalid_query, limit};
+use super::{invalid_query, page_limit, parse_cursor};
 use crate::access::Viewer;
 use crate::api::travel::json::{Journey, PlaceState, RunBegun, States};
 use crate::described::{IntoParams, ToSchema};
@@ -116,12 +116,12 @@ pub(crate) async fn journey(
         .find_named(&world, &name)
         .cloned()
         .ok_or_else(|| unknown_character(&world, &name))?;
-    let from = query.cursor.as_deref().map(cursor).transpose()?;
+    let from = query.cursor.as_deref().map(parse_cursor).transpose()?;
 
     let store = &app.store;
     let found = store.where_is(&world.name, &character.slug).await?;
     let runs = runs(query.runs.as_deref())?;
-    let limit = limit(query.limit)?;
+    let limit = page_limit(query.limit)?;
     let page = store
         .journey(&world.name, &character.slug, runs, from, limit)
         .await?;
@@ -177,10 +177,10 @@ pub(crate) async fn latest_moves(
 ) -> Result<Json<List<Move>>, Problem> {
     let world = app.enter(&viewer, &name)?;
     let runs = runs(query.runs.as_deref())?;
-    let from = query.cursor.as_deref().map(cursor).transpose()?;
+    let from = query.cursor.as_deref().map(parse_cursor).transpose()?;
     let page = app
         .store
-        .scene_moves(&world.name, runs, from, limit(query.limit)?)
+        .scene_moves(&world.name, runs, from, page_limit(query.limit)?)
         .await?;
     Ok(Json(List::of(page)))
 }
@@ -260,7 +260,7 @@ pub(crate) async fn reset(
     Query(query): Query<TravelWorldQuery>,
 ) -> Result<Json<States>, Problem> {
     let world = travel_world(&viewer, &app, query.world.as_deref())?;
-    viewer.operate()?;
+    viewer.require_operator()?;
     let key = (app.ids)();
     app.director.send_home(&world.name, key).await?;
     states_of(&app, &world).await.map(Json)
@@ -275,7 +275,7 @@ fn travel_world(
     if let Some(name) = name {
         return app.enter(viewer, name);
     }
-    let worlds = app.entered(viewer);
+    let worlds = app.enterable_worlds(viewer);
     worlds
         .iter()
         .find(|world| !world.places.is_empty())
@@ -296,7 +296,7 @@ async fn states_of(app: &AppState, world: &World) -> Result<States, Problem> {
         .collect();
     // If the bus is unavailable, queue depths are unknown but locations can still be reported.
     let statuses = app.bus.inboxes(&inboxes).await.unwrap_or_default();
-    let living = app.living().await?;
+    let living = app.live_role_reports().await?;
 
     let mut places = Vec::with_capacity(world.places.len());
     for (n, place) in world.places.iter().enumerate() {

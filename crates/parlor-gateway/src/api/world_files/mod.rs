@@ -37,12 +37,12 @@ use std::sync::Arc;
 /// The largest body with a world file's text. Escaping makes a text longer, and changes come with it.
 const DRAFT_BYTES_MAX: usize = 2 * WORLD_TEXT_BYTES_MAX;
 const WORLD_LIMIT: BodyLimit = BodyLimit {
-    what: "the world",
+    subject: "the world",
     bytes_max: WORLD_UPLOAD_BYTES_MAX,
     remedy: "leave out some cards, and add them in the editor",
 };
 const PACKED_WORLD_LIMIT: BodyLimit = BodyLimit {
-    what: "the world",
+    subject: "the world",
     bytes_max: PACKED_WORLD_BYTES_MAX,
     remedy: "leave out some cards, or move the whole server with 'parlor backup'",
 };

@@ -31,7 +31,7 @@ pub(crate) async fn me(
     State(app): State<AppState>,
 ) -> Result<Json<Account>, Problem> {
     let account = app.auth.account_of(&person).await?;
-    let account = Account::with_guest(&*app.store, account).await?;
+    let account = Account::with_details(&*app.store, account).await?;
     Ok(Json(account))
 }
 
@@ -98,11 +98,11 @@ pub(crate) async fn export_account(
     app.auth.is_still(&person).await?;
     let account = app.auth.account_of(&person).await?;
     let body = export::body(&app, account, parts).await?;
-    let file = "attachment; filename=\"parlor-export.json\"";
+    let disposition = "attachment; filename=\"parlor-export.json\"";
     let headers = [
         (header::CONTENT_TYPE, "application/json"),
         (header::CACHE_CONTROL, "no-store"),
-        (header::CONTENT_DISPOSITION, file),
+        (header::CONTENT_DISPOSITION, disposition),
     ];
     Ok((headers, body).into_response())
 }
@@ -117,6 +117,7 @@ pub(crate) async fn delete(
     person: Person,
     State(app): State<AppState>,
 ) -> Result<StatusCode, Problem> {
+    // This future does nothing until `delete_account` awaits it.
     let deletion = app
         .talks
         .delete_person(person.account.0)

@@ -98,7 +98,8 @@ pub(crate) async fn end_one(
     State(app): State<AppState>,
     Id(id): Id<Uuid>,
 ) -> Result<StatusCode, Problem> {
-    if app.auth.end_sign_ins(&person, GrantFilter::One(id)).await? == 0 {
+    let ended_count = app.auth.end_sign_ins(&person, GrantFilter::One(id)).await?;
+    if ended_count == 0 {
         let detail = format!("you have no sign-in {id}: GET /me/sign-ins lists them");
         return Err(Problem::not_found("unknown_sign_in", detail));
     }
@@ -112,6 +113,7 @@ async fn watch(
     request: Result<SocketRequest, Problem>,
 ) -> Result<Response, Problem> {
     let Ok(request) = request else {
+        // A failed sign-in is reported in preference to the missing upgrade.
         person?;
         return Err(Problem::websocket_required());
     };
@@ -127,18 +129,18 @@ async fn watch(
         .write_buffer_size(0)
         .max_message_size(Some(FRAME_BYTES_MAX))
         .max_frame_size(Some(FRAME_BYTES_MAX));
-    let signed_in = person.map(|person| app.auth.watch(&person));
+    let sign_in_watch = person.map(|person| app.auth.watch(&person));
     let limits = app.limits.chat;
     let shutdown = app.shutdown.clone();
 
     Ok(request.accept(config, move |mut socket| async move {
-        let end = match &signed_in {
-            Ok(signed_in) => wait_for_end(&mut socket, signed_in, limits, &shutdown).await,
+        let close_reason = match &sign_in_watch {
+            Ok(sign_in_watch) => wait_for_end(&mut socket, sign_in_watch, limits, &shutdown).await,
             // Browser scripts can only detect a refusal through the close code.
             Err(problem) => Some(CloseReason::refusing(problem)),
         };
-        if let Some(end) = end {
-            close(socket, end, limits.send_time_max).await;
+        if let Some(close_reason) = close_reason {
+            close(socket, close_reason, limits.send_time_max).await;
         }
         drop(permit);
     }))
@@ -147,7 +149,7 @@ async fn watch(
 /// Waits for a reason to close the connection. Returns `None` if the client is gone.
 async fn wait_for_end(
     socket: &mut WebSocket,
-    signed_in: &SignInWatch,
+    sign_in_watch: &SignInWatch,
     limits: ChatLimits,
     shutdown: &CancellationToken,
 ) -> Option<CloseReason> {
@@ -158,7 +160,7 @@ async fn wait_for_end(
     loop {
         tokio::select! {
             () = shutdown.cancelled() => return Some(CloseReason::SHUTTING_DOWN),
-            end = signed_in.ended() => return Some(end.into()),
+            end = sign_in_watch.ended() => return Some(end.into()),
             heard = socket.next() => match heard {
                 Some(Ok(Message::Ping(_) | Message::Pong(_))) => heard_at = Instant::now(),
                 _ => return None,
@@ -167,8 +169,9 @@ async fn wait_for_end(
                 if heard_at.elapsed() > limits.silence_max {
                     return None;
                 }
-                let ping = socket.send(Message::Ping(bytes::Bytes::new()));
-                timeout(limits.send_time_max, ping).await.ok()?.ok()?;
+                let sending = socket.send(Message::Ping(bytes::Bytes::new()));
+                // A ping that times out or fails means that the client is gone.
+                timeout(limits.send_time_max, sending).await.ok()?.ok()?;
             }
         }
     }

@@ -35,7 +35,7 @@ impl BotConnection {
         frames: SplitStream<WebSocket>,
         subscription: Box<dyn Subscription>,
     ) {
-        // However the connection ends, the bot's lease expires too unless it reconnects.
+        // Errors are ignored, because however the connection ends, the bot's lease expires unless it reconnects.
         let _ = self.exchange_frames(frames, subscription).await;
         let _ = self.sink.close().await;
     }
@@ -51,18 +51,18 @@ impl BotConnection {
         });
         self.send(&hello).await?;
 
-        let every = Duration::from_secs(self.holder.renew_seconds.into());
-        let mut renew = tokio::time::interval(every);
-        renew.set_missed_tick_behavior(MissedTickBehavior::Delay);
+        let renewal_period = Duration::from_secs(self.holder.renew_seconds.into());
+        let mut renewal_timer = tokio::time::interval(renewal_period);
+        renewal_timer.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let shutdown = self.app.shutdown.clone();
 
         loop {
             tokio::select! {
                 () = shutdown.cancelled() => return Ok(()),
-                _ = renew.tick() => {
-                    self.renew().await?;
-                    let over = self.unanswered.sweep(&*self.app.store).await;
-                    self.settle(over, Verdict::Ack).await;
+                _ = renewal_timer.tick() => {
+                    self.renew_lease().await?;
+                    let released = self.unanswered.sweep(&*self.app.store).await;
+                    self.settle(released, Verdict::Ack).await;
                 }
                 deliveries = subscription.next(PREFETCH.into()) => {
                     let Ok(deliveries) = deliveries else { return Ok(()) };
@@ -71,7 +71,7 @@ impl BotConnection {
                     }
                 }
                 frame = frames.next() => match frame {
-                    Some(Ok(Message::Text(text))) => self.answer(text.as_str()).await?,
+                    Some(Ok(Message::Text(text))) => self.handle_request(text.as_str()).await?,
                     Some(Ok(Message::Binary(_))) => {
                         let error = BotError::refused("invalid_request", "frames must be text");
                         self.send(&json!(error)).await?;
@@ -83,7 +83,8 @@ impl BotConnection {
         }
     }
 
-    async fn renew(&mut self) -> Result<(), Disconnect> {
+    async fn renew_lease(&mut self) -> Result<(), Disconnect> {
+        // Looking up the holder of the key also renews the bot's lease.
         let renewed = self.app.bots.holder(&self.key).await;
         match renewed {
             Err(error) if !error.retryable => {
@@ -99,8 +100,8 @@ impl BotConnection {
     async fn deliver(&mut self, delivery: Delivery) -> Result<(), Disconnect> {
         let event = match &delivery.content {
             Ok(envelope) => envelope.event(),
-            Err(foreign) => {
-                let verdict = Verdict::DeadLetter(foreign.reason.clone());
+            Err(unreadable) => {
+                let verdict = Verdict::DeadLetter(unreadable.reason.clone());
                 self.settle([delivery], verdict).await;
                 return Ok(());
             }
@@ -108,32 +109,32 @@ impl BotConnection {
 
         let turn = BotTurn::of(&event);
         let is_stale = delivery.redelivered && turn.is_over(&*self.app.store).await;
-        let done = match event_frame(&event) {
+        let to_acknowledge = match event_frame(&event) {
             Some(frame) if !is_stale => {
                 self.send(&frame).await?;
                 self.unanswered.hold(turn, delivery)
             }
             _ => Some(delivery),
         };
-        self.settle(done, Verdict::Ack).await;
+        self.settle(to_acknowledge, Verdict::Ack).await;
         Ok(())
     }
 
     async fn settle(&self, deliveries: impl IntoIterator<Item = Delivery>, verdict: Verdict) {
-        let ends: Vec<_> = deliveries
+        let verdicts: Vec<_> = deliveries
             .into_iter()
             .map(|delivery| (delivery, verdict.clone()))
             .collect();
-        if !ends.is_empty()
-            && let Err(error) = self.settler.settle(ends).await
+        if !verdicts.is_empty()
+            && let Err(error) = self.settler.settle(verdicts).await
         {
             tracing::warn!(%error, "some lines will be delivered to a bot again");
         }
     }
 
-    async fn answer(&mut self, text: &str) -> Result<(), Disconnect> {
+    async fn handle_request(&mut self, text: &str) -> Result<(), Disconnect> {
         let parsed: Result<BotRequest, _> = serde_json::from_str(text);
-        let answers = match &parsed {
+        let answered_line = match &parsed {
             Ok(BotRequest::Say {
                 conversation,
                 message,
@@ -150,13 +151,13 @@ impl BotConnection {
             Err(error) => Err(BotError::refused("invalid_request", error.to_string())),
         };
 
-        // In a paused world, the line has been put back in the outbox.
-        let is_stored = reply
-            .as_ref()
-            .err()
-            .is_none_or(|error| matches!(error.code, "stale" | "paused"));
-        if is_stored && let Some((conversation, message)) = answers {
-            let answered = self.unanswered.answered(conversation, message);
+        // `stale` and `paused` also settle the answered line. In a paused world, it has been put back in the outbox.
+        let is_settled = match &reply {
+            Ok(_) => true,
+            Err(error) => matches!(error.code, "stale" | "paused"),
+        };
+        if is_settled && let Some((conversation, message)) = answered_line {
+            let answered = self.unanswered.release_answered(conversation, message);
             self.settle(answered, Verdict::Ack).await;
         }
 
@@ -172,8 +173,8 @@ impl BotConnection {
     }
 
     async fn send(&mut self, frame: &Value) -> Result<(), Disconnect> {
-        let sent = self.sink.send(Message::text(frame.to_string()));
-        match tokio::time::timeout(SEND_TIME_MAX, sent).await {
+        let sending = self.sink.send(Message::text(frame.to_string()));
+        match tokio::time::timeout(SEND_TIME_MAX, sending).await {
             Ok(Ok(())) => Ok(()),
             Ok(Err(_)) | Err(_) => Err(Disconnect),
         }

@@ -35,16 +35,20 @@ impl FromRequestParts<AppState> for CardAuthor {
 }
 
 impl CardAuthor {
-    pub(super) async fn show(&self, saved: &SavedCharacter) -> Result<GalleryCharacter, Problem> {
-        let shown = GalleryCharacter::seen_by(
+    pub(super) async fn shape_of(
+        &self,
+        saved: &SavedCharacter,
+    ) -> Result<GalleryCharacter, Problem> {
+        let shape = GalleryCharacter::seen_by(
             &self.app,
             Some(&self.person),
             &saved.world,
             &saved.character,
-        );
+        )
+        .await?;
         Ok(GalleryCharacter {
             dropped_versions: Some(saved.dropped_versions).filter(|count| *count > 0),
-            ..shown.await?
+            ..shape
         })
     }
 }

@@ -2,7 +2,7 @@
 
 use super::author::CardAuthor;
 use super::text::{CardTextShape, LoreEntryShape};
-use super::{GalleryCharacter, owned};
+use super::{GalleryCharacter, find_owned};
 use crate::api::catalogue::parse_card;
 use crate::auth::Person;
 use crate::bodies::BodyLimit;
@@ -95,28 +95,29 @@ fn contents_of(world: &World, card: Card) -> CardContents {
     }
 }
 
+/// Names the parts that a card has, such as "scenario" or "3 greetings".
 fn parts_of(card: &Card) -> Vec<String> {
     let fields = card.fields();
-    let count_of = |text: &str| usize::from(!text.trim().is_empty());
-    let lore = card.book().map_or(0, |book| book.entries.len());
+    let one_if_filled = |text: &str| usize::from(!text.trim().is_empty());
+    let lore_count = card.book().map_or(0, |book| book.entries.len());
     let parts = [
         (1, "name"),
-        (card.picture().iter().len(), "picture"),
-        (count_of(&fields.description), "description"),
-        (count_of(&fields.personality), "personality"),
-        (count_of(&fields.scenario), "scenario"),
+        (usize::from(card.picture().is_some()), "picture"),
+        (one_if_filled(&fields.description), "description"),
+        (one_if_filled(&fields.personality), "personality"),
+        (one_if_filled(&fields.scenario), "scenario"),
         (fields.all_greetings().count(), "greeting"),
-        (count_of(&fields.mes_example), "example dialogue"),
-        (count_of(&fields.system_prompt), "system prompt"),
+        (one_if_filled(&fields.mes_example), "example dialogue"),
+        (one_if_filled(&fields.system_prompt), "system prompt"),
         (
-            count_of(&fields.post_history_instructions),
+            one_if_filled(&fields.post_history_instructions),
             "post-history instructions",
         ),
-        (fields.depth_prompt.iter().len(), "author's note"),
-        (lore, "lorebook item"),
+        (usize::from(fields.depth_prompt.is_some()), "author's note"),
+        (lore_count, "lorebook item"),
         (fields.tags.len(), "tag"),
-        (count_of(&fields.creator), "creator"),
-        (count_of(&fields.creator_notes), "creator's notes"),
+        (one_if_filled(&fields.creator), "creator"),
+        (one_if_filled(&fields.creator_notes), "creator's notes"),
     ];
     parts
         .into_iter()
@@ -176,11 +177,12 @@ pub(crate) async fn add_card(
 
     let mut lorebook = None;
     if let Some(length) = query.lorebook_bytes {
+        // The lorebook's file is the last `length` bytes of the body.
         let file = bytes.split_off(bytes.len().saturating_sub(length));
-        let read = permit
+        let parsed = permit
             .parse(move || card::read_uploaded_lorebook(&file))
             .await?;
-        lorebook = Some(read.map_err(invalid_lorebook)?);
+        lorebook = Some(parsed.map_err(invalid_lorebook)?);
     }
     let card = parse_card(&permit, bytes).await?;
 
@@ -193,7 +195,7 @@ pub(crate) async fn add_card(
     };
     permit
         .respond(AddedCard {
-            character: author.show(&added.saved).await?,
+            character: author.shape_of(&added.saved).await?,
             is_new: added.is_new,
             warnings: added.warnings,
         })
@@ -224,21 +226,24 @@ pub(crate) async fn read_lorebook(person: Person, request: Request) -> Result<Re
     person.require_account()?;
     let (permit, bytes) = receive_upload(request, &person, CARD_LIMIT).await?;
 
-    let read: Result<_, CardError> = permit
+    let parsed: Result<_, CardError> = permit
         .parse(move || {
             let book = card::read_uploaded_lorebook(&bytes)?;
             drop(bytes);
-            let left_behind = book.is_recursive().then(|| {
+            let recursion_warning = book.is_recursive().then(|| {
                 "the lorebook's recursive scanning is left out: only its entries are added"
                     .to_owned()
             });
             Ok(LorebookContents {
                 entries: book.entry_texts().into_iter().map(Into::into).collect(),
-                warnings: left_behind.into_iter().chain(book.warnings()).collect(),
+                warnings: recursion_warning
+                    .into_iter()
+                    .chain(book.warnings())
+                    .collect(),
             })
         })
         .await?;
-    permit.respond(read.map_err(invalid_lorebook)?).await
+    permit.respond(parsed.map_err(invalid_lorebook)?).await
 }
 
 fn invalid_lorebook(error: CardError) -> Problem {
@@ -261,7 +266,7 @@ pub(crate) async fn card_text(
     Path(id): Path<String>,
     _: LargeRead,
 ) -> Result<Json<CardTextShape>, Problem> {
-    let (world, character) = owned(&person, &app, &id)?;
+    let (world, character) = find_owned(&person, &app, &id)?;
     let card = app.characters.card(&world, &character.slug).await?;
     Ok(Json(card.text().into()))
 }
@@ -300,7 +305,7 @@ pub(crate) async fn download_card(
     LenientQuery(query): LenientQuery<DownloadQuery>,
     _: LargeRead,
 ) -> Result<Response, Problem> {
-    let (world, character) = owned(&person, &app, &id)?;
+    let (world, character) = find_owned(&person, &app, &id)?;
     let format = match query.format {
         None => CardExport::ByPicture,
         Some(DownloadFormat::Png) => CardExport::Png,
@@ -312,10 +317,10 @@ pub(crate) async fn download_card(
         .export(&world, &character.slug, format)
         .await?;
 
-    let name = format!("attachment; filename=\"{address}.{}\"", file.ending);
+    let disposition = format!("attachment; filename=\"{address}.{}\"", file.ending);
     let headers = [
         (header::CONTENT_TYPE, "application/octet-stream"),
-        (header::CONTENT_DISPOSITION, name.as_str()),
+        (header::CONTENT_DISPOSITION, disposition.as_str()),
     ];
     Ok((headers, file.bytes).into_response())
 }

@@ -2,7 +2,7 @@
 
 use super::author::CardAuthor;
 use super::draft::CharacterDraft;
-use super::{FoundCharacter, GalleryCharacter, owned};
+use super::{FoundCharacter, GalleryCharacter, find_owned};
 use crate::auth::Person;
 use crate::extract::Path;
 use crate::problem::Problem;
@@ -42,7 +42,7 @@ pub(crate) async fn create_character(
         .characters
         .create(author.owner, world.as_deref(), draft.into_edit()?)
         .await?;
-    let shape = author.show(&saved).await?;
+    let shape = author.shape_of(&saved).await?;
     Ok((StatusCode::CREATED, Json(shape)).into_response())
 }
 
@@ -64,11 +64,11 @@ pub(crate) async fn change_character(
 ) -> Result<Json<GalleryCharacter>, Problem> {
     let (_permit, draft) = CharacterDraft::receive(request, &author.person).await?;
     let edit = draft.into_edit()?;
-    let found = owned(&author.person, &author.app, &id)?;
-    change(&author, found, edit).await
+    let found = find_owned(&author.person, &author.app, &id)?;
+    apply_edit(&author, found, edit).await
 }
 
-async fn change(
+async fn apply_edit(
     author: &CardAuthor,
     (world, character): FoundCharacter,
     edit: CharacterEdit,
@@ -78,7 +78,7 @@ async fn change(
         .characters
         .change(author.owner, world, &character, edit)
         .await?;
-    author.show(&saved).await.map(Json)
+    author.shape_of(&saved).await.map(Json)
 }
 
 /// Give a character of yours a picture
@@ -101,14 +101,14 @@ pub(crate) async fn change_picture(
     Path(id): Path<String>,
     request: Request,
 ) -> Result<Json<GalleryCharacter>, Problem> {
-    let found = owned(&author.person, &author.app, &id)?;
+    let found = find_owned(&author.person, &author.app, &id)?;
     let (_permit, bytes) =
         receive_upload(request, &author.person, picture_limit(PICTURE_BYTES_MAX)).await?;
     let edit = CharacterEdit {
         picture: PictureChange::to(&bytes)?,
         ..CharacterEdit::default()
     };
-    change(&author, found, edit).await
+    apply_edit(&author, found, edit).await
 }
 
 /// Delete a character of yours
@@ -126,7 +126,7 @@ pub(crate) async fn delete_character(
     State(app): State<AppState>,
     Path(id): Path<String>,
 ) -> Result<StatusCode, Problem> {
-    let (world, character) = owned(&person, &app, &id)?;
+    let (world, character) = find_owned(&person, &app, &id)?;
     app.characters
         .remove(&world, &character.slug, Some(person.account.0))
         .await?;

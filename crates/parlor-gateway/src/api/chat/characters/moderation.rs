@@ -1,6 +1,6 @@
 //! What an operator can do about a character that somebody has published.
 
-use super::unknown;
+use super::no_such_character;
 use crate::access::Viewer;
 use crate::extract::Path;
 use crate::openapi::errors::OperatorErrors;
@@ -27,7 +27,8 @@ pub(crate) async fn unlist_character(
     Path(id): Path<String>,
 ) -> Result<StatusCode, Problem> {
     if !viewer.may_moderate() {
-        viewer.operate()?;
+        // This always fails here, with the reason why the caller is not an operator.
+        viewer.require_operator()?;
     }
 
     app.characters.refresh_casts().await;
@@ -37,9 +38,10 @@ pub(crate) async fn unlist_character(
         .into_iter()
         .find_map(|world| {
             let character = world.character_of_id(id.parse().ok()?)?.clone();
+            // Private characters are not found.
             character.is_for(None).then_some((world, character))
         })
-        .ok_or_else(|| unknown(&id))?;
+        .ok_or_else(|| no_such_character(&id))?;
 
     app.characters.unlist(&world, &character.slug).await?;
     tracing::info!(operator = %viewer.name(), character.slug = %character.slug, "an operator unlisted a character");

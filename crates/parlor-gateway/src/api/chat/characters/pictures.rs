@@ -1,6 +1,6 @@
 //! The picture and the thumbnail of a character who is named by id.
 
-use super::{FoundCharacter, visible_to_anybody};
+use super::{FoundCharacter, find_visible_to_anybody};
 use crate::api::pictures::respond_with;
 use crate::auth::Person;
 use crate::extract::Path;
@@ -29,7 +29,7 @@ pub(crate) async fn gallery_picture(
     headers: HeaderMap,
     _: LargeRead,
 ) -> Result<Response, Problem> {
-    let (world, character) = visible_to_anybody(&person, &app, &id)?;
+    let (world, character) = find_visible_to_anybody(&person, &app, &id)?;
     let file = app.characters.picture(&world, &character).await?;
     Ok(respond_with(file, &headers))
 }
@@ -51,8 +51,8 @@ pub(crate) async fn gallery_thumbnail(
     Path(id): Path<String>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    let (world, character) = match (visible_to_anybody(&person, &app, &id), &person) {
-        (Err(refusal), Ok(person)) => met_at_table(&app, person, &id).await?.ok_or(refusal)?,
+    let (world, character) = match (find_visible_to_anybody(&person, &app, &id), &person) {
+        (Err(refusal), Ok(person)) => find_met_in_room(&app, person, &id).await?.ok_or(refusal)?,
         (found, _) => found?,
     };
     let file = app.characters.thumbnail(&world, &character).await?;
@@ -60,7 +60,7 @@ pub(crate) async fn gallery_thumbnail(
 }
 
 /// A private character whose owner has seated them in a room with this person, who may therefore see their face.
-async fn met_at_table(
+async fn find_met_in_room(
     app: &AppState,
     person: &Person,
     id: &str,
@@ -70,16 +70,13 @@ async fn met_at_table(
         .rooms_of(person.account.0, ROOMS_LISTED_MAX)
         .await?;
     Ok(rooms.iter().find_map(|room| {
+        // Only rooms in which the person has a seat count.
         room.seat_of(person.account.0)?;
         let world = app.worlds.get(&room.world)?;
-        let character = id
-            .parse()
-            .ok()
-            .and_then(|id| {
-                world
-                    .character_of_id(id)
-                    .or_else(|| world.character(&id.into()))
-            })?
+        let uuid = id.parse().ok()?;
+        let character = world
+            .character_of_id(uuid)
+            .or_else(|| world.character(&uuid.into()))?
             .clone();
         let is_seated = room
             .seated()

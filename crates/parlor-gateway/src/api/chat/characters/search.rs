@@ -2,7 +2,7 @@
 
 use super::position_of;
 use crate::access::Viewer;
-use crate::api::limit;
+use crate::api::page_limit;
 use crate::api::pictures::thumbnail_for;
 use crate::auth::Person;
 use crate::described::{IntoParams, ToSchema};
@@ -129,7 +129,8 @@ pub(crate) async fn search_characters(
     State(app): State<AppState>,
     Query(query): Query<CharacterQuery>,
 ) -> Result<Json<FoundCharacters>, Problem> {
-    let seeker = match person {
+    // The search runs without the caller's rights as an operator. Only the owners' names, added below, depend on those.
+    let plain_viewer = match person {
         Ok(person) => Viewer::from(person),
         Err(refusal) if query.everybody == Some(true) && refusal.code() == "sign_in_required" => {
             Viewer::from(None)
@@ -148,7 +149,7 @@ pub(crate) async fn search_characters(
     // Another process may have just saved one of them.
     app.characters.refresh_casts().await;
     let worlds = app.worlds.with_placeholders();
-    let mut found = tokio::task::spawn_blocking(move || query.run(&seeker, &worlds))
+    let mut found = tokio::task::spawn_blocking(move || query.run(&plain_viewer, &worlds))
         .await
         .map_err(|_| Problem::internal())??;
 
@@ -166,19 +167,19 @@ pub(crate) async fn search_characters(
 impl CharacterQuery {
     fn run(&self, viewer: &Viewer, worlds: &[Arc<World>]) -> Result<FoundCharacters, Problem> {
         let start = position_of(self.cursor.as_deref())?;
-        let end = start.saturating_add(limit(self.limit)? as usize);
+        let end = start.saturating_add(page_limit(self.limit)? as usize);
         let search = CastSearch::new(
             self.q.as_deref().unwrap_or_default(),
             self.tags.as_deref().unwrap_or_default(),
             self.order.unwrap_or_default(),
         );
-        let mut found = search.run(self.listed(viewer, worlds));
-        let is_browsed = self
+        let mut found = search.run(self.candidates(viewer, worlds));
+        let has_no_words = self
             .q
             .as_deref()
             .is_none_or(|words| words.trim().is_empty());
-        if self.everybody == Some(true) && is_browsed && self.order != Some(CastOrder::Name) {
-            // Publishing must not put a stranger's character ahead of the casts.
+        if self.everybody == Some(true) && has_no_words && self.order != Some(CastOrder::Name) {
+            // Publishing must not put a stranger's character ahead of the casts, so own and featured ones come first.
             found.characters.sort_by_key(|listed| {
                 (
                     !viewer.owns(listed.character),
@@ -207,7 +208,11 @@ impl CharacterQuery {
         })
     }
 
-    fn listed<'a>(&self, viewer: &'a Viewer, worlds: &'a [Arc<World>]) -> Vec<ListedCharacter<'a>> {
+    fn candidates<'a>(
+        &self,
+        viewer: &'a Viewer,
+        worlds: &'a [Arc<World>],
+    ) -> Vec<ListedCharacter<'a>> {
         worlds
             .iter()
             .filter(|world| match self.everybody {
@@ -223,20 +228,24 @@ impl CharacterQuery {
                     shows_texts: viewer.may_read_persona(world, character),
                 })
             })
-            .filter(|listed| self.admits(listed, viewer.owns(listed.character)))
+            .filter(|listed| self.passes_filters(listed, viewer.owns(listed.character)))
             .collect()
     }
 
-    fn admits(&self, one: &ListedCharacter<'_>, is_own: bool) -> bool {
-        let is_at_home = self
+    /// True if a character passes the query's filters `world`, `guests`, `featured` and `own`.
+    fn passes_filters(&self, listed: &ListedCharacter<'_>, is_own: bool) -> bool {
+        let is_in_world = self
             .world
             .as_ref()
-            .is_none_or(|name| one.world.name.as_str() == name);
-        (is_at_home || (is_own && self.guests == Some(true)))
+            .is_none_or(|name| listed.world.name.as_str() == name);
+        let is_welcome_guest = is_own && self.guests == Some(true);
+        let counts_as_featured = is_own || listed.character.is_featured;
+
+        (is_in_world || is_welcome_guest)
             && self
                 .featured
-                .is_none_or(|wanted| wanted == (is_own || one.character.is_featured))
-            && self.own.is_none_or(|own| own == is_own)
+                .is_none_or(|wanted| wanted == counts_as_featured)
+            && self.own.is_none_or(|wanted| wanted == is_own)
     }
 }
 

@@ -102,7 +102,8 @@ pub(crate) struct LoreOptionsShape {
     prevent_recursion: bool,
 }
 
-/// Converts in both directions between a shape and its type, which have these fields in common.
+/// Converts in both directions between a shape and its type, which have these fields in common. The field after `;` is
+/// a list whose items are converted too.
 macro_rules! same_fields {
     ($shape:ident, $model:ident: $($field:ident),+ $(; $lore:ident)?) => {
         same_fields!(@from $model => $shape: $($field),+ $(; $lore)?);

@@ -1,6 +1,6 @@
 //! Reads the present or an earlier version of a person's own character, for an editor.
 
-use super::owned;
+use super::find_owned;
 use super::text::CardTextShape;
 use crate::auth::Person;
 use crate::described::{IntoParams, ToSchema};
@@ -66,19 +66,19 @@ pub(crate) async fn editable_character(
     Query(query): Query<VersionQuery>,
     _: LargeRead,
 ) -> Result<Json<EditableCharacter>, Problem> {
-    let (world, character) = owned(&person, &app, &id)?;
+    let (world, character) = find_owned(&person, &app, &id)?;
     let versions = app
         .characters
         .versions(&world, &character.slug, query.earlier)
         .await?;
 
     let card = versions.card;
-    let own = card.own();
+    let settings = card.own();
     Ok(Json(EditableCharacter {
         version: versions.present,
         name: card.name(),
-        likes: own.likes,
-        visibility: own.visibility,
+        likes: settings.likes,
+        visibility: settings.visibility,
         text: card.text().into(),
         has_other_picture: versions.has_other_picture,
         earlier: versions

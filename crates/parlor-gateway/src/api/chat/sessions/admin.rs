@@ -1,7 +1,7 @@
 //! Lets an administrator read somebody's chats with characters. Every access is logged with both account ids, but
 //! never with the content.
 
-use super::{LastLines, ListQuery, list};
+use super::{LastLines, ListQuery, list_chats};
 use crate::api::talk::lines::{LinesQuery, lines_json};
 use crate::api::talk::session_shapes::SessionList;
 use crate::api::talk::state::{RouteFamily, TalkHandlerState};
@@ -45,7 +45,7 @@ pub(crate) async fn sessions_of(
         Problem::not_found("unknown_account", "there is no account with this username")
     })?;
     let name = account.called();
-    let list = list(
+    let list = list_chats(
         &app.talks,
         account.id.0,
         name.as_deref(),

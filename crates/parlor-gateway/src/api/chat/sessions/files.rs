@@ -32,7 +32,7 @@ use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
 const CHAT_LIMIT: BodyLimit = BodyLimit {
-    what: "the chat",
+    subject: "the chat",
     bytes_max: FILE_BYTES_MAX,
     remedy: "split it into several files",
 };
@@ -76,17 +76,17 @@ pub(crate) struct ChatImportQuery {
 
 impl ChatImportQuery {
     /// Lets the request's choices replace those of the file.
-    fn apply_to(&self, read: &mut ReadTranscript) {
-        read.chat.is_separate = self.separate.unwrap_or(read.chat.is_separate);
+    fn apply_to(&self, transcript: &mut ReadTranscript) {
+        transcript.chat.is_separate = self.separate.unwrap_or(transcript.chat.is_separate);
         let Some(title) = &self.title else {
             return;
         };
         if title.chars().count() <= TITLE_CHARS_MAX {
-            read.chat.title = Some(title.clone());
+            transcript.chat.title = Some(title.clone());
         } else {
             // The ellipsis takes one character.
-            read.chat.title = Some(shorten(title, TITLE_CHARS_MAX - 1));
-            read.notes.push(format!(
+            transcript.chat.title = Some(shorten(title, TITLE_CHARS_MAX - 1));
+            transcript.notes.push(format!(
                 "The title is shortened to {TITLE_CHARS_MAX} characters."
             ));
         }
@@ -97,7 +97,7 @@ impl ChatImportQuery {
 struct ChatUpload {
     owner: Visitor,
     partner: ChatPartner,
-    read: ReadTranscript,
+    transcript: ReadTranscript,
     permit: UploadPermit,
 }
 
@@ -116,15 +116,16 @@ impl ChatUpload {
 
         let (mut permit, bytes) = receive_upload(request, person, CHAT_LIMIT).await?;
         let name = partner.character.name.clone();
-        let read = permit
+        let transcript = permit
             .parse(move || read_transcript(&bytes, &name))
             .await?
             .map_err(|error| Problem::malformed("invalid_chat", error.to_string()))?;
-        permit.stand_aside(read.chat.lines.iter().map(memory_of).sum());
+        let held_bytes = transcript.chat.lines.iter().map(memory_of).sum();
+        permit.release_slots_if_small(held_bytes);
         Ok(Self {
             owner,
             partner,
-            read,
+            transcript,
             permit,
         })
     }
@@ -195,11 +196,11 @@ pub(crate) async fn estimate_import(
         request,
     )
     .await?;
-    let chat = &mut upload.read.chat;
+    let chat = &mut upload.transcript.chat;
     chat.is_separate = query.separate.unwrap_or(chat.is_separate);
     let cost = state
         .talks
-        .import_cost(&upload.partner, &upload.read.chat)
+        .import_cost(&upload.partner, &upload.transcript.chat)
         .await?;
     Ok(Json(cost.into()))
 }
@@ -233,7 +234,7 @@ pub(crate) async fn import_session(
     let ChatUpload {
         owner,
         partner,
-        mut read,
+        mut transcript,
         permit,
     } = ChatUpload::receive(
         &person,
@@ -244,34 +245,39 @@ pub(crate) async fn import_session(
     )
     .await?;
 
-    query.apply_to(&mut read);
+    query.apply_to(&mut transcript);
 
-    let digest = (query.once == Some(true)).then(|| transcript_digest(&read.chat));
+    let digest = (query.once == Some(true)).then(|| transcript_digest(&transcript.chat));
     if let Some(digest) = digest
-        && let Some(known) = talks.imported_before(&owner, digest).await?
+        && let Some(earlier_talk) = talks.imported_before(&owner, digest).await?
     {
-        let known = ImportedSession::of(&known, &talks.worlds, Vec::new(), ImportCost::default())?;
-        return Ok((StatusCode::OK, Json(known)));
+        let body = ImportedSession::of(
+            &earlier_talk,
+            &talks.worlds,
+            Vec::new(),
+            ImportCost::default(),
+        )?;
+        return Ok((StatusCode::OK, Json(body)));
     }
 
     let now = state.auth.clock.now();
     let mut members = Vec::new();
-    if let Some(wanted) = &query.members {
-        let wanted: Vec<_> = wanted.split(',').map(str::to_owned).collect();
-        members = talks.group_members(&owner, &partner, &wanted).await?;
-        read = read
-            .with_members(
-                members
-                    .iter()
-                    .map(|member| member.name.to_string())
-                    .collect(),
-            )
+    if let Some(id_list) = &query.members {
+        let member_ids: Vec<_> = id_list.split(',').map(str::to_owned).collect();
+        members = talks.group_members(&owner, &partner, &member_ids).await?;
+        let member_names = members
+            .iter()
+            .map(|member| member.name.to_string())
+            .collect();
+        transcript = transcript
+            .with_members(member_names)
             .map_err(|error| Problem::malformed("invalid_chat", error.to_string()))?;
     } else {
-        read.notes
-            .extend(note_on_characters(&read.chat, &partner.character));
+        transcript
+            .notes
+            .extend(note_on_characters(&transcript.chat, &partner.character));
     }
-    let ReadTranscript { chat, mut notes } = read;
+    let ReadTranscript { chat, mut notes } = transcript;
     notes.extend(note_on_times(&chat, now));
 
     let (summaries, cost) = match query.summaries {
@@ -289,11 +295,12 @@ pub(crate) async fn import_session(
         digest,
     };
 
-    let in_file = chat.person.clone();
-    let admission = permit.clone().resume();
+    let name_in_file = chat.person.clone();
+    // The upload may have released its parse slots. The import awaits this future when it needs them again.
+    let admission = permit.clone().acquire_slots();
     let service = talks.clone();
     let importer = owner.clone();
-    let imported = permit
+    let talk = permit
         .run(async move {
             service
                 .import_chat(&importer, partner, chat, options, now, admission)
@@ -301,16 +308,20 @@ pub(crate) async fn import_session(
         })
         .await??;
 
-    let here = imported.person(owner.account).map(|me| me.name.as_str());
-    if query.persona.is_none() && !["", here.unwrap_or(NAMELESS)].contains(&in_file.as_str()) {
-        let before = excerpt(&in_file);
+    let name_in_talk = talk
+        .person(owner.account)
+        .map(|member| member.name.as_str());
+    let has_other_name =
+        !name_in_file.is_empty() && name_in_file != name_in_talk.unwrap_or(NAMELESS);
+    if query.persona.is_none() && has_other_name {
+        let before = excerpt(&name_in_file);
         notes.push(format!(
             "In the file you are called {before}. To go on under that name, make a persona and choose it for this chat."
         ));
     }
 
-    let imported = ImportedSession::of(&imported, &talks.worlds, notes, cost)?;
-    Ok((StatusCode::CREATED, Json(imported)))
+    let body = ImportedSession::of(&talk, &talks.worlds, notes, cost)?;
+    Ok((StatusCode::CREATED, Json(body)))
 }
 
 /// Says who gets the characters' lines, unless that is obvious.
@@ -322,13 +333,13 @@ fn note_on_characters(chat: &ChatTranscript, partner: &Character) -> Option<Stri
         ));
     }
 
-    let before = chat.character(0);
-    let is_partner =
-        look_alike(before, &partner.name) || look_alike(before, &partner.name_in_talks());
-    (!before.is_empty() && !is_partner).then(|| {
+    let name_in_file = chat.character(0);
+    let is_partner = look_alike(name_in_file, &partner.name)
+        || look_alike(name_in_file, &partner.name_in_talks());
+    (!name_in_file.is_empty() && !is_partner).then(|| {
         format!(
             "In the file the character is called {}. Those lines now belong to {}.",
-            excerpt(before),
+            excerpt(name_in_file),
             partner.name
         )
     })

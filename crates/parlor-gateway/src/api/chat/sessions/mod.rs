@@ -8,7 +8,7 @@ use crate::api::talk::options::NewSession;
 use crate::api::talk::session_shapes::{SessionList, SessionShape};
 use crate::api::talk::shapes::LastWords;
 use crate::api::talk::state::TalkHandlerState;
-use crate::api::{cursor, limit};
+use crate::api::{page_limit, parse_cursor};
 use crate::auth::{NamedPerson, Person};
 use crate::described::IntoParams;
 use crate::extract::{JsonBody, Query};
@@ -72,7 +72,7 @@ pub(crate) async fn my_sessions(
     Query(query): Query<ListQuery>,
 ) -> Result<Json<SessionList>, Problem> {
     let name = person.name.as_deref();
-    list(
+    list_chats(
         &state.talks,
         person.account.0,
         name,
@@ -90,25 +90,25 @@ enum LastLines {
 }
 
 /// A page of a person's chats. `name` is the name by which they are greeted.
-async fn list(
+async fn list_chats(
     talks: &Talks,
     owner: Uuid,
     name: Option<&str>,
     query: &ListQuery,
     last_lines: LastLines,
 ) -> Result<SessionList, Problem> {
-    let page = chats(talks, owner, query, limit(query.limit)?).await?;
-    let last = match last_lines {
+    let page = read_chats(talks, owner, query, page_limit(query.limit)?).await?;
+    let last_line_of_each = match last_lines {
         LastLines::Shown => talks.last_lines(&page.items, owner).await?,
         LastLines::LeftOut => vec![None; page.items.len()],
     };
 
     let mut items = Vec::new();
-    for (mut chat, last) in page.items.into_iter().zip(last) {
+    for (mut chat, last_line) in page.items.into_iter().zip(last_line_of_each) {
         chat.name_owner(name);
         let mut shape = SessionShape::of(&chat, &talks.worlds)?;
         shape.last =
-            last.map(|line| LastWords::of(line.role, shape.speaker(line.role), &line.text));
+            last_line.map(|line| LastWords::of(line.role, shape.speaker(line.role), &line.text));
         items.push(shape);
     }
     Ok(SessionList {
@@ -117,7 +117,7 @@ async fn list(
     })
 }
 
-async fn chats(
+async fn read_chats(
     talks: &Talks,
     owner: Uuid,
     query: &ListQuery,
@@ -137,6 +137,6 @@ async fn chats(
         return Ok(Page::empty());
     };
 
-    let after = query.cursor.as_deref().map(cursor).transpose()?;
+    let after = query.cursor.as_deref().map(parse_cursor).transpose()?;
     Ok(talks.talks_of(owner, &selection, after, limit).await?)
 }

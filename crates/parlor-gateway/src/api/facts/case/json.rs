@@ -149,15 +149,15 @@ impl CaseShape {
             .iter()
             .filter_map(|id| {
                 let fact = facts.get(id)?;
-                let first = case.hearings(*id).first()?;
+                let first_hearing = case.hearings(*id).first()?;
                 Some(LearnedFact {
                     id: fact.public_id(),
                     text: fact.text.clone(),
                     secret: fact.is_secret(),
                     exposed: fact.covers.is_some_and(|secret| case.knows(secret)),
-                    from: first.by.as_ref().map(|slug| name_of(world, slug)),
-                    talk: first.talk.map(|talk| talk.0),
-                    at: first.at,
+                    from: first_hearing.by.as_ref().map(|slug| name_of(world, slug)),
+                    talk: first_hearing.talk.map(|talk| talk.0),
+                    at: first_hearing.at,
                 })
             })
             .collect();
@@ -169,10 +169,10 @@ impl CaseShape {
             name: name_of(world, &slug),
         });
 
-        let closed = world.plot.mystery.as_ref().zip(case.accused());
+        let closed_case = world.plot.mystery.as_ref().zip(case.accused());
         Self {
             facts: learned,
-            verdict: closed
+            verdict: closed_case
                 .map(|(mystery, accused)| CaseVerdict::of(world, mystery, accused, case, facts)),
             topics,
             accusing,
@@ -194,10 +194,14 @@ impl CaseVerdict {
             .all()
             .filter(|fact| fact.is_secret())
             .map(|fact| {
-                let witnesses = world.public_cast().filter(|me| fact.is_witnessed_by(me));
+                let witnesses = world
+                    .public_cast()
+                    .filter(|character| fact.is_witnessed_by(character));
                 SecretTrail {
                     text: fact.text.clone(),
-                    known_by: witnesses.map(|me| me.name.to_string()).collect(),
+                    known_by: witnesses
+                        .map(|character| character.name.to_string())
+                        .collect(),
                     told: case
                         .hearings(fact.id)
                         .iter()
@@ -210,11 +214,11 @@ impl CaseVerdict {
             .evidence
             .iter()
             .zip(case.evidence())
-            .map(|(asked, named)| JudgedEvidence {
-                question: asked.question.clone(),
-                named: notes.get(named).map(|note| note.text.clone()),
-                holds: asked.is_answered_by(*named),
-                answers: asked
+            .map(|(required, named_note)| JudgedEvidence {
+                question: required.question.clone(),
+                named: notes.get(named_note).map(|note| note.text.clone()),
+                holds: required.is_answered_by(*named_note),
+                answers: required
                     .notes
                     .iter()
                     .filter_map(|id| Some(world.plot.facts.get(*id)?.text.clone()))
@@ -251,12 +255,12 @@ impl SecretTelling {
 fn name_of(world: &World, slug: &Slug) -> String {
     world
         .character(slug)
-        .map_or_else(|| slug.to_string(), |me| me.name.to_string())
+        .map_or_else(|| slug.to_string(), |character| character.name.to_string())
 }
 
 fn address_of(world: &World, slug: &Slug) -> String {
     world
         .character(slug)
-        .map_or(slug, |me| me.address())
+        .map_or(slug, |character| character.address())
         .to_string()
 }

@@ -87,6 +87,7 @@ async fn case_response(
         .leads(world, &player, (&case, &playthrough), talk)
         .await?;
 
+    // The playthrough's version of a learned fact takes precedence over the world file's, or the posted one.
     let mut facts = HashMap::new();
     for id in case.learned() {
         let in_world = match world.plot.facts.get(*id) {
@@ -97,10 +98,12 @@ async fn case_response(
                 .await?
                 .map(Fact::from),
         };
-        let own = playthrough
+        let in_playthrough = playthrough
             .fact(*id)
-            .and_then(|own| Fact::of_playthrough(own, in_world.as_ref()));
-        facts.extend(own.or(in_world).map(|fact| (*id, fact)));
+            .and_then(|fact| Fact::of_playthrough(fact, in_world.as_ref()));
+        if let Some(fact) = in_playthrough.or(in_world) {
+            facts.insert(*id, fact);
+        }
     }
     Ok(Json(CaseShape::of(world, &facts, &case, leads)))
 }

@@ -337,6 +337,7 @@ impl ExportedCharacter {
             name: owned.name,
             picture: owned.picture.then(|| characters::picture_of(id)),
             picture_data: picture.map(data_url),
+            // A card that is not valid JSON is exported as a string.
             card: serde_json::from_str(&card)
                 .unwrap_or_else(|_| to_raw_value(&card).expect("a text is JSON")),
         }
@@ -345,7 +346,7 @@ impl ExportedCharacter {
 
 fn data_url(picture: &[u8]) -> String {
     let media = Media::of(picture).map_or("application/octet-stream", Media::as_str);
-    let mut address = format!("data:{media};base64,");
-    STANDARD.encode_string(picture, &mut address);
-    address
+    let mut url = format!("data:{media};base64,");
+    STANDARD.encode_string(picture, &mut url);
+    url
 }

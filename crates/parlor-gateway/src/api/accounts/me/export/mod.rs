@@ -79,84 +79,86 @@ impl ExportWriter {
         let owner = account.id;
         let store = self.store.clone();
         let username = account.username.to_string();
-        let account = json_items([Account::with_guest(&*store, account).await?]);
+        let account_json = json_items([Account::with_details(&*store, account).await?]);
 
         self.out
-            .open_list(&[br#"{"account":"#, &*account, br#","signIns":["#].concat());
-        grants.iter().for_each(|grant| self.out.item(grant));
+            .open_list(&[br#"{"account":"#, &*account_json, br#","signIns":["#].concat());
+        for grant in &grants {
+            self.out.item(grant);
+        }
 
-        self.begin("payments");
-        self.pages(
+        self.begin_field("payments");
+        self.write_pages(
             |after| store.all_payments(owner, after, READ_AT_ONCE),
             Coins::of,
         )
         .await?;
-        self.companions(owner, &homes).await?;
+        self.write_companions(owner, &homes).await?;
 
-        self.begin("recoveries");
-        self.pages(
+        self.begin_field("recoveries");
+        self.write_pages(
             |after| store.attempts(owner, after, READ_AT_ONCE),
             ExportedAttempt::from,
         )
         .await?;
-        self.begin("notifications");
-        self.pages(
+        self.begin_field("notifications");
+        self.write_pages(
             |after| store.notices(owner, after, READ_AT_ONCE),
             Notification::of,
         )
         .await?;
-        self.begin("conversations");
+        self.begin_field("conversations");
         for home in &homes {
-            self.pages(
+            self.write_pages(
                 |after| store.owned_conversations(&home.world, owner, after, CONVERSATIONS_AT_ONCE),
                 CompanionTalk::of,
             )
             .await?;
         }
 
-        self.begin("characters");
-        self.characters(owner.0).await?;
-        self.begin("personas");
-        self.personas(owner.0).await?;
-        self.begin("memories");
-        self.memories(owner.0).await?;
+        self.begin_field("characters");
+        self.write_characters(owner.0).await?;
+        self.begin_field("personas");
+        self.write_personas(owner.0).await?;
+        self.begin_field("memories");
+        self.write_memories(owner.0).await?;
 
-        self.begin("checkIns");
-        for kept in store.check_ins(owner.0).await? {
-            self.out.item(&CheckInShape::from(kept));
+        self.begin_field("checkIns");
+        for check_in in store.check_ins(owner.0).await? {
+            self.out.item(&CheckInShape::from(check_in));
         }
-        self.begin("usage");
-        let all_time = NaiveDate::default();
-        for usage in store.person_usage(Some(owner.0), all_time).await? {
+        self.begin_field("usage");
+        let epoch = NaiveDate::default();
+        for usage in store.person_usage(Some(owner.0), epoch).await? {
             self.out.item(&PersonDayUsage::of(usage, &username));
         }
 
-        self.playthroughs(owner.0).await?;
+        self.write_playthroughs(owner.0).await?;
 
-        self.begin("rooms");
-        let mut owned = self.talks(owner.0, TalkKind::Room).await?;
-        self.begin("sessions");
-        owned.extend(self.talks(owner.0, TalkKind::Chat).await?);
-        self.begin("summaries");
-        self.summaries(owned).await?;
-        self.begin("earlierCharacters");
-        self.earlier_characters(owner.0).await?;
+        self.begin_field("rooms");
+        let mut owned_talks = self.write_talks(owner.0, TalkKind::Room).await?;
+        self.begin_field("sessions");
+        owned_talks.extend(self.write_talks(owner.0, TalkKind::Chat).await?);
+        self.begin_field("summaries");
+        self.write_summaries(owned_talks).await?;
+        self.begin_field("earlierCharacters");
+        self.write_earlier_characters(owner.0).await?;
 
         self.out.close_list(b"]}");
         Ok(self.out)
     }
 
-    async fn playthroughs(&mut self, owner: Uuid) -> Result<(), BrokenOff> {
-        self.begin("playthroughs");
+    async fn write_playthroughs(&mut self, owner: Uuid) -> Result<(), BrokenOff> {
+        self.begin_field("playthroughs");
         for (world, playthrough) in self.store.playthroughs_of(owner).await? {
             let values = self.talks.shown_values(&world, owner).await?;
             self.out
                 .item(&ExportedPlaythrough::of(&world, playthrough, values));
         }
 
-        self.begin("saves");
+        self.begin_field("saves");
         for save in self.store.saves(owner, None).await? {
-            self.large_item(save, move |store, save| async move {
+            self.write_large_item(save, move |store, save| async move {
                 let world = save.world.clone();
                 let content = store
                     .save_content(&WorldPlayer { owner, world }, &save.name)
@@ -169,7 +171,11 @@ impl ExportWriter {
     }
 
     /// Writes households, companions, their friendships, and runaways: a few hundred items at most.
-    async fn companions(&mut self, owner: AccountId, homes: &[Home]) -> Result<(), BrokenOff> {
+    async fn write_companions(
+        &mut self,
+        owner: AccountId,
+        homes: &[Home],
+    ) -> Result<(), BrokenOff> {
         let store = self.store.clone();
         let mut households = Vec::new();
         let mut companions = Vec::new();
@@ -182,57 +188,60 @@ impl ExportWriter {
                 continue;
             };
             households.push(ExportedHousehold::of(home, household.seen_at));
-            let here = household.companions.into_iter();
-            companions.extend(here.map(|companion| ExportedCompanion::of(home, companion)));
+            let members = household.companions.into_iter();
+            companions.extend(members.map(|companion| ExportedCompanion::of(home, companion)));
             let ties = household.ties.into_iter();
             friendships.extend(ties.map(|tie| ExportedFriendship::of(world, owner, tie)));
             let records = store.runaways(world, owner).await?.into_iter();
             runaways.extend(records.map(|record| ExportedRunaway::of(world, record)));
         }
 
-        self.begin("households");
-        households
-            .iter()
-            .for_each(|household| self.out.item(household));
-        self.begin("companions");
-        companions
-            .iter()
-            .for_each(|companion| self.out.item(companion));
-        self.begin("friendships");
-        friendships
-            .iter()
-            .for_each(|friendship| self.out.item(friendship));
-        self.begin("runaways");
-        runaways.iter().for_each(|runaway| self.out.item(runaway));
+        self.begin_field("households");
+        for household in &households {
+            self.out.item(household);
+        }
+        self.begin_field("companions");
+        for companion in &companions {
+            self.out.item(companion);
+        }
+        self.begin_field("friendships");
+        for friendship in &friendships {
+            self.out.item(friendship);
+        }
+        self.begin_field("runaways");
+        for runaway in &runaways {
+            self.out.item(runaway);
+        }
         self.out.flush_if_full().await
     }
 
     /// Writes the person's own characters, with their pictures.
-    async fn characters(&mut self, account: Uuid) -> Result<(), BrokenOff> {
+    async fn write_characters(&mut self, account: Uuid) -> Result<(), BrokenOff> {
         for owned in self.store.characters_of(account).await? {
-            self.large_item(owned, |store, owned| async move {
-                let kept = store.kept_card(&owned.world, &owned.slug).await?;
+            self.write_large_item(owned, |store, owned| async move {
+                let stored = store.kept_card(&owned.world, &owned.slug).await?;
                 let picture = store.kept_picture(&owned.world, &owned.slug).await?;
-                Ok(kept.map(|kept| ExportedCharacter::of(owned, kept.card, picture.as_deref())))
+                Ok(stored
+                    .map(|stored| ExportedCharacter::of(owned, stored.card, picture.as_deref())))
             })
             .await?;
         }
         Ok(())
     }
 
-    async fn earlier_characters(&mut self, account: Uuid) -> Result<(), BrokenOff> {
+    async fn write_earlier_characters(&mut self, account: Uuid) -> Result<(), BrokenOff> {
         for owned in self.store.characters_of(account).await? {
             let versions = self
                 .store
                 .earlier_card_versions(&owned.world, &owned.slug)
                 .await?;
             for (version, _) in versions {
-                self.large_item(owned.clone(), move |store, owned| async move {
-                    let found = store
+                self.write_large_item(owned.clone(), move |store, owned| async move {
+                    let earlier = store
                         .earlier_card(&owned.world, &owned.slug, version)
                         .await?;
-                    Ok(found.map(|found| {
-                        ExportedCharacter::of(owned, found.card, found.picture.as_deref())
+                    Ok(earlier.map(|earlier| {
+                        ExportedCharacter::of(owned, earlier.card, earlier.picture.as_deref())
                     }))
                 })
                 .await?;
@@ -241,9 +250,9 @@ impl ExportWriter {
         Ok(())
     }
 
-    async fn summaries(&mut self, talks: Vec<OwnedTalk>) -> Result<(), BrokenOff> {
+    async fn write_summaries(&mut self, talks: Vec<OwnedTalk>) -> Result<(), BrokenOff> {
         for talk in talks {
-            self.large_item(talk, |store, talk| async move {
+            self.write_large_item(talk, |store, talk| async move {
                 let summaries = talk.summaries(&*store).await?;
                 Ok(ExportedSummaries::of(talk.id, summaries))
             })
@@ -252,10 +261,11 @@ impl ExportWriter {
         Ok(())
     }
 
-    async fn personas(&mut self, account: Uuid) -> Result<(), BrokenOff> {
+    async fn write_personas(&mut self, account: Uuid) -> Result<(), BrokenOff> {
         let personas = self.store.personas(account).await?.into_iter();
+        // Only the ids are kept, and each persona is read again when its part is written.
         for id in Vec::from_iter(personas.map(|persona| persona.id)) {
-            self.large_item(id, move |store, id| async move {
+            self.write_large_item(id, move |store, id| async move {
                 let persona = store.persona(account, id).await?;
                 let picture = store.persona_picture(account, id).await?;
                 Ok(persona.map(|persona| ExportedPersona::of(persona, picture)))
@@ -266,14 +276,15 @@ impl ExportWriter {
     }
 
     /// Writes what each character remembers of the person, with the notebook entries that the person wrote.
-    async fn memories(&mut self, account: Uuid) -> Result<(), BrokenOff> {
+    async fn write_memories(&mut self, account: Uuid) -> Result<(), BrokenOff> {
         let memories = self.store.memories(account, None).await?.into_iter();
-        for of in Vec::from_iter(memories.map(|(of, _)| of)) {
-            let key = (of, self.talks.worlds.clone());
-            self.large_item(key, move |store, (of, worlds)| async move {
-                let mut shape = MemoryShape::of(&worlds, &of, &store.memory(&of).await?);
+        for memory_key in Vec::from_iter(memories.map(|(memory_key, _)| memory_key)) {
+            let key = (memory_key, self.talks.worlds.clone());
+            self.write_large_item(key, move |store, (memory_key, worlds)| async move {
+                let mut shape =
+                    MemoryShape::of(&worlds, &memory_key, &store.memory(&memory_key).await?);
                 let marks = store
-                    .notebook_marks(&of.world, &of.character, &[account])
+                    .notebook_marks(&memory_key.world, &memory_key.character, &[account])
                     .await?;
                 shape.entries = marks
                     .iter()
@@ -287,7 +298,7 @@ impl ExportWriter {
     }
 
     /// Writes the item that `read` finds for this key, if it is still there.
-    async fn large_item<K, T, F>(
+    async fn write_large_item<K, T, F>(
         &mut self,
         key: K,
         read: impl Fn(Arc<dyn Store>, K) -> F + Send + Sync + 'static,
@@ -310,7 +321,11 @@ impl ExportWriter {
     }
 
     /// Writes the person's chats, or their rooms, and returns those that the person owns.
-    async fn talks(&mut self, account: Uuid, kind: TalkKind) -> Result<Vec<OwnedTalk>, BrokenOff> {
+    async fn write_talks(
+        &mut self,
+        account: Uuid,
+        kind: TalkKind,
+    ) -> Result<Vec<OwnedTalk>, BrokenOff> {
         let mut owned = Vec::new();
         let mut export = self.talks.export(account, kind).await?;
         while let Some(talk) = export.next_talk().await? {
@@ -327,7 +342,7 @@ impl ExportWriter {
             let mut unread = Some(talk);
             while let Some(lines) = unread {
                 self.out.flush_if_full().await?;
-                let (part, rest) = self
+                let (part, remaining_lines) = self
                     .out
                     .parts
                     .make(PartKind::File, move || {
@@ -335,7 +350,7 @@ impl ExportWriter {
                     })
                     .await?;
                 self.out.items(part).await?;
-                unread = rest;
+                unread = remaining_lines;
             }
             self.out.close_list(b"]}");
         }
@@ -343,10 +358,10 @@ impl ExportWriter {
     }
 
     /// Writes all pages of a list.
-    async fn pages<T, U, F>(
+    async fn write_pages<T, U, F>(
         &mut self,
         read: impl Fn(Option<Cursor>) -> F,
-        show: impl Fn(T) -> U,
+        to_shape: impl Fn(T) -> U,
     ) -> Result<(), BrokenOff>
     where
         U: Serialize,
@@ -356,7 +371,7 @@ impl ExportWriter {
         loop {
             let page = read(after).await?;
             for item in page.items {
-                self.out.item(&show(item));
+                self.out.item(&to_shape(item));
             }
             self.out.flush_if_full().await?;
             after = page.next;
@@ -367,21 +382,22 @@ impl ExportWriter {
     }
 
     /// Closes the current list, and opens the list of the next field.
-    fn begin(&mut self, name: &str) {
+    fn begin_field(&mut self, name: &str) {
         self.out.open_list(format!("],\"{name}\":[").as_bytes());
     }
 }
 
-/// Writes the next lines of a talk. Also returns what remains of it, unless there were none.
+/// Serializes the next lines of a talk. Also returns the reader for the lines after them, or `None` if there were no
+/// more lines.
 async fn next_lines(
     mut talk: TalkExportLines,
     kind: TalkKind,
 ) -> Result<(Vec<u8>, Option<TalkExportLines>), Problem> {
     let lines = talk.next_lines().await?;
-    let rest = (!lines.is_empty()).then_some(talk);
+    let remaining_lines = (!lines.is_empty()).then_some(talk);
     let json = match kind {
         TalkKind::Chat => json_items(lines.iter().map(|line| ExportedLine::of(&line.line))),
         TalkKind::Room => json_items(lines.into_iter().map(RoomLineShape::of)),
     };
-    Ok((json, rest))
+    Ok((json, remaining_lines))
 }

@@ -74,16 +74,16 @@ impl ExportedPlaythrough {
 
 impl ExportedSave {
     pub(super) fn of(save: ListedSave, content: SaveContent) -> Self {
-        let of_chats = content
+        let chat_settings = content
             .chats
             .iter()
             .map(|chat| (chat.title.as_deref(), &chat.options));
-        let of_rooms = content
+        let room_settings = content
             .rooms
             .iter()
             .map(|room| (Some(&*room.state.title), &room.state.options));
-        let notes = of_chats
-            .chain(of_rooms)
+        let notes = chat_settings
+            .chain(room_settings)
             .flat_map(|(title, options)| [title.unwrap_or_default(), &options.note])
             .filter(|text| !text.is_empty())
             .map(str::to_owned)
@@ -129,6 +129,7 @@ fn lines_of_chat(chat: SavedChat) -> Vec<ExportedSavedLine> {
         .collect()
 }
 
+/// The lines of a saved room that its person heard.
 fn lines_of_room(room: SavedRoom) -> Vec<ExportedSavedLine> {
     let person = room.members.iter().find(|member| member.is_person());
     let heard = room.lines.into_iter().filter(|line| {
