@@ -17,7 +17,9 @@ pub struct Sharer {
 #[derive(Debug, Clone, Default)]
 pub struct Cascade {
     sharers: Vec<Sharer>,
+    /// Each account's index in `sharers`.
     indices: HashMap<u32, u32>,
+    /// The number of sharers at each depth.
     levels: Vec<u32>,
 }
 
@@ -29,7 +31,7 @@ impl Cascade {
         let depth = self
             .sharers
             .get(parent as usize)
-            .map_or(0, |above| above.depth + 1);
+            .map_or(0, |parent_sharer| parent_sharer.depth + 1);
         self.indices.insert(account, self.scale());
         self.sharers.push(Sharer {
             account,
@@ -78,22 +80,23 @@ impl Cascade {
     /// Watts, "The structural virality of online diffusion" (2015).
     ///
     /// Each edge lies on the paths between the nodes below it and all others, so the sum of all distances is the sum
-    /// over the edges of below · (all - below).
+    /// over the edges of subtree size · (node count - subtree size). That sum is the tree's Wiener index.
     pub fn virality(&self) -> f64 {
-        let all = self.sharers.len();
-        if all < 2 {
+        let node_count = self.sharers.len();
+        if node_count < 2 {
             return 0.0;
         }
 
-        let mut below = vec![1_u64; all];
-        let mut sum = 0.0;
-        for index in (1..all).rev() {
-            let here = below[index];
-            below[self.sharers[index].parent as usize] += here;
-            sum += here as f64 * (all as u64 - here) as f64;
+        let mut subtree_sizes = vec![1_u64; node_count];
+        let mut distance_sum = 0.0;
+        // Children come after their parent, so going backwards completes each subtree before its size is used.
+        for index in (1..node_count).rev() {
+            let subtree_size = subtree_sizes[index];
+            subtree_sizes[self.sharers[index].parent as usize] += subtree_size;
+            distance_sum += subtree_size as f64 * (node_count as u64 - subtree_size) as f64;
         }
-        let pairs = all as f64 * (all - 1) as f64 / 2.0;
-        sum / pairs
+        let pairs = node_count as f64 * (node_count - 1) as f64 / 2.0;
+        distance_sum / pairs
     }
 }
 

@@ -50,28 +50,36 @@ pub fn load(
     }
 
     let files = NamedFiles::new(file, read);
-    let study = study(&mut form, &schema, &files);
+    let study = build_study(&mut form, &schema, &files);
     if let Some(study) = &study {
         idle_settings::refuse(&mut form, study);
         check_outcome(&mut form, study);
     }
 
-    let (elsewhere, notes) = files.into_findings();
+    let (problems_in_other_files, notes) = files.into_findings();
     match study {
-        Some(study) if form.is_good() && elsewhere.is_empty() => Ok(Study { notes, ..study }),
+        Some(study) if form.is_good() && problems_in_other_files.is_empty() => {
+            Ok(Study { notes, ..study })
+        }
         _ => {
             let mut problems = form.into_problems(file);
-            problems.0.extend(elsewhere);
+            problems.0.extend(problems_in_other_files);
             Err(problems)
         }
     }
 }
 
-fn study(form: &mut LocatedFile<'_>, schema: &Value, files: &NamedFiles<'_>) -> Option<Study> {
+/// Builds the study. If that fails, records the reasons in `form` and returns `None`.
+fn build_study(
+    form: &mut LocatedFile<'_>,
+    schema: &Value,
+    files: &NamedFiles<'_>,
+) -> Option<Study> {
     let json = form.json().clone();
     let file = parse(json.clone())
         .map_err(|mistake| blame(form, mistake))
         .ok()?;
+    // The errors of `name` and `base` end the function only later, so that all problems are reported at once.
     let name = Slug::new(file.experiment.name.as_str()).map_err(|invalid| {
         let help = Slug::of_name(&file.experiment.name).map(|slug| format!("for example '{slug}'"));
         form.blame("/experiment/name", invalid.to_string(), help);
@@ -108,19 +116,24 @@ fn blame(form: &mut LocatedFile<'_>, mistake: Mistake) {
     form.blame(&mistake.pointer, mistake.message, mistake.help);
 }
 
+/// Reports a problem if the file names an outcome that is not one of the study's measures.
 fn check_outcome(form: &mut LocatedFile<'_>, study: &Study) {
     let Some(outcome) = &study.outcome else {
         return;
     };
-    let all = titles(study);
-    if all.contains_key(outcome) {
+    let titles_by_measure = titles(study);
+    if titles_by_measure.contains_key(outcome) {
         return;
     }
 
-    let subjects: indexmap::IndexSet<_> =
-        all.keys().map(|measure| measure.about.as_str()).collect();
+    let subjects: indexmap::IndexSet<_> = titles_by_measure
+        .keys()
+        .map(|measure| measure.about.as_str())
+        .collect();
     let help = if subjects.contains(outcome.about.as_str()) {
-        let measures = all.keys().filter(|measure| measure.about == outcome.about);
+        let measures = titles_by_measure
+            .keys()
+            .filter(|measure| measure.about == outcome.about);
         suggest(
             &outcome.name,
             "its measures",

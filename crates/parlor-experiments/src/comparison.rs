@@ -50,9 +50,9 @@ impl Comparison {
         }
         self.runs += 1;
         let values = self.values.entry(run.condition).or_default();
-        let measures = of_posts(plan, outcome)
-            .chain(of_crowd(outcome))
-            .chain(of_surveys(plan, outcome));
+        let measures = post_measures(plan, outcome)
+            .chain(crowd_measures(outcome))
+            .chain(survey_measures(plan, outcome));
         for (measure, value) in measures {
             values.entry(measure).or_default().insert(run.repeat, value);
         }
@@ -63,23 +63,24 @@ impl Comparison {
 
     fn add_turnout(&mut self, run: &FinishedRun<'_>) {
         let mut counts: BTreeMap<_, [usize; 2]> = BTreeMap::new();
-        for one in &run.outcome.answers {
+        for answer in &run.outcome.answers {
             let [answered, asked] = counts
-                .entry((one.survey, one.question, one.at_ms))
+                .entry((answer.survey, answer.question, answer.at_ms))
                 .or_default();
-            *answered += usize::from(one.status == "answered");
+            *answered += usize::from(answer.status == "answered");
             *asked += 1;
         }
         for ((survey, question, at_ms), [answered, asked]) in counts {
             let survey = &run.plan.surveys[survey];
             let about = question_subject(survey, &survey.questions[question], at_ms);
-            let sums = self
+            let [total_answered, total_asked] = self
                 .turnout
                 .entry(about)
                 .or_default()
                 .entry(run.condition)
                 .or_default();
-            *sums = [sums[0] + answered, sums[1] + asked];
+            *total_answered += answered;
+            *total_asked += asked;
         }
     }
 
@@ -91,7 +92,7 @@ impl Comparison {
             let samples = outcome.spread.iter().filter(|sample| sample.post == index);
             // A post has no reach until it is posted, and that time may differ between runs.
             let first_ms = samples.clone().next().map_or(0, |sample| sample.at_ms);
-            let before = (0..)
+            let zeros_before_posting = (0..)
                 .map(|n| (n * plan.every_ms, 0.0))
                 .take_while(|(at_ms, _)| *at_ms < first_ms);
             let reached = samples
@@ -100,13 +101,13 @@ impl Comparison {
             self.add_points(
                 condition,
                 Measure::new(&post.name, "reached"),
-                before.clone().chain(reached),
+                zeros_before_posting.clone().chain(reached),
             );
             let scale = samples.map(|sample| (sample.at_ms, sample.scale.into()));
             self.add_points(
                 condition,
                 Measure::new(&post.name, "scale"),
-                before.chain(scale),
+                zeros_before_posting.chain(scale),
             );
         }
 
@@ -172,6 +173,7 @@ impl Comparison {
         differences
     }
 
+    /// The mean of the paired differences of a measure: `condition` minus `against`, in each repetition that has both.
     fn difference(
         &self,
         condition: usize,
@@ -179,11 +181,11 @@ impl Comparison {
         measure: &Measure,
     ) -> Option<MeanEstimate> {
         let values = self.values.get(&condition)?.get(measure)?;
-        let others = self.values.get(&against)?.get(measure)?;
-        let each = values
+        let baseline_values = self.values.get(&against)?.get(measure)?;
+        let paired_differences = values
             .iter()
-            .filter_map(|(repeat, value)| Some(value - others.get(repeat)?));
-        MeanEstimate::of(each)
+            .filter_map(|(repeat, value)| Some(value - baseline_values.get(repeat)?));
+        MeanEstimate::of(paired_differences)
     }
 
     /// The replies under a condition, if one of its runs finished.
@@ -197,6 +199,7 @@ impl Comparison {
             .is_some()
     }
 
+    /// The missing replies that could account for the difference between two conditions, or hide one, if there are any.
     pub(crate) fn doubt(
         &self,
         condition: usize,
@@ -209,13 +212,14 @@ impl Comparison {
     }
 }
 
+/// The conditions to compare `condition` with: the first, and those that result from resetting one of its settings.
 fn baselines(study: &Study, condition: usize) -> BTreeSet<usize> {
-    let first = &study.conditions[0].values;
-    let own = &study.conditions[condition].values;
-    (0..own.len())
+    let first_values = &study.conditions[0].values;
+    let condition_values = &study.conditions[condition].values;
+    (0..condition_values.len())
         .filter_map(|setting| {
-            let mut values = own.clone();
-            values[setting] = first[setting].clone();
+            let mut values = condition_values.clone();
+            values[setting] = first_values[setting].clone();
             study
                 .conditions
                 .iter()
@@ -226,7 +230,7 @@ fn baselines(study: &Study, condition: usize) -> BTreeSet<usize> {
         .collect()
 }
 
-fn of_posts(plan: &Experiment, outcome: &RunOutcome) -> impl Iterator<Item = (Measure, f64)> {
+fn post_measures(plan: &Experiment, outcome: &RunOutcome) -> impl Iterator<Item = (Measure, f64)> {
     let posted = zip(&plan.posts, &outcome.posts).filter(|(_, result)| result.author.is_some());
     posted.flat_map(|(post, result)| {
         let cascade = &result.cascade;
@@ -244,7 +248,7 @@ fn of_posts(plan: &Experiment, outcome: &RunOutcome) -> impl Iterator<Item = (Me
     })
 }
 
-fn of_crowd(outcome: &RunOutcome) -> impl Iterator<Item = (Measure, f64)> {
+fn crowd_measures(outcome: &RunOutcome) -> impl Iterator<Item = (Measure, f64)> {
     let seen = outcome.total(|exposure| exposure.seen) as f64;
     let own_group = outcome.total(|exposure| exposure.own_group) as f64;
     let mut measures = vec![
@@ -270,17 +274,17 @@ fn of_crowd(outcome: &RunOutcome) -> impl Iterator<Item = (Measure, f64)> {
 }
 
 /// For each question at each time, the mean or each option's share, among those who answered.
-fn of_surveys(plan: &Experiment, outcome: &RunOutcome) -> Vec<(Measure, f64)> {
-    let mut asked: BTreeMap<_, Vec<f64>> = BTreeMap::new();
+fn survey_measures(plan: &Experiment, outcome: &RunOutcome) -> Vec<(Measure, f64)> {
+    let mut values_by_question: BTreeMap<_, Vec<f64>> = BTreeMap::new();
     for answer in &outcome.answers {
         if let Some(value) = answer.value {
             let key = (answer.survey, answer.question, answer.at_ms);
-            asked.entry(key).or_default().push(value);
+            values_by_question.entry(key).or_default().push(value);
         }
     }
 
     let mut measures = Vec::new();
-    for ((survey, question, at_ms), values) in asked {
+    for ((survey, question, at_ms), values) in values_by_question {
         let survey = &plan.surveys[survey];
         let count = values.len() as f64;
         let question = &survey.questions[question];

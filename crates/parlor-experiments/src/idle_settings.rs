@@ -81,6 +81,7 @@ const REQUIREMENTS: &[Requirement] = &[
     ),
 ];
 
+/// Whether the feed is ranked by interest, at the start or after an intervention.
 fn has_recommender(plan: &Experiment) -> bool {
     plan.feed.by == By::Interest
         || plan
@@ -99,13 +100,15 @@ pub(super) fn refuse(form: &mut LocatedFile<'_>, study: &Study) {
         }
 
         for path in *paths {
-            let written = Some(format!("/{}", path.replace('.', "/")))
+            let pointer_in_file = Some(format!("/{}", path.replace('.', "/")))
                 .filter(|pointer| form.json().pointer(pointer).is_some());
-            let swept = study
-                .swept
-                .iter()
-                .filter(|one| one == path || one.starts_with(&format!("{path}.")));
-            for pointer in swept.map(|one| format!("/sweep/{one}")).chain(written) {
+            let swept = study.swept.iter().filter(|swept_path| {
+                swept_path == path || swept_path.starts_with(&format!("{path}."))
+            });
+            for pointer in swept
+                .map(|swept_path| format!("/sweep/{swept_path}"))
+                .chain(pointer_in_file)
+            {
                 form.blame(
                     &pointer,
                     format!("'{path}' has no effect here"),

@@ -9,8 +9,8 @@ use crate::questions::{
 /// Measures a text in tokens.
 type TextSize = fn(&str) -> usize;
 
-/// A filler is at least as large as the text that it stands for, however far both are shortened: each of its characters
-/// is a token, and it has no space at which it could end early.
+/// Returns a placeholder that is at least as large as a text of `tokens` tokens, however far both are shortened: each of
+/// its characters is a token, and it has no space at which it could end early.
 fn filler(tokens: Option<usize>) -> String {
     "9".repeat(tokens.unwrap_or(0))
 }
@@ -35,22 +35,22 @@ impl Experiment {
             return Vec::new();
         }
         let worst = WorstCase::of(self, size);
-        let mut all = Vec::new();
+        let mut questions = Vec::new();
 
         if !self.thinking.who.is_nobody() {
             for question in worst.readings(prompt_tokens_max) {
-                all.push(("a reading of the timeline".to_owned(), question));
+                questions.push(("a reading of the timeline".to_owned(), question));
             }
 
             let task = CrowdTask::Write(worst.topic.clone());
-            all.push((
+            questions.push((
                 "writing a post".to_owned(),
                 worst.question(self.length_ms, task),
             ));
 
             if let Some(text) = &self.thinking.opinion_question {
                 let task = CrowdTask::Answer(text.clone(), OPINION_SCALE);
-                all.push((
+                questions.push((
                     "the opinion question".to_owned(),
                     worst.question(self.length_ms, task),
                 ));
@@ -65,11 +65,11 @@ impl Experiment {
                 .filter(|question| question.state.is_none());
             for question in for_model {
                 let task = CrowdTask::Answer(question.text.clone(), question.form.clone());
-                let what = format!("the question '{}' of '{}'", question.name, survey.name);
-                all.push((what, worst.question(last_ms, task)));
+                let description = format!("the question '{}' of '{}'", question.name, survey.name);
+                questions.push((description, worst.question(last_ms, task)));
             }
         }
-        all
+        questions
     }
 }
 
@@ -79,14 +79,14 @@ impl<'a> WorstCase<'a> {
         let has_names = plan.roster.is_some() || plan.follows.edges.is_some();
         let last = plan.accounts.saturating_sub(1);
         let candidates = if has_names { 0..=last } else { last..=last };
-        let names = candidates.map(|account| size(&plan.name_of(account)));
+        let name_sizes = candidates.map(|account| size(&plan.name_of(account)));
 
         let personas = plan
             .profiles()
             .iter()
-            .map(|own| &own.persona)
+            .map(|profile| &profile.persona)
             .chain(plan.groups.iter().map(|group| &group.persona));
-        let groups = plan.groups.iter().map(|group| size(&group.name));
+        let group_name_sizes = plan.groups.iter().map(|group| size(&group.name));
         let topic = filler(plan.topics.iter().map(|topic| size(topic)).max());
         let topics = plan.topics.iter().filter(|topic| !topic.is_empty());
         let opinion = plan.behaviour.opinion.as_ref().map(|rules| {
@@ -95,9 +95,9 @@ impl<'a> WorstCase<'a> {
         });
 
         let account = AccountPortrait {
-            name: filler(names.max()),
+            name: filler(name_sizes.max()),
             persona: filler(personas.map(|persona| size(persona)).max()),
-            group: (plan.groups.len() > 1).then(|| filler(groups.max())),
+            group: (plan.groups.len() > 1).then(|| filler(group_name_sizes.max())),
             interests: vec![(topic.clone(), -1.0); topics.count().min(INTERESTS_MAX)],
             opinion,
             ..AccountPortrait::default()
@@ -111,7 +111,7 @@ impl<'a> WorstCase<'a> {
     }
 
     fn question(&self, at_ms: u64, task: CrowdTask) -> CrowdQuestion {
-        let seen = self.tracked_until(at_ms).map(|post| (post, true));
+        let seen = self.tracked_posts_until(at_ms).map(|post| (post, true));
         CrowdQuestion {
             seed: 0,
             participant: None,
@@ -125,15 +125,16 @@ impl<'a> WorstCase<'a> {
         }
     }
 
+    /// The stance to show on a post, or `None` if the experiment has no opinions.
     fn stance(&self) -> Option<f64> {
         self.account.opinion.as_ref().map(|_| 1.0)
     }
 
-    fn tracked_until(&self, at_ms: u64) -> impl Iterator<Item = ShownPost> {
+    fn tracked_posts_until(&self, at_ms: u64) -> impl Iterator<Item = ShownPost> {
         self.plan
             .posts
             .iter()
-            .filter(move |post| post.at_ms.is_some_and(|own| own <= at_ms))
+            .filter(move |post| post.at_ms.is_some_and(|posted_ms| posted_ms <= at_ms))
             .map(|post| ShownPost {
                 author: match post.who.pick {
                     Pick::Account(account) => self.plan.name_of(account),
@@ -151,7 +152,7 @@ impl<'a> WorstCase<'a> {
     fn readings(&self, prompt_tokens_max: u32) -> Vec<CrowdQuestion> {
         let plan = self.plan;
         let via = Some(self.account.name.clone());
-        let mut tracked = Vec::from_iter(self.tracked_until(plan.length_ms));
+        let mut tracked = Vec::from_iter(self.tracked_posts_until(plan.length_ms));
         tracked.sort_by_cached_key(|post| post.text.as_deref().map(self.size));
 
         let sees = self.feed_setting_max("sees", plan.feed.sees.into()) as usize;
@@ -161,7 +162,7 @@ impl<'a> WorstCase<'a> {
 
         // A description of a post without words takes more space than a text that is shortened as far as possible.
         let is_described = !self.topic.is_empty() || self.stance().is_some();
-        let other = ShownPost {
+        let untracked_post = ShownPost {
             author: self.account.name.clone(),
             via: via.clone(),
             topic: self.topic.clone(),
@@ -172,13 +173,13 @@ impl<'a> WorstCase<'a> {
 
         let mut readings = Vec::new();
         for in_timeline in 0..=slots.min(tracked.len()) {
-            let (earlier, longest) = tracked.split_at(tracked.len() - in_timeline);
+            let (shorter, longest) = tracked.split_at(tracked.len() - in_timeline);
             let reposted = longest.iter().map(|post| ShownPost {
                 via: via.clone(),
                 ..post.clone()
             });
             let mut posts = Vec::from_iter(reposted);
-            posts.resize(slots, other.clone());
+            posts.resize(slots, untracked_post.clone());
 
             let task = CrowdTask::Read {
                 posts,
@@ -188,7 +189,7 @@ impl<'a> WorstCase<'a> {
             let mut question = self.question(plan.length_ms, task);
             // Only a post that can be shown again is both remembered and in the timeline.
             if plan.behaviour.exposures_max() <= 1 {
-                question.portrait.seen = earlier.iter().map(|post| (post.clone(), true)).collect();
+                question.portrait.seen = shorter.iter().map(|post| (post.clone(), true)).collect();
             }
             readings.push(question);
         }

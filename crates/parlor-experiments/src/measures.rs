@@ -8,7 +8,7 @@ use indexmap::IndexMap;
 /// The subject name for measures of the whole crowd. No post can have this name.
 pub(crate) const CROWD: &str = "(crowd)";
 
-const OF_POSTS: [(&str, &str); 8] = [
+const POST_MEASURE_TITLES: [(&str, &str); 8] = [
     ("reached", "Number of accounts that saw"),
     ("scale", "Number of accounts that spread"),
     (
@@ -21,11 +21,11 @@ const OF_POSTS: [(&str, &str); 8] = [
     ("breadth", "Breadth of the cascade of"),
     ("virality", "Structural virality of"),
 ];
-const OF_OPINIONS: [(&str, &str); 2] = [
+const OPINION_MEASURE_TITLES: [(&str, &str); 2] = [
     ("opinion_sd", "Standard deviation of opinions"),
     ("opinion", "Mean opinion"),
 ];
-const OF_CROWD: [(&str, &str); 5] = [
+const CROWD_MEASURE_TITLES: [(&str, &str); 5] = [
     ("seen", "Number of posts shown"),
     (
         "own_group_share",
@@ -55,7 +55,7 @@ pub(crate) fn hours(at_ms: u64) -> f64 {
     at_ms as f64 / 3_600_000.0
 }
 
-/// `trust.believes@12h`
+/// The subject of a question's measures at one time, such as `trust.believes@12h` (survey, question and time).
 pub(crate) fn question_subject(survey: &Survey, question: &SurveyQuestion, at_ms: u64) -> String {
     format!("{}.{}@{}h", survey.name, question.name, hours(at_ms))
 }
@@ -85,28 +85,33 @@ pub(crate) fn questions(
 /// Every measure with its title, starting with the likeliest to be the study's outcome. The order never depends on
 /// the results.
 pub(crate) fn titles(study: &Study) -> IndexMap<Measure, String> {
-    let mut all = IndexMap::new();
+    let mut titles = IndexMap::new();
     let mut add = |about: &str, name: &str, title: String| {
-        all.entry(Measure::new(about, name)).or_insert(title);
+        titles.entry(Measure::new(about, name)).or_insert(title);
     };
 
     for plan in study.plans() {
         for (question, about, when) in questions(plan) {
-            for (name, title) in of_question(plan, question) {
+            for (name, title) in question_measure_titles(plan, question) {
                 add(&about, &name, format!("{title} {when}"));
             }
         }
         for post in &plan.posts {
-            for (name, title) in OF_POSTS {
+            for (name, title) in POST_MEASURE_TITLES {
                 add(&post.name, name, format!("{title} “{}”", post.name));
             }
         }
-        let opinions = plan.behaviour.opinion.iter().flat_map(|_| OF_OPINIONS);
-        for (name, title) in opinions.chain(OF_CROWD) {
+        // The measures of opinions exist only if the experiment has opinions.
+        let opinions = plan
+            .behaviour
+            .opinion
+            .iter()
+            .flat_map(|_| OPINION_MEASURE_TITLES);
+        for (name, title) in opinions.chain(CROWD_MEASURE_TITLES) {
             add(CROWD, name, title.to_owned());
         }
     }
-    all
+    titles
 }
 
 /// The study's outcome with its title: the measure that the file names, or else the first.
@@ -116,7 +121,8 @@ pub(crate) fn outcome(study: &Study) -> Option<(Measure, String)> {
         .find(|(measure, _)| study.outcome.as_ref().is_none_or(|named| named == measure))
 }
 
-fn of_question(plan: &Experiment, question: &SurveyQuestion) -> Vec<(String, String)> {
+/// The name and title of each measure of a question. A free-text question has none.
+fn question_measure_titles(plan: &Experiment, question: &SurveyQuestion) -> Vec<(String, String)> {
     let text = &question.text;
     let title = match (question.state, &question.form) {
         (Some((AccountState::Opinion, _)), _) => "Mean opinion of the sample".to_owned(),

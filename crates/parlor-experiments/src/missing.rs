@@ -40,7 +40,7 @@ pub struct ConditionReplies {
 pub(crate) struct MissingReplies {
     /// What kind of replies they are, in the plural.
     pub(crate) kind: &'static str,
-    pub(crate) own: ReplyTally,
+    pub(crate) condition: ReplyTally,
     pub(crate) baseline: ReplyTally,
 }
 
@@ -51,6 +51,7 @@ impl ConditionReplies {
             .add(run.outcome.decided_on_tracked);
 
         let mut by_question: BTreeMap<_, Vec<&SurveyAnswer>> = BTreeMap::new();
+        // Values that are read from an account's state are not replies, and can't be missing.
         for answer in run
             .outcome
             .answers
@@ -71,9 +72,9 @@ impl ConditionReplies {
             }
 
             let tally = self.by_question.entry(about).or_default();
-            for one in answers {
-                tally.count(one.status);
-                self.answers.count(one.status);
+            for answer in answers {
+                tally.count(answer.status);
+                self.answers.count(answer.status);
             }
         }
     }
@@ -94,14 +95,16 @@ impl ConditionReplies {
     ) -> Option<MissingReplies> {
         let answers = MissingReplies {
             kind: "answers",
-            own: self.answers_about(measure),
+            condition: self.answers_about(measure),
             baseline: baseline.answers_about(measure),
         };
+        // A significant difference is in doubt if the missing answers could cancel it. The lack of one is in doubt if
+        // the two conditions lost different shares of their answers.
         let are_answers_in_doubt = if difference.is_some_and(|estimate| estimate.excludes_zero()) {
-            answers.own.missing() + answers.baseline.missing() > 0
+            answers.condition.missing() + answers.baseline.missing() > 0
                 && self.could_equal(baseline, measure)
         } else {
-            answers.own.differs_from(answers.baseline)
+            answers.condition.differs_from(answers.baseline)
         };
         if are_answers_in_doubt {
             return Some(answers);
@@ -110,18 +113,18 @@ impl ConditionReplies {
         let decisions = [
             MissingReplies {
                 kind: "decisions",
-                own: self.decisions,
+                condition: self.decisions,
                 baseline: baseline.decisions,
             },
             MissingReplies {
                 kind: "decisions about tracked posts",
-                own: self.decisions_on_tracked_posts,
+                condition: self.decisions_on_tracked_posts,
                 baseline: baseline.decisions_on_tracked_posts,
             },
         ];
         decisions
             .into_iter()
-            .find(|replies| replies.own.differs_from(replies.baseline))
+            .find(|replies| replies.condition.differs_from(replies.baseline))
     }
 
     fn answers_about(&self, measure: &Measure) -> ReplyTally {
@@ -133,18 +136,20 @@ impl ConditionReplies {
 
     /// Whether some values of the missing answers would make the mean difference zero.
     fn could_equal(&self, baseline: &Self, measure: &Measure) -> bool {
-        let (Some(own), Some(others)) = (self.bounds.get(measure), baseline.bounds.get(measure))
+        let (Some(condition_bounds), Some(baseline_bounds)) =
+            (self.bounds.get(measure), baseline.bounds.get(measure))
         else {
             return false;
         };
-        let (mut least, mut most) = (0.0, 0.0);
-        for (repeat, (low, high)) in own {
-            if let Some((other_low, other_high)) = others.get(repeat) {
-                least += low - other_high;
-                most += high - other_low;
+        // These are the bounds of the sum of the paired differences, which is zero exactly if their mean is.
+        let (mut lowest_sum, mut highest_sum) = (0.0, 0.0);
+        for (repeat, (low, high)) in condition_bounds {
+            if let Some((other_low, other_high)) = baseline_bounds.get(repeat) {
+                lowest_sum += low - other_high;
+                highest_sum += high - other_low;
             }
         }
-        least <= TOLERANCE && most >= -TOLERANCE
+        lowest_sum <= TOLERANCE && highest_sum >= -TOLERANCE
     }
 }
 
@@ -153,10 +158,10 @@ fn bounds_of(form: &AnswerForm, answers: &[&SurveyAnswer]) -> Vec<(String, Bound
     let values = answers.iter().filter_map(|answer| answer.value);
     let asked = answers.len() as f64;
     let missing = asked - values.clone().count() as f64;
-    let bounds = |sum: f64, least: f64, most: f64| {
+    let bounds = |sum: f64, scale_min: f64, scale_max: f64| {
         (
-            (sum + missing * least) / asked,
-            (sum + missing * most) / asked,
+            (sum + missing * scale_min) / asked,
+            (sum + missing * scale_max) / asked,
         )
     };
 

@@ -13,7 +13,8 @@ use std::sync::Arc;
 /// Maximum number of problems reported per file at a time.
 const REPORTED_MAX: usize = 20;
 
-type ByName<K, T> = RefCell<HashMap<K, Result<T, String>>>;
+/// The result of reading each file, including failures.
+type FileCache<K, T> = RefCell<HashMap<K, Result<T, String>>>;
 
 /// The name of a profiles file, and the settings that it is read with.
 pub(super) type ProfilesKey = (String, ProfileColumns);
@@ -21,20 +22,23 @@ pub(super) type ProfilesKey = (String, ProfileColumns);
 /// The files next to the experiment file.
 pub(super) struct NamedFiles<'a> {
     /// The name of the experiment file itself.
-    own: &'a str,
+    experiment_file: &'a str,
     read: &'a dyn Fn(&str) -> Result<Vec<u8>, String>,
     /// Keyed by the name of the graph file, the profiles that it is joined to, and the settings.
-    edges: ByName<(String, Option<ProfilesKey>, NetworkOptions), Arc<EdgeList>>,
-    profiles: ByName<ProfilesKey, Option<Arc<Profiles>>>,
-    texts: ByName<String, Arc<[StockText]>>,
+    edges: FileCache<(String, Option<ProfilesKey>, NetworkOptions), Arc<EdgeList>>,
+    profiles: FileCache<ProfilesKey, Option<Arc<Profiles>>>,
+    texts: FileCache<String, Arc<[StockText]>>,
     problems: RefCell<Vec<FileProblem>>,
     notes: RefCell<Vec<String>>,
 }
 
 impl<'a> NamedFiles<'a> {
-    pub(super) fn new(own: &'a str, read: &'a dyn Fn(&str) -> Result<Vec<u8>, String>) -> Self {
+    pub(super) fn new(
+        experiment_file: &'a str,
+        read: &'a dyn Fn(&str) -> Result<Vec<u8>, String>,
+    ) -> Self {
         Self {
-            own,
+            experiment_file,
             read,
             edges: RefCell::default(),
             profiles: RefCell::default(),
@@ -60,12 +64,12 @@ impl<'a> NamedFiles<'a> {
         let list = edges.entry(key).or_insert_with(|| {
             let bytes = (self.read)(file)?;
             let text = FileText::of(&bytes)?;
-            let Some(((name, _), profiles)) = profiles else {
+            let Some(((profiles_file, _), profiles)) = profiles else {
                 return EdgeList::parse(&text, options).map(Arc::new);
             };
             let list = EdgeList::parse_among(&text, options, &|name| profiles.has_name(name))?;
-            let (list, strangers) = profiles.network(list, &text.text, name)?;
-            self.blame(file, strangers);
+            let (list, unknown_accounts) = profiles.network(list, &text.text, profiles_file)?;
+            self.blame(file, unknown_accounts);
             Ok(Arc::new(list))
         });
         list.clone()
@@ -75,7 +79,7 @@ impl<'a> NamedFiles<'a> {
     pub(super) fn profiles(&self, key: &ProfilesKey) -> Result<Option<Arc<Profiles>>, String> {
         let (file, columns) = key;
         let mut profiles = self.profiles.borrow_mut();
-        let known = profiles.entry(key.clone()).or_insert_with(|| {
+        let cached = profiles.entry(key.clone()).or_insert_with(|| {
             let (profiles, problems) = Profiles::parse(&(self.read)(file)?, columns)?;
             for note in &profiles.notes {
                 self.note_at(file, note);
@@ -83,12 +87,12 @@ impl<'a> NamedFiles<'a> {
             self.blame(file, problems);
             Ok((profiles.accounts.len() >= 2).then(|| Arc::new(profiles)))
         });
-        known.clone()
+        cached.clone()
     }
 
     pub(super) fn texts(&self, file: &str) -> Result<Arc<[StockText]>, String> {
         let mut texts = self.texts.borrow_mut();
-        let known = texts.entry(file.to_owned()).or_insert_with(|| {
+        let cached = texts.entry(file.to_owned()).or_insert_with(|| {
             let bytes = (self.read)(file)?;
             let FileText { text, note } = FileText::of(&bytes)?;
             if let Some((note, help)) = note {
@@ -96,16 +100,20 @@ impl<'a> NamedFiles<'a> {
             }
             Ok(read_texts(&text)?.into())
         });
-        known.clone()
+        cached.clone()
     }
 
     /// Records a file's problems, without duplicates.
     pub(super) fn blame(&self, file: &str, mut findings: Vec<LineFinding>) {
         findings.sort_by_key(|finding| finding.line);
-        if let Some(next) = findings.get(REPORTED_MAX) {
+        if let Some(first_omitted) = findings.get(REPORTED_MAX) {
             let message = format!("and {} more from here on", findings.len() - REPORTED_MAX);
-            let rest = LineFinding::new(next.line, message, "fix those above, and check again");
-            findings.splice(REPORTED_MAX.., [rest]);
+            let summary = LineFinding::new(
+                first_omitted.line,
+                message,
+                "fix those above, and check again",
+            );
+            findings.splice(REPORTED_MAX.., [summary]);
         }
 
         let mut problems = self.problems.borrow_mut();
@@ -125,24 +133,25 @@ impl<'a> NamedFiles<'a> {
 
     /// Records a note (not an error) about a line of a file.
     pub(super) fn note_at(&self, file: &str, note: &LineFinding) {
-        let place = format!("{}:{}", self.path(file), note.line);
-        self.keep(format!("{place}: {} ({})", note.message, note.help));
+        let location = format!("{}:{}", self.path(file), note.line);
+        self.add_note_once(format!("{location}: {} ({})", note.message, note.help));
     }
 
     /// Records a note (not an error) about the experiment.
     pub(super) fn note(&self, note: &str) {
-        self.keep(format!("{}: {note}", self.own));
+        self.add_note_once(format!("{}: {note}", self.experiment_file));
     }
 
-    fn keep(&self, note: String) {
+    fn add_note_once(&self, note: String) {
         let mut notes = self.notes.borrow_mut();
         if !notes.contains(&note) {
             notes.push(note);
         }
     }
 
+    /// The path of a referenced file, which is relative to the experiment file.
     fn path(&self, file: &str) -> String {
-        Path::new(self.own)
+        Path::new(self.experiment_file)
             .with_file_name(file)
             .display()
             .to_string()

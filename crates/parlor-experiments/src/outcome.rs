@@ -25,6 +25,7 @@ pub struct RunOutcome {
     pub events: Vec<CrowdEvent>,
     /// What each group was shown of each topic and how it reacted, indexed by group and then topic.
     pub exposure: Vec<TopicExposure>,
+    /// The number of times that an account read its timeline.
     pub reads: u64,
     /// The number of untracked posts.
     pub chatter: u64,

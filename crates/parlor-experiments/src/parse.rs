@@ -6,8 +6,8 @@ use serde_json::{Value, json};
 
 /// Deserializes a file that matches the schema.
 pub(super) fn parse(mut json: Value) -> Result<ExperimentFile, Mistake> {
-    let written = json["feed"].take();
-    json["feed"] = overlay(feed_defaults(), &written);
+    let feed_in_file = json["feed"].take();
+    json["feed"] = overlay(feed_defaults(), &feed_in_file);
     serde_json::from_value(json)
         .map_err(|error| Mistake::without_help("", format!("can't be read: {error}")))
 }

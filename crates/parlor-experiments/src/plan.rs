@@ -282,6 +282,7 @@ impl Experiment {
             }
         };
         let account = u32::try_from(index).ok()?;
+        // Comparing the names rejects other spellings of a number, such as `a01`.
         (account < self.accounts && self.name_of(account) == name).then_some(account)
     }
 
@@ -305,19 +306,24 @@ impl Experiment {
     /// Whether the experiment needs a language model.
     pub fn asks_model(&self) -> bool {
         !self.thinking.who.is_nobody()
-            || self.surveys.iter().any(|survey| {
-                let named = &survey.who.named;
-                let are_participants = !named.is_empty()
-                    && named
-                        .iter()
-                        .all(|account| self.is_named_participant(*account));
-                !survey.only_thinking
-                    && !are_participants
-                    && survey
-                        .questions
-                        .iter()
-                        .any(|question| question.state.is_none())
-            })
+            || self
+                .surveys
+                .iter()
+                .any(|survey| self.survey_asks_model(survey))
+    }
+
+    /// Whether a survey needs a model even if no model decides for any account.
+    fn survey_asks_model(&self, survey: &Survey) -> bool {
+        let named = &survey.who.named;
+        let asks_only_participants = !named.is_empty()
+            && named
+                .iter()
+                .all(|account| self.is_named_participant(*account));
+        let has_question_to_ask = survey
+            .questions
+            .iter()
+            .any(|question| question.state.is_none());
+        !survey.only_thinking && !asks_only_participants && has_question_to_ask
     }
 
     fn is_named_participant(&self, account: u32) -> bool {

@@ -52,12 +52,14 @@ impl AccountSample {
         self.named.is_empty() && self.count.is_none() && self.share <= 0.0
     }
 
-    /// How many to draw out of `among`. A positive share draws at least one.
-    pub(crate) fn size(&self, among: usize) -> usize {
-        let by_share = (among as f64 * self.share).round() as usize;
-        let least = usize::from(self.share > 0.0);
-        self.count
-            .map_or(by_share.max(least), |count| count as usize)
+    /// How many to draw out of `candidate_count` accounts. A positive share draws at least one.
+    pub(crate) fn size(&self, candidate_count: usize) -> usize {
+        if let Some(count) = self.count {
+            return count as usize;
+        }
+        let by_share = (candidate_count as f64 * self.share).round() as usize;
+        let minimum = usize::from(self.share > 0.0);
+        by_share.max(minimum)
     }
 }
 

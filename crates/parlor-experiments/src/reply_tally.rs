@@ -37,12 +37,14 @@ impl ReplyTally {
         self.unreadable + self.refused + self.absent
     }
 
-    /// `73 of 160`
+    /// The missing replies out of all that were asked for, such as `73 of 160`.
     pub(crate) fn in_words(self) -> String {
         format!("{} of {}", grouped(self.missing()), grouped(self.asked))
     }
 
+    /// Whether both tallies have replies, and their missing shares are at least [`SHARE_GAP_MIN`] apart.
     pub(crate) fn differs_from(self, other: Self) -> bool {
+        // The epsilon lets a gap of exactly the minimum count despite rounding.
         self.asked.min(other.asked) > 0
             && (self.missing_share() - other.missing_share()).abs() >= SHARE_GAP_MIN - f64::EPSILON
     }

@@ -21,27 +21,37 @@ pub struct MeanEstimate {
 pub(crate) struct RunningMean {
     n: u32,
     mean: f64,
-    squares: f64,
+    /// The sum of squared deviations from the mean, which is often called M2.
+    sum_of_squares: f64,
 }
 
 impl RunningMean {
     pub(crate) fn add(&mut self, value: f64) {
         self.n += 1;
-        let off = value - self.mean;
-        self.mean += off / f64::from(self.n);
-        self.squares += off * (value - self.mean);
+        let delta = value - self.mean;
+        self.mean += delta / f64::from(self.n);
+        self.sum_of_squares += delta * (value - self.mean);
     }
 
     /// Returns `None` if there are no values.
     pub(crate) fn estimate(&self) -> Option<MeanEstimate> {
-        let Self { n, mean, squares } = *self;
-        let sd = (n > 1).then(|| (squares / f64::from(n - 1)).sqrt());
-        let half = sd.map(|sd| critical_value(n - 1) * sd / f64::from(n).sqrt());
-        (n > 0).then(|| MeanEstimate {
+        let Self {
+            n,
+            mean,
+            sum_of_squares,
+        } = *self;
+        if n == 0 {
+            return None;
+        }
+
+        let sd = (n > 1).then(|| (sum_of_squares / f64::from(n - 1)).sqrt());
+        // The margin of error is the critical t for n - 1 degrees of freedom times the standard error, sd / √n.
+        let margin_of_error = sd.map(|sd| critical_value(n - 1) * sd / f64::from(n).sqrt());
+        Some(MeanEstimate {
             n,
             mean,
             sd,
-            interval: half.map(|half| (mean - half, mean + half)),
+            interval: margin_of_error.map(|margin| (mean - margin, mean + margin)),
         })
     }
 }
@@ -49,9 +59,9 @@ impl RunningMean {
 impl MeanEstimate {
     /// Estimates the mean of `values`; `None` if there are none.
     pub fn of(values: impl IntoIterator<Item = f64>) -> Option<Self> {
-        let mut sum = RunningMean::default();
-        values.into_iter().for_each(|value| sum.add(value));
-        sum.estimate()
+        let mut running_mean = RunningMean::default();
+        values.into_iter().for_each(|value| running_mean.add(value));
+        running_mean.estimate()
     }
 
     /// The two-sided p-value of a t-test against a true mean of 0; `None` if the values don't vary.
@@ -75,14 +85,15 @@ impl MeanEstimate {
     /// How many decimals are shown: more for smaller values, and enough to keep the interval's ends apart.
     pub(crate) fn digits(&self) -> usize {
         let (low, high) = self.ends();
-        let size = low.abs().max(high.abs());
-        let by_size = [100.0, 10.0, 1.0]
+        let magnitude = low.abs().max(high.abs());
+        // This is 0 from 100 upwards, 1 from 10, 2 from 1, and 3 below that. Zero needs no decimals.
+        let digits_for_magnitude = [100.0, 10.0, 1.0]
             .iter()
-            .filter(|step| size < **step && size > 0.0)
+            .filter(|step| magnitude < **step && magnitude > 0.0)
             .count();
-        (by_size..7)
+        (digits_for_magnitude..7)
             .find(|digits| (high - low) * 10_f64.powi(*digits as i32) >= 1.0)
-            .unwrap_or(by_size)
+            .unwrap_or(digits_for_magnitude)
     }
 
     /// Formats as `12.3 [10.1, 14.5]`.
@@ -99,36 +110,42 @@ impl MeanEstimate {
 /// The two-sided tail probability of Student's t beyond `t`, by the series in Abramowitz and Stegun, "Handbook of
 /// mathematical functions", 26.7.3 and 26.7.4. The leading terms give the complement. If subtracting it leaves too
 /// little precision, the remaining terms are summed to get the tail directly.
-fn two_sided_p(t: f64, freedom: u32) -> f64 {
-    let angle = libm::atan(t / f64::from(freedom).sqrt());
-    let (sin, cos) = libm::sincos(angle);
-    let is_odd = !freedom.is_multiple_of(2);
-    let (start, factor) = if is_odd {
-        (2.0 * angle / PI, 2.0 * sin / PI)
+fn two_sided_p(t: f64, degrees_of_freedom: u32) -> f64 {
+    let theta = libm::atan(t / f64::from(degrees_of_freedom).sqrt());
+    let (sin, cos) = libm::sincos(theta);
+    let is_odd = !degrees_of_freedom.is_multiple_of(2);
+    let (offset, factor) = if is_odd {
+        (2.0 * theta / PI, 2.0 * sin / PI)
     } else {
         (0.0, sin)
     };
-    let mut power = f64::from(u8::from(is_odd));
-    let mut terms = std::iter::successors(Some(if is_odd { cos } else { 1.0 }), move |term| {
+    // Each term is a multiple of cos(θ)^power. The powers are 1, 3, 5, .. for odd degrees of freedom, else 0, 2, 4, ..
+    let (mut power, first_term) = if is_odd { (1.0, cos) } else { (0.0, 1.0) };
+    let mut terms = std::iter::successors(Some(first_term), move |term| {
         power += 2.0;
         Some(term * cos * cos * (power - 1.0) / power)
     });
 
-    let rest = 1.0 - start - factor * terms.by_ref().take(freedom as usize / 2).sum::<f64>();
-    if rest > 1e-6 {
-        return rest.min(1.0);
+    let leading_sum: f64 = terms.by_ref().take(degrees_of_freedom as usize / 2).sum();
+    let tail_probability = 1.0 - offset - factor * leading_sum;
+    if tail_probability > 1e-6 {
+        return tail_probability.min(1.0);
     }
-    let first = terms.next().unwrap_or(0.0);
-    factor * (first + terms.take_while(|term| *term > first * 1e-17).sum::<f64>())
+
+    // The terms shrink, so the sum ends where they no longer affect an `f64`.
+    let first_tail_term = terms.next().unwrap_or(0.0);
+    let later_terms = terms.take_while(|term| *term > first_tail_term * 1e-17);
+    factor * (first_tail_term + later_terms.sum::<f64>())
 }
 
 /// The critical value of t for [`CONFIDENCE`], found by bisection.
-fn critical_value(freedom: u32) -> f64 {
+fn critical_value(degrees_of_freedom: u32) -> f64 {
+    // The critical value falls from 12.71 at 1 degree of freedom through 2.23 at 10 towards 1.96.
     let mut low = 1.9;
-    let mut high = if freedom < 10 { 13.0 } else { 2.3 };
+    let mut high = if degrees_of_freedom < 10 { 13.0 } else { 2.3 };
     for _ in 0..50 {
         let middle = f64::midpoint(low, high);
-        if two_sided_p(middle, freedom) > 1.0 - CONFIDENCE {
+        if two_sided_p(middle, degrees_of_freedom) > 1.0 - CONFIDENCE {
             low = middle;
         } else {
             high = middle;

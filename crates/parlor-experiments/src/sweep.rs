@@ -45,27 +45,27 @@ pub(super) fn axes(
     file: &ExperimentFile,
 ) -> Option<Vec<Axis>> {
     let mut axes = Vec::new();
-    let mut good = true;
+    let mut is_valid = true;
     for (path, values) in &file.sweep {
-        let here = format!("/sweep/{}", escaped(path));
+        let sweep_pointer = format!("/sweep/{}", escaped(path));
         let pointer = match resolve(json, path) {
             Ok(pointer) => pointer,
             Err((message, help)) => {
-                form.blame(&here, message, help);
-                good = false;
+                form.blame(&sweep_pointer, message, help);
+                is_valid = false;
                 continue;
             }
         };
 
         if values.is_empty() {
-            form.blame(&here, "this setting has no values to try", None);
-            good = false;
+            form.blame(&sweep_pointer, "this setting has no values to try", None);
+            is_valid = false;
         }
         for (index, value) in values.iter().enumerate().take(CONDITIONS_MAX) {
-            let tried = with(json.clone(), &pointer, value);
-            for (message, help) in form.rehearse(tried, schema) {
-                form.blame(&format!("{here}/{index}"), message, help);
-                good = false;
+            let changed_json = with_setting(json.clone(), &pointer, value);
+            for (message, help) in form.rehearse(changed_json, schema) {
+                form.blame(&format!("{sweep_pointer}/{index}"), message, help);
+                is_valid = false;
             }
         }
         axes.push(Axis {
@@ -84,9 +84,9 @@ pub(super) fn axes(
         let message = format!("that makes {count} combinations, {repeats} times each");
         let help = format!("at most {CONDITIONS_MAX} combinations and {RUNS_MAX} runs fit");
         form.blame("/sweep", message, Some(help));
-        good = false;
+        is_valid = false;
     }
-    good.then_some(axes)
+    is_valid.then_some(axes)
 }
 
 /// Every combination, with the last setting varying fastest; `None` if any of them is invalid.
@@ -109,17 +109,19 @@ pub(super) fn conditions(
 
     let mut conditions = Vec::new();
     for values in combinations {
-        let axes = axes.iter().zip(&values);
-        let tried = axes.clone().fold(json.clone(), |json, (axis, value)| {
-            with(json, &axis.pointer, value)
-        });
-        let built = parse(tried)
+        let assignments = axes.iter().zip(&values);
+        let changed_json = assignments
+            .clone()
+            .fold(json.clone(), |json, (axis, value)| {
+                with_setting(json, &axis.pointer, value)
+            });
+        let built = parse(changed_json)
             .map_err(|mistake| vec![mistake])
             .and_then(|file| Builder::new(&file, files).experiment());
         match built {
             Ok(experiment) => conditions.push(Condition { values, experiment }),
             Err(mistakes) => {
-                let settings = axes
+                let settings = assignments
                     .map(|(axis, value)| format!("{} = {value}", axis.path))
                     .collect::<Vec<_>>()
                     .join(", ");
@@ -135,7 +137,7 @@ pub(super) fn conditions(
     Some(conditions)
 }
 
-/// Converts a path to a JSON pointer. The path identifies list entries by name.
+/// Converts a path to a JSON pointer. The path identifies list entries by name. An error is a message and its help.
 fn resolve(json: &Value, path: &str) -> Result<String, (String, Option<String>)> {
     let mut parts = path.split('.');
     let table = parts.next().unwrap_or_default();
@@ -145,11 +147,15 @@ fn resolve(json: &Value, path: &str) -> Result<String, (String, Option<String>)>
         return Err((message, help));
     }
 
-    let none = Value::Array(Vec::new());
+    let empty_list = Value::Array(Vec::new());
     let is_list = ["groups", "survey", "posts", "interventions"].contains(&table);
     let mut pointer = format!("/{table}");
     let mut node = json.get(table);
-    node = node.or(is_list.then_some(&none));
+    // A list that the file omits counts as empty, so that the entry is reported as missing.
+    if node.is_none() && is_list {
+        node = Some(&empty_list);
+    }
+
     for part in parts {
         if let Some(list) = node.and_then(Value::as_array) {
             let names = list
@@ -175,7 +181,7 @@ fn escaped(key: &str) -> String {
 }
 
 /// Sets the value at `pointer`, creating any missing tables along the way.
-fn with(mut json: Value, pointer: &str, value: &Value) -> Value {
+fn with_setting(mut json: Value, pointer: &str, value: &Value) -> Value {
     let mut parts = pointer.trim_start_matches('/').split('/');
     if let Some(setting) = parts.try_fold(&mut json, child) {
         *setting = value.clone();

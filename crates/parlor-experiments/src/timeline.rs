@@ -13,6 +13,7 @@ const NONE: u32 = u32::MAX;
 #[derive(Debug)]
 struct Rings<const SIZE: usize> {
     entries: Vec<[u32; SIZE]>,
+    /// For each ring, the slot that is written next.
     next: Vec<u8>,
 }
 
@@ -24,7 +25,7 @@ impl<const SIZE: usize> Rings<SIZE> {
         }
     }
 
-    fn of(&self, ring: usize) -> &[u32; SIZE] {
+    fn ring(&self, ring: usize) -> &[u32; SIZE] {
         &self.entries[ring]
     }
 
@@ -40,6 +41,7 @@ impl<const SIZE: usize> Rings<SIZE> {
 pub(super) struct Timelines {
     unread: Rings<UNREAD_MAX>,
     read: Rings<READ_MAX>,
+    /// A single ring, shared by all accounts.
     latest: Rings<LATEST_MAX>,
 }
 
@@ -53,8 +55,8 @@ impl Timelines {
     }
 
     /// Adds an act to these accounts' timelines, and to the latest overall.
-    pub(super) fn deliver(&mut self, act: u32, to: &[u32]) {
-        for account in to {
+    pub(super) fn deliver(&mut self, act: u32, recipients: &[u32]) {
+        for account in recipients {
             self.unread.put(*account as usize, act);
         }
         self.latest.put(0, act);
@@ -68,7 +70,7 @@ impl Timelines {
     /// The posts that an account remembers having read.
     pub(super) fn read_latest_first(&self, account: u32) -> impl Iterator<Item = u32> {
         let next = self.read.next[account as usize];
-        let (newer, older) = self.read.of(account as usize).split_at(next.into());
+        let (newer, older) = self.read.ring(account as usize).split_at(next.into());
         older
             .iter()
             .chain(newer)
@@ -79,7 +81,7 @@ impl Timelines {
 
     /// An account's unread acts with their slots, in slot order: oldest first, except where the ring wraps.
     pub(super) fn unread(&self, account: u32) -> impl Iterator<Item = (u8, u32)> {
-        entries(self.unread.of(account as usize))
+        filled_slots(self.unread.ring(account as usize))
     }
 
     /// Removes the act in this slot from an account's unread ones.
@@ -88,7 +90,7 @@ impl Timelines {
     }
 
     pub(super) fn latest(&self) -> impl Iterator<Item = u32> {
-        let ring = self.latest.of(0);
+        let ring = self.latest.ring(0);
         // This ring fills from the start, and nothing is ever removed.
         ring[..ring.partition_point(|act| *act != NONE)]
             .iter()
@@ -98,7 +100,8 @@ impl Timelines {
     /// Prefetches an account's rings into the CPU cache.
     pub(super) fn prefetch(&self, account: u32) {
         let account = account as usize;
-        for ring in [self.unread.of(account), self.read.of(account)] {
+        for ring in [self.unread.ring(account), self.read.ring(account)] {
+            // These reads touch every 64-byte cache line of the ring, however it is aligned.
             std::hint::black_box(ring[0] ^ ring[16] ^ ring[32] ^ ring[48] ^ ring[63]);
         }
         std::hint::black_box(self.read.next[account]);
@@ -106,10 +109,11 @@ impl Timelines {
 
     /// Whether an account remembers having read a post.
     pub(super) fn has_read(&self, account: u32, post: u32) -> bool {
+        // Unlike `any`, a fold has no early exit, so the scan needs no branch per slot.
         self.read
-            .of(account as usize)
+            .ring(account as usize)
             .iter()
-            .fold(false, |found, one| found | (*one == post))
+            .fold(false, |found, read_post| found | (*read_post == post))
     }
 
     pub(super) fn note_read(&mut self, account: u32, post: u32) {
@@ -118,13 +122,14 @@ impl Timelines {
 }
 
 /// A ring's filled slots. A bit mask avoids an unpredictable branch per slot.
-fn entries(ring: &[u32; UNREAD_MAX]) -> impl Iterator<Item = (u8, u32)> {
+fn filled_slots(ring: &[u32; UNREAD_MAX]) -> impl Iterator<Item = (u8, u32)> {
     let mut filled = ring
         .iter()
         .rev()
         .fold(0_u64, |filled, act| filled << 1 | u64::from(*act != NONE));
     (0..filled.count_ones()).map(move |_| {
         let slot = filled.trailing_zeros();
+        // This clears the lowest set bit.
         filled &= filled - 1;
         (u8::try_from(slot).unwrap_or(0), ring[slot as usize])
     })

@@ -38,7 +38,7 @@ impl CrowdWords {
         for texts in self.stock.values_mut() {
             texts
                 .by_stance
-                .sort_by(|one, other| one.0.total_cmp(&other.0));
+                .sort_by(|(stance, _), (other_stance, _)| stance.total_cmp(other_stance));
         }
     }
 
@@ -58,15 +58,16 @@ impl CrowdWords {
             .or_else(|| self.stock.get(&None))
     }
 
+    /// Whether rule-driven accounts have texts to post on this topic.
     pub(crate) fn covers(&self, topic: usize) -> bool {
         self.settings.dialect.is_some() || self.texts_on(topic).is_some()
     }
 
-    /// Draws a text near the post's stance if possible, otherwise one of the author's `own` texts, and otherwise any
-    /// text on the topic.
+    /// Draws a text near the post's stance if possible, otherwise one of the `author_texts`, and otherwise any text on the
+    /// topic.
     pub(crate) fn draw(
         &self,
-        own: &[Arc<str>],
+        author_texts: &[Arc<str>],
         topic: usize,
         stance: Option<f64>,
         roll: impl FnOnce() -> Roll,
@@ -78,25 +79,30 @@ impl CrowdWords {
         {
             return roll().pick(near).map(|(_, text)| Arc::clone(text));
         }
-        let among = if self.settings.profiles && !own.is_empty() {
-            own
+        let candidates = if self.settings.profiles && !author_texts.is_empty() {
+            author_texts
         } else {
             &texts?.all
         };
-        roll().pick(among).cloned()
+        roll().pick(candidates).cloned()
     }
 }
 
 impl TopicTexts {
+    /// The texts whose stance is nearest to `stance`, give or take [`STANCE_SLACK`]. `None` if no text has a stance.
     fn near(&self, stance: f64) -> Option<&[(f64, Arc<str>)]> {
+        // The nearest text is the last one below `stance` or the one after it.
         let neighbours = self.by_stance[self.count_below(stance).saturating_sub(1)..]
             .iter()
             .take(2);
-        let reach = neighbours
+        let distance_max = neighbours
             .map(|(neighbour, _)| (neighbour - stance).abs())
             .reduce(f64::min)?
             + STANCE_SLACK;
-        Some(&self.by_stance[self.count_below(stance - reach)..self.count_below(stance + reach)])
+        Some(
+            &self.by_stance
+                [self.count_below(stance - distance_max)..self.count_below(stance + distance_max)],
+        )
     }
 
     fn count_below(&self, limit: f64) -> usize {

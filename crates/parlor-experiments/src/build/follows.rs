@@ -6,13 +6,13 @@ use crate::inputs::network::{FOLLOWS_MAX, NetworkOptions};
 use crate::plan::GraphPlan;
 
 impl Builder<'_> {
-    pub(super) fn follows(&mut self) -> GraphPlan {
+    pub(super) fn graph_plan(&mut self) -> GraphPlan {
         let table = &self.file.follows;
         let profiles = self.profiles.as_deref();
-        let own = profiles.and_then(|profiles| profiles.follows.clone());
+        let follows_in_profiles = profiles.and_then(|profiles| profiles.follows.clone());
         let kind = match table.kind {
             Some(kind) => kind,
-            None if table.file.is_some() || own.is_some() => GraphKind::Edges,
+            None if table.file.is_some() || follows_in_profiles.is_some() => GraphKind::Edges,
             None => GraphKind::default(),
         };
 
@@ -39,9 +39,11 @@ impl Builder<'_> {
             (GraphKind::Edges, Some(file)) => match self.files.edges(file, profiles, &plan.reading)
             {
                 Ok(edges) => plan.edges = Some(edges),
-                Err(reason) => self.unusable("/follows/file", file, &reason),
+                Err(reason) => self.report_unusable_file("/follows/file", file, &reason),
             },
-            (GraphKind::Edges, None) if own.is_some() => plan.edges = own,
+            (GraphKind::Edges, None) if follows_in_profiles.is_some() => {
+                plan.edges = follows_in_profiles
+            }
             (GraphKind::Edges, None) => {
                 let help = "add the line file = \"edges.csv\"";
                 self.report("/follows/kind", "kind = \"edges\" needs a file", help);
@@ -53,19 +55,19 @@ impl Builder<'_> {
 
     /// Checks that this kind of graph can be generated with this degree.
     fn check_degree(&mut self, kind: GraphKind, degree: u32) {
-        let at = "/follows/degree";
-        let accounts = self.accounts();
+        let pointer = "/follows/degree";
+        let accounts = self.account_count();
         if degree >= accounts {
             let message = format!("{accounts} accounts can't have {degree} ties each");
             let help = "write a lower 'degree' under [follows], or name a file there";
-            self.report(at, message, help);
+            self.report(pointer, message, help);
         } else if kind != GraphKind::Random && !degree.is_multiple_of(2) {
             let help = format!("write {} or {}", degree - 1, degree + 1);
-            self.report(at, "'degree' must be even in this kind of graph", help);
+            self.report(pointer, "'degree' must be even in this kind of graph", help);
         } else if accounts as usize * degree as usize > FOLLOWS_MAX {
             let message = format!("that makes more than {FOLLOWS_MAX} follows");
             let help = "write a lower 'degree', or use fewer accounts";
-            self.report(at, message, help);
+            self.report(pointer, message, help);
         }
     }
 }

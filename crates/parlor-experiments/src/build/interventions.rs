@@ -9,30 +9,34 @@ use crate::plan::{
 
 impl Builder<'_> {
     /// Adds the interventions to the experiment. Corrections are added as posts.
-    pub(super) fn interventions(&mut self, experiment: &mut Experiment) {
+    pub(super) fn add_interventions(&mut self, experiment: &mut Experiment) {
         let file = self.file;
         let names = file.interventions.iter().map(|table| table.name.as_str());
         self.check_unique("interventions", names);
 
         let mut tables = Vec::with_capacity(file.interventions.len());
         for (index, table) in file.interventions.iter().enumerate() {
-            let at = format!("/interventions/{index}");
+            let pointer = format!("/interventions/{index}");
             if table.when.is_none() {
-                let sample = "\"12h\", or when = { passed_on = 100 }";
-                self.required(table.at.as_ref(), "at", sample, &at);
+                let example = "\"12h\", or when = { passed_on = 100 }";
+                self.required(table.at.as_ref(), "at", example, &pointer);
             }
-            let at_ms = self.moment(&format!("{at}/at"), table.at.as_deref().unwrap_or("0"));
-            self.check_unused_keys(table, &at);
-            tables.push((at_ms, at, table));
+            let at_ms =
+                self.parse_time(&format!("{pointer}/at"), table.at.as_deref().unwrap_or("0"));
+            self.check_unused_keys(table, &pointer);
+            tables.push((at_ms, pointer, table));
         }
 
+        // An intervention that never happens has no time. It is sorted last, and is still checked for mistakes.
         tables.sort_by_key(|(at_ms, ..)| at_ms.unwrap_or(u64::MAX));
-        for (at_ms, at, table) in tables {
-            let when = self.trigger(table, &at);
+        for (at_ms, pointer, table) in tables {
+            let when = self.trigger(table, &pointer);
             if table.what == What::Correct {
-                let post = self.correction(experiment, table, at_ms, when, &at);
+                let post = self.correction(experiment, table, at_ms, when, &pointer);
                 experiment.posts.extend(post);
-            } else if let (Some(act), Some(at_ms)) = (self.act(experiment, table, &at), at_ms) {
+            } else if let (Some(act), Some(at_ms)) =
+                (self.intervention_action(experiment, table, &pointer), at_ms)
+            {
                 experiment.interventions.push(Intervention {
                     name: table.name.clone(),
                     at_ms,
@@ -43,33 +47,37 @@ impl Builder<'_> {
         }
     }
 
-    fn trigger(&mut self, table: &InterventionTable, at: &str) -> Option<CrowdTrigger> {
+    fn trigger(&mut self, table: &InterventionTable, pointer: &str) -> Option<CrowdTrigger> {
         let when = table.when.as_ref()?;
-        let at = format!("{at}/when");
-        let counts = [when.passed_on, when.reached, when.likes, when.depth] != [None; 4];
+        let when_pointer = format!("{pointer}/when");
+        let has_counts = [when.passed_on, when.reached, when.likes, when.depth] != [None; 4];
         if when.opinion_above.or(when.opinion_below).is_some() {
-            self.needs_opinions(at.clone());
-        } else if !counts {
+            self.require_opinions(when_pointer.clone());
+        } else if !has_counts {
             let help = "add passed_on, reached, likes, depth, opinion_above or opinion_below";
-            self.report(&at, "'when' waits for nothing", help);
+            self.report(&when_pointer, "'when' waits for nothing", help);
         }
 
         let posts = &self.file.posts;
-        let only = (posts.len() == 1).then(|| &posts[0].name);
-        let name = when.post.as_ref().or(table.post.as_ref()).or(only);
-        if counts && name.is_none() {
+        let only_post = (posts.len() == 1).then(|| &posts[0].name);
+        let name = when.post.as_ref().or(table.post.as_ref()).or(only_post);
+        if has_counts && name.is_none() {
             let help = "add post = \"..\" with a name of [[posts]]";
-            self.report(&at, "'when' does not say which post is counted", help);
+            self.report(
+                &when_pointer,
+                "'when' does not say which post is counted",
+                help,
+            );
         }
 
         let delay = when
             .delay
             .as_ref()
-            .and_then(|delay| self.span(&format!("{at}/delay"), delay));
+            .and_then(|delay| self.parse_duration(&format!("{when_pointer}/delay"), delay));
         Some(CrowdTrigger {
             post: name
-                .filter(|_| counts)
-                .and_then(|name| self.post_named(name, &at)),
+                .filter(|_| has_counts)
+                .and_then(|name| self.post_named(name, &when_pointer)),
             passed_on: when.passed_on.unwrap_or(0),
             reached: when.reached.unwrap_or(0),
             likes: when.likes.unwrap_or(0),
@@ -80,30 +88,31 @@ impl Builder<'_> {
         })
     }
 
-    fn act(
+    /// Returns `None` after a mistake, and for a correction, which is a post rather than an action.
+    fn intervention_action(
         &mut self,
         experiment: &Experiment,
         table: &InterventionTable,
-        at: &str,
+        pointer: &str,
     ) -> Option<InterventionAction> {
         Some(match table.what {
-            What::Hide => InterventionAction::Hide(self.tracked(table, at)?),
+            What::Hide => InterventionAction::Hide(self.target_post(table, pointer)?),
             What::Slow => {
                 let post = match table.post {
-                    Some(_) => Some(self.tracked(table, at)?),
+                    Some(_) => Some(self.target_post(table, pointer)?),
                     None => None,
                 };
-                let chance = self.required(table.chance, "chance", "0.5", at)?;
+                let chance = self.required(table.chance, "chance", "0.5", pointer)?;
                 InterventionAction::Slow(post, chance)
             }
             What::Mute => {
-                self.required(table.who.as_ref(), "who", "\"most-followed\"", at)?;
-                InterventionAction::Mute(self.affected_accounts(experiment, table, at))
+                self.required(table.who.as_ref(), "who", "\"most-followed\"", pointer)?;
+                InterventionAction::Mute(self.affected_accounts(experiment, table, pointer))
             }
             What::Follow | What::Unfollow => {
-                self.required(table.who.as_ref(), "who", "\"most-followed\"", at)?;
-                let followers = self.required(table.followers, "followers", "100", at)?;
-                let who = self.affected_accounts(experiment, table, at);
+                self.required(table.who.as_ref(), "who", "\"most-followed\"", pointer)?;
+                let followers = self.required(table.followers, "followers", "100", pointer)?;
+                let who = self.affected_accounts(experiment, table, pointer);
                 match table.what {
                     What::Follow => InterventionAction::Follow(who, followers),
                     _ => InterventionAction::Unfollow(who, followers),
@@ -111,7 +120,7 @@ impl Builder<'_> {
             }
             What::Feed => {
                 let changes =
-                    self.required(table.feed.as_ref(), "feed", "{ by = \"time\" }", at)?;
+                    self.required(table.feed.as_ref(), "feed", "{ by = \"time\" }", pointer)?;
                 InterventionAction::Feed(changes.clone())
             }
             What::Correct => return None,
@@ -122,11 +131,11 @@ impl Builder<'_> {
         &mut self,
         experiment: &Experiment,
         table: &InterventionTable,
-        at: &str,
+        pointer: &str,
     ) -> AccountSelection {
         let who = table.who.as_deref();
         let group = table.group.as_deref();
-        self.who(experiment, who, group, table.count, at)
+        self.account_selection(experiment, who, group, table.count, pointer)
     }
 
     fn correction(
@@ -135,17 +144,17 @@ impl Builder<'_> {
         table: &InterventionTable,
         at_ms: Option<u64>,
         when: Option<CrowdTrigger>,
-        at: &str,
+        pointer: &str,
     ) -> Option<TrackedPost> {
-        let post = self.tracked(table, at)?;
+        let post = self.target_post(table, pointer)?;
         let group = table.group.as_deref();
-        let who = self.who(experiment, table.who.as_deref(), group, None, at);
+        let who = self.account_selection(experiment, table.who.as_deref(), group, None, pointer);
         let corrected = experiment.posts.get(post)?;
 
         if matches!(who.pick, Pick::Account(_)) && who.pick == corrected.who.pick {
             let message = "the author of the post would correct it";
             let help = "name somebody else, or write \"most-followed\"";
-            self.report(format!("{at}/who"), message, help);
+            self.report(format!("{pointer}/who"), message, help);
         }
 
         Some(TrackedPost {
@@ -153,7 +162,7 @@ impl Builder<'_> {
             at_ms,
             when,
             who,
-            stance: self.stance(table.stance, at),
+            stance: self.checked_stance(table.stance, pointer),
             seeds: 0,
             seeds_follow: false,
             topic: corrected.topic,
@@ -167,19 +176,19 @@ impl Builder<'_> {
     }
 
     /// The post that an intervention is about.
-    fn tracked(&mut self, table: &InterventionTable, at: &str) -> Option<usize> {
-        let sample = self
+    fn target_post(&mut self, table: &InterventionTable, pointer: &str) -> Option<usize> {
+        let example = self
             .file
             .posts
             .first()
             .map_or("\"..\"".to_owned(), |post| format!("\"{}\"", post.name));
-        let name = self.required(table.post.as_ref(), "post", &sample, at)?;
-        self.post_named(name, at)
+        let name = self.required(table.post.as_ref(), "post", &example, pointer)?;
+        self.post_named(name, pointer)
     }
 
     /// Reports keys that this kind of intervention ignores, since readers would assume they have an effect.
-    fn check_unused_keys(&mut self, table: &InterventionTable, at: &str) {
-        let (what, keys): (_, &[&str]) = match table.what {
+    fn check_unused_keys(&mut self, table: &InterventionTable, pointer: &str) {
+        let (what, used_keys): (_, &[&str]) = match table.what {
             What::Hide => ("hide", &["post"]),
             What::Slow => ("slow", &["post", "chance"]),
             What::Mute => ("mute", &["who", "group", "count"]),
@@ -192,7 +201,7 @@ impl Builder<'_> {
             ),
         };
 
-        let written = [
+        let optional_keys = [
             ("post", table.post.is_some()),
             ("who", table.who.is_some()),
             ("group", table.group.is_some()),
@@ -204,11 +213,11 @@ impl Builder<'_> {
             ("appeal", table.appeal.is_some()),
             ("stance", table.stance.is_some()),
         ];
-        for (key, is_written) in written {
-            if is_written && !keys.contains(&key) {
+        for (key, is_written) in optional_keys {
+            if is_written && !used_keys.contains(&key) {
                 let message = format!("what = \"{what}\" has no use for '{key}'");
-                let help = format!("its keys are {}", keys.join(", "));
-                self.report(format!("{at}/{key}"), message, help);
+                let help = format!("its keys are {}", used_keys.join(", "));
+                self.report(format!("{pointer}/{key}"), message, help);
             }
         }
     }

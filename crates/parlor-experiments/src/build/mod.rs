@@ -46,6 +46,9 @@ impl Mistake {
 }
 
 /// Builds one experiment, collecting mistakes along the way.
+///
+/// A method that finds a mistake records it and returns `None` or a placeholder, so that later mistakes are found too.
+/// Mistakes are located by JSON pointers into the file, such as `/posts/0`.
 pub(super) struct Builder<'a> {
     file: &'a ExperimentFile,
     files: &'a NamedFiles<'a>,
@@ -72,18 +75,18 @@ impl<'a> Builder<'a> {
             return Err(self.mistakes);
         }
 
-        self.topics = self.topics();
-        let follows = self.follows();
+        self.topics = self.collect_topics();
+        let follows = self.graph_plan();
         let accounts = follows
             .edges
             .as_ref()
             .map(|edges| edges.names.len() as u32)
-            .unwrap_or(self.accounts());
-        let groups = self.groups();
+            .unwrap_or(self.account_count());
+        let groups = self.build_groups();
 
         let mut experiment = Experiment {
             length_ms: u64::from(self.file.experiment.hours) * 3_600_000,
-            every_ms: self.every(),
+            every_ms: self.measurement_interval_ms(),
             accounts,
             spread: self.file.population.spread,
             roster: self.roster(&groups),
@@ -104,20 +107,20 @@ impl<'a> Builder<'a> {
 
         let opinion = self.file.behaviour.opinion.as_ref();
         if let Some(topic) = opinion.and_then(|rules| rules.topic.as_ref()) {
-            self.topic("/behaviour/opinion/topic".to_owned(), topic);
+            self.topic_index("/behaviour/opinion/topic".to_owned(), topic);
         }
 
-        let default_rule = if self.names_thresholds() {
+        let default_rule = if self.specifies_thresholds() {
             SharingRule::Threshold
         } else {
             SharingRule::Chance
         };
         experiment.behaviour.rule.get_or_insert(default_rule);
 
-        self.posts(&mut experiment);
-        self.interventions(&mut experiment);
-        self.questions(&mut experiment);
-        self.words(&mut experiment);
+        self.add_posts(&mut experiment);
+        self.add_interventions(&mut experiment);
+        self.add_questions(&mut experiment);
+        self.add_words(&mut experiment);
         self.check_limits(&experiment);
 
         if self.mistakes.is_empty() {
@@ -140,22 +143,25 @@ impl<'a> Builder<'a> {
         });
     }
 
-    fn unusable(&mut self, pointer: &str, file: &str, reason: &str) {
+    fn report_unusable_file(&mut self, pointer: &str, file: &str, reason: &str) {
         let message = format!("'{file}' can't be used: {reason}");
         self.mistakes.push(Mistake::without_help(pointer, message));
     }
 
-    fn every(&mut self) -> u64 {
-        let every = self.span("/experiment/every", &self.file.experiment.every);
-        let length = u64::from(self.file.experiment.hours) * 3_600_000;
-        if every.is_some_and(|every| every == 0 || length / every > MEASURED_MAX) {
+    fn measurement_interval_ms(&mut self) -> u64 {
+        let interval_ms = self.parse_duration("/experiment/every", &self.file.experiment.every);
+        let length_ms = u64::from(self.file.experiment.hours) * 3_600_000;
+        if interval_ms
+            .is_some_and(|interval_ms| interval_ms == 0 || length_ms / interval_ms > MEASURED_MAX)
+        {
             let message = format!("that is more than {MEASURED_MAX} measurements");
             self.report("/experiment/every", message, "measure less often");
         }
-        every.unwrap_or(1).max(1)
+        // The placeholder after a mistake is never zero.
+        interval_ms.unwrap_or(1).max(1)
     }
 
-    fn posts(&mut self, experiment: &mut Experiment) {
+    fn add_posts(&mut self, experiment: &mut Experiment) {
         let file = self.file;
         let corrections = file
             .interventions
@@ -168,21 +174,26 @@ impl<'a> Builder<'a> {
             .chain(corrections.map(|table| table.name.as_str()));
         self.check_unique("posts", names);
         for (index, table) in file.posts.iter().enumerate() {
-            let post = self.post(experiment, table, &format!("/posts/{index}"));
+            let post = self.build_post(experiment, table, &format!("/posts/{index}"));
             experiment.posts.push(post);
         }
     }
 
-    fn post(&mut self, experiment: &Experiment, table: &PostTable, at: &str) -> TrackedPost {
+    fn build_post(
+        &mut self,
+        experiment: &Experiment,
+        table: &PostTable,
+        pointer: &str,
+    ) -> TrackedPost {
         let group = table.group.as_deref();
         TrackedPost {
             name: table.name.clone(),
-            at_ms: self.moment(&format!("{at}/at"), &table.at),
-            who: self.who(experiment, Some(&table.who), group, None, at),
+            at_ms: self.parse_time(&format!("{pointer}/at"), &table.at),
+            who: self.account_selection(experiment, Some(&table.who), group, None, pointer),
             when: None,
-            topic: self.topic(format!("{at}/topic"), &table.topic),
-            stance: self.stance(table.stance, at),
-            seeds: self.seeds(experiment, table, at),
+            topic: self.topic_index(format!("{pointer}/topic"), &table.topic),
+            stance: self.checked_stance(table.stance, pointer),
+            seeds: self.checked_seeds(experiment, table, pointer),
             seeds_follow: table.seeds_follow,
             text: table.text.clone(),
             appeal: table.appeal,
@@ -190,53 +201,53 @@ impl<'a> Builder<'a> {
         }
     }
 
-    fn seeds(&mut self, experiment: &Experiment, table: &PostTable, at: &str) -> u32 {
+    fn checked_seeds(&mut self, experiment: &Experiment, table: &PostTable, pointer: &str) -> u32 {
         if table.seeds >= experiment.accounts {
             let others = experiment.accounts - 1;
             let message = format!("there are only {others} accounts besides the author");
-            self.report(format!("{at}/seeds"), message, "write a lower number");
+            self.report(format!("{pointer}/seeds"), message, "write a lower number");
         }
         table.seeds
     }
 
-    fn stance(&mut self, stance: Option<f64>, at: &str) -> Option<f64> {
+    fn checked_stance(&mut self, stance: Option<f64>, pointer: &str) -> Option<f64> {
         if stance.is_some() {
-            self.needs_opinions(format!("{at}/stance"));
+            self.require_opinions(format!("{pointer}/stance"));
         }
         stance
     }
 
-    fn needs_opinions(&mut self, pointer: String) {
+    fn require_opinions(&mut self, pointer: String) {
         if self.file.behaviour.opinion.is_none() {
             let message = "nobody has an opinion in this experiment";
             self.report(pointer, message, "add the table [behaviour.opinion]");
         }
     }
 
-    /// The index in [[posts]] of the post that the table at `at` names.
-    fn post_named(&mut self, name: &str, at: &str) -> Option<usize> {
+    /// The index in [[posts]] of the post that the table at `pointer` names.
+    fn post_named(&mut self, name: &str, pointer: &str) -> Option<usize> {
         let names = self.file.posts.iter().map(|post| post.name.as_str());
-        self.look_up(at, "post", name, names, str::eq)
+        self.look_up(pointer, "post", name, names, str::eq)
     }
 
-    /// The index of the group that the table at `at` names.
+    /// The index of the group that the table at `pointer` names.
     fn group_named(
         &mut self,
         experiment: &Experiment,
         name: Option<&str>,
-        at: &str,
+        pointer: &str,
     ) -> Option<usize> {
         let names = experiment.groups.iter().map(|group| group.name.as_str());
-        self.look_up(at, "group", name?, names, is_same_name)
+        self.look_up(pointer, "group", name?, names, is_same_name)
     }
 
-    /// Looks up an account by name. `others` are further words to suggest besides account names.
+    /// Looks up an account by name. `keywords` are further words to suggest besides account names.
     fn account_named(
         &mut self,
         experiment: &Experiment,
         pointer: String,
         name: &str,
-        others: &[&str],
+        keywords: &[&str],
     ) -> Option<u32> {
         let account = experiment.account_named(name);
         if account.is_none() {
@@ -244,24 +255,31 @@ impl<'a> Builder<'a> {
                 .map(|account| experiment.name_of(account))
                 .collect();
             let names = names.iter().map(String::as_str);
-            let candidates = others.iter().copied().chain(names);
-            let like =
-                suggest(name, "", candidates).filter(|like| like.starts_with("did you mean"));
-            let others: String = others.iter().map(|one| format!("\"{one}\", ")).collect();
-            let example = format!("write {others}a name such as \"{}\"", experiment.name_of(0));
+            let candidates = keywords.iter().copied().chain(names);
+            let suggestion = suggest(name, "", candidates)
+                .filter(|suggestion| suggestion.starts_with("did you mean"));
+            let quoted_keywords: String = keywords
+                .iter()
+                .map(|keyword| format!("\"{keyword}\", "))
+                .collect();
+            let example = format!(
+                "write {quoted_keywords}a name such as \"{}\"",
+                experiment.name_of(0)
+            );
             let message = format!("there is no account '{name:.60}'");
-            self.report(pointer, message, like.unwrap_or(example));
+            self.report(pointer, message, suggestion.unwrap_or(example));
         }
         account
     }
 
-    fn who(
+    /// Builds a selection from the keys `who` (a rule or an account's name), `group` and `count` of a table.
+    fn account_selection(
         &mut self,
         experiment: &Experiment,
         who: Option<&str>,
         group: Option<&str>,
         count: Option<u32>,
-        at: &str,
+        pointer: &str,
     ) -> AccountSelection {
         let pick = match who.unwrap_or("random") {
             "random" => Pick::Random,
@@ -269,20 +287,20 @@ impl<'a> Builder<'a> {
             "least-followed" => Pick::LeastFollowed,
             name => {
                 let rules = ["random", "most-followed", "least-followed"];
-                self.account_named(experiment, format!("{at}/who"), name, &rules)
+                self.account_named(experiment, format!("{pointer}/who"), name, &rules)
                     .map_or(Pick::Random, Pick::Account)
             }
         };
 
-        let index = self.group_named(experiment, group, at);
-        if index.is_some() && matches!(pick, Pick::Account(_)) {
+        let group_index = self.group_named(experiment, group, pointer);
+        if group_index.is_some() && matches!(pick, Pick::Account(_)) {
             let message = "a named account can't be combined with a group";
             let help = "take out 'group', or write a rule";
-            self.report(format!("{at}/group"), message, help);
+            self.report(format!("{pointer}/group"), message, help);
         }
         AccountSelection {
             pick,
-            group: index,
+            group: group_index,
             count: count.unwrap_or(1).min(experiment.accounts),
         }
     }
@@ -296,6 +314,7 @@ impl<'a> Builder<'a> {
             .map(|group| group.share * group.activity)
             .sum();
         let mean_activity = total_activity / total_share.max(f64::MIN_POSITIVE);
+        // A profile's own activity replaces the mean activity that is assumed for each account below.
         let extra_activity: f64 = self
             .profiles
             .iter()
@@ -330,11 +349,11 @@ impl<'a> Builder<'a> {
     }
 
     /// Parses a time within the experiment. Returns `None` for "never".
-    fn moment(&mut self, pointer: &str, text: &str) -> Option<u64> {
+    fn parse_time(&mut self, pointer: &str, text: &str) -> Option<u64> {
         if text == "never" {
             return None;
         }
-        let moment = self.span(pointer, text);
+        let moment = self.parse_duration(pointer, text);
         let hours = self.file.experiment.hours;
         if moment.is_some_and(|ms| ms >= u64::from(hours) * 3_600_000) {
             let message = format!("the experiment is over after {hours} hours");
@@ -343,28 +362,35 @@ impl<'a> Builder<'a> {
         moment
     }
 
-    fn span(&mut self, pointer: &str, text: &str) -> Option<u64> {
-        let span = millis(text);
-        if span.is_none() {
+    /// Parses a duration into milliseconds, or reports that it is invalid.
+    fn parse_duration(&mut self, pointer: &str, text: &str) -> Option<u64> {
+        let duration_ms = millis(text);
+        if duration_ms.is_none() {
             let message = format!("'{text:.40}' is not a time");
             self.report(pointer, message, "write 90s, 30m, 12h or 2d");
         }
-        span
+        duration_ms
     }
 
     /// Checks that a key required by this kind of intervention is present.
-    fn required<T>(&mut self, value: Option<T>, key: &str, sample: &str, at: &str) -> Option<T> {
+    fn required<T>(
+        &mut self,
+        value: Option<T>,
+        key: &str,
+        example: &str,
+        pointer: &str,
+    ) -> Option<T> {
         if value.is_none() {
             let message = format!("this intervention has no '{key}'");
-            self.report(at, message, format!("add the line {key} = {sample}"));
+            self.report(pointer, message, format!("add the line {key} = {example}"));
         }
         value
     }
 
-    /// The index among `names` of the value of the key `kind` in the table at `at`.
+    /// The index among `names` of `name`, which is the value of the key `kind` in the table at `pointer`.
     fn look_up<'n>(
         &mut self,
-        at: &str,
+        pointer: &str,
         kind: &str,
         name: &str,
         names: impl Iterator<Item = &'n str> + Clone,
@@ -373,7 +399,7 @@ impl<'a> Builder<'a> {
         let index = names.clone().position(|candidate| is_same(candidate, name));
         if index.is_none() {
             self.mistakes.push(Mistake {
-                pointer: format!("{at}/{kind}"),
+                pointer: format!("{pointer}/{kind}"),
                 message: format!("there is no {kind} '{name:.60}'"),
                 help: suggest(name, &format!("the {kind}s"), names),
             });

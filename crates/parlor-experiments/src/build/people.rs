@@ -46,13 +46,13 @@ impl Builder<'_> {
         };
         match self.files.profiles(&key) {
             Ok(profiles) => self.profiles = profiles,
-            Err(reason) => self.unusable("/population/file", &key.0, &reason),
+            Err(reason) => self.report_unusable_file("/population/file", &key.0, &reason),
         }
         self.profiles.is_some()
     }
 
     /// The number of accounts, unless a graph determines it.
-    pub(super) fn accounts(&self) -> u32 {
+    pub(super) fn account_count(&self) -> u32 {
         match &self.profiles {
             Some(profiles) => u32::try_from(profiles.accounts.len()).unwrap_or(u32::MAX),
             None => self.file.population.accounts,
@@ -60,7 +60,7 @@ impl Builder<'_> {
     }
 
     /// Every topic that someone is interested in, plus the empty topic for posts that name none.
-    pub(super) fn topics(&self) -> Vec<String> {
+    pub(super) fn collect_topics(&self) -> Vec<String> {
         let mut topics: BTreeSet<String> = self
             .file
             .groups
@@ -68,14 +68,14 @@ impl Builder<'_> {
             .flat_map(|group| group.interests.keys())
             .cloned()
             .collect();
-        let new: Vec<_> = self
+        let topics_only_in_profiles: Vec<_> = self
             .profiles
             .iter()
             .flat_map(|profiles| &profiles.topics)
             .filter(|topic| index_of(topic, topics.iter()).is_none())
             .cloned()
             .collect();
-        topics.extend(new);
+        topics.extend(topics_only_in_profiles);
         if topics.is_empty() || self.file.posts.iter().any(|post| post.topic.is_empty()) {
             topics.insert(String::new());
         }
@@ -83,7 +83,7 @@ impl Builder<'_> {
     }
 
     /// A topic's index. A topic that interests nobody is a mistake, since it would silently have no effect.
-    pub(super) fn topic(&mut self, pointer: String, name: &str) -> usize {
+    pub(super) fn topic_index(&mut self, pointer: String, name: &str) -> usize {
         let index = index_of(name, self.topics.iter());
         if index.is_none() {
             let topics = self
@@ -91,7 +91,7 @@ impl Builder<'_> {
                 .iter()
                 .map(String::as_str)
                 .filter(|topic| !topic.is_empty());
-            let add =
+            let default_help =
                 format!("add interests = {{ \"{name}\" = 0.5 }} to a group, or take 'topic' out");
             let has_topics = topics.clone().next().is_some();
             let help = if has_topics {
@@ -100,17 +100,17 @@ impl Builder<'_> {
                 None
             };
             let message = format!("nobody has an interest in '{name}'");
-            self.report(pointer, message, help.unwrap_or(add));
+            self.report(pointer, message, help.unwrap_or(default_help));
         }
         index.unwrap_or(0)
     }
 
     /// The file's groups or, if it has none, those named in the profiles.
-    pub(super) fn groups(&mut self) -> Vec<PopulationGroup> {
+    pub(super) fn build_groups(&mut self) -> Vec<PopulationGroup> {
         let mut tables = self.file.groups.clone();
         if tables.is_empty() {
-            let own = self.profiles.iter().flat_map(|profiles| &profiles.groups);
-            tables.extend(own.map(|name| GroupTable {
+            let names_in_profiles = self.profiles.iter().flat_map(|profiles| &profiles.groups);
+            tables.extend(names_in_profiles.map(|name| GroupTable {
                 name: name.clone(),
                 ..GroupTable::default()
             }));
@@ -153,17 +153,22 @@ impl Builder<'_> {
             .iter()
             .map(|name| index_of(name, names.clone()))
             .collect();
-        let unknown = profiles.accounts.iter().filter_map(|own| {
-            let name = &profiles.groups[own.group.filter(|group| indices[*group].is_none())?];
-            let like = suggest(name, "the groups", names.clone().map(String::as_str));
+        let mut unknown_groups = Vec::new();
+        for profile in &profiles.accounts {
+            let Some(group) = profile.group.filter(|group| indices[*group].is_none()) else {
+                continue;
+            };
+            let name = &profiles.groups[group];
             let add = "add it to [[groups]]";
-            let help = like.map_or(add.to_owned(), |like| {
-                format!("{like}; or {add}").replace("?;", "?")
-            });
+            let help = match suggest(name, "the groups", names.clone().map(String::as_str)) {
+                // A suggestion that ends in a question mark needs no semicolon after it.
+                Some(like) => format!("{like}; or {add}").replace("?;", "?"),
+                None => add.to_owned(),
+            };
             let message = format!("there is no group '{name}'");
-            Some(LineFinding::new(own.line, message, help))
-        });
-        self.files.blame(file, unknown.collect());
+            unknown_groups.push(LineFinding::new(profile.line, message, help));
+        }
+        self.files.blame(file, unknown_groups);
 
         Some(Roster {
             groups: indices.iter().map(|index| index.unwrap_or(0)).collect(),
@@ -182,23 +187,27 @@ impl Builder<'_> {
             return;
         };
         let accounts = &roster.profiles.accounts;
-        if accounts.iter().all(|own| own.persona.is_empty()) {
+        if accounts.iter().all(|profile| profile.persona.is_empty()) {
             return;
         }
 
-        let lacks = accounts.iter().filter(|own| {
+        let without_persona = accounts.iter().filter(|profile| {
             // An account without a group may be assigned to any of them.
-            let groups = own.group.map_or(&experiment.groups[..], |group| {
+            let groups = profile.group.map_or(&experiment.groups[..], |group| {
                 std::slice::from_ref(&experiment.groups[roster.groups[group]])
             });
-            own.persona.is_empty() && groups.iter().any(|group| group.persona.is_empty())
+            profile.persona.is_empty() && groups.iter().any(|group| group.persona.is_empty())
         });
-        let mut findings = lacks.map(|own| {
-            let help = match own.group {
+        let mut findings = without_persona.map(|profile| {
+            let help = match profile.group {
                 Some(_) => "write one, or give their group a 'persona' in [[groups]]",
                 None => "write one, or add [[groups]], each with a 'name' and a 'persona'",
             };
-            LineFinding::new(own.line, format!("'{}' has no persona", own.name), help)
+            LineFinding::new(
+                profile.line,
+                format!("'{}' has no persona", profile.name),
+                help,
+            )
         });
         if experiment.asks_model() && !roster.profiles.may_lack_personas {
             self.files.blame(file, findings.collect());
@@ -209,13 +218,13 @@ impl Builder<'_> {
     }
 
     /// Whether anybody is given a threshold.
-    pub(super) fn names_thresholds(&self) -> bool {
+    pub(super) fn specifies_thresholds(&self) -> bool {
         let behaviour = &self.file.behaviour;
         let groups = &self.file.groups;
-        let mut own = self.profiles.iter().flat_map(|profiles| &profiles.accounts);
+        let mut account_profiles = self.profiles.iter().flat_map(|profiles| &profiles.accounts);
         behaviour.threshold > 0.0
             || behaviour.sources > 1
             || groups.iter().any(|group| group.threshold.is_some())
-            || own.any(|own| own.threshold.is_some())
+            || account_profiles.any(|profile| profile.threshold.is_some())
     }
 }

@@ -8,18 +8,18 @@ use crate::span::millis;
 use std::collections::BTreeSet;
 
 /// The default time from reading to acting, in simulated milliseconds.
-const TAKES_MS: u64 = 600_000;
+const DEFAULT_TAKES_MS: u64 = 600_000;
 /// The default size of a prompt, in tokens.
-const PROMPT_TOKENS: u32 = 800;
+const DEFAULT_PROMPT_TOKENS: u32 = 800;
 /// The default time to wait for a person, in milliseconds.
-const WAIT_MS: u64 = 300_000;
+const DEFAULT_WAIT_MS: u64 = 300_000;
 /// Maximum number of answers in a run.
 const ANSWERS_MAX: usize = 10_000_000;
 /// Maximum total length of a question's options, in characters, because they go into a prompt.
 const OPTION_CHARS_MAX: usize = 400;
 
 impl Builder<'_> {
-    pub(super) fn questions(&mut self, experiment: &mut Experiment) {
+    pub(super) fn add_questions(&mut self, experiment: &mut Experiment) {
         let file = self.file;
         experiment.thinking = self.thinking(experiment, file.thinking.clone().unwrap_or_default());
         if let Some(table) = &file.participants {
@@ -45,12 +45,13 @@ impl Builder<'_> {
     }
 
     fn thinking(&mut self, experiment: &Experiment, table: ThinkingTable) -> Thinking {
-        let at = "/thinking";
+        let pointer = "/thinking";
         let is_drawn = table.share.is_some() || table.group.is_some();
-        let is_empty = !is_drawn && table.accounts.is_empty();
-        if is_empty && self.file.thinking.is_some() && self.file.survey.is_empty() {
+        let selects_nobody = !is_drawn && table.accounts.is_empty();
+        // With a survey, the table may be there only to configure the model that answers it.
+        if selects_nobody && self.file.thinking.is_some() && self.file.survey.is_empty() {
             let help = "add share = 0.05, a group or accounts; share = 0 if that is meant";
-            self.report(at, "nobody thinks", help);
+            self.report(pointer, "nobody thinks", help);
         }
 
         if table
@@ -66,18 +67,20 @@ impl Builder<'_> {
         }
 
         if table.opinion_question.is_some() {
-            self.needs_opinions("/thinking/opinion_question".to_owned());
+            self.require_opinions("/thinking/opinion_question".to_owned());
         }
 
         let takes = table
             .takes
-            .and_then(|takes| self.moment("/thinking/takes", &takes));
+            .and_then(|takes| self.parse_time("/thinking/takes", &takes));
+        // A group without a share means the whole group.
+        let default_share = if is_drawn { 1.0 } else { 0.0 };
         Thinking {
             who: AccountSample {
-                named: self.named(experiment, &table.accounts, is_drawn, at),
-                group: self.group_named(experiment, table.group.as_deref(), at),
+                named: self.named_accounts(experiment, &table.accounts, is_drawn, pointer),
+                group: self.group_named(experiment, table.group.as_deref(), pointer),
                 count: None,
-                share: table.share.unwrap_or(f64::from(u8::from(is_drawn))),
+                share: table.share.unwrap_or(default_share),
             },
             model: table.model,
             temperature: table.temperature,
@@ -86,8 +89,8 @@ impl Builder<'_> {
             frame: table.frame,
             language: table.language,
             opinion_question: table.opinion_question,
-            prompt_tokens_max: table.prompt_tokens_max.unwrap_or(PROMPT_TOKENS),
-            takes_ms: takes.unwrap_or(TAKES_MS),
+            prompt_tokens_max: table.prompt_tokens_max.unwrap_or(DEFAULT_PROMPT_TOKENS),
+            takes_ms: takes.unwrap_or(DEFAULT_TAKES_MS),
             price: table.price,
             calls_max: table.calls_max,
             tokens_max: table.tokens_max,
@@ -96,28 +99,28 @@ impl Builder<'_> {
     }
 
     fn participants(&mut self, experiment: &Experiment, table: &ParticipantsTable) -> Participants {
-        let at = "/participants";
+        let pointer = "/participants";
         if table.count.is_none() && table.accounts.is_empty() {
             let help = "add count = 3, or accounts with their names";
-            self.report(at, "no account is reserved for participants", help);
+            self.report(pointer, "no account is reserved for participants", help);
         }
         self.check_count(experiment, table.count, "/participants/count".to_owned());
 
         let is_drawn = table.count.is_some() || table.group.is_some();
-        let named = self.named(experiment, &table.accounts, is_drawn, at);
+        let named = self.named_accounts(experiment, &table.accounts, is_drawn, pointer);
         let wait = table
             .wait
             .as_ref()
-            .and_then(|wait| self.span("/participants/wait", wait));
+            .and_then(|wait| self.parse_duration("/participants/wait", wait));
         Participants {
             count: table.count.map_or(named.len(), |count| count as usize),
             who: AccountSample {
                 named,
-                group: self.group_named(experiment, table.group.as_deref(), at),
+                group: self.group_named(experiment, table.group.as_deref(), pointer),
                 count: table.count,
                 share: 0.0,
             },
-            wait_ms: wait.unwrap_or(WAIT_MS),
+            wait_ms: wait.unwrap_or(DEFAULT_WAIT_MS),
         }
     }
 
@@ -128,40 +131,41 @@ impl Builder<'_> {
         }
     }
 
-    /// The accounts that the table at `at` names, sorted by number.
-    fn named(
+    /// The accounts that the table at `pointer` names, sorted by number. `is_drawn` says that the table also asks for a
+    /// random sample, which is a mistake if it names accounts.
+    fn named_accounts(
         &mut self,
         experiment: &Experiment,
         names: &[String],
         is_drawn: bool,
-        at: &str,
+        pointer: &str,
     ) -> Vec<u32> {
         if is_drawn && !names.is_empty() {
             let message = "accounts can be named or drawn at random, but not both";
             let help = "keep either 'accounts' or the keys that give a number or a group";
-            self.report(format!("{at}/accounts"), message, help);
+            self.report(format!("{pointer}/accounts"), message, help);
         }
         names
             .iter()
             .enumerate()
             .filter_map(|(index, name)| {
-                self.account_named(experiment, format!("{at}/accounts/{index}"), name, &[])
+                self.account_named(experiment, format!("{pointer}/accounts/{index}"), name, &[])
             })
             .collect::<BTreeSet<_>>()
             .into_iter()
             .collect()
     }
 
-    fn survey(&mut self, experiment: &Experiment, table: &SurveyTable, at: &str) -> Survey {
+    fn survey(&mut self, experiment: &Experiment, table: &SurveyTable, pointer: &str) -> Survey {
         let at_ms: BTreeSet<u64> = table
             .at
             .iter()
             .enumerate()
             .filter_map(|(index, time)| {
-                // A survey may be the last thing that happens.
+                // A survey may take place at the very end, which is too late for anything else.
                 millis(time)
                     .filter(|ms| *ms == experiment.length_ms)
-                    .or_else(|| self.moment(&format!("{at}/at/{index}"), time))
+                    .or_else(|| self.parse_time(&format!("{pointer}/at/{index}"), time))
             })
             .collect();
 
@@ -169,33 +173,38 @@ impl Builder<'_> {
             .questions
             .iter()
             .map(|question| question.name.as_str());
-        self.check_unique(&format!("{}/questions", &at[1..]), names);
+        // `check_unique` takes the list's path without the leading slash.
+        self.check_unique(&format!("{}/questions", &pointer[1..]), names);
         let mut questions = Vec::new();
-        for (index, one) in table.questions.iter().enumerate() {
-            questions.push(self.question(experiment, one, &format!("{at}/questions/{index}")));
+        for (index, question_table) in table.questions.iter().enumerate() {
+            questions.push(self.question(
+                experiment,
+                question_table,
+                &format!("{pointer}/questions/{index}"),
+            ));
         }
 
-        self.check_count(experiment, table.sample, format!("{at}/sample"));
+        self.check_count(experiment, table.sample, format!("{pointer}/sample"));
         let is_drawn = table.sample.is_some() || table.group.is_some();
         let who = AccountSample {
-            named: self.named(experiment, &table.accounts, is_drawn, at),
-            group: self.group_named(experiment, table.group.as_deref(), at),
+            named: self.named_accounts(experiment, &table.accounts, is_drawn, pointer),
+            group: self.group_named(experiment, table.group.as_deref(), pointer),
             count: table.sample,
             share: 1.0,
         };
 
-        let asked = if who.named.is_empty() {
+        let sample_size = if who.named.is_empty() {
             who.size(experiment.accounts as usize)
         } else {
             who.named.len()
         };
-        if asked * at_ms.len() * questions.len() > ANSWERS_MAX {
+        if sample_size * at_ms.len() * questions.len() > ANSWERS_MAX {
             let message = format!("that may make more than {ANSWERS_MAX} answers");
-            self.report(at, message, "write a smaller 'sample'");
+            self.report(pointer, message, "write a smaller 'sample'");
         }
         if table.only_thinking && self.file.thinking.is_none() && self.file.participants.is_none() {
             let help = "add [thinking], or take this line out";
-            self.report(format!("{at}/only_thinking"), "nobody thinks", help);
+            self.report(format!("{pointer}/only_thinking"), "nobody thinks", help);
         }
 
         Survey {
@@ -211,29 +220,29 @@ impl Builder<'_> {
         &mut self,
         experiment: &Experiment,
         table: &QuestionTable,
-        at: &str,
+        pointer: &str,
     ) -> SurveyQuestion {
         if table.state.is_none() && table.text.trim().is_empty() {
             let help = "add text = \"..\", or a 'state'";
-            self.report(at, "this question has no words", help);
+            self.report(pointer, "this question has no words", help);
         }
         if table.state.is_some() && !(table.options.is_empty() && table.scale.is_empty()) {
             let message = "a question with a 'state' can't have options or a scale";
             let help = "remove them, or remove 'state'";
-            self.report(format!("{at}/state"), message, help);
+            self.report(format!("{pointer}/state"), message, help);
         }
 
         if table.shuffle && table.options.is_empty() {
             let help = "add options, or take this line out";
             self.report(
-                format!("{at}/shuffle"),
+                format!("{pointer}/shuffle"),
                 "there are no options to shuffle",
                 help,
             );
         }
 
         let form = AnswerForm::new(&table.options, &table.scale)
-            .map_err(|(message, help)| self.report(at, message, help));
+            .map_err(|(message, help)| self.report(pointer, message, help));
         SurveyQuestion {
             name: table.name.clone(),
             text: table.text.clone(),
@@ -241,29 +250,30 @@ impl Builder<'_> {
             shuffle: table.shuffle,
             state: table
                 .state
-                .map(|state| (state, self.state_post(experiment, state, table, at))),
+                .map(|state| (state, self.state_post(experiment, state, table, pointer))),
         }
     }
 
-    /// The post that a state is about, which may be a correction.
+    /// The index of the post that a state is about, which may be a correction. It is an unused 0 for an opinion.
     fn state_post(
         &mut self,
         experiment: &Experiment,
         state: AccountState,
         table: &QuestionTable,
-        at: &str,
+        pointer: &str,
     ) -> usize {
         if state == AccountState::Opinion {
-            self.needs_opinions(format!("{at}/state"));
+            self.require_opinions(format!("{pointer}/state"));
             return 0;
         }
         let Some(name) = &table.post else {
             let message = "this question does not say which post it is about";
-            self.report(format!("{at}/state"), message, "add post = \"..\"");
+            self.report(format!("{pointer}/state"), message, "add post = \"..\"");
             return 0;
         };
         let names = experiment.posts.iter().map(|post| post.name.as_str());
-        self.look_up(at, "post", name, names, str::eq).unwrap_or(0)
+        self.look_up(pointer, "post", name, names, str::eq)
+            .unwrap_or(0)
     }
 }
 

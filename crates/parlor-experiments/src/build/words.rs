@@ -6,7 +6,7 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 impl Builder<'_> {
-    pub(super) fn words(&mut self, experiment: &mut Experiment) {
+    pub(super) fn add_words(&mut self, experiment: &mut Experiment) {
         let table = &self.file.words;
         experiment.words.settings = table.clone();
         if let Some(file) = &table.file {
@@ -19,31 +19,37 @@ impl Builder<'_> {
             }
             match self.files.texts(file) {
                 Ok(texts) => {
-                    let mut topics = HashMap::new();
+                    // Each topic is looked up once, so that an unknown one is reported only once.
+                    let mut topic_indices = HashMap::new();
                     experiment.words.add(texts.iter().map(|entry| {
                         let topic = entry.topic.as_ref().map(|name| {
-                            *topics
+                            *topic_indices
                                 .entry(name)
-                                .or_insert_with(|| self.topic("/words/file".to_owned(), name))
+                                .or_insert_with(|| self.topic_index("/words/file".to_owned(), name))
                         });
                         (Arc::clone(&entry.text), topic, entry.stance)
                     }));
                 }
-                Err(reason) => self.unusable("/words/file", file, &reason),
+                Err(reason) => self.report_unusable_file("/words/file", file, &reason),
             }
         }
         self.note_wordless(experiment);
     }
 
+    /// Adds a note if models or people would read posts of rule-driven accounts that have no text.
     fn note_wordless(&self, plan: &Experiment) {
         let all_think = plan.thinking.who.share >= 1.0 && plan.thinking.who.group.is_none();
-        let is_read = plan.has_thinkers() && !all_think && plan.feed.posts_per_hour > 0.0;
-        let has_own = plan
+        let are_rule_posts_read =
+            plan.has_thinkers() && !all_think && plan.feed.posts_per_hour > 0.0;
+        let profiles_with_texts = plan
             .profiles()
             .iter()
-            .filter(|own| plan.words.settings.profiles && !own.texts.is_empty());
-        let lacking = plan.accounts as usize - has_own.count();
-        if is_read && lacking > 0 && !(0..plan.topics.len()).all(|topic| plan.words.covers(topic)) {
+            .filter(|profile| plan.words.settings.profiles && !profile.texts.is_empty());
+        let lacking = plan.accounts as usize - profiles_with_texts.count();
+        if are_rule_posts_read
+            && lacking > 0
+            && !(0..plan.topics.len()).all(|topic| plan.words.covers(topic))
+        {
             self.files.note(&format!(
                 "{lacking} of {} accounts have no words when they follow the rules, so those who think read only \
                  \"a post\" (under [words], name a 'file' with texts on every topic, or a 'dialect')", plan.accounts

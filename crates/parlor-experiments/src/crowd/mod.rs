@@ -49,7 +49,9 @@ pub(super) struct CrowdPost {
 #[derive(Debug, Clone, Copy)]
 pub(super) struct PostEvent {
     at_ms: u64,
+    /// The post's index in [`Crowd::posts`].
     pub(super) post: u32,
+    /// The account that posted or reposted it.
     by: u32,
 }
 
@@ -64,7 +66,7 @@ struct PostTracker {
     exposures: HashMap<u32, u32>,
     hidden: bool,
     /// The probability that a repost of it goes through.
-    passes: f64,
+    repost_pass_chance: f64,
 }
 
 impl PostTracker {
@@ -98,15 +100,17 @@ pub(super) struct Crowd<'a> {
     /// The text of the posts that have any.
     words: HashMap<u32, Arc<str>>,
     /// The latest texts of the accounts that wrote any.
-    wrote: HashMap<u32, Vec<Arc<str>>>,
+    latest_texts: HashMap<u32, Vec<Arc<str>>>,
     /// For each reply that is a post, the post that it answers.
     parents: HashMap<u32, u32>,
+    /// Every posting and reposting so far. Timelines hold indices into this list.
     acts: Vec<PostEvent>,
+    /// One for each tracked post, in the experiment's order.
     trackers: Vec<PostTracker>,
     /// Whether each account is muted. Empty while none is.
     muted: Vec<bool>,
     /// The probability that a repost of any post goes through.
-    passes: f64,
+    repost_pass_chance: f64,
     /// What has been recorded so far.
     pub(super) outcome: RunOutcome,
 }
@@ -118,7 +122,7 @@ impl<'a> Crowd<'a> {
         let accounts = plan.accounts as usize;
         let tracker = PostTracker {
             seen: vec![0; accounts.div_ceil(64)],
-            passes: 1.0,
+            repost_pass_chance: 1.0,
             ..PostTracker::default()
         };
         Self {
@@ -133,12 +137,12 @@ impl<'a> Crowd<'a> {
             timelines: Timelines::new(plan.accounts),
             posts: Vec::new(),
             words: HashMap::default(),
-            wrote: HashMap::default(),
+            latest_texts: HashMap::default(),
             parents: HashMap::default(),
             acts: Vec::new(),
             trackers: vec![tracker; plan.posts.len()],
             muted: Vec::new(),
-            passes: 1.0,
+            repost_pass_chance: 1.0,
             outcome: RunOutcome {
                 activity: vec![AccountActivity::default(); accounts],
                 exposure: vec![TopicExposure::default(); plan.groups.len() * plan.topics.len()],
@@ -164,16 +168,23 @@ impl<'a> Crowd<'a> {
     }
 
     /// An account makes a post of its own. `number` counts the opportunities to post.
-    pub(super) fn chat(&mut self, author: u32, topic: usize, number: u32, text: &str, at_ms: u64) {
+    pub(super) fn post_untracked(
+        &mut self,
+        author: u32,
+        topic: usize,
+        number: u32,
+        text: &str,
+        at_ms: u64,
+    ) {
         self.outcome.chatter += 1;
         self.outcome.activity[author as usize].posted += 1;
-        let post = self.post(author, topic, None, number, text);
-        self.spread(author, post, at_ms);
+        let post = self.create_post(author, topic, None, number, text);
+        self.deliver_to_followers(author, post, at_ms);
     }
 
     /// Publishes a tracked post, which `seeds` repost immediately.
     pub(super) fn launch(&mut self, author: u32, seeds: &[u32], index: usize, at_ms: u64) {
-        let tracked = narrow(index);
+        let tracked = index_as_u16(index);
         let plan = &self.plan.posts[index];
         let number = u32::from(tracked);
         let outcome = &mut self.outcome.posts[index];
@@ -181,23 +192,27 @@ impl<'a> Crowd<'a> {
         outcome.cascade.add(author, author, at_ms);
 
         let kind = CrowdEventKind::Post;
-        self.note(at_ms, kind, Some(author), None, Some(number));
+        self.record_event(at_ms, kind, Some(author), None, Some(number));
         self.outcome.activity[author as usize].posted += 1;
 
-        let post = self.post(author, plan.topic, Some(tracked), number, &plan.text);
+        let post = self.create_post(author, plan.topic, Some(tracked), number, &plan.text);
         self.trackers[index].note_seen(author);
         self.trackers[index].post = Some(post);
-        self.spread(author, post, at_ms);
+        self.deliver_to_followers(author, post, at_ms);
 
-        let by = author;
-        let act = PostEvent { at_ms, post, by };
+        let act = PostEvent {
+            at_ms,
+            post,
+            by: author,
+        };
         for seed in seeds {
             self.expose(*seed, act, at_ms);
             self.react(*seed, act, Reaction::Repost, at_ms);
         }
     }
 
-    fn post(
+    /// Stores a new post without delivering it, and returns its index in `posts`.
+    fn create_post(
         &mut self,
         author: u32,
         topic: usize,
@@ -208,7 +223,7 @@ impl<'a> Crowd<'a> {
         let post = u32::try_from(self.posts.len()).unwrap_or(u32::MAX);
         self.posts.push(CrowdPost {
             author,
-            topic: narrow(topic),
+            topic: index_as_u16(topic),
             tracked,
             number,
             reactions: 0,
@@ -223,7 +238,7 @@ impl<'a> Crowd<'a> {
     }
 
     /// Delivers a post or repost to the account's followers.
-    fn spread(&mut self, by: u32, post: u32, at_ms: u64) {
+    fn deliver_to_followers(&mut self, by: u32, post: u32, at_ms: u64) {
         if self.is_muted(by) {
             return;
         }
@@ -236,6 +251,7 @@ impl<'a> Crowd<'a> {
         self.muted.get(account as usize).is_some_and(|muted| *muted)
     }
 
+    /// Makes one account follow or unfollow another. Returns whether that changed the graph.
     pub(super) fn set_follows(
         &mut self,
         follower: u32,
@@ -254,7 +270,7 @@ impl<'a> Crowd<'a> {
         } else {
             CrowdEventKind::Unfollow
         };
-        self.note(at_ms, kind, Some(follower), Some(followed), None);
+        self.record_event(at_ms, kind, Some(follower), Some(followed), None);
         true
     }
 
@@ -262,7 +278,7 @@ impl<'a> Crowd<'a> {
     pub(super) fn mute(&mut self, account: u32, at_ms: u64) {
         self.muted.resize(self.outcome.activity.len(), false);
         self.muted[account as usize] = true;
-        self.note(at_ms, CrowdEventKind::Mute, Some(account), None, None);
+        self.record_event(at_ms, CrowdEventKind::Mute, Some(account), None, None);
     }
 
     /// Hides a tracked post from everyone.
@@ -273,12 +289,12 @@ impl<'a> Crowd<'a> {
     /// From now on, a repost of one post, or of any post, goes through only with this probability.
     pub(super) fn slow(&mut self, index: Option<usize>, chance: f64) {
         match index {
-            Some(index) => self.trackers[index].passes = chance,
-            None => self.passes = chance,
+            Some(index) => self.trackers[index].repost_pass_chance = chance,
+            None => self.repost_pass_chance = chance,
         }
     }
 
-    pub(super) fn note(
+    pub(super) fn record_event(
         &mut self,
         at_ms: u64,
         kind: CrowdEventKind,
@@ -295,9 +311,11 @@ impl<'a> Crowd<'a> {
         });
     }
 
+    /// Whether all conditions of a trigger hold now.
     pub(super) fn meets(&self, when: &CrowdTrigger) -> bool {
         let has_spread = when.post.is_none_or(|post| {
             let outcome = &self.outcome.posts[post];
+            // The scale counts the author too, so this means at least `passed_on` reposts.
             outcome.cascade.scale() > when.passed_on
                 && outcome.reached >= when.reached
                 && outcome.likes >= when.likes
@@ -306,10 +324,10 @@ impl<'a> Crowd<'a> {
         has_spread
             && when
                 .opinion_above
-                .is_none_or(|least| self.mean_opinion() > least)
+                .is_none_or(|lower_limit| self.mean_opinion() > lower_limit)
             && when
                 .opinion_below
-                .is_none_or(|most| self.mean_opinion() < most)
+                .is_none_or(|upper_limit| self.mean_opinion() < upper_limit)
     }
 
     fn mean_opinion(&self) -> f64 {
@@ -345,6 +363,6 @@ impl<'a> Crowd<'a> {
 }
 
 /// Converts an index to `u16`. There are at most a few thousand topics or tracked posts.
-fn narrow(index: usize) -> u16 {
+fn index_as_u16(index: usize) -> u16 {
     u16::try_from(index).unwrap_or(u16::MAX)
 }

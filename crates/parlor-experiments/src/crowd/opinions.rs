@@ -8,7 +8,7 @@ use crate::plan::Experiment;
 use parlor_model::Dice;
 
 /// Beyond this magnitude an opinion counts as for or against.
-const DECIDED: f32 = 0.5;
+const DECIDED_THRESHOLD: f32 = 0.5;
 
 /// Every account's opinion, and each post's stance.
 #[derive(Debug)]
@@ -16,9 +16,11 @@ pub(crate) struct Opinions {
     rules: OpinionRules,
     /// Only posts on this topic have a stance.
     topic: Option<usize>,
-    first: Vec<f32>,
-    now: Vec<f32>,
+    initial: Vec<f32>,
+    current: Vec<f32>,
+    /// The sum of the current opinions.
     sum: f64,
+    /// The stance of each post, by its index.
     stances: Vec<Option<f32>>,
 }
 
@@ -31,13 +33,13 @@ impl Opinions {
     pub(super) fn draw(plan: &Experiment, groups: &[u16], dice: &Dice) -> Option<Self> {
         let rules = plan.behaviour.opinion.clone()?;
         let mut roll = dice.roll("experiment.opinions");
-        let first: Vec<f32> = (0..)
+        let initial_opinions: Vec<f32> = (0..)
             .zip(groups)
             .map(|(account, group)| {
                 let drawn = plan.groups[usize::from(*group)].opinion
                     + (roll.unit() * 2.0 - 1.0) * rules.spread;
-                let own = plan.profile(account).and_then(|own| own.opinion);
-                bounded(own.unwrap_or(drawn))
+                let from_profile = plan.profile(account).and_then(|profile| profile.opinion);
+                bounded(from_profile.unwrap_or(drawn))
             })
             .collect();
 
@@ -47,25 +49,25 @@ impl Opinions {
                 .topic
                 .as_ref()
                 .and_then(|name| topics.position(|topic| topic == plain_name(name))),
-            sum: first.iter().copied().map(f64::from).sum(),
-            now: first.clone(),
+            sum: initial_opinions.iter().copied().map(f64::from).sum(),
+            current: initial_opinions.clone(),
             stances: Vec::new(),
-            first,
+            initial: initial_opinions,
             rules,
         })
     }
 
     /// Records the next post's stance: `stance` if given, otherwise its author's current opinion.
     pub(super) fn note_post(&mut self, author: u32, topic: usize, stance: Option<f64>) {
-        let own = self
+        let is_on_topic = self
             .topic
-            .is_none_or(|only| only == topic)
-            .then(|| self.now[author as usize]);
-        self.stances.push(stance.map(bounded).or(own));
+            .is_none_or(|opinion_topic| opinion_topic == topic);
+        let author_opinion = is_on_topic.then(|| self.current[author as usize]);
+        self.stances.push(stance.map(bounded).or(author_opinion));
     }
 
-    pub(crate) fn of(&self, account: u32) -> f64 {
-        self.now[account as usize].into()
+    pub(crate) fn opinion_of(&self, account: u32) -> f64 {
+        self.current[account as usize].into()
     }
 
     pub(super) fn stance(&self, post: u32) -> Option<f64> {
@@ -75,7 +77,7 @@ impl Opinions {
     /// How much a reader's agreement with a post adds to their interest.
     pub(super) fn agreement(&self, reader: u32, post: u32) -> f64 {
         self.stance(post).map_or(0.0, |stance| {
-            let nearness = 1.0 - (stance - self.of(reader)).abs();
+            let nearness = 1.0 - (stance - self.opinion_of(reader)).abs();
             self.rules.agreement * nearness
         })
     }
@@ -85,7 +87,7 @@ impl Opinions {
         let Some(stance) = self.stance(post) else {
             return;
         };
-        let before = self.of(reader);
+        let before = self.opinion_of(reader);
         let distance = stance - before;
         let factor = if distance.abs() <= self.rules.confidence {
             self.rules.rate
@@ -96,19 +98,24 @@ impl Opinions {
     }
 
     pub(crate) fn set(&mut self, account: u32, opinion: f64) {
-        let before = self.of(account);
-        self.now[account as usize] = bounded(opinion);
-        self.sum += self.of(account) - before;
+        let before = self.opinion_of(account);
+        self.current[account as usize] = bounded(opinion);
+        self.sum += self.opinion_of(account) - before;
     }
 
     pub(super) fn mean(&self) -> f64 {
-        self.sum / self.now.len() as f64
+        self.sum / self.current.len() as f64
     }
 
-    /// Statistics for the whole crowd, and for each of the `count` groups if there are several.
-    pub(super) fn measure(&self, at_ms: u64, groups: &[u16], count: usize) -> Vec<OpinionSample> {
+    /// Statistics for the whole crowd, and for each group if there are several. `groups` holds each account's group.
+    pub(super) fn measure(
+        &self,
+        at_ms: u64,
+        groups: &[u16],
+        group_count: usize,
+    ) -> Vec<OpinionSample> {
         let mut samples: Vec<_> = std::iter::once(None)
-            .chain((0..count).map(Some))
+            .chain((0..group_count).map(Some))
             .map(|group| OpinionSample {
                 at_ms,
                 group,
@@ -117,19 +124,21 @@ impl Opinions {
             .collect();
 
         // Welford's method; `sd` holds the sum of squares until the end.
-        for (opinion, group) in self.now.iter().zip(groups) {
+        for (opinion, group) in self.current.iter().zip(groups) {
+            // Each opinion counts for the whole crowd (the first sample) and for its group.
             for index in [0, usize::from(*group) + 1] {
                 let sample = &mut samples[index];
                 sample.accounts += 1;
-                let off = f64::from(*opinion) - sample.mean;
-                sample.mean += off / f64::from(sample.accounts);
-                sample.sd += off * (f64::from(*opinion) - sample.mean);
-                sample.against += u32::from(*opinion < -DECIDED);
-                sample.in_favour += u32::from(*opinion > DECIDED);
+                let delta = f64::from(*opinion) - sample.mean;
+                sample.mean += delta / f64::from(sample.accounts);
+                sample.sd += delta * (f64::from(*opinion) - sample.mean);
+                sample.against += u32::from(*opinion < -DECIDED_THRESHOLD);
+                sample.in_favour += u32::from(*opinion > DECIDED_THRESHOLD);
             }
         }
 
-        samples.retain(|sample| sample.accounts > 0 && (count > 1 || sample.group.is_none()));
+        samples.retain(|sample| sample.accounts > 0 && (group_count > 1 || sample.group.is_none()));
+        // This is the population standard deviation (divided by n), since every account is measured.
         for sample in &mut samples {
             sample.sd = (sample.sd / f64::from(sample.accounts)).sqrt();
         }
@@ -138,6 +147,6 @@ impl Opinions {
 
     /// Each account's initial and current opinion.
     pub(crate) fn into_pairs(self) -> Vec<(f32, f32)> {
-        self.first.into_iter().zip(self.now).collect()
+        self.initial.into_iter().zip(self.current).collect()
     }
 }

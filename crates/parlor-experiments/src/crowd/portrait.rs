@@ -18,30 +18,33 @@ impl Crowd<'_> {
         let group = &plan.groups[usize::from(self.people.groups[account as usize])];
         let persona = plan
             .profile(account)
-            .map(|own| &own.persona)
-            .filter(|own| !own.is_empty())
+            .map(|profile| &profile.persona)
+            .filter(|persona| !persona.is_empty())
             .unwrap_or(&group.persona);
         let topic = plan
             .behaviour
             .opinion
             .as_ref()
             .and_then(|rules| rules.topic.clone());
-        let opinion = self.opinions.as_ref().map(|all| all.of(account));
+        let opinion = self
+            .opinions
+            .as_ref()
+            .map(|opinions| opinions.opinion_of(account));
         AccountPortrait {
             name: plan.name_of(account),
             persona: persona.clone(),
             group: (plan.groups.len() > 1).then(|| group.name.clone()),
             interests: self.strongest_interests(account),
             opinion: opinion.map(|opinion| (topic.unwrap_or_default(), opinion)),
-            seen: self.remembered(account),
+            seen: self.seen_tracked_posts(account),
             read: Vec::new(),
-            wrote: self.written(account),
+            wrote: self.texts_written_by(account),
         }
     }
 
     /// The latest texts that an account wrote, and whether each is that of a tracked post.
-    fn written(&self, account: u32) -> Vec<(Arc<str>, bool)> {
-        let mut tracked: Vec<_> = self
+    fn texts_written_by(&self, account: u32) -> Vec<(Arc<str>, bool)> {
+        let mut unmatched_tracked_texts: Vec<_> = self
             .plan
             .posts
             .iter()
@@ -51,14 +54,15 @@ impl Crowd<'_> {
             .collect();
 
         let mut texts = Vec::new();
-        for text in self.wrote.get(&account).into_iter().flatten() {
+        for text in self.latest_texts.get(&account).into_iter().flatten() {
             // An author who repeats the words of their tracked post makes an ordinary post.
-            let is_tracked = tracked
+            let matching = unmatched_tracked_texts
                 .iter()
-                .position(|words| *words == &**text)
-                .map(|place| tracked.swap_remove(place))
-                .is_some();
-            texts.push((Arc::clone(text), is_tracked));
+                .position(|words| *words == &**text);
+            if let Some(index) = matching {
+                unmatched_tracked_texts.swap_remove(index);
+            }
+            texts.push((Arc::clone(text), matching.is_some()));
         }
         texts
     }
@@ -70,9 +74,9 @@ impl Crowd<'_> {
             .iter()
             .enumerate()
             .map(|(index, topic)| (topic, self.people.interest(account, index)))
-            .filter(|(topic, one)| !topic.is_empty() && one.abs() >= INTEREST_MIN)
+            .filter(|(topic, interest)| !topic.is_empty() && interest.abs() >= INTEREST_MIN)
             .collect();
-        interests.sort_by(|one, other| other.1.abs().total_cmp(&one.1.abs()));
+        interests.sort_by(|(_, one), (_, other)| other.abs().total_cmp(&one.abs()));
         interests
             .into_iter()
             .take(INTERESTS_MAX)
@@ -81,14 +85,15 @@ impl Crowd<'_> {
     }
 
     /// The tracked posts that an account has seen, oldest first, and whether it reposted each.
-    fn remembered(&self, account: u32) -> Vec<(ShownPost, bool)> {
+    fn seen_tracked_posts(&self, account: u32) -> Vec<(ShownPost, bool)> {
         let mut seen: Vec<_> = (0..self.trackers.len())
             .filter(|index| self.was_shown(account, *index))
             .filter_map(|index| Some((self.trackers[index].post?, index)))
             .collect();
+        // Posts are stored in the order of their publication, so this puts the oldest first.
         seen.sort_unstable();
         seen.iter()
-            .map(|(post, index)| (self.post_in_words(*post), self.has_shared(account, *index)))
+            .map(|(post, index)| (self.describe_post(*post), self.has_shared(account, *index)))
             .collect()
     }
 
@@ -97,7 +102,7 @@ impl Crowd<'_> {
         let mut latest: Vec<_> = self
             .timelines
             .read_latest_first(account)
-            .map(|post| self.post_in_words(post))
+            .map(|post| self.describe_post(post))
             .filter(|post| post.text.is_some() || post.stance.is_some())
             .take(self.plan.words.settings.remembers as usize)
             .collect();
@@ -105,31 +110,34 @@ impl Crowd<'_> {
         latest
     }
 
-    pub(crate) fn shown(&self, act: PostEvent) -> ShownPost {
+    pub(crate) fn describe_act(&self, act: PostEvent) -> ShownPost {
         let is_repost = act.by != self.posts[act.post as usize].author;
         ShownPost {
             via: is_repost.then(|| self.plan.name_of(act.by)),
-            ..self.post_in_words(act.post)
+            ..self.describe_post(act.post)
         }
     }
 
-    fn post_in_words(&self, number: u32) -> ShownPost {
-        let post = &self.posts[number as usize];
+    fn describe_post(&self, post_index: u32) -> ShownPost {
+        let post = &self.posts[post_index as usize];
         ShownPost {
             author: self.plan.name_of(post.author),
             via: None,
-            answers: self.parents.get(&number).map(|parent| {
-                let answered = &self.posts[*parent as usize];
+            answers: self.parents.get(&post_index).map(|parent| {
+                let parent_post = &self.posts[*parent as usize];
                 // Quoting a tracked post would spread it uncounted.
                 let words = self
                     .words
                     .get(parent)
-                    .filter(|_| answered.tracked.is_none());
-                (self.plan.name_of(answered.author), words.cloned())
+                    .filter(|_| parent_post.tracked.is_none());
+                (self.plan.name_of(parent_post.author), words.cloned())
             }),
             topic: self.plan.topics[usize::from(post.topic)].clone(),
-            text: self.words.get(&number).cloned(),
-            stance: self.opinions.as_ref().and_then(|all| all.stance(number)),
+            text: self.words.get(&post_index).cloned(),
+            stance: self
+                .opinions
+                .as_ref()
+                .and_then(|opinions| opinions.stance(post_index)),
             is_tracked: post.tracked.is_some(),
         }
     }

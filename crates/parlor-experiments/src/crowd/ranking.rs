@@ -41,6 +41,7 @@ fn exp2(x: f64) -> f64 {
         return libm::exp2(x);
     }
     let y = x * std::f64::consts::LN_2;
+    // This is the Taylor series of e^y, up to y^4 / 24.
     1.0 + y + y * y * (0.5 + y * (1.0 / 6.0) + y * y * (1.0 / 24.0))
 }
 
@@ -62,7 +63,7 @@ pub(super) struct RankTournament {
 const LEAVES_MAX: usize = OFFERED_MAX.next_power_of_two();
 
 impl RankTournament {
-    const INDEX: u64 = LEAVES_MAX as u64 - 1;
+    const INDEX_MASK: u64 = LEAVES_MAX as u64 - 1;
 
     pub(super) fn new() -> Self {
         Self {
@@ -79,8 +80,10 @@ impl RankTournament {
         unused.fill(0);
         for ((key, index), rank) in used.iter_mut().zip(0..).zip(ranks) {
             let bits = rank.to_bits();
+            // Flipping all bits of a negative float, and only the sign bit of any other, gives integers in the same order.
             let ordered = bits ^ ((bits.cast_signed() >> 63).cast_unsigned() | 1 << 63);
-            *key = (ordered | Self::INDEX) - index;
+            // The low bits hold the inverted index, so that the earlier index wins a tie.
+            *key = (ordered | Self::INDEX_MASK) - index;
         }
         for node in (1..self.leaves).rev() {
             self.keys[node] = self.keys[2 * node].max(self.keys[2 * node + 1]);
@@ -93,8 +96,13 @@ impl Iterator for RankTournament {
 
     #[inline]
     fn next(&mut self) -> Option<usize> {
-        let key = Some(self.keys[1]).filter(|key| *key > 0)?;
-        let index = usize::try_from(!key & Self::INDEX).ok()?;
+        let key = self.keys[1];
+        if key == 0 {
+            return None;
+        }
+        let index = usize::try_from(!key & Self::INDEX_MASK).ok()?;
+
+        // Empty the winner's leaf, and replay its matches up to the root. `node ^ 1` is a node's sibling.
         let mut node = self.leaves + index;
         let mut winner = 0;
         while node > 1 {

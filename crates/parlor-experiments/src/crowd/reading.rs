@@ -13,6 +13,13 @@ pub(super) struct OfferedPosts {
     slots: Vec<u8>,
 }
 
+/// How a post came to be offered to a reader.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum OfferSource {
+    Unread,
+    Recommender,
+}
+
 impl Crowd<'_> {
     /// Selects up to `sees` posts for a reader. By time, these are the latest from the accounts they follow; by
     /// interest, the best of those and of anyone's latest.
@@ -31,19 +38,24 @@ impl Crowd<'_> {
         let mut order = RankTournament::new();
         self.rank(reader, &offered, at_ms, &mut order);
 
-        for next in &mut order {
-            let act = offered.acts[next];
-            // The same post may have arrived from several accounts.
-            if shown
+        for index in &mut order {
+            let act = offered.acts[index];
+            // The same post may have arrived from several accounts. Unlike `any`, a fold needs no branch per post.
+            let is_duplicate = shown
                 .iter()
-                .fold(false, |is_there, one| is_there | (one.post == act.post))
-            {
+                .fold(false, |found, earlier| found | (earlier.post == act.post));
+            if is_duplicate {
                 continue;
             }
-            match offered.slots.get(next) {
-                Some(slot) => self.timelines.forget(reader, *slot),
-                None if self.fits(reader, act, false) && !self.graph.follows(reader, act.by) => {}
-                None => continue,
+            if let Some(slot) = offered.slots.get(index) {
+                self.timelines.forget(reader, *slot);
+            } else {
+                // The recommender's posts have not been checked yet. Those of followed accounts only count as unread posts.
+                let is_recommendable = self.may_show(reader, act, OfferSource::Recommender)
+                    && !self.graph.follows(reader, act.by);
+                if !is_recommendable {
+                    continue;
+                }
             }
             shown.push(act);
             if shown.len() >= sees as usize {
@@ -66,22 +78,23 @@ impl Crowd<'_> {
                 .map(|(_, act)| self.acts[act as usize]),
         );
 
+        // The result is unused. Reading the posts brings them into the CPU cache for the next loop.
         black_box(
             acts.iter()
                 .fold(0, |all, act| all ^ self.posts[act.post as usize].author),
         );
 
-        let mut kept = 0;
-        for next in 0..acts.len() {
-            if self.fits(reader, acts[next], true) {
-                (acts[kept], slots[kept]) = (acts[next], slots[next]);
-                kept += 1;
+        let mut kept_count = 0;
+        for index in 0..acts.len() {
+            if self.may_show(reader, acts[index], OfferSource::Unread) {
+                (acts[kept_count], slots[kept_count]) = (acts[index], slots[index]);
+                kept_count += 1;
             } else {
-                self.timelines.forget(reader, slots[next]);
+                self.timelines.forget(reader, slots[index]);
             }
         }
-        acts.truncate(kept);
-        slots.truncate(kept);
+        acts.truncate(kept_count);
+        slots.truncate(kept_count);
 
         if self.rules.by == By::Interest {
             acts.extend(self.timelines.latest().map(|act| self.acts[act as usize]));
@@ -110,21 +123,24 @@ impl Crowd<'_> {
     /// Whether a post may be shown. Readers never see their own posts or suppressed ones, and see a post again only
     /// if repeat exposure is allowed and it comes from someone they follow.
     #[inline]
-    fn fits(&self, reader: u32, act: PostEvent, is_followed: bool) -> bool {
+    fn may_show(&self, reader: u32, act: PostEvent, source: OfferSource) -> bool {
         let post = &self.posts[act.post as usize];
         if post.author == reader || self.is_muted(act.by) {
             return false;
         }
         match post.tracked {
             None => !self.timelines.has_read(reader, act.post),
-            Some(index) => self.tracked_fits(reader, index.into(), is_followed),
+            Some(index) => self.may_show_tracked(reader, index.into(), source),
         }
     }
 
-    fn tracked_fits(&self, reader: u32, index: usize, is_followed: bool) -> bool {
+    fn may_show_tracked(&self, reader: u32, index: usize, source: OfferSource) -> bool {
         let tracker = &self.trackers[index];
-        !tracker.hidden
-            && (!tracker.has_seen(reader) || is_followed && self.may_see_again(reader, index))
+        if tracker.hidden {
+            return false;
+        }
+        !tracker.has_seen(reader)
+            || (source == OfferSource::Unread && self.may_see_again(reader, index))
     }
 
     fn may_see_again(&self, reader: u32, index: usize) -> bool {
@@ -133,6 +149,7 @@ impl Crowd<'_> {
             && !self.has_shared(reader, index)
     }
 
+    /// Enters the offered posts into `order`, by their age or by their score, as the feed's rules say.
     fn rank(&self, reader: u32, offered: &OfferedPosts, at_ms: u64, order: &mut RankTournament) {
         let age_ms = |act: &PostEvent| at_ms.saturating_sub(act.at_ms).cast_signed() as f64;
         if self.rules.by == By::Time {
@@ -140,30 +157,32 @@ impl Crowd<'_> {
         }
 
         let interests = self.people.interests_of(reader);
-        let waiting = offered.slots.len();
+        let unread_count = offered.slots.len();
         order.enter(offered.acts.iter().enumerate().map(|(index, act)| {
             let post = &self.posts[act.post as usize];
+            // Without appeal or agreement to add, the interest in the topic is all that `interest` would compute.
             let is_plain = post.tracked.is_none() && self.opinions.is_none();
             let interest = if is_plain {
                 interests[usize::from(post.topic)].into()
             } else {
                 self.interest(reader, act.post)
             };
+            let is_followed = index < unread_count;
             self.scorer
-                .score(age_ms(act), interest, post.popularity, index < waiting)
+                .score(age_ms(act), interest, post.popularity, is_followed)
         }));
     }
 
     /// How much a post interests a reader, -1 to 1.
-    pub(super) fn interest(&self, reader: u32, number: u32) -> f64 {
-        let post = &self.posts[number as usize];
+    pub(super) fn interest(&self, reader: u32, post_index: u32) -> f64 {
+        let post = &self.posts[post_index as usize];
         let appeal = post
             .tracked
             .map_or(0.0, |index| self.plan.posts[usize::from(index)].appeal);
         let agreement = self
             .opinions
             .as_ref()
-            .map_or(0.0, |opinions| opinions.agreement(reader, number));
+            .map_or(0.0, |opinions| opinions.agreement(reader, post_index));
         (self.people.interest(reader, post.topic.into()) + appeal + agreement).clamp(-1.0, 1.0)
     }
 }

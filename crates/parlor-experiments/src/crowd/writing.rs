@@ -7,7 +7,7 @@ use std::sync::Arc;
 use uuid::Uuid;
 
 /// How many of its own texts an account remembers.
-const WROTE_MAX: usize = 2;
+const LATEST_TEXTS_MAX: usize = 2;
 /// Keeps the numbers of replies apart from those of other posts.
 const REPLY_BIT: u32 = 1 << 31;
 
@@ -19,30 +19,36 @@ impl Crowd<'_> {
         let text = if !text.is_empty() {
             Some(text.into())
         } else if post.tracked.is_none() {
-            let own = self
+            let author_texts = self
                 .plan
                 .profile(post.author)
-                .map_or(&[][..], |own| &own.texts);
-            let stance = self.opinions.as_ref().and_then(|all| all.stance(index));
-            self.plan.words.draw(own, post.topic.into(), stance, || {
-                Dice::new(self.seed, Uuid::from_u128(post.number.into())).roll("experiment.words")
-            })
+                .map_or(&[][..], |profile| &profile.texts);
+            let stance = self
+                .opinions
+                .as_ref()
+                .and_then(|opinions| opinions.stance(index));
+            self.plan
+                .words
+                .draw(author_texts, post.topic.into(), stance, || {
+                    Dice::new(self.seed, Uuid::from_u128(post.number.into()))
+                        .roll("experiment.words")
+                })
         } else {
             None
         };
 
         if let Some(text) = text {
-            self.note_words(post.author, Arc::clone(&text));
+            self.remember_text(post.author, Arc::clone(&text));
             self.words.insert(index, text);
         }
     }
 
-    fn note_words(&mut self, account: u32, text: Arc<str>) {
-        let wrote = self.wrote.entry(account).or_default();
-        if wrote.len() == WROTE_MAX {
-            wrote.remove(0);
+    fn remember_text(&mut self, account: u32, text: Arc<str>) {
+        let texts = self.latest_texts.entry(account).or_default();
+        if texts.len() == LATEST_TEXTS_MAX {
+            texts.remove(0);
         }
-        wrote.push(text);
+        texts.push(text);
     }
 
     /// Delivers a reply to its writer's followers and to the author of the parent post, if the experiment lets such
@@ -50,24 +56,25 @@ impl Crowd<'_> {
     pub(super) fn reply(&mut self, writer: u32, parent: u32, text: &str, at_ms: u64) {
         match self.plan.words.settings.replies {
             ReplyReach::None | ReplyReach::Written if text.is_empty() => return,
-            ReplyReach::None => return self.note_words(writer, text.into()),
+            ReplyReach::None => return self.remember_text(writer, text.into()),
             ReplyReach::Written | ReplyReach::All => {}
         }
 
-        let answered = self.posts[parent as usize];
+        let parent_post = self.posts[parent as usize];
         // Numbering replies with a counter would give them different numbers, and so different dice, in each condition.
         let number = self
-            .dice(writer, &answered, 1)
+            .dice(writer, &parent_post, 1)
             .roll("experiment.reply")
             .bits() as u32
             | REPLY_BIT;
-        let post = self.post(writer, answered.topic.into(), None, number, text);
+        let post = self.create_post(writer, parent_post.topic.into(), None, number, text);
         self.parents.insert(post, parent);
 
+        // This is the index that the delivery on the next line gives to the act, unless the writer is muted.
         let act = self.acts.len() as u32;
-        self.spread(writer, post, at_ms);
-        if !self.is_muted(writer) && !self.graph.follows(answered.author, writer) {
-            self.timelines.notify(answered.author, act);
+        self.deliver_to_followers(writer, post, at_ms);
+        if !self.is_muted(writer) && !self.graph.follows(parent_post.author, writer) {
+            self.timelines.notify(parent_post.author, act);
         }
     }
 }

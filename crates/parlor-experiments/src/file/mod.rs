@@ -22,7 +22,7 @@ use std::collections::BTreeMap;
 const SCHEMA_ID: &str = "urn:parlor:experiment.schema.json";
 
 /// The pattern for names in a file. They are used in result file names and in paths in [sweep].
-const NAME: &str = "^[a-z0-9]+(-[a-z0-9]+)*$";
+const NAME_PATTERN: &str = "^[a-z0-9]+(-[a-z0-9]+)*$";
 
 /// A crowd of simulated people who read, like, reply and pass on, and what is done to it. Only [experiment]
 /// with a name is required; everything else has a default.
@@ -166,7 +166,7 @@ impl Default for PopulationTable {
 #[schemars(extend("required" = ["name"]))]
 pub(super) struct GroupTable {
     /// What the group is called: lower-case letters, digits and single hyphens inside.
-    #[schemars(length(max = 60), extend("pattern" = NAME))]
+    #[schemars(length(max = 60), extend("pattern" = NAME_PATTERN))]
     pub(super) name: String,
     /// How many belong to it, compared with the other groups: 2 is twice as many as 1.
     #[schemars(range(min = 0.0, max = 1_000_000.0))]
@@ -284,7 +284,7 @@ impl Default for FollowsTable {
 #[schemars(extend("required" = ["name"]))]
 pub(super) struct PostTable {
     /// What it is called in the results: lower-case letters, digits and single hyphens inside.
-    #[schemars(length(max = 60), extend("pattern" = NAME))]
+    #[schemars(length(max = 60), extend("pattern" = NAME_PATTERN))]
     pub(super) name: String,
     /// When it is posted: "30m", "12h", "2d"; "never" leaves it out.
     pub(super) at: String,
@@ -388,7 +388,7 @@ pub(super) struct WhenTable {
 #[schemars(extend("required" = ["name", "what"]))]
 pub(super) struct InterventionTable {
     /// What it is called in the results: lower-case letters, digits and single hyphens inside.
-    #[schemars(length(max = 60), extend("pattern" = NAME))]
+    #[schemars(length(max = 60), extend("pattern" = NAME_PATTERN))]
     pub(super) name: String,
     /// When: "30m", "12h", "2d"; "never" leaves it out, to compare with and without. With `when`: the earliest time.
     #[schemars(with = "String")]

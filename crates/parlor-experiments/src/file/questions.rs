@@ -1,6 +1,6 @@
 //! `[thinking]`, `[participants]` and `[[survey]]`: who is asked, and what.
 
-use super::{ACCOUNTS_MAX, NAME};
+use super::{ACCOUNTS_MAX, NAME_PATTERN};
 use parlor_model::{ReasoningEffort, TokenPrice};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -86,7 +86,7 @@ pub(crate) struct ParticipantsTable {
 #[schemars(extend("required" = ["name", "at", "questions"]))]
 pub(crate) struct SurveyTable {
     /// What it is called in the results: lower-case letters, digits and single hyphens inside.
-    #[schemars(length(max = 60), extend("pattern" = NAME))]
+    #[schemars(length(max = 60), extend("pattern" = NAME_PATTERN))]
     pub(crate) name: String,
     /// When: ["0", "12h", "2d"].
     #[schemars(length(min = 1, max = 1_000))]
@@ -125,7 +125,7 @@ pub enum AccountState {
 #[schemars(extend("required" = ["name"]))]
 pub(crate) struct QuestionTable {
     /// What it is called in the results: lower-case letters, digits and single hyphens inside.
-    #[schemars(length(max = 60), extend("pattern" = NAME))]
+    #[schemars(length(max = 60), extend("pattern" = NAME_PATTERN))]
     pub(crate) name: String,
     /// The question in words.
     #[schemars(length(max = 600))]

@@ -23,7 +23,7 @@ pub struct Graph {
 impl Graph {
     pub fn draw(plan: &GraphPlan, accounts: u32, dice: &Dice) -> Self {
         if let Some(edges) = &plan.edges {
-            return Self::of(accounts, edges.follows.iter().copied());
+            return Self::from_follows(accounts, edges.follows.iter().copied());
         }
 
         let mut roll = dice.roll("experiment.graph");
@@ -38,22 +38,25 @@ impl Graph {
         };
 
         if plan.shuffled {
-            let mut places: Vec<u32> = (0..accounts).collect();
+            let mut account_of_node: Vec<u32> = (0..accounts).collect();
             let mut roll = dice.roll("experiment.places");
-            draw_first(&mut places, accounts as usize, &mut roll);
+            draw_first(&mut account_of_node, accounts as usize, &mut roll);
             for (one, other) in &mut ties {
-                (*one, *other) = (places[*one as usize], places[*other as usize]);
+                (*one, *other) = (
+                    account_of_node[*one as usize],
+                    account_of_node[*other as usize],
+                );
             }
         }
 
         let newer_follows = plan.kind == GraphKind::ScaleFree;
-        let mut way = dice.roll("experiment.mutual");
-        let follows = direct(&ties, plan.mutual, newer_follows, &mut way);
-        Self::of(accounts, follows)
+        let mut direction_roll = dice.roll("experiment.mutual");
+        let follows = direct_ties(&ties, plan.mutual, newer_follows, &mut direction_roll);
+        Self::from_follows(accounts, follows)
     }
 
     /// Builds a graph from (follower, followed) pairs.
-    fn of(accounts: u32, follows: impl IntoIterator<Item = (u32, u32)>) -> Self {
+    fn from_follows(accounts: u32, follows: impl IntoIterator<Item = (u32, u32)>) -> Self {
         let mut graph = Self {
             followed: vec![Vec::new(); accounts as usize],
             followers: vec![Vec::new(); accounts as usize],
@@ -84,7 +87,7 @@ impl Graph {
         if list.len() <= 32 {
             return list
                 .iter()
-                .fold(false, |found, one| found | (*one == followed));
+                .fold(false, |found, account| found | (*account == followed));
         }
         list.binary_search(&followed).is_ok()
     }
@@ -96,32 +99,33 @@ impl Graph {
 
     /// Adds or removes a follow between two different accounts.
     pub(super) fn set(&mut self, follower: u32, followed: u32, follows: bool) {
-        change(&mut self.followed[follower as usize], followed, follows);
-        change(&mut self.followers[followed as usize], follower, follows);
+        set_membership(&mut self.followed[follower as usize], followed, follows);
+        set_membership(&mut self.followers[followed as usize], follower, follows);
     }
 }
 
 /// Moves `count` random entries to the front (a partial Fisher-Yates shuffle).
-pub(super) fn draw_first(among: &mut [u32], count: usize, roll: &mut Roll) {
-    for place in 0..count.min(among.len()) {
-        let other = place + roll.below(among.len() - place);
-        among.swap(place, other);
+pub(super) fn draw_first(entries: &mut [u32], count: usize, roll: &mut Roll) {
+    for index in 0..count.min(entries.len()) {
+        let other = index + roll.below(entries.len() - index);
+        entries.swap(index, other);
     }
 }
 
 /// Inserts a number into a sorted list, or removes it.
-fn change(list: &mut Vec<u32>, number: u32, is_in: bool) {
-    match (list.binary_search(&number), is_in) {
-        (Err(place), true) => list.insert(place, number),
-        (Ok(place), false) => {
-            list.remove(place);
+fn set_membership(list: &mut Vec<u32>, number: u32, should_contain: bool) {
+    match (list.binary_search(&number), should_contain) {
+        (Err(index), true) => list.insert(index, number),
+        (Ok(index), false) => {
+            list.remove(index);
         }
         _ => {}
     }
 }
 
-/// Turns ties into follows: in both directions with probability `mutual`, otherwise in one.
-fn direct(
+/// Turns ties into follows: in both directions with probability `mutual`, otherwise in one. That direction is from the
+/// first account to the second if `first_follows`, and otherwise random.
+fn direct_ties(
     ties: &[AccountPair],
     mutual: f64,
     first_follows: bool,

@@ -17,13 +17,14 @@ pub(super) fn ties(accounts: u32, degree: u32, roll: &mut Roll) -> Vec<AccountPa
             .collect();
     }
 
-    let left_out = libm::log(1.0 - chance);
+    let log_no_tie_chance = libm::log(1.0 - chance);
     let mut ties = Vec::with_capacity(accounts as usize * degree as usize / 2);
     // Pairs are enumerated row by row: (1, 0), (2, 0), (2, 1), (3, 0), ..
     let mut row = 1_u64;
     let mut column = -1.0_f64;
     loop {
-        column += 1.0 + (libm::log(1.0 - roll.unit()) / left_out).floor();
+        // The quotient is the geometrically distributed number of pairs to skip.
+        column += 1.0 + (libm::log(1.0 - roll.unit()) / log_no_tie_chance).floor();
         while column >= row as f64 && row < u64::from(accounts) {
             column -= row as f64;
             row += 1;

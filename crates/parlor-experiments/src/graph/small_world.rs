@@ -13,20 +13,21 @@ pub(super) fn ties(accounts: u32, degree: u32, rewire: f64, roll: &mut Roll) -> 
     let mut ties: Vec<AccountPair> = (1..=half)
         .flat_map(|step| (0..accounts).map(move |account| (account, (account + step) % accounts)))
         .collect();
-    let mut known: HashSet<AccountPair> = ties.iter().map(|tie| sorted(*tie)).collect();
+    let mut existing_ties: HashSet<AccountPair> = ties.iter().map(|tie| sorted(*tie)).collect();
 
     for tie in &mut ties {
         if !roll.chance(rewire) {
             continue;
         }
         // In a dense graph, finding an unconnected account can take long; if none turns up, the tie stays.
+        let (account, _) = *tie;
         let stranger = (0..100)
             .map(|_| u32::try_from(roll.below(accounts as usize)).unwrap_or(0))
-            .find(|other| *other != tie.0 && !known.contains(&sorted((tie.0, *other))));
+            .find(|other| *other != account && !existing_ties.contains(&sorted((account, *other))));
         if let Some(stranger) = stranger {
-            known.remove(&sorted(*tie));
-            tie.1 = stranger;
-            known.insert(sorted(*tie));
+            existing_ties.remove(&sorted(*tie));
+            *tie = (account, stranger);
+            existing_ties.insert(sorted(*tie));
         }
     }
     ties

@@ -13,14 +13,15 @@ pub struct StockText {
     pub stance: Option<f64>,
 }
 
+/// Reads the texts from the contents of a file.
+///
 /// # Errors
 /// Says what is wrong, and on which line.
 pub fn read_texts(file: &str) -> Result<Vec<StockText>, String> {
-    if file
+    let starts_with_json_object = file
         .trim_start_matches(['[', ' ', '\r', '\n'])
-        .starts_with(['{'])
-        || serde_json::from_str::<Vec<String>>(file).is_ok()
-    {
+        .starts_with(['{']);
+    if starts_with_json_object || serde_json::from_str::<Vec<String>>(file).is_ok() {
         return Err(
             "JSON is not read: write a text in each line, or a table with a column 'text'"
                 .to_owned(),
@@ -55,12 +56,13 @@ fn from_table(file: &str, separator: u8) -> Option<Result<Vec<StockText>, String
         .into_records()
         .map_while(Result::ok);
     let headings = rows.next()?;
-    let [text, topic, stance] = ["text", "topic", "stance"].map(|name| {
+    let [text_column, topic_column, stance_column] = ["text", "topic", "stance"].map(|name| {
         headings
             .iter()
             .position(|heading| heading.trim().eq_ignore_ascii_case(name))
     });
-    text?;
+    // Without this heading, the file is no table of texts.
+    text_column?;
 
     let texts = rows.map(|row| {
         let line = row.position().map_or(0, csv::Position::line);
@@ -70,10 +72,11 @@ fn from_table(file: &str, separator: u8) -> Option<Result<Vec<StockText>, String
             ));
         }
         Ok(StockText {
-            text: trimmed_cell(&row, text).into(),
-            topic: Some(trimmed_cell(&row, topic).to_owned()).filter(|topic| !topic.is_empty()),
-            stance: number_in(trimmed_cell(&row, stance), "stance", -1.0..=1.0)
-                .map_err(|(wrong, help)| format!("in line {line}, {wrong}: {help}"))?,
+            text: trimmed_cell(&row, text_column).into(),
+            topic: Some(trimmed_cell(&row, topic_column).to_owned())
+                .filter(|topic| !topic.is_empty()),
+            stance: number_in(trimmed_cell(&row, stance_column), "stance", -1.0..=1.0)
+                .map_err(|(message, help)| format!("in line {line}, {message}: {help}"))?,
         })
     });
     Some(texts.collect())

@@ -32,14 +32,17 @@ impl ChartAxis {
         let (low, high) = values.fold((0.0_f64, 0.0_f64), |(low, high), value| {
             (low.min(value), high.max(value))
         });
+        // An axis needs some extent, even if all values are 0.
         let high = if high - low > 1e-9 { high } else { low + 1.0 };
-        let rough = (high - low) / 5.0;
-        let unit = libm::pow(10.0, libm::log10(rough).floor());
-        let step = unit
-            * [1.0, 2.0, 5.0]
-                .into_iter()
-                .find(|times: &f64| times * unit >= rough)
-                .unwrap_or(10.0);
+
+        // The step is the smallest of 1, 2, 5 or 10 times a power of ten that divides the range into at most five parts.
+        let rough_step = (high - low) / 5.0;
+        let power_of_ten = libm::pow(10.0, libm::log10(rough_step).floor());
+        let multiple = [1.0, 2.0, 5.0]
+            .into_iter()
+            .find(|multiple: &f64| multiple * power_of_ten >= rough_step)
+            .unwrap_or(10.0);
+        let step = power_of_ten * multiple;
         Self {
             low: (low / step).floor() * step,
             high: (high / step).ceil() * step,
@@ -48,31 +51,33 @@ impl ChartAxis {
         }
     }
 
-    fn at(&self, value: f64) -> f64 {
-        self.ends.0 + (value - self.low) / (self.high - self.low) * (self.ends.1 - self.ends.0)
+    fn position_of(&self, value: f64) -> f64 {
+        let (start, end) = self.ends;
+        start + (value - self.low) / (self.high - self.low) * (end - start)
     }
 
     /// The position and label of each tick.
     fn ticks(&self) -> impl Iterator<Item = (f64, String)> {
+        // Labels get as many decimals as the step has. The limit is just below 1 to allow for rounding.
         let digits = (0..9)
             .take_while(|digits| self.step * 10_f64.powi(*digits) < 0.999)
             .count();
         (0..)
             .map(|n| ((self.low / self.step).round() + f64::from(n)) * self.step)
             .take_while(|value| *value < self.high + self.step / 2.0)
-            .map(move |value| (self.at(value), format!("{value:.digits$}")))
+            .map(move |value| (self.position_of(value), format!("{value:.digits$}")))
     }
 
-    /// Renders this as the horizontal axis of a chart whose bottom is at `foot`.
-    fn below(&self, foot: f64, title: &str) -> String {
+    /// Renders this as the horizontal axis of a chart whose plot ends at the height `bottom`.
+    fn render_horizontal(&self, bottom: f64, title: &str) -> String {
         let ticks = self.ticks().map(|(x, label)| {
-            format!(r##"<path d="M{x:.1} 10V{foot}" stroke="#eee"/><text x="{x:.1}" y="{}" text-anchor="middle">{label}</text>"##, foot + 16.0)
+            format!(r##"<path d="M{x:.1} 10V{bottom}" stroke="#eee"/><text x="{x:.1}" y="{}" text-anchor="middle">{label}</text>"##, bottom + 16.0)
         });
         let middle = f64::midpoint(self.ends.0, self.ends.1);
         format!(
             r#"{}<text x="{middle}" y="{}" text-anchor="middle">{}</text>"#,
             ticks.collect::<String>(),
-            foot + 34.0,
+            bottom + 34.0,
             escape(shorten(title, LABEL_CHARS_MAX))
         )
     }
@@ -86,14 +91,15 @@ struct CurvePoint {
     high: f64,
 }
 
+/// The points of a curve, thinned out to about [`POINTS_MAX`]. The last is always kept.
 fn points(curve: &MeanCurve) -> Vec<CurvePoint> {
     let step = curve.len().div_ceil(POINTS_MAX);
     curve
         .iter()
         .enumerate()
-        .filter(|(place, _)| place % step == 0 || place + 1 == curve.len())
-        .filter_map(|(_, (at_ms, sum))| {
-            let estimate = sum.estimate()?;
+        .filter(|(index, _)| index % step == 0 || index + 1 == curve.len())
+        .filter_map(|(_, (at_ms, running_mean))| {
+            let estimate = running_mean.estimate()?;
             let (low, high) = estimate.ends();
             Some(CurvePoint {
                 hours: *at_ms as f64 / 3_600_000.0,
@@ -106,29 +112,39 @@ fn points(curve: &MeanCurve) -> Vec<CurvePoint> {
 }
 
 /// Charts a measure over time for the first few conditions.
-pub(super) fn curves(study: &Study, title: &str, all: &BTreeMap<usize, MeanCurve>) -> String {
-    let curves: Vec<_> = all
+pub(super) fn curves(
+    study: &Study,
+    title: &str,
+    curves_by_condition: &BTreeMap<usize, MeanCurve>,
+) -> String {
+    let curves: Vec<_> = curves_by_condition
         .iter()
         .filter(|(condition, _)| **condition < COLOURS.len())
         .map(|(condition, curve)| (*condition, points(curve)))
         .collect();
     let all_points = curves.iter().flat_map(|(_, points)| points);
-    let foot = HEIGHT - 42.0;
-    let across = ChartAxis::around(
+    let bottom = HEIGHT - 42.0;
+    let x_axis = ChartAxis::around(
         all_points.clone().map(|point| point.hours),
         (60.0, WIDTH - 16.0),
     );
-    let up = ChartAxis::around(
+    let y_axis = ChartAxis::around(
         all_points.flat_map(|point| [point.low, point.high]),
-        (foot, 10.0),
+        (bottom, 10.0),
     );
 
-    let mut drawing = across.below(foot, "hours");
-    drawing.extend(up.ticks().map(|(y, label)| {
+    let mut drawing = x_axis.render_horizontal(bottom, "hours");
+    drawing.extend(y_axis.ticks().map(|(y, label)| {
         format!(r##"<path d="M60 {y:.1}H{}" stroke="#ddd"/><text x="54" y="{:.1}" text-anchor="end">{label}</text>"##, WIDTH - 16.0, y + 4.0)
     }));
 
-    let coordinates = |hours, value| format!("{:.1},{:.1} ", across.at(hours), up.at(value));
+    let coordinates = |hours, value| {
+        format!(
+            "{:.1},{:.1} ",
+            x_axis.position_of(hours),
+            y_axis.position_of(value)
+        )
+    };
     for (condition, points) in &curves {
         let lower = points
             .iter()
@@ -154,25 +170,26 @@ pub(super) fn curves(study: &Study, title: &str, all: &BTreeMap<usize, MeanCurve
         .collect();
     figure(
         title,
-        &about(study, "mean", curves.len() < all.len()),
+        &caption(study, "mean", curves.len() < curves_by_condition.len()),
         (WIDTH, HEIGHT),
         drawing,
         &legend,
     )
 }
 
-fn about(study: &Study, what: &str, is_cut: bool) -> String {
+/// A chart's caption. `is_cut` says that some conditions are not shown.
+fn caption(study: &Study, quantity: &str, is_cut: bool) -> String {
     let interval = if study.repeats > 1 {
         ", with its 95% interval"
     } else {
         ""
     };
-    let some = if is_cut {
+    let restriction = if is_cut {
         ", for the first conditions"
     } else {
         ""
     };
-    format!("{what}{interval}{some}")
+    format!("{quantity}{interval}{restriction}")
 }
 
 /// Charts a figure for each condition, as a dot on its interval. `axis` says what the figures are.
@@ -180,36 +197,36 @@ pub(super) fn intervals(
     study: &Study,
     title: &str,
     axis: &str,
-    all: &[(usize, MeanEstimate)],
+    estimates: &[(usize, MeanEstimate)],
 ) -> String {
-    let shown = &all[..all.len().min(BARS_MAX)];
-    let ends = shown.iter().map(|(_, one)| one.ends());
-    let across = ChartAxis::around(ends.flat_map(<[f64; 2]>::from), (28.0, WIDTH - 28.0));
-    let foot = 16.0 + shown.len() as f64 * BAR_HEIGHT;
+    let shown = &estimates[..estimates.len().min(BARS_MAX)];
+    let ends = shown.iter().map(|(_, estimate)| estimate.ends());
+    let x_axis = ChartAxis::around(ends.flat_map(<[f64; 2]>::from), (28.0, WIDTH - 28.0));
+    let bottom = 16.0 + shown.len() as f64 * BAR_HEIGHT;
 
-    let mut drawing = across.below(foot, axis);
+    let mut drawing = x_axis.render_horizontal(bottom, axis);
     drawing += &format!(
-        r##"<path d="M{:.1} 10V{foot}" stroke="#75857a"/>"##,
-        across.at(0.0)
+        r##"<path d="M{:.1} 10V{bottom}" stroke="#75857a"/>"##,
+        x_axis.position_of(0.0)
     );
 
-    for (row, (condition, one)) in (1..).zip(shown) {
+    for (row, (condition, estimate)) in (1..).zip(shown) {
         let y = f64::from(row) * BAR_HEIGHT;
         let colour = colour(*condition);
-        let (low, high) = one.ends();
+        let (low, high) = estimate.ends();
         drawing += &format!(
             r#"<text x="34" y="{}">{}</text><path d="M{:.1} {y}H{:.1}" stroke="{colour}" stroke-width="3"/><circle cx="{:.1}" cy="{y}" r="5" fill="{colour}"/>"#,
             y - 13.0,
             escape(shorten(&condition_name(study, *condition), LABEL_CHARS_MAX)),
-            across.at(low),
-            across.at(high),
-            across.at(one.mean)
+            x_axis.position_of(low),
+            x_axis.position_of(high),
+            x_axis.position_of(estimate.mean)
         );
     }
     figure(
         title,
-        &about(study, axis, shown.len() < all.len()),
-        (WIDTH, foot + 42.0),
+        &caption(study, axis, shown.len() < estimates.len()),
+        (WIDTH, bottom + 42.0),
         drawing,
         &[],
     )

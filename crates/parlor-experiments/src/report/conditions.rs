@@ -11,7 +11,7 @@ pub(super) fn sentence(clause: &str) -> String {
     format!("{}{rest}.", first.to_uppercase())
 }
 
-/// `3 of 10 with no correction; 0 of 10 with the correction`
+/// Lists a figure for each condition: `3 of 10 with no correction; 0 of 10 with the correction`.
 pub(super) fn by_condition(
     study: &Study,
     mut figures: impl Iterator<Item = (usize, String)>,
@@ -32,7 +32,7 @@ pub(super) fn by_condition(
     listed.join("; ")
 }
 
-/// `no correction and a random network`
+/// Names a condition by its swept settings: `no correction and a random network`.
 pub(super) fn condition_name(study: &Study, condition: usize) -> String {
     if study.swept.is_empty() {
         return "all runs".to_owned();

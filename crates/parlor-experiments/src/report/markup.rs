@@ -24,19 +24,19 @@ pub(super) fn section(title: &str, body: &str) -> String {
     }
 }
 
-pub(super) fn grid(all: impl IntoIterator<Item = String>) -> String {
-    let all = String::from_iter(all);
-    if all.is_empty() {
-        all
+pub(super) fn grid(items: impl IntoIterator<Item = String>) -> String {
+    let content = String::from_iter(items);
+    if content.is_empty() {
+        content
     } else {
-        format!("<div class=\"grid\">{all}</div>\n")
+        format!("<div class=\"grid\">{content}</div>\n")
     }
 }
 
 /// A picture of the given size. `legend` names its colours, inside the picture so that it is saved with it.
 pub(super) fn figure(
     title: &str,
-    about: &str,
+    caption: &str,
     (width, mut height): (f64, f64),
     mut drawing: String,
     legend: &[(usize, String)],
@@ -54,9 +54,9 @@ pub(super) fn figure(
     let words = title
         .split(|c: char| !c.is_alphanumeric())
         .filter(|word| !word.is_empty());
-    let file = Vec::from_iter(words.take(10)).join("-").to_lowercase();
+    let file_name = Vec::from_iter(words.take(10)).join("-").to_lowercase();
     let title = escape(title);
-    let about = escape(about);
+    let caption = escape(caption);
 
     let svg = format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width} {height}\" role=\"img\" aria-label=\"{title}\" \
@@ -64,8 +64,8 @@ pub(super) fn figure(
          <rect width=\"{width}\" height=\"{height}\" fill=\"#fff\"/>{drawing}</svg>"
     );
     format!(
-        "<figure>{svg}<figcaption><b>{title}</b>: {about}. \
-         <a download=\"{file}.svg\" href=\"data:image/svg+xml,{}\">Save as SVG</a></figcaption></figure>\n",
+        "<figure>{svg}<figcaption><b>{title}</b>: {caption}. \
+         <a download=\"{file_name}.svg\" href=\"data:image/svg+xml,{}\">Save as SVG</a></figcaption></figure>\n",
         percent_encoded(&svg)
     )
 }
@@ -101,9 +101,11 @@ pub(super) fn table(
         return body;
     }
 
-    let more = rows
-        .next()
-        .map_or("", |_| " (the first rows; the result tables have all)");
+    let more = if rows.next().is_some() {
+        " (the first rows; the result tables have all)"
+    } else {
+        ""
+    };
     let head: String = headings
         .iter()
         .map(|heading| format!("<th scope=\"col\">{heading}</th>"))

@@ -6,7 +6,8 @@ use super::model_use::{
     ConditionModelUse, changed_temperatures, cuts_in_words, idle_sweep, models_in_words,
 };
 use super::odd::{
-    behaviour, first_with, network, recommender, sample, surveys, time, treatment, varied,
+    behaviour, first_with, network, recommender, sample_in_words, surveys, time_in_words,
+    treatment, varied,
 };
 use crate::comparison::Comparison;
 use crate::measures::outcome;
@@ -29,7 +30,7 @@ pub(super) fn paragraph(
     sentences.push(format!(
         "We simulated {} accounts of a social network for {} with Parlor {} (seed {}).",
         grouped(plan.accounts),
-        time(plan.length_ms),
+        time_in_words(plan.length_ms),
         env!("CARGO_PKG_VERSION"),
         study.seed
     ));
@@ -53,16 +54,16 @@ pub(super) fn paragraph(
 
 fn population(plan: &Experiment) -> String {
     let count = plan.groups.len();
-    let has_own_groups = plan
+    let are_groups_from_profiles = plan
         .roster
         .as_ref()
         .is_some_and(|roster| !roster.groups.is_empty());
-    let whole: f64 = plan.groups.iter().map(|group| group.share).sum();
+    let total_share: f64 = plan.groups.iter().map(|group| group.share).sum();
     let names = plan.groups.iter().map(|group| {
-        if has_own_groups {
+        if are_groups_from_profiles {
             return group.name.clone();
         }
-        format!("{} {:.0}%", group.name, 100.0 * group.share / whole)
+        format!("{} {:.0}%", group.name, 100.0 * group.share / total_share)
     });
     let groups = match count {
         1 => "one group".to_owned(),
@@ -78,20 +79,20 @@ fn population(plan: &Experiment) -> String {
 
 /// Says which columns of the profiles a model was told, under each condition if they differ.
 fn told_facts(study: &Study) -> Vec<String> {
-    let mut told: Vec<(usize, &[String])> = Vec::new();
+    let mut distinct_facts: Vec<(usize, &[String])> = Vec::new();
     for (condition, plan) in study.plans().enumerate() {
         if let Some(roster) = &plan.roster
             && plan.asks_model()
-            && told
+            && distinct_facts
                 .iter()
                 .all(|(_, facts)| *facts != roster.profiles.facts)
         {
-            told.push((condition, &roster.profiles.facts));
+            distinct_facts.push((condition, &roster.profiles.facts));
         }
     }
 
-    let sentences = told.iter().map(|(condition, facts)| {
-        let label = match told.len() {
+    let sentences = distinct_facts.iter().map(|(condition, facts)| {
+        let label = match distinct_facts.len() {
             1 => String::new(),
             _ => format!(" with {}", condition_name(study, *condition)),
         };
@@ -115,11 +116,12 @@ fn feed(study: &Study) -> Vec<String> {
         feed.posts_per_hour, feed.reads_per_hour, feed.sees
     )];
 
-    let ranked = first_with(study, |plan| plan.feed.by == By::Interest);
-    sentences
-        .extend(ranked.map(|(plan, label)| {
-            format!("A reader had unread posts from those they followed, and was shown{label} posts chosen {}.", recommender(plan))
-        }));
+    if let Some((plan, label)) = first_with(study, |plan| plan.feed.by == By::Interest) {
+        sentences.push(format!(
+        "A reader had unread posts from those they followed, and was shown{label} posts chosen {}.",
+        recommender(plan)
+    ));
+    }
     sentences.push(format!(
         "Under the rules, a reader's chance to repost a post was {}, to reply {}, to like it {} and to follow its author {}, each times 1 + i, \
          and to unfollow {} times 1 - i, where i is their interest in the post, from -1 to 1.",
@@ -133,7 +135,7 @@ fn deciders(study: &Study) -> Vec<String> {
     if let Some((plan, label)) = first_with(study, |plan| !plan.thinking.who.is_nobody()) {
         sentences.push(format!(
             "A language model decided and wrote for {}{label}; any others reacted by the rules. It was shown at most {} posts at a time, unless more were tracked.",
-            sample(plan, &plan.thinking.who),
+            sample_in_words(plan, &plan.thinking.who),
             timeline_posts_max(plan.thinking.prompt_tokens_max).min(plan.feed.sees as usize)
         ));
         sentences.extend(plan.thinking.opinion_question.iter().map(|text| {
@@ -142,9 +144,12 @@ fn deciders(study: &Study) -> Vec<String> {
     }
 
     let plan = &study.conditions[0].experiment;
-    let people = plan.participants.iter();
-    sentences
-        .extend(people.map(|group| format!("People decided for {}.", sample(plan, &group.who))));
+    if let Some(participants) = &plan.participants {
+        sentences.push(format!(
+            "People decided for {}.",
+            sample_in_words(plan, &participants.who)
+        ));
+    }
     if sentences.is_empty() {
         sentences.push("All accounts reacted by these rules.".to_owned());
     }
@@ -169,7 +174,7 @@ fn models(study: &Study, uses: &[ConditionModelUse]) -> Vec<String> {
     };
     let dates = uses
         .iter()
-        .flat_map(|used| &used.origins)
+        .flat_map(|usage| &usage.origins)
         .filter_map(|origin| origin.date.as_ref());
     let when = match dates.clone().min().zip(dates.max()) {
         Some((first, last)) if first == last => format!(" on {first}"),
@@ -182,18 +187,23 @@ fn models(study: &Study, uses: &[ConditionModelUse]) -> Vec<String> {
     )];
     clauses.extend(changed_temperatures(study, uses));
     clauses.extend(idle_sweep(study, uses));
-    let drawn = if study.shares_replies {
+    let independence = if study.shares_replies {
         "repetitions shared replies, so intervals may be too narrow"
     } else {
         "each repetition drew its own replies"
     };
-    clauses.push(drawn.to_owned());
+    clauses.push(independence.to_owned());
     clauses.iter().map(|clause| sentence(clause)).collect()
 }
 
 fn prompts(study: &Study, uses: &[ConditionModelUse]) -> Option<String> {
-    uses.iter()
-        .find(|used| !used.origins.is_empty() || used.cuts.prompts_shortened > 0)?;
+    let was_model_used = uses
+        .iter()
+        .any(|usage| !usage.origins.is_empty() || usage.cuts.prompts_shortened > 0);
+    if !was_model_used {
+        return None;
+    }
+
     let sizes: IndexSet<_> = study
         .plans()
         .map(|plan| plan.thinking.prompt_tokens_max)
@@ -208,10 +218,14 @@ fn prompts(study: &Study, uses: &[ConditionModelUse]) -> Option<String> {
 }
 
 fn replies(study: &Study, comparison: &Comparison) -> Option<String> {
-    comparison
+    if comparison
         .replies
         .values()
-        .find(|counts| counts.all().asked > 0)?;
+        .all(|counts| counts.all().asked == 0)
+    {
+        return None;
+    }
+
     Some(match unusable_replies(study, comparison) {
         Some(counts) => format!(
             "{} This includes replies that were only partly readable. What could not be read had no effect, and a survey's figures are among those who answered.",

@@ -19,7 +19,7 @@ pub fn caveat(study: &Study, comparison: &Comparison) -> Option<String> {
         let missing = comparison.doubt(condition, 0, &measure)?;
         Some(format!(
             "unusable replies could explain the result: {} {} were unreadable, refused or missing with {}, against {} with {}",
-            missing.own.in_words(),
+            missing.condition.in_words(),
             missing.kind,
             condition_name(study, condition),
             missing.baseline.in_words(),
@@ -30,19 +30,22 @@ pub fn caveat(study: &Study, comparison: &Comparison) -> Option<String> {
 
 /// A clause that counts the unusable replies under each condition, if there are any.
 pub fn unusable_replies(study: &Study, comparison: &Comparison) -> Option<String> {
-    comparison
+    if comparison
         .replies
         .values()
-        .find(|counts| counts.all().missing() > 0)?;
+        .all(|counts| counts.all().missing() == 0)
+    {
+        return None;
+    }
 
     let counts = comparison
         .replies
         .iter()
-        .filter(|(_, one)| one.all().asked > 0)
-        .map(|(condition, one)| {
+        .filter(|(_, replies)| replies.all().asked > 0)
+        .map(|(condition, replies)| {
             let kinds = [
-                (one.decisions, "decisions"),
-                (one.answers, "survey answers"),
+                (replies.decisions, "decisions"),
+                (replies.answers, "survey answers"),
             ];
             let kinds = kinds
                 .into_iter()

@@ -39,11 +39,11 @@ impl StudyReport {
     pub fn add(&mut self, run: &FinishedRun<'_>) {
         self.network.get_or_insert_with(|| network::follows(run));
         if run.repeat == 0 {
-            let posted = (0..run.outcome.posts.len())
+            let reposted_posts = (0..run.outcome.posts.len())
                 .filter(|post| run.outcome.posts[*post].cascade.scale() > 1);
             let free_slots = CASCADES_MAX - self.cascades.len();
             self.cascades.extend(
-                posted
+                reposted_posts
                     .take(free_slots)
                     .map(|post| network::cascade(run, post)),
             );

@@ -33,7 +33,7 @@ pub struct ReplyOrigin {
     pub schema_sent: Option<bool>,
 }
 
-/// What had to give way so that prompts fit their size.
+/// What had to be shortened or left out so that prompts fit their size.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
 pub struct PromptCuts {
     /// All prompts, including those whose reply was stored already.
@@ -86,7 +86,7 @@ impl ConditionModelUse {
 
         let versions: IndexSet<_> = uses
             .iter()
-            .flat_map(|used| &used.origins)
+            .flat_map(|usage| &usage.origins)
             .filter_map(|origin| Some((&origin.model, origin.version.as_ref()?)))
             .collect();
         let models: IndexSet<_> = versions.iter().map(|(model, _)| model).collect();
@@ -125,21 +125,25 @@ pub fn efforts_in_words<'a>(origins: impl Iterator<Item = &'a ReplyOrigin>) -> O
 /// A clause for each temperature of the file that a model did not get, or ignores.
 pub(super) fn changed_temperatures(study: &Study, uses: &[ConditionModelUse]) -> IndexSet<String> {
     let mut changes = IndexSet::new();
-    for (condition, (plan, used)) in study.plans().zip(uses).enumerate() {
-        let Some(wanted) = plan.thinking.temperature else {
+    for (condition, (plan, usage)) in study.plans().zip(uses).enumerate() {
+        let Some(requested) = plan.thinking.temperature else {
             continue;
         };
 
-        // A model may take a temperature only at some efforts.
-        let mut all = uses.iter().flat_map(|used| &used.origins);
-        let place = match all.any(|origin| origin.temperature == Some(wanted)) {
-            true => format!(" with {}", condition_name(study, condition)),
-            false => String::new(),
+        // A model may take a temperature only at some efforts. If it took this one elsewhere, the condition is named.
+        let was_ever_sent = uses
+            .iter()
+            .flat_map(|usage| &usage.origins)
+            .any(|origin| origin.temperature == Some(requested));
+        let qualifier = if was_ever_sent {
+            format!(" with {}", condition_name(study, condition))
+        } else {
+            String::new()
         };
 
-        let origins = used.origins.iter();
+        let origins = usage.origins.iter();
         for origin in origins
-            .filter(|origin| origin.temperature != Some(wanted) || origin.temperature_ignored)
+            .filter(|origin| origin.temperature != Some(requested) || origin.temperature_ignored)
         {
             let model = &origin.model;
             changes.insert(match origin.temperature {
@@ -147,10 +151,10 @@ pub(super) fn changed_temperatures(study: &Study, uses: &[ConditionModelUse]) ->
                     format!("the file's temperature has no effect, because {model} ignores it")
                 }
                 Some(sent) => {
-                    format!("the file's temperature of {wanted} is sent to {model} as {sent}{place}")
+                    format!("the file's temperature of {requested} is sent to {model} as {sent}{qualifier}")
                 }
                 None => format!(
-                    "the file's temperature of {wanted} is left out{place}, because {model} refused it"
+                    "the file's temperature of {requested} is left out{qualifier}, because {model} refused it"
                 ),
             });
         }
@@ -192,15 +196,18 @@ fn differ_only_in(study: &Study, conditions: [usize; 2], axis: usize) -> bool {
         .eq([axis])
 }
 
-/// A clause that counts what gave way under each condition, if anything did.
+/// A clause that counts what was shortened or left out under each condition, if anything was.
 pub(super) fn cuts_in_words(study: &Study, uses: &[ConditionModelUse]) -> Option<String> {
-    uses.iter().find(|used| used.cuts.prompts_shortened > 0)?;
+    if uses.iter().all(|usage| usage.cuts.prompts_shortened == 0) {
+        return None;
+    }
+
     let counts = uses
         .iter()
         .enumerate()
-        .filter(|(_, used)| used.cuts.prompts > 0)
-        .map(|(condition, used)| {
-            let [shortened, all, posts, left_out, personas] = figures(used.cuts);
+        .filter(|(_, usage)| usage.cuts.prompts > 0)
+        .map(|(condition, usage)| {
+            let [shortened, all, posts, left_out, personas] = figures(usage.cuts);
             let words = format!(
                 "{shortened} of {all} prompts (posts shortened: {posts}, posts left out: {left_out}, personas shortened: {personas})"
             );
@@ -223,30 +230,30 @@ fn figures(cuts: PromptCuts) -> [String; 5] {
     .map(grouped)
 }
 
-/// Tables of what gave way under each condition.
+/// Tables of what was shortened or left out under each condition.
 pub(super) fn cut_tables(study: &Study, uses: &[ConditionModelUse]) -> [String; 2] {
-    let parts = [
+    let cut_headings = [
         "Condition",
         "Posts shortened",
         "Posts left out",
         "Personas shortened",
     ];
-    let prompts = ["Condition", "Shortened", "All"];
+    let prompt_headings = ["Condition", "Shortened", "All"];
     [
         table(
             "Prompts, in all runs",
-            &prompts,
+            &prompt_headings,
             cut_rows(study, uses, 0..2),
         ),
         table(
             "What gave way in prompts",
-            &parts,
+            &cut_headings,
             cut_rows(study, uses, 2..5),
         ),
     ]
 }
 
-/// A row for each condition in which a prompt was cut, with these `columns` of its [`figures`].
+/// A row for each condition that had any prompts, with these `columns` of its [`figures`].
 fn cut_rows(
     study: &Study,
     uses: &[ConditionModelUse],
@@ -264,7 +271,7 @@ fn cut_rows(
 /// Names each model with the versions that it reported and the settings that it was sent; `None` if none replied.
 pub(super) fn models_in_words(uses: &[ConditionModelUse]) -> Option<String> {
     let mut by_model: IndexMap<_, Vec<_>> = IndexMap::new();
-    for origin in uses.iter().flat_map(|used| &used.origins) {
+    for origin in uses.iter().flat_map(|usage| &usage.origins) {
         by_model.entry(&origin.model).or_default().push(origin);
     }
     let models = by_model
@@ -285,11 +292,11 @@ fn settings_in_words(origins: &[&ReplyOrigin]) -> String {
 
     let limits = origins.iter().filter_map(|origin| origin.tokens_out_max);
     parts.push(match limits.clone().min().zip(limits.max()) {
-        Some((least, most)) if least == most => {
-            format!("a limit of {most} tokens a reply, with any reasoning")
+        Some((lowest, highest)) if lowest == highest => {
+            format!("a limit of {highest} tokens a reply, with any reasoning")
         }
-        Some((least, most)) => {
-            format!("limits of {least} to {most} tokens a reply, with any reasoning")
+        Some((lowest, highest)) => {
+            format!("limits of {lowest} to {highest} tokens a reply, with any reasoning")
         }
         None => "limit of a reply not recorded".to_owned(),
     });

@@ -22,7 +22,7 @@ const ROUNDS: u32 = 80;
 
 struct DrawnAccount {
     account: u32,
-    at: (f64, f64),
+    position: (f64, f64),
     radius: f64,
 }
 
@@ -34,14 +34,14 @@ pub(super) fn follows(run: &FinishedRun<'_>) -> String {
     accounts.sort_by_cached_key(|account| std::cmp::Reverse(graph.followers(*account).len()));
     accounts.truncate(NODES_MAX);
     let ties = ties_among(graph, &accounts);
-    let most = graph.followers(accounts[0]).len().max(1) as f64;
-    let places = lay_out(accounts.len(), &ties);
+    let followers_max = graph.followers(accounts[0]).len().max(1) as f64;
+    let positions = lay_out(accounts.len(), &ties);
 
-    let drawn: Vec<_> = zip(&accounts, places)
-        .map(|(account, at)| DrawnAccount {
+    let drawn: Vec<_> = zip(&accounts, positions)
+        .map(|(account, position)| DrawnAccount {
             account: *account,
-            at,
-            radius: 2.0 + 6.0 * (graph.followers(*account).len() as f64 / most).sqrt(),
+            position,
+            radius: 2.0 + 6.0 * (graph.followers(*account).len() as f64 / followers_max).sqrt(),
         })
         .collect();
 
@@ -53,20 +53,21 @@ pub(super) fn follows(run: &FinishedRun<'_>) -> String {
     } else {
         format!("all {count} accounts")
     };
-    let number = run.number;
-    let about = format!("at the beginning of run {number}: {part}, larger with more followers");
-    draw(run, &drawn, &ties, "Who follows whom", &about)
+    let run_number = run.number;
+    let caption =
+        format!("at the beginning of run {run_number}: {part}, larger with more followers");
+    draw(run, &drawn, &ties, "Who follows whom", &caption)
 }
 
-/// Pairs of indices into `accounts` where one account follows the other.
+/// Pairs of indices into `accounts` where one account follows the other, evenly thinned out to at most [`TIES_MAX`].
 fn ties_among(graph: &Graph, accounts: &[u32]) -> Vec<(usize, usize)> {
-    let places: HashMap<u32, usize> = accounts.iter().copied().zip(0..).collect();
+    let indices: HashMap<u32, usize> = accounts.iter().copied().zip(0..).collect();
     let mut ties = Vec::new();
     for (one, account) in accounts.iter().enumerate() {
         let others = graph
             .followed(*account)
             .iter()
-            .filter_map(|other| places.get(other));
+            .filter_map(|other| indices.get(other));
         ties.extend(others.map(|other| (one.min(*other), one.max(*other))));
     }
     ties.sort_unstable();
@@ -78,109 +79,120 @@ fn ties_among(graph: &Graph, accounts: &[u32]) -> Vec<(usize, usize)> {
 /// A layout in which all nodes repel and ties attract: Fruchterman and Reingold, "Graph drawing by force-directed
 /// placement" (1991). A pull towards the centre keeps unconnected nodes close.
 fn lay_out(count: usize, ties: &[(usize, usize)]) -> Vec<(f64, f64)> {
-    let ideal = (1.0 / count as f64).sqrt();
-    let mut places: Vec<(f64, f64)> = (0..count)
-        .map(|place| {
-            let (sin, cos) = libm::sincos(place as f64 * 2.4);
-            let out = (place as f64 + 0.5).sqrt() * ideal;
-            (out * cos, out * sin)
+    let ideal_distance = (1.0 / count as f64).sqrt();
+    // The nodes begin evenly spread on a sunflower spiral, whose turns are 2.4 radians (the golden angle) apart.
+    let mut positions: Vec<(f64, f64)> = (0..count)
+        .map(|node| {
+            let (sin, cos) = libm::sincos(node as f64 * 2.4);
+            let radius = (node as f64 + 0.5).sqrt() * ideal_distance;
+            (radius * cos, radius * sin)
         })
         .collect();
 
     for round in 0..ROUNDS {
-        let mut moves: Vec<(f64, f64)> = places.iter().map(|(x, y)| (-x * 1.5, -y * 1.5)).collect();
+        let mut moves: Vec<(f64, f64)> = positions
+            .iter()
+            .map(|(x, y)| (-x * 1.5, -y * 1.5))
+            .collect();
 
         for one in 0..count {
             for other in 0..one {
-                push_apart(&places, &mut moves, (one, other), |squared| {
-                    ideal * ideal / squared
+                push_apart(&positions, &mut moves, (one, other), |squared_distance| {
+                    ideal_distance * ideal_distance / squared_distance
                 });
             }
         }
         for (one, other) in ties {
-            push_apart(&places, &mut moves, (*one, *other), |squared| {
-                -0.1 * squared.sqrt() / ideal
+            push_apart(&positions, &mut moves, (*one, *other), |squared_distance| {
+                -0.1 * squared_distance.sqrt() / ideal_distance
             });
         }
 
-        let far = 0.15 * f64::from(ROUNDS - round) / f64::from(ROUNDS);
-        for (place, (x, y)) in places.iter_mut().zip(moves) {
-            let part = (far / libm::hypot(x, y).max(1e-9)).min(1.0);
-            *place = (place.0 + x * part, place.1 + y * part);
+        // The temperature limits how far a node moves, and falls with each round.
+        let temperature = 0.15 * f64::from(ROUNDS - round) / f64::from(ROUNDS);
+        for ((x, y), (dx, dy)) in positions.iter_mut().zip(moves) {
+            let fraction = (temperature / libm::hypot(dx, dy).max(1e-9)).min(1.0);
+            *x += dx * fraction;
+            *y += dy * fraction;
         }
     }
 
-    let reach = places
+    // Scale the layout to coordinates from -1 to 1.
+    let extent = positions
         .iter()
-        .fold(1e-9_f64, |reach, (x, y)| reach.max(x.abs()).max(y.abs()));
-    places
+        .fold(1e-9_f64, |extent, (x, y)| extent.max(x.abs()).max(y.abs()));
+    positions
         .into_iter()
-        .map(|(x, y)| (x / reach, y / reach))
+        .map(|(x, y)| (x / extent, y / extent))
         .collect()
 }
 
 /// Adds a force between two nodes to their `moves`. `force` is given their squared distance, and attracts if negative.
 fn push_apart(
-    places: &[(f64, f64)],
+    positions: &[(f64, f64)],
     moves: &mut [(f64, f64)],
     (one, other): (usize, usize),
     force: impl Fn(f64) -> f64,
 ) {
-    let x = places[one].0 - places[other].0;
-    let y = places[one].1 - places[other].1;
-    let force = force((x * x + y * y).max(1e-9));
-    moves[one] = (moves[one].0 + x * force, moves[one].1 + y * force);
-    moves[other] = (moves[other].0 - x * force, moves[other].1 - y * force);
+    let dx = positions[one].0 - positions[other].0;
+    let dy = positions[one].1 - positions[other].1;
+    let force = force((dx * dx + dy * dy).max(1e-9));
+    moves[one] = (moves[one].0 + dx * force, moves[one].1 + dy * force);
+    moves[other] = (moves[other].0 - dx * force, moves[other].1 - dy * force);
 }
 
 /// Draws a post's cascade: the author in the centre, one ring per depth, one sector per branch.
 pub(super) fn cascade(run: &FinishedRun<'_>, post: usize) -> String {
-    let all = run.outcome.posts[post].cascade.sharers();
-    let sharers = &all[..all.len().min(SHARERS_MAX)];
-    let mut leaves = vec![0.0_f64; sharers.len()];
-    for (place, sharer) in sharers.iter().enumerate().skip(1).rev() {
-        leaves[place] = leaves[place].max(1.0);
-        leaves[sharer.parent as usize] += leaves[place];
+    let all_sharers = run.outcome.posts[post].cascade.sharers();
+    let sharers = &all_sharers[..all_sharers.len().min(SHARERS_MAX)];
+    // Each node's sector is proportional to the number of leaves in its subtree.
+    let mut leaf_counts = vec![0.0_f64; sharers.len()];
+    for (index, sharer) in sharers.iter().enumerate().skip(1).rev() {
+        leaf_counts[index] = leaf_counts[index].max(1.0);
+        leaf_counts[sharer.parent as usize] += leaf_counts[index];
     }
 
-    let depth = sharers.iter().map(|sharer| sharer.depth).fold(1, u32::max);
+    let depth_max = sharers.iter().map(|sharer| sharer.depth).fold(1, u32::max);
     // For each node, where the sector of its next child starts.
-    let mut free = vec![0.0; sharers.len()];
+    let mut sector_starts = vec![0.0; sharers.len()];
     let mut drawn = vec![DrawnAccount {
         account: sharers[0].account,
-        at: (0.0, 0.0),
+        position: (0.0, 0.0),
         radius: 6.0,
     }];
     let mut ties = Vec::new();
-    for (place, sharer) in sharers.iter().enumerate().skip(1) {
-        free[place] = free[sharer.parent as usize];
-        free[sharer.parent as usize] += leaves[place];
-        let (sin, cos) = libm::sincos((free[place] + leaves[place] / 2.0) / leaves[0] * TAU);
-        let out = f64::from(sharer.depth) / f64::from(depth);
+    for (index, sharer) in sharers.iter().enumerate().skip(1) {
+        sector_starts[index] = sector_starts[sharer.parent as usize];
+        sector_starts[sharer.parent as usize] += leaf_counts[index];
+        let (sin, cos) =
+            libm::sincos((sector_starts[index] + leaf_counts[index] / 2.0) / leaf_counts[0] * TAU);
+        let distance = f64::from(sharer.depth) / f64::from(depth_max);
         drawn.push(DrawnAccount {
             account: sharer.account,
-            at: (out * cos, out * sin),
+            position: (distance * cos, distance * sin),
             radius: 2.5,
         });
-        ties.push((sharer.parent as usize, place));
+        ties.push((sharer.parent as usize, index));
     }
 
-    let first = if sharers.len() < all.len() {
+    let first = if sharers.len() < all_sharers.len() {
         format!("the first {SHARERS_MAX} of ")
     } else {
         String::new()
     };
-    let label = (!run.study.swept.is_empty())
-        .then(|| condition_name(run.study, run.condition))
-        .map(|label| format!(" ({label})"))
-        .unwrap_or_default();
-    let about = format!(
+    let label = if run.study.swept.is_empty() {
+        String::new()
+    } else {
+        let label = condition_name(run.study, run.condition);
+        format!(" ({label})")
+    };
+    let caption = format!(
         "in run {}{label}: {first}{} accounts, the author in the middle",
         run.number,
-        grouped(all.len())
+        grouped(all_sharers.len())
     );
     let title = format!("How “{}” spread", run.plan.posts[post].name);
-    draw(run, &drawn, &ties, &title, &about)
+    draw(run, &drawn, &ties, &title, &caption)
 }
 
 /// Draws accounts in their groups' colours. Coordinates run from -1 to 1.
@@ -189,11 +201,11 @@ fn draw(
     drawn: &[DrawnAccount],
     ties: &[(usize, usize)],
     title: &str,
-    about: &str,
+    caption: &str,
 ) -> String {
     let lines = ties.iter().map(|(one, other)| {
-        let [x, y] = in_pixels(drawn[*one].at);
-        let [to_x, to_y] = in_pixels(drawn[*other].at);
+        let [x, y] = in_pixels(drawn[*one].position);
+        let [to_x, to_y] = in_pixels(drawn[*other].position);
         format!("M{x:.0} {y:.0}L{to_x:.0} {to_y:.0}")
     });
     let mut drawing = format!(
@@ -202,7 +214,7 @@ fn draw(
     );
 
     drawing.extend(drawn.iter().rev().map(|node| {
-        let [x, y] = in_pixels(node.at);
+        let [x, y] = in_pixels(node.position);
         let colour = colour(run.outcome.groups[node.account as usize].into());
         let name = run.plan.name_of(node.account);
         format!(
@@ -221,9 +233,9 @@ fn draw(
         .map(|group| group.name.clone())
         .enumerate()
         .collect();
-    figure(title, about, (SIZE, SIZE), drawing, &legend)
+    figure(title, caption, (SIZE, SIZE), drawing, &legend)
 }
 
-fn in_pixels(place: (f64, f64)) -> [f64; 2] {
-    <[f64; 2]>::from(place).map(|at| SIZE / 2.0 + at * (SIZE / 2.0 - 12.0))
+fn in_pixels(position: (f64, f64)) -> [f64; 2] {
+    <[f64; 2]>::from(position).map(|coordinate| SIZE / 2.0 + coordinate * (SIZE / 2.0 - 12.0))
 }

@@ -29,8 +29,11 @@ impl<'a> StudyResults<'a> {
         let mut titles = titles(study);
         titles.sort_by_cached_key(|measure, _| Some(measure) != study.outcome.as_ref());
         let mut differences: IndexMap<_, Vec<_>> = IndexMap::new();
-        for one in comparison.differences(study) {
-            differences.entry(one.measure).or_default().push(one);
+        for difference in comparison.differences(study) {
+            differences
+                .entry(difference.measure)
+                .or_default()
+                .push(difference);
         }
         Self {
             study,
@@ -54,6 +57,7 @@ impl<'a> StudyResults<'a> {
         })
     }
 
+    /// Each condition's difference from the first condition.
     fn against_first(&self, measure: &Measure) -> Vec<(usize, MeanEstimate)> {
         self.differences
             .get(measure)
@@ -72,9 +76,10 @@ impl<'a> StudyResults<'a> {
     /// last condition with that under the first, however small the difference is.
     pub(super) fn finding(&self) -> Option<String> {
         let (measure, title) = self.titles.first()?;
+        // The "T" of "The" is added below, in upper or lower case depending on where the subject stands.
         let subject = format!("he {}{}", title[..1].to_lowercase(), escape(&title[1..]));
-        let (first, base) = self.means_of(measure).next()?;
-        let baseline = escape(self.name(first));
+        let (first_condition, baseline_mean) = self.means_of(measure).next()?;
+        let baseline = escape(self.name(first_condition));
 
         let (sentence, estimate) = match self.against_first(measure).pop() {
             Some((condition, estimate)) => {
@@ -88,8 +93,8 @@ impl<'a> StudyResults<'a> {
                 )
             }
             None => {
-                let mean = base.mean;
-                let digits = base.digits();
+                let mean = baseline_mean.mean;
+                let digits = baseline_mean.digits();
                 let with = if self.study.swept.is_empty() {
                     String::new()
                 } else {
@@ -98,9 +103,9 @@ impl<'a> StudyResults<'a> {
                 (
                     format!(
                         "T{subject} was <b>{mean:.digits$}</b>{with} ({})",
-                        interval_in_words(&base)
+                        interval_in_words(&baseline_mean)
                     ),
-                    base,
+                    baseline_mean,
                 )
             }
         };
@@ -113,10 +118,10 @@ impl<'a> StudyResults<'a> {
             ),
             Some(_) => format!("From {} repetitions of a simulated crowd.", estimate.n),
         };
-        let but = caveat(self.study, self.comparison)
+        let caveat_clause = caveat(self.study, self.comparison)
             .map_or_else(String::new, |caveat| format!(", but {}", escape(caveat)));
         let text = format!(
-            "<div><p class=\"finding\">{sentence}{but}.</p><p class=\"soft\">{basis}</p></div>"
+            "<div><p class=\"finding\">{sentence}{caveat_clause}.</p><p class=\"soft\">{basis}</p></div>"
         );
         Some(grid([text, self.chart(measure, title)]))
     }
@@ -163,7 +168,7 @@ impl<'a> StudyResults<'a> {
     }
 
     pub(super) fn turnout(&self) -> String {
-        let asked: IndexMap<_, _> = self
+        let question_titles: IndexMap<_, _> = self
             .study
             .plans()
             .flat_map(questions)
@@ -172,7 +177,7 @@ impl<'a> StudyResults<'a> {
                 (about, format!("“{}” {when}, in all runs", question.text))
             })
             .collect();
-        grid(asked.iter().map(|(about, title)| {
+        grid(question_titles.iter().map(|(about, title)| {
             let rows = self
                 .comparison
                 .turnout
@@ -189,7 +194,7 @@ impl<'a> StudyResults<'a> {
             .titles
             .iter()
             .filter(|(measure, _)| self.is_main(measure) && self.differences.contains_key(measure));
-        let all = grid(main.enumerate().map(|(index, (measure, title))| {
+        let tables_and_charts = grid(main.enumerate().map(|(index, (measure, title))| {
             let rows = self.differences[measure].iter().map(|difference| {
                 let p = match difference.estimate.p() {
                     Some(p) if p < 0.001 => "<0.001".to_owned(),
@@ -218,12 +223,12 @@ impl<'a> StudyResults<'a> {
                 + &chart.unwrap_or_default()
         }));
 
-        if all.is_empty() {
-            return all;
+        if tables_and_charts.is_empty() {
+            return tables_and_charts;
         }
         format!(
             "<p>A repetition has the same crowd under every condition, so conditions are compared repetition by \
-             repetition. Intervals and p are not corrected for the number of comparisons.</p>\n{all}"
+             repetition. Intervals and p are not corrected for the number of comparisons.</p>\n{tables_and_charts}"
         )
     }
 
@@ -261,7 +266,8 @@ fn difference_in_words(estimate: &MeanEstimate, baseline: &str) -> String {
         );
     }
 
-    let (way, interval) = if mean > 0.0 {
+    // The sentence gives the size without its sign, so the interval of a decrease is mirrored.
+    let (direction, interval) = if mean > 0.0 {
         ("higher", (low, high))
     } else {
         ("lower", (-high, -low))
@@ -271,7 +277,7 @@ fn difference_in_words(estimate: &MeanEstimate, baseline: &str) -> String {
         ..*estimate
     };
     format!(
-        "was <b>{:.digits$} {way}</b> than with {baseline} ({})",
+        "was <b>{:.digits$} {direction}</b> than with {baseline} ({})",
         mean.abs(),
         interval_in_words(&size)
     )

@@ -36,8 +36,12 @@ impl RunAgenda {
                 agenda.add(at_ms, post.when, AgendaItem::Post(index));
             }
         }
-        for (index, one) in plan.interventions.iter().enumerate() {
-            agenda.add(one.at_ms, one.when, AgendaItem::Intervention(index));
+        for (index, intervention) in plan.interventions.iter().enumerate() {
+            agenda.add(
+                intervention.at_ms,
+                intervention.when,
+                AgendaItem::Intervention(index),
+            );
         }
         for (index, survey) in plan.surveys.iter().enumerate() {
             for at_ms in &survey.at_ms {
@@ -63,7 +67,7 @@ impl RunAgenda {
         self.timed.peek().map(|Reverse((at_ms, _))| *at_ms)
     }
 
-    pub(super) fn take(&mut self) -> Option<AgendaItem> {
+    pub(super) fn pop_next(&mut self) -> Option<AgendaItem> {
         self.timed.pop().map(|Reverse((_, item))| item)
     }
 
@@ -71,8 +75,12 @@ impl RunAgenda {
         self.armed.push(index);
     }
 
-    /// Schedules the items whose triggers have fired.
-    pub(super) fn release(&mut self, now_ms: u64, has_fired: impl Fn(&CrowdTrigger) -> bool) {
+    /// Schedules the items whose triggers have fired, and disarms them. An item whose delay outlasts the run is dropped.
+    pub(super) fn schedule_triggered(
+        &mut self,
+        now_ms: u64,
+        has_fired: impl Fn(&CrowdTrigger) -> bool,
+    ) {
         self.armed.retain(|index| {
             let (when, item) = &self.conditional[*index];
             let is_due = has_fired(when);

@@ -29,17 +29,18 @@ struct OpenDecision {
     subject: DecisionSubject,
 }
 
+/// The decisions that have been requested from models and people, and the record of those that were applied.
 #[derive(Default)]
 pub(super) struct Deliberation {
     /// The accounts reserved for people, sorted.
     participants: Vec<u32>,
     /// Every account is rule-driven.
-    pub(super) is_unused: bool,
+    pub(super) is_all_rule_driven: bool,
     /// Oldest first. The leading entries correspond to `answers`, the rest to `unasked`.
     open: VecDeque<OpenDecision>,
     answers: VecDeque<CrowdAnswer>,
     unasked: Vec<CrowdQuestion>,
-    made: u32,
+    applied_count: u32,
     pub(super) records: Vec<DecisionRecord>,
 }
 
@@ -50,7 +51,7 @@ impl Deliberation {
             .filter(|(_, kind)| **kind == AccountKind::Person);
         Self {
             participants: participants.map(|(account, _)| account).collect(),
-            is_unused: kinds.iter().all(|kind| *kind == AccountKind::Rules),
+            is_all_rule_driven: kinds.iter().all(|kind| *kind == AccountKind::Rules),
             ..Self::default()
         }
     }
@@ -79,7 +80,7 @@ impl Simulation<'_> {
 
     pub(super) fn ask_to_write(&mut self, account: u32, topic: usize, number: u32) {
         let question = self.question(account, CrowdTask::Write(self.plan.topics[topic].clone()));
-        self.open(account, DecisionSubject::Post(topic, number), question);
+        self.open_decision(account, DecisionSubject::Post(topic, number), question);
     }
 
     pub(super) fn ask_to_read(&mut self, account: u32) {
@@ -91,27 +92,32 @@ impl Simulation<'_> {
         }
 
         let acts = self.posts_that_fit();
-        // Capture the account's portrait before it sees these posts.
+        // Capture the account's portrait before it sees these posts. The task is a placeholder that is replaced below.
         let mut question = self.question(account, CrowdTask::Write(String::new()));
         question.posts_left_out = self.shown.len() - acts.len();
-        let posts: Vec<_> = acts.iter().map(|act| self.crowd.shown(*act)).collect();
+        let posts: Vec<_> = acts
+            .iter()
+            .map(|act| self.crowd.describe_act(*act))
+            .collect();
         let has_opinions = posts.iter().any(|post| post.stance.is_some());
         self.crowd.outcome.shown_to_thinking += posts.len();
         self.crowd.outcome.shown_without_words +=
             posts.iter().filter(|post| post.text.is_none()).count();
+        // Showing a post records the exposure, and also returns how the rules would have reacted.
+        let mut by_rules = Vec::with_capacity(acts.len());
+        for act in &acts {
+            by_rules.push(self.crowd.show(account, *act, self.now_ms));
+        }
         question.task = CrowdTask::Read {
             posts,
-            by_rules: acts
-                .iter()
-                .map(|act| self.crowd.show(account, *act, self.now_ms))
-                .collect(),
-            may_follow: self.crowd.follows_change(),
+            by_rules,
+            may_follow: self.crowd.can_follows_change(),
         };
 
-        self.open(account, DecisionSubject::Timeline(acts), question);
+        self.open_decision(account, DecisionSubject::Timeline(acts), question);
         if has_opinions && let Some(text) = &self.plan.thinking.opinion_question {
             let question = self.question(account, CrowdTask::Answer(text.clone(), OPINION_SCALE));
-            self.open(account, DecisionSubject::Opinion, question);
+            self.open_decision(account, DecisionSubject::Opinion, question);
         }
     }
 
@@ -121,16 +127,24 @@ impl Simulation<'_> {
 
     /// The posts of the current timeline that a prompt has space for: all tracked ones, and the first of the others.
     fn posts_that_fit(&self) -> Vec<PostEvent> {
-        let tracked = self.shown.iter().filter(|act| self.is_tracked(act)).count();
+        let tracked_count = self.shown.iter().filter(|act| self.is_tracked(act)).count();
         let posts_max = timeline_posts_max(self.plan.thinking.prompt_tokens_max);
-        let mut free_slots = tracked..posts_max;
-        let mut acts = self.shown.clone();
-        acts.retain(|act| self.is_tracked(act) || free_slots.next().is_some());
+        let mut free_slots = posts_max.saturating_sub(tracked_count);
+
+        let mut acts = Vec::with_capacity(self.shown.len());
+        for act in &self.shown {
+            if self.is_tracked(act) {
+                acts.push(*act);
+            } else if free_slots > 0 {
+                free_slots -= 1;
+                acts.push(*act);
+            }
+        }
         acts
     }
 
     /// Queues a decision, unless it would take effect after the run ends.
-    fn open(&mut self, account: u32, subject: DecisionSubject, question: CrowdQuestion) {
+    fn open_decision(&mut self, account: u32, subject: DecisionSubject, question: CrowdQuestion) {
         let due_ms = self.now_ms + self.plan.thinking.takes_ms;
         if due_ms < self.plan.length_ms {
             self.deliberation.open.push_back(OpenDecision {
@@ -148,13 +162,13 @@ impl Simulation<'_> {
             self.ask_open_questions()?;
         }
 
-        let all = &mut self.deliberation;
-        let decision = all.open.pop_front().ok_or(RunStop)?;
-        let answer = all.answers.pop_front().ok_or(RunStop)?;
-        all.made += 1;
+        let deliberation = &mut self.deliberation;
+        let decision = deliberation.open.pop_front().ok_or(RunStop)?;
+        let answer = deliberation.answers.pop_front().ok_or(RunStop)?;
+        deliberation.applied_count += 1;
 
         let mut record = DecisionRecord {
-            number: all.made,
+            number: deliberation.applied_count,
             at_ms: self.now_ms,
             account: decision.account,
             action: "nothing",
@@ -164,25 +178,31 @@ impl Simulation<'_> {
             text: String::new(),
         };
 
-        let before = all.records.len();
-        let is_on_tracked = matches!(&decision.subject, DecisionSubject::Timeline(acts) if acts.iter().any(|act| self.is_tracked(act)));
+        let records_before = deliberation.records.len();
+        let is_on_tracked = match &decision.subject {
+            DecisionSubject::Timeline(acts) => acts.iter().any(|act| self.is_tracked(act)),
+            DecisionSubject::Post(..) | DecisionSubject::Opinion => false,
+        };
         let is_partly_read = matches!(answer, CrowdAnswer::SomeActions(..));
         match (decision.subject, answer) {
             (DecisionSubject::Timeline(acts), CrowdAnswer::Actions(actions)) => {
-                self.act(&record, &acts, actions)
+                self.apply_actions(&record, &acts, actions)
             }
             (DecisionSubject::Post(topic, number), CrowdAnswer::Words(text))
                 if !text.is_empty() =>
             {
                 self.crowd
-                    .chat(decision.account, topic, number, &text, self.now_ms);
+                    .post_untracked(decision.account, topic, number, &text, self.now_ms);
                 (record.action, record.topic, record.text) = ("post", Some(topic), text);
             }
-            (DecisionSubject::Timeline(acts), CrowdAnswer::SomeActions(actions, others)) => {
-                self.act(&record, &acts, actions);
+            (
+                DecisionSubject::Timeline(acts),
+                CrowdAnswer::SomeActions(actions, unreadable_actions),
+            ) => {
+                self.apply_actions(&record, &acts, actions);
                 self.deliberation
                     .records
-                    .extend(others.into_iter().map(|text| DecisionRecord {
+                    .extend(unreadable_actions.into_iter().map(|text| DecisionRecord {
                         action: "unreadable-action",
                         text,
                         ..record
@@ -191,6 +211,7 @@ impl Simulation<'_> {
             (DecisionSubject::Opinion, CrowdAnswer::Words(text)) => {
                 if let (Some(opinions), Ok(point)) = (&mut self.crowd.opinions, text.parse::<f64>())
                 {
+                    // This maps the scale from 1 to 5 onto opinions from -1 to 1.
                     opinions.set(decision.account, (point - 3.0) / 2.0);
                 }
                 (record.action, record.text) = ("opinion", text);
@@ -201,7 +222,7 @@ impl Simulation<'_> {
             _ => {}
         }
 
-        // The one action that was lost may be the one that the study measures.
+        // A partly readable reply counts as unreadable, because the lost action may be the one that the study measures.
         let status = if is_partly_read {
             "unreadable"
         } else {
@@ -212,7 +233,8 @@ impl Simulation<'_> {
         if is_on_tracked {
             outcome.decided_on_tracked.count(status);
         }
-        if self.deliberation.records.len() == before {
+        // Actions on a timeline have added their own records. Any other decision gets this one.
+        if self.deliberation.records.len() == records_before {
             self.deliberation.records.push(record);
         }
         Ok(())
@@ -229,7 +251,12 @@ impl Simulation<'_> {
     }
 
     /// Applies each action to a post only once, even if it is listed several times.
-    fn act(&mut self, decision: &DecisionRecord, acts: &[PostEvent], actions: Vec<ReaderAction>) {
+    fn apply_actions(
+        &mut self,
+        decision: &DecisionRecord,
+        acts: &[PostEvent],
+        actions: Vec<ReaderAction>,
+    ) {
         let mut done = Vec::with_capacity(actions.len());
         for ReaderAction { post, deed, text } in actions {
             let Some(act) = acts.get(post) else {

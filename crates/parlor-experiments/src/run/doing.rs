@@ -20,12 +20,12 @@ impl Simulation<'_> {
             draw_first(&mut seeds, post.seeds as usize, &mut roll);
             seeds.truncate(post.seeds as usize);
         } else if post.seeds > 0 {
-            let mut who = post.who;
-            who.count = post.seeds;
-            if matches!(who.pick, Pick::Account(_)) {
-                who.pick = Pick::Random;
+            let mut seed_selection = post.who;
+            seed_selection.count = post.seeds;
+            if matches!(seed_selection.pick, Pick::Account(_)) {
+                seed_selection.pick = Pick::Random;
             }
-            seeds = self.pick(&who, &[author], "seeds", &post.name);
+            seeds = self.pick(&seed_selection, &[author], "seeds", &post.name);
         }
 
         self.crowd.launch(author, &seeds, index, at_ms);
@@ -35,25 +35,26 @@ impl Simulation<'_> {
     /// whichever comes first.
     fn author_of(&self, index: usize) -> Option<u32> {
         let post = &self.plan.posts[index];
-        let others: Vec<u32> = match post.corrects {
+        let excluded_authors: Vec<u32> = match post.corrects {
             Some(correction) => self.author_of(correction.post).into_iter().collect(),
             None => self
                 .plan
                 .posts
                 .iter()
                 .zip(&self.crowd.outcome.posts)
-                .filter(|(post, _)| {
-                    post.corrects
+                .filter(|(other_post, _)| {
+                    other_post
+                        .corrects
                         .is_some_and(|correction| correction.post == index)
                 })
-                .filter_map(|(post, result)| match post.who.pick {
+                .filter_map(|(correction, result)| match correction.who.pick {
                     Pick::Account(account) => Some(account),
                     _ => result.author,
                 })
                 .collect(),
         };
         self.crowd.outcome.posts[index].author.or_else(|| {
-            self.pick(&post.who, &others, "post", &post.name)
+            self.pick(&post.who, &excluded_authors, "post", &post.name)
                 .first()
                 .copied()
         })
@@ -63,7 +64,7 @@ impl Simulation<'_> {
         let intervention = &self.plan.interventions[index];
         let about = u32::try_from(index).ok();
         self.crowd
-            .note(at_ms, CrowdEventKind::Intervention, None, None, about);
+            .record_event(at_ms, CrowdEventKind::Intervention, None, None, about);
         let name = &intervention.name;
         match &intervention.act {
             InterventionAction::Hide(post) => self.crowd.hide(*post),
@@ -75,57 +76,70 @@ impl Simulation<'_> {
             }
             InterventionAction::Follow(who, followers) => {
                 for account in self.pick(who, &[], "follow", name) {
-                    self.gain(account, *followers, name, at_ms);
+                    self.add_followers(account, *followers, name, at_ms);
                 }
             }
             InterventionAction::Unfollow(who, followers) => {
                 for account in self.pick(who, &[], "unfollow", name) {
-                    self.lose(account, *followers, name, at_ms);
+                    self.remove_followers(account, *followers, name, at_ms);
                 }
             }
             InterventionAction::Feed(changes) => {
-                let before = serde_json::to_value(self.crowd.rules()).unwrap_or_default();
-                if let Ok(rules) = serde_json::from_value(overlay(before, changes)) {
+                let current_rules = serde_json::to_value(self.crowd.rules()).unwrap_or_default();
+                if let Ok(rules) = serde_json::from_value(overlay(current_rules, changes)) {
                     self.crowd.set_rules(rules);
                 }
                 // The rate of activity may have changed.
-                self.next = at_ms as f64 + self.pause();
+                self.next_activity_ms = at_ms as f64 + self.draw_pause_ms();
             }
         }
     }
 
     /// Gives an account new followers, drawn from those who don't follow it yet.
-    fn gain(&mut self, account: u32, followers: u32, name: &str, at_ms: u64) {
+    fn add_followers(&mut self, account: u32, followers: u32, name: &str, at_ms: u64) {
         let mut roll = self.dice.roll(&format!("experiment.gain.{name}.{account}"));
-        let all = self.plan.accounts;
-        let strangers = (all - 1) as usize - self.crowd.graph.followers(account).len();
-        let mut left = strangers.min(followers as usize);
-        // Draw at random until few non-followers are left, then take them in order.
-        let drawn = (0..left * 20).map(|_| u32::try_from(roll.below(all as usize)).unwrap_or(0));
-        for follower in drawn.chain(0..all) {
-            if left == 0 {
+        let account_count = self.plan.accounts;
+        let non_followers =
+            (account_count - 1) as usize - self.crowd.graph.followers(account).len();
+        let mut remaining = non_followers.min(followers as usize);
+
+        // Random draws seldom succeed if few non-followers are left, so after 20 draws for each, accounts are tried in order.
+        let drawn = (0..remaining * 20)
+            .map(|_| u32::try_from(roll.below(account_count as usize)).unwrap_or(0));
+        for follower in drawn.chain(0..account_count) {
+            if remaining == 0 {
                 break;
             }
-            left -= usize::from(self.crowd.set_follows(follower, account, true, at_ms));
+            let is_new_follower = self.crowd.set_follows(follower, account, true, at_ms);
+            if is_new_follower {
+                remaining -= 1;
+            }
         }
     }
 
     /// Removes random followers from an account.
-    fn lose(&mut self, account: u32, followers: u32, name: &str, at_ms: u64) {
+    fn remove_followers(&mut self, account: u32, followers: u32, name: &str, at_ms: u64) {
         let mut roll = self.dice.roll(&format!("experiment.lose.{name}.{account}"));
-        let mut all = self.crowd.graph.followers(account).to_vec();
-        let count = all.len().min(followers as usize);
-        draw_first(&mut all, count, &mut roll);
-        for one in &all[..count] {
-            self.crowd.set_follows(*one, account, false, at_ms);
+        let mut current_followers = self.crowd.graph.followers(account).to_vec();
+        let count = current_followers.len().min(followers as usize);
+        draw_first(&mut current_followers, count, &mut roll);
+        for follower in &current_followers[..count] {
+            self.crowd.set_follows(*follower, account, false, at_ms);
         }
     }
 
-    /// Each selection has its own dice, so leaving one out does not affect the others.
-    fn pick(&self, who: &AccountSelection, not: &[u32], what: &str, name: &str) -> Vec<u32> {
-        let mut roll = self.dice.roll(&format!("experiment.{what}.{name}"));
+    /// Selects accounts with dice named by `purpose` and `name`. Each selection has its own dice, so leaving one out does not
+    /// affect the others.
+    fn pick(
+        &self,
+        who: &AccountSelection,
+        excluded: &[u32],
+        purpose: &str,
+        name: &str,
+    ) -> Vec<u32> {
+        let mut roll = self.dice.roll(&format!("experiment.{purpose}.{name}"));
         self.crowd
             .people
-            .pick(who, not, &self.crowd.graph, &mut roll)
+            .pick(who, excluded, &self.crowd.graph, &mut roll)
     }
 }

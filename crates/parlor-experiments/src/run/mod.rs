@@ -67,16 +67,17 @@ struct Simulation<'a> {
     respondents: &'a dyn Respondents,
     seed: u64,
     dice: Dice,
-    clock: Roll,
-    topics: Roll,
+    /// Decides when the next post or read happens, which of the two it is, and who acts.
+    activity_roll: Roll,
+    topic_roll: Roll,
     crowd: Crowd<'a>,
     agenda: RunAgenda,
     deliberation: Deliberation,
     now_ms: u64,
     /// The time of the next post or read, in milliseconds.
-    next: f64,
+    next_activity_ms: f64,
     /// The number of chances to post so far.
-    occasions: u32,
+    posting_chances: u32,
     /// The timeline that is being read.
     shown: Vec<PostEvent>,
 }
@@ -90,18 +91,18 @@ impl<'a> Simulation<'a> {
             respondents,
             seed,
             dice,
-            clock: dice.roll("experiment.clock"),
-            topics: dice.roll("experiment.topics"),
+            activity_roll: dice.roll("experiment.clock"),
+            topic_roll: dice.roll("experiment.topics"),
             agenda: RunAgenda::of(plan),
             deliberation: Deliberation::new(&crowd.people.kinds),
             now_ms: 0,
-            next: 0.0,
-            occasions: 0,
+            next_activity_ms: 0.0,
+            posting_chances: 0,
             shown: Vec::new(),
             crowd,
         };
         run.crowd.measure(0);
-        run.next = run.pause();
+        run.next_activity_ms = run.draw_pause_ms();
         run
     }
 
@@ -110,16 +111,17 @@ impl<'a> Simulation<'a> {
         let Some(planned_ms) = self.agenda.next_ms() else {
             return Ok(false);
         };
-        let decided_ms = self
+        let decision_due_ms = self
             .deliberation
             .next_ms()
             .filter(|due_ms| *due_ms <= planned_ms);
-        if self.next < decided_ms.unwrap_or(planned_ms) as f64 {
+        // The earliest of three things happens next. At equal times, decisions come first, and posts and reads last.
+        if self.next_activity_ms < decision_due_ms.unwrap_or(planned_ms) as f64 {
             self.post_or_read();
-        } else if let Some(due_ms) = decided_ms {
+        } else if let Some(due_ms) = decision_due_ms {
             self.now_ms = due_ms;
             self.decide()?;
-        } else if let Some(item) = self.agenda.take() {
+        } else if let Some(item) = self.agenda.pop_next() {
             self.now_ms = planned_ms;
             self.run_item(item)?;
             if self.plan.ends_with_survey && matches!(item, AgendaItem::Survey(_)) {
@@ -128,7 +130,7 @@ impl<'a> Simulation<'a> {
         }
 
         self.agenda
-            .release(self.now_ms, |when| self.crowd.meets(when));
+            .schedule_triggered(self.now_ms, |when| self.crowd.meets(when));
         Ok(true)
     }
 
@@ -141,7 +143,9 @@ impl<'a> Simulation<'a> {
             AgendaItem::Survey(index) => self.survey(index)?,
             AgendaItem::Measure => {
                 self.crowd.measure(at_ms);
-                if !self.respondents.measured() && at_ms < self.plan.length_ms {
+                let should_continue = self.respondents.measured();
+                // After the last measurement the run is complete, so it does not count as stopped.
+                if !should_continue && at_ms < self.plan.length_ms {
                     return Err(RunStop);
                 }
             }
@@ -149,13 +153,14 @@ impl<'a> Simulation<'a> {
         Ok(())
     }
 
-    /// Draws the milliseconds until the next post or read.
-    fn pause(&mut self) -> f64 {
+    /// Draws the milliseconds until the next post or read, from an exponential distribution.
+    fn draw_pause_ms(&mut self) -> f64 {
         let rules = self.crowd.rules();
-        let per_hour = (rules.posts_per_hour + rules.reads_per_hour) * self.crowd.people.active();
-        let pause = -libm::log(1.0 - self.clock.unit());
+        let per_hour =
+            (rules.posts_per_hour + rules.reads_per_hour) * self.crowd.people.total_activity();
+        let standard_exponential = -libm::log(1.0 - self.activity_roll.unit());
         if per_hour > 0.0 {
-            pause / per_hour * 3_600_000.0
+            standard_exponential / per_hour * 3_600_000.0
         } else {
             f64::INFINITY
         }
@@ -163,53 +168,53 @@ impl<'a> Simulation<'a> {
 
     /// Prefetches the accounts that act next, predicted with a copy of the dice that [`Self::post_or_read`] rolls.
     fn look_ahead(&self) {
-        let mut clock = self.clock.clone();
+        let mut roll = self.activity_roll.clone();
         let accounts: [u32; LOOK_AHEAD] = std::array::from_fn(|_| {
-            let _what = clock.bits();
-            let who = self.crowd.people.next(&mut clock);
-            let _pause = clock.bits();
-            who
+            let _post_or_read = roll.bits();
+            let account = self.crowd.people.draw_next_actor(&mut roll);
+            let _pause = roll.bits();
+            account
         });
         self.crowd.prefetch(&accounts);
     }
 
     /// Simulates one post or read.
     fn post_or_read(&mut self) {
-        let visits = self.crowd.outcome.reads + u64::from(self.occasions);
+        let visits = self.crowd.outcome.reads + u64::from(self.posting_chances);
         if self.plan.accounts > CACHED_ACCOUNTS_MAX && visits.is_multiple_of(LOOK_AHEAD as u64) {
             self.look_ahead();
         }
 
         // The time is within the run, so it fits in a `u64`.
-        let at_ms = self.next as u64;
+        let at_ms = self.next_activity_ms as u64;
         self.now_ms = at_ms;
         let rules = self.crowd.rules();
-        let posting = rules.posts_per_hour / (rules.posts_per_hour + rules.reads_per_hour);
-        let posts = self.clock.chance(posting);
-        let who = self.crowd.people.next(&mut self.clock);
-        let by_rules = self.deliberation.is_unused
-            || self.crowd.people.kinds[who as usize] == AccountKind::Rules;
+        let posting_chance = rules.posts_per_hour / (rules.posts_per_hour + rules.reads_per_hour);
+        let is_post = self.activity_roll.chance(posting_chance);
+        let account = self.crowd.people.draw_next_actor(&mut self.activity_roll);
+        let is_rule_driven = self.deliberation.is_all_rule_driven
+            || self.crowd.people.kinds[account as usize] == AccountKind::Rules;
 
-        if posts {
-            let topic = self.crowd.people.topic(who, &mut self.topics);
-            let number = self.occasions;
-            self.occasions += 1;
-            if by_rules {
-                self.crowd.chat(who, topic, number, "", at_ms);
+        if is_post {
+            let topic = self.crowd.people.draw_topic(account, &mut self.topic_roll);
+            let number = self.posting_chances;
+            self.posting_chances += 1;
+            if is_rule_driven {
+                self.crowd.post_untracked(account, topic, number, "", at_ms);
             } else {
-                self.ask_to_write(who, topic, number);
+                self.ask_to_write(account, topic, number);
             }
-        } else if by_rules {
+        } else if is_rule_driven {
             self.crowd
-                .timeline(who, self.crowd.rules().sees, at_ms, &mut self.shown);
+                .timeline(account, self.crowd.rules().sees, at_ms, &mut self.shown);
             for act in &self.shown {
-                self.crowd.meet(who, *act, at_ms);
+                self.crowd.read_by_rules(account, *act, at_ms);
             }
         } else {
-            self.ask_to_read(who);
+            self.ask_to_read(account);
         }
 
-        self.next += self.pause();
+        self.next_activity_ms += self.draw_pause_ms();
     }
 
     fn into_outcome(self, is_stopped: bool) -> RunOutcome {
@@ -228,7 +233,9 @@ impl<'a> Simulation<'a> {
             groups: crowd.people.groups,
             kinds: crowd.people.kinds,
             graph: crowd.first_graph.unwrap_or(crowd.graph),
-            opinions: crowd.opinions.map_or_else(Vec::new, |all| all.into_pairs()),
+            opinions: crowd
+                .opinions
+                .map_or_else(Vec::new, |opinions| opinions.into_pairs()),
             decisions: self.deliberation.records,
             ended_ms: self.now_ms,
             is_stopped,

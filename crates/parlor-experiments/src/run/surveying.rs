@@ -25,28 +25,28 @@ impl Simulation<'_> {
                 let questions = survey.questions.iter().enumerate();
                 questions.map(|numbered| (*account, numbered))
             });
-            let mut asked = Vec::new();
+            let mut to_ask = Vec::new();
             for (account, (_, question)) in pairs.clone() {
                 if question.state.is_none() {
                     let task = CrowdTask::Answer(
                         question.text.clone(),
                         self.form_for(account, &survey.name, question),
                     );
-                    asked.push(self.question(account, task));
+                    to_ask.push(self.question(account, task));
                 }
             }
 
-            let mut replies = match asked.as_slice() {
+            let mut replies = match to_ask.as_slice() {
                 [] => Vec::new().into_iter(),
-                asked => self.respondents.answer(asked).ok_or(RunStop)?.into_iter(),
+                to_ask => self.respondents.answer(to_ask).ok_or(RunStop)?.into_iter(),
             };
 
-            for (account, (number, question)) in pairs {
+            for (account, (question_index, question)) in pairs {
                 let mut answer = SurveyAnswer {
                     survey: index,
                     at_ms: self.now_ms,
                     account,
-                    question: number,
+                    question: question_index,
                     by: "state",
                     status: "answered",
                     text: String::new(),
@@ -70,6 +70,7 @@ impl Simulation<'_> {
         {
             let label = format!("experiment.survey.{survey}.{}.{account}", question.name);
             let mut roll = self.dice.roll(&label);
+            // This is a Fisher-Yates shuffle.
             for last in (1..options.len()).rev() {
                 options.swap(last, roll.below(last + 1));
             }
@@ -82,7 +83,10 @@ impl Simulation<'_> {
         let account = answer.account;
         let is_true = match state {
             AccountState::Opinion => {
-                answer.value = crowd.opinions.as_ref().map(|all| all.of(account));
+                answer.value = crowd
+                    .opinions
+                    .as_ref()
+                    .map(|opinions| opinions.opinion_of(account));
                 return;
             }
             AccountState::Saw => crowd.was_shown(account, post),

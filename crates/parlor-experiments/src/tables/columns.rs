@@ -36,7 +36,7 @@ pub(super) fn after_settings(table: Table) -> Option<&'static [&'static str]> {
 }
 
 /// A column has the same type in every table. Those not listed here hold whole numbers.
-pub(super) fn holds(name: &str) -> Holds {
+pub(super) fn type_of_column(name: &str) -> Holds {
     match name {
         "about" | "account" | "action" | "answer" | "author" | "by" | "corrects" | "event"
         | "group" | "measure" | "other" | "post" | "question" | "seed" | "status" | "survey"

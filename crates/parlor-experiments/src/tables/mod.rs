@@ -102,20 +102,20 @@ impl Table {
 
     /// The table's columns. Tables with settings get one column per swept setting, named by its path.
     pub fn columns(self, study: &Study) -> Vec<Column> {
-        let mut all: Vec<Column> = columns::leading(self)
+        let mut all_columns: Vec<Column> = columns::leading(self)
             .split(',')
             .map(fixed_column)
             .collect();
         if let Some(trailing) = columns::after_settings(self) {
             for (index, path) in study.swept.iter().enumerate() {
-                all.push(Column {
+                all_columns.push(Column {
                     name: path.clone(),
-                    holds: holds(study, index),
+                    holds: swept_setting_type(study, index),
                 });
             }
-            all.extend(trailing.iter().copied().map(fixed_column));
+            all_columns.extend(trailing.iter().copied().map(fixed_column));
         }
-        all
+        all_columns
     }
 
     /// The tables that apply to a study.
@@ -129,42 +129,45 @@ impl Table {
         })
     }
 
-    /// Passes a run's rows to `take`, in order.
-    pub fn rows<E>(self, run: &FinishedRun<'_>, take: &mut Take<'_, E>) -> Result<(), E> {
+    /// Passes a run's rows to `emit_row`, in order.
+    pub fn rows<E>(self, run: &FinishedRun<'_>, emit_row: &mut Take<'_, E>) -> Result<(), E> {
         match self {
-            Self::Runs => run.total(take),
-            Self::Posts => run.posts(take),
-            Self::Spread => run.spread(take),
-            Self::Levels => run.levels(take),
-            Self::Accounts => run.accounts(take),
-            Self::Events => run.events(take),
-            Self::Diet => run.diet(take),
-            Self::Opinions => run.opinions(take),
-            Self::Decisions => run.decisions(take),
-            Self::Answers => run.answers(take),
+            Self::Runs => run.total(emit_row),
+            Self::Posts => run.posts(emit_row),
+            Self::Spread => run.spread(emit_row),
+            Self::Levels => run.levels(emit_row),
+            Self::Accounts => run.accounts(emit_row),
+            Self::Events => run.events(emit_row),
+            Self::Diet => run.diet(emit_row),
+            Self::Opinions => run.opinions(emit_row),
+            Self::Decisions => run.decisions(emit_row),
+            Self::Answers => run.answers(emit_row),
             Self::Summary | Self::Differences => Ok(()),
         }
     }
 
-    /// Passes the rows that summarise all runs to `take`, in order.
+    /// Passes the rows that summarise all runs to `emit_row`, in order.
     pub fn closing_rows<E>(
         self,
         study: &Study,
         comparison: &Comparison,
-        take: &mut Take<'_, E>,
+        emit_row: &mut Take<'_, E>,
     ) -> Result<(), E> {
         if self == Self::Summary {
             for (condition, measure, estimate) in comparison.means() {
                 let mut row = vec![whole(condition + 1)];
                 row.extend(figures(measure, &estimate));
-                with_settings(study, condition, &row, &[], take)?;
+                with_settings(study, condition, &row, &[], emit_row)?;
             }
         } else if self == Self::Differences {
-            for one in comparison.differences(study) {
-                let mut row = vec![whole(one.condition + 1), whole(one.against + 1)];
-                row.extend(figures(one.measure, &one.estimate));
-                row.push(real(one.estimate.p()));
-                with_settings(study, one.condition, &row, &[], take)?;
+            for difference in comparison.differences(study) {
+                let mut row = vec![
+                    whole(difference.condition + 1),
+                    whole(difference.against + 1),
+                ];
+                row.extend(figures(difference.measure, &difference.estimate));
+                row.push(real(difference.estimate.p()));
+                with_settings(study, difference.condition, &row, &[], emit_row)?;
             }
         }
         Ok(())
@@ -185,29 +188,30 @@ fn figures<'a>(measure: &'a Measure, estimate: &MeanEstimate) -> [Cell<'a>; 7] {
     ]
 }
 
-/// Passes `take` a row made of `before`, the condition's settings, and `after`.
+/// Emits a row made of `before`, the condition's settings, and `after`.
 fn with_settings<E>(
     study: &Study,
     condition: usize,
     before: &[Cell<'_>],
     after: &[Cell<'_>],
-    take: &mut Take<'_, E>,
+    emit_row: &mut Take<'_, E>,
 ) -> Result<(), E> {
     let values = &study.conditions[condition].values;
     let texts: Vec<String> = values.iter().map(text_of).collect();
-    let settings = values
-        .iter()
-        .enumerate()
-        .map(|(index, value)| match holds(study, index) {
-            Holds::Whole => whole(value.as_i64().unwrap_or_default()),
-            Holds::Real => Cell::Real(value.as_f64().unwrap_or_default()),
-            Holds::Text => Cell::Text(&texts[index]),
-        });
-    take(&[before, &settings.collect::<Vec<_>>(), after].concat())
+    let settings =
+        values
+            .iter()
+            .enumerate()
+            .map(|(index, value)| match swept_setting_type(study, index) {
+                Holds::Whole => whole(value.as_i64().unwrap_or_default()),
+                Holds::Real => Cell::Real(value.as_f64().unwrap_or_default()),
+                Holds::Text => Cell::Text(&texts[index]),
+            });
+    emit_row(&[before, &settings.collect::<Vec<_>>(), after].concat())
 }
 
 /// The narrowest type that fits all values of a swept setting.
-fn holds(study: &Study, index: usize) -> Holds {
+fn swept_setting_type(study: &Study, index: usize) -> Holds {
     let mut values = study
         .conditions
         .iter()
@@ -225,7 +229,7 @@ fn holds(study: &Study, index: usize) -> Holds {
 fn fixed_column(name: &str) -> Column {
     Column {
         name: name.to_owned(),
-        holds: columns::holds(name),
+        holds: columns::type_of_column(name),
     }
 }
 

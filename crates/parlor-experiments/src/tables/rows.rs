@@ -21,7 +21,7 @@ fn name_or_empty(name: Option<&String>) -> Cell<'_> {
 }
 
 impl FinishedRun<'_> {
-    pub(super) fn total<E>(&self, take: &mut Take<'_, E>) -> Result<(), E> {
+    pub(super) fn total<E>(&self, emit_row: &mut Take<'_, E>) -> Result<(), E> {
         let outcome = self.outcome;
         let seed = self.study.seed_of(self.repeat).to_string();
         let launched = outcome.posts.iter().filter(|post| post.author.is_some());
@@ -39,10 +39,10 @@ impl FinishedRun<'_> {
             whole(outcome.total(|exposure| exposure.reposted)),
         ];
         let after = [whole(self.condition + 1), hours(outcome.ended_ms)];
-        with_settings(self.study, self.condition, &row, &after, take)
+        with_settings(self.study, self.condition, &row, &after, emit_row)
     }
 
-    pub(super) fn posts<E>(&self, take: &mut Take<'_, E>) -> Result<(), E> {
+    pub(super) fn posts<E>(&self, emit_row: &mut Take<'_, E>) -> Result<(), E> {
         for (post, result) in self.plan.posts.iter().zip(&self.outcome.posts) {
             let Some(author) = result.author else {
                 continue;
@@ -50,7 +50,7 @@ impl FinishedRun<'_> {
             let corrects = post
                 .corrects
                 .and_then(|correction| self.plan.posts.get(correction.post));
-            take(&[
+            emit_row(&[
                 whole(self.number),
                 Cell::Text(&post.name),
                 name_or_empty(corrects.map(|post| &post.name)),
@@ -70,32 +70,32 @@ impl FinishedRun<'_> {
         Ok(())
     }
 
-    pub(super) fn spread<E>(&self, take: &mut Take<'_, E>) -> Result<(), E> {
-        for one in &self.outcome.spread {
-            take(&[
+    pub(super) fn spread<E>(&self, emit_row: &mut Take<'_, E>) -> Result<(), E> {
+        for sample in &self.outcome.spread {
+            emit_row(&[
                 whole(self.number),
-                Cell::Text(&self.plan.posts[one.post].name),
-                hours(one.at_ms),
-                whole(one.reached),
-                whole(one.corrected),
-                whole(one.likes),
-                whole(one.replies),
-                whole(one.scale),
-                whole(one.depth),
-                whole(one.breadth),
-                Cell::Real(one.virality),
+                Cell::Text(&self.plan.posts[sample.post].name),
+                hours(sample.at_ms),
+                whole(sample.reached),
+                whole(sample.corrected),
+                whole(sample.likes),
+                whole(sample.replies),
+                whole(sample.scale),
+                whole(sample.depth),
+                whole(sample.breadth),
+                Cell::Real(sample.virality),
             ])?;
         }
         Ok(())
     }
 
-    pub(super) fn levels<E>(&self, take: &mut Take<'_, E>) -> Result<(), E> {
-        for one in &self.outcome.spread {
-            for (depth, accounts) in one.levels.iter().enumerate() {
-                take(&[
+    pub(super) fn levels<E>(&self, emit_row: &mut Take<'_, E>) -> Result<(), E> {
+        for sample in &self.outcome.spread {
+            for (depth, accounts) in sample.levels.iter().enumerate() {
+                emit_row(&[
                     whole(self.number),
-                    Cell::Text(&self.plan.posts[one.post].name),
-                    hours(one.at_ms),
+                    Cell::Text(&self.plan.posts[sample.post].name),
+                    hours(sample.at_ms),
                     whole(depth),
                     whole(*accounts),
                 ])?;
@@ -104,14 +104,14 @@ impl FinishedRun<'_> {
         Ok(())
     }
 
-    pub(super) fn accounts<E>(&self, take: &mut Take<'_, E>) -> Result<(), E> {
+    pub(super) fn accounts<E>(&self, emit_row: &mut Take<'_, E>) -> Result<(), E> {
         let outcome = self.outcome;
         for account in 0..self.plan.accounts {
             let index = account as usize;
             let activity = outcome.activity[index];
             let (follows_end, followers_end) = outcome.standing[index];
             let opinions = outcome.opinions.get(index);
-            take(&[
+            emit_row(&[
                 whole(self.number),
                 Cell::Text(&self.plan.name_of(account)),
                 Cell::Text(&self.plan.groups[usize::from(outcome.groups[index])].name),
@@ -130,7 +130,7 @@ impl FinishedRun<'_> {
         Ok(())
     }
 
-    pub(super) fn events<E>(&self, take: &mut Take<'_, E>) -> Result<(), E> {
+    pub(super) fn events<E>(&self, emit_row: &mut Take<'_, E>) -> Result<(), E> {
         for event in &self.outcome.events {
             let account = event.account.map(|account| self.plan.name_of(account));
             let other = event.other.map(|other| self.plan.name_of(other));
@@ -140,7 +140,7 @@ impl FinishedRun<'_> {
                 }
                 _ => Some(&self.plan.posts.get(index as usize)?.name),
             });
-            take(&[
+            emit_row(&[
                 whole(self.number),
                 seconds(event.at_ms),
                 Cell::Text(event.kind.name()),
@@ -152,11 +152,12 @@ impl FinishedRun<'_> {
         Ok(())
     }
 
-    pub(super) fn diet<E>(&self, take: &mut Take<'_, E>) -> Result<(), E> {
+    pub(super) fn diet<E>(&self, emit_row: &mut Take<'_, E>) -> Result<(), E> {
+        // The exposures are ordered by group and then topic, so each group consumes its part.
         let mut exposures = self.outcome.exposure.iter();
         for group in &self.plan.groups {
             for (topic, exposure) in self.plan.topics.iter().zip(exposures.by_ref()) {
-                take(&[
+                emit_row(&[
                     whole(self.number),
                     Cell::Text(&group.name),
                     Cell::Text(topic),
@@ -171,56 +172,56 @@ impl FinishedRun<'_> {
         Ok(())
     }
 
-    pub(super) fn opinions<E>(&self, take: &mut Take<'_, E>) -> Result<(), E> {
-        for one in &self.outcome.climate {
-            take(&[
+    pub(super) fn opinions<E>(&self, emit_row: &mut Take<'_, E>) -> Result<(), E> {
+        for sample in &self.outcome.climate {
+            emit_row(&[
                 whole(self.number),
-                hours(one.at_ms),
-                name_or_empty(one.group.map(|group| &self.plan.groups[group].name)),
-                whole(one.accounts),
-                Cell::Real(one.mean),
-                Cell::Real(one.sd),
-                whole(one.against),
-                whole(one.in_favour),
+                hours(sample.at_ms),
+                name_or_empty(sample.group.map(|group| &self.plan.groups[group].name)),
+                whole(sample.accounts),
+                Cell::Real(sample.mean),
+                Cell::Real(sample.sd),
+                whole(sample.against),
+                whole(sample.in_favour),
             ])?;
         }
         Ok(())
     }
 
-    pub(super) fn decisions<E>(&self, take: &mut Take<'_, E>) -> Result<(), E> {
-        for one in &self.outcome.decisions {
-            let author = one.author.map(|author| self.plan.name_of(author));
-            take(&[
+    pub(super) fn decisions<E>(&self, emit_row: &mut Take<'_, E>) -> Result<(), E> {
+        for decision in &self.outcome.decisions {
+            let author = decision.author.map(|author| self.plan.name_of(author));
+            emit_row(&[
                 whole(self.number),
-                whole(one.number),
-                seconds(one.at_ms),
-                Cell::Text(&self.plan.name_of(one.account)),
-                Cell::Text(self.outcome.kinds[one.account as usize].name()),
-                Cell::Text(one.action),
+                whole(decision.number),
+                seconds(decision.at_ms),
+                Cell::Text(&self.plan.name_of(decision.account)),
+                Cell::Text(self.outcome.kinds[decision.account as usize].name()),
+                Cell::Text(decision.action),
                 text(&author.unwrap_or_default()),
-                name_or_empty(one.tracked.map(|post| &self.plan.posts[post].name)),
-                text(one.topic.map_or("", |topic| &self.plan.topics[topic])),
-                text(&one.text),
+                name_or_empty(decision.tracked.map(|post| &self.plan.posts[post].name)),
+                text(decision.topic.map_or("", |topic| &self.plan.topics[topic])),
+                text(&decision.text),
             ])?;
         }
         Ok(())
     }
 
-    pub(super) fn answers<E>(&self, take: &mut Take<'_, E>) -> Result<(), E> {
-        for one in &self.outcome.answers {
-            let survey = &self.plan.surveys[one.survey];
-            let group = self.outcome.groups[one.account as usize];
-            take(&[
+    pub(super) fn answers<E>(&self, emit_row: &mut Take<'_, E>) -> Result<(), E> {
+        for answer in &self.outcome.answers {
+            let survey = &self.plan.surveys[answer.survey];
+            let group = self.outcome.groups[answer.account as usize];
+            emit_row(&[
                 whole(self.number),
                 Cell::Text(&survey.name),
-                hours(one.at_ms),
-                Cell::Text(&self.plan.name_of(one.account)),
+                hours(answer.at_ms),
+                Cell::Text(&self.plan.name_of(answer.account)),
                 Cell::Text(&self.plan.groups[usize::from(group)].name),
-                Cell::Text(&survey.questions[one.question].name),
-                Cell::Text(one.by),
-                Cell::Text(one.status),
-                text(&one.text),
-                real(one.value),
+                Cell::Text(&survey.questions[answer.question].name),
+                Cell::Text(answer.by),
+                Cell::Text(answer.status),
+                text(&answer.text),
+                real(answer.value),
             ])?;
         }
         Ok(())

@@ -3,9 +3,9 @@
 use super::RowLayout;
 use super::builder::GraphBuilder;
 use super::cells::{is_missing, weight};
-use super::columns::{ColumnLayout, is_number, shown};
-use super::headings::{PLAIN_WEIGHTS, placeholder_numbers, word};
-use super::lists::filled;
+use super::columns::{ColumnLayout, is_number, row_for_message};
+use super::headings::{PLAIN_WEIGHTS, heading_key, placeholder_numbers};
+use super::lists::filled_rows;
 use super::matrix::{LIST_COLUMNS_MAX, is_binary};
 use csv::StringRecord;
 use foldhash::{HashMap, HashSet};
@@ -16,8 +16,8 @@ const ALL_PAIRS_PERCENT: usize = 75;
 /// Looks at a table that was not taken as a matrix. Returns its layout if only its numbers can tell, and `None` if the
 /// usual guesses apply.
 pub(super) fn layout_of_numbers(sample: &[StringRecord]) -> Result<Option<RowLayout>, String> {
-    let rows = filled(sample);
-    let Some((first, body)) = rows.split_first().filter(|(_, body)| body.len() > 1) else {
+    let rows = filled_rows(sample);
+    let Some((first_row, body)) = rows.split_first().filter(|(_, body)| body.len() > 1) else {
         return Ok(None);
     };
     let width = body[0].len();
@@ -26,12 +26,12 @@ pub(super) fn layout_of_numbers(sample: &[StringRecord]) -> Result<Option<RowLay
     }
 
     // A matrix may stand behind row names and a column of ids, or behind any number of columns if it is large.
-    let labels = 1 + usize::from(first[0].is_empty() || first.len() < width);
-    let before_square = width
+    let label_columns_max = 1 + usize::from(first_row[0].is_empty() || first_row.len() < width);
+    let columns_before_square = width
         .checked_sub(body.len())
         .filter(|_| body.len() > LIST_COLUMNS_MAX);
-    let may_be_matrix = (0..=labels)
-        .chain(before_square)
+    let may_be_matrix = (0..=label_columns_max)
+        .chain(columns_before_square)
         .any(|skipped| width >= skipped + 3 && has_only_binary(body, skipped));
     if may_be_matrix {
         return Err(
@@ -41,11 +41,12 @@ pub(super) fn layout_of_numbers(sample: &[StringRecord]) -> Result<Option<RowLay
         );
     }
 
-    if first.len() != width {
+    if first_row.len() != width {
         return Ok(None);
     }
-    let skipped = usize::from(first[0].is_empty());
-    let headings: Vec<_> = first.iter().skip(skipped).collect();
+    // What remains is a table of numbers under placeholder headings, perhaps after a column of row names.
+    let skipped = usize::from(first_row[0].is_empty());
+    let headings: Vec<_> = first_row.iter().skip(skipped).collect();
     let mut cells = body.iter().flat_map(|row| row.iter().skip(skipped));
     if headings.len() < 3 || placeholder_numbers(&headings).is_none() || !cells.all(is_number) {
         return Ok(None);
@@ -58,7 +59,7 @@ pub(super) fn layout_of_numbers(sample: &[StringRecord]) -> Result<Option<RowLay
         return Err(format!(
             "its headings ({}) don't say what its numbers are: write layout = \"pairs\" if each row is one tie, \
              \"lists\" if it is an account and all whom it follows, or \"matrix\"",
-            shown(&headings.into_iter().collect())
+            row_for_message(&headings.into_iter().collect())
         ));
     }
     Ok(Some(RowLayout::Pairs))
@@ -72,14 +73,14 @@ fn has_only_binary(body: &[&StringRecord], skipped: usize) -> bool {
 
 /// Whether each row may stand for one account, which its first cell names. `skipped` is 1 if that cell has no heading.
 fn may_be_lists(body: &[&StringRecord], skipped: usize) -> bool {
-    let firsts: HashSet<_> = body.iter().map(|row| &row[0]).collect();
+    let first_cells: HashSet<_> = body.iter().map(|row| &row[0]).collect();
     if skipped == 0 {
-        return body[0].len() > 3 && firsts.len() == body.len();
+        return body[0].len() > 3 && first_cells.len() == body.len();
     }
 
     // A list of ties usually has many more rows than accounts.
-    let named: HashSet<_> = body.iter().flat_map(|row| [&row[1], &row[2]]).collect();
-    2 * named.len() >= firsts.len()
+    let named_accounts: HashSet<_> = body.iter().flat_map(|row| [&row[1], &row[2]]).collect();
+    2 * named_accounts.len() >= first_cells.len()
 }
 
 /// A list that has a row for every pair of accounts, or for every pair within each of several groups.
@@ -89,6 +90,7 @@ pub(super) struct AllPairs {
 }
 
 impl AllPairs {
+    /// Returns `None` unless the ties and `non_ties` together cover [`ALL_PAIRS_PERCENT`] of the possible pairs.
     pub(super) fn of(graph: &GraphBuilder, non_ties: &[(u32, u32)]) -> Option<Self> {
         let mut pairs: Vec<_> = graph
             .follows
@@ -99,24 +101,24 @@ impl AllPairs {
             .collect();
         pairs.sort_unstable();
         pairs.dedup();
-        let ordered = pairs.len();
-        for pair in &mut pairs {
-            *pair = (pair.0.min(pair.1), pair.0.max(pair.1));
+        let ordered_pair_count = pairs.len();
+        for (one, other) in &mut pairs {
+            (*one, *other) = ((*one).min(*other), (*one).max(*other));
         }
         pairs.sort_unstable();
         pairs.dedup();
 
         // Two accounts that have only each other are no evidence.
-        let sizes = group_sizes(graph.names.len(), &pairs);
+        let sizes = component_sizes(graph.names.len(), &pairs);
         let couples = sizes.iter().filter(|size| **size == 2).count();
-        let possible: usize = sizes
+        let possible_pairs: usize = sizes
             .iter()
             .filter(|size| **size > 2)
             .map(|size| size * (size - 1) / 2)
             .sum();
-        let is_complete = (pairs.len() - couples) * 100 >= possible * ALL_PAIRS_PERCENT;
-        (possible > 0 && is_complete).then_some(Self {
-            is_one_triangle: ordered == pairs.len(),
+        let is_complete = (pairs.len() - couples) * 100 >= possible_pairs * ALL_PAIRS_PERCENT;
+        (possible_pairs > 0 && is_complete).then_some(Self {
+            is_one_triangle: ordered_pair_count == pairs.len(),
         })
     }
 
@@ -125,10 +127,12 @@ impl AllPairs {
         let headings = layout.headings.as_ref();
         let values: StringRecord = columns
             .iter()
-            .map(|column| match headings.and_then(|all| all.get(*column)) {
-                None | Some("") => (column + 1).to_string(),
-                Some(heading) => format!("{heading:?}"),
-            })
+            .map(
+                |column| match headings.and_then(|headings| headings.get(*column)) {
+                    None | Some("") => (column + 1).to_string(),
+                    Some(heading) => format!("{heading:?}"),
+                },
+            )
             .map(|value| format!("weights = {value}"))
             .collect();
         let direction = if self.is_one_triangle {
@@ -139,13 +143,13 @@ impl AllPairs {
         format!(
             "it lists nearly every pair of accounts, so everybody would follow everybody: name the column that says \
              which pairs are ties ({}), or write weights = false if they all are{direction}",
-            shown(&values)
+            row_for_message(&values)
         )
     }
 }
 
-/// The sizes of the groups of accounts that `pairs` connect.
-fn group_sizes(accounts: usize, pairs: &[(u32, u32)]) -> Vec<usize> {
+/// The sizes of the connected components that `pairs` form, found by union-find with path halving.
+fn component_sizes(accounts: usize, pairs: &[(u32, u32)]) -> Vec<usize> {
     fn root(parents: &mut [usize], mut account: usize) -> usize {
         while parents[account] != account {
             parents[account] = parents[parents[account]];
@@ -156,8 +160,8 @@ fn group_sizes(accounts: usize, pairs: &[(u32, u32)]) -> Vec<usize> {
 
     let mut parents: Vec<_> = (0..accounts).collect();
     for (one, other) in pairs {
-        let one = root(&mut parents, *one as usize);
-        parents[one] = root(&mut parents, *other as usize);
+        let one_root = root(&mut parents, *one as usize);
+        parents[one_root] = root(&mut parents, *other as usize);
     }
 
     let mut sizes = HashMap::default();
@@ -170,7 +174,7 @@ fn group_sizes(accounts: usize, pairs: &[(u32, u32)]) -> Vec<usize> {
 /// The columns among which the user must choose if all pairs are listed. There are none unless an unused column may say
 /// which rows are ties.
 pub(super) fn tie_columns(layout: &ColumnLayout, body: &[&StringRecord]) -> Vec<usize> {
-    if let Some(column) = layout.weight
+    if let Some(column) = layout.weight_column
         && is_plain_weight(layout, column)
         && may_hold_ties(body, column)
     {
@@ -178,11 +182,11 @@ pub(super) fn tie_columns(layout: &ColumnLayout, body: &[&StringRecord]) -> Vec<
     }
 
     let mut columns: Vec<_> = (0..layout.width)
-        .filter(|column| !layout.reads(*column) && layout.weight != Some(*column))
+        .filter(|column| !layout.holds_accounts(*column) && layout.weight_column != Some(*column))
         .filter(|column| may_hold_ties(body, *column))
         .collect();
     if !columns.is_empty() {
-        columns.extend(layout.weight);
+        columns.extend(layout.weight_column);
     }
     columns
 }
@@ -208,7 +212,7 @@ fn is_plain_weight(layout: &ColumnLayout, column: usize) -> bool {
         .headings
         .as_ref()
         .and_then(|headings| headings.get(column))
-        .is_none_or(|heading| PLAIN_WEIGHTS.contains(&word(heading).as_str()))
+        .is_none_or(|heading| PLAIN_WEIGHTS.contains(&heading_key(heading).as_str()))
 }
 
 fn column_cells<'a>(
@@ -224,12 +228,12 @@ pub(super) fn refusal_of_two_values(
     layout: &ColumnLayout,
     body: &[&StringRecord],
 ) -> Option<String> {
-    if layout.weight.is_some() {
+    if layout.weight_column.is_some() {
         return None;
     }
-    let mut unused = (0..layout.width).filter(|column| !layout.reads(*column));
+    let mut unused = (0..layout.width).filter(|column| !layout.holds_accounts(*column));
     unused.find_map(|column| {
-let mut values: Vec<_> = column_cells(body, column).collect();
+        let mut values: Vec<_> = column_cells(body, column).collect();
         values.sort_unstable();
         values.dedup();
         if values.len() > 2 {
@@ -240,10 +244,14 @@ let mut values: Vec<_> = column_cells(body, column).collect();
         };
 
         // Any column of a very short list may have two values.
-let are_repeated = [one, other].iter().all(|value| column_cells(body, column).filter(|cell| cell == value).count() > 1);
-let is_long = body.len() > LIST_COLUMNS_MAX || are_repeated;
-        let is_direction = word(one).ends_with("directed") || word(other).ends_with("directed");
-        let title = match layout.headings.as_ref().map(|all| &all[column]) {
+        let is_repeated = |value: &&str| {
+            column_cells(body, column).filter(|cell| cell == value).count() > 1
+        };
+        let are_repeated = [one, other].iter().all(is_repeated);
+        let is_long = body.len() > LIST_COLUMNS_MAX || are_repeated;
+        // "Directed" and "Undirected" give the kind of each tie, not whether there is one.
+        let is_direction = heading_key(one).ends_with("directed") || heading_key(other).ends_with("directed");
+        let title = match layout.headings.as_ref().map(|headings| &headings[column]) {
             None | Some("") => (column + 1).to_string(),
             Some(heading) => format!("{heading:?}"),
         };
@@ -251,7 +259,7 @@ let is_long = body.len() > LIST_COLUMNS_MAX || are_repeated;
             format!(
                 "it lists nearly every pair of accounts, and column {title} has only two values ({}): if they say which \
                  pairs are ties, write 1 and 0 instead and set weights = {title}, or write weights = false if all pairs are ties",
-                shown(&StringRecord::from(vec![one, other]))
+                row_for_message(&StringRecord::from(vec![one, other]))
             )
         })
     })

@@ -4,7 +4,7 @@ use super::cells::is_digits;
 use super::tally::ReadingTally;
 use super::{
     ACCOUNTS_MAX, EdgeList, FOLLOWS_MAX, NAME_BYTES_MAX, NetworkOptions, TieSample, WeightChoice,
-    composed, is_space_or_invisible,
+    is_space_or_invisible, normalized_name,
 };
 use indexmap::IndexSet;
 use std::collections::{HashMap, HashSet};
@@ -14,11 +14,14 @@ use unicode_normalization::UnicodeNormalization;
 pub(super) struct GraphBuilder {
     /// Overrides what the file says.
     directed: Option<bool>,
+    /// The file's id for each account, if `names` holds its labels.
     ids: Vec<String>,
+    /// The file names nobody, and `names` count its rows from 0.
     pub(super) is_numbered: bool,
     pub(super) ties: TieSample,
     pub(super) names: IndexSet<String, foldhash::fast::FixedState>,
     pub(super) follows: Vec<(u32, u32)>,
+    /// The titles of the follower's and the followed column. `None` unless the file is a table.
     pub(super) ends: Option<[String; 2]>,
     ignores_weights: bool,
     pub(super) tally: ReadingTally,
@@ -34,7 +37,8 @@ impl GraphBuilder {
         }
     }
 
-    /// Returns an account's index, adding the account if it is new.
+    /// Returns an account's index, adding the account if it is new. An error is the end of a sentence, whose subject the
+    /// caller adds.
     pub(super) fn account(&mut self, name: &str) -> Result<u32, String> {
         let name = name.trim_matches(is_space_or_invisible);
         if name.is_empty() {
@@ -44,20 +48,21 @@ impl GraphBuilder {
             return Err(format!("has a name of more than {NAME_BYTES_MAX} bytes"));
         }
 
-        let place = match self.names.get_index_of(name) {
-            Some(place) => place,
-            None => self.names.insert_full(composed(name)).0,
+        let index = match self.names.get_index_of(name) {
+            Some(index) => index,
+            None => self.names.insert_full(normalized_name(name)).0,
         };
         if self.names.len() > ACCOUNTS_MAX as usize {
             return Err(format!(
                 "names more than {ACCOUNTS_MAX} accounts, which is the limit"
             ));
         }
-        u32::try_from(place).map_err(|error| error.to_string())
+        u32::try_from(index).map_err(|error| error.to_string())
     }
 
-    /// Whether a tie with this weight exists. Weights that are not plainly 1 are counted for the notes.
-    pub(super) fn is_tie(&mut self, weight: Option<f64>, place: impl Fn() -> String) -> bool {
+    /// Whether a tie with this weight exists. Weights other than 1 are also counted for the notes, where `location`
+    /// describes the first of each kind.
+    pub(super) fn is_tie(&mut self, weight: Option<f64>, location: impl Fn() -> String) -> bool {
         let Some(weight) = weight.filter(|weight| !self.ignores_weights && *weight != 1.0) else {
             return true;
         };
@@ -68,7 +73,7 @@ impl GraphBuilder {
         } else {
             &mut self.tally.other_weights
         };
-        occurrences.add(|| format!("in {}", place()));
+        occurrences.add(|| format!("in {}", location()));
         weight != 0.0
     }
 
@@ -77,10 +82,10 @@ impl GraphBuilder {
         &mut self,
         (follower, followed): (u32, u32),
         is_mutual: bool,
-        place: impl Fn() -> String,
+        location: impl Fn() -> String,
     ) -> Result<(), String> {
         if follower == followed {
-            self.tally.self_follows.add(|| format!("in {}", place()));
+            self.tally.self_follows.add(|| format!("in {}", location()));
             return Ok(());
         }
 
@@ -104,21 +109,24 @@ impl GraphBuilder {
 
     /// The first two names that differ only in case, in the width of their letters, by a full stop at the end, or by
     /// zeros in front of a number.
-    fn names_alike(&self) -> Option<(&String, &String)> {
+    fn find_similar_names(&self) -> Option<(&String, &String)> {
         let mut by_plain_name = foldhash::HashMap::default();
         self.names.iter().find_map(|name| {
             let bare = name.trim_end_matches('.');
             let plain = if is_digits(bare) {
-                let zeros = bare.len() - bare.trim_start_matches('0').len();
-                bare[zeros.min(bare.len() - 1)..].to_owned()
+                let leading_zeros = bare.len() - bare.trim_start_matches('0').len();
+                // The last digit always stays, so that `00` becomes `0`.
+                bare[leading_zeros.min(bare.len() - 1)..].to_owned()
             } else if bare.is_ascii() {
                 bare.to_ascii_lowercase()
             } else {
                 bare.nfkc().flat_map(char::to_lowercase).collect()
             };
+            // A name that is already plain is found from the side of its variants, below.
             if plain == *name {
                 return None;
             }
+            // The counterpart is the plain spelling itself, or an earlier variant, which `insert` returns.
             let other = self
                 .names
                 .get(&plain)
@@ -132,14 +140,14 @@ impl GraphBuilder {
             return Err("it names fewer than two accounts".to_owned());
         }
         if self.follows.is_empty() {
-            let reasons: String = self.tally.notes().map(|it| format!("; {it}")).collect();
+            let reasons: String = self.tally.notes().map(|note| format!("; {note}")).collect();
             return Err(format!("nobody in it follows anybody{reasons}"));
         }
 
         self.tally.deduplicate(&mut self.follows);
         self.notes.extend(self.tally.notes());
 
-        let spelling_note = self.names_alike().map(|(one, other)| {
+        let spelling_note = self.find_similar_names().map(|(one, other)| {
             format!("'{one}' and '{other}' are two accounts: spell them alike if they are one")
         });
         let ends = self
@@ -172,7 +180,10 @@ impl Nodes {
     }
 
     /// Maps each account's id to its index. Labels are used as names if every account has a unique one.
-    pub(super) fn places(self, graph: &mut GraphBuilder) -> Result<HashMap<String, u32>, String> {
+    pub(super) fn into_account_indices(
+        self,
+        graph: &mut GraphBuilder,
+    ) -> Result<HashMap<String, u32>, String> {
         let labels: HashSet<&str> = self
             .listed
             .iter()
@@ -184,18 +195,19 @@ impl Nodes {
             graph.notes.push(note.to_owned());
         }
 
-        let mut places = HashMap::with_capacity(self.listed.len());
+        let mut indices = HashMap::with_capacity(self.listed.len());
         for (id, label) in self.listed {
             let name = label.as_deref().filter(|_| is_labelled).unwrap_or(&id);
-            let place = graph
+            let index = graph
                 .account(name)
-                .map_err(|wrong| format!("the account '{id}' {wrong}"))?;
-            if is_labelled && graph.ids.len() == place as usize {
+                .map_err(|problem| format!("the account '{id}' {problem}"))?;
+            // The comparison holds only for a new account, which keeps `ids` parallel to `names`.
+            if is_labelled && graph.ids.len() == index as usize {
                 graph.ids.push(id.clone());
             }
-            places.insert(id, place);
+            indices.insert(id, index);
         }
-        Ok(places)
+        Ok(indices)
     }
 
     /// Adds the nodes and the edges between them to the graph.
@@ -204,11 +216,11 @@ impl Nodes {
         edges: impl IntoIterator<Item = Edge>,
         graph: &mut GraphBuilder,
     ) -> Result<(), String> {
-        let places = self.places(graph)?;
+        let indices = self.into_account_indices(graph)?;
         for edge in edges {
             let ends = (
-                place_of_node(&places, &edge.source)?,
-                place_of_node(&places, &edge.target)?,
+                account_of_node(&indices, &edge.source)?,
+                account_of_node(&indices, &edge.target)?,
             );
             let describe = || format!("the edge of '{}'", edge.source);
             if graph.is_tie(edge.weight, describe) {
@@ -219,8 +231,8 @@ impl Nodes {
     }
 }
 
-fn place_of_node(places: &HashMap<String, u32>, id: &str) -> Result<u32, String> {
-    places
+fn account_of_node(indices: &HashMap<String, u32>, id: &str) -> Result<u32, String> {
+    indices
         .get(id)
         .copied()
         .ok_or_else(|| format!("an edge names '{id}', which is not a node"))

@@ -13,12 +13,13 @@ const EXCEL_EXACT_MAX: f64 = 1e11;
 
 /// Whether a trimmed cell is a missing value. Python's `None` is one, but "none" can be an answer.
 pub(crate) fn is_missing(cell: &str) -> bool {
+    // No word for a missing value is longer than four bytes, so most cells need no comparison.
     cell.len() <= 4
         && (cell == "None" || MISSING.iter().any(|word| cell.eq_ignore_ascii_case(word)))
 }
 
-/// Whether a trimmed cell that should name an account names nobody. People are called Na and Nan, and no program
-/// writes a missing value that way.
+/// Whether a trimmed cell that should name an account names nobody. "Na", "na" and "Nan" count as names, because
+/// people have them and no program writes a missing value that way.
 pub(crate) fn is_nobody(cell: &str) -> bool {
     !cell.starts_with(|c: char| c.is_ascii_digit())
         && (is_missing(cell) || cell.eq_ignore_ascii_case("none"))
@@ -32,19 +33,22 @@ pub(crate) fn is_digits(cell: &str) -> bool {
 /// The digits of a whole number that is written as a float: `2.0` by pandas, `1e+05` by R, `2.00e+00` by numpy.
 pub(crate) fn whole_number(cell: &str) -> Option<Cow<'_, str>> {
     let end = cell.bytes().position(|byte| !byte.is_ascii_digit());
-    let (digits, rest) = cell.split_at(end.filter(|end| *end > 0)?);
-    if rest.len() > 1 && rest.trim_end_matches('0') == "." {
+    let (digits, suffix) = cell.split_at(end.filter(|end| *end > 0)?);
+    if suffix.len() > 1 && suffix.trim_end_matches('0') == "." {
         return Some(digits.into());
     }
 
-    let number: f64 = rest.contains("e+").then(|| cell.parse().ok())??;
+    if !suffix.contains("e+") {
+        return None;
+    }
+    let number: f64 = cell.parse().ok()?;
     (number.fract() == 0.0 && number < EXACT_MAX).then(|| number.to_string().into())
 }
 
 /// Whether a cell is a long id that was rounded when it became a float: `9.876543210987654e+17` by pandas, or
 /// `1.23457E+11` by Excel.
 pub(super) fn is_rounded_id(cell: &str) -> bool {
-    let least = match cell
+    let inexact_from = match cell
         .bytes()
         .find(|byte| !byte.is_ascii_digit() && !b".,".contains(byte))
     {
@@ -52,7 +56,7 @@ pub(super) fn is_rounded_id(cell: &str) -> bool {
         Some(b'E') => EXCEL_EXACT_MAX,
         _ => return false,
     };
-    cell.contains('+') && weight(cell).is_some_and(|number| number >= least)
+    cell.contains('+') && weight(cell).is_some_and(|number| number >= inexact_from)
 }
 
 /// A cell as it is, except that a whole number loses the marks of a float.
@@ -97,40 +101,46 @@ pub(crate) fn entries(cell: &str) -> Vec<String> {
         .unwrap_or(cell)
         .trim_start_matches(['[', '{'])
         .trim_end_matches([']', '}']);
-    let is_code = inside.len() < cell.len();
-    let has_other = !is_code && inside.contains([';', '|']);
+    let is_list_literal = inside.len() < cell.len();
+    let has_other_separator = !is_list_literal && inside.contains([';', '|']);
     let mut entries = vec![String::new()];
-    let mut quote = None;
-    let mut rest = inside.chars().peekable();
-    while let Some(c) = rest.next() {
+    let mut open_quote = None;
+    let mut chars = inside.chars().peekable();
+    while let Some(c) = chars.next() {
         let Some(entry) = entries.last_mut() else {
             break;
         };
         // A decimal comma, as in `health=0,5`.
-        let is_decimal = !is_code
+        let is_decimal = !is_list_literal
             && entry.contains(['=', ':'])
             && !entry.contains(['.', ','])
-            && rest.peek().is_some_and(char::is_ascii_digit);
-        match (c, quote) {
+            && chars.peek().is_some_and(char::is_ascii_digit);
+        match (c, open_quote) {
             (_, Some(open)) if c == open => {
-                quote = None;
+                open_quote = None;
                 // NumPy separates the entries of an array by spaces alone.
-                let mut next = rest.clone().skip_while(|c| *c == ' ');
-                if is_code && rest.peek() == Some(&' ') && matches!(next.next(), Some('"' | '\'')) {
+                let mut after_spaces = chars.clone().skip_while(|c| *c == ' ');
+                if is_list_literal
+                    && chars.peek() == Some(&' ')
+                    && matches!(after_spaces.next(), Some('"' | '\''))
+                {
                     entries.push(String::new());
                 }
             }
+            // NumPy also separates numbers by spaces alone.
             (' ', None)
-                if is_code
+                if is_list_literal
                     && is_digits(entry.trim())
-                    && rest.peek().is_some_and(char::is_ascii_digit) =>
+                    && chars.peek().is_some_and(char::is_ascii_digit) =>
             {
                 entries.push(String::new());
             }
             (_, Some(_)) => entry.push(c),
-            ('"' | '\'', None) if entry.trim().is_empty() || is_code => quote = Some(c),
+            ('"' | '\'', None) if entry.trim().is_empty() || is_list_literal => {
+                open_quote = Some(c)
+            }
             (';' | '|' | '\n', None) => entries.push(String::new()),
-            (',', None) if !has_other && !is_decimal => entries.push(String::new()),
+            (',', None) if !has_other_separator && !is_decimal => entries.push(String::new()),
             _ => entry.push(c),
         }
     }

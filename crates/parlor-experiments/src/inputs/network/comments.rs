@@ -12,7 +12,7 @@ pub(super) struct Declared {
 }
 
 impl Declared {
-    pub(super) fn above(text: &str) -> Result<Self, String> {
+    pub(super) fn parse_comments(text: &str) -> Result<Self, String> {
         let mut lines = text
             .lines()
             .map(str::trim)
@@ -44,6 +44,7 @@ impl Declared {
                     .split_whitespace()
                     .map(|size| size.parse().ok());
                 declared.size = sizes.next().flatten();
+                // A matrix with different numbers of rows and columns can't be about one set of accounts.
                 declared.is_bipartite = declared.size != sizes.next().flatten();
                 declared.is_undirected = ["symmetric", "skew", "hermitian"]
                     .iter()
@@ -52,6 +53,7 @@ impl Declared {
             Some("bip") => declared.is_bipartite = true,
             Some("sym" | "symmetric") => declared.is_undirected = true,
             _ => {
+                // The first word of direction decides, unless it is negated, as in "directed: false".
                 let mut from_direction = words
                     .into_iter()
                     .skip_while(|word| !matches!(*word, "directed" | "undirected"));

@@ -46,19 +46,19 @@ pub(super) fn read(mut text: &str, graph: &mut GraphBuilder) -> Result<(), Strin
     let mut nodes = Nodes::default();
     let mut edges = Vec::new();
     // The keys of the lists that are open.
-    let mut open: Vec<&str> = Vec::new();
+    let mut open_lists: Vec<&str> = Vec::new();
     let mut item = GmlItem::default();
     let mut is_directed = false;
 
     while let Some(token) = next_token(&mut text) {
         let key = match token {
             GmlToken::Close => {
-                match open.pop() {
-                    Some("node") if open.len() == 1 => {
+                match open_lists.pop() {
+                    Some("node") if open_lists.len() == 1 => {
                         let id = item.id.take().ok_or("a node has no id")?;
                         nodes.add(&id, item.label.take());
                     }
-                    Some("edge") if open.len() == 1 => {
+                    Some("edge") if open_lists.len() == 1 => {
                         let ends = item
                             .source
                             .take()
@@ -78,11 +78,11 @@ pub(super) fn read(mut text: &str, graph: &mut GraphBuilder) -> Result<(), Strin
         };
 
         let value = match next_token(&mut text) {
-            Some(GmlToken::Open) if open.len() < DEPTH_MAX => {
-                if open.len() == 1 {
+            Some(GmlToken::Open) if open_lists.len() < DEPTH_MAX => {
+                if open_lists.len() == 1 {
                     item = GmlItem::default();
                 }
-                open.push(key);
+                open_lists.push(key);
                 continue;
             }
             Some(GmlToken::Word(value)) => value.to_owned(),
@@ -90,8 +90,9 @@ pub(super) fn read(mut text: &str, graph: &mut GraphBuilder) -> Result<(), Strin
             _ => return Err(format!("the key '{key}' has no value")),
         };
 
-        match (open.as_slice(), key) {
+        match (open_lists.as_slice(), key) {
             (["graph"], "directed") => is_directed = value == "1",
+            // Two open lists are the graph and one of its nodes or edges.
             ([_, _], "id") => item.id = Some(value),
             ([_, _], "label" | "name") => item.label = Some(value),
             ([_, _], "source") => item.source = Some(value),
@@ -102,7 +103,7 @@ pub(super) fn read(mut text: &str, graph: &mut GraphBuilder) -> Result<(), Strin
         }
     }
 
-    if !open.is_empty() {
+    if !open_lists.is_empty() {
         return Err("it ends in the middle of a list".to_owned());
     }
     let edges = edges.into_iter().map(|((source, target), weight)| Edge {

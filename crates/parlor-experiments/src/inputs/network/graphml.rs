@@ -49,13 +49,13 @@ struct GraphDocument {
     nodes: Nodes,
     edges: Vec<Edge>,
     /// Maps each label attribute's key to its rank in `LABELS`, where the preferred ones come first.
-    labels: HashMap<String, usize>,
+    label_ranks: HashMap<String, usize>,
     /// The id of the open `node` element, and the rank and text of its best label so far.
-    node: Option<(String, Option<(usize, String)>)>,
+    open_node: Option<(String, Option<(usize, String)>)>,
     /// The rank of the open `data` element, if it holds a label.
-    data: Option<usize>,
+    open_label_rank: Option<usize>,
     /// The keys of the edges' weights. networkx writes one for each type of number.
-    weights: HashSet<String>,
+    weight_keys: HashSet<String>,
     /// True if those keys are called `weight`. Keys called `value` count only otherwise.
     has_weight_key: bool,
     /// True inside the declaration of such a key.
@@ -90,29 +90,35 @@ impl GraphDocument {
                 let rank = LABELS
                     .iter()
                     .position(|label| *label == name.to_lowercase());
-                self.labels.extend(attribute(element, "id").zip(rank));
+                self.label_ranks.extend(attribute(element, "id").zip(rank));
                 let is_of_edges = attribute(element, "for").as_deref() == Some("edge");
-                self.is_in_weight_key =
-                    is_of_edges && self.declare_weight(element, &name) && !is_empty;
+                let is_weight_key = if is_of_edges {
+                    self.declare_weight(element, &name)
+                } else {
+                    false
+                };
+                self.is_in_weight_key = is_weight_key && !is_empty;
             }
             "node" => {
                 let id = attribute(element, "id").ok_or("a node has no id")?;
                 if is_empty || self.is_gexf {
                     self.nodes.add(&id, attribute(element, "label"));
                 } else {
-                    self.node = Some((id, None));
+                    self.open_node = Some((id, None));
                 }
             }
             "default" => self.is_in_weight = self.is_in_weight_key && !is_empty,
             "edge" => {
-                let mut edge = edge(element, self.is_mutual)?;
+                let mut edge = parse_edge(element, self.is_mutual)?;
                 edge.weight = edge.weight.or_else(|| weight(&self.default_weight));
                 self.edges.push(edge);
             }
             "data" if !is_empty => {
                 let key = attribute(element, "key");
-                self.is_in_weight = key.as_ref().is_some_and(|key| self.weights.contains(key));
-                self.data = key.and_then(|key| self.labels.get(&key).copied());
+                self.is_in_weight = key
+                    .as_ref()
+                    .is_some_and(|key| self.weight_keys.contains(key));
+                self.open_label_rank = key.and_then(|key| self.label_ranks.get(&key).copied());
             }
             _ => {}
         }
@@ -124,14 +130,15 @@ impl GraphDocument {
         match name.to_lowercase().as_str() {
             "weight" if self.has_weight_key => {}
             "weight" => {
+                // The first key called `weight` replaces any that are called `value`.
                 self.has_weight_key = true;
-                self.weights.clear();
+                self.weight_keys.clear();
                 self.default_weight.clear();
             }
             "value" if !self.has_weight_key => {}
             _ => return false,
         }
-        self.weights.extend(attribute(key, "id"));
+        self.weight_keys.extend(attribute(key, "id"));
         true
     }
 
@@ -140,11 +147,11 @@ impl GraphDocument {
         match name {
             "key" => self.is_in_weight_key = false,
             "data" | "default" => {
-                self.data = None;
+                self.open_label_rank = None;
                 self.is_in_weight = false;
             }
             "node" => {
-                if let Some((id, label)) = self.node.take() {
+                if let Some((id, label)) = self.open_node.take() {
                     self.nodes.add(&id, label.map(|(_, label)| label));
                 }
             }
@@ -162,18 +169,18 @@ impl GraphDocument {
 
     /// Appends to the open node's label, if the text is inside a label attribute.
     fn add_to_label(&mut self, words: &str) {
-        let (Some((_, label)), Some(rank)) = (&mut self.node, self.data) else {
+        let (Some((_, label)), Some(rank)) = (&mut self.open_node, self.open_label_rank) else {
             return;
         };
         match label {
-            Some((known, text)) if *known == rank => text.push_str(words),
-            Some((known, _)) if *known < rank => {}
+            Some((best_rank, text)) if *best_rank == rank => text.push_str(words),
+            Some((best_rank, _)) if *best_rank < rank => {}
             _ => *label = Some((rank, words.to_owned())),
         }
     }
 }
 
-fn edge(element: &BytesStart<'_>, is_mutual: bool) -> Result<Edge, String> {
+fn parse_edge(element: &BytesStart<'_>, is_mutual_by_default: bool) -> Result<Edge, String> {
     Ok(Edge {
         source: attribute(element, "source").ok_or("an edge has no source")?,
         target: attribute(element, "target").ok_or("an edge has no target")?,
@@ -184,7 +191,7 @@ fn edge(element: &BytesStart<'_>, is_mutual: bool) -> Result<Edge, String> {
         {
             Some("true" | "directed") => false,
             Some("false" | "undirected" | "mutual") => true,
-            _ => is_mutual,
+            _ => is_mutual_by_default,
         },
     })
 }

@@ -61,7 +61,7 @@ pub(super) const WEIGHTS: [&str; 8] = [
 /// Headings of weights that are seldom used for anything else.
 pub(super) const PLAIN_WEIGHTS: &[&str] = WEIGHTS.split_at(3).0;
 /// Prefixes and suffixes of headings: `id_1`, `FromNodeId`, `user_a`, `source_id`, `node1`.
-const AROUND: [&str; 9] = [
+const AFFIXES: [&str; 9] = [
     "account", "author", "person", "user", "node", "name", "vertex", "id", "v",
 ];
 /// What programs put before a column's number if it has no name: `V1` and `X1` in R, and nothing in pandas.
@@ -85,7 +85,7 @@ pub(super) fn placeholder_numbers(headings: &[&str]) -> Option<Vec<String>> {
         .trim_end_matches(|c: char| c.is_ascii_digit());
     let is_placeholder = match stem {
         "" => series_stem(headings) == Some(""),
-        _ => PLACEHOLDERS.contains(&word(stem).as_str()),
+        _ => PLACEHOLDERS.contains(&heading_key(stem).as_str()),
     };
     headings
         .iter()
@@ -97,7 +97,7 @@ pub(super) fn placeholder_numbers(headings: &[&str]) -> Option<Vec<String>> {
 }
 
 /// A heading in lower case, without separators.
-pub(super) fn word(heading: &str) -> String {
+pub(super) fn heading_key(heading: &str) -> String {
     heading
         .chars()
         .filter(|c| c.is_alphanumeric())
@@ -106,17 +106,17 @@ pub(super) fn word(heading: &str) -> String {
 }
 
 /// Strips the words that only say that a column holds accounts, such as "user" and "id", from a heading.
-fn core(heading: &str) -> String {
-    let mut core = word(heading);
+fn heading_core(heading: &str) -> String {
+    let mut core = heading_key(heading);
     while let Some(rest) = strip_one_affix(&core) {
         core = rest.to_owned();
     }
     core
 }
 
-/// Strips one of [`AROUND`] from either end, unless nothing would be left.
+/// Strips one of [`AFFIXES`] from either end, unless nothing would be left.
 fn strip_one_affix(heading: &str) -> Option<&str> {
-    AROUND
+    AFFIXES
         .iter()
         .filter_map(|affix| {
             heading
@@ -127,19 +127,23 @@ fn strip_one_affix(heading: &str) -> Option<&str> {
 }
 
 /// The follower and followed columns, identified by their headings.
-pub(super) fn columns_of(row: &StringRecord) -> Option<[usize; 2]> {
-    let cores: Vec<String> = row.iter().map(core).collect();
+pub(super) fn recognised_columns(row: &StringRecord) -> Option<[usize; 2]> {
+    let cores: Vec<String> = row.iter().map(heading_core).collect();
     let column = |heading: &str| cores.iter().position(|core| core == heading);
-    // "a,b" may be two people.
+    // Headings of a single letter or digit don't count, because "a,b" may be two people.
     HEADINGS
         .iter()
         .filter_map(|(one, other)| Some([column(one)?, column(other)?]))
-        .find(|columns| columns.iter().all(|column| word(&row[*column]).len() > 1))
+        .find(|columns| {
+            columns
+                .iter()
+                .all(|column| heading_key(&row[*column]).len() > 1)
+        })
 }
 
 /// Whether a column with this heading names those who follow: `followers`, `follower_2`, `followed by`.
 pub(super) fn names_followers(heading: &str) -> bool {
-    let word = word(heading);
+    let word = heading_key(heading);
     word.contains("follower") || word.contains("followedby")
 }
 

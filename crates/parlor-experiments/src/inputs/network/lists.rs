@@ -5,7 +5,7 @@ use super::cells::{entries, inside_list, is_digits, is_nobody, plain};
 use super::columns::{
     ColumnLayout, NameSeparator, TITLE_ROWS_MAX, is_blank, is_heading, is_number, is_time,
 };
-use super::headings::{columns_of, is_metadata, word};
+use super::headings::{heading_key, is_metadata, recognised_columns};
 use super::{NetworkOptions, RowLayout};
 use csv::StringRecord;
 use foldhash::{HashMap, HashSet};
@@ -20,39 +20,41 @@ const NOMINATIONS: [&str; 9] = [
 
 /// The layout of a table whose rows are lists. Returns `None` if they seem to be pairs.
 pub(super) fn find(sample: &[StringRecord], options: &NetworkOptions) -> Option<ColumnLayout> {
-    let is_sure = options.layout == Some(RowLayout::Lists);
-    let first = sample.iter().position(|row| !is_blank(row))?;
-    if !is_sure && sample.iter().all(|row| row.len() < 3) {
+    let is_declared = options.layout == Some(RowLayout::Lists);
+    let first_filled_row = sample.iter().position(|row| !is_blank(row))?;
+    if !is_declared && sample.iter().all(|row| row.len() < 3) {
         return None;
     }
 
-    let headings = match options.headings {
+    let heading_index = match options.headings {
         Some(false) => None,
-        setting => heading_row(sample, first).or(setting.map(|_| first)),
+        Some(true) => heading_row(sample, first_filled_row).or(Some(first_filled_row)),
+        None => heading_row(sample, first_filled_row),
     };
-    let Some(number) = headings else {
-        let is_list = is_sure || is_adjacency_list(&filled(sample));
-        return is_list.then(|| adjacency_list(first));
+    let Some(heading_index) = heading_index else {
+        let is_list = is_declared || is_adjacency_list(&filled_rows(sample));
+        return is_list.then(|| adjacency_list(first_filled_row));
     };
 
-    let headings = &sample[number];
-    let body = filled(&sample[number + 1..]);
+    let headings = &sample[heading_index];
+    let body = filled_rows(&sample[heading_index + 1..]);
     let mut columns = by_numbered_headings(headings, &body);
-    if columns.is_none() && columns_of(headings).is_none() {
+    if columns.is_none() && recognised_columns(headings).is_none() {
         columns = by_values(headings, &body);
     }
 
     let mut layout = match columns {
-        Some(columns) => ColumnLayout::under(number, headings, &columns),
-        None if is_sure => {
+        Some(columns) => ColumnLayout::below_headings(heading_index, headings, &columns),
+        None if is_declared => {
             // A column of row numbers is skipped, unless the numbered columns of the followed come right behind it.
             let has_index = headings[0].is_empty()
-                && is_all(&body, 0, is_digits)
+                && all_names_are(&body, 0, is_digits)
                 && headings
                     .get(1)
                     .is_some_and(|heading| !heading.ends_with(|c: char| c.is_ascii_digit()));
             let follower = usize::from(has_index);
-            let mut layout = ColumnLayout::under(number, headings, &[follower, follower + 1]);
+            let mut layout =
+                ColumnLayout::below_headings(heading_index, headings, &[follower, follower + 1]);
             "the rest of its row".clone_into(&mut layout.ends[1]);
             layout.reads_rest = true;
             layout
@@ -67,11 +69,11 @@ pub(super) fn find(sample: &[StringRecord], options: &NetworkOptions) -> Option<
 }
 
 /// The layout of a table without headings in which each row's first name follows all others.
-pub(super) fn adjacency_list(first: usize) -> ColumnLayout {
+pub(super) fn adjacency_list(first_data_row: usize) -> ColumnLayout {
     let note = "each row is read as an account and all whom it follows: write layout = \"pairs\" if only two of its \
                 cells are accounts, and directed = false if ties go both ways";
     ColumnLayout {
-        first,
+        first_data_row,
         columns: [0, 1],
         reads_rest: true,
         ends: ["the first name in a row", "the others"].map(str::to_owned),
@@ -80,7 +82,7 @@ pub(super) fn adjacency_list(first: usize) -> ColumnLayout {
     }
 }
 
-pub(super) fn filled(rows: &[StringRecord]) -> Vec<&StringRecord> {
+pub(super) fn filled_rows(rows: &[StringRecord]) -> Vec<&StringRecord> {
     rows.iter().filter(|row| !is_blank(row)).collect()
 }
 
@@ -92,7 +94,7 @@ fn names<'a>(body: &[&'a StringRecord], column: usize) -> impl Iterator<Item = C
         .map(plain)
 }
 
-fn is_all(body: &[&StringRecord], column: usize, test: fn(&str) -> bool) -> bool {
+fn all_names_are(body: &[&StringRecord], column: usize, test: fn(&str) -> bool) -> bool {
     names(body, column).all(|name| test(&name))
 }
 
@@ -104,7 +106,7 @@ fn unique_names<'a>(body: &[&'a StringRecord], column: usize) -> Option<HashSet<
 }
 
 /// The row of headings. Unlike names, headings are not repeated in the table.
-fn heading_row(sample: &[StringRecord], first: usize) -> Option<usize> {
+fn heading_row(sample: &[StringRecord], first_filled_row: usize) -> Option<usize> {
     let mut counts: HashMap<&str, usize> = HashMap::default();
     for cell in sample.iter().flatten() {
         *counts.entry(cell).or_default() += 1;
@@ -122,34 +124,37 @@ fn heading_row(sample: &[StringRecord], first: usize) -> Option<usize> {
         return recognised;
     }
 
-    let row = &sample[first];
-    let body = &sample[first + 1..];
-    let is_above_table =
-        !body.is_empty() && filled(body).iter().all(|below| below.len() == row.len());
-    (is_all_new(row) && is_above_table || is_heading(row, body)).then_some(first)
+    let row = &sample[first_filled_row];
+    let body = &sample[first_filled_row + 1..];
+    let is_above_table = !body.is_empty()
+        && filled_rows(body)
+            .iter()
+            .all(|below| below.len() == row.len());
+    (is_all_new(row) && is_above_table || is_heading(row, body)).then_some(first_filled_row)
 }
 
 /// Whether a row has a known pair of headings, or several columns of nominations.
 fn has_known_headings(row: &StringRecord) -> bool {
-    columns_of(row).is_some() || row.iter().filter(|cell| is_nomination(cell)).count() > 1
+    recognised_columns(row).is_some() || row.iter().filter(|cell| is_nomination(cell)).count() > 1
 }
 
 fn is_nomination(heading: &str) -> bool {
-    let word = word(heading);
+    let word = heading_key(heading);
     NOMINATIONS.iter().any(|part| word.contains(part))
 }
 
 /// The columns of `name,friend1,friend2`, the follower's first. Those of `year,player1,player2` are a pair instead.
 fn by_numbered_headings(headings: &StringRecord, body: &[&StringRecord]) -> Option<Vec<usize>> {
+    // A series is a set of columns whose headings differ only in their digits. Nominations are tried first.
     let mut series: indexmap::IndexMap<String, Vec<usize>> = indexmap::IndexMap::new();
     for (column, heading) in headings.iter().enumerate() {
-        let stem = word(heading).replace(|c: char| c.is_ascii_digit(), "");
+        let stem = heading_key(heading).replace(|c: char| c.is_ascii_digit(), "");
         series.entry(stem).or_default().push(column);
     }
     series.retain(|stem, columns| !stem.is_empty() && columns.len() > 1);
     series.sort_by_cached_key(|stem, _| !is_nomination(stem));
 
-    let pair = columns_of(headings);
+    let pair = recognised_columns(headings);
     series.iter().find_map(|(stem, columns)| {
         if pair.is_some_and(|[_, followed]| !columns.contains(&followed)) {
             return None;
@@ -162,19 +167,19 @@ fn by_numbered_headings(headings: &StringRecord, body: &[&StringRecord]) -> Opti
             .collect();
         let is_only_candidate = columns[0] == 1 && columns.len() > 2;
         let (follower, shared_names) = (0..columns[0].min(FOLLOWER_COLUMNS_MAX))
-.filter(|column| {
-let word = word(&headings[*column]);
-word == "id" || word.is_empty() && is_only_candidate || !is_metadata(&word)
-})
-.map(|column| {
-let own: HashSet<_> = names(body, column).collect();
-(column, own.intersection(&named).count())
-})
-// `max_by_key` returns the last of equals, and the leftmost column should win.
-.rev()
-.max_by_key(|(_, shared_names)| *shared_names)?;
+            .filter(|column| {
+                let key = heading_key(&headings[*column]);
+                key == "id" || (key.is_empty() && is_only_candidate) || !is_metadata(&key)
+            })
+            .map(|column| {
+                let column_names: HashSet<_> = names(body, column).collect();
+                (column, column_names.intersection(&named).count())
+            })
+            // `max_by_key` returns the last of equals, and the leftmost column should win.
+            .rev()
+            .max_by_key(|(_, shared_names)| *shared_names)?;
 
-        let has_words = !is_all(body, follower, is_number);
+        let has_words = !all_names_are(body, follower, is_number);
         let is_list = if is_nomination(stem) {
             has_words || shared_names > 0
         } else {
@@ -186,19 +191,24 @@ let own: HashSet<_> = names(body, column).collect();
     })
 }
 
-/// A column that names each account once, and at least two that repeat its names. Numbers are no evidence, since
-/// any small count is also somebody's id.
+/// Finds a column that names each account once, and at least two that repeat its names, and returns them in that order.
+/// Numbers are no evidence, since any small count is also somebody's id.
 fn by_values(headings: &StringRecord, body: &[&StringRecord]) -> Option<Vec<usize>> {
     (0..headings.len().min(FOLLOWER_COLUMNS_MAX)).find_map(|follower| {
-        let known = unique_names(body, follower)?;
+        let follower_names = unique_names(body, follower)?;
         let has_row_names = headings[follower].is_empty() && is_derived(body, follower);
-        if has_row_names || known.iter().all(|name| is_number(name) || is_time(name)) {
+        if has_row_names
+            || follower_names
+                .iter()
+                .all(|name| is_number(name) || is_time(name))
+        {
             return None;
         }
 
+        // A column holds followed accounts if at least a quarter of its names are among the followers.
         let followed = (follower + 1..headings.len()).filter(|column| {
             let count = names(body, *column)
-                .filter(|name| known.contains(name))
+                .filter(|name| follower_names.contains(name))
                 .count();
             count > 0 && count * 4 >= names(body, *column).count()
         });
@@ -227,10 +237,10 @@ fn is_made_of(row: &StringRecord, column: usize, other: usize) -> bool {
 /// Whether rows without headings are lists: each account begins one row at most, and the cells behind the second
 /// look like names. Rows of numbers that are all equally long are pairs with weights.
 fn is_adjacency_list(rows: &[&StringRecord]) -> bool {
-    let Some(mut known) = unique_names(rows, 0) else {
+    let Some(mut known_names) = unique_names(rows, 0) else {
         return false;
     };
-    let further: Vec<_> = rows
+    let cells_after_second: Vec<_> = rows
         .iter()
         .flat_map(|row| row.iter().skip(2))
         .filter(|cell| !is_nobody(cell))
@@ -243,24 +253,28 @@ fn is_adjacency_list(rows: &[&StringRecord]) -> bool {
     let longest = lengths.max().unwrap_or(0);
     let is_ragged = shortest < longest;
 
-    let look_like_names = if known.iter().all(|name| is_digits(name)) {
-        is_ragged && further.iter().all(|cell| is_digits(cell))
+    let look_like_names = if known_names.iter().all(|name| is_digits(name)) {
+        is_ragged && cells_after_second.iter().all(|cell| is_digits(cell))
     } else {
-        further
+        cells_after_second
             .iter()
             .any(|cell| !is_number(cell) && !is_time(cell))
     };
-    if further.is_empty() || !look_like_names {
+    if cells_after_second.is_empty() || !look_like_names {
         return false;
     }
 
     if is_ragged {
-        known.extend(names(rows, 1));
+        known_names.extend(names(rows, 1));
     }
-    further.iter().any(|cell| known.contains(cell)) || is_ragged && (shortest == 1 || longest > 3)
+    cells_after_second
+        .iter()
+        .any(|cell| known_names.contains(cell))
+        || is_ragged && (shortest == 1 || longest > 3)
 }
 
-/// Sets what separates several names in a cell. If the lists are in the followers' column, that becomes the second.
+/// Sets what separates several names in a cell. If the lists are in the followers' column, the two columns are exchanged,
+/// so that lists are always in the second.
 pub(super) fn find_name_separator(layout: &mut ColumnLayout, body: &[&StringRecord]) {
     layout.name_separator = name_separator(layout, body);
     if layout.name_separator.is_some() || layout.is_list() {
@@ -270,6 +284,7 @@ pub(super) fn find_name_separator(layout: &mut ColumnLayout, body: &[&StringReco
     layout.exchange_columns();
     match name_separator(layout, body) {
         found @ Some(NameSeparator::Punctuation) => layout.name_separator = found,
+        // The other column has no lists either, so the exchange is undone.
         _ => layout.exchange_columns(),
     }
 }
@@ -279,21 +294,22 @@ pub(super) fn find_name_separator(layout: &mut ColumnLayout, body: &[&StringReco
 fn name_separator(layout: &ColumnLayout, body: &[&StringRecord]) -> Option<NameSeparator> {
     let followers: HashSet<_> = names(body, layout.columns[0]).collect();
     let cells: Vec<_> = names(body, layout.columns[1]).collect();
-    let is_free = |mark: char| !followers.iter().any(|name| name.contains(mark));
+    let is_absent_from_followers = |mark: char| !followers.iter().any(|name| name.contains(mark));
     let cells_with = |mark: char| cells.iter().filter(move |cell| cell.contains(mark));
-    let separates_follower = |mark: char| {
+    let splits_off_a_follower = |mark: char| {
         cells_with(mark)
             .flat_map(|cell| entries(cell))
             .any(|name| followers.contains(name.as_str()))
     };
 
-    let has_brackets = is_free('[')
+    let has_brackets = is_absent_from_followers('[')
         && followers.iter().all(|name| inside_list(name).is_none())
         && cells.iter().any(|cell| inside_list(cell).is_some());
     let has_marks = [';', '|', '\n'].into_iter().any(|mark| {
-        is_free(mark) && (cells_with(mark).count() * 4 > cells.len() || separates_follower(mark))
+        is_absent_from_followers(mark)
+            && (cells_with(mark).count() * 4 > cells.len() || splits_off_a_follower(mark))
     });
-    let has_commas = is_free(',') && separates_follower(',');
+    let has_commas = is_absent_from_followers(',') && splits_off_a_follower(',');
     if has_brackets || has_marks || has_commas {
         return Some(NameSeparator::Punctuation);
     }
@@ -301,9 +317,10 @@ fn name_separator(layout: &ColumnLayout, body: &[&StringRecord]) -> Option<NameS
     let words: Vec<&str> = cells_with(' ')
         .flat_map(|cell| cell.split_whitespace())
         .collect();
-    let known = words
+    let follower_words = words
         .iter()
         .filter(|word| followers.contains(**word))
         .count();
-    (is_free(' ') && known * 2 > words.len()).then_some(NameSeparator::Space)
+    (is_absent_from_followers(' ') && follower_words * 2 > words.len())
+        .then_some(NameSeparator::Space)
 }

@@ -24,7 +24,7 @@ pub(super) struct MatrixLayout {
 }
 
 /// Whether a cell stands for a tie. Returns `None` if the cell cannot be part of a matrix.
-pub(super) fn tie(cell: &str) -> Option<bool> {
+pub(super) fn cell_is_tie(cell: &str) -> Option<bool> {
     let cell = cell.trim();
     if cell.eq_ignore_ascii_case("x") {
         return Some(true);
@@ -36,7 +36,7 @@ pub(super) fn tie(cell: &str) -> Option<bool> {
 
 /// Whether a cell says no more than that there is a tie or none.
 pub(super) fn is_binary(cell: &str) -> bool {
-    tie(cell).is_some() && weight(cell).is_none_or(|weight| weight == 0.0 || weight == 1.0)
+    cell_is_tie(cell).is_some() && weight(cell).is_none_or(|weight| weight == 0.0 || weight == 1.0)
 }
 
 impl MatrixLayout {
@@ -47,9 +47,9 @@ impl MatrixLayout {
         graph: &mut GraphBuilder,
     ) -> Result<(), String> {
         if self.is_ambiguous {
-            let wrong = "it is a matrix, but its headings don't say which column belongs to which row: begin each row \
+            let message = "it is a matrix, but its headings don't say which column belongs to which row: begin each row \
                          with its account's name or id, and write the same above that account's column";
-            return Err(wrong.to_owned());
+            return Err(message.to_owned());
         }
         graph.is_numbered = !self.has_headings && !self.has_row_labels;
         graph.ends = Some(["the rows", "the columns"].map(str::to_owned));
@@ -57,48 +57,56 @@ impl MatrixLayout {
 
         let mut rows = table.rows();
         let mut is_heading = self.has_headings;
-        let mut in_order = self.names.iter();
-        let mut missing = 0;
+        let mut names_in_order = self.names.iter();
+        let mut missing_count = 0;
         while let Some(TableRow {
             line, cells: row, ..
         }) = rows.next()?
         {
-            if is_blank(row) || std::mem::take(&mut is_heading) {
+            if is_blank(row) {
+                continue;
+            }
+            if is_heading {
+                is_heading = false;
                 continue;
             }
 
-            let place = || format!("line {}", line + table.skipped);
-            let wrong = |what: String| format!("{} {what}", place());
+            let location = || format!("line {}", line + table.skipped_lines);
+            let error_at = |problem: String| format!("{} {problem}", location());
             let mut cells = row.iter().skip(self.skipped);
-            let label = self.has_row_labels.then(|| cells.next()).flatten();
+            let label = if self.has_row_labels {
+                cells.next()
+            } else {
+                None
+            };
             let name = if self.is_in_order {
-                in_order.next().map(String::as_str)
+                names_in_order.next().map(String::as_str)
             } else {
                 label
             };
             let follower = graph
                 .account(&plain(name.unwrap_or_default()))
-                .map_err(wrong)?;
+                .map_err(error_at)?;
             for (name, cell) in self.names.iter().zip(cells) {
                 let cell = cell.trim();
                 if cell == "0" || cell.is_empty() {
                     continue;
                 }
-                missing += usize::from(is_missing(cell));
-                if tie(cell)
-                    .ok_or_else(|| wrong("has a cell that is no number: write 0 or 1".to_owned()))?
-                    && graph.is_tie(weight(cell), place)
-                {
-                    let ends = (follower, graph.account(&plain(name)).map_err(wrong)?);
-                    graph.follow(ends, is_mutual, place).map_err(wrong)?;
+                missing_count += usize::from(is_missing(cell));
+                let is_marked = cell_is_tie(cell).ok_or_else(|| {
+                    error_at("has a cell that is no number: write 0 or 1".to_owned())
+                })?;
+                if is_marked && graph.is_tie(weight(cell), location) {
+                    let ends = (follower, graph.account(&plain(name)).map_err(error_at)?);
+                    graph.follow(ends, is_mutual, location).map_err(error_at)?;
                 }
             }
         }
 
-        if missing > 0 {
+        if missing_count > 0 {
             graph
                 .notes
-                .push(format!("missing values ({missing}) count as no tie"));
+                .push(format!("missing values ({missing_count}) count as no tie"));
         }
         Ok(())
     }

@@ -1,7 +1,7 @@
 //! Finds the rows and columns of a matrix that may be no accounts, such as totals and attributes.
 
 use super::cells::{is_digits, plain, weight};
-use super::columns::{is_blank, shown};
+use super::columns::{is_blank, row_for_message};
 use super::matrix::MatrixLayout;
 use super::rows::TableText;
 use csv::StringRecord;
@@ -22,17 +22,17 @@ pub(super) fn check(
     let mut last_label = String::new();
     let mut last_row = Vec::new();
     let mut column_sums = vec![0.0; names.len()];
-    let mut total_columns: Vec<_> = (0..names.len()).collect();
+    let mut possible_total_columns: Vec<_> = (0..names.len()).collect();
     let mut has_several_ties = false;
-    for row in table.trimmed().filter(|row| !is_blank(row)).skip(1) {
+    for row in table.trimmed_rows().filter(|row| !is_blank(row)).skip(1) {
         let mut cells = row.iter().skip(matrix.skipped);
         last_label = plain(cells.next().unwrap_or_default()).into_owned();
         labels.insert(last_label.clone());
         last_row = cells.map(|cell| weight(cell).unwrap_or(0.0)).collect();
         last_row.resize(names.len(), 0.0);
 
-        let sum = last_row.iter().sum();
-        total_columns.retain(|column| is_total(last_row[*column], sum));
+        let row_sum = last_row.iter().sum();
+        possible_total_columns.retain(|column| is_total(last_row[*column], row_sum));
         has_several_ties |= last_row.iter().filter(|cell| **cell != 0.0).count() > 2;
         for (sum, cell) in column_sums.iter_mut().zip(&last_row) {
             *sum += cell;
@@ -40,7 +40,7 @@ pub(super) fn check(
     }
 
     // A single tie in each row may equal another one by chance.
-    if has_several_ties && let Some(column) = total_columns.first() {
+    if has_several_ties && let Some(column) = possible_total_columns.first() {
         return Err(refusal(&format!(
             "its column '{}' holds totals",
             names[*column]
@@ -57,22 +57,26 @@ pub(super) fn check(
     }
 
     let has_row = |name: &String| labels.contains(&*plain(name));
-    let rowless: StringRecord = names.iter().filter(|name| !has_row(name)).collect();
-    if rowless.is_empty() {
+    let columns_without_row: StringRecord = names.iter().filter(|name| !has_row(name)).collect();
+    if columns_without_row.is_empty() {
         return Ok(None);
     }
-    let from_first = names.iter().skip_while(|name| !has_row(name));
-    let has_square = from_first.take_while(|name| has_row(name)).count() == labels.len();
-    // Programs sort the columns of a cross table.
+    let from_first_with_row = names.iter().skip_while(|name| !has_row(name));
+    // The columns that have a row are adjacent, so the others stand beside a square matrix.
+    let has_square = from_first_with_row.take_while(|name| has_row(name)).count() == labels.len();
+    // Programs sort the columns of a cross table, so in sorted columns the square may be a coincidence.
     let is_sorted = names.is_sorted()
         || names.is_sorted_by_key(|name| name.to_lowercase())
         || names.iter().all(|name| is_digits(&plain(name)));
-    let what = format!("some columns have no row ({})", shown(&rowless));
+    let finding = format!(
+        "some columns have no row ({})",
+        row_for_message(&columns_without_row)
+    );
     if has_square && !is_sorted {
-        return Err(refusal(&what));
+        return Err(refusal(&finding));
     }
     Ok(Some(format!(
-        "{what}, and are read as accounts: take them out if they are not"
+        "{finding}, and are read as accounts: take them out if they are not"
     )))
 }
 

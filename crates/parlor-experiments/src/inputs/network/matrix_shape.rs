@@ -4,8 +4,8 @@
 
 use super::cells::{is_digits, plain, weight};
 use super::columns::{add_corner, is_blank};
-use super::headings::{columns_of, placeholder_numbers, series_stem};
-use super::matrix::{LIST_COLUMNS_MAX, MatrixLayout, is_binary, tie};
+use super::headings::{placeholder_numbers, recognised_columns, series_stem};
+use super::matrix::{LIST_COLUMNS_MAX, MatrixLayout, cell_is_tie, is_binary};
 use super::rows::{SAMPLE_ROWS, TableText};
 use csv::StringRecord;
 use foldhash::{HashMap, HashSet};
@@ -14,8 +14,10 @@ use foldhash::{HashMap, HashSet};
 /// an empty diagonal.
 fn has_matrix_cells(rows: &[&StringRecord], skipped: usize) -> bool {
     let mut cells = rows.iter().flat_map(|row| row.iter().skip(skipped));
-    let mut diagonal = (skipped..).zip(rows).filter_map(|(at, row)| row.get(at));
-    cells.all(is_binary) || diagonal.all(|cell| tie(cell) == Some(false))
+    let mut diagonal = (skipped..)
+        .zip(rows)
+        .filter_map(|(column, row)| row.get(column));
+    cells.all(is_binary) || diagonal.all(|cell| cell_is_tie(cell) == Some(false))
 }
 
 /// The heading that R makes of a name: `Ann.Lee` of `Ann Lee`, and `X101` of `101`.
@@ -37,9 +39,9 @@ fn without_row_names(top: &[StringRecord]) -> Option<Vec<StringRecord>> {
         row.len() + corner == first.len() + 1 && (is_digits(&row[0]) || row.get(1) == Some(&row[0]))
     });
     (has_title && has_row_names).then(|| {
-        let rest = body.iter().map(|row| row.iter().skip(1).collect());
+        let shortened_rows = body.iter().map(|row| row.iter().skip(1).collect());
         std::iter::once(first.iter().skip(corner).collect())
-            .chain(rest)
+            .chain(shortened_rows)
             .collect()
     })
 }
@@ -47,66 +49,72 @@ fn without_row_names(top: &[StringRecord]) -> Option<Vec<StringRecord>> {
 /// The first rows of a table whose cells may be those of a matrix.
 struct MatrixCandidate<'a> {
     /// The first row may hold headings. The others are equally long.
-    top: &'a [&'a StringRecord],
+    top_rows: &'a [&'a StringRecord],
     width: usize,
     /// The first cell of each row, for more rows than a square table has.
     labels: Vec<String>,
     /// The user has said that it is a matrix.
-    is_sure: bool,
+    is_declared: bool,
     has_profile: &'a dyn Fn(&str) -> bool,
 }
 
 impl MatrixCandidate<'_> {
+    /// Whether the cells may be taken as a matrix: the user says so, the table is wide, or its values are typical.
     fn is_matrix(&self, rows: &[&StringRecord], skipped: usize) -> bool {
-        self.is_sure || self.width - skipped > LIST_COLUMNS_MAX || has_matrix_cells(rows, skipped)
+        self.is_declared
+            || self.width - skipped > LIST_COLUMNS_MAX
+            || has_matrix_cells(rows, skipped)
     }
 
     /// Whether headings may stand for accounts, rather than for the two ends of a tie.
     fn may_name_accounts(&self, headings: &[&str]) -> bool {
         series_stem(headings).is_some()
             || placeholder_numbers(headings).is_some()
-            || columns_of(self.top[0]).is_none()
+            || recognised_columns(self.top_rows[0]).is_none()
     }
 
     /// Whether all accounts follow themselves or none does, if `own_column` finds each row's own cell.
     fn has_even_diagonal(&self, own_column: impl Fn(usize) -> Option<usize>) -> bool {
-        let cells = self.top[1..]
+        let cells = self.top_rows[1..]
             .iter()
             .enumerate()
             .filter_map(|(number, row)| row.get(own_column(number)?));
-        cells.map(tie).collect::<HashSet<_>>().len() < 2
+        cells.map(cell_is_tie).collect::<HashSet<_>>().len() < 2
     }
 
     /// Whether placeholders have been moved, and the diagonal does not show that the rows were moved with them.
-    fn has_moved_columns(&self, headings: &[&str], labels: usize) -> bool {
+    /// `label_columns` is the number of columns in front of the matrix.
+    fn has_moved_columns(&self, headings: &[&str], label_columns: usize) -> bool {
         placeholder_numbers(headings)
             .is_some_and(|numbers| !numbers.is_sorted_by_key(|number| number.parse::<u64>().ok()))
-            && !self.has_even_diagonal(|row| Some(row + labels))
+            && !self.has_even_diagonal(|row| Some(row + label_columns))
     }
 
+    /// Reads the table as a square of cells, with or without one row of headings above it.
     fn without_row_labels(&self) -> Option<MatrixLayout> {
-        let first: Vec<_> = self.top[0].iter().collect();
-        let are_headings =
-            HashSet::from_iter(&first).len() == self.width && self.may_name_accounts(&first);
+        let first_row: Vec<_> = self.top_rows[0].iter().collect();
+        let are_headings = HashSet::from_iter(&first_row).len() == self.width
+            && self.may_name_accounts(&first_row);
+        // There is one label for each row, so this is how many more rows than columns the table has.
         let has_headings = match self.labels.len().checked_sub(self.width)? {
             0 => false,
             1 if are_headings => true,
             _ => return None,
         };
 
-        let body = &self.top[usize::from(has_headings)..];
+        let body = &self.top_rows[usize::from(has_headings)..];
         let has_only_ties = body
             .iter()
             .copied()
             .flatten()
-            .all(|cell| tie(cell).is_some());
+            .all(|cell| cell_is_tie(cell).is_some());
         if !has_only_ties || !self.is_matrix(body, 0) {
             return None;
         }
         if has_headings {
             return Some(MatrixLayout {
-                is_ambiguous: self.has_moved_columns(&first, 0),
-                ..self.under(&first, false)
+                is_ambiguous: self.has_moved_columns(&first_row, 0),
+                ..self.named_by_headings(&first_row, false)
             });
         }
 
@@ -120,7 +128,7 @@ impl MatrixCandidate<'_> {
     }
 
     /// A square matrix in which only the headings name the accounts.
-    fn under(&self, headings: &[&str], has_row_labels: bool) -> MatrixLayout {
+    fn named_by_headings(&self, headings: &[&str], has_row_labels: bool) -> MatrixLayout {
         let numbers = placeholder_numbers(headings)
             .filter(|numbers| self.stands_for_number(headings[0], &numbers[0]));
         let Some(numbers) = numbers else {
@@ -150,13 +158,14 @@ impl MatrixCandidate<'_> {
 
     /// `corner` is the number of cells above the rows' labels: R leaves that one out.
     fn with_row_labels(&self, corner: usize) -> Option<MatrixLayout> {
-        let headings: Vec<_> = self.top[0].iter().skip(corner).collect();
-        let body = &self.top[1..];
+        let headings: Vec<_> = self.top_rows[0].iter().skip(corner).collect();
+        let body = &self.top_rows[1..];
         let labels = &self.labels[1..];
         // In `V1, V2, V3`, the first heading is no title above the others.
-        let first = Vec::from_iter(self.top[0]);
-        let is_numbered = series_stem(&first).is_some() || placeholder_numbers(&first).is_some();
-        let has_no_corner = corner == 1 && is_numbered && !is_digits(first[0]);
+        let first_row = Vec::from_iter(self.top_rows[0]);
+        let is_numbered =
+            series_stem(&first_row).is_some() || placeholder_numbers(&first_row).is_some();
+        let has_no_corner = corner == 1 && is_numbered && !is_digits(first_row[0]);
         if has_no_corner || HashSet::from_iter(labels).len() < labels.len() {
             return None;
         }
@@ -168,17 +177,17 @@ impl MatrixCandidate<'_> {
         let is_plausible = if is_square {
             self.is_matrix(body, 1)
         } else if is_series {
-            self.is_sure || is_digits(headings[0]) && has_matrix_cells(body, 1)
+            self.is_declared || is_digits(headings[0]) && has_matrix_cells(body, 1)
         } else {
-            self.is_sure || headings[0].starts_with('X') && self.is_matrix(body, 1)
+            self.is_declared || headings[0].starts_with('X') && self.is_matrix(body, 1)
         };
         // Placeholders match the numbers of any table's rows.
         if has_placeholders && (is_series || are_numbers) && !is_plausible {
             return None;
         }
 
-        let has_titled_corner = corner == 1 && weight(&self.top[0][0]).is_none();
-        let by_names = self.by_names(&headings, has_titled_corner || self.is_sure);
+        let has_titled_corner = corner == 1 && weight(&self.top_rows[0][0]).is_none();
+        let by_names = self.by_names(&headings, has_titled_corner || self.is_declared);
         if is_square && has_placeholders && are_numbers && !is_digits(headings[0]) {
             return Some(self.by_numbers(&headings, by_names));
         }
@@ -192,8 +201,9 @@ impl MatrixCandidate<'_> {
             })
         } else {
             let has_corner = corner == 0 || has_titled_corner;
-            (self.counts_rows() && self.may_name_accounts(&headings) && has_corner)
-                .then(|| self.under(&headings, true))
+            let do_headings_name_accounts =
+                self.counts_rows() && self.may_name_accounts(&headings) && has_corner;
+            do_headings_name_accounts.then(|| self.named_by_headings(&headings, true))
         }
     }
 
@@ -215,7 +225,8 @@ impl MatrixCandidate<'_> {
         let by_position = if series_stem(headings).is_some() {
             Some(MatrixLayout::in_order(labels.to_vec(), true))
         } else {
-            self.counts_rows().then(|| self.under(headings, true))
+            self.counts_rows()
+                .then(|| self.named_by_headings(headings, true))
         };
 
         let layout = match (by_names, by_position) {
@@ -228,11 +239,13 @@ impl MatrixCandidate<'_> {
                     Some(column + 1)
                 });
                 let fits_position = self.has_even_diagonal(|row| Some(row + 1));
-                (fits_names != fits_position).then_some(if fits_names {
-                    by_names
+                if fits_names == fits_position {
+                    None
+                } else if fits_names {
+                    Some(by_names)
                 } else {
-                    by_position
-                })
+                    Some(by_position)
+                }
             }
             (by_names, by_position) => by_names.or(by_position),
         };
@@ -248,14 +261,18 @@ impl MatrixCandidate<'_> {
         let labels = &self.labels[1..];
         let rewritten = labels.iter().map(|label| (r_heading(label), label));
         let exact = labels.iter().map(|label| (label.clone(), label));
-        let rows: HashMap<_, _> = rewritten.chain(exact).collect();
+        let label_by_heading: HashMap<_, _> = rewritten.chain(exact).collect();
         let are_numbers = labels.iter().all(|label| is_digits(label));
 
         let names: Vec<String> = match placeholder_numbers(headings) {
             Some(numbers) if are_numbers => numbers,
             _ => headings
                 .iter()
-                .map(|&heading| rows.get(heading).map_or(heading, |label| label.as_str()))
+                .map(|&heading| {
+                    label_by_heading
+                        .get(heading)
+                        .map_or(heading, |label| label.as_str())
+                })
                 .map(str::to_owned)
                 .collect(),
         };
@@ -270,11 +287,11 @@ impl MatrixCandidate<'_> {
             labels.len()
         };
         let distinct: HashSet<_> = names.iter().collect();
-        let shared = labels
+        let shared_count = labels
             .iter()
             .filter(|label| distinct.contains(label))
             .count();
-        (shared >= shared_min).then(|| MatrixLayout {
+        (shared_count >= shared_min).then(|| MatrixLayout {
             is_in_order: false,
             ..MatrixLayout::in_order(names, true)
         })
@@ -284,11 +301,14 @@ impl MatrixCandidate<'_> {
     fn without_headings(&self) -> Option<MatrixLayout> {
         let size = self.width - 1;
         let is_matrix = size > 2
-            && self.top[0].len() == self.width
-            && self.top[0].iter().skip(1).all(|cell| tie(cell).is_some())
+            && self.top_rows[0].len() == self.width
+            && self.top_rows[0]
+                .iter()
+                .skip(1)
+                .all(|cell| cell_is_tie(cell).is_some())
             && self.labels.len() == size
             && HashSet::from_iter(&self.labels).len() == size
-            && (self.is_sure || has_matrix_cells(self.top, 1));
+            && (self.is_declared || has_matrix_cells(self.top_rows, 1));
         let note = "the numbers are read as a matrix whose rows begin with a name; if the file is a list of ties, write \
                     columns = [1, 2]";
         is_matrix.then(|| MatrixLayout {
@@ -312,26 +332,27 @@ impl MatrixLayout {
         }
     }
 
-    /// With `is_sure`, only the table's shape counts, and not whether its numbers are usual in a matrix.
+    /// Returns the layout if the table is a matrix. With `is_declared` (the user says that it is one), only the table's
+    /// shape counts, and not whether its numbers are usual in a matrix.
     pub(super) fn find(
         table: &TableText<'_>,
-        is_sure: bool,
+        is_declared: bool,
         has_profile: &dyn Fn(&str) -> bool,
     ) -> Option<Self> {
-        let mut top: Vec<_> = table
-            .trimmed()
+        let mut top_rows: Vec<_> = table
+            .trimmed_rows()
             .filter(|row| !is_blank(row))
             .take(SAMPLE_ROWS)
             .collect();
         if table.has_short_quoted_headings() {
-            add_corner(&mut top, true);
+            add_corner(&mut top_rows, true);
         }
 
-        let behind_row_names = without_row_names(&top).and_then(|rest| {
-            let layout = Self::among(
-                &rest,
+        let behind_row_names = without_row_names(&top_rows).and_then(|shortened_rows| {
+            let layout = Self::find_in_rows(
+                &shortened_rows,
                 |width| row_labels(table, 1, width),
-                is_sure,
+                is_declared,
                 has_profile,
             )?;
             if !layout.has_headings || !layout.has_row_labels {
@@ -339,7 +360,7 @@ impl MatrixLayout {
             }
             // The column of labels also has a cell in the row of headings.
             if !layout.is_ambiguous
-                && layout.names.len() + 1 != row_labels(table, 1, rest[0].len()).len()
+                && layout.names.len() + 1 != row_labels(table, 1, shortened_rows[0].len()).len()
             {
                 return None;
             }
@@ -349,48 +370,51 @@ impl MatrixLayout {
             })
         });
         behind_row_names.or_else(|| {
-            Self::among(
-                &top,
+            Self::find_in_rows(
+                &top_rows,
                 |width| row_labels(table, 0, width),
-                is_sure,
+                is_declared,
                 has_profile,
             )
         })
     }
 
     /// `labels` returns the first cells of more rows than a square table of the given width has.
-    fn among(
+    fn find_in_rows(
         top: &[StringRecord],
         labels: impl Fn(usize) -> Vec<String>,
-        is_sure: bool,
+        is_declared: bool,
         has_profile: &dyn Fn(&str) -> bool,
     ) -> Option<Self> {
         let top: Vec<_> = top.iter().collect();
-        let (first, body) = top.split_first()?;
+        let (first_row, body) = top.split_first()?;
         let width = body.first()?.len();
-        let holds_ties = body
-            .iter()
-            .all(|row| row.len() == width && row.iter().skip(1).all(|cell| tie(cell).is_some()));
+        let holds_ties = body.iter().all(|row| {
+            row.len() == width && row.iter().skip(1).all(|cell| cell_is_tie(cell).is_some())
+        });
         if width < 3 || body.len() < 2 || !holds_ties {
             return None;
         }
 
-        let corner = (first.len() + 1)
+        // The first row has a cell above the rows' labels (1), or is one cell short (0).
+        let corner = (first_row.len() + 1)
             .checked_sub(width)
             .filter(|cells| *cells <= 1)?;
         let candidate = MatrixCandidate {
-            top: &top,
+            top_rows: &top,
             width,
             labels: labels(width),
-            is_sure,
+            is_declared,
             has_profile,
         };
 
-        let may_lack_labels = corner == 1 && (!first[0].is_empty() || first.iter().all(is_binary));
-        may_lack_labels
-            .then(|| candidate.without_row_labels())
-            .flatten()
-            .or_else(|| candidate.with_row_labels(corner))
+        let may_lack_labels =
+            corner == 1 && (!first_row[0].is_empty() || first_row.iter().all(is_binary));
+        if may_lack_labels && let Some(layout) = candidate.without_row_labels() {
+            return Some(layout);
+        }
+        candidate
+            .with_row_labels(corner)
             .or_else(|| candidate.without_headings())
     }
 }
@@ -398,7 +422,7 @@ impl MatrixLayout {
 /// The cells of `column`, from more rows than a square table of this `width` has.
 fn row_labels(table: &TableText<'_>, column: usize, width: usize) -> Vec<String> {
     table
-        .trimmed()
+        .trimmed_rows()
         .filter(|row| !is_blank(row))
         .take(SAMPLE_ROWS.max(width + 2))
         .map(|row| row.get(column).unwrap_or_default().to_owned())

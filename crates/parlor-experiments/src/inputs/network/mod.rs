@@ -78,10 +78,10 @@ pub enum ColumnChoice {
 
 impl ColumnChoice {
     /// The index of the chosen column, given a table's first row.
-    pub(crate) fn among<'a>(&self, row: impl IntoIterator<Item = &'a str>) -> Option<usize> {
+    pub(crate) fn index_in<'a>(&self, row: impl IntoIterator<Item = &'a str>) -> Option<usize> {
         let mut cells = row.into_iter();
         match self {
-            Self::Number(number) => number.checked_sub(1).filter(|place| *place < cells.count()),
+            Self::Number(number) => number.checked_sub(1).filter(|index| *index < cells.count()),
             Self::Heading(name) => {
                 cells.position(|cell| cell.to_lowercase() == name.trim().to_lowercase())
             }
@@ -116,6 +116,7 @@ pub struct EdgeList {
 pub(crate) struct TieSample {
     has_mutual: bool,
     has_one_way: bool,
+    /// The first three ties, formatted for the user.
     first: Vec<String>,
 }
 
@@ -176,6 +177,7 @@ impl EdgeList {
                 matches!(options.weights, Some(WeightChoice::Column(_))),
             ),
         ];
+        // Only the reader of tables sets `ends`.
         if graph.ends.is_none()
             && let Some((setting, _)) = table_settings.iter().find(|(_, is_set)| *is_set)
         {
@@ -226,7 +228,7 @@ pub(crate) fn is_space_or_invisible(c: char) -> bool {
 }
 
 /// Normalizes a name to one line in NFC, so that decomposed letters, as macOS writes them, compare equal.
-pub(crate) fn composed(name: &str) -> String {
+pub(crate) fn normalized_name(name: &str) -> String {
     let is_invalid_in_xml =
         name.contains(|c: char| c.is_control() || matches!(c, '\u{fffe}' | '\u{ffff}'));
     let line: String = if is_invalid_in_xml {

@@ -26,41 +26,42 @@ pub(super) fn is_pajek(text: &str) -> bool {
 }
 
 pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
-    let end = if text.contains('\n') { '\n' } else { '\r' };
-    let mut part = PajekSection::Others;
+    let line_end = if text.contains('\n') { '\n' } else { '\r' };
+    let mut section = PajekSection::Others;
     // The vertices listed before the first ties, and the count from their heading.
     let mut nodes = Some(Nodes::default());
-    let mut count = 0;
-    let mut places: HashMap<String, u32> = HashMap::new();
+    let mut vertex_count = 0;
+    let mut indices: HashMap<String, u32> = HashMap::new();
 
-    for (number, line) in (1..).zip(text.split(end)) {
+    for (number, line) in (1..).zip(text.split(line_end)) {
         let line = line.trim();
-        let wrong = |what: String| format!("line {number} {what}");
+        let error_at = |problem: String| format!("line {number} {problem}");
         if line.is_empty() || line.starts_with('%') {
             continue;
         }
         if line.starts_with('*') {
-            part = part_of(line).map_err(wrong)?;
-            if part == PajekSection::Vertices {
-                count = line
+            section = section_of(line).map_err(error_at)?;
+            if section == PajekSection::Vertices {
+                vertex_count = line
                     .split_whitespace()
                     .nth(1)
                     .and_then(|count| count.parse().ok())
                     .unwrap_or(0);
-                if count > ACCOUNTS_MAX as usize {
-                    return Err(wrong(format!(
+                if vertex_count > ACCOUNTS_MAX as usize {
+                    return Err(error_at(format!(
                         "has more than {ACCOUNTS_MAX} accounts, which is the limit"
                     )));
                 }
-            } else if matches!(part, PajekSection::Ties { .. })
+            } else if matches!(section, PajekSection::Ties { .. })
                 && let Some(nodes) = nodes.take()
             {
-                places = with_implicit_vertices(nodes, count).places(graph)?;
+                indices =
+                    with_implicit_vertices(nodes, vertex_count).into_account_indices(graph)?;
             }
             continue;
         }
 
-        match (part, &mut nodes) {
+        match (section, &mut nodes) {
             (PajekSection::Vertices, Some(nodes)) => {
                 let (id, label) = vertex(line);
                 nodes.add(id, label);
@@ -68,19 +69,22 @@ pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
             (PajekSection::Ties { is_mutual, is_list }, _) => {
                 let (follower, followed) =
                     line.split_once(char::is_whitespace).unwrap_or((line, ""));
-                let follower = place_of_vertex(&places, follower).map_err(wrong)?;
+                let follower = account_of_vertex(&indices, follower).map_err(error_at)?;
                 if followed.is_empty() && !is_list {
-                    return Err(wrong("has one account, but two are needed".to_owned()));
+                    return Err(error_at("has one account, but two are needed".to_owned()));
                 }
 
                 // The number after a pair is its weight.
-                let most = if is_list { usize::MAX } else { 1 };
-                let weight = followed.split_whitespace().nth(most).and_then(weight);
-                for id in followed.split_whitespace().take(most) {
-                    let ends = (follower, place_of_vertex(&places, id).map_err(wrong)?);
+                let followed_max = if is_list { usize::MAX } else { 1 };
+                let weight = followed
+                    .split_whitespace()
+                    .nth(followed_max)
+                    .and_then(weight);
+                for id in followed.split_whitespace().take(followed_max) {
+                    let ends = (follower, account_of_vertex(&indices, id).map_err(error_at)?);
                     let describe = || format!("line {number}");
                     if graph.is_tie(weight, describe) {
-                        graph.follow(ends, is_mutual, describe).map_err(wrong)?;
+                        graph.follow(ends, is_mutual, describe).map_err(error_at)?;
                     }
                 }
             }
@@ -90,14 +94,14 @@ pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
     Ok(())
 }
 
-fn place_of_vertex(places: &HashMap<String, u32>, id: &str) -> Result<u32, String> {
-    places
+fn account_of_vertex(indices: &HashMap<String, u32>, id: &str) -> Result<u32, String> {
+    indices
         .get(id)
         .copied()
         .ok_or_else(|| format!("names '{id}', which is not one of the vertices"))
 }
 
-fn part_of(line: &str) -> Result<PajekSection, String> {
+fn section_of(line: &str) -> Result<PajekSection, String> {
     Ok(if starts_with_word(line, "*vertices") {
         PajekSection::Vertices
     } else if starts_with_word(line, "*arcslist") {
@@ -129,7 +133,7 @@ fn part_of(line: &str) -> Result<PajekSection, String> {
     })
 }
 
-/// `1 "Ann Lee" 0.5 0.5 ellipse`
+/// The id and the label in a line such as `1 "Ann Lee" 0.5 0.5 ellipse`.
 fn vertex(line: &str) -> (&str, Option<String>) {
     let (id, rest) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
     let rest = rest.trim();

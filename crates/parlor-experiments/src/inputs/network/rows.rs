@@ -15,7 +15,7 @@ pub(super) struct TableText<'a> {
     text: &'a str,
     separator: Option<char>,
     /// How many lines of the file come before it.
-    pub(super) skipped: u64,
+    pub(super) skipped_lines: u64,
 }
 
 impl<'a> TableText<'a> {
@@ -24,7 +24,7 @@ impl<'a> TableText<'a> {
         Self {
             text,
             separator: separator(text),
-            skipped,
+            skipped_lines: skipped,
         }
     }
 
@@ -44,23 +44,28 @@ impl<'a> TableText<'a> {
             return false;
         }
 
-        let top: Vec<_> = self.trimmed().take(SAMPLE_ROWS).collect();
+        let top: Vec<_> = self.trimmed_rows().take(SAMPLE_ROWS).collect();
         let Some((headings, body)) = top.split_first().filter(|(_, body)| !body.is_empty()) else {
             return false;
         };
         let width = headings.len();
-        width > 1
+        let has_short_headings = width > 1
             && !headings[0].is_empty()
             && body.iter().all(|row| row.len() == width + 1)
-            && body.iter().any(|row| !row[width].is_empty())
-            && !(headings
-                .iter()
-                .any(|heading| body.iter().flatten().any(|cell| cell == heading))
-                && lines.take(SAMPLE_ROWS).all(is_quoted))
+            && body.iter().any(|row| !row[width].is_empty());
+        if !has_short_headings {
+            return false;
+        }
+
+        let repeats_first_names = headings
+            .iter()
+            .any(|heading| body.iter().flatten().any(|cell| cell == heading));
+        let is_adjacency_list = repeats_first_names && lines.take(SAMPLE_ROWS).all(is_quoted);
+        !is_adjacency_list
     }
 
     /// Its rows with trimmed cells, as far as they can be read.
-    pub(super) fn trimmed(&self) -> impl Iterator<Item = StringRecord> {
+    pub(super) fn trimmed_rows(&self) -> impl Iterator<Item = StringRecord> {
         let mut rows = self.rows();
         std::iter::from_fn(move || {
             let row = rows.next().ok()??;
@@ -102,7 +107,8 @@ fn weight_in(attributes: &str) -> Option<f64> {
     cells::weight(value.rsplit('(').next()?.trim())
 }
 
-/// Skips a first line that is not part of the table: Excel's separator hint, or a code fence.
+/// Skips a first line that is not part of the table: Excel's separator hint, or a code fence. Also returns the number
+/// of skipped lines.
 fn without_preamble(text: &str) -> (&str, u64) {
     let end = text.find(['\n', '\r']).unwrap_or(text.len());
     let line = text[..end].trim().to_ascii_lowercase();
@@ -166,6 +172,7 @@ fn is_split_by(line: &str, separator: char) -> bool {
     })
 }
 
+/// Whether a line is empty, a comment or a code fence. A line of several hashtags is data.
 fn is_remark(line: &str) -> bool {
     let is_hashtags = is_hashtag(line) && line[1..].contains('#');
     line.is_empty() || line.starts_with(['#', '%']) && !is_hashtags || line.starts_with("```")
@@ -201,7 +208,7 @@ pub(super) struct Rows<'a> {
     /// The width that such a row must have.
     pub(super) width: usize,
     /// The first line that may be a comment or begin with a hashtag.
-    pub(super) doubtful: Option<DoubtfulLine>,
+    pub(super) doubtful_line: Option<DoubtfulLine>,
 }
 
 pub(super) struct DoubtfulLine {
@@ -222,10 +229,10 @@ enum RowReader<'a> {
 
 impl<'a> Rows<'a> {
     fn new(text: &'a str, separator: Option<char>) -> Self {
-        let byte = separator
+        let csv_separator = separator
             .and_then(|separator| u8::try_from(separator).ok())
             .filter(|_| memchr::memchr(b'"', text.as_bytes()).is_some());
-        let source = match byte {
+        let source = match csv_separator {
             Some(byte) => RowReader::Quoted(Box::new(csv_reader(text, byte))),
             None => RowReader::Lines {
                 lines: text.split('\n'),
@@ -239,10 +246,12 @@ impl<'a> Rows<'a> {
             number: 0,
             hashtags_from: usize::MAX,
             width: 0,
-            doubtful: None,
+            doubtful_line: None,
         }
     }
 
+    /// Whether the current row is a comment. A row with one hashtag and the width of a tie could be either, so the first
+    /// such line is recorded.
     fn is_comment(&mut self, line: u64) -> bool {
         let first = &self.row[0];
         if !is_hashtag(first) {
@@ -260,7 +269,8 @@ impl<'a> Rows<'a> {
             return true;
         }
         let is_data = self.number >= self.hashtags_from;
-        self.doubtful.get_or_insert(DoubtfulLine { line, is_data });
+        self.doubtful_line
+            .get_or_insert(DoubtfulLine { line, is_data });
         !is_data
     }
 
@@ -269,8 +279,8 @@ impl<'a> Rows<'a> {
             let mut weight = None;
             let line = match &mut self.source {
                 RowReader::Quoted(reader) => {
-                    let read = reader.read_record(&mut self.row);
-                    if !read.map_err(|error| format!("can't be read as a table: {error}"))? {
+                    let has_record = reader.read_record(&mut self.row);
+                    if !has_record.map_err(|error| format!("can't be read as a table: {error}"))? {
                         return Ok(None);
                     }
                     if let Some(attributes) = self.row.get(2)

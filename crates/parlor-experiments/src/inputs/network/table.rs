@@ -19,13 +19,13 @@ pub(super) fn read(
     has_profile: &dyn Fn(&str) -> bool,
 ) -> Result<GraphBuilder, String> {
     let text = with_line_feeds(text);
-    let declared = Declared::above(&text)?;
+    let declared = Declared::parse_comments(&text)?;
     let table = TableText::new(&text);
     if let Some(graph) = read_matrix(&table, &declared, options, has_profile)? {
         return Ok(graph);
     }
 
-    let mut sample: Vec<_> = table.trimmed().take(COMPARED_ROWS_MAX).collect();
+    let mut sample: Vec<_> = table.trimmed_rows().take(COMPARED_ROWS_MAX).collect();
     let mut layout = find_layout(&table, &mut sample, &declared, options)?;
     let read_as = |layout: &mut ColumnLayout| {
         inspect_cells(layout, &sample, &declared, options)?;
@@ -39,7 +39,7 @@ pub(super) fn read(
     };
     let TableTies {
         mut graph,
-        first_mentions,
+        first_pair_mentions: first_mentions,
         ..
     } = read_as(&mut layout)?;
 
@@ -48,22 +48,28 @@ pub(super) fn read(
         for number in 1..=size {
             graph
                 .account(&number.to_string())
-                .map_err(|wrong| format!("it {wrong}"))?;
+                .map_err(|problem| format!("it {problem}"))?;
         }
     } else if layout.headings.is_none()
         && options.headings.is_none()
         && !layout.reads_rest
-        && layout.weight.is_none()
+        && layout.weight_column.is_none()
         && first_mentions == 2
         && let Some(is_heading) = judge_first_row(&graph)
     {
+        // The first row's two names occur nowhere else, so they may be headings that were not recognised.
         let names = format!(
             "'{}' and '{}' are only in the first row",
             graph.names[0], graph.names[1]
         );
-        if is_heading && let Some(row) = sample.get(layout.first) {
-            let columns = [&layout.columns[..], &layout.more].concat();
-            graph = read_as(&mut ColumnLayout::under(layout.first, row, &columns))?.graph;
+        if is_heading && let Some(row) = sample.get(layout.first_data_row) {
+            let columns = [&layout.columns[..], &layout.more_followed_columns].concat();
+            graph = read_as(&mut ColumnLayout::below_headings(
+                layout.first_data_row,
+                row,
+                &columns,
+            ))?
+            .graph;
             graph.notes.push(format!(
                 "{names}, and are read as headings: write headings = false if they are accounts"
             ));
@@ -83,31 +89,39 @@ fn read_matrix(
     options: &NetworkOptions,
     has_profile: &dyn Fn(&str) -> bool,
 ) -> Result<Option<GraphBuilder>, String> {
-    let is_sure = options.layout == Some(RowLayout::Matrix);
-    if is_sure && options.columns.is_some() {
+    let is_declared = options.layout == Some(RowLayout::Matrix);
+    if is_declared && options.columns.is_some() {
         return Err("a matrix has no use for 'columns': take that out, or 'layout'".to_owned());
     }
     let is_ruled_out = options.columns.is_some()
-        || options.layout.is_some() && !is_sure
+        || options.layout.is_some() && !is_declared
         || declared.size.is_some()
         || declared.is_adjacency_list;
-    let found = (!is_ruled_out).then(|| MatrixLayout::find(table, is_sure, has_profile));
-    let Some(matrix) = found.flatten() else {
-        if is_sure {
-            let wrong = "it is no matrix: give it one row and one column of numbers for each account, or take 'layout' out";
-            return Err(wrong.to_owned());
+    let matrix = if is_ruled_out {
+        None
+    } else {
+        MatrixLayout::find(table, is_declared, has_profile)
+    };
+    let Some(matrix) = matrix else {
+        if is_declared {
+            let message = "it is no matrix: give it one row and one column of numbers for each account, or take 'layout' out";
+            return Err(message.to_owned());
         }
         return Ok(None);
     };
 
     if options.headings.is_some() || options.weights.is_some() {
-        let setting = options.headings.map_or("weights", |_| "headings");
+        let setting = if options.headings.is_some() {
+            "headings"
+        } else {
+            "weights"
+        };
         return Err(format!(
             "it is a matrix, so '{setting}' has no effect: take it out, or add 'columns'"
         ));
     }
     let mut graph = GraphBuilder::new(options);
-    if !is_sure {
+    if !is_declared {
         graph.notes.extend(matrix_extras::check(&matrix, table)?);
     }
     matrix.read(table, declared.is_undirected, &mut graph)?;
@@ -129,9 +143,11 @@ fn find_layout(
     }
 
     let mut options = options.clone();
-    let has_row_names = options.headings != Some(false)
-        && !has_size_row
-        && add_corner(sample, table.has_short_quoted_headings());
+    let has_row_names = if options.headings == Some(false) || has_size_row {
+        false
+    } else {
+        add_corner(sample, table.has_short_quoted_headings())
+    };
     if has_row_names {
         options.headings = Some(true);
     }
@@ -141,9 +157,14 @@ fn find_layout(
         may_be_lists = false;
     }
 
-    let mut layout = match may_be_lists.then(|| lists::find(sample, &options)) {
-        Some(Some(layout)) => layout,
-        _ => ColumnLayout::find(sample, &options, has_size_row)?,
+    let list_layout = if may_be_lists {
+        lists::find(sample, &options)
+    } else {
+        None
+    };
+    let mut layout = match list_layout {
+        Some(layout) => layout,
+        None => ColumnLayout::find(sample, &options, has_size_row)?,
     };
     if has_row_names {
         let note = "the headings are one cell short, so the first column is read as R's row names: set 'columns' if it is not";
@@ -161,7 +182,7 @@ fn inspect_cells(
 ) -> Result<(), String> {
     if declared.size.is_some() {
         // Complex values take two columns, and are not read as weights.
-        layout.weight = (layout.width == 3).then_some(2);
+        layout.weight_column = (layout.width == 3).then_some(2);
         return Ok(());
     }
 
@@ -173,7 +194,7 @@ fn inspect_cells(
         ));
     }
 
-    let body = lists::filled(sample.get(layout.first..).unwrap_or_default());
+    let body = lists::filled_rows(sample.get(layout.first_data_row..).unwrap_or_default());
     if options.layout != Some(RowLayout::Pairs) {
         lists::find_name_separator(layout, &body);
     }
@@ -199,7 +220,7 @@ fn check_all_pairs(
     }
 
     if !matches!(options.weights, Some(WeightChoice::Column(_))) {
-        let body = lists::filled(sample.get(layout.first..).unwrap_or_default());
+        let body = lists::filled_rows(sample.get(layout.first_data_row..).unwrap_or_default());
         let columns = ambiguity::tie_columns(layout, &body);
         if !columns.is_empty()
             && let Some(pairs) = AllPairs::of(&ties.graph, &ties.non_ties)
@@ -212,7 +233,7 @@ fn check_all_pairs(
             return Err(refusal);
         }
     }
-    if layout.weight.is_none() {
+    if layout.weight_column.is_none() {
         return Ok(false);
     }
 
@@ -235,25 +256,28 @@ fn check_all_pairs(
 /// Whether a first row whose names never occur again is likely to be headings: it is if they are words, and such
 /// lone pairs are rare below it. `None` if the row is no tie, or the only one.
 fn judge_first_row(graph: &GraphBuilder) -> Option<bool> {
-    let own = if graph.follows.get(1)? == &(1, 0) && graph.ties.has_mutual {
+    // The first row's accounts are 0 and 1. A mutual tie is stored as two follows.
+    let follows_per_tie = if graph.follows.get(1)? == &(1, 0) && graph.ties.has_mutual {
         2
     } else {
         1
     };
-    let rest = &graph.follows[own..];
-    if graph.follows[0] != (0, 1) || rest.is_empty() {
+    let later_follows = &graph.follows[follows_per_tie..];
+    if graph.follows[0] != (0, 1) || later_follows.is_empty() {
         return None;
     }
 
-    let mut ties = vec![0; graph.names.len()];
-    for (one, other) in rest {
-        ties[*one as usize] += 1;
-        ties[*other as usize] += 1;
+    let mut degrees = vec![0; graph.names.len()];
+    for (one, other) in later_follows {
+        degrees[*one as usize] += 1;
+        degrees[*other as usize] += 1;
     }
     let are_words = graph.names.iter().take(2).all(|name| !is_number(name));
-    let lone_pairs = rest
+    let lone_pairs = later_follows
         .iter()
-        .filter(|(one, other)| ties[*one as usize] + ties[*other as usize] == 2 * own)
+        .filter(|(one, other)| {
+            degrees[*one as usize] + degrees[*other as usize] == 2 * follows_per_tie
+        })
         .count();
-    Some(are_words && lone_pairs * 20 < rest.len())
+    Some(are_words && lone_pairs * 20 < later_follows.len())
 }

@@ -21,10 +21,10 @@ impl Occurrences {
         self.count == 0
     }
 
-    /// `what (3, the first in line 7) outcome`, unless it never happened.
-    pub(crate) fn note(&self, what: &str, outcome: &str) -> Option<String> {
+    /// A note of the form `subject (3, the first in line 7) outcome`, or `None` if it never happened.
+    pub(crate) fn note(&self, subject: &str, outcome: &str) -> Option<String> {
         let count = grouped(self.count);
-        (self.count > 0).then(|| format!("{what} ({count}, the first {}){outcome}", self.first))
+        (self.count > 0).then(|| format!("{subject} ({count}, the first {}){outcome}", self.first))
     }
 }
 

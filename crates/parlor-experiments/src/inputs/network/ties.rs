@@ -15,7 +15,7 @@ pub(super) struct TieReader<'a> {
     has_profile: &'a dyn Fn(&str) -> bool,
     graph: GraphBuilder,
     non_ties: Vec<(u32, u32)>,
-    first_mentions: usize,
+    first_pair_mentions: usize,
 }
 
 /// What the rows of a table hold.
@@ -24,7 +24,7 @@ pub(super) struct TableTies {
     /// The pairs whose weight is 0.
     pub(super) non_ties: Vec<(u32, u32)>,
     /// How often the first two accounts were named.
-    pub(super) first_mentions: usize,
+    pub(super) first_pair_mentions: usize,
 }
 
 impl<'a> TieReader<'a> {
@@ -40,7 +40,7 @@ impl<'a> TieReader<'a> {
             has_profile,
             graph: GraphBuilder::new(options),
             non_ties: Vec::new(),
-            first_mentions: 0,
+            first_pair_mentions: 0,
         }
     }
 
@@ -61,18 +61,21 @@ impl<'a> TieReader<'a> {
         let mut rows = table.rows();
         rows.width = layout.width;
         if layout.may_have_hashtags {
-            rows.hashtags_from = layout.first;
+            rows.hashtags_from = layout.first_data_row;
         }
         while let Some(row) = rows.next()? {
-            if row.number <= layout.first || is_blank(row.cells) || is_filler(row.cells, layout) {
+            if row.number <= layout.first_data_row
+                || is_blank(row.cells)
+                || is_filler(row.cells, layout)
+            {
                 continue;
             }
-            let place = || format!("line {}", row.line + table.skipped);
-            self.add_row(&row, &place)
-                .map_err(|wrong| format!("{} {wrong}", place()))?;
+            let location = || format!("line {}", row.line + table.skipped_lines);
+            self.add_row(&row, &location)
+                .map_err(|problem| format!("{} {problem}", location()))?;
         }
 
-        if let Some(DoubtfulLine { line, is_data }) = rows.doubtful {
+        if let Some(DoubtfulLine { line, is_data }) = rows.doubtful_line {
             let reading = if is_data {
                 "ties: put a space after the # of a comment"
             } else {
@@ -80,49 +83,63 @@ impl<'a> TieReader<'a> {
             };
             self.graph.notes.push(format!(
                 "rows like line {} begin with #, and are read as {reading}",
-                line + table.skipped
+                line + table.skipped_lines
             ));
         }
         Ok(TableTies {
             graph: self.graph,
             non_ties: self.non_ties,
-            first_mentions: self.first_mentions,
+            first_pair_mentions: self.first_pair_mentions,
         })
     }
 
-    /// Adds a row's accounts and follows. An error is the rest of a sentence that begins with the row's `place`.
-    fn add_row(&mut self, row: &TableRow<'_>, place: &impl Fn() -> String) -> Result<(), String> {
+    /// Adds a row's accounts and follows. An error is the rest of a sentence that begins with the row's `location`.
+    fn add_row(
+        &mut self,
+        row: &TableRow<'_>,
+        location: &impl Fn() -> String,
+    ) -> Result<(), String> {
         let layout = self.layout;
         let cells = row.cells;
         if cells.len() < 2 && !layout.is_list() {
-            return self.add_lone_name(cell(cells, 0), place);
+            return self.add_lone_name(cell(cells, 0), location);
         }
         if !layout.reads_rest && !cell(cells, layout.width).is_empty() {
-            self.graph.tally.wide_rows.add(|| format!("in {}", place()));
+            self.graph
+                .tally
+                .wide_rows
+                .add(|| format!("in {}", location()));
         }
 
-        let first = self.account(cell(cells, layout.columns[0]), "", place)?;
-        let weight = layout
-            .weight
-            .map_or(row.weight, |column| weight(cell(cells, column)));
+        let row_account = self.account(cell(cells, layout.columns[0]), "", location)?;
+        let weight = match layout.weight_column {
+            Some(column) => weight(cell(cells, column)),
+            None => row.weight,
+        };
         let is_mutual = self.declared.is_undirected
             || self.declared.is_bipartite
             || layout
-                .kind
+                .kind_column
                 .is_some_and(|column| cell(cells, column).eq_ignore_ascii_case("undirected"));
         let prefix = if self.declared.is_bipartite { "b" } else { "" };
 
-        let mut follow = |name: &str| match first.zip(self.account(name, prefix, place)?) {
-            Some(pair) => self.add_pair(pair, weight, is_mutual, place),
-            None => Ok(()),
+        let mut follow = |name: &str| {
+            // The named account is added even if the row's own is missing.
+            let named_account = self.account(name, prefix, location)?;
+            match row_account.zip(named_account) {
+                Some(pair) => self.add_pair(pair, weight, is_mutual, location),
+                None => Ok(()),
+            }
         };
 
-        let last = if layout.reads_rest {
+        let end_column = if layout.reads_rest {
             cells.len()
         } else {
             layout.columns[1] + 1
         };
-        for column in (layout.columns[1]..last).chain(layout.more.iter().copied()) {
+        for column in
+            (layout.columns[1]..end_column).chain(layout.more_followed_columns.iter().copied())
+        {
             let names = cell(cells, column);
             match layout.name_separator.filter(|_| !is_nobody(names)) {
                 None => follow(names)?,
@@ -138,29 +155,29 @@ impl<'a> TieReader<'a> {
     /// Adds the row's own account and one that it names, as a follow or as a pair that is no tie.
     fn add_pair(
         &mut self,
-        (own, other): (u32, u32),
+        (row_account, named_account): (u32, u32),
         weight: Option<f64>,
         is_mutual: bool,
-        place: &impl Fn() -> String,
+        location: &impl Fn() -> String,
     ) -> Result<(), String> {
         let layout = self.layout;
         let ends = if layout.is_reversed {
-            (other, own)
+            (named_account, row_account)
         } else {
-            (own, other)
+            (row_account, named_account)
         };
 
-        if layout.weight.is_some() && weight.is_none() {
+        if layout.weight_column.is_some() && weight.is_none() {
             let tally = &mut self.graph.tally;
             if layout.needs_weight {
-                tally.unknown_pairs.add(|| format!("in {}", place()));
+                tally.unknown_pairs.add(|| format!("in {}", location()));
                 return Ok(());
             }
-            tally.missing_weights.add(|| format!("in {}", place()));
+            tally.missing_weights.add(|| format!("in {}", location()));
         }
 
-        if self.graph.is_tie(weight, place) {
-            self.graph.follow(ends, is_mutual, place)?;
+        if self.graph.is_tie(weight, location) {
+            self.graph.follow(ends, is_mutual, location)?;
         } else {
             self.non_ties.push(ends);
         }
@@ -168,7 +185,7 @@ impl<'a> TieReader<'a> {
     }
 
     /// Adds an account without ties, unless the row may be a title or a pair with the wrong separator.
-    fn add_lone_name(&mut self, name: &str, place: &impl Fn() -> String) -> Result<(), String> {
+    fn add_lone_name(&mut self, name: &str, location: &impl Fn() -> String) -> Result<(), String> {
         let is_first_row = self.layout.headings.is_none() && self.graph.names.is_empty();
         if is_first_row || self.layout.columns[0] > 0 || name.contains([' ', '\t', ',', ';', '|']) {
             return Err(
@@ -180,8 +197,8 @@ impl<'a> TieReader<'a> {
         self.graph
             .tally
             .lone_names
-            .add(|| format!("in {}", place()));
-        self.account(name, "", place).map(drop)
+            .add(|| format!("in {}", location()));
+        self.account(name, "", location).map(drop)
     }
 
     /// The account that a cell names, with `prefix` in front of its name. `None` for a missing value.
@@ -189,13 +206,13 @@ impl<'a> TieReader<'a> {
         &mut self,
         cell: &str,
         prefix: &str,
-        place: &impl Fn() -> String,
+        location: &impl Fn() -> String,
     ) -> Result<Option<u32>, String> {
         let name = unquoted(cell)?;
         let tally = &mut self.graph.tally;
         let example = || match name {
-            "" => format!("is an empty cell in {}", place()),
-            _ => format!("is '{name}' in {}", place()),
+            "" => format!("is an empty cell in {}", location()),
+            _ => format!("is '{name}' in {}", location()),
         };
         if is_nobody(name) {
             if !(self.has_profile)(name) {
@@ -224,7 +241,7 @@ impl<'a> TieReader<'a> {
             "" => self.graph.account(name)?,
             _ => self.graph.account(&format!("{prefix}{name}"))?,
         };
-        self.first_mentions += usize::from(account < 2);
+        self.first_pair_mentions += usize::from(account < 2);
         Ok(Some(account))
     }
 }

@@ -17,7 +17,11 @@ const FORMATS: [(FormatTest, &str, &str); 11] = [
     (is_dot, "Graphviz's DOT format", "networkx or Gephi"),
     (is_dimacs, "the DIMACS format", "igraph"),
     (
-        |lines| body(lines).take(1).any(|line| line == "LEDA.GRAPH"),
+        |lines| {
+            content_lines(lines)
+                .take(1)
+                .any(|line| line == "LEDA.GRAPH")
+        },
         "LEDA's format",
         "networkx",
     ),
@@ -46,24 +50,27 @@ pub(super) fn refuse(text: &str) -> Result<(), String> {
         .filter(|line| !line.is_empty())
         .take(SAMPLE_ROWS)
         .collect();
-    if body(&lines).next().is_none() {
+    if content_lines(&lines).next().is_none() {
         return Ok(());
     }
 
-    if let Some((_, format, program)) = FORMATS.iter().find(|(is, ..)| is(&lines)) {
+    if let Some((_, format, program)) = FORMATS
+        .iter()
+        .find(|(is_in_format, ..)| is_in_format(&lines))
+    {
         return Err(format!(
             "this is {format}, which is not read: open it with {program}, and save it as GraphML or CSV. \
              If it is a table after all, write layout = \"pairs\" or \"lists\""
         ));
     }
-    if body(&lines).all(begins_with_label) {
+    if content_lines(&lines).all(begins_with_label) {
         return Err("this is an adjacency list with colons, which is not read: separate the first name like the others".to_owned());
     }
     Ok(())
 }
 
 /// The lines that are not comments.
-fn body<'a>(lines: &[&'a str]) -> impl Iterator<Item = &'a str> {
+fn content_lines<'a>(lines: &[&'a str]) -> impl Iterator<Item = &'a str> {
     lines
         .iter()
         .copied()
@@ -95,17 +102,18 @@ fn is_lgl(lines: &[&str]) -> bool {
         .any(|line| is_lgl_head(line));
     // An edge list may have a few one-word comments, too, but they are not numbers.
     let is_numbered = lines[0].strip_prefix("# ").is_some_and(is_digits);
-    let has_words = body(lines).any(|line| !line.starts_with(|c: char| c.is_ascii_digit()));
+    let has_words =
+        content_lines(lines).any(|line| !line.starts_with(|c: char| c.is_ascii_digit()));
 
-    is_lgl_head(lines[0])
-        && (body(lines).all(is_one_cell)
-            || has_later_head
-                && (is_numbered || has_words)
-                && body(lines).all(|line| {
-                    line.split_once(' ').is_some_and(|(name, weight)| {
-                        is_one_cell(name) && weight.parse::<f64>().is_ok()
-                    })
-                }))
+    let is_weighted_neighbour = |line: &str| {
+        line.split_once(' ')
+            .is_some_and(|(name, weight)| is_one_cell(name) && weight.parse::<f64>().is_ok())
+    };
+    let is_unweighted = content_lines(lines).all(is_one_cell);
+    let is_weighted = has_later_head
+        && (is_numbered || has_words)
+        && content_lines(lines).all(is_weighted_neighbour);
+    is_lgl_head(lines[0]) && (is_unweighted || is_weighted)
 }
 
 fn is_lgl_head(line: &str) -> bool {
@@ -132,17 +140,20 @@ fn is_graph6(lines: &[&str]) -> bool {
 
 /// `ann 2`, and below it one neighbour in each line, with a dictionary.
 fn is_multiline(lines: &[&str]) -> bool {
-    body(lines).take(1).all(|line| {
+    let begins_with_count = content_lines(lines).take(1).all(|line| {
         let (_, count) = line.rsplit_once([' ', '\t', ',']).unwrap_or_default();
         is_digits(count)
-    }) && body(lines).any(|line| {
+    });
+    let has_neighbour_line = content_lines(lines).any(|line| {
         let (name, _) = line.split_once('{').unwrap_or_default();
         line.ends_with('}') && is_one_cell(name.trim_end_matches([' ', '\t', ',']))
-    })
+    });
+    begins_with_count && has_neighbour_line
 }
 
 fn is_dot(lines: &[&str]) -> bool {
-    let mut lines = body(lines).filter(|line| !line.starts_with("//") && !line.starts_with("/*"));
+    let mut lines =
+        content_lines(lines).filter(|line| !line.starts_with("//") && !line.starts_with("/*"));
     let first = lines.next().unwrap_or_default();
     let keyword = first.split([' ', '{']).next().unwrap_or_default();
     matches!(keyword, "strict" | "graph" | "digraph")
@@ -151,7 +162,7 @@ fn is_dot(lines: &[&str]) -> bool {
 
 /// `p edge 5 7`, below comments that begin with `c`.
 fn is_dimacs(lines: &[&str]) -> bool {
-    let words: Vec<&str> = body(lines)
+    let words: Vec<&str> = content_lines(lines)
         .find(|line| *line != "c" && !line.starts_with("c "))
         .unwrap_or_default()
         .split(' ')

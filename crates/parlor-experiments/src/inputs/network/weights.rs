@@ -2,8 +2,8 @@
 
 use super::WeightChoice;
 use super::cells::{is_missing, weight};
-use super::columns::{ColumnLayout, shown};
-use super::headings::{WEIGHTS, word};
+use super::columns::{ColumnLayout, row_for_message};
+use super::headings::{WEIGHTS, heading_key};
 use csv::StringRecord;
 
 /// Numbers from here on are taken for times in seconds since 1970.
@@ -15,7 +15,7 @@ pub(super) fn find(
     body: &[&StringRecord],
     choice: Option<&WeightChoice>,
 ) -> Result<(), String> {
-    layout.weight = match (choice, &layout.headings) {
+    layout.weight_column = match (choice, &layout.headings) {
         (Some(WeightChoice::Used(false)), _) => None,
         (Some(WeightChoice::Column(choice)), headings) => {
             let empty = StringRecord::new();
@@ -23,18 +23,21 @@ pub(super) fn find(
                 .as_ref()
                 .or(body.first().copied())
                 .unwrap_or(&empty);
-            let column = choice.among(row).filter(|column| !layout.reads(*column));
+            let column = choice
+                .index_in(row)
+                .filter(|column| !layout.holds_accounts(*column));
             Some(column.ok_or_else(|| {
                 format!(
                     "its first row is {}: give 'weights' the heading or number of a column that holds no accounts",
-                    shown(row)
+                    row_for_message(row)
                 )
             })?)
         }
         _ if layout.is_list() => None,
         (_, Some(headings)) => WEIGHTS.iter().find_map(|heading| {
-            (0..headings.len())
-                .find(|column| !layout.reads(*column) && word(&headings[*column]) == *heading)
+            (0..headings.len()).find(|column| {
+                !layout.holds_accounts(*column) && heading_key(&headings[*column]) == *heading
+            })
         }),
         (_, None) => guess(layout, body),
     };
@@ -57,9 +60,9 @@ fn guess(layout: &mut ColumnLayout, body: &[&StringRecord]) -> Option<usize> {
         .collect::<Option<_>>()?;
     numbers.dedup();
     let number = column + 1;
-    if numbers.len() > 2 && numbers.is_sorted()
-        || numbers.iter().any(|value| *value >= TIMESTAMP_MIN)
-    {
+    let is_ascending = numbers.len() > 2 && numbers.is_sorted();
+    let has_timestamps = numbers.iter().any(|value| *value >= TIMESTAMP_MIN);
+    if is_ascending || has_timestamps {
         layout.notes.push(format!(
             "column {number} seems to hold times: write weights = {number} if a 0 there means no tie"
         ));

@@ -34,9 +34,11 @@ pub struct FileText<'a> {
 impl<'a> FileText<'a> {
     /// Unpacks and decodes a file. For a workbook, returns the first sheet as CSV.
     pub fn of(bytes: &'a [u8]) -> Result<Self, String> {
+        // A workbook is a zip archive, and begins with zip's signature.
         if bytes.starts_with(b"PK\x03\x04") {
             return xlsx::first_sheet(bytes);
         }
+        // This is the signature of gzip.
         if !bytes.starts_with(b"\x1f\x8b") {
             return Self::decoded(bytes);
         }
@@ -49,11 +51,13 @@ impl<'a> FileText<'a> {
     }
 
     fn decoded(bytes: &'a [u8]) -> Result<Self, String> {
-        if let Some((_, what)) = UNSUPPORTED
+        if let Some((_, format_name)) = UNSUPPORTED
             .iter()
-            .find(|(start, _)| bytes.starts_with(start))
+            .find(|(signature, _)| bytes.starts_with(signature))
         {
-            return Err(format!("this is {what}, which is not read: save it as CSV"));
+            return Err(format!(
+                "this is {format_name}, which is not read: save it as CSV"
+            ));
         }
         if bytes.get(257..262) == Some(b"ustar") && bytes[..257].contains(&0) {
             return Err("this is a tar archive: unpack it, and name the file inside".to_owned());
@@ -72,6 +76,7 @@ impl<'a> FileText<'a> {
 
 fn unpack(packed: impl Read) -> Result<Vec<u8>, String> {
     let mut bytes = Vec::new();
+    // One byte beyond the limit is enough to tell that the file exceeds it.
     packed
         .take(UNPACKED_BYTES_MAX as u64 + 1)
         .read_to_end(&mut bytes)

@@ -64,14 +64,16 @@ fn as_csv(sheet: &str, strings: &[String]) -> Result<String, String> {
     let mut width = 0;
     for_each_element(sheet, &["row", "c"], |cell, text| {
         if cell.local_name().as_ref() == "row" {
-            // Empty cells are not in the file.
+            // The row has ended. Empty cells are not in the file, so it is padded to the widest row so far.
             width = column.max(width);
             csv += &",".repeat(width - column);
+            // Every cell ends in a comma, and the last one is removed.
             csv.truncate(csv.strip_suffix(',').unwrap_or(&csv).len());
             csv.push('\n');
             column = 0;
         } else {
             let text = match attribute(cell, "t").as_deref() {
+                // A cell of this type holds an index into the shared strings.
                 Some("s") => text
                     .parse()
                     .ok()
@@ -90,8 +92,8 @@ fn as_csv(sheet: &str, strings: &[String]) -> Result<String, String> {
 
 /// Returns a cell's column number (28 for `AB7`), or 0 if the cell has no reference.
 fn column_of(cell: &BytesStart<'_>) -> usize {
-    let place = attribute(cell, "r").unwrap_or_default();
-    place
+    let reference = attribute(cell, "r").unwrap_or_default();
+    reference
         .bytes()
         .take_while(u8::is_ascii_uppercase)
         .take(3)
@@ -100,15 +102,15 @@ fn column_of(cell: &BytesStart<'_>) -> usize {
         })
 }
 
-/// Calls `take` at the end of each element with one of these names, passing the values and texts that it contains.
+/// Calls `visit` at the end of each element with one of these names, passing the values and texts that it contains.
 fn for_each_element(
     xml: &str,
     names: &[&str],
-    mut take: impl FnMut(&BytesStart<'_>, String) -> Result<(), String>,
+    mut visit: impl FnMut(&BytesStart<'_>, String) -> Result<(), String>,
 ) -> Result<(), String> {
     let mut reader = Reader::from_str(xml);
     reader.config_mut().expand_empty_elements = true;
-    let mut open = Vec::new();
+    let mut open_elements = Vec::new();
     let mut text = String::new();
     let mut is_value = false;
     loop {
@@ -118,18 +120,19 @@ fn for_each_element(
                 reader.read_to_end(element.name()).map_err(damaged)?;
             }
             Event::Start(element) if names.contains(&element.local_name().as_ref()) => {
-                if open.len() == names.len() {
+                if open_elements.len() == names.len() {
                     return Err(damaged("its cells are nested"));
                 }
-                open.push(element);
+                open_elements.push(element);
             }
             Event::Start(element) => is_value = matches!(element.local_name().as_ref(), "v" | "t"),
             Event::Text(words) if is_value => text += &words,
             Event::GeneralRef(name) if is_value => text += &unescaped(&format!("&{};", &*name)),
             Event::End(end) => {
                 is_value = false;
-                if let Some(element) = open.pop_if(|element| element.name() == end.name()) {
-                    take(&element, std::mem::take(&mut text))?;
+                if let Some(element) = open_elements.pop_if(|element| element.name() == end.name())
+                {
+                    visit(&element, std::mem::take(&mut text))?;
                 }
             }
             Event::Eof => return Ok(()),

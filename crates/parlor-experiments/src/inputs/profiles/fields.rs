@@ -4,7 +4,7 @@ use super::{ProfileRecord, plain_name, values};
 use crate::inputs::network::cells::{is_missing, plain};
 
 /// Headings for an account's name, the likeliest to be unique first.
-const NAMES: [&str; 13] = [
+const NAME_HEADINGS: [&str; 13] = [
     "username",
     "handle",
     "screenname",
@@ -19,8 +19,8 @@ const NAMES: [&str; 13] = [
     "id",
     "label",
 ];
-/// The headings in [`NAMES`] whose columns hold ids.
-const IDS: [&str; 3] = ["agentid", "userid", "id"];
+/// The headings in [`NAME_HEADINGS`] whose columns hold ids.
+const ID_HEADINGS: [&str; 3] = ["agentid", "userid", "id"];
 /// Words in other headings that announce ids: `new_id`, `Node`, `vertex name`.
 const ID_WORDS: [&str; 8] = [
     "id",
@@ -56,7 +56,7 @@ const MEASURE_WORDS: [&str; 20] = [
     "size",
 ];
 /// Headings for a persona, the most detailed first.
-const PERSONAS: [&str; 6] = [
+const PERSONA_HEADINGS: [&str; 6] = [
     "persona",
     "userchar",
     "userprofile",
@@ -65,7 +65,7 @@ const PERSONAS: [&str; 6] = [
     "bio",
 ];
 /// Headings for facts that are prepended to the persona, unless the experiment names its own.
-const FACTS: [&str; 6] = [
+const FACT_HEADINGS: [&str; 6] = [
     "age",
     "gender",
     "country",
@@ -87,7 +87,7 @@ pub(super) enum ProfileField {
 }
 
 /// The headings of each [`ProfileField`], in their order.
-const FIELDS: [&[&str]; 7] = [
+const FIELD_HEADINGS: [&[&str]; 7] = [
     &["group", "groups"],
     &["interests", "interest", "interestedtopics", "topics"],
     &["activity"],
@@ -97,7 +97,7 @@ const FIELDS: [&[&str]; 7] = [
     &["previoustweets", "texts"],
 ];
 
-/// What a column's heading says about whether its values identify accounts.
+/// What a column's heading says about whether its values identify accounts. The likeliest role sorts first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum ColumnRole {
     /// Names or ids.
@@ -112,7 +112,7 @@ pub(super) enum ColumnRole {
 pub(super) struct ProfileLayout {
     /// The column that the accounts are called by.
     pub(super) name: Option<usize>,
-    /// The columns that have one of the headings in [`NAMES`], in that order.
+    /// The columns that have one of the headings in [`NAME_HEADINGS`], in that order.
     pub(super) names: Vec<usize>,
     /// One for each column.
     pub(super) roles: Vec<ColumnRole>,
@@ -120,6 +120,7 @@ pub(super) struct ProfileLayout {
     pub(super) ids: Vec<usize>,
     /// Whether the follows are OASIS's lists of row numbers.
     pub(super) follows_by_number: bool,
+    /// Whether there is a column called `followers`.
     has_followers: bool,
     /// Columns that each hold the interest in one topic: `interests.health`.
     pub(super) topics: Vec<(usize, String)>,
@@ -130,51 +131,59 @@ pub(super) struct ProfileLayout {
     personas: Vec<usize>,
     facts: Vec<(usize, String)>,
     has_chosen_facts: bool,
+    /// The column of each [`ProfileField`].
     fields: [Option<usize>; 7],
 }
 
 impl ProfileLayout {
     pub(super) fn find(headings: &[String]) -> Self {
-        let words: Vec<String> = headings.iter().map(|heading| word(heading)).collect();
-        let column = |name: &str| words.iter().position(|word| word == name);
-        let names: Vec<usize> = NAMES.into_iter().filter_map(column).collect();
-        let topics = headings.iter().enumerate().filter(|(column, _)| {
-            !FIELDS[ProfileField::Interests as usize].contains(&words[*column].as_str())
+        let heading_keys: Vec<String> = headings
+            .iter()
+            .map(|heading| heading_key(heading))
+            .collect();
+        let column_named = |name: &str| heading_keys.iter().position(|word| word == name);
+        let names: Vec<usize> = NAME_HEADINGS.into_iter().filter_map(column_named).collect();
+        let topic_candidates = headings.iter().enumerate().filter(|(column, _)| {
+            !FIELD_HEADINGS[ProfileField::Interests as usize]
+                .contains(&heading_keys[*column].as_str())
         });
 
-        let roles: Vec<ColumnRole> = (0..words.len())
+        let roles: Vec<ColumnRole> = (0..heading_keys.len())
             .map(|column| match role_of(&headings[column]) {
                 _ if names.contains(&column) => ColumnRole::Id,
-                _ if is_index(&words, column) => ColumnRole::Index,
+                _ if is_index(&heading_keys, column) => ColumnRole::Index,
                 role => role,
             })
             .collect();
-        let other_ids = (0..words.len())
+        let other_ids = (0..heading_keys.len())
             .filter(|other| roles[*other] == ColumnRole::Id && !names.contains(other));
 
         let mut layout = Self {
             name: names.first().copied(),
-            ids: IDS
+            ids: ID_HEADINGS
                 .into_iter()
-                .filter_map(column)
+                .filter_map(column_named)
                 .chain(other_ids)
                 .collect(),
             names,
             roles,
-            follows_by_number: column("followingagentidlist").is_some(),
-            has_followers: column("followers").is_some(),
-            topics: topics
+            follows_by_number: column_named("followingagentidlist").is_some(),
+            has_followers: column_named("followers").is_some(),
+            topics: topic_candidates
                 .filter_map(|(column, heading)| Some((column, topic_of(heading)?)))
                 .collect(),
             used: Vec::new(),
-            has_self_descriptions: column("userchar").is_some(),
-            personas: PERSONAS.into_iter().filter_map(column).collect(),
-            facts: FACTS
+            has_self_descriptions: column_named("userchar").is_some(),
+            personas: PERSONA_HEADINGS
                 .into_iter()
-                .filter_map(|fact| Some((column(fact)?, fact.to_owned())))
+                .filter_map(column_named)
+                .collect(),
+            facts: FACT_HEADINGS
+                .into_iter()
+                .filter_map(|fact| Some((column_named(fact)?, fact.to_owned())))
                 .collect(),
             has_chosen_facts: false,
-            fields: FIELDS.map(|names| names.iter().find_map(|name| column(name))),
+            fields: FIELD_HEADINGS.map(|names| names.iter().find_map(|name| column_named(name))),
         };
 
         layout.used = (layout.name.into_iter())
@@ -201,18 +210,18 @@ impl ProfileLayout {
                 .or_else(|| {
                     headings
                         .iter()
-                        .position(|heading| word(heading) == word(name))
+                        .position(|heading| heading_key(heading) == heading_key(name))
                 })
-                .filter(|_| !word(name).is_empty())
+                .filter(|_| !heading_key(name).is_empty())
                 .ok_or(name.as_str())?;
             if facts.iter().all(|(other, _)| *other != column) {
                 facts.push((column, name.trim().to_owned()));
             }
         }
 
-        let usual = std::mem::replace(&mut self.facts, facts);
+        let usual_facts = std::mem::replace(&mut self.facts, facts);
         self.used.retain(|used| {
-            usual.iter().all(|(column, _)| column != used) || Some(*used) == self.name
+            usual_facts.iter().all(|(column, _)| column != used) || Some(*used) == self.name
         });
         self.used
             .extend(self.facts.iter().map(|(column, _)| *column));
@@ -227,7 +236,7 @@ impl ProfileLayout {
     }
 
     /// How many headings are recognised.
-    pub(super) fn known(&self) -> usize {
+    pub(super) fn recognised_count(&self) -> usize {
         self.used.len() + usize::from(self.name.is_none() && !self.ids.is_empty())
     }
 
@@ -240,7 +249,7 @@ impl ProfileLayout {
     /// for all of them. A table without any known heading may have no headings at all, and gets no names.
     pub(super) fn find_name(&mut self, records: &[ProfileRecord], chosen: Option<usize>) {
         let candidates = (0..self.roles.len()).filter(|column| {
-            self.known() > 0
+            self.recognised_count() > 0
                 && !self.has_use(*column)
                 && self.roles[*column] != ColumnRole::Measure
                 && is_unique(records, *column)
@@ -251,7 +260,7 @@ impl ProfileLayout {
     }
 
     /// Whether a column of ids or row numbers distinguishes people with the same name.
-    pub(super) fn tells_apart(&self, records: &[ProfileRecord]) -> bool {
+    pub(super) fn distinguishes_namesakes(&self, records: &[ProfileRecord]) -> bool {
         let indexes =
             (0..self.roles.len()).filter(|column| self.roles[*column] == ColumnRole::Index);
         let mut ids = self.ids.iter().copied().chain(indexes);
@@ -275,6 +284,7 @@ impl ProfileLayout {
             return None;
         }
 
+        // Numbers that are all ids name accounts, unless a column `followers` suggests that both columns are counts.
         let mut id_columns = self.ids.iter().chain(&self.name);
         if !self.has_followers && id_columns.any(|ids| are_all_in_column(&cells, records, *ids)) {
             return None;
@@ -325,14 +335,14 @@ fn filled_cell(record: &ProfileRecord, column: usize) -> Option<&str> {
 
 /// Whether every entry of the comma-separated `lists` occurs in `column`.
 fn are_all_in_column(lists: &[&str], records: &[ProfileRecord], column: usize) -> bool {
-    let known: foldhash::HashSet<_> = records
+    let column_values: foldhash::HashSet<_> = records
         .iter()
         .map(|record| plain(record.cell(column)))
         .collect();
     lists
         .iter()
         .flat_map(|list| list.split(','))
-        .all(|entry| known.contains(&plain(entry)))
+        .all(|entry| column_values.contains(&plain(entry)))
 }
 
 /// Whether a column's heading is one that programs give to the rows' numbers.
@@ -368,7 +378,7 @@ fn role_of(heading: &str) -> ColumnRole {
 }
 
 /// A heading's letters and digits in lower case, without a unit or a remark in brackets.
-fn word(heading: &str) -> String {
+fn heading_key(heading: &str) -> String {
     let bare = heading.split(['(', '[']).next().unwrap_or_default();
     plain_name(bare)
         .chars()

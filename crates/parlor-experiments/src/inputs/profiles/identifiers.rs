@@ -27,9 +27,9 @@ impl IdSource {
     pub(super) fn chosen(choice: &ColumnChoice, table: &ProfileTable) -> Result<Self, LineFinding> {
         let position = POSITIONS
             .iter()
-            .position(|value| matches!(choice, ColumnChoice::Heading(it) if it == value))
+            .position(|value| matches!(choice, ColumnChoice::Heading(heading) if heading == value))
             .map(Self::Position);
-        let column = choice.among(table.headings.iter().map(String::as_str));
+        let column = choice.index_in(table.headings.iter().map(String::as_str));
         position.or(column.map(Self::Column)).ok_or_else(|| {
             let headings = shorten(&table.headings.join(", "), 200);
             let [from_0, from_1] = POSITIONS;

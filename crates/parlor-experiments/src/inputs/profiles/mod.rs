@@ -12,7 +12,7 @@ mod write_table;
 
 pub(crate) use values::number as number_in;
 
-use crate::inputs::network::{ColumnChoice, EdgeList, composed, is_space_or_invisible};
+use crate::inputs::network::{ColumnChoice, EdgeList, is_space_or_invisible, normalized_name};
 use crate::inputs::packed::FileText;
 use foldhash::HashMap;
 use identifiers::{IdColumn, IdSource};
@@ -114,8 +114,8 @@ pub struct Profiles {
     /// For each name that several accounts share, the number that was appended to the last of them.
     namesakes: HashMap<String, u32>,
     /// The headings that are used, and those that are ignored.
-    used: Vec<String>,
-    unused: Vec<String>,
+    used_headings: Vec<String>,
+    unused_headings: Vec<String>,
     by_name: HashMap<String, u32>,
 }
 
@@ -140,24 +140,27 @@ impl Profiles {
     }
 
     pub fn has_unused_columns(&self) -> bool {
-        !self.unused.is_empty()
+        !self.unused_headings.is_empty()
     }
 
     /// A one-line summary: `120 profiles with name, persona, group; not used: email`.
     pub fn summary(&self) -> String {
         let count = grouped(self.accounts.len());
-        let used = self.used.join(", ");
+        let used = self.used_headings.join(", ");
         let mut line = format!("{count} profiles with {used}");
-        if !self.unused.is_empty() {
-            line += &format!("; not used: {}", shorten(&self.unused.join(", "), 200));
+        if !self.unused_headings.is_empty() {
+            line += &format!(
+                "; not used: {}",
+                shorten(&self.unused_headings.join(", "), 200)
+            );
         }
-        composed(&line)
+        normalized_name(&line)
     }
 }
 
 /// Lower-cases a name and joins its words with hyphens.
 pub fn plain_name(name: &str) -> String {
-    let name = composed(name).to_lowercase();
+    let name = normalized_name(name).to_lowercase();
     name.split(|c| is_space_or_invisible(c) || matches!(c, '-' | '_'))
         .filter(|word| !word.is_empty())
         .collect::<Vec<_>>()
@@ -167,5 +170,5 @@ pub fn plain_name(name: &str) -> String {
 /// A lookup key that is the same for different spellings of an account's name.
 fn name_key(name: &str) -> String {
     let name = name.trim_matches(is_space_or_invisible);
-    composed(name.strip_prefix('@').unwrap_or(name)).to_lowercase()
+    normalized_name(name.strip_prefix('@').unwrap_or(name)).to_lowercase()
 }

@@ -26,7 +26,7 @@ pub(super) enum NameOrigin {
 #[derive(Clone)]
 pub(super) struct AccountNaming {
     /// The account for each of the network's names.
-    pub(super) places: Vec<Option<u32>>,
+    pub(super) accounts: Vec<Option<u32>>,
     /// How many of the network's names match no account.
     pub(super) misses: usize,
     /// The network's names that match several accounts. They count among the misses.
@@ -47,27 +47,28 @@ pub(super) struct AccountNaming {
 
 impl AccountNaming {
     /// `cells` holds each account's name. One that is there twice identifies nobody.
-    fn new(cells: &[&str], wanted: &[&str]) -> Self {
+    fn new(cells: &[&str], network_names: &[&str]) -> Self {
         let by_name = index_accounts(cells, |cell| Some(name_key(cell)));
         let by_number = LazyCell::new(|| index_accounts(cells, number_key));
 
-        let mut places = Vec::with_capacity(wanted.len());
+        let mut accounts = Vec::with_capacity(network_names.len());
         let mut ambiguous = BTreeSet::new();
-        for name in wanted {
+        for name in network_names {
             let found = by_name
                 .get(&name_key(name))
                 .or_else(|| number_key(name).and_then(|key| by_number.get(&key)))
                 .copied();
+            // The inner `None` means that several accounts have this name.
             if found == Some(None) {
                 ambiguous.insert((*name).to_owned());
             }
-            places.push(found.flatten());
+            accounts.push(found.flatten());
         }
 
         Self {
             ambiguous,
-            misses: places.iter().filter(|place| place.is_none()).count(),
-            places,
+            misses: accounts.iter().filter(|account| account.is_none()).count(),
+            accounts,
             role: None,
             is_by_name: false,
             title: String::new(),
@@ -80,6 +81,8 @@ impl AccountNaming {
         }
     }
 
+    /// Whether this column's heading makes it the likelier source of the network's names. A column that only counts the rows
+    /// from 1 never is.
     fn is_likelier_than(&self, other: &Self) -> bool {
         match (self.role, other.role) {
             (Some(ColumnRole::Id), Some(ColumnRole::Index | ColumnRole::Unknown))
@@ -90,14 +93,14 @@ impl AccountNaming {
 
     /// Whether this naming finds an account for some name, and `other` doesn't find the same one.
     pub(super) fn disagrees_with(&self, other: &Self) -> bool {
-        self.places
+        self.accounts
             .iter()
-            .zip(&other.places)
-            .any(|(own, theirs)| own.is_some() && own != theirs)
+            .zip(&other.accounts)
+            .any(|(account, other_account)| account.is_some() && account != other_account)
     }
 
     /// Says why a name of the network identifies no account.
-    pub(super) fn lack_of(&self, name: &str) -> &'static str {
+    pub(super) fn reason_for_miss(&self, name: &str) -> &'static str {
         if self.ambiguous.contains(name) {
             "more than one profile"
         } else {
@@ -106,12 +109,12 @@ impl AccountNaming {
     }
 
     pub(super) fn hits(&self) -> usize {
-        self.places.len() - self.misses
+        self.accounts.len() - self.misses
     }
 
     /// Whether it matches at least half of the network's names, or half of the profiles.
     pub(super) fn matches_most(&self, profiles: usize) -> bool {
-        self.hits() > 0 && self.hits() * 2 >= self.places.len().min(profiles)
+        self.hits() > 0 && self.hits() * 2 >= self.accounts.len().min(profiles)
     }
 
     /// Whether accounts are identified by numbers from the file. An unknown number then means that a row was removed.
@@ -121,9 +124,12 @@ impl AccountNaming {
 
     /// Whether its numbers are just the rows' positions, counted from `start`.
     fn counts_from(&self, start: u64) -> bool {
-        self.numbers
-            .as_ref()
-            .is_some_and(|all| all.iter().zip(start..).all(|(own, row)| *own == row))
+        self.numbers.as_ref().is_some_and(|numbers| {
+            numbers
+                .iter()
+                .zip(start..)
+                .all(|(number, row)| *number == row)
+        })
     }
 
     /// Says how the network was joined, unless that was plainly by name, and what may be wrong with it.
@@ -135,11 +141,9 @@ impl AccountNaming {
         } else {
             ""
         };
-        let how = format!("the profiles are joined by {}{remark}", self.title);
-        (!is_plain)
-            .then_some(how)
-            .into_iter()
-            .chain(self.doubt.clone())
+        let join_note = format!("the profiles are joined by {}{remark}", self.title);
+        let join_note = if is_plain { None } else { Some(join_note) };
+        join_note.into_iter().chain(self.doubt.clone())
     }
 
     /// Describes the join for a study's methods.
@@ -187,49 +191,51 @@ pub(super) fn number_key(name: &str) -> Option<String> {
 }
 
 impl Profiles {
-    /// Finds out how `wanted`, the distinct names in a network, refer to the profiles. The result may miss some of
+    /// Finds out how `network_names`, which are distinct, refer to the profiles. The result may miss some of
     /// them. An error says why the two can't be joined, and which setting decides.
     pub(super) fn naming(
         &self,
-        wanted: &[&str],
+        network_names: &[&str],
         origin: NameOrigin,
     ) -> Result<AccountNaming, String> {
         match self.chosen_id {
-            Some(IdSource::Position(start)) => return Ok(self.by_position(start, wanted)),
-            Some(IdSource::Column(_)) => return Ok(self.by_column(&self.id_columns[0], wanted)),
+            Some(IdSource::Position(start)) => return Ok(self.by_position(start, network_names)),
+            Some(IdSource::Column(_)) => {
+                return Ok(self.by_column(&self.id_columns[0], network_names));
+            }
             None => {}
         }
 
-        let mut all = Vec::new();
+        let mut candidates = Vec::new();
         for column in &self.id_columns {
-            let naming = self.by_column(column, wanted);
-            // Words don't fit by chance, so other columns that repeat them, such as 'partner', need no look.
+            let naming = self.by_column(column, network_names);
+            // Words don't fit by chance, so other columns that repeat them, such as 'partner', need not be examined.
             if naming.misses == 0
                 && column.role == ColumnRole::Id
-                && !wanted.iter().all(|name| number_key(name).is_some())
+                && !network_names.iter().all(|name| number_key(name).is_some())
             {
                 return Ok(naming);
             }
-            all.push(naming);
+            candidates.push(naming);
         }
 
-        let index = take_index(&mut all);
+        let row_number_naming = take_row_number_naming(&mut candidates);
         if origin == NameOrigin::OasisLists {
-            all.retain(|naming| naming.has_role(ColumnRole::Id));
-            let fitting = all.iter().find(|naming| naming.misses == 0);
-            if let Some(naming) = index.as_ref().or(fitting) {
+            candidates.retain(|naming| naming.has_role(ColumnRole::Id));
+            let fitting = candidates.iter().find(|naming| naming.misses == 0);
+            if let Some(naming) = row_number_naming.as_ref().or(fitting) {
                 return Ok(naming.clone());
             }
         }
-        all.extend(index);
+        candidates.extend(row_number_naming);
 
-        let mut naming = match fitting(&all)? {
-            Some(naming) => self.unless_contested(naming, &all)?,
-            None => self.without_fit(&all, wanted, origin)?,
+        let mut naming = match find_complete_naming(&candidates)? {
+            Some(naming) => self.unless_contested(naming, &candidates)?,
+            None => self.without_fit(&candidates, network_names, origin)?,
         };
-        let rival = all
+        let rival = candidates
             .iter()
-            .find(|other| other.misses == 0 && other.places != naming.places);
+            .find(|other| other.misses == 0 && other.accounts != naming.accounts);
         if let Some(rival) = rival {
             naming.doubt.get_or_insert(format!(
                 "{} holds the same numbers in another order: write {} under [population] if they go by it",
@@ -244,17 +250,19 @@ impl Profiles {
     fn unless_contested(
         &self,
         fitting: &AccountNaming,
-        all: &[AccountNaming],
+        candidates: &[AccountNaming],
     ) -> Result<AccountNaming, String> {
-        let rival = all.iter().find(|other| {
-            other.is_likelier_than(fitting) && self.is_near(other) && other.disagrees_with(fitting)
+        let rival = candidates.iter().find(|other| {
+            other.is_likelier_than(fitting)
+                && self.nearly_fits(other)
+                && other.disagrees_with(fitting)
         });
         match rival {
             Some(other) => Err(format!(
                 "{} of the profiles holds {} of the network's {} names, and {} holds all of them, perhaps by chance: under [population], write {} or {}",
                 other.title,
                 other.hits(),
-                other.places.len(),
+                other.accounts.len(),
                 fitting.title,
                 other.setting,
                 fitting.setting
@@ -264,11 +272,11 @@ impl Profiles {
     }
 
     /// Whether a column holds so many of the network's names that it is probably the one that was meant.
-    fn is_near(&self, naming: &AccountNaming) -> bool {
+    fn nearly_fits(&self, naming: &AccountNaming) -> bool {
         match naming.role {
             Some(ColumnRole::Id) => naming.matches_most(self.accounts.len()),
             Some(ColumnRole::Index) => naming.hits() > 0,
-            Some(ColumnRole::Unknown) => naming.misses * 10 <= naming.places.len(),
+            Some(ColumnRole::Unknown) => naming.misses * 10 <= naming.accounts.len(),
             Some(ColumnRole::Measure) | None => false,
         }
     }
@@ -277,61 +285,66 @@ impl Profiles {
     /// are used only if the file has no numbers of its own, because rows may have been sorted or removed.
     fn without_fit(
         &self,
-        all: &[AccountNaming],
-        wanted: &[&str],
+        candidates: &[AccountNaming],
+        network_names: &[&str],
         origin: NameOrigin,
     ) -> Result<AccountNaming, String> {
-        let near = all
+        let near_fit = candidates
             .iter()
-            .filter(|naming| self.is_near(naming))
+            .filter(|naming| self.nearly_fits(naming))
             .min_by_key(|naming| naming.misses);
 
         // Ids that merely count the rows from 1 can't be meant by a network that counts from 0.
-        let mut by_position = self.by_position(0, wanted);
-        let has_index = all
+        let mut by_position = self.by_position(0, network_names);
+        let has_index = candidates
             .iter()
             .any(|naming| naming.has_role(ColumnRole::Index) && naming.is_by_id());
-        let is_by_position = match near {
+        let is_by_position = match near_fit {
             _ if has_index => false,
-            Some(near) => near.counts_from(1) && by_position.misses == 0,
+            Some(near_fit) => near_fit.counts_from(1) && by_position.misses == 0,
             None => by_position.misses == 0 || origin == NameOrigin::OasisLists,
         };
         if is_by_position {
-            by_position.doubt = Some(self.doubt_about_positions(all, wanted));
+            by_position.doubt = Some(self.doubt_about_positions(candidates, network_names));
             return Ok(by_position);
         }
 
         // A few misspelled names are better reported one by one.
-        let by_words = all
+        let by_words = candidates
             .iter()
             .filter(|naming| naming.numbers.is_none() && naming.hits() > 0)
             .min_by_key(|naming| naming.misses);
-        let has_namesakes = wanted.iter().any(|name| self.is_shared_name(name));
-        let by_names = all.first().filter(|_| has_namesakes);
-        near.or(by_words)
+        let has_namesakes = network_names.iter().any(|name| self.is_shared_name(name));
+        let by_names = candidates.first().filter(|_| has_namesakes);
+        near_fit
+            .or(by_words)
             .or(by_names)
             .cloned()
-            .ok_or_else(|| self.refusal(all, wanted))
+            .ok_or_else(|| self.refusal(candidates, network_names))
     }
 
-    fn doubt_about_positions(&self, all: &[AccountNaming], wanted: &[&str]) -> String {
-        let other = match all.iter().find(|naming| naming.misses == 0) {
+    fn doubt_about_positions(
+        &self,
+        candidates: &[AccountNaming],
+        network_names: &[&str],
+    ) -> String {
+        let advice = match candidates.iter().find(|naming| naming.misses == 0) {
             Some(other) => format!("{} if they go by {}", other.setting, other.title),
-            None if self.by_position(1, wanted).misses == 0 => format!(
+            None if self.by_position(1, network_names).misses == 0 => format!(
                 "id_column = \"{}\" if they count from 1, since none of them is 0",
                 POSITIONS[1]
             ),
             None => "'id_column' if a column holds them".to_owned(),
         };
         format!(
-            "no column of ids holds the numbers, so the join is a guess, and wrong if rows were sorted or taken out: under [population], write {other}"
+            "no column of ids holds the numbers, so the join is a guess, and wrong if rows were sorted or taken out: under [population], write {advice}"
         )
     }
 
-    fn refusal(&self, all: &[AccountNaming], wanted: &[&str]) -> String {
-        let examples = shorten(&wanted[..wanted.len().min(3)].join(", "), 80);
-        let by_position = self.by_position(1, wanted);
-        let mut remedies: Vec<String> = all
+    fn refusal(&self, candidates: &[AccountNaming], network_names: &[&str]) -> String {
+        let examples = shorten(&network_names[..network_names.len().min(3)].join(", "), 80);
+        let by_position = self.by_position(1, network_names);
+        let mut remedies: Vec<String> = candidates
             .iter()
             .chain([&by_position])
             .filter(|naming| naming.misses == 0)
@@ -349,12 +362,12 @@ impl Profiles {
         )
     }
 
-    fn by_column(&self, column: &IdColumn, wanted: &[&str]) -> AccountNaming {
+    fn by_column(&self, column: &IdColumn, network_names: &[&str]) -> AccountNaming {
         let cells: Vec<&str> = if column.cells.is_empty() {
             // A name that several accounts share identifies none of them.
             self.accounts
                 .iter()
-                .map(|own| own.name.as_str())
+                .map(|profile| profile.name.as_str())
                 .map(|name| if self.is_shared_name(name) { "" } else { name })
                 .collect()
         } else {
@@ -365,7 +378,7 @@ impl Profiles {
             is_by_name: column.cells.is_empty(),
             title: column.title(),
             setting: column.setting(),
-            ..AccountNaming::new(&cells, wanted)
+            ..AccountNaming::new(&cells, network_names)
         }
     }
 
@@ -373,7 +386,7 @@ impl Profiles {
         !self.namesakes.is_empty() && self.namesakes.contains_key(&name_key(name))
     }
 
-    fn by_position(&self, start: usize, wanted: &[&str]) -> AccountNaming {
+    fn by_position(&self, start: usize, network_names: &[&str]) -> AccountNaming {
         let rows: Vec<String> = (start..)
             .take(self.accounts.len())
             .map(|row| row.to_string())
@@ -381,23 +394,29 @@ impl Profiles {
         AccountNaming {
             title: format!("position (the first profile is {start})"),
             setting: format!("id_column = \"{}\"", POSITIONS[start]),
-            ..AccountNaming::new(&Vec::from_iter(rows.iter().map(String::as_str)), wanted)
+            ..AccountNaming::new(
+                &Vec::from_iter(rows.iter().map(String::as_str)),
+                network_names,
+            )
         }
     }
 }
 
 /// The column that holds all names, if there is one. Columns of ids go before all others, and a measure such as a rank
 /// is never taken. Fails if the likeliest columns lead to different networks.
-fn fitting(all: &[AccountNaming]) -> Result<Option<&AccountNaming>, String> {
-    let mut likeliest = complete_namings(all, &[ColumnRole::Id]);
+fn find_complete_naming(candidates: &[AccountNaming]) -> Result<Option<&AccountNaming>, String> {
+    let mut likeliest = complete_namings(candidates, &[ColumnRole::Id]);
     if likeliest.is_empty() {
-        likeliest = complete_namings(all, &[ColumnRole::Index, ColumnRole::Unknown]);
+        likeliest = complete_namings(candidates, &[ColumnRole::Index, ColumnRole::Unknown]);
     }
 
     let Some(first) = likeliest.first() else {
         return Ok(None);
     };
-    match likeliest.iter().find(|other| other.places != first.places) {
+    match likeliest
+        .iter()
+        .find(|other| other.accounts != first.accounts)
+    {
         Some(other) => Err(format!(
             "{} and {} of the profiles both hold the network's names, in different orders: under [population], write {} or {}",
             first.title, other.title, first.setting, other.setting
@@ -407,16 +426,20 @@ fn fitting(all: &[AccountNaming]) -> Result<Option<&AccountNaming>, String> {
 }
 
 /// The namings that miss no name and have one of `roles`.
-fn complete_namings<'a>(all: &'a [AccountNaming], roles: &[ColumnRole]) -> Vec<&'a AccountNaming> {
-    all.iter()
+fn complete_namings<'a>(
+    candidates: &'a [AccountNaming],
+    roles: &[ColumnRole],
+) -> Vec<&'a AccountNaming> {
+    candidates
+        .iter()
         .filter(|naming| naming.misses == 0 && roles.iter().any(|role| naming.has_role(*role)))
         .collect()
 }
 
-/// Removes the columns of row numbers, and returns the one that counts. pandas and R add one each time they save. The
-/// first is used, unless it merely numbers the remaining rows and an older one matches.
-fn take_index(all: &mut Vec<AccountNaming>) -> Option<AccountNaming> {
-    let indexes: Vec<_> = all
+/// Removes the namings by row numbers from `candidates`, and returns the one to use. pandas and R add such a column each
+/// time they save. The first is used, unless it merely numbers the remaining rows and an older one matches.
+fn take_row_number_naming(candidates: &mut Vec<AccountNaming>) -> Option<AccountNaming> {
+    let indexes: Vec<_> = candidates
         .extract_if(.., |naming| {
             naming.has_role(ColumnRole::Index) && naming.is_by_id()
         })
@@ -425,11 +448,15 @@ fn take_index(all: &mut Vec<AccountNaming>) -> Option<AccountNaming> {
     let mut chosen = indexes.next()?;
 
     if let Some(mut other) = indexes.find(|other| other.numbers != chosen.numbers) {
-        let is_filtered =
-            other.misses == 0 && other.numbers.as_ref().is_some_and(|all| all.is_sorted());
-        if chosen.counts_from(1) && other.misses <= chosen.misses
-            || chosen.counts_from(0) && (chosen.misses > 0 || is_filtered)
-        {
+        // Ascending row numbers that hold every name are what remains of an index after rows were filtered out.
+        let is_filtered = other.misses == 0
+            && other
+                .numbers
+                .as_ref()
+                .is_some_and(|numbers| numbers.is_sorted());
+        let is_other_better = (chosen.counts_from(1) && other.misses <= chosen.misses)
+            || (chosen.counts_from(0) && (chosen.misses > 0 || is_filtered));
+        if is_other_better {
             std::mem::swap(&mut chosen, &mut other);
         }
         chosen.doubt = Some(format!(

@@ -42,31 +42,34 @@ impl Profiles {
             ));
         }
 
-        let places = &naming.places;
+        let accounts = &naming.accounts;
         let follows: Vec<_> = list
             .follows
             .iter()
-            .filter_map(|(from, to)| places[*from as usize].zip(places[*to as usize]))
+            .filter_map(|(from, to)| accounts[*from as usize].zip(accounts[*to as usize]))
             .collect();
-        let lost = list.follows.len() - follows.len();
+        let dropped_follows = list.follows.len() - follows.len();
         let mut graph = self.graph(follows, list.ends, ReadingTally::default());
         // The spelling note is dropped: names that differ only in case are one account here.
         graph.notes.splice(..0, naming.notes().chain(list.notes));
         graph.ties = list.ties;
         graph.join = Some(naming.in_words());
-        graph.notes.extend(self.follows.as_ref().map(|own| {
-            format!(
-                "the {} follows in '{file}' are not used, because this file replaces them",
-                grouped(own.follows.len())
-            )
-        }));
+        graph
+            .notes
+            .extend(self.follows.as_ref().map(|follows_in_profiles| {
+                format!(
+                    "the {} follows in '{file}' are not used, because this file replaces them",
+                    grouped(follows_in_profiles.follows.len())
+                )
+            }));
 
         let mut unknown = list
             .names
             .iter()
-            .zip(places)
-            .filter(|(_, it)| it.is_none())
+            .zip(accounts)
+            .filter(|(_, account)| account.is_none())
             .map(|(name, _)| name);
+        // Accounts without a profile are errors, unless the user has set `id_column`. Then they are left out.
         if self.chosen_id.is_none() {
             return Ok((graph, self.report_unknown(unknown, &naming, text, file)));
         }
@@ -74,7 +77,7 @@ impl Profiles {
             format!(
                 "accounts that have no profile, or more than one ({}, the first '{first}'), are left out with their {} follows",
                 grouped(naming.misses),
-                grouped(lost)
+                grouped(dropped_follows)
             )
         }));
         Ok((graph, Vec::new()))
@@ -138,8 +141,8 @@ impl Profiles {
         } else if from_1.misses > 0 {
             return from_0;
         } else {
-            let mut rows = list.names.iter().zip(&from_1.places);
-            if !rows.all(|(row, place)| row.parse().ok() == *place) {
+            let mut rows = list.names.iter().zip(&from_1.accounts);
+            if !rows.all(|(row, account)| row.parse().ok() == *account) {
                 return Err(format!(
                     "its rows have no names: under [population], write {} if its first row is the account with 1 in {}, \
                      or id_column = \"{}\" if its rows are in the order of the profiles",
@@ -161,9 +164,10 @@ impl Profiles {
     ) -> Vec<LineFinding> {
         names
             .enumerate()
-            .map(|(count, name)| {
-                let message = format!("'{name}' has {} in '{file}'", naming.lack_of(name));
-                if count >= LOOKED_UP_MAX {
+            .map(|(index, name)| {
+                let message = format!("'{name}' has {} in '{file}'", naming.reason_for_miss(name));
+                if index >= LOOKED_UP_MAX {
+                    // The rest sort last, where they are only counted.
                     return LineFinding::new(usize::MAX, message, "");
                 }
                 LineFinding::new(line_of(name, text), message, self.remedy(name, naming))
@@ -172,21 +176,21 @@ impl Profiles {
     }
 
     /// Builds a graph from the profiles' own lists, unless all are empty, and reports names without a profile.
-    pub(super) fn own_network(
+    pub(super) fn network_from_lists(
         &self,
         following: &[Vec<String>],
         origin: NameOrigin,
     ) -> (Option<EdgeList>, Vec<LineFinding>) {
-        let wanted: IndexSet<&str> = following
+        let followed_names: IndexSet<&str> = following
             .iter()
             .flatten()
             .map(String::as_str)
             .filter(|name| !is_nobody(name) || self.has_name(name))
             .collect();
-        if wanted.is_empty() {
+        if followed_names.is_empty() {
             return (None, Vec::new());
         }
-        let naming = match self.naming(&Vec::from_iter(wanted.iter().copied()), origin) {
+        let naming = match self.naming(&Vec::from_iter(followed_names.iter().copied()), origin) {
             Ok(naming) => naming,
             Err(reason) => {
                 let message = "the follows in the profiles can't be used";
@@ -199,35 +203,36 @@ impl Profiles {
 
         let mut ties = TieSample::default();
         let mut tally = ReadingTally::default();
-        let mut gone = Occurrences::default();
+        let mut follows_without_profile = Occurrences::default();
         let mut follows = Vec::new();
         let mut unknown_names = Vec::new();
-        for ((follower, own), names) in (0..).zip(&self.accounts).zip(following) {
+        for ((follower, profile), names) in (0..).zip(&self.accounts).zip(following) {
             for name in names {
-                let example = || format!("is '{name}' in line {}", own.line);
-                let Some(index) = wanted.get_index_of(name.as_str()) else {
+                let example = || format!("is '{name}' in line {}", profile.line);
+                let Some(index) = followed_names.get_index_of(name.as_str()) else {
                     tally.missing_names.add(example);
                     continue;
                 };
-                if let Some(followed) = naming.places[index] {
+                if let Some(followed) = naming.accounts[index] {
                     follows.push((follower, followed));
                     if follower != followed {
-                        ties.add(&own.name, &self.accounts[followed as usize].name, false);
+                        ties.add(&profile.name, &self.accounts[followed as usize].name, false);
                     }
                 } else if self.chosen_id.is_some() && naming.matches_most(self.accounts.len())
                     || naming.is_by_id() && number_key(name).is_some()
                 {
-                    gone.add(example);
+                    // The followed account's row was probably removed, so the follow is left out with a note.
+                    follows_without_profile.add(example);
                 } else {
                     let is_looked_up = unknown_names.len() < LOOKED_UP_MAX;
                     let help = is_looked_up.then(|| self.remedy(name, &naming));
                     let message = format!(
                         "'{}' follows '{name}', who has {}",
-                        own.name,
-                        naming.lack_of(name)
+                        profile.name,
+                        naming.reason_for_miss(name)
                     );
                     unknown_names.push(LineFinding::new(
-                        own.line,
+                        profile.line,
                         message,
                         help.unwrap_or_default(),
                     ));
@@ -235,22 +240,23 @@ impl Profiles {
             }
         }
 
-        let by = if naming.is_by_name {
+        let joined_by = if naming.is_by_name {
             "name"
         } else {
             &naming.title
         };
         let ends = [
             "each profile".to_owned(),
-            format!("those in its list, by {by}"),
+            format!("those in its list, by {joined_by}"),
         ];
         let mut graph = self.graph(follows, ends, tally);
         graph.ties = ties;
         graph.join = (!naming.is_by_name).then(|| naming.in_words());
         graph.notes.splice(..0, naming.notes());
-        graph
-            .notes
-            .extend(gone.note("follows of accounts that have no profile", " are left out"));
+        graph.notes.extend(
+            follows_without_profile
+                .note("follows of accounts that have no profile", " are left out"),
+        );
         (Some(graph), unknown_names)
     }
 
@@ -262,17 +268,19 @@ impl Profiles {
             .accounts
             .iter()
             .take(10_000)
-            .map(|own| own.name.as_str());
-        suggest(name, "", names)
-.filter(|help| help.starts_with("did you mean") && naming.is_by_name && !naming.is_by_id())
-.unwrap_or_else(|| {
-format!(
-"give it one profile, or write {} under [population] to leave such accounts out",
-naming.setting
-)
-})
+            .map(|profile| profile.name.as_str());
+        let suggestion = suggest(name, "", names).filter(|help| {
+            help.starts_with("did you mean") && naming.is_by_name && !naming.is_by_id()
+        });
+        suggestion.unwrap_or_else(|| {
+            format!(
+                "give it one profile, or write {} under [population] to leave such accounts out",
+                naming.setting
+            )
+        })
     }
 
+    /// Builds the graph among all profiles. Self-follows and duplicates are removed, and they and isolated accounts get notes.
     fn graph(
         &self,
         mut follows: Vec<(u32, u32)>,
@@ -289,19 +297,23 @@ naming.setting
         for (from, to) in &follows {
             (is_tied[*from as usize], is_tied[*to as usize]) = (true, true);
         }
-        let mut alone = self
+        let mut isolated = self
             .accounts
             .iter()
             .zip(is_tied)
             .filter(|(_, is_tied)| !is_tied);
-        let note = alone.next().map(|(first, _)| {
+        let note = isolated.next().map(|(first, _)| {
             let name = &first.name;
             let line = first.line;
-            let count = alone.count() + 1;
+            let count = isolated.count() + 1;
             format!("{count} of the profiles follow nobody and have no follower, the first '{name}' (line {line})")
         });
         EdgeList {
-            names: self.accounts.iter().map(|own| own.name.clone()).collect(),
+            names: self
+                .accounts
+                .iter()
+                .map(|profile| profile.name.clone())
+                .collect(),
             follows,
             ends,
             notes: tally.notes().chain(note).collect(),
@@ -312,15 +324,23 @@ naming.setting
 
 /// The first line that contains `name` as a whole token, in a graph file of any format.
 fn line_of(name: &str, text: &str) -> usize {
-    let mut found = text.match_indices(name).map(|(at, _)| at).filter(|at| {
-        text[..*at].chars().next_back().is_none_or(is_token_border)
-            && text[at + name.len()..]
+    let mut token_offsets = text
+        .match_indices(name)
+        .map(|(offset, _)| offset)
+        .filter(|offset| {
+            text[..*offset]
                 .chars()
-                .next()
+                .next_back()
                 .is_none_or(is_token_border)
-    });
-    let end = if text.contains('\n') { '\n' } else { '\r' };
-    1 + text[..found.next().unwrap_or(0)].matches(end).count()
+                && text[offset + name.len()..]
+                    .chars()
+                    .next()
+                    .is_none_or(is_token_border)
+        });
+    let line_end = if text.contains('\n') { '\n' } else { '\r' };
+    1 + text[..token_offsets.next().unwrap_or(0)]
+        .matches(line_end)
+        .count()
 }
 
 fn is_token_border(c: char) -> bool {

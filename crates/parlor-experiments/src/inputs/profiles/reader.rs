@@ -9,7 +9,7 @@ use super::{
     values,
 };
 use crate::inputs::network::cells::{entries, is_missing, is_nobody, whole_number};
-use crate::inputs::network::{ACCOUNTS_MAX, NAME_BYTES_MAX, composed};
+use crate::inputs::network::{ACCOUNTS_MAX, NAME_BYTES_MAX, normalized_name};
 use foldhash::HashMap;
 use indexmap::IndexMap;
 use parlor_model::text::spelling::suggest;
@@ -31,8 +31,9 @@ pub(super) fn read(
         ..ProfileReader::default()
     };
     match reader.layout(&table, columns) {
-        Ok((layout, name)) => reader.read(layout, name, table),
+        Ok((layout, name_column)) => reader.read(layout, name_column, table),
         Err(problem) if reader.problems.is_empty() => reader.problems.push(problem),
+        // If the table is malformed already, its missing headings may be only a consequence.
         Err(_) => {}
     }
     (reader.profiles, reader.problems)
@@ -67,16 +68,16 @@ impl ProfileReader {
             .as_ref()
             .map(|choice| IdSource::chosen(choice, table))
             .transpose()?;
-        let chosen = match self.profiles.chosen_id {
+        let chosen_column = match self.profiles.chosen_id {
             Some(IdSource::Column(column)) => Some(column),
             _ => None,
         };
         layout
             .ids
-            .extend(chosen.filter(|column| !layout.names.contains(column)));
+            .extend(chosen_column.filter(|column| !layout.names.contains(column)));
 
         if layout.name.is_none() {
-            layout.find_name(&table.records, chosen);
+            layout.find_name(&table.records, chosen_column);
             self.profiles.notes.extend(layout.name.map(|column| {
                 let message = format!(
                     "there are no names, so accounts are called by column {}",
@@ -89,7 +90,7 @@ impl ProfileReader {
                 )
             }));
         }
-        let name = layout.name.ok_or_else(|| {
+        let name_column = layout.name.ok_or_else(|| {
             let headings = shorten(&table.headings.join(", "), 120);
             let message = format!("no column names the accounts: there is only '{headings}'");
             let help = "begin with the headings name,persona,group,interests,activity, of which only 'name' is \
@@ -110,10 +111,10 @@ impl ProfileReader {
                     )
                 })?;
         }
-        Ok((layout, name))
+        Ok((layout, name_column))
     }
 
-    fn read(&mut self, mut layout: ProfileLayout, name: usize, table: ProfileTable) {
+    fn read(&mut self, mut layout: ProfileLayout, name_column: usize, table: ProfileTable) {
         if table.has_row_names {
             let message =
                 "the headings are one cell short, so the first column is read as R's row names";
@@ -133,16 +134,16 @@ impl ProfileReader {
                 .push(LineFinding::new(table.line, message, help));
         }
 
-        self.has_ids = layout.tells_apart(&table.records);
+        self.has_ids = layout.distinguishes_namesakes(&table.records);
         self.profiles.id_columns = IdColumn::candidates(&layout, &table, self.profiles.chosen_id);
         self.profiles.may_lack_personas = layout.has_self_descriptions;
         self.profiles.facts = layout.fact_names().map(str::to_owned).collect();
-        self.profiles.used = layout
+        self.profiles.used_headings = layout
             .used
             .iter()
             .map(|column| table.headings[*column].clone())
             .collect();
-        self.profiles.unused = (0..table.headings.len())
+        self.profiles.unused_headings = (0..table.headings.len())
             .filter(|column| !layout.used.contains(column))
             .map(|column| table.headings[column].clone())
             .filter(|name| !name.is_empty())
@@ -151,17 +152,17 @@ impl ProfileReader {
         for record in table.records {
             if self.profiles.accounts.len() >= ACCOUNTS_MAX as usize {
                 let message = format!("there are more than {ACCOUNTS_MAX} profiles");
-                self.problem(record.line, message, "that is the limit");
+                self.report_problem(record.line, message, "that is the limit");
                 break;
             }
-            self.add(&layout, name, &record);
+            self.add_profile(&layout, name_column, &record);
         }
 
         self.profiles.groups = self.groups.values().cloned().collect();
         self.profiles.topics = self.topics.values().cloned().collect();
         if self.profiles.accounts.len() < 2 && self.problems.is_empty() {
             let message = "there are fewer than two profiles";
-            self.problem(table.line, message, "write one in each line");
+            self.report_problem(table.line, message, "write one in each line");
         }
 
         self.report_gaps();
@@ -171,7 +172,7 @@ impl ProfileReader {
         } else {
             NameOrigin::Lists
         };
-        let (follows, unknown_names) = self.profiles.own_network(&self.following, origin);
+        let (follows, unknown_names) = self.profiles.network_from_lists(&self.following, origin);
         self.profiles.follows = follows.map(Arc::new);
         self.problems.extend(unknown_names);
     }
@@ -190,22 +191,22 @@ impl ProfileReader {
                 .map(|first| first.clone().and_others(self.renamed.len() - 1)),
         );
 
-        let mut doubtful = accounts.iter().filter(|own| is_nobody(&own.name));
-        if let Some(first) = doubtful.next() {
+        let mut with_doubtful_name = accounts.iter().filter(|profile| is_nobody(&profile.name));
+        if let Some(first) = with_doubtful_name.next() {
             let message = format!("'{}' is read as a name", first.name);
             let note = LineFinding::new(
                 first.line,
                 message,
                 "write another if it is a missing value",
             );
-            notes.push(note.and_others(doubtful.count()));
+            notes.push(note.and_others(with_doubtful_name.count()));
         }
 
         let mut by_letters = HashMap::default();
         for (group, name) in groups.iter().enumerate() {
             let letters = searchable(name).replace(|c: char| !c.is_alphanumeric(), "");
             if let Some(other) = by_letters.insert(letters, name)
-                && let Some(first) = accounts.iter().find(|own| own.group == Some(group))
+                && let Some(first) = accounts.iter().find(|profile| profile.group == Some(group))
             {
                 let message = format!("'{other}' and '{name}' are two groups");
                 notes.push(LineFinding::new(
@@ -217,13 +218,13 @@ impl ProfileReader {
         }
     }
 
-    fn problem(&mut self, line: usize, message: impl Into<String>, help: impl Into<String>) {
+    fn report_problem(&mut self, line: usize, message: impl Into<String>, help: impl Into<String>) {
         self.problems.push(LineFinding::new(line, message, help));
     }
 
-    fn add(&mut self, layout: &ProfileLayout, name_column: usize, record: &ProfileRecord) {
+    fn add_profile(&mut self, layout: &ProfileLayout, name_column: usize, record: &ProfileRecord) {
         let line = record.line;
-        let Some(name) = self.name(record.cell(name_column), line) else {
+        let Some(name) = self.register_name(record.cell(name_column), line) else {
             return;
         };
 
@@ -253,10 +254,20 @@ impl ProfileReader {
                 .into_iter()
                 .map(Arc::from)
                 .collect(),
-            activity: self.number(cell(ProfileField::Activity), "activity", 0.0..=100.0, line),
-            opinion: self.number(cell(ProfileField::Opinion), "opinion", -1.0..=1.0, line),
-            threshold: self.number(cell(ProfileField::Threshold), "threshold", 0.0..=1.0, line),
-            group: self.group(cell(ProfileField::Group), line),
+            activity: self.checked_number(
+                cell(ProfileField::Activity),
+                "activity",
+                0.0..=100.0,
+                line,
+            ),
+            opinion: self.checked_number(cell(ProfileField::Opinion), "opinion", -1.0..=1.0, line),
+            threshold: self.checked_number(
+                cell(ProfileField::Threshold),
+                "threshold",
+                0.0..=1.0,
+                line,
+            ),
+            group: self.register_group(cell(ProfileField::Group), line),
             interests: self.interests(layout, record),
         };
 
@@ -265,7 +276,7 @@ impl ProfileReader {
     }
 
     /// Parses a cell as a number in `range`, and reports it if it is none.
-    fn number(
+    fn checked_number(
         &mut self,
         cell: &str,
         field: &str,
@@ -273,80 +284,87 @@ impl ProfileReader {
         line: usize,
     ) -> Option<f64> {
         values::number(cell, field, range).unwrap_or_else(|(message, help)| {
-            self.problem(line, message, help);
+            self.report_problem(line, message, help);
             None
         })
     }
 
-    /// Validates and registers the name of a new account.
-    fn name(&mut self, name: &str, line: usize) -> Option<String> {
+    /// Validates and registers the name of a new account. Returns the name to use, which has a number appended if an account
+    /// with another id has it already, or `None` after a problem.
+    fn register_name(&mut self, name: &str, line: usize) -> Option<String> {
         // R writes the id 100000 as 1e+05.
         let number = whole_number(name).filter(|_| name.contains('e'));
         let name = number.as_deref().unwrap_or(name);
-        let (name, key) = (composed(name), name_key(name));
+        let (name, key) = (normalized_name(name), name_key(name));
         if key.is_empty() {
             let help = "write one, or take the line out";
-            self.problem(line, "this profile has no name", help);
+            self.report_problem(line, "this profile has no name", help);
         } else if name.len() > NAME_BYTES_MAX {
             let message = format!("the name has more than {NAME_BYTES_MAX} bytes");
-            self.problem(line, message, "write a shorter one");
+            self.report_problem(line, message, "write a shorter one");
         } else if self.has_ids && self.profiles.by_name.contains_key(&key) {
             let count = self.profiles.namesakes.entry(key).or_insert(1);
             *count += 1;
-            let own = format!("{name} ({count})");
-            let message = format!("another '{name}' with an id of their own is called '{own}'");
+            let numbered_name = format!("{name} ({count})");
+            let message =
+                format!("another '{name}' with an id of their own is called '{numbered_name}'");
             self.renamed.push(LineFinding::new(
                 line,
                 message,
                 "take the line out if they are one",
             ));
-            return self.name(&own, line);
-        } else if let Some(first) = self.profiles.by_name.get(&key) {
-            let first = self.profiles.accounts[*first as usize].line;
-            let message = format!("'{name}' is there twice, first in line {first}");
+            return self.register_name(&numbered_name, line);
+        } else if let Some(namesake) = self.profiles.by_name.get(&key) {
+            let first_line = self.profiles.accounts[*namesake as usize].line;
+            let message = format!("'{name}' is there twice, first in line {first_line}");
             let help = "give each a name of its own, or add a column 'id'";
-            self.problem(line, message, help);
+            self.report_problem(line, message, help);
         } else {
-            let place = u32::try_from(self.profiles.accounts.len()).ok()?;
-            self.profiles.by_name.insert(key, place);
+            let account = u32::try_from(self.profiles.accounts.len()).ok()?;
+            self.profiles.by_name.insert(key, account);
             return Some(name);
         }
         None
     }
 
-    fn group(&mut self, name: &str, line: usize) -> Option<usize> {
+    fn register_group(&mut self, name: &str, line: usize) -> Option<usize> {
         // A control group may well be called "None".
         if is_missing(name) && name != "None" {
             return None;
         }
-        let place = place_in(&mut self.groups, name, GROUPS_MAX);
-        if place.is_none() {
+        let index = index_or_insert(&mut self.groups, name, GROUPS_MAX);
+        if index.is_none() {
             let message = format!("there are more than {GROUPS_MAX} groups");
-            self.problem(line, message, "merge some, or rename the column");
+            self.report_problem(line, message, "merge some, or rename the column");
         }
-        // Avoids also reporting the group as missing.
-        place.or(Some(0))
+        // The placeholder keeps the profile from also being reported as having no group.
+        index.or(Some(0))
     }
 
     fn interests(&mut self, layout: &ProfileLayout, record: &ProfileRecord) -> Vec<(usize, f32)> {
         let listed = layout.cell(record, ProfileField::Interests);
-        let own = layout.topics.iter().filter_map(|(column, topic)| {
+        let from_topic_columns = layout.topics.iter().filter_map(|(column, topic)| {
             let interest =
                 values::number(record.cell(*column), "interest", -1.0..=1.0).transpose()?;
             Some(interest.map(|interest| (topic.clone(), interest)))
         });
         let mut interests = Vec::new();
-        for interest in values::interests(listed).into_iter().chain(own) {
+        for interest in values::interests(listed)
+            .into_iter()
+            .chain(from_topic_columns)
+        {
             match interest {
-                Ok((topic, interest)) => match place_in(&mut self.topics, &topic, TOPICS_MAX) {
-                    #[expect(clippy::cast_possible_truncation, reason = "from -1 to 1")]
-                    Some(topic) => interests.push((topic, interest as f32)),
-                    None => {
-                        let message = format!("there are more than {TOPICS_MAX} topics");
-                        self.problem(record.line, message, "merge some");
+                Ok((topic, interest)) => {
+                    match index_or_insert(&mut self.topics, &topic, TOPICS_MAX) {
+                        #[expect(clippy::cast_possible_truncation, reason = "from -1 to 1")]
+                        Some(topic) => interests.push((topic, interest as f32)),
+                        None => {
+                            let message = format!("there are more than {TOPICS_MAX} topics");
+                            self.report_problem(record.line, message, "merge some");
+                        }
                     }
-                },
-                Err((message, help)) => self.problem(record.line, message, help),
+                }
+                Err((message, help)) => self.report_problem(record.line, message, help),
             }
         }
         interests
@@ -357,11 +375,11 @@ impl ProfileReader {
     fn report_gaps(&mut self) {
         type Has = fn(&AccountProfile) -> bool;
         let fields: [(&str, Has); 5] = [
-            ("group", |own| own.group.is_some()),
-            ("interests", |own| !own.interests.is_empty()),
-            ("activity", |own| own.activity.is_some()),
-            ("opinion", |own| own.opinion.is_some()),
-            ("threshold", |own| own.threshold.is_some()),
+            ("group", |profile| profile.group.is_some()),
+            ("interests", |profile| !profile.interests.is_empty()),
+            ("activity", |profile| profile.activity.is_some()),
+            ("opinion", |profile| profile.opinion.is_some()),
+            ("threshold", |profile| profile.threshold.is_some()),
         ];
 
         let facts = self
@@ -371,21 +389,22 @@ impl ProfileReader {
         self.profiles.notes.extend(facts);
 
         let accounts = &self.profiles.accounts;
-        let wrong: foldhash::HashSet<usize> =
+        let lines_with_problems: foldhash::HashSet<usize> =
             self.problems.iter().map(|problem| problem.line).collect();
-        for (field, has) in fields {
-            if !accounts.iter().any(has) {
+        for (field, has_field) in fields {
+            if !accounts.iter().any(has_field) {
                 continue;
             }
 
-            let lacking = accounts.iter().filter(|own| !has(own));
+            let lacking = accounts.iter().filter(|profile| !has_field(profile));
             if field == "group" {
                 let help = format!("write one, such as '{}'", self.profiles.groups[0]);
                 self.problems
-                    .extend(lacking.map(|own| missing_field(own, field, &help)));
+                    .extend(lacking.map(|profile| missing_field(profile, field, &help)));
                 continue;
             }
-            let mut lacking = lacking.filter(|own| !wrong.contains(&own.line));
+            let mut lacking =
+                lacking.filter(|profile| !lines_with_problems.contains(&profile.line));
             if let Some(first) = lacking.next() {
                 let note =
                     missing_field(first, field, "fill it in, or their group's value is used");
@@ -404,9 +423,14 @@ fn missing_field(profile: &AccountProfile, field: &str, help: &str) -> LineFindi
 }
 
 /// Returns a name's index, adding the name if it is new and there is space.
-fn place_in(names: &mut IndexMap<String, String>, name: &str, max: usize) -> Option<usize> {
+fn index_or_insert(names: &mut IndexMap<String, String>, name: &str, max: usize) -> Option<usize> {
     let plain = plain_name(name);
-    names
-        .get_index_of(&plain)
-        .or_else(|| (names.len() < max).then(|| names.insert_full(plain, composed(name)).0))
+    if let Some(index) = names.get_index_of(&plain) {
+        return Some(index);
+    }
+    if names.len() >= max {
+        return None;
+    }
+    let (index, _) = names.insert_full(plain, normalized_name(name));
+    Some(index)
 }

@@ -28,6 +28,7 @@ pub(super) struct ProfileTable {
 pub(super) fn read(text: &str) -> (ProfileTable, Vec<LineFinding>) {
     let text = text.replace("\r\n", "\n").replace('\r', "\n");
     let text = if text.lines().any(is_code_fence) {
+        // The fences become empty lines, so that line numbers stay right.
         text.lines()
             .map(|line| if is_code_fence(line) { "" } else { line })
             .collect::<Vec<_>>()
@@ -37,8 +38,8 @@ pub(super) fn read(text: &str) -> (ProfileTable, Vec<LineFinding>) {
     };
 
     let mut problems = Vec::new();
-    let first = text.lines().map(str::trim).find(|line| !is_remark(line));
-    let table = if first.is_some_and(|line| line.starts_with(['{', '['])) {
+    let first_line = text.lines().map(str::trim).find(|line| !is_remark(line));
+    let table = if first_line.is_some_and(|line| line.starts_with(['{', '['])) {
         // Python writes a missing number as `NaN`.
         from_json(
             &text
@@ -62,37 +63,48 @@ fn is_remark(line: &str) -> bool {
 
 /// Removes spaces between a separator and a quote, which would make the quote part of the cell.
 fn without_spaces_before_quotes(text: &str, separator: u8) -> String {
-    let mut closed = String::with_capacity(text.len());
+    let mut cleaned = String::with_capacity(text.len());
     let mut is_quoted = false;
     for c in text.chars() {
         if c == '"' {
-            let before = closed.trim_end_matches(' ');
+            let before = cleaned.trim_end_matches(' ');
             let opens = !is_quoted
                 && (before.is_empty() || before.ends_with([char::from(separator), '\n']));
             if opens {
-                closed.truncate(before.len());
+                cleaned.truncate(before.len());
             }
-            is_quoted = opens || !is_quoted && closed.ends_with('"');
+            // A quote directly after a closing one is a doubled quote, so the quoted text continues.
+            is_quoted = opens || !is_quoted && cleaned.ends_with('"');
         }
-        closed.push(c);
+        cleaned.push(c);
     }
-    closed
+    cleaned
 }
 
 /// The heading row and the separator that give the most recognised columns. `None` if the text has no row.
 fn find_headings(text: &str) -> Option<(ProfileRecord, u8)> {
-    let (known, _, separator, heading) = SEPARATORS
+    // Among equally good rows, the earliest wins, and then the one with the most cells.
+    let (recognised_count, _, separator, heading) = SEPARATORS
         .into_iter()
         .flat_map(|separator| {
             rows(text, separator).take(TITLE_ROWS_MAX).map(move |row| {
-                let known = ProfileLayout::find(&row.cells).known();
-                (known, std::cmp::Reverse(row.line), separator, row)
+                let recognised_count = ProfileLayout::find(&row.cells).recognised_count();
+                (
+                    recognised_count,
+                    std::cmp::Reverse(row.line),
+                    separator,
+                    row,
+                )
             })
         })
-        .max_by_key(|(known, line, _, row)| (*known, *line, row.cells.len()))?;
+        .max_by_key(|(recognised_count, line, _, row)| {
+            (*recognised_count, *line, row.cells.len())
+        })?;
 
     let spaced = write_table::spaced_headings(text);
-    match spaced.filter(|row| ProfileLayout::find(&row.cells).known() >= known) {
+    match spaced
+        .filter(|row| ProfileLayout::find(&row.cells).recognised_count() >= recognised_count)
+    {
         Some(heading) => Some((heading, b' ')),
         None => Some((heading, separator)),
     }
@@ -124,19 +136,20 @@ fn from_table(text: &str, problems: &mut Vec<LineFinding>) -> ProfileTable {
 
     let has_odd_quotes = !text.matches('"').count().is_multiple_of(2);
     for row in &records {
-        let count = row.cells.len();
+        let cell_count = row.cells.len();
         let columns = heading.cells.len();
         if row.cells.iter().skip(columns).any(|cell| !cell.is_empty()) {
             let separator = char::from(separator);
-            let message = format!("this line has {count} cells under {columns} headings");
+            let message = format!("this line has {cell_count} cells under {columns} headings");
             let help = format!("put quotes around a text that has {separator:?} in it");
             problems.push(LineFinding::new(row.line, message, help));
-        } else if (has_odd_quotes || count < columns) && swallows_rows(row, separator, columns) {
+        } else if (has_odd_quotes || cell_count < columns) && swallows_rows(row, separator, columns)
+        {
             let message = "quotes begin here that are not closed in this profile";
             let help = "close them, and write a quote inside a text twice";
             problems.push(LineFinding::new(row.line, message, help));
-        } else if separator == b' ' && count < columns {
-            let message = format!("this line has {count} cells under {columns} headings");
+        } else if separator == b' ' && cell_count < columns {
+            let message = format!("this line has {cell_count} cells under {columns} headings");
             let help =
                 "write NA for a missing value, because spaces can't show which cell is empty";
             problems.push(LineFinding::new(row.line, message, help));
@@ -166,10 +179,10 @@ fn from_json(text: &str, problems: &mut Vec<LineFinding>) -> ProfileTable {
         let object = match serde_json::from_str::<Value>(json) {
             Ok(Value::Object(object)) => object,
             other => {
-                let place = other
+                let position = other
                     .err()
                     .map(|error| format!(" (at character {})", error.column()));
-                let message = format!("this is not a JSON object{}", place.unwrap_or_default());
+                let message = format!("this is not a JSON object{}", position.unwrap_or_default());
                 let help = r#"write one in each line: {"name": "ann", "persona": ".."}"#;
                 problems.push(LineFinding::new(line, message, help));
                 continue;
@@ -220,6 +233,7 @@ fn objects<'t>(text: &'t str, problems: &mut Vec<LineFinding>) -> Vec<(usize, &'
     {
         entries
     } else {
+        // The text is not valid as a whole, so each line is returned alone, and the caller reports the bad ones.
         return (1..)
             .zip(text.lines().map(|line| {
                 line.trim_matches(is_space_or_invisible)
@@ -230,13 +244,14 @@ fn objects<'t>(text: &'t str, problems: &mut Vec<LineFinding>) -> Vec<(usize, &'
     };
 
     let mut line = 1;
-    let mut counted = 0;
+    let mut counted_bytes = 0;
     entries
         .into_iter()
         .map(|entry| {
+            // The entry borrows from `text`, so the difference of the addresses is its offset.
             let start = entry.get().as_ptr().addr() - text.as_ptr().addr();
-            line += memchr::memchr_iter(b'\n', &text.as_bytes()[counted..start]).count();
-            counted = start;
+            line += memchr::memchr_iter(b'\n', &text.as_bytes()[counted_bytes..start]).count();
+            counted_bytes = start;
             (line, entry.get())
         })
         .collect()

@@ -9,7 +9,9 @@ pub(super) fn rows(text: &str, separator: u8) -> impl Iterator<Item = ProfileRec
     let records = csv_reader(text, separator).into_records();
     let rows = records.map_while(Result::ok).map(move |row| {
         // The reader reports the position before any empty lines that it skipped.
-        let (line, byte) = row.position().map_or((1, 0), |at| (at.line(), at.byte()));
+        let (line, byte) = row
+            .position()
+            .map_or((1, 0), |position| (position.line(), position.byte()));
         let rest = text.as_bytes().get(byte as usize..).unwrap_or_default();
         ProfileRecord {
             line: line as usize + rest.iter().take_while(|byte| **byte == b'\n').count(),

@@ -1,7 +1,7 @@
 //! Parses the cells of a profile: numbers, lists and interests, as people and programs write them.
 
 use crate::inputs::network::cells::{entries, is_missing};
-use crate::inputs::network::composed;
+use crate::inputs::network::normalized_name;
 use parlor_model::text::shorten;
 use std::ops::RangeInclusive;
 
@@ -14,24 +14,28 @@ pub(super) type CellProblem = (String, String);
 /// Parses a number within `range`, accepting a decimal comma or a percentage; `None` if it is missing.
 pub(crate) fn number(
     cell: &str,
-    what: &str,
+    field: &str,
     range: RangeInclusive<f64>,
 ) -> Result<Option<f64>, CellProblem> {
     if is_missing(cell) {
         return Ok(None);
     }
-    let plain = cell
+    // Spreadsheets may put an apostrophe in front of a number, and may write a typographic minus.
+    let normalized = cell
         .trim_start_matches('\'')
         .replace(',', ".")
         .replace('−', "-");
-    let number = match plain.strip_suffix('%') {
+    let number = match normalized.strip_suffix('%') {
         Some(percent) => percent.trim().parse().map(|percent: f64| percent / 100.0),
-        None => plain.parse(),
+        None => normalized.parse(),
     };
     match number {
         Ok(number) if range.contains(&number) => Ok(Some(number)),
         _ => Err((
-            format!("'{}' is not a valid {what}", shorten(&composed(cell), 40)),
+            format!(
+                "'{}' is not a valid {field}",
+                shorten(&normalized_name(cell), 40)
+            ),
             format!("write a number from {} to {}", range.start(), range.end()),
         )),
     }
@@ -57,7 +61,7 @@ fn interest(entry: &str, is_dictionary: bool) -> Result<(String, f64), CellProbl
 
     let topic = pair.map_or(entry, |(topic, _)| topic.trim());
     if topic.is_empty() || is_number(topic) {
-        let shown = shorten(&composed(entry), 40);
+        let shown = shorten(&normalized_name(entry), 40);
         let message = format!("the interest '{shown}' names no topic");
         return Err((message, "write health=0.6; sport=-0.2".to_owned()));
     }
@@ -74,7 +78,7 @@ fn is_number(text: &str) -> bool {
     text.trim().replace(',', ".").parse::<f64>().is_ok()
 }
 
-/// `12`, `1,200`, `1.2K`.
+/// Whether a cell looks like a count, such as `12`, `1,200` or `1.2K`.
 pub(super) fn is_count(cell: &str) -> bool {
     let number = cell.trim_end_matches(['k', 'K', 'M']);
     number.split(',').skip(1).all(|group| group.len() == 3)
@@ -95,16 +99,16 @@ pub(super) fn texts(cell: &str) -> Vec<String> {
 }
 
 fn python_texts(cell: &str) -> Option<Vec<String>> {
-    let mut rest = cell.strip_prefix('[')?.strip_suffix(']')?.chars();
+    let mut chars = cell.strip_prefix('[')?.strip_suffix(']')?.chars();
     let mut texts = Vec::new();
-    while let Some(quote) = rest.find(|c| *c != ',' && !c.is_whitespace()) {
+    while let Some(quote) = chars.find(|c| *c != ',' && !c.is_whitespace()) {
         if !matches!(quote, '\'' | '"') {
             return None;
         }
         let mut text = String::new();
         loop {
-            match rest.next()? {
-                '\\' => text.push(escaped(&mut rest)?),
+            match chars.next()? {
+                '\\' => text.push(escaped(&mut chars)?),
                 c if c == quote => break,
                 c => text.push(c),
             }
@@ -115,14 +119,14 @@ fn python_texts(cell: &str) -> Option<Vec<String>> {
 }
 
 /// The character that follows a backslash in Python.
-fn escaped(rest: &mut std::str::Chars<'_>) -> Option<char> {
-    let digits = match rest.next()? {
+fn escaped(chars: &mut std::str::Chars<'_>) -> Option<char> {
+    let digits = match chars.next()? {
         'n' | 'r' | 't' => return Some(' '),
         'x' => 2,
         'u' => 4,
         'U' => 8,
         other => return Some(other),
     };
-    let code = u32::from_str_radix(&String::from_iter(rest.take(digits)), 16).ok()?;
+    let code = u32::from_str_radix(&String::from_iter(chars.take(digits)), 16).ok()?;
     Some(char::from_u32(code).unwrap_or(char::REPLACEMENT_CHARACTER))
 }

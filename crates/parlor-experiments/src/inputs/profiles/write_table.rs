@@ -12,8 +12,9 @@ use std::borrow::Cow;
 /// a column of full names.
 pub(super) fn spaced_headings(text: &str) -> Option<ProfileRecord> {
     let mut lines = (1..).zip(text.lines().map(str::trim));
-    let (line, first) = lines.find(|(_, it)| !it.is_empty() && !it.starts_with('#'))?;
-    let (_, second) = lines.find(|(_, it)| !it.is_empty() && !it.starts_with('#'))?;
+    let (line, first) = lines.find(|(_, text)| !text.is_empty() && !text.starts_with('#'))?;
+    let (_, second) = lines.find(|(_, text)| !text.is_empty() && !text.starts_with('#'))?;
+    // Every second piece lies outside quotes.
     let mut unquoted = first.split('"').step_by(2).flat_map(str::bytes);
     if unquoted.any(|byte| SEPARATORS.contains(&byte)) {
         return None;
@@ -23,7 +24,7 @@ pub(super) fn spaced_headings(text: &str) -> Option<ProfileRecord> {
     let below = cells_of(second);
     let is_one_heading = ProfileLayout::find(&[first.to_owned()]).name.is_some();
     let has_columns = first.starts_with('"')
-        || ProfileLayout::find(&cells).known() > 1
+        || ProfileLayout::find(&cells).recognised_count() > 1
         || !is_one_heading && (cells.len() > 2 || below.iter().any(|cell| is_digits(&plain(cell))));
     (cells.len() > 1 && below.len() >= cells.len() && has_columns)
         .then_some(ProfileRecord { line, cells })
@@ -53,7 +54,7 @@ pub(super) fn with_doubled_quotes(text: &str, separator: u8) -> Cow<'_, str> {
 
 /// Leaves one space between two cells, and none at the ends of a row.
 pub(super) fn with_single_spaces(text: &str) -> String {
-    let mut single = String::with_capacity(text.len());
+    let mut collapsed = String::with_capacity(text.len());
     let mut is_quoted = false;
     let mut has_gap = false;
     for c in text.chars() {
@@ -62,14 +63,15 @@ pub(super) fn with_single_spaces(text: &str) -> String {
             continue;
         }
 
-        let is_inside_row = c != '\n' && !single.is_empty() && !single.ends_with('\n');
-        if std::mem::take(&mut has_gap) && is_inside_row {
-            single.push(' ');
+        let is_inside_row = c != '\n' && !collapsed.is_empty() && !collapsed.ends_with('\n');
+        if has_gap && is_inside_row {
+            collapsed.push(' ');
         }
+        has_gap = false;
         is_quoted ^= c == '"';
-        single.push(c);
+        collapsed.push(c);
     }
-    single
+    collapsed
 }
 
 /// Whether each row begins with a name of its own that has no heading. A text with a separator in it also makes a row
@@ -89,8 +91,11 @@ pub(super) fn has_row_names(
         return false;
     }
 
-    begins_with_quote(text, heading.line) && begins_with_quote(text, records[0].line)
-        || separator.is_ascii_whitespace() && names.iter().all(|name| is_digits(&plain(name)))
+    let are_quoted =
+        begins_with_quote(text, heading.line) && begins_with_quote(text, records[0].line);
+    let are_numbers =
+        separator.is_ascii_whitespace() && names.iter().all(|name| is_digits(&plain(name)));
+    are_quoted || are_numbers
 }
 
 /// `line` counts from 1.

@@ -9,8 +9,8 @@ use crate::file::GraphKind;
 use crate::plan::{Experiment, Intervention, InterventionAction, Study, TrackedPost, text_of};
 use crate::timeline::{READ_MAX, UNREAD_MAX};
 use parlor_model::text::grouped;
-use phrases::{question, when, who};
-pub(super) use phrases::{sample, time};
+use phrases::{question_in_words, selection_in_words, timing_in_words};
+pub(super) use phrases::{sample_in_words, time_in_words};
 use quick_xml::escape::escape;
 pub(super) use submodels::{behaviour, first_with, recommender};
 use submodels::{reading, thinking, words};
@@ -83,25 +83,25 @@ impl ModelDescription {
 }
 
 fn purpose(study: &Study) -> Vec<String> {
-    let mut all = Vec::new();
+    let mut statements = Vec::new();
     if !study.about.is_empty() {
-        all.push(study.about.clone());
+        statements.push(study.about.clone());
     }
-    all.push(format!(
+    statements.push(format!(
         "The model (Parlor {}) shows how posts spread in a network of accounts that follow each other. It is judged by \
          how many a post reaches and by the size, depth, breadth and structural virality of its cascade. Its settings are \
          assumptions of the experiment's author; the program fits none of them to data.",
         env!("CARGO_PKG_VERSION")
     ));
 
-    all.extend(varied(study));
+    statements.extend(varied(study));
     if !study.swept.is_empty() {
-        all.push(format!(
+        statements.push(format!(
             "Every combination is run. The figures below are those of the first: {}.",
             study.label_of(0)
         ));
     }
-    all
+    statements
 }
 
 /// A statement for each swept setting.
@@ -133,12 +133,13 @@ fn entities(plan: &Experiment) -> Vec<String> {
         ),
         "Posts have an author, a topic, and counts of likes, replies and reposts. Tracked posts are set by the experiment; \
          all others are the accounts' own.".to_owned(),
-        format!("Time is continuous, kept to the millisecond, and lasts {}. There is no space but the network.", time(plan.length_ms)),
+        format!("Time is continuous, kept to the millisecond, and lasts {}. There is no space but the network.", time_in_words(plan.length_ms)),
     ]
 }
 
-fn posting(plan: &Experiment, post: &TrackedPost) -> Option<String> {
-    let what = post.corrects.map(|correction| {
+/// Returns `None` for a post that is never made.
+fn describe_post(plan: &Experiment, post: &TrackedPost) -> Option<String> {
+    let correction_clause = post.corrects.map(|correction| {
         let corrected = &plan.posts[correction.post].name;
         let readers = if plan.thinking.who.is_nobody() && plan.participants.is_none() {
             "its readers"
@@ -165,8 +166,8 @@ fn posting(plan: &Experiment, post: &TrackedPost) -> Option<String> {
         .map(|stance| format!(", stance {stance}"))
         .unwrap_or_default();
 
-    let when = when(plan, post.at_ms?, post.when.as_ref());
-    let who = who(plan, &post.who);
+    let when = timing_in_words(plan, post.at_ms?, post.when.as_ref());
+    let who = selection_in_words(plan, &post.who);
     let name = &post.name;
     let topic = match plan.topics[post.topic].as_str() {
         "" => String::new(),
@@ -179,61 +180,73 @@ fn posting(plan: &Experiment, post: &TrackedPost) -> Option<String> {
     };
     Some(format!(
         "{when}, {who} posts {name} ({topic}appeal {appeal}{stance}){}.{text}{seeds}",
-        what.unwrap_or_default()
+        correction_clause.unwrap_or_default()
     ))
 }
 
-fn intervening(plan: &Experiment, one: &Intervention) -> String {
-    let what = match &one.act {
+fn describe_intervention(plan: &Experiment, intervention: &Intervention) -> String {
+    let effect = match &intervention.act {
         InterventionAction::Hide(post) => format!("{} is hidden", plan.posts[*post].name),
         InterventionAction::Slow(post, chance) => {
             let post = post.map_or("any post", |post| &plan.posts[post].name);
             format!("a repost of {post} goes through only with probability {chance}")
         }
-        InterventionAction::Mute(whom) => format!("nothing more is shown of {}", who(plan, whom)),
+        InterventionAction::Mute(whom) => format!(
+            "nothing more is shown of {}",
+            selection_in_words(plan, whom)
+        ),
         InterventionAction::Follow(whom, count) => {
-            format!("{count} followers are added to {}", who(plan, whom))
+            format!(
+                "{count} followers are added to {}",
+                selection_in_words(plan, whom)
+            )
         }
         InterventionAction::Unfollow(whom, count) => {
-            format!("{count} followers are taken from {}", who(plan, whom))
+            format!(
+                "{count} followers are taken from {}",
+                selection_in_words(plan, whom)
+            )
         }
         InterventionAction::Feed(changes) => format!("the feed changes to {changes}"),
     };
-    let when = when(plan, one.at_ms, one.when.as_ref());
-    format!("{when}, {what} ({}).", one.name)
+    let when = timing_in_words(plan, intervention.at_ms, intervention.when.as_ref());
+    format!("{when}, {effect} ({}).", intervention.name)
 }
 
 /// Describes each tracked post and intervention as in the first condition that has it.
 pub(super) fn treatment(study: &Study) -> Vec<String> {
-    let mut planned = indexmap::IndexMap::new();
+    // The key says whether an item is a post, because a post and an intervention may have the same name.
+    let mut descriptions = indexmap::IndexMap::new();
     for (index, plan) in study.plans().enumerate() {
         let posts = plan
             .posts
             .iter()
-            .filter_map(|post| Some(((true, &post.name), posting(plan, post)?)));
-        let done = plan
-            .interventions
-            .iter()
-            .map(|intervention| ((false, &intervention.name), intervening(plan, intervention)));
-        for (key, text) in posts.chain(done) {
-            planned.entry(key).or_insert_with(|| match index {
+            .filter_map(|post| Some(((true, &post.name), describe_post(plan, post)?)));
+        let interventions = plan.interventions.iter().map(|intervention| {
+            (
+                (false, &intervention.name),
+                describe_intervention(plan, intervention),
+            )
+        });
+        for (key, text) in posts.chain(interventions) {
+            descriptions.entry(key).or_insert_with(|| match index {
                 0 => text,
                 _ => format!("With {}: {text}", study.label_of(index)),
             });
         }
     }
-    planned.into_values().collect()
+    descriptions.into_values().collect()
 }
 
-fn schedule(study: &Study, first: &Experiment) -> Vec<String> {
+fn schedule(study: &Study, first_plan: &Experiment) -> Vec<String> {
     let acting = format!(
         "Each account posts {} and reads {} times an hour, multiplied by its activity, as independent Poisson processes. \
          One acts at a time, and what it does holds at once.",
-        first.feed.posts_per_hour, first.feed.reads_per_hour
+        first_plan.feed.posts_per_hour, first_plan.feed.reads_per_hour
     );
     let measuring = format!(
         "The state is measured every {}. At the same moment posts come first, then interventions, surveys and the measurement.",
-        time(first.every_ms)
+        time_in_words(first_plan.every_ms)
     );
     std::iter::once(acting)
         .chain(treatment(study))
@@ -242,7 +255,7 @@ fn schedule(study: &Study, first: &Experiment) -> Vec<String> {
 }
 
 fn concepts(study: &Study, plan: &Experiment) -> Vec<String> {
-    let mut all = vec![
+    let mut statements = vec![
         "Basic principles: contagion in a directed network under limited attention.".to_owned(),
         "Emergence: the reach and shape of cascades, what each group is shown, and the distribution of opinions if there are any.".to_owned(),
         "Adaptation, objectives, learning, prediction: accounts that follow the rules react by fixed rules, pursue no goal and predict nothing.".to_owned(),
@@ -255,19 +268,23 @@ fn concepts(study: &Study, plan: &Experiment) -> Vec<String> {
         ),
         "Observation: every exposure to and reaction on a tracked post, totals for all others. Intervals are 95% by Student's t over repetitions; conditions are compared in pairs of the same repetition.".to_owned(),
     ];
-    all.extend(surveys(plan));
-    all
+    statements.extend(surveys(plan));
+    statements
 }
 
 pub(super) fn surveys(plan: &Experiment) -> Vec<String> {
-    let mut all = Vec::new();
+    let mut statements = Vec::new();
     for survey in &plan.surveys {
-        let times: Vec<_> = survey.at_ms.iter().map(|at_ms| time(*at_ms)).collect();
-        let questions: Vec<_> = survey.questions.iter().map(question).collect();
-        all.push(format!(
+        let times: Vec<_> = survey
+            .at_ms
+            .iter()
+            .map(|at_ms| time_in_words(*at_ms))
+            .collect();
+        let questions: Vec<_> = survey.questions.iter().map(question_in_words).collect();
+        statements.push(format!(
             "Survey {}: the same panel ({}{}) at {}, without effect on it: {}.",
             survey.name,
-            sample(plan, &survey.who),
+            sample_in_words(plan, &survey.who),
             if survey.only_thinking {
                 ", only of those who think or take part"
             } else {
@@ -277,7 +294,7 @@ pub(super) fn surveys(plan: &Experiment) -> Vec<String> {
             questions.join("; ")
         ));
     }
-    all
+    statements
 }
 
 pub(super) fn network(plan: &Experiment) -> String {
@@ -312,7 +329,7 @@ pub(super) fn network(plan: &Experiment) -> String {
 }
 
 fn initialisation(plan: &Experiment) -> Vec<String> {
-    let mut all = vec![
+    let mut statements = vec![
         network(plan),
         format!(
             "Timelines begin empty. Where no profile says otherwise, an account's group is drawn by the groups' shares, and its \
@@ -320,7 +337,7 @@ fn initialisation(plan: &Experiment) -> Vec<String> {
             plan.spread
         ),
     ];
-    all.extend(plan.groups.iter().map(|group| {
+    statements.extend(plan.groups.iter().map(|group| {
         let mut figures: String = plan
             .topics
             .iter()
@@ -342,28 +359,28 @@ fn initialisation(plan: &Experiment) -> Vec<String> {
         let activity = group.activity;
         format!("Group {name}: {members}, activity {activity}{figures}.")
     }));
-    all
+    statements
 }
 
 fn inputs(plan: &Experiment) -> Vec<String> {
-    let mut all = Vec::new();
+    let mut statements = Vec::new();
     if let Some(roster) = &plan.roster {
-        all.push(format!("Profiles: {}.", roster.profiles.summary()));
+        statements.push(format!("Profiles: {}.", roster.profiles.summary()));
     }
     if let Some(edges) = &plan.follows.edges {
-        all.push(format!(
+        statements.push(format!(
             "Network: {}; {}.",
             edges.summary(),
             edges.direction()
         ));
-        all.extend(
+        statements.extend(
             edges
                 .notes
                 .iter()
                 .map(|note| format!("Note on reading the network: {note}.")),
         );
     }
-    let rest = "No time series drives the model. manifest.json has every setting, and the SHA-256 of each file that was read.";
-    all.push(rest.to_owned());
-    all
+    let closing = "No time series drives the model. manifest.json has every setting, and the SHA-256 of each file that was read.";
+    statements.push(closing.to_owned());
+    statements
 }

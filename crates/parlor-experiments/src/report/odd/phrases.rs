@@ -3,7 +3,8 @@
 use crate::plan::{AccountSelection, CrowdTrigger, Experiment, Pick};
 use crate::questions::{AccountSample, AnswerForm, SurveyQuestion};
 
-pub(in crate::report) fn time(ms: u64) -> String {
+/// Formats a duration in hours if it is a multiple of half an hour, and otherwise in minutes.
+pub(in crate::report) fn time_in_words(ms: u64) -> String {
     if ms.is_multiple_of(1_800_000) {
         format!("{} h", ms as f64 / 3_600_000.0)
     } else {
@@ -11,19 +12,19 @@ pub(in crate::report) fn time(ms: u64) -> String {
     }
 }
 
-pub(super) fn who(plan: &Experiment, who: &AccountSelection) -> String {
-    let rule = match who.pick {
+pub(super) fn selection_in_words(plan: &Experiment, selection: &AccountSelection) -> String {
+    let rule = match selection.pick {
         Pick::Account(account) => return plan.name_of(account),
         Pick::Random => "drawn at random",
         Pick::MostFollowed => "with the most followers",
         Pick::LeastFollowed => "with the fewest followers (but at least one)",
     };
-    let count = if who.count == 1 {
+    let count = if selection.count == 1 {
         "an account".to_owned()
     } else {
-        format!("{} accounts", who.count)
+        format!("{} accounts", selection.count)
     };
-    format!("{count}{} {rule}", of_group(plan, who.group))
+    format!("{count}{} {rule}", of_group(plan, selection.group))
 }
 
 fn of_group(plan: &Experiment, group: Option<usize>) -> String {
@@ -32,7 +33,7 @@ fn of_group(plan: &Experiment, group: Option<usize>) -> String {
         .unwrap_or_default()
 }
 
-pub(in crate::report) fn sample(plan: &Experiment, who: &AccountSample) -> String {
+pub(in crate::report) fn sample_in_words(plan: &Experiment, who: &AccountSample) -> String {
     let group = of_group(plan, who.group);
     match who.count {
         _ if !who.named.is_empty() => format!("{} named accounts", who.named.len()),
@@ -45,7 +46,7 @@ pub(in crate::report) fn sample(plan: &Experiment, who: &AccountSample) -> Strin
     }
 }
 
-pub(super) fn question(question: &SurveyQuestion) -> String {
+pub(super) fn question_in_words(question: &SurveyQuestion) -> String {
     let SurveyQuestion { name, text, .. } = question;
     match &question.form {
         _ if question.state.is_some() => format!("{name} (read off the account's state)"),
@@ -59,26 +60,33 @@ pub(super) fn question(question: &SurveyQuestion) -> String {
     }
 }
 
-pub(super) fn when(plan: &Experiment, at_ms: u64, when: Option<&CrowdTrigger>) -> String {
-    let Some(when) = when else {
-        return format!("At {}", time(at_ms));
+pub(super) fn timing_in_words(
+    plan: &Experiment,
+    at_ms: u64,
+    trigger: Option<&CrowdTrigger>,
+) -> String {
+    let Some(trigger) = trigger else {
+        return format!("At {}", time_in_words(at_ms));
     };
-    let post = when.post.map_or("", |post| &plan.posts[post].name);
+    let post = trigger.post.map_or("", |post| &plan.posts[post].name);
     let counts = [
-        (when.passed_on, "reposts"),
-        (when.reached, "readers"),
-        (when.likes, "likes"),
-        (when.depth, "steps of depth"),
+        (trigger.passed_on, "reposts"),
+        (trigger.reached, "readers"),
+        (trigger.likes, "likes"),
+        (trigger.depth, "steps of depth"),
     ];
     let counts = counts
         .into_iter()
         .filter(|(count, _)| *count > 0)
-        .map(|(count, what)| format!("{post} has {count} {what}"));
-    let opinions = [(when.opinion_above, "above"), (when.opinion_below, "below")]
-        .into_iter()
-        .filter_map(|(limit, side)| Some(format!("the mean opinion is {side} {}", limit?)));
-    let all = counts.chain(opinions).collect::<Vec<_>>().join(" and ");
-    let delay = time(when.delay_ms);
-    let start = time(at_ms);
-    format!("{delay} after the first moment from {start} on at which {all}")
+        .map(|(count, unit)| format!("{post} has {count} {unit}"));
+    let opinions = [
+        (trigger.opinion_above, "above"),
+        (trigger.opinion_below, "below"),
+    ]
+    .into_iter()
+    .filter_map(|(limit, side)| Some(format!("the mean opinion is {side} {}", limit?)));
+    let conditions = counts.chain(opinions).collect::<Vec<_>>().join(" and ");
+    let delay = time_in_words(trigger.delay_ms);
+    let start = time_in_words(at_ms);
+    format!("{delay} after the first moment from {start} on at which {conditions}")
 }

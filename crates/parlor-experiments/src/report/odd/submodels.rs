@@ -1,6 +1,6 @@
 //! Describes the rules by which accounts read, react and think, with the effective values.
 
-use super::phrases::{sample, time};
+use super::phrases::{sample_in_words, time_in_words};
 use crate::file::ReplyReach;
 use crate::plan::{Experiment, Study};
 use crate::questions::timeline_posts_max;
@@ -8,7 +8,8 @@ use crate::report::model_use::{ConditionModelUse, models_in_words};
 use crate::timeline::LATEST_MAX;
 use parlor_engine::settings::feed::By;
 
-/// The first condition for which `holds` is true, and a label for it if it is not the study's first.
+/// The experiment of the first condition for which `holds` is true, and a label that names the condition. The label is
+/// empty for the study's first condition.
 pub(in crate::report) fn first_with(
     study: &Study,
     holds: impl Fn(&Experiment) -> bool,
@@ -91,9 +92,13 @@ pub(in crate::report) fn behaviour(study: &Study) -> Vec<String> {
 
 pub(super) fn words(plan: &Experiment) -> Vec<String> {
     let settings = &plan.words.settings;
-    let has_own = settings.profiles && plan.profiles().iter().any(|own| !own.texts.is_empty());
+    let has_profile_texts = settings.profiles
+        && plan
+            .profiles()
+            .iter()
+            .any(|profile| !profile.texts.is_empty());
     let sources = [
-        has_own.then_some("their profiles"),
+        has_profile_texts.then_some("their profiles"),
         settings.file.as_deref(),
         settings.dialect.as_deref(),
     ];
@@ -122,9 +127,9 @@ pub(super) fn thinking(study: &Study, uses: &[ConditionModelUse]) -> Vec<String>
         format!(
             "Thinking{label}: for {} a language model decides in place of the rules of reacting, and writes their posts. They read and post at the same \
              moments as others, are shown at most {} posts unless more are tracked, and act {} later.{}",
-            sample(plan, &plan.thinking.who),
+            sample_in_words(plan, &plan.thinking.who),
             timeline_posts_max(plan.thinking.prompt_tokens_max),
-            time(plan.thinking.takes_ms),
+            time_in_words(plan.thinking.takes_ms),
             plan.thinking.opinion_question.as_ref().map(|text| format!(" Their opinion is their latest answer, after reading, to \"{text}\" (1 to 5).")).unwrap_or_default()
         )
     });
@@ -141,7 +146,7 @@ pub(super) fn thinking(study: &Study, uses: &[ConditionModelUse]) -> Vec<String>
     });
     let plan = &study.conditions[0].experiment;
     let people = plan.participants.as_ref().map(|participants| {
-        format!("Participants: people decide on a page for {}. Simulated time waits for them; no answer within {} counts as doing nothing.", sample(plan, &participants.who), time(participants.wait_ms))
+        format!("Participants: people decide on a page for {}. Simulated time waits for them; no answer within {} counts as doing nothing.", sample_in_words(plan, &participants.who), time_in_words(participants.wait_ms))
     });
     [thinkers, model, people].into_iter().flatten().collect()
 }
