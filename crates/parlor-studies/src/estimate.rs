@@ -25,15 +25,17 @@ struct CallForecast {
     /// The spending with replies as long as [`SAMPLE_TEXT`], and with replies that use all of their limit and
     /// reasoning budget.
     likely: ModelSpending,
-    most: ModelSpending,
-    kept: u64,
+    worst_case: ModelSpending,
+    /// The questions whose replies are stored already.
+    stored: u64,
+    /// The questions that participants would be asked.
     for_people: u64,
-    /// The calls in whose prompts other posts or the persona give way.
+    /// The calls in whose prompts other posts or the persona are shortened or left out.
     shortened: u64,
 }
 
 struct SimulatedRespondents {
-    choice: StudyModels,
+    models: StudyModels,
     journal: ReplyJournal,
     forecast: Mutex<CallForecast>,
 }
@@ -41,24 +43,25 @@ struct SimulatedRespondents {
 impl SimulatedRespondents {
     /// Adds a question to the forecast unless it was asked before, and answers it from the journal or by the rules.
     fn simulate(&self, condition: usize, question: &CrowdQuestion) -> CrowdAnswer {
-        let (model, prompt, key) = self.choice.prepare(condition, question);
-        let kept = self.journal.get(&key);
-        let text = kept.map_or_else(|| by_rules(&question.task), str::to_owned);
+        let (model, prompt, key) = self.models.prepare(condition, question);
+        let stored_reply = self.journal.get(&key);
+        let text = stored_reply.map_or_else(|| reply_by_rules(&question.task), str::to_owned);
 
         let mut forecast = self.forecast.lock();
         let is_new = forecast.seen.insert(key);
-        match (kept, question.participant) {
-            _ if !is_new => {}
-            (Some(_), _) => forecast.kept += 1,
-            (None, Some(_)) => forecast.for_people += 1,
-            (None, None) => {
+        if is_new {
+            if stored_reply.is_some() {
+                forecast.stored += 1;
+            } else if question.participant.is_some() {
+                forecast.for_people += 1;
+            } else {
                 let tokens = TokenCount::new(prompt.tokens_in(), estimate(&text) as u64);
                 forecast.likely += model.spending(tokens);
                 forecast.shortened += prompt.cuts.prompts_shortened as u64;
-                forecast.most += model.spending_max(&prompt, model.reasoning_budget().tokens);
+                forecast.worst_case += model.spending_max(&prompt, model.reasoning_budget().tokens);
             }
         }
-        reply::read(question, &text, self.choice.edition)
+        reply::read(question, &text, self.models.edition)
     }
 }
 
@@ -76,7 +79,7 @@ impl StudyRespondents for SimulatedRespondents {
 }
 
 /// Returns the reply that a rule-driven account would give.
-fn by_rules(task: &CrowdTask) -> String {
+fn reply_by_rules(task: &CrowdTask) -> String {
     match task {
         CrowdTask::Read { by_rules, .. } => {
             reply::of_actions(by_rules.iter().enumerate().filter_map(|(post, reaction)| {
@@ -100,15 +103,15 @@ fn by_rules(task: &CrowdTask) -> String {
 
 pub(super) async fn print(
     study: &Arc<Study>,
-    mut choice: StudyModels,
+    mut models: StudyModels,
     journal: ReplyJournal,
     options: RunOptions,
     as_json: bool,
 ) -> anyhow::Result<()> {
     journal.note_old_cuts();
-    choice.resume(&journal);
+    models.resume(&journal);
     let respondents = Arc::new(SimulatedRespondents {
-        choice,
+        models,
         journal,
         forecast: Mutex::default(),
     });
@@ -119,14 +122,14 @@ pub(super) async fn print(
         runs::all(study, respondents.clone(), options, &mut |_| Ok(())).await?;
     }
 
-    let choice = &respondents.choice;
+    let models = &respondents.models;
     let forecast = respondents.forecast.lock();
     let likely = forecast.likely;
-    let most = forecast.most;
-    let is_priced = choice.is_priced() || likely.calls == 0;
-    let mut whole = choice.spent(&respondents.journal);
-    whole += likely;
-    let cap = choice.caps.exceeded_by(whole);
+    let worst_case = forecast.worst_case;
+    let is_priced = models.is_priced() || likely.calls == 0;
+    let mut total = models.spent(&respondents.journal);
+    total += likely;
+    let exceeded_cap = models.caps.exceeded_by(total);
     let name = &study.name;
     let runs = runs::count(study);
 
@@ -134,17 +137,17 @@ pub(super) async fn print(
         let estimate = serde_json::json!({
             "experiment": name,
             "runs": runs,
-            "models": choice.names(),
+            "models": models.names(),
             "calls": likely.calls,
             "tokens_in": likely.tokens.read,
             "tokens_out": likely.tokens.written,
-            "tokens_out_max": most.tokens.written,
+            "tokens_out_max": worst_case.tokens.written,
             "cost": is_priced.then_some(likely.cost),
-            "cost_max": is_priced.then_some(most.cost),
+            "cost_max": is_priced.then_some(worst_case.cost),
             "prompts_shortened": forecast.shortened,
-            "kept": forecast.kept,
+            "kept": forecast.stored,
             "questions_to_people": forecast.for_people,
-            "stops": cap,
+            "stops": exceeded_cap,
         });
         return say(&estimate.to_string());
     }
@@ -153,14 +156,16 @@ pub(super) async fn print(
         "{name}: an estimate for {runs} runs; nothing was asked"
     ))?;
     print_forecast(&forecast, is_priced)?;
-    cap.map_or(Ok(()), |cap| say(&format!("it would stop early: {cap}")))
+    exceeded_cap.map_or(Ok(()), |exceeded_cap| {
+        say(&format!("it would stop early: {exceeded_cap}"))
+    })
 }
 
 fn print_forecast(forecast: &CallForecast, is_priced: bool) -> anyhow::Result<()> {
     let CallForecast {
         likely,
-        most,
-        kept,
+        worst_case,
+        stored,
         for_people,
         shortened,
         ..
@@ -169,7 +174,7 @@ fn print_forecast(forecast: &CallForecast, is_priced: bool) -> anyhow::Result<()
     let [calls, read, written] =
         [likely.calls, likely.tokens.read, likely.tokens.written].map(grouped);
     let read_each = likely.tokens.read / likely.calls.max(1);
-    let written_max = grouped(most.tokens.written);
+    let written_max = grouped(worst_case.tokens.written);
     say(&format!("calls       {calls}"))?;
     say(&format!("tokens in   {read} ({read_each} a call)"))?;
     say(&format!(
@@ -179,7 +184,7 @@ fn print_forecast(forecast: &CallForecast, is_priced: bool) -> anyhow::Result<()
     if is_priced {
         say(&format!(
             "money       {:.4} without reasoning, {:.4} with that room filled",
-            likely.cost, most.cost
+            likely.cost, worst_case.cost
         ))?;
     } else {
         say(
@@ -193,10 +198,10 @@ fn print_forecast(forecast: &CallForecast, is_priced: bool) -> anyhow::Result<()
             grouped(shortened)
         ))?;
     }
-    if kept > 0 {
+    if stored > 0 {
         say(&format!(
             "besides, {} replies are already stored and cost nothing",
-            grouped(kept)
+            grouped(stored)
         ))?;
     }
     if for_people > 0 {

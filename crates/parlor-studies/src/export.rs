@@ -68,9 +68,10 @@ pub(super) struct Export {
     dir: PathBuf,
     tables: Vec<OpenTable>,
     /// The graphs of this many runs are written.
-    graphs: u32,
+    graph_runs: u32,
     report: Option<StudyReport>,
-    written: Vec<String>,
+    /// The names of the files other than tables that have been written.
+    other_files: Vec<String>,
 }
 
 impl Export {
@@ -112,9 +113,9 @@ impl Export {
         Ok(Self {
             dir: dir.to_path_buf(),
             tables,
-            graphs: if has_graphs { graphs } else { 0 },
+            graph_runs: if has_graphs { graphs } else { 0 },
             report: has_report.then(StudyReport::default),
-            written: Vec::new(),
+            other_files: Vec::new(),
         })
     }
 
@@ -129,18 +130,20 @@ impl Export {
             report.add(run);
         }
 
-        if run.number > self.graphs {
+        if run.number > self.graph_runs {
             return Ok(());
         }
         let file = format!("follows-{}.graphml", run.number);
         graphml::follows(&self.dir.join(&file), run)?;
-        self.written.push(file);
+        self.other_files.push(file);
 
         let posts = run.plan.posts.iter().enumerate();
-        for (place, post) in posts.filter(|(place, _)| run.outcome.posts[*place].author.is_some()) {
+        for (post_index, post) in
+            posts.filter(|(post_index, _)| run.outcome.posts[*post_index].author.is_some())
+        {
             let file = format!("cascade-{}-{}.graphml", run.number, post.name);
-            graphml::cascade(&self.dir.join(&file), run, place)?;
-            self.written.push(file);
+            graphml::cascade(&self.dir.join(&file), run, post_index)?;
+            self.other_files.push(file);
         }
         Ok(())
     }
@@ -160,7 +163,7 @@ impl Export {
         let html = report.html(study, comparison, &description, uses, warnings);
         for (file, text) in [(REPORT, html), (DESCRIPTION, description.markdown())] {
             create(&self.dir.join(file))?.write_all(text.as_bytes())?;
-            self.written.push(file.to_owned());
+            self.other_files.push(file.to_owned());
         }
         Ok(())
     }
@@ -171,7 +174,7 @@ impl Export {
         study: &Study,
         comparison: &Comparison,
     ) -> anyhow::Result<Vec<FileDigest>> {
-        let mut files = Vec::with_capacity(self.tables.len() + self.written.len());
+        let mut files = Vec::with_capacity(self.tables.len() + self.other_files.len());
         for mut open in self.tables {
             open.table.closing_rows(study, comparison, &mut |cells| {
                 open.rows += 1;
@@ -181,7 +184,7 @@ impl Export {
             files.push((open.file, Some(open.rows)));
         }
 
-        files.extend(self.written.into_iter().map(|file| (file, None)));
+        files.extend(self.other_files.into_iter().map(|file| (file, None)));
         files
             .into_iter()
             .map(|(file, rows)| {
@@ -203,7 +206,8 @@ pub(super) fn prepare_dir(dir: &Path, force: bool, resume: bool) -> anyhow::Resu
     let has_results = [MANIFEST, REPLIES, "runs.csv", "runs.parquet"]
         .iter()
         .any(|file| dir.join(file).is_file());
-    if force || resume && has_results || entries.next().is_none() {
+    let may_use_dir = force || (resume && has_results) || entries.next().is_none();
+    if may_use_dir {
         for file in earlier_results(dir)? {
             parlor_os::files::check_unused(&file).with_context(|| unwritable(&file))?;
         }

@@ -1,10 +1,13 @@
 //! `parlor experiment interview`: replays a run from its stored replies up to a given moment, and asks some of its
 //! accounts questions.
 
-use super::asking::{AnswerService, CapArgs, ReplyJournal, StudyModels, are_shared, fit};
+use super::asking::{
+    AnswerService, CapArgs, ExistingReplies, ReplyJournal, StudyModels, are_shared, fit,
+};
+use super::manifest::EarlierSettings;
 use super::runs::{self, StudyRespondents};
 use super::stop::StopSignal;
-use super::table_writer::as_text;
+use super::table_writer::escape_formula;
 use super::{manifest, read, summary};
 use anyhow::{Context, anyhow, bail, ensure};
 use clap::Args;
@@ -145,12 +148,12 @@ impl Respondents for Interviewer {
         if is_survey {
             return self.service.answer(self.condition, questions);
         }
-        let kept: Option<_> = questions
+        let stored_answers: Option<_> = questions
             .iter()
             .map(|question| self.service.stored_answer(self.condition, question))
             .collect();
-        self.has_diverged.set(kept.is_none());
-        kept
+        self.has_diverged.set(stored_answers.is_none());
+        stored_answers
     }
 
     fn measured(&self) -> bool {
@@ -169,7 +172,11 @@ pub(super) async fn run(args: &InterviewArgs, flags: &SettingsArgs) -> anyhow::R
         out.display()
     );
 
-    let (seed, repeats, models) = manifest::settings_of(&out);
+    let EarlierSettings {
+        seed,
+        repeats,
+        models,
+    } = manifest::settings_of(&out);
     study.seed = flags.seed.or(seed).unwrap_or(study.seed);
     study.repeats = repeats.unwrap_or(study.repeats);
     if are_shared(&out) == Some(true) {
@@ -195,21 +202,22 @@ pub(super) async fn run(args: &InterviewArgs, flags: &SettingsArgs) -> anyhow::R
     let plan = Arc::new(plan.clone());
     let seed = study.seed_of(repeat);
 
-    let choice = StudyModels::of(&study, flags, args.caps).await?;
-    choice.check(false)?;
+    let study_models = StudyModels::of(&study, flags, args.caps).await?;
+    // The answers may be stored already, so a model that can't be called is no error yet.
+    study_models.check(false)?;
     let mut journal = ReplyJournal::default();
-    journal.store_in(&out, false)?;
+    journal.store_in(&out, ExistingReplies::Keep)?;
     let stop = StopSignal::with_signals()?;
-    let service = Arc::new(AnswerService::new(choice, journal, None, stop));
+    let service = Arc::new(AnswerService::new(study_models, journal, None, stop));
 
     let interviewer = Interviewer {
         service: service.clone(),
         condition,
         has_diverged: Cell::new(false),
     };
-    let own = Arc::clone(&plan);
+    let plan_to_run = Arc::clone(&plan);
     let (outcome, has_diverged) = tokio::task::spawn_blocking(move || {
-        let outcome = own.run(seed, &interviewer);
+        let outcome = plan_to_run.run(seed, &interviewer);
         (outcome, interviewer.has_diverged.into_inner())
     })
     .await?;
@@ -269,7 +277,7 @@ fn append(path: &Path, rows: &[Value]) -> anyhow::Result<()> {
 
     for row in rows {
         table.write_record(COLUMNS.map(|column| match &row[column] {
-            Value::String(text) => as_text(text).into_owned(),
+            Value::String(text) => escape_formula(text).into_owned(),
             Value::Null => String::new(),
             number => number.to_string(),
         }))?;

@@ -68,30 +68,30 @@ pub(super) fn write(
     let uses = service.uses();
     let mut calls: Vec<_> = uses
         .iter()
-        .flat_map(|used| &used.origins)
+        .flat_map(|usage| &usage.origins)
         .cloned()
         .collect();
     calls.sort_by_cached_key(|origin| format!("{origin:?}"));
     calls.dedup();
 
-    let is_asked = uses.iter().any(|used| used.cuts.prompts > 0);
-    let conditions = uses
-        .iter()
-        .enumerate()
-        .filter(|_| is_asked)
-        .map(|(condition, used)| ConditionRecord {
-            settings: summary::settings(study, condition),
-            calls: &used.origins,
-            cuts: used.cuts,
-            replies: comparison.replies(condition),
-        });
+    let was_anybody_asked = uses.iter().any(|usage| usage.cuts.prompts > 0);
+    let conditions =
+        uses.iter()
+            .enumerate()
+            .filter(|_| was_anybody_asked)
+            .map(|(condition, usage)| ConditionRecord {
+                settings: summary::settings(study, condition),
+                calls: &usage.origins,
+                cuts: usage.cuts,
+                replies: comparison.replies(condition),
+            });
 
     let manifest = Manifest {
         parlor: env!("CARGO_PKG_VERSION"),
         inputs: inputs.iter().map(FileDigest::of).collect(),
         runs: runs::count(study),
         stopped: service.stop.reason().map(ToString::to_string),
-        models: service.choice.names(),
+        models: service.models.names(),
         calls,
         conditions: conditions.collect(),
         study,
@@ -105,11 +105,22 @@ pub(super) fn write(
     std::fs::write(out.join(MANIFEST), text).context("the manifest can't be written")
 }
 
-/// The seed, repetitions and models of the results in a directory, if it has a manifest.
-pub(super) fn settings_of(out: &Path) -> (Option<u64>, Option<u32>, Vec<String>) {
+/// What an earlier manifest records about its study. Anything that it lacks is empty.
+pub(super) struct EarlierSettings {
+    pub(super) seed: Option<u64>,
+    pub(super) repeats: Option<u32>,
+    pub(super) models: Vec<String>,
+}
+
+/// The settings of the results in a directory. A missing or unreadable manifest counts as empty.
+pub(super) fn settings_of(out: &Path) -> EarlierSettings {
     let bytes = std::fs::read(out.join(MANIFEST)).unwrap_or_default();
     let manifest: Value = serde_json::from_slice(&bytes).unwrap_or_default();
     let repeats = serde_json::from_value(manifest["study"]["repeats"].clone()).ok();
     let models = serde_json::from_value(manifest["models"].clone()).unwrap_or_default();
-    (manifest["study"]["seed"].as_u64(), repeats, models)
+    EarlierSettings {
+        seed: manifest["study"]["seed"].as_u64(),
+        repeats,
+        models,
+    }
 }

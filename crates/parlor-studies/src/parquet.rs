@@ -1,6 +1,8 @@
 //! The subset of Apache Parquet that tables of numbers and text need: optional columns, one page per column in a row
 //! group, dictionary-encoded text, gzip compression. Follows the format's specification (apache/parquet-format 2.x);
 //! docs/decisions/experiments.md explains why it is implemented here.
+//!
+//! The metadata consists of Thrift structs, whose fields are numbered. Comments give their names in `parquet.thrift`.
 
 mod thrift;
 
@@ -40,10 +42,12 @@ struct ColumnBuffer {
     has_value: Vec<bool>,
     /// Numbers, in plain encoding.
     plain: Vec<u8>,
-    /// The dictionary of distinct texts, and each value's index into it.
-    texts: Vec<u8>,
-    indexes: HashMap<String, u32>,
-    values: Vec<u32>,
+    /// The dictionary of distinct texts, in plain encoding.
+    dictionary: Vec<u8>,
+    /// Each distinct text's index in the dictionary.
+    dictionary_indexes: HashMap<String, u32>,
+    /// The dictionary index of each text value.
+    value_indexes: Vec<u32>,
 }
 
 impl ColumnBuffer {
@@ -52,9 +56,9 @@ impl ColumnBuffer {
             column: column.clone(),
             has_value: Vec::new(),
             plain: Vec::new(),
-            texts: Vec::new(),
-            indexes: HashMap::new(),
-            values: Vec::new(),
+            dictionary: Vec::new(),
+            dictionary_indexes: HashMap::new(),
+            value_indexes: Vec::new(),
         }
     }
 
@@ -64,7 +68,7 @@ impl ColumnBuffer {
             (Holds::Real, Cell::Real(number)) => self.plain.extend(number.to_le_bytes()),
             (Holds::Text, Cell::Text(text)) => {
                 let index = self.index_of(text);
-                self.values.push(index);
+                self.value_indexes.push(index);
             }
             _ => return self.has_value.push(false),
         }
@@ -72,29 +76,32 @@ impl ColumnBuffer {
     }
 
     fn index_of(&mut self, text: &str) -> u32 {
-        if let Some(index) = self.indexes.get(text) {
+        if let Some(index) = self.dictionary_indexes.get(text) {
             return *index;
         }
-        let index = count(self.indexes.len());
-        self.indexes.insert(text.to_owned(), index);
-        self.texts.extend(count(text.len()).to_le_bytes());
-        self.texts.extend(text.as_bytes());
+        let index = as_u32(self.dictionary_indexes.len());
+        self.dictionary_indexes.insert(text.to_owned(), index);
+        self.dictionary.extend(as_u32(text.len()).to_le_bytes());
+        self.dictionary.extend(text.as_bytes());
         index
     }
 
     /// The contents of a data page: which rows have a value, then the values.
     fn page(&self) -> Vec<u8> {
-        let levels: Vec<u32> = self.has_value.iter().copied().map(u32::from).collect();
-        let levels = hybrid(&levels, 1);
-        let mut page = Vec::with_capacity(levels.len() + self.plain.len() + self.values.len());
-        page.extend(count(levels.len()).to_le_bytes());
-        page.extend(levels);
+        let definition_levels: Vec<u32> = self.has_value.iter().copied().map(u32::from).collect();
+        let encoded_levels = encode_hybrid(&definition_levels, 1);
+        let mut page =
+            Vec::with_capacity(encoded_levels.len() + self.plain.len() + self.value_indexes.len());
+        page.extend(as_u32(encoded_levels.len()).to_le_bytes());
+        page.extend(encoded_levels);
 
         if self.column.holds == Holds::Text {
-            let width = 32 - count(self.indexes.len().saturating_sub(1)).leading_zeros();
-            let width = u8::try_from(width.max(1)).unwrap_or(32);
-            page.push(width);
-            page.extend(hybrid(&self.values, width));
+            // This is the number of bits in the largest dictionary index.
+            let bit_width =
+                32 - as_u32(self.dictionary_indexes.len().saturating_sub(1)).leading_zeros();
+            let bit_width = u8::try_from(bit_width.max(1)).unwrap_or(32);
+            page.push(bit_width);
+            page.extend(encode_hybrid(&self.value_indexes, bit_width));
         } else {
             page.extend(&self.plain);
         }
@@ -104,36 +111,38 @@ impl ColumnBuffer {
     fn clear(&mut self) {
         self.has_value.clear();
         self.plain.clear();
-        self.texts.clear();
-        self.indexes.clear();
-        self.values.clear();
+        self.dictionary.clear();
+        self.dictionary_indexes.clear();
+        self.value_indexes.clear();
     }
 }
 
 /// Encodes numbers of `width` bits in the format's RLE/bit-packing hybrid: eight or more repeats become a run, and
 /// the rest is packed in groups of eight.
-fn hybrid(numbers: &[u32], width: u8) -> Vec<u8> {
+fn encode_hybrid(numbers: &[u32], width: u8) -> Vec<u8> {
     let mut out = Vec::new();
     let mut packed: Vec<u32> = Vec::new();
     let mut rest = numbers;
     while let Some(first) = rest.first() {
-        let run = rest.iter().take_while(|number| *number == first).count();
+        let run_length = rest.iter().take_while(|number| *number == first).count();
         // Packed values must come in full groups of eight, except at the end.
         let lacking = packed.len().next_multiple_of(8) - packed.len();
-        if run >= lacking + 8 {
+        if run_length >= lacking + 8 {
             packed.extend(&rest[..lacking]);
             pack(&mut packed, width, &mut out);
-            thrift::varint(&mut out, ((run - lacking) as u64) << 1);
+            // A header's lowest bit is 0 for a run and 1 for packed groups. The other bits hold their length.
+            thrift::varint(&mut out, ((run_length - lacking) as u64) << 1);
             out.extend(&first.to_le_bytes()[..usize::from(width).div_ceil(8)]);
         } else {
-            packed.extend(&rest[..run]);
+            packed.extend(&rest[..run_length]);
         }
-        rest = &rest[run..];
+        rest = &rest[run_length..];
     }
     pack(&mut packed, width, &mut out);
     out
 }
 
+/// Drains `packed` into `out` as bit-packed groups of eight, and pads the last group with zeros.
 fn pack(packed: &mut Vec<u32>, width: u8, out: &mut Vec<u8>) {
     if packed.is_empty() {
         return;
@@ -141,24 +150,25 @@ fn pack(packed: &mut Vec<u32>, width: u8, out: &mut Vec<u8>) {
     packed.resize(packed.len().next_multiple_of(8), 0);
     thrift::varint(out, (packed.len() as u64 / 8) << 1 | 1);
     let mut bits = 0_u64;
-    let mut filled = 0;
+    let mut bit_count = 0;
     for number in packed.drain(..) {
-        bits |= u64::from(number) << filled;
-        filled += width;
-        while filled >= 8 {
+        bits |= u64::from(number) << bit_count;
+        bit_count += width;
+        while bit_count >= 8 {
             out.push(bits.to_le_bytes()[0]);
             bits >>= 8;
-            filled -= 8;
+            bit_count -= 8;
         }
     }
 }
 
 pub(super) struct Parquet {
     out: BufWriter<File>,
-    written: i64,
-    waiting: Vec<ColumnBuffer>,
-    rows: usize,
+    bytes_written: i64,
+    buffers: Vec<ColumnBuffer>,
+    buffered_rows: usize,
     rows_written: i64,
+    /// The metadata of the row groups that have been written, for the footer.
     groups: Vec<Struct>,
 }
 
@@ -168,83 +178,90 @@ impl Parquet {
         out.write_all(MAGIC)?;
         Ok(Self {
             out,
-            written: 4,
-            waiting: columns.iter().map(ColumnBuffer::new).collect(),
-            rows: 0,
+            bytes_written: 4,
+            buffers: columns.iter().map(ColumnBuffer::new).collect(),
+            buffered_rows: 0,
             rows_written: 0,
             groups: Vec::new(),
         })
     }
 
     fn write_group(&mut self) -> anyhow::Result<()> {
-        let rows = long(self.rows);
+        let rows = as_i64(self.buffered_rows);
         if rows == 0 {
             return Ok(());
         }
 
-        let mut waiting = std::mem::take(&mut self.waiting);
-        let mut chunks = Vec::with_capacity(waiting.len());
+        let mut buffers = std::mem::take(&mut self.buffers);
+        let mut chunks = Vec::with_capacity(buffers.len());
         let mut size = 0;
-        for column in &mut waiting {
+        for column in &mut buffers {
             let (chunk, bytes) = self.write_chunk(column, rows)?;
             chunks.push(chunk);
             size += bytes;
             column.clear();
         }
-        self.waiting = waiting;
+        self.buffers = buffers;
 
-        let group = Struct::new().structs(1, chunks).long(2, size).long(3, rows);
+        let group = Struct::new() // RowGroup
+    .structs(1, chunks) // columns
+    .long(2, size) // total_byte_size
+    .long(3, rows); // num_rows
         self.groups.push(group);
         self.rows_written += rows;
-        self.rows = 0;
+        self.buffered_rows = 0;
         Ok(())
     }
 
     /// Writes a column chunk. Returns its metadata for the footer, and its uncompressed size.
     fn write_chunk(&mut self, column: &ColumnBuffer, rows: i64) -> anyhow::Result<(Struct, i64)> {
-        let begin = self.written;
+        let chunk_offset = self.bytes_written;
         let mut size = 0;
         let is_text = column.column.holds == Holds::Text;
         if is_text {
-            let header = Struct::new()
-                .int(1, long(column.indexes.len()))
-                .int(2, code::PLAIN);
-            size += self.write_page(code::DICTIONARY_PAGE, 7, header, &column.texts)?;
+            let header = Struct::new() // DictionaryPageHeader
+    .int(1, as_i64(column.dictionary_indexes.len())) // num_values
+    .int(2, code::PLAIN); // encoding
+            size += self.write_page(code::DICTIONARY_PAGE, 7, header, &column.dictionary)?;
         }
 
-        let data = self.written;
+        let data_page_offset = self.bytes_written;
         let encoding = if is_text {
             code::RLE_DICTIONARY
         } else {
             code::PLAIN
         };
-        let header = Struct::new()
-            .int(1, rows)
-            .int(2, encoding)
-            .int(3, code::RLE)
-            .int(4, code::RLE);
+        let header = Struct::new() // DataPageHeader
+    .int(1, rows) // num_values
+    .int(2, encoding) // encoding
+    .int(3, code::RLE) // definition_level_encoding
+    .int(4, code::RLE); // repetition_level_encoding
         size += self.write_page(code::DATA_PAGE, 5, header, &column.page())?;
 
-        let mut about = Struct::new()
-            .int(1, physical(column.column.holds))
-            .ints(2, &[code::PLAIN, code::RLE, encoding])
-            .texts(3, &[&column.column.name])
-            .int(4, code::GZIP)
-            .long(5, rows)
-            .long(6, size)
-            .long(7, self.written - begin)
-            .long(9, data);
+        let mut metadata = Struct::new() // ColumnMetaData
+    .int(1, physical_type(column.column.holds)) // type
+    .ints(2, &[code::PLAIN, code::RLE, encoding]) // encodings
+    .texts(3, &[&column.column.name]) // path_in_schema
+    .int(4, code::GZIP) // codec
+    .long(5, rows) // num_values
+    .long(6, size) // total_uncompressed_size
+    .long(7, self.bytes_written - chunk_offset) // total_compressed_size
+    .long(9, data_page_offset);
         if is_text {
-            about = about.long(11, begin);
+            metadata = metadata.long(11, chunk_offset); // dictionary_page_offset
         }
-        Ok((Struct::new().long(2, begin).inner(3, about), size))
+        let chunk = Struct::new() // ColumnChunk
+    .long(2, chunk_offset) // file_offset
+    .inner(3, metadata); // meta_data
+        Ok((chunk, size))
     }
 
-    /// Writes a page. Returns its uncompressed size, including the header.
+    /// Writes a page. Returns its uncompressed size, including the header. `header_field` is the field of the `PageHeader`
+    /// that holds `header`: 5 for a data page, and 7 for a dictionary page.
     fn write_page(
         &mut self,
         kind: i64,
-        field: i16,
+        header_field: i16,
         header: Struct,
         page: &[u8],
     ) -> anyhow::Result<i64> {
@@ -252,53 +269,53 @@ impl Parquet {
         gzip.write_all(page)?;
         let packed = gzip.finish()?;
 
-        let header = Struct::new()
-            .int(1, kind)
-            .int(2, long(page.len()))
-            .int(3, long(packed.len()))
-            .inner(field, header)
+        let header = Struct::new() // PageHeader
+    .int(1, kind) // type
+    .int(2, as_i64(page.len())) // uncompressed_page_size
+    .int(3, as_i64(packed.len())) // compressed_page_size
+            .inner(header_field, header)
             .into_bytes();
         self.out.write_all(&header)?;
         self.out.write_all(&packed)?;
-        self.written += long(header.len() + packed.len());
-        Ok(long(header.len() + page.len()))
+        self.bytes_written += as_i64(header.len() + packed.len());
+        Ok(as_i64(header.len() + page.len()))
     }
 
     /// The footer, with the metadata of the whole file.
     fn footer(&mut self) -> Vec<u8> {
-        let root = Struct::new()
-            .text(4, "schema")
-            .int(5, long(self.waiting.len()));
-        let fields = self.waiting.iter().map(|waiting| {
-            let holds = waiting.column.holds;
-            let field = Struct::new()
-                .int(1, physical(holds))
-                .int(3, code::OPTIONAL)
-                .text(4, &waiting.column.name);
+        let root = Struct::new() // SchemaElement
+    .text(4, "schema") // name
+    .int(5, as_i64(self.buffers.len())); // num_children
+        let fields = self.buffers.iter().map(|buffer| {
+            let holds = buffer.column.holds;
+            let field = Struct::new() // SchemaElement
+        .int(1, physical_type(holds)) // type
+        .int(3, code::OPTIONAL) // repetition_type
+        .text(4, &buffer.column.name); // name
             if holds == Holds::Text {
-                field.int(6, code::UTF8)
+                field.int(6, code::UTF8) // converted_type
             } else {
                 field
             }
         });
 
-        Struct::new()
-            .int(1, 1)
-            .structs(2, std::iter::once(root).chain(fields).collect())
-            .long(3, self.rows_written)
-            .structs(4, std::mem::take(&mut self.groups))
-            .text(6, concat!("parlor version ", env!("CARGO_PKG_VERSION")))
+        Struct::new() // FileMetaData
+    .int(1, 1) // version
+    .structs(2, std::iter::once(root).chain(fields).collect()) // schema
+    .long(3, self.rows_written) // num_rows
+    .structs(4, std::mem::take(&mut self.groups)) // row_groups
+    .text(6, concat!("parlor version ", env!("CARGO_PKG_VERSION"))) // created_by
             .into_bytes()
     }
 }
 
 impl TableWriter for Parquet {
     fn row(&mut self, cells: &[Cell<'_>]) -> anyhow::Result<()> {
-        for (waiting, cell) in self.waiting.iter_mut().zip(cells) {
-            waiting.add(cell);
+        for (buffer, cell) in self.buffers.iter_mut().zip(cells) {
+            buffer.add(cell);
         }
-        self.rows += 1;
-        if self.rows >= GROUP_ROWS {
+        self.buffered_rows += 1;
+        if self.buffered_rows >= GROUP_ROWS {
             self.write_group()?;
         }
         Ok(())
@@ -308,13 +325,13 @@ impl TableWriter for Parquet {
         self.write_group()?;
         let footer = self.footer();
         self.out.write_all(&footer)?;
-        self.out.write_all(&count(footer.len()).to_le_bytes())?;
+        self.out.write_all(&as_u32(footer.len()).to_le_bytes())?;
         self.out.write_all(MAGIC)?;
         Ok(self.out.flush()?)
     }
 }
 
-fn physical(holds: Holds) -> i64 {
+fn physical_type(holds: Holds) -> i64 {
     match holds {
         Holds::Whole => code::INT64,
         Holds::Real => code::DOUBLE,
@@ -323,11 +340,11 @@ fn physical(holds: Holds) -> i64 {
 }
 
 /// Converts a count to `u32`. This never saturates, because a row group is far smaller than 4 GiB.
-fn count(count: usize) -> u32 {
+fn as_u32(count: usize) -> u32 {
     u32::try_from(count).unwrap_or(u32::MAX)
 }
 
-fn long(count: usize) -> i64 {
+fn as_i64(count: usize) -> i64 {
     i64::try_from(count).unwrap_or(i64::MAX)
 }
 
@@ -339,15 +356,15 @@ mod tests {
     fn hybrid_encoding_matches_the_parquet_specification() {
         // Its own example: 0 to 7 in three bits each.
         assert_eq!(
-            hybrid(&[0, 1, 2, 3, 4, 5, 6, 7], 3),
+            encode_hybrid(&[0, 1, 2, 3, 4, 5, 6, 7], 3),
             [0b11, 0b1000_1000, 0b1100_0110, 0b1111_1010]
         );
         // A hundred ones: a run.
-        assert_eq!(hybrid(&[1; 100], 1), [200, 1, 1]);
+        assert_eq!(encode_hybrid(&[1; 100], 1), [200, 1, 1]);
         // Three others before them: packed with the next five, then a run of 95.
         let mut numbers = vec![0, 1, 0];
         numbers.extend([1; 100]);
-        assert_eq!(hybrid(&numbers, 1), [0b11, 0b1111_1010, 190, 1, 1]);
-        assert!(hybrid(&[], 1).is_empty());
+        assert_eq!(encode_hybrid(&numbers, 1), [0b11, 0b1111_1010, 190, 1, 1]);
+        assert!(encode_hybrid(&[], 1).is_empty());
     }
 }

@@ -24,9 +24,8 @@ pub(super) type Inputs = Vec<(String, Vec<u8>)>;
 pub fn is_experiment(name: &str) -> bool {
     let path = Path::new(name);
     path.is_file()
-        .then(|| read_text(path).ok())
-        .flatten()
-        .is_some_and(|text| text.lines().any(|line| line.trim_end() == "[experiment]"))
+        && read_text(path)
+            .is_ok_and(|text| text.lines().any(|line| line.trim_end() == "[experiment]"))
 }
 
 /// Returns all problems of an experiment, or an empty list if it has none. Fails if the file can't be read.
@@ -57,14 +56,14 @@ pub fn problems(name: &str) -> anyhow::Result<Vec<FileProblem>> {
 }
 
 /// Removes duplicates, by pointer.
-fn distinct<'a, T>(all: impl Iterator<Item = &'a Arc<T>>) -> Vec<&'a Arc<T>> {
-    let mut known: Vec<&Arc<T>> = Vec::new();
-    for one in all {
-        if !known.iter().any(|known| Arc::ptr_eq(known, one)) {
-            known.push(one);
+fn distinct<'a, T>(items: impl Iterator<Item = &'a Arc<T>>) -> Vec<&'a Arc<T>> {
+    let mut unique: Vec<&Arc<T>> = Vec::new();
+    for item in items {
+        if !unique.iter().any(|earlier| Arc::ptr_eq(earlier, item)) {
+            unique.push(item);
         }
     }
-    known
+    unique
 }
 
 /// The graphs that were read from files.
@@ -75,27 +74,30 @@ fn graphs(study: &Study) -> Vec<&Arc<EdgeList>> {
 /// Describes how each set of profiles and each graph was read.
 pub(super) fn summaries(study: &Study) -> Vec<String> {
     let plans = study.plans();
-    let profiles = distinct(plans.filter_map(|plan| Some(&plan.roster.as_ref()?.profiles)));
+    let profile_sets = distinct(plans.filter_map(|plan| Some(&plan.roster.as_ref()?.profiles)));
     let mut lines = Vec::new();
-    for one in profiles {
-        let first: Vec<_> = one
+    for profiles in profile_sets {
+        let first_names: Vec<_> = profiles
             .accounts
             .iter()
             .take(3)
-            .map(|own| own.name.as_str())
+            .map(|profile| profile.name.as_str())
             .collect();
-        lines.extend([one.summary(), format!("  the first: {}", first.join(", "))]);
-        if one.has_unused_columns() && study.plans().any(|plan| plan.asks_model()) {
+        lines.extend([
+            profiles.summary(),
+            format!("  the first: {}", first_names.join(", ")),
+        ]);
+        if profiles.has_unused_columns() && study.plans().any(|plan| plan.asks_model()) {
             lines.push(
                 "  to tell the model a column, name it under [population], as in facts = [\"age\"]"
                     .to_owned(),
             );
         }
     }
-    for one in graphs(study) {
+    for graph in graphs(study) {
         lines.extend([
-            one.summary(),
-            format!("  {}; the first: {}", one.direction(), one.first_ties()),
+            graph.summary(),
+            format!("  {}; the first: {}", graph.direction(), graph.first_ties()),
         ]);
     }
     lines.extend(BTreeSet::from_iter(
@@ -137,10 +139,12 @@ fn check(path: &Path) -> anyhow::Result<Result<(Study, Inputs), FileProblems>> {
         .filter(|dir| !dir.as_os_str().is_empty())
         .unwrap_or(Path::new("."));
 
-    let named = RefCell::new(Vec::new());
+    let referenced_files = RefCell::new(Vec::new());
     let read = |file: &str| {
         let bytes = read_inside(dir, &with_slashes(file))?;
-        named.borrow_mut().push((file.to_owned(), bytes.clone()));
+        referenced_files
+            .borrow_mut()
+            .push((file.to_owned(), bytes.clone()));
         Ok(bytes)
     };
 
@@ -152,9 +156,9 @@ fn check(path: &Path) -> anyhow::Result<Result<(Study, Inputs), FileProblems>> {
     }
 
     Ok(study.map(|study| {
-        let own = path.file_name().unwrap_or_default().to_string_lossy();
-        let mut inputs = vec![(own.into_owned(), text.into_bytes())];
-        inputs.append(&mut named.borrow_mut());
+        let file_name = path.file_name().unwrap_or_default().to_string_lossy();
+        let mut inputs = vec![(file_name.into_owned(), text.into_bytes())];
+        inputs.append(&mut referenced_files.borrow_mut());
         (study, inputs)
     }))
 }
@@ -164,7 +168,8 @@ fn add_dialect_texts(
     study: &mut Study,
     read: &dyn Fn(&str) -> Result<Vec<u8>, String>,
 ) -> anyhow::Result<()> {
-    let mut written = HashMap::new();
+    // Conditions with the same dialect and topics share their texts.
+    let mut texts_by_dialect = HashMap::new();
     for condition in &mut study.conditions {
         let plan = &mut condition.experiment;
         let Some(file) = plan.words.settings.dialect.clone() else {
@@ -172,18 +177,18 @@ fn add_dialect_texts(
         };
 
         let key = (file.clone(), plan.topics.clone());
-        if !written.contains_key(&key) {
+        if !texts_by_dialect.contains_key(&key) {
             let count = DIALECT_TEXTS.div_ceil(plan.topics.len());
             let texts = read(&file)
                 .map_err(anyhow::Error::msg)
                 .and_then(|bytes| openings(&file, bytes, &plan.topics, count));
-            written.insert(
+            texts_by_dialect.insert(
                 key.clone(),
                 texts.with_context(|| format!("'{file}' under [words] can't be used"))?,
             );
         }
 
-        for (topic, texts) in written[&key].iter().enumerate() {
+        for (topic, texts) in texts_by_dialect[&key].iter().enumerate() {
             plan.words.add(
                 texts
                     .iter()

@@ -1,7 +1,9 @@
 //! `parlor experiment run`.
 
 use super::asking::page::ParticipantPage;
-use super::asking::{AnswerService, CapArgs, ReplyJournal, StudyModels, are_shared};
+use super::asking::{
+    AnswerService, CapArgs, ExistingReplies, ReplyJournal, StudyModels, are_shared,
+};
 use super::estimate;
 use super::export::{Export, REPORT, ResultFormat, prepare_dir};
 use super::manifest;
@@ -96,8 +98,9 @@ pub(super) async fn run(args: &ExperimentArgs, flags: &SettingsArgs) -> anyhow::
     study.seed = flags.seed.unwrap_or(study.seed);
     study.repeats = args.repeats.unwrap_or(study.repeats);
     let out = args.out.clone().unwrap_or(study.name.as_str().into());
-    let mut stored = args.resume.then_some(&out).into_iter().chain(&args.replies);
-    if stored.find_map(|path| are_shared(path)) == Some(true) {
+    // The first source that has any replies decides whether the study is replayed as an older version ran it.
+    let mut reply_sources = args.resume.then_some(&out).into_iter().chain(&args.replies);
+    if reply_sources.find_map(|path| are_shared(path)) == Some(true) {
         study.replay_shared_replies();
     }
 
@@ -107,8 +110,8 @@ pub(super) async fn run(args: &ExperimentArgs, flags: &SettingsArgs) -> anyhow::
     }
 
     let study = Arc::new(study);
-    let choice = StudyModels::of(&study, flags, args.caps).await?;
-    for warning in choice.warnings(&study) {
+    let models = StudyModels::of(&study, flags, args.caps).await?;
+    for warning in models.warnings(&study) {
         eprintln!("warning: {warning}");
     }
     if args.estimate {
@@ -117,13 +120,13 @@ pub(super) async fn run(args: &ExperimentArgs, flags: &SettingsArgs) -> anyhow::
             journal.read_from(&out)?;
         }
         if let Some(file) = &args.replies {
-            journal.borrow(file)?;
+            journal.borrow_from(file)?;
         }
-        estimate::print(&study, choice, journal, args.options(), args.json).await?;
+        estimate::print(&study, models, journal, args.options(), args.json).await?;
         return Ok(ExitStatus::Success);
     }
 
-    let service = begin(&study, &out, choice, args).await?;
+    let service = begin(&study, &out, models, args).await?;
     let (comparison, warnings) = write(&study, &inputs, &out, &service, args).await?;
     let seconds = begun.elapsed().as_secs_f64();
     print_summary(&study, &comparison, &out, &service, args, seconds)?;
@@ -152,7 +155,7 @@ fn print_summary(
             "posts": summary::posts(study, comparison),
             "differences": summary::differences(study, comparison),
             "caveat": caveat(study, comparison),
-            "asked": service.asked(),
+            "asked": service.usage_as_json(),
             "stopped": service.stop.reason().map(|reason| reason.to_string()),
         });
         say(&summary.to_string())?;
@@ -174,14 +177,14 @@ fn print_summary(
 async fn begin(
     study: &Study,
     out: &Path,
-    choice: StudyModels,
+    models: StudyModels,
     args: &ExperimentArgs,
 ) -> anyhow::Result<Arc<AnswerService>> {
     // No key is needed if all replies are already stored.
-    choice.check(!args.resume && args.replies.is_none())?;
+    models.check(!args.resume && args.replies.is_none())?;
     let mut journal = ReplyJournal::default();
     if let Some(file) = &args.replies {
-        journal.borrow(file)?;
+        journal.borrow_from(file)?;
     }
 
     let participants = study.conditions[0].experiment.participants.as_ref();
@@ -193,14 +196,19 @@ async fn begin(
 
     prepare_dir(out, args.force, args.resume)?;
     if participants.is_some() || study.plans().any(|plan| plan.asks_model()) {
-        journal.store_in(out, args.force)?;
+        let existing = if args.force {
+            ExistingReplies::SetAside
+        } else {
+            ExistingReplies::Keep
+        };
+        journal.store_in(out, existing)?;
     }
     for (number, link) in (1..).zip(page.iter().flat_map(|page| page.links())) {
         args.print(&format!("participant {number}: {link}"))?;
     }
 
     let stop = StopSignal::with_signals()?;
-    Ok(Arc::new(AnswerService::new(choice, journal, page, stop)))
+    Ok(Arc::new(AnswerService::new(models, journal, page, stop)))
 }
 
 /// Runs everything and writes the results. Returns the comparison and the warnings.
@@ -220,14 +228,15 @@ async fn write(
         options.threads = 1;
     }
 
-    let ended = runs::all(study, service.clone(), options, &mut |run| {
+    let runs_result = runs::all(study, service.clone(), options, &mut |run| {
         comparison.add(run);
         warnings.add(run);
         export.add(run)
     })
     .await;
+    // The service is closed even if a run has failed.
     service.close().await?;
-    ended?;
+    runs_result?;
 
     let uses = service.uses();
     let warnings = [

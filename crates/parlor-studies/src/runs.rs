@@ -26,19 +26,20 @@ pub(super) struct RunOptions {
 
 /// The respondents as one run sees them.
 struct RunRespondents {
-    all: Arc<dyn StudyRespondents>,
+    study_respondents: Arc<dyn StudyRespondents>,
     condition: usize,
-    measured: Arc<AtomicU64>,
+    /// The measurements that all runs have taken so far, for the progress bar.
+    measurement_count: Arc<AtomicU64>,
 }
 
 impl Respondents for RunRespondents {
     fn answer(&self, questions: &[CrowdQuestion]) -> Option<Vec<CrowdAnswer>> {
-        self.all.answer(self.condition, questions)
+        self.study_respondents.answer(self.condition, questions)
     }
 
     fn measured(&self) -> bool {
-        self.measured.fetch_add(1, Ordering::Relaxed);
-        !self.all.is_stopped()
+        self.measurement_count.fetch_add(1, Ordering::Relaxed);
+        !self.study_respondents.is_stopped()
     }
 }
 
@@ -54,14 +55,14 @@ pub(super) fn condition_and_repeat(study: &Study, number: u32) -> (usize, u32) {
     ((number / repeats) as usize, number % repeats)
 }
 
-/// Executes all runs and passes them to `take` in order, so the results are the same for any number of threads.
+/// Executes all runs and passes them to `on_finished` in order, so the results are the same for any number of threads.
 pub(super) async fn all(
     study: &Arc<Study>,
     respondents: Arc<dyn StudyRespondents>,
     options: RunOptions,
-    take: &mut dyn FnMut(&FinishedRun<'_>) -> anyhow::Result<()>,
+    on_finished: &mut dyn FnMut(&FinishedRun<'_>) -> anyhow::Result<()>,
 ) -> anyhow::Result<()> {
-    let measured = Arc::new(AtomicU64::new(0));
+    let measurement_count = Arc::new(AtomicU64::new(0));
     let planned =
         study.plans().map(Experiment::measurements).sum::<u64>() * u64::from(study.repeats);
     let bar = ProgressBar::new("measurements", 0..planned, options.has_bar);
@@ -70,9 +71,9 @@ pub(super) async fn all(
         let (condition, repeat) = condition_and_repeat(study, number);
         let study = Arc::clone(study);
         let respondents = RunRespondents {
-            all: Arc::clone(&respondents),
+            study_respondents: Arc::clone(&respondents),
             condition,
-            measured: Arc::clone(&measured),
+            measurement_count: Arc::clone(&measurement_count),
         };
         tokio::task::spawn_blocking(move || {
             let experiment = &study.conditions[condition].experiment;
@@ -90,14 +91,14 @@ pub(super) async fn all(
         let next = tokio::select! {
             next = runs.next() => next,
             _ = ticks.tick() => {
-                bar.draw(measured.load(Ordering::Relaxed));
+                bar.draw(measurement_count.load(Ordering::Relaxed));
                 continue;
             }
         };
         let Some(done) = next else { return Ok(()) };
         let (number, outcome) = done?;
         let (condition, repeat) = condition_and_repeat(study, number);
-        take(&FinishedRun {
+        on_finished(&FinishedRun {
             study,
             number: number + 1,
             condition,

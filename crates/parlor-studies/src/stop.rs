@@ -33,7 +33,7 @@ impl fmt::Display for StopReason {
 #[derive(Clone, Default)]
 pub(super) struct StopSignal {
     reason: Arc<OnceLock<StopReason>>,
-    given: CancellationToken,
+    cancellation: CancellationToken,
 }
 
 impl StopSignal {
@@ -41,10 +41,10 @@ impl StopSignal {
     pub(super) fn with_signals() -> std::io::Result<Self> {
         let mut signals = StopListener::new(&[StopRequest::Interrupt, StopRequest::Terminate])?;
         let stop = Self::default();
-        let own = stop.clone();
+        let stop_for_task = stop.clone();
         tokio::spawn(async move {
             signals.next().await;
-            own.give(StopReason::Signal);
+            stop_for_task.trigger(StopReason::Signal);
             eprintln!(
                 "stopping: work in progress is finished and saved; interrupt again to stop at once"
             );
@@ -54,9 +54,9 @@ impl StopSignal {
         Ok(stop)
     }
 
-    pub(super) fn give(&self, reason: StopReason) {
+    pub(super) fn trigger(&self, reason: StopReason) {
         self.reason.get_or_init(|| reason);
-        self.given.cancel();
+        self.cancellation.cancel();
     }
 
     pub(super) fn reason(&self) -> Option<&StopReason> {
@@ -64,20 +64,20 @@ impl StopSignal {
     }
 
     pub(super) fn token(&self) -> &CancellationToken {
-        &self.given
+        &self.cancellation
     }
 
-    pub(super) async fn given(&self) {
-        self.given.cancelled().await;
+    pub(super) async fn triggered(&self) {
+        self.cancellation.cancelled().await;
     }
 
-    /// The command's exit status. If it was stopped, prints why, followed by the advice in `then`.
-    pub(super) fn status(&self, then: &str) -> anyhow::Result<ExitStatus> {
+    /// The command's exit status. If it was stopped, prints why, followed by `advice`.
+    pub(super) fn status(&self, advice: &str) -> anyhow::Result<ExitStatus> {
         match self.reason() {
             None => Ok(ExitStatus::Success),
-            Some(StopReason::Failure(text)) => anyhow::bail!("stopped: {text}; then {then}"),
+            Some(StopReason::Failure(text)) => anyhow::bail!("stopped: {text}; then {advice}"),
             Some(reason) => {
-                eprintln!("stopped: {reason}; {then}");
+                eprintln!("stopped: {reason}; {advice}");
                 Ok(ExitStatus::FoundProblems)
             }
         }

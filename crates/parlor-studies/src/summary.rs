@@ -21,6 +21,7 @@ const DIFFERENCES_MAX: usize = 24;
 /// Each post that was posted, under each condition.
 fn posted(comparison: &Comparison) -> impl Iterator<Item = (usize, &str)> {
     comparison
+        // Only posts have the first figure, so it yields each of them once.
         .means()
         .filter(|(_, measure, _)| measure.name == FIGURES[0])
         .map(|(condition, measure, _)| (condition, measure.about.as_str()))
@@ -102,15 +103,17 @@ fn post_lines(study: &Study, comparison: &Comparison) -> Vec<String> {
     let Some(width) = widths.max() else {
         return Vec::new();
     };
-    let heads: String = FIGURES.iter().map(|name| format!("{name:>17}")).collect();
+    let headings: String = FIGURES.iter().map(|name| format!("{name:>17}")).collect();
     let mut lines = vec![format!(
-        "{:width$}{heads}",
+        "{:width$}{headings}",
         if study.repeats > 1 { "mean ± sd" } else { "" }
     )];
 
-    let mut last = None;
+    let mut previous_condition = None;
     for (condition, post) in posted(comparison) {
-        if last.replace(condition) != Some(condition) && !study.swept.is_empty() {
+        let is_new_condition = previous_condition != Some(condition);
+        previous_condition = Some(condition);
+        if is_new_condition && !study.swept.is_empty() {
             let settings = study
                 .swept
                 .iter()
@@ -122,6 +125,7 @@ fn post_lines(study: &Study, comparison: &Comparison) -> Vec<String> {
             .iter()
             .filter_map(|name| comparison.mean(condition, post, name))
             .map(|MeanEstimate { mean, sd, .. }| {
+                // Means below 100 get one decimal, and larger ones none.
                 let digits = usize::from(mean < 100.0);
                 let spread = sd.map(|sd| format!(" ± {sd:.digits$}")).unwrap_or_default();
                 format!("{:>17}", format!("{mean:.digits$}{spread}"))
@@ -135,13 +139,14 @@ fn difference_lines(study: &Study, comparison: &Comparison) -> Vec<String> {
     let mut headlines = comparison.differences(study);
     headlines.retain(|difference| difference.measure.is_headline() && difference.estimate.n > 1);
     let mut lines = Vec::new();
-    let mut last = None;
+    let mut previous_pair = None;
     for difference in headlines.iter().take(DIFFERENCES_MAX) {
-        if last.is_none() {
+        if previous_pair.is_none() {
             lines.push("paired differences [95% interval]".to_owned());
         }
         let pair = (difference.condition, difference.against);
-        if last.replace(pair) != Some(pair) {
+        if previous_pair != Some(pair) {
+            previous_pair = Some(pair);
             let condition = study.label_of(difference.condition);
             let against = study.label_of(difference.against);
             lines.push(format!("{condition} against {against}"));
@@ -181,12 +186,14 @@ pub(super) fn reply_warnings(
 /// Warnings without which the results would be misleading.
 #[derive(Debug, Default)]
 pub(super) struct RunWarnings {
-    whole_runs: u32,
+    finished_runs: u32,
     /// For each warning, the number of runs that it applies to.
     in_runs: BTreeMap<String, u32>,
+    /// The number of replies that were asked for.
     asked: usize,
     /// How often each action or status occurred.
     statuses: BTreeMap<&'static str, usize>,
+    /// The posts that models and people were shown, and how many of them had no text.
     shown: usize,
     without_words: usize,
 }
@@ -204,8 +211,9 @@ impl RunWarnings {
         }
         self.shown += outcome.shown_to_thinking;
         self.without_words += outcome.shown_without_words;
-        let last = outcome.decisions.last();
-        self.asked += last.map_or(0, |last| last.number as usize);
+        // Decisions are numbered from 1 and may have several records, so the last number is their count.
+        let last_decision = outcome.decisions.last();
+        self.asked += last_decision.map_or(0, |last| last.number as usize);
         let answers = outcome.answers.iter();
         self.asked += answers.filter(|answer| answer.by != "state").count();
 
@@ -213,22 +221,22 @@ impl RunWarnings {
             return;
         }
 
-        self.whole_runs += 1;
-        let done: Vec<_> = outcome
+        self.finished_runs += 1;
+        let performed: Vec<_> = outcome
             .events
             .iter()
             .filter(|event| event.kind == CrowdEventKind::Intervention)
             .filter_map(|event| event.about)
             .collect();
-        for (place, intervention) in (0..).zip(&run.plan.interventions) {
-            if !done.contains(&place) {
-                let what = "was not done, because its condition was never met";
-                self.count_warning(&intervention.name, what);
+        for (index, intervention) in (0..).zip(&run.plan.interventions) {
+            if !performed.contains(&index) {
+                let problem = "was not done, because its condition was never met";
+                self.count_warning(&intervention.name, problem);
             }
         }
 
         for (post, result) in run.plan.posts.iter().zip(&outcome.posts) {
-            let what = match result.author {
+            let problem = match result.author {
                 None if post.when.is_some() && post.at_ms.is_some() => {
                     "was not posted, because its condition was never met"
                 }
@@ -240,33 +248,36 @@ impl RunWarnings {
                 }
                 _ => continue,
             };
-            self.count_warning(&post.name, what);
+            self.count_warning(&post.name, problem);
         }
     }
 
-    fn count_warning(&mut self, name: &str, what: &str) {
-        *self.in_runs.entry(format!("'{name}' {what}")).or_default() += 1;
+    fn count_warning(&mut self, name: &str, problem: &str) {
+        *self
+            .in_runs
+            .entry(format!("'{name}' {problem}"))
+            .or_default() += 1;
     }
 
     pub(super) fn lines(&self, study: &Study) -> Vec<String> {
         let runs = runs::count(study);
-        let whole = self.whole_runs;
+        let finished = self.finished_runs;
         let Self {
             asked,
             shown,
             without_words,
             ..
         } = *self;
-        let [unreadable, refused, actions, absent] =
+        let [unreadable, refused, unreadable_actions, absent] =
             ["unreadable", "refused", "unreadable-action", "absent"]
                 .map(|status| self.statuses.get(status).copied().unwrap_or(0));
 
         let mut lines = Vec::new();
-        if whole < runs {
-            lines.push(format!("{whole} of {runs} runs finished: only those count in the means, and the tables have the others as far as they got"));
+        if finished < runs {
+            lines.push(format!("{finished} of {runs} runs finished: only those count in the means, and the tables have the others as far as they got"));
         }
-        for (what, count) in &self.in_runs {
-            lines.push(format!("in {count} of {whole} runs {what}"));
+        for (warning, count) in &self.in_runs {
+            lines.push(format!("in {count} of {finished} runs {warning}"));
         }
         if unreadable > 0 {
             lines.push(format!("{unreadable} of {asked} replies could not be read and count as no action or answer: see replies.jsonl, or use another model"));
@@ -274,8 +285,8 @@ impl RunWarnings {
         if refused > 0 {
             lines.push(format!("{refused} of {asked} replies were refusals and count as no action or answer: see replies.jsonl"));
         }
-        if actions > 0 {
-            lines.push(format!("{actions} actions in other replies were not understood and are left out: see 'unreadable-action' in the table 'decisions'"));
+        if unreadable_actions > 0 {
+            lines.push(format!("{unreadable_actions} actions in other replies were not understood and are left out: see 'unreadable-action' in the table 'decisions'"));
         }
         if without_words > 0 {
             lines.push(format!("{without_words} of {shown} posts that models or people read had no words: name a 'file' or a 'dialect' under [words]"));

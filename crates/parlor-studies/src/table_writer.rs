@@ -34,12 +34,13 @@ impl TableWriter for Csv {
             field.clear();
             match cell {
                 Cell::Empty => {}
-                Cell::Text(text) => field.extend_from_slice(as_text(text).as_bytes()),
+                Cell::Text(text) => field.extend_from_slice(escape_formula(text).as_bytes()),
                 Cell::Whole(number) => write!(field, "{number}")?,
                 Cell::Real(number) => write!(field, "{number}")?,
             }
             self.0.write_field(&field)?;
         }
+        // An empty record only ends the row whose fields were written above.
         self.0.write_record(None::<&[u8]>)?;
         Ok(())
     }
@@ -51,7 +52,7 @@ impl TableWriter for Csv {
 
 /// Prefixes an apostrophe to text that a spreadsheet would treat as a formula, and to text that looks as if it had
 /// already been escaped that way. Numbers and handles (`-3`, `@ann`) are left alone.
-pub(super) fn as_text(text: &str) -> Cow<'_, str> {
+pub(super) fn escape_formula(text: &str) -> Cow<'_, str> {
     let mut rest = text
         .trim_start_matches(['\'', ' ', '\t', '\r', '\n'])
         .chars();

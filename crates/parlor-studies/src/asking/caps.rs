@@ -49,14 +49,19 @@ impl CapArgs {
         }
     }
 
-    /// Describes the cap that `whole` exceeds, if any, and how to raise it.
-    pub(crate) fn exceeded_by(&self, whole: ModelSpending) -> Option<String> {
-        let calls = self.max_calls.filter(|max| whole.calls > *max);
-        let tokens = self.max_tokens.filter(|max| whole.tokens.total() > *max);
-        let cost = self.max_cost.filter(|max| whole.cost > *max);
-        let (cap, what) = (calls.map(|max| (format!("{max} calls"), "calls")))
-            .or(tokens.map(|max| (format!("{max} tokens"), "tokens")))
-            .or(cost.map(|max| (format!("{max} in money"), "cost")))?;
+    /// Describes the cap that `total` exceeds, if any, and how to raise it.
+    pub(crate) fn exceeded_by(&self, total: ModelSpending) -> Option<String> {
+        let calls = self.max_calls.filter(|max| total.calls > *max);
+        let tokens = self.max_tokens.filter(|max| total.tokens.total() > *max);
+        let cost = self.max_cost.filter(|max| total.cost > *max);
+        let (cap, what) = if let Some(max) = calls {
+            (format!("{max} calls"), "calls")
+        } else if let Some(max) = tokens {
+            (format!("{max} tokens"), "tokens")
+        } else {
+            let max = cost?;
+            (format!("{max} in money"), "cost")
+        };
         Some(format!(
             "the cap of {cap} is reached (raise it with --max-{what}, or '{what}_max' under [thinking])"
         ))
@@ -83,6 +88,7 @@ impl ModelSpending {
     }
 
     pub(super) fn priced(self, price: Option<TokenPrice>) -> Self {
+        // Prices are for a million tokens.
         let cost = TokenPrice::charged(price, self.tokens).unwrap_or(0.0) / 1e6;
         Self { cost, ..self }
     }

@@ -30,6 +30,7 @@ pub(crate) struct ChosenModel {
     pub(super) ignores_temperature: bool,
     /// The reasoning budget that it needed before the study was resumed.
     earlier_reasoning_budget: ReasoningBudget,
+    /// The condition needs a model at all.
     is_asked: bool,
     price: Option<TokenPrice>,
     pub(super) thinking: Thinking,
@@ -89,7 +90,7 @@ pub(crate) struct StudyModels {
 }
 
 impl StudyModels {
-    /// Returns a choice in which no model can be called.
+    /// Returns models that have no name, and can't be called.
     pub(crate) fn unconnected(study: &Study, caps: CapArgs) -> Self {
         Self {
             models: study.plans().map(ChosenModel::none).collect(),
@@ -107,9 +108,9 @@ impl StudyModels {
         flags: &SettingsArgs,
         caps: CapArgs,
     ) -> anyhow::Result<Self> {
-        let mut choice = Self::unconnected(study, caps);
+        let mut study_models = Self::unconnected(study, caps);
         if !study.plans().any(Experiment::asks_model) {
-            return Ok(choice);
+            return Ok(study_models);
         }
 
         let is_swept = study.swept.iter().any(|path| path == "thinking.model");
@@ -121,22 +122,25 @@ impl StudyModels {
         let mut config = Config::load(flags)?;
         // A study's file and its report must say all that shapes the replies.
         config.settings.llm_parameters = None;
-        let default = models::spec(&config.settings, &config.keys()?)?;
+        let default_spec = models::spec(&config.settings, &config.keys()?)?;
         let clients = models::unmetered(&config, Arc::new(SystemClock));
-        choice.prices = config.settings.spending_rules()?.prices;
-        choice.concurrency_max = config.settings.llm_concurrency_max.max(1);
+        study_models.prices = config.settings.spending_rules()?.prices;
+        study_models.concurrency_max = config.settings.llm_concurrency_max.max(1);
 
-        for (model, plan) in choice.models.iter_mut().zip(study.plans()) {
-            let may_choose = flags.llm.is_none() && !models::is_off(&config.settings);
-            let own = plan.thinking.model.as_deref().filter(|_| may_choose);
-            let spec = own
-                .map_or(Ok(default.clone()), str::parse)
-                .context("'model' under [thinking]")?;
+        for (model, plan) in study_models.models.iter_mut().zip(study.plans()) {
+            let may_file_choose = flags.llm.is_none() && !models::is_off(&config.settings);
+            let model_in_file = plan.thinking.model.as_deref().filter(|_| may_file_choose);
+            let spec = match model_in_file {
+                Some(name) => name.parse().context("'model' under [thinking]")?,
+                None => default_spec.clone(),
+            };
             if let Some(named) = spec.named() {
                 model.name = named.name();
-                model.price = model.price.or(choice.prices.get(&model.name).copied());
+                model.price = model
+                    .price
+                    .or(study_models.prices.get(&model.name).copied());
                 model.client = match &clients {
-                    Ok(clients) => client(clients, own, &spec),
+                    Ok(clients) => client(clients, model_in_file, &spec),
                     Err(error) => Err(format!("{error:#}")),
                 };
                 model.ignores_temperature = plan.thinking.temperature.is_some()
@@ -146,21 +150,21 @@ impl StudyModels {
                     };
             }
         }
-        Ok(choice)
+        Ok(study_models)
     }
 
-    fn asked(&self) -> impl Iterator<Item = &ChosenModel> {
+    fn asked_models(&self) -> impl Iterator<Item = &ChosenModel> {
         self.models.iter().filter(|model| model.is_asked)
     }
 
     /// Checks that there is a model, that a cost cap can be enforced and, with `will_ask`, that the model can be
     /// called.
     pub(crate) fn check(&self, will_ask: bool) -> anyhow::Result<()> {
-        for model in self.asked() {
-            if let Err(why) = &model.client
+        for model in self.asked_models() {
+            if let Err(reason) = &model.client
                 && (will_ask || model.name.is_empty())
             {
-                bail!("{why}");
+                bail!("{reason}");
             }
             ensure!(
                 self.caps.max_cost.is_none() || model.price.is_some(),
@@ -171,7 +175,7 @@ impl StudyModels {
         Ok(())
     }
 
-    /// Goes on as these results began: by the same edition, and with the reasoning budget that each model has needed.
+    /// Continues as these results began: by the same edition, and with the reasoning budget that each model has needed.
     pub(crate) fn resume(&mut self, journal: &ReplyJournal) {
         self.edition = journal.edition();
         for model in &mut self.models {
@@ -179,13 +183,16 @@ impl StudyModels {
         }
     }
 
-    pub(super) fn conditions(&self) -> usize {
+    pub(super) fn condition_count(&self) -> usize {
         self.models.len()
     }
 
     /// The distinct names of the models that are asked.
     pub(crate) fn names(&self) -> Vec<String> {
-        let names: BTreeSet<_> = self.asked().map(|model| model.name.clone()).collect();
+        let names: BTreeSet<_> = self
+            .asked_models()
+            .map(|model| model.name.clone())
+            .collect();
         names.into_iter().filter(|name| !name.is_empty()).collect()
     }
 
@@ -199,20 +206,20 @@ impl StudyModels {
     }
 
     pub(crate) fn is_priced(&self) -> bool {
-        self.asked().all(|model| model.price.is_some())
+        self.asked_models().all(|model| model.price.is_some())
     }
 
     /// What the replies already in the results cost.
     pub(crate) fn spent(&self, journal: &ReplyJournal) -> ModelSpending {
-        let mut whole = ModelSpending::default();
+        let mut total = ModelSpending::default();
         for (name, spending) in journal.spent() {
-            let own = self
-                .asked()
+            let model_price = self
+                .asked_models()
                 .find(|model| model.name == *name)
                 .and_then(|model| model.price);
-            whole += spending.priced(own.or(self.prices.get(name).copied()));
+            total += spending.priced(model_price.or(self.prices.get(name).copied()));
         }
-        whole
+        total
     }
 
     /// The seed that is added to a reply's key so that repetitions don't share replies, or `None` if they do share
@@ -244,8 +251,14 @@ impl StudyModels {
 }
 
 /// An API key is only sent to an address that the user has named, never to one that only the file names.
-fn client(clients: &Models, own: Option<&str>, spec: &ModelSpec) -> Result<Arc<dyn Model>, String> {
-    if let Some(Err(ModelRefusal::Endpoint(address))) = own.map(|own| clients.named(own)) {
+fn client(
+    clients: &Models,
+    model_in_file: Option<&str>,
+    spec: &ModelSpec,
+) -> Result<Arc<dyn Model>, String> {
+    if let Some(Err(ModelRefusal::Endpoint(address))) =
+        model_in_file.map(|name| clients.named(name))
+    {
         return Err(format!(
             "an experiment's file may not name the address {address}: give the model by --llm, or list the address in the setting llm_endpoints if you trust the file"
         ));

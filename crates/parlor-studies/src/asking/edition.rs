@@ -32,7 +32,7 @@ pub(crate) enum StudyEdition {
 impl StudyEdition {
     pub(super) fn tokens(self, text: &str) -> usize {
         match self {
-            Self::First => first_costs(text).map(|(_, tokens)| tokens).sum(),
+            Self::First => first_edition_costs(text).map(|(_, tokens)| tokens).sum(),
             Self::Second => estimate(text),
         }
     }
@@ -44,12 +44,13 @@ impl StudyEdition {
         }
 
         let mut tokens = 0;
-        first_costs(text)
-            .find(|(_, cost)| {
-                tokens += cost;
-                tokens > tokens_max
-            })
-            .map_or(text, |(end, _)| whole_words(&text[..end]))
+        for (offset, cost) in first_edition_costs(text) {
+            tokens += cost;
+            if tokens > tokens_max {
+                return whole_words(&text[..offset]);
+            }
+        }
+        text
     }
 
     /// True if a model has declined its task with these words. `is_json` says whether they came in the requested form.
@@ -61,23 +62,24 @@ impl StudyEdition {
     }
 }
 
-/// The position and the tokens of each character.
-fn first_costs(text: &str) -> impl Iterator<Item = (usize, usize)> {
-    let mut letters = 0;
-    text.char_indices().map(move |(at, c)| {
-        letters = if c.is_ascii_alphabetic() {
-            letters + 1
+/// The byte offset and the tokens of each character, as the first edition counts them.
+fn first_edition_costs(text: &str) -> impl Iterator<Item = (usize, usize)> {
+    let mut letters_in_word = 0;
+    text.char_indices().map(move |(offset, c)| {
+        letters_in_word = if c.is_ascii_alphabetic() {
+            letters_in_word + 1
         } else {
             0
         };
         let tokens = match c {
-            'a'..='z' | 'A'..='Z' => usize::from(letters % 4 == 1 || letters > 12),
+            // A word costs a token for every four letters, and one for each letter beyond the twelfth.
+            'a'..='z' | 'A'..='Z' => usize::from(letters_in_word % 4 == 1 || letters_in_word > 12),
             ' ' => 0,
             '\u{0}'..='\u{2dff}' => 1,
             '\u{2e80}'..='\u{ffff}' => 2,
             _ => 3,
         };
-        (at, tokens)
+        (offset, tokens)
     })
 }
 

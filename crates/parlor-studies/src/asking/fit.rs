@@ -1,4 +1,4 @@
-//! Checks, before any call, that whatever is never shortened fits a prompt even in the worst case.
+//! Checks, before any call, that the parts of a prompt that are never shortened fit even in the worst case.
 
 use super::prompt::CrowdPrompt;
 use super::wording::tokens_of;
@@ -13,9 +13,9 @@ fn largest(plan: &Experiment, prompt_tokens_max: u32) -> Option<(String, u32)> {
     let questions = plan.largest_questions(prompt_tokens_max, tokens_of);
     questions
         .into_iter()
-        .map(|(what, question)| {
+        .map(|(description, question)| {
             let tokens = CrowdPrompt::smallest(&question, &plan.thinking).tokens_in();
-            (what, u32::try_from(tokens).unwrap_or(u32::MAX))
+            (description, u32::try_from(tokens).unwrap_or(u32::MAX))
         })
         .max_by_key(|(_, tokens)| *tokens)
 }
@@ -44,14 +44,15 @@ pub(crate) fn check(study: &Study, source: &str, file: &str) -> Result<(), FileP
         .plans()
         .enumerate()
         .filter_map(|(condition, plan)| Some((condition, too_large(plan)?)));
-    let Some((condition, (what, needed))) = failing.max_by_key(|(_, (_, needed))| *needed) else {
+    let Some((condition, (description, needed))) = failing.max_by_key(|(_, (_, needed))| *needed)
+    else {
         return Ok(());
     };
 
     let are_all_alike = study
         .plans()
         .all(|plan| too_large(plan).is_some_and(|(_, tokens)| tokens == needed));
-    let with = if are_all_alike {
+    let condition_prefix = if are_all_alike {
         String::new()
     } else {
         format!("with {}: ", study.label_of(condition))
@@ -61,7 +62,7 @@ pub(crate) fn check(study: &Study, source: &str, file: &str) -> Result<(), FileP
         .thinking
         .prompt_tokens_max;
     let message = format!(
-        "{with}{what} may need {needed} tokens, and a prompt has {allowed}; tracked posts and questions are never shortened"
+        "{condition_prefix}{description} may need {needed} tokens, and a prompt has {allowed}; tracked posts and questions are never shortened"
     );
 
     let size = sufficient_size(study, needed);

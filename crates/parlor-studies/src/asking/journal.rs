@@ -139,7 +139,7 @@ struct JournalFile {
     file: File,
     end: u64,
     entries: HashMap<ReplyKey, JournalEntry>,
-    wasted: Vec<StoredTry>,
+    failed_tries: Vec<StoredTry>,
     /// The calls and tokens at the time the file was read, without a price.
     spent: BTreeMap<SpendingGroup, ModelSpending>,
     /// Whether an older version, which also shortened tracked posts and questions, seems to have shortened a prompt.
@@ -161,9 +161,9 @@ impl JournalFile {
         let mut lines = BufReader::new(&file);
         let mut line = Vec::new();
         let mut entries = HashMap::new();
-        let mut wasted = Vec::new();
+        let mut failed_tries = Vec::new();
         let mut end = skip_bom(&mut lines).with_context(|| unreadable(&path))?;
-        let mut damaged = 0;
+        let mut damaged_lines = 0;
         let mut has_old_cuts = false;
         let mut edition = None;
         let mut spent: BTreeMap<_, ModelSpending> = BTreeMap::new();
@@ -194,6 +194,7 @@ impl JournalFile {
                     *spent.entry(group).or_default() += spending;
                 }
                 edition.get_or_insert(stored.edition);
+                // Only older versions left `schema_sent` out, and a shortened text ends in an ellipsis.
                 has_old_cuts |= stored.origin.model != PERSON
                     && stored.origin.schema_sent.is_none()
                     && (stored.prompt.contains('…') || stored.system.contains('…'));
@@ -211,9 +212,9 @@ impl JournalFile {
                 };
                 let spent = spent.entry(group).or_default();
                 spent.tokens += TokenCount::new(stored.tokens_in, stored.tokens_out);
-                wasted.push(stored);
+                failed_tries.push(stored);
             } else {
-                damaged += 1;
+                damaged_lines += 1;
             }
             end += line.len() as u64;
             line.clear();
@@ -221,18 +222,18 @@ impl JournalFile {
 
         let shown = path.display();
         ensure!(
-            damaged == 0 || !entries.is_empty(),
+            damaged_lines == 0 || !entries.is_empty(),
             "'{shown}' holds no replies: name the {REPLIES} of an experiment's results"
         );
-        if damaged > 0 {
-            eprintln!("note: {shown}: {damaged} lines can't be read and are left out");
+        if damaged_lines > 0 {
+            eprintln!("note: {shown}: {damaged_lines} lines can't be read and are left out");
         }
         Ok(Self {
             path,
             file,
             end,
             entries,
-            wasted,
+            failed_tries,
             spent,
             has_old_cuts,
             edition,
@@ -248,7 +249,7 @@ impl JournalFile {
         for (_, entry) in entries {
             out.write_all(&self.line(entry)?)?;
         }
-        for stored in &self.wasted {
+        for stored in &self.failed_tries {
             writeln!(out, "{}", serde_json::to_string(stored)?)?;
         }
         out.into_inner()?.sync_all()
@@ -300,13 +301,20 @@ pub(crate) struct ReplyJournal {
     borrowed: Option<JournalFile>,
 }
 
+/// What happens to the replies that a directory of results holds already.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum ExistingReplies {
+    Keep,
+    /// They are moved to [`SET_ASIDE`], and not used.
+    SetAside,
+}
+
 impl ReplyJournal {
-    /// Stores replies in this directory from now on, locked for this process. With `anew`, existing replies are set
-    /// aside.
-    pub(crate) fn store_in(&mut self, dir: &Path, anew: bool) -> anyhow::Result<()> {
+    /// Stores replies in this directory from now on, locked for this process.
+    pub(crate) fn store_in(&mut self, dir: &Path, existing: ExistingReplies) -> anyhow::Result<()> {
         let path = dir.join(REPLIES);
         let mut file = locked(&path)?;
-        if anew && file.metadata()?.len() > 0 {
+        if existing == ExistingReplies::SetAside && file.metadata()?.len() > 0 {
             files::rename_and_unlock(file, &path, &dir.join(SET_ASIDE))?;
             file = locked(&path)?;
         }
@@ -345,7 +353,7 @@ impl ReplyJournal {
     pub(super) fn reasoning_budget_of(&self, model: &str) -> ReasoningBudget {
         self.own
             .iter()
-            .flat_map(|own| &own.wasted)
+            .flat_map(|own| &own.failed_tries)
             .filter(|attempt| attempt.no_reply_from == model)
             .filter_map(|attempt| {
                 let tokens = attempt.next_reasoning_budget?;
@@ -358,7 +366,7 @@ impl ReplyJournal {
     }
 
     /// Reads the replies of other results, given their file or their directory.
-    pub(crate) fn borrow(&mut self, path: &Path) -> anyhow::Result<()> {
+    pub(crate) fn borrow_from(&mut self, path: &Path) -> anyhow::Result<()> {
         let path = file_of(path);
         let file = File::open(&path)
             .with_context(|| format!("--replies: '{}' can't be read", path.display()))?;
@@ -375,16 +383,16 @@ impl ReplyJournal {
     }
 
     /// Returns a reply for use. A borrowed one is copied into these results.
-    pub(super) fn take(&mut self, key: &ReplyKey) -> anyhow::Result<Option<String>> {
-        if let (Some(own), Some(other)) = (&mut self.own, &self.borrowed)
-            && let Some(entry) = other.entries.get(key)
+    pub(super) fn use_reply(&mut self, key: &ReplyKey) -> anyhow::Result<Option<String>> {
+        if let (Some(own), Some(borrowed)) = (&mut self.own, &self.borrowed)
+            && let Some(entry) = borrowed.entries.get(key)
             && !own.entries.contains_key(key)
         {
             own.append(
                 *key,
                 entry.origin.clone(),
                 &entry.reply,
-                &other.line(entry)?,
+                &borrowed.line(entry)?,
             )?;
         }
         Ok(self.get(key).map(str::to_owned))
@@ -459,7 +467,7 @@ impl ReplyJournal {
             next_reasoning_budget: next_reasoning_budget.map(|budget| budget.tokens),
         };
         own.write_line((serde_json::to_string(&stored)? + "\n").as_bytes())?;
-        own.wasted.push(stored);
+        own.failed_tries.push(stored);
         Ok(())
     }
 
@@ -469,10 +477,12 @@ impl ReplyJournal {
         let Some(mut own) = self.own.take() else {
             return Ok(());
         };
-        own.wasted.sort_unstable();
-        let next = own.path.with_extension("sorting");
-        own.write_sorted(&next).with_context(|| unwritable(&next))?;
-        files::rename_and_unlock(own.file, &next, &own.path).with_context(|| unwritable(&own.path))
+        own.failed_tries.sort_unstable();
+        let sorted_path = own.path.with_extension("sorting");
+        own.write_sorted(&sorted_path)
+            .with_context(|| unwritable(&sorted_path))?;
+        files::rename_and_unlock(own.file, &sorted_path, &own.path)
+            .with_context(|| unwritable(&own.path))
     }
 }
 

@@ -6,19 +6,21 @@ use super::prompt::CrowdPrompt;
 use parlor_experiments::report::ConditionModelUse;
 use std::collections::{HashMap, HashSet};
 
-/// It is kept under one lock, so that nothing is asked twice and the caps hold.
+/// The stored replies, the calls in flight and the spending. They are under one lock, so that nothing is asked twice and
+/// the caps hold.
 #[derive(Default)]
 pub(super) struct CallLedger {
     pub(super) journal: ReplyJournal,
     /// The cost of the replies and tries that existed at the start.
-    earlier: ModelSpending,
+    spent_earlier: ModelSpending,
     in_flight: HashMap<ReplyKey, PlannedCall>,
     /// The most that the calls in flight may cost.
     reserved: ModelSpending,
     /// The conditions under which the model has replied in this process.
-    proven: HashSet<usize>,
+    conditions_with_reply: HashSet<usize>,
     /// What this process has spent.
-    pub(super) asked: ModelSpending,
+    pub(super) spent_now: ModelSpending,
+    /// How often a stored reply was used.
     pub(super) reused: u64,
     /// The tries that ran out of tokens, and were made again with a larger reasoning budget.
     pub(super) ran_out: u64,
@@ -33,12 +35,12 @@ pub(super) struct PlannedCall {
     /// With as much reasoning as the model is expected to need.
     pub(super) expected: ModelSpending,
     /// With all of its reasoning budget.
-    pub(super) most: ModelSpending,
+    pub(super) worst_case: ModelSpending,
 }
 
 impl PlannedCall {
     fn asks_model(&self) -> bool {
-        self.most.calls > 0
+        self.worst_case.calls > 0
     }
 }
 
@@ -51,18 +53,24 @@ pub(super) enum CallAdmission {
 }
 
 impl CallLedger {
-    pub(super) fn new(journal: ReplyJournal, earlier: ModelSpending, conditions: usize) -> Self {
+    pub(super) fn new(
+        journal: ReplyJournal,
+        spent_earlier: ModelSpending,
+        conditions: usize,
+    ) -> Self {
         Self {
             journal,
-            earlier,
+            spent_earlier,
             uses: vec![ConditionModelUse::default(); conditions],
             ..Self::default()
         }
     }
 
-    /// A call goes beside others only if the caps can pay for the most that it may cost. Alone, it goes if they can pay
-    /// for what it is expected to cost, so only the last call can exceed a cap. A condition has one call at a time until
-    /// the model has replied, so that only one is wasted if it needs a larger reasoning budget or refuses a setting.
+    /// Decides whether a call may be made now, and if so reserves its cost.
+    ///
+    /// A call runs beside others only if the caps cover the most that it may cost. Alone, it runs if they cover what it is
+    /// expected to cost, so only the last call can exceed a cap. A condition has one call at a time until the model has
+    /// replied, so that only one is wasted if the model needs a larger reasoning budget or refuses a setting.
     pub(super) fn admit(
         &mut self,
         key: ReplyKey,
@@ -70,7 +78,7 @@ impl CallLedger {
         caps: &CapArgs,
     ) -> CallAdmission {
         let waits_for_first = call.asks_model()
-            && !self.is_proven(call.condition)
+            && !self.has_model_replied(call.condition)
             && self
                 .in_flight
                 .values()
@@ -80,17 +88,21 @@ impl CallLedger {
         }
 
         let is_alone = self.reserved.calls == 0;
-        let mut whole = if is_alone { call.expected } else { call.most };
-        for part in [self.earlier, self.asked, self.reserved] {
-            whole += part;
+        let mut total = if is_alone {
+            call.expected
+        } else {
+            call.worst_case
+        };
+        for part in [self.spent_earlier, self.spent_now, self.reserved] {
+            total += part;
         }
-        match caps.exceeded_by(whole).filter(|_| call.asks_model()) {
+        match caps.exceeded_by(total).filter(|_| call.asks_model()) {
             Some(cap) if is_alone => CallAdmission::OverCap(cap),
             // Calls in flight usually cost less than was reserved for them.
             Some(_) => CallAdmission::Wait,
             None => {
                 self.in_flight.insert(key, call);
-                self.reserved += call.most;
+                self.reserved += call.worst_case;
                 CallAdmission::Admitted
             }
         }
@@ -98,25 +110,27 @@ impl CallLedger {
 
     /// Replaces the reservation of an admitted call by what it has cost.
     pub(super) fn settle(&mut self, key: &ReplyKey, spending: ModelSpending) {
-        self.asked += spending;
+        self.spent_now += spending;
         if let Some(call) = self.in_flight.remove(key) {
-            self.reserved -= call.most;
-            self.proven
-                .extend((spending.calls > 0).then_some(call.condition));
+            self.reserved -= call.worst_case;
+            // A person's reply and a try without a reply count as no call.
+            if spending.calls > 0 {
+                self.conditions_with_reply.insert(call.condition);
+            }
         }
     }
 
-    pub(super) fn is_proven(&self, condition: usize) -> bool {
-        self.proven.contains(&condition)
+    pub(super) fn has_model_replied(&self, condition: usize) -> bool {
+        self.conditions_with_reply.contains(&condition)
     }
 
     pub(super) fn note_use(&mut self, condition: usize, prompt: &CrowdPrompt, key: &ReplyKey) {
-        let used = &mut self.uses[condition];
-        used.cuts += prompt.cuts;
+        let usage = &mut self.uses[condition];
+        usage.cuts += prompt.cuts;
         if let Some(origin) = self.journal.origin(key)
-            && !used.origins.contains(origin)
+            && !usage.origins.contains(origin)
         {
-            used.origins.push(origin.clone());
+            usage.origins.push(origin.clone());
         }
     }
 }

@@ -20,7 +20,7 @@ mod wording;
 pub(super) use caps::{CapArgs, ModelSpending};
 pub(super) use choice::StudyModels;
 pub(super) use foreseen::{ForeseenModel, foreseen_warnings};
-pub(super) use journal::{REPLIES, ReplyJournal, ReplyKey, are_shared};
+pub(super) use journal::{ExistingReplies, REPLIES, ReplyJournal, ReplyKey, are_shared};
 
 use super::runs::StudyRespondents;
 use super::stop::{StopReason, StopSignal};
@@ -43,8 +43,8 @@ use std::time::{Duration, Instant};
 use tokio::runtime::Handle;
 use tokio::sync::{Notify, Semaphore};
 
-/// Many calls wait at once, so only some of them say so.
-const WAIT_TOLD_EVERY: Duration = Duration::from_secs(30);
+/// The least time between two messages about waiting for a model, because many calls may wait at once.
+const WAIT_MESSAGE_INTERVAL: Duration = Duration::from_secs(30);
 
 enum CallVerdict {
     Stored(String),
@@ -56,13 +56,14 @@ enum CallVerdict {
 
 /// Answers questions from stored replies, language models and people.
 pub(super) struct AnswerService {
-    pub(super) choice: StudyModels,
+    pub(super) models: StudyModels,
     pub(super) stop: StopSignal,
     page: Option<Arc<ParticipantPage>>,
     ledger: Mutex<CallLedger>,
     call_ended: Notify,
+    /// Limits how many model calls are in flight, over all runs.
     slots: Semaphore,
-    wait_told_at: Mutex<Option<Instant>>,
+    last_wait_message_at: Mutex<Option<Instant>>,
     runtime: Handle,
 }
 
@@ -72,23 +73,23 @@ impl StudyRespondents for AnswerService {
             .iter()
             .enumerate()
             .partition(|(_, question)| question.participant.is_some());
-        let ask = |(place, question)| async move { (place, self.reply(condition, question).await) };
+        let ask = |(index, question)| async move { (index, self.reply(condition, question).await) };
 
         // Wait for every call, even after a stop: its reply is paid for and must be stored.
-        let both = stream::select(
+        let all_replies = stream::select(
             stream::iter(for_model)
                 .map(ask)
-                .buffer_unordered(self.choice.concurrency_max),
+                .buffer_unordered(self.models.concurrency_max),
             stream::iter(for_people)
                 .map(ask)
                 .buffer_unordered(questions.len().max(1)),
         );
-        let mut replies: Vec<(usize, _)> = self.runtime.block_on(both.collect());
-        replies.sort_unstable_by_key(|(place, _)| *place);
+        let mut replies: Vec<(usize, _)> = self.runtime.block_on(all_replies.collect());
+        replies.sort_unstable_by_key(|(index, _)| *index);
 
         replies
             .into_iter()
-            .map(|(place, text)| Some(reply::read(&questions[place], &text?, self.choice.edition)))
+            .map(|(index, text)| Some(reply::read(&questions[index], &text?, self.models.edition)))
             .collect()
     }
 
@@ -99,21 +100,25 @@ impl StudyRespondents for AnswerService {
 
 impl AnswerService {
     pub(super) fn new(
-        mut choice: StudyModels,
+        mut models: StudyModels,
         journal: ReplyJournal,
         page: Option<Arc<ParticipantPage>>,
         stop: StopSignal,
     ) -> Self {
         journal.note_old_cuts();
-        choice.resume(&journal);
-        let earlier = choice.spent(&journal);
+        models.resume(&journal);
+        let spent_earlier = models.spent(&journal);
         Self {
-            ledger: Mutex::new(CallLedger::new(journal, earlier, choice.conditions())),
+            ledger: Mutex::new(CallLedger::new(
+                journal,
+                spent_earlier,
+                models.condition_count(),
+            )),
             call_ended: Notify::new(),
-            slots: Semaphore::new(choice.concurrency_max),
-            wait_told_at: Mutex::default(),
+            slots: Semaphore::new(models.concurrency_max),
+            last_wait_message_at: Mutex::default(),
             runtime: Handle::current(),
-            choice,
+            models,
             stop,
             page,
         }
@@ -125,18 +130,18 @@ impl AnswerService {
         condition: usize,
         question: &CrowdQuestion,
     ) -> Option<CrowdAnswer> {
-        let (_, _, key) = self.choice.prepare(condition, question);
+        let (_, _, key) = self.models.prepare(condition, question);
         let ledger = self.ledger.lock();
         Some(reply::read(
             question,
             ledger.journal.get(&key)?,
-            self.choice.edition,
+            self.models.edition,
         ))
     }
 
     /// The reply to a question; `None` after a stop.
     async fn reply(&self, condition: usize, question: &CrowdQuestion) -> Option<String> {
-        let (model, prompt, key) = self.choice.prepare(condition, question);
+        let (model, prompt, key) = self.models.prepare(condition, question);
         let text = self
             .stored_or_asked(condition, question, model, &prompt, key)
             .await?;
@@ -144,6 +149,7 @@ impl AnswerService {
         Some(text)
     }
 
+    /// Returns the stored reply, or else asks for one as soon as the ledger admits the call. `None` after a stop.
     async fn stored_or_asked(
         &self,
         condition: usize,
@@ -161,6 +167,7 @@ impl AnswerService {
 
         let mut retry_reasoning_budget = None;
         loop {
+            // Subscribe before the verdict, so that a call that ends in between is not missed.
             let call_ended = self.call_ended.notified();
             let reasoning_budget =
                 retry_reasoning_budget.unwrap_or_else(|| model.reasoning_budget());
@@ -169,7 +176,7 @@ impl AnswerService {
                 None => PlannedCall {
                     condition,
                     expected: model.spending_max(prompt, reasoning_budget.needed),
-                    most: model.spending_max(prompt, reasoning_budget.tokens),
+                    worst_case: model.spending_max(prompt, reasoning_budget.tokens),
                 },
             };
             match self.verdict(key, call) {
@@ -181,9 +188,10 @@ impl AnswerService {
                         .ask(condition, question, model, prompt, reasoning_budget)
                         .await
                     {
-                        Ok(reply) => return Some(self.keep_reply(key, question, prompt, reply)),
-                        Err(wasted) => {
-                            retry_reasoning_budget = Some(self.count_wasted(key, model, wasted)?)
+                        Ok(reply) => return Some(self.store_reply(key, question, prompt, reply)),
+                        Err(failed_try) => {
+                            retry_reasoning_budget =
+                                Some(self.count_wasted(key, model, failed_try)?)
                         }
                     }
                 }
@@ -191,9 +199,10 @@ impl AnswerService {
         }
     }
 
+    /// Decides what to do about a question. With [`CallVerdict::Ask`], the call's cost has been reserved.
     fn verdict(&self, key: ReplyKey, call: PlannedCall) -> CallVerdict {
         let mut ledger = self.ledger.lock();
-        match ledger.journal.take(&key) {
+        match ledger.journal.use_reply(&key) {
             Ok(Some(text)) => {
                 ledger.reused += 1;
                 return CallVerdict::Stored(text);
@@ -205,11 +214,11 @@ impl AnswerService {
         if self.is_stopped() {
             return CallVerdict::Stop;
         }
-        match ledger.admit(key, call, &self.choice.caps) {
+        match ledger.admit(key, call, &self.models.caps) {
             CallAdmission::Admitted => CallVerdict::Ask,
             CallAdmission::Wait => CallVerdict::Wait,
             CallAdmission::OverCap(cap) => {
-                self.stop.give(StopReason::Cap(cap));
+                self.stop.trigger(StopReason::Cap(cap));
                 CallVerdict::Stop
             }
         }
@@ -224,7 +233,9 @@ impl AnswerService {
         prompt: &CrowdPrompt,
         reasoning_budget: ReasoningBudget,
     ) -> Result<FreshReply, WastedTry> {
-        if let Some(page) = question.participant.and(self.page.as_ref()) {
+        if question.participant.is_some()
+            && let Some(page) = &self.page
+        {
             let text = page.ask(question, &self.stop).await;
             return Ok(FreshReply::by(PERSON, text.ok_or_else(WastedTry::stopped)?));
         }
@@ -233,24 +244,24 @@ impl AnswerService {
         if slot.is_err() || self.is_stopped() {
             return Err(WastedTry::stopped());
         }
-        let is_first = !self.ledger.lock().is_proven(condition);
+        let is_first = !self.ledger.lock().has_model_replied(condition);
         let patience = Patience {
             stop: self.stop.token(),
-            tell: &|waiting| self.tell_of_wait(&waiting),
+            tell: &|waiting| self.print_wait_message(&waiting),
         };
         ask_model(model, prompt, reasoning_budget, is_first, patience).await
     }
 
-    fn tell_of_wait(&self, waiting: &str) {
-        let mut told_at = self.wait_told_at.lock();
-        if told_at.is_none_or(|at| at.elapsed() >= WAIT_TOLD_EVERY) {
-            *told_at = Some(Instant::now());
-            eprintln!("{waiting}");
+    fn print_wait_message(&self, message: &str) {
+        let mut last_message_at = self.last_wait_message_at.lock();
+        if last_message_at.is_none_or(|at| at.elapsed() >= WAIT_MESSAGE_INTERVAL) {
+            *last_message_at = Some(Instant::now());
+            eprintln!("{message}");
         }
     }
 
     /// Stores a reply, and returns its text.
-    fn keep_reply(
+    fn store_reply(
         &self,
         key: ReplyKey,
         question: &CrowdQuestion,
@@ -262,7 +273,7 @@ impl AnswerService {
             spending,
             origin,
         } = reply;
-        let seed = self.choice.seed_of(question);
+        let seed = self.models.seed_of(question);
         let mut ledger = self.ledger.lock();
         ledger.settle(&key, spending);
         if let Err(error) = ledger
@@ -290,8 +301,8 @@ impl AnswerService {
         };
         let reasoning_budget = match wasted.next {
             AfterTry::AskAgain(reasoning_budget) => Some(reasoning_budget),
-            AfterTry::Fail(why) => {
-                self.stop.give(StopReason::Failure(why));
+            AfterTry::Fail(reason) => {
+                self.stop.trigger(StopReason::Failure(reason));
                 None
             }
             AfterTry::Stopped => None,
@@ -311,14 +322,15 @@ impl AnswerService {
     }
 
     fn fail(&self, error: &anyhow::Error) {
-        self.stop.give(StopReason::Failure(format!("{error:#}")));
+        self.stop.trigger(StopReason::Failure(format!("{error:#}")));
     }
 
     /// How models were used under each condition, in an order that doesn't depend on when their replies arrived.
     pub(super) fn uses(&self) -> Vec<ConditionModelUse> {
         let mut uses = self.ledger.lock().uses.clone();
-        for used in &mut uses {
-            used.origins
+        for usage in &mut uses {
+            usage
+                .origins
                 .sort_by_cached_key(|origin| format!("{origin:?}"));
         }
         uses
@@ -332,14 +344,14 @@ impl AnswerService {
         self.ledger.lock().journal.sort()
     }
 
-    fn knows_cost(&self, asked: ModelSpending) -> bool {
-        self.choice.is_priced() || asked.tokens.reported_nanos.is_some()
+    fn knows_cost(&self, spending: ModelSpending) -> bool {
+        self.models.is_priced() || spending.tokens.reported_nanos.is_some()
     }
 
     /// This process's model usage, as JSON.
-    pub(super) fn asked(&self) -> Value {
+    pub(super) fn usage_as_json(&self) -> Value {
         let CallLedger {
-            asked,
+            spent_now: asked,
             reused,
             ran_out,
             ..
@@ -358,13 +370,17 @@ impl AnswerService {
     /// This process's model usage as one line, if a model takes part.
     pub(super) fn in_words(&self) -> Option<String> {
         let CallLedger {
-            asked,
+            spent_now: asked,
             reused,
             ran_out,
             ..
         } = *self.ledger.lock();
-        let mut line = Some(self.choice.names().join(", ")).filter(|names| !names.is_empty())?;
-        if let Some(efforts) = efforts_in_words(self.uses().iter().flat_map(|used| &used.origins)) {
+        let mut line = self.models.names().join(", ");
+        if line.is_empty() {
+            return None;
+        }
+        if let Some(efforts) = efforts_in_words(self.uses().iter().flat_map(|usage| &usage.origins))
+        {
             line += &format!(" ({efforts})");
         }
 

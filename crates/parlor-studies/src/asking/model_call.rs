@@ -54,14 +54,14 @@ impl WastedTry {
         }
     }
 
-    fn failed(tokens: TokenCount, why: String) -> Self {
-        let next = AfterTry::Fail(why);
+    fn failed(tokens: TokenCount, reason: String) -> Self {
+        let next = AfterTry::Fail(reason);
         Self { tokens, next }
     }
 }
 
 /// Asks the model. A withheld or empty reply counts as an empty text. So does one that uses up the largest reasoning
-/// budget, unless it `is_first` under its condition: all the others would then cost as much.
+/// budget, unless the call `is_first` under its condition. Then the study stops, because all later calls would cost as much.
 pub(super) async fn ask_model(
     model: &ChosenModel,
     prompt: &CrowdPrompt,
@@ -72,7 +72,7 @@ pub(super) async fn ask_model(
     let client = model
         .client
         .clone()
-        .map_err(|why| WastedTry::failed(TokenCount::default(), why))?;
+        .map_err(|reason| WastedTry::failed(TokenCount::default(), reason))?;
 
     let sampling = Sampling {
         temperature: model.thinking.temperature,
@@ -94,8 +94,8 @@ pub(super) async fn ask_model(
     {
         Ok(answer) => answer,
         Err(error) if is_first && has_used_up_reasoning_budget(&error) => {
-            let why = format!("{error}, or write a lower reasoning_effort under [thinking]");
-            return Err(WastedTry::failed(error.spent, why));
+            let reason = format!("{error}, or write a lower reasoning_effort under [thinking]");
+            return Err(WastedTry::failed(error.spent, reason));
         }
         Err(error) if matches!(error.kind, ModelFault::Refused | ModelFault::Garbage) => {
             ModelAnswer {
@@ -108,8 +108,8 @@ pub(super) async fn ask_model(
             }
         }
         Err(error) => {
-            let why = with_remedy(&error, request.fixed_effort);
-            return Err(WastedTry::failed(error.spent, why));
+            let reason = with_remedy(&error, request.fixed_effort);
+            return Err(WastedTry::failed(error.spent, reason));
         }
     };
 

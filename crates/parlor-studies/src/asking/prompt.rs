@@ -7,9 +7,10 @@ use parlor_experiments::report::PromptCuts;
 use parlor_llm::model::{CallKind, ModelRequest, PromptTurn, Schema, TurnRole};
 use serde_json::{Value, json};
 
-/// The tokens for a post while there is space to spare. A persona gets five times as many.
+/// The budgets for a post that are tried first, from the largest down. A persona gets five times as many tokens.
 const AMPLE_POST_TOKENS: [usize; 11] = [usize::MAX, 1_600, 800, 400, 120, 80, 60, 48, 38, 30, 24];
-/// After that, posts give way before the persona does, and remembered posts before those of the timeline.
+/// The budgets that are tried next. Posts shrink before the persona does, and remembered posts are left out before those
+/// of the timeline shrink further.
 const SCARCE_BUDGETS: [StudyPromptBudget; 7] = [
     budget(18, 120, true),
     budget(12, 120, true),
@@ -36,7 +37,7 @@ pub(crate) struct CrowdPrompt {
     /// The JSON Schema of the reply.
     pub(super) schema: String,
     pub(crate) tokens_out_max: u32,
-    /// What gave way in this prompt.
+    /// What was shortened or left out in this prompt.
     pub(crate) cuts: PromptCuts,
     pub(super) edition: StudyEdition,
 }
@@ -53,7 +54,7 @@ impl CrowdPrompt {
             .unwrap_or_else(|| Self::within(LEAST_BUDGET, question, thinking, edition))
     }
 
-    /// The prompt in which everything that may give way has done so.
+    /// The prompt in which everything that may be shortened is as short as possible.
     pub(super) fn smallest(question: &CrowdQuestion, thinking: &Thinking) -> Self {
         Self::within(LEAST_BUDGET, question, thinking, StudyEdition::default())
     }
@@ -129,8 +130,9 @@ fn schema(task: &CrowdTask) -> String {
                 ("do", &deeds),
                 ("text", text),
             ]);
-            let most = count + 2;
-            let actions = format!(r#"{{"type":"array","maxItems":{most},"items":{action}}}"#);
+            let actions_max = count + 2;
+            let actions =
+                format!(r#"{{"type":"array","maxItems":{actions_max},"items":{action}}}"#);
             object(&[("actions", &actions)])
         }
         CrowdTask::Write(_) => object(&[("text", text)]),

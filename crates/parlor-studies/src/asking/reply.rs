@@ -53,7 +53,7 @@ pub(crate) fn read(question: &CrowdQuestion, reply: &str, edition: StudyEdition)
     let answer = match &question.task {
         CrowdTask::Read {
             posts, may_follow, ..
-        } => actions(reply, posts.len(), *may_follow),
+        } => parse_actions(reply, posts.len(), *may_follow),
         CrowdTask::Write(_) | CrowdTask::Answer(_, AnswerForm::Free)
             if reads_as_refusal && !is_json =>
         {
@@ -76,8 +76,8 @@ fn json_in(reply: &str, opens: &[char], fits: impl Fn(&Value) -> bool) -> Option
     reply
         .match_indices(opens)
         .take(STARTS_MAX)
-        .find_map(|(at, _)| {
-            serde_json::Deserializer::from_str(&reply[at..])
+        .find_map(|(offset, _)| {
+            serde_json::Deserializer::from_str(&reply[offset..])
                 .into_iter()
                 .next()?
                 .ok()
@@ -89,7 +89,8 @@ fn field<'v>(object: &'v Value, names: &[&str]) -> Option<&'v Value> {
     names.iter().find_map(|name| object.get(name))
 }
 
-fn actions(reply: &str, posts: usize, may_follow: bool) -> Option<CrowdAnswer> {
+/// Parses a reader's actions on a timeline of `post_count` posts. `None` if the reply is wholly unreadable.
+fn parse_actions(reply: &str, post_count: usize, may_follow: bool) -> Option<CrowdAnswer> {
     // Don't accept a single action from a truncated list: the others would be lost silently.
     let value = json_in(reply, &['{', '['], |value| match value.as_array() {
         Some(list) => list.iter().all(Value::is_object),
@@ -101,21 +102,21 @@ fn actions(reply: &str, posts: usize, may_follow: bool) -> Option<CrowdAnswer> {
         .map_or(std::slice::from_ref(listed), Vec::as_slice);
 
     let mut actions = Vec::new();
-    let mut others = Vec::new();
+    let mut unreadable = Vec::new();
     for entry in listed {
         if deed_of(entry).is_some_and(|deed| NOTHING.contains(&&*deed)) {
             continue;
         }
-        match action(entry, posts, may_follow) {
+        match parse_action(entry, post_count, may_follow) {
             Some(action) => actions.push(action),
-            None => others.push(tidy(&entry.to_string())),
+            None => unreadable.push(tidy(&entry.to_string())),
         }
     }
 
-    if others.is_empty() {
+    if unreadable.is_empty() {
         return Some(CrowdAnswer::Actions(actions));
     }
-    (!actions.is_empty()).then_some(CrowdAnswer::SomeActions(actions, others))
+    (!actions.is_empty()).then_some(CrowdAnswer::SomeActions(actions, unreadable))
 }
 
 fn deed_of(entry: &Value) -> Option<String> {
@@ -123,7 +124,7 @@ fn deed_of(entry: &Value) -> Option<String> {
     Some(name.trim().to_lowercase())
 }
 
-fn action(entry: &Value, posts: usize, may_follow: bool) -> Option<ReaderAction> {
+fn parse_action(entry: &Value, post_count: usize, may_follow: bool) -> Option<ReaderAction> {
     let number = match field(entry, &["post", "post_id", "number"])? {
         Value::String(digits) => digits.trim().parse().ok()?,
         number => usize::try_from(number.as_u64()?).ok()?,
@@ -138,7 +139,7 @@ fn action(entry: &Value, posts: usize, may_follow: bool) -> Option<ReaderAction>
     let offered = ReaderDeed::offered(may_follow);
     let text = field(entry, &["text", "content"]).and_then(Value::as_str);
     Some(ReaderAction {
-        post: number.checked_sub(1).filter(|post| *post < posts)?,
+        post: number.checked_sub(1).filter(|post| *post < post_count)?,
         deed: *offered.iter().find(|deed| deed.name() == name)?,
         text: tidy(text.unwrap_or_default()),
     })
@@ -154,7 +155,7 @@ fn words(reply: &str) -> Option<String> {
         return is_prose.then(|| tidy(reply.trim_matches('"')));
     };
 
-    // A model that corrects itself gives two answers, and it is not for us to choose.
+    // A model that corrects itself gives two answers. Choosing one would be a guess, so the reply is unreadable.
     let names = ["answer", "text", "content", "post"];
     let (name, value) = names
         .into_iter()
@@ -180,7 +181,7 @@ fn in_form(words: &str, form: &AnswerForm) -> Option<String> {
     let (clause, rest) = words
         .split_once([',', '!', ';', ':', '(', '/'])
         .unwrap_or((words, ""));
-    let start = clause.split(". ").next()?.trim().trim_end_matches('.');
+    let leading_answer = clause.split(". ").next()?.trim().trim_end_matches('.');
 
     match form {
         AnswerForm::Free => Some(words.to_owned()).filter(|words| !words.is_empty()),
@@ -189,21 +190,22 @@ fn in_form(words: &str, form: &AnswerForm) -> Option<String> {
             .find(|option| tidy(option) == words)
             .or_else(|| only_option_like(options, words))
             .or_else(|| {
-                only_option_like(options, start)
+                only_option_like(options, leading_answer)
                     .filter(|_| only_option_like(options, rest).is_none())
             })
             .cloned(),
         AnswerForm::Scale(least, most) => {
             // "3,5" and "3, 4" are not 3, but "3/5" is on a scale to 5.
-            let next = rest
+            let next_number = rest
                 .trim_start()
                 .split(|c: char| !c.is_ascii_digit())
                 .next()?;
-            let is_out_of = words[clause.len()..].starts_with('/') && next == most.to_string();
-            if !next.is_empty() && !is_out_of {
+            let is_out_of_maximum =
+                words[clause.len()..].starts_with('/') && next_number == most.to_string();
+            if !next_number.is_empty() && !is_out_of_maximum {
                 return None;
             }
-            let number: i32 = start.trim_end_matches(".0").parse().ok()?;
+            let number: i32 = leading_answer.trim_end_matches(".0").parse().ok()?;
             (*least..=*most)
                 .contains(&number)
                 .then(|| number.to_string())
@@ -284,7 +286,7 @@ mod tests {
             );
 
             let reply = of_actions([(0, ReaderDeed::Reply, dissent)].into_iter());
-            let Some(CrowdAnswer::Actions(actions)) = actions(&reply, 1, false) else {
+            let Some(CrowdAnswer::Actions(actions)) = parse_actions(&reply, 1, false) else {
                 panic!("{reply} was not taken whole");
             };
             assert_eq!(actions[0].text, dissent);
@@ -326,7 +328,7 @@ mod tests {
             (r#"{"actions":[{"post":1,"do":"follow"}]}"#, &None),
             ("I like it.", &None),
         ] {
-            assert_eq!(&actions(reply, 3, false), expected, "{reply}");
+            assert_eq!(&parse_actions(reply, 3, false), expected, "{reply}");
         }
     }
 

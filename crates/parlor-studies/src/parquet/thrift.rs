@@ -10,7 +10,7 @@ const STRUCT: u8 = 12;
 #[derive(Debug, Default)]
 pub(super) struct Struct {
     bytes: Vec<u8>,
-    last: i16,
+    last_field_number: i16,
 }
 
 impl Struct {
@@ -20,10 +20,10 @@ impl Struct {
 
     /// Writes a field's header: its number as a delta from the previous one, and its type.
     fn field(mut self, number: i16, kind: u8) -> Self {
-        let step = u8::try_from(number - self.last).unwrap_or(0);
+        let step = u8::try_from(number - self.last_field_number).unwrap_or(0);
         assert!((1..16).contains(&step), "fields rise by less than 16");
         self.bytes.push(step << 4 | kind);
-        self.last = number;
+        self.last_field_number = number;
         self
     }
 
@@ -63,6 +63,7 @@ impl Struct {
     fn list(self, number: i16, kind: u8, count: usize) -> Self {
         let mut this = self.field(number, LIST);
         match u8::try_from(count) {
+            // A count below 15 shares a byte with the type. A larger one follows as a varint.
             Ok(few) if few < 15 => this.bytes.push(few << 4 | kind),
             _ => {
                 this.bytes.push(0xF0 | kind);

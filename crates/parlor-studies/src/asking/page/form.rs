@@ -37,27 +37,27 @@ fn notice_with_head(head: &str, text: &str) -> String {
 }
 
 pub(super) fn question(question: &CrowdQuestion, number: u64, complaint: Option<&str>) -> String {
-    let who = &question.portrait;
+    let portrait = &question.portrait;
     let fields = match &question.task {
         CrowdTask::Read {
             posts, may_follow, ..
         } => posts
             .iter()
             .enumerate()
-            .map(|(place, one)| post(place, one, *may_follow))
+            .map(|(index, shown_post)| post_fieldset(index, shown_post, *may_follow))
             .collect(),
         CrowdTask::Write(topic) => {
             let about = about(topic);
-            area(&format!("Write a post{about}, or leave this empty."), "")
+            text_area(&format!("Write a post{about}, or leave this empty."), "")
         }
-        CrowdTask::Answer(text, AnswerForm::Free) => area(&escape(text), " required"),
+        CrowdTask::Answer(text, AnswerForm::Free) => text_area(&escape(text), " required"),
         CrowdTask::Answer(text, AnswerForm::Options(options)) => {
-            choice(text, options.iter().cloned())
+            radio_buttons(text, options.iter().cloned())
         }
         CrowdTask::Answer(text, AnswerForm::Scale(least, most))
             if i64::from(*most) - i64::from(*least) < BUTTONS_MAX =>
         {
-            choice(text, (*least..=*most).map(|point| point.to_string()))
+            radio_buttons(text, (*least..=*most).map(|point| point.to_string()))
         }
         CrowdTask::Answer(text, AnswerForm::Scale(least, most)) => format!(
             "<p><label>{} ({least} to {most}) <input type=\"number\" name=\"text\" min=\"{least}\" max=\"{most}\" required></label></p>",
@@ -71,8 +71,8 @@ pub(super) fn question(question: &CrowdQuestion, number: u64, complaint: Option<
     let body = format!(
         "<h1>You are {}</h1><p>{}</p><p>It is {}.</p>{complaint}<form method=\"post\"><input type=\"hidden\" name=\"question\" value=\"{number}\">\
          {fields}<button>Go on</button></form>",
-        escape(&who.name),
-        escape(&who.persona),
+        escape(&portrait.name),
+        escape(&portrait.persona),
         clock(question.at_ms)
     );
     document("", &body)
@@ -85,13 +85,13 @@ fn about(topic: &str) -> String {
     }
 }
 
-fn area(label: &str, required: &str) -> String {
+fn text_area(label: &str, required: &str) -> String {
     format!(
         "<p><label class=\"wide\">{label}<textarea name=\"text\" rows=\"4\" maxlength=\"{TEXT_CHARS_MAX}\"{required}></textarea></label></p>"
     )
 }
 
-fn choice(text: &str, options: impl Iterator<Item = String>) -> String {
+fn radio_buttons(text: &str, options: impl Iterator<Item = String>) -> String {
     let mut html = format!("<fieldset><legend>{}</legend>", escape(text));
     for option in options.map(escape) {
         html += &format!(
@@ -101,18 +101,14 @@ fn choice(text: &str, options: impl Iterator<Item = String>) -> String {
     html + "</fieldset>"
 }
 
-fn post(place: usize, post: &ShownPost, may_follow: bool) -> String {
-    let via = post
-        .via
-        .as_ref()
-        .map(|via| format!(", reposted by {}", escape(via)))
-        .or_else(|| {
-            Some(format!(
-                ", replying to {}",
-                escape(&post.answers.as_ref()?.0)
-            ))
-        })
-        .unwrap_or_default();
+fn post_fieldset(index: usize, post: &ShownPost, may_follow: bool) -> String {
+    let via = if let Some(via) = &post.via {
+        format!(", reposted by {}", escape(via))
+    } else if let Some((parent_author, _)) = &post.answers {
+        format!(", replying to {}", escape(parent_author))
+    } else {
+        String::new()
+    };
     let text = match &post.text {
         Some(text) => escape(&**text).into_owned(),
         None => format!("<i>a post{}{}</i>", about(&post.topic), leaning(post)),
@@ -122,12 +118,12 @@ fn post(place: usize, post: &ShownPost, may_follow: bool) -> String {
         if *deed != ReaderDeed::Reply {
             let name = deed.name();
             boxes +=
-                &format!("<label><input type=\"checkbox\" name=\"{name}-{place}\"> {name}</label>");
+                &format!("<label><input type=\"checkbox\" name=\"{name}-{index}\"> {name}</label>");
         }
     }
     format!(
         "<fieldset><legend><b>{}</b>{via}</legend><p>{text}</p>{boxes}<label class=\"wide\">reply\
-         <input type=\"text\" name=\"reply-{place}\" maxlength=\"{TEXT_CHARS_MAX}\"></label></fieldset>",
+         <input type=\"text\" name=\"reply-{index}\" maxlength=\"{TEXT_CHARS_MAX}\"></label></fieldset>",
         escape(&post.author)
     )
 }
@@ -139,11 +135,11 @@ pub(super) fn reply(question: &CrowdQuestion, fields: &HashMap<String, String>) 
             posts, may_follow, ..
         } => {
             let mut actions = Vec::new();
-            for place in 0..posts.len() {
+            for index in 0..posts.len() {
                 for &deed in ReaderDeed::offered(*may_follow) {
-                    if let Some(text) = filled_field(fields, &format!("{}-{place}", deed.name())) {
+                    if let Some(text) = filled_field(fields, &format!("{}-{index}", deed.name())) {
                         let text = if deed == ReaderDeed::Reply { text } else { "" };
-                        actions.push((place, deed, text));
+                        actions.push((index, deed, text));
                     }
                 }
             }

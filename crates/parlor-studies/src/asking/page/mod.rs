@@ -29,13 +29,13 @@ struct OpenQuestion {
     /// Distinguishes this question's form from one submitted late or twice.
     number: u64,
     question: CrowdQuestion,
-    answered: oneshot::Sender<String>,
+    reply_sender: oneshot::Sender<String>,
 }
 
 #[derive(Default)]
 struct ParticipantState {
     open: Option<OpenQuestion>,
-    asked: u64,
+    questions_asked: u64,
     /// The participant has loaded the page and has not missed a question since.
     is_present: bool,
     /// The participant missed a question, and is not waited for until they load the page again.
@@ -99,8 +99,8 @@ impl ParticipantPage {
         });
 
         let routes = Router::new()
-            .route("/{secret}", get(show).post(take))
-            .fallback(|| async { unknown() })
+            .route("/{secret}", get(show_page).post(submit_answer))
+            .fallback(|| async { unknown_link() })
             .layer(DefaultBodyLimit::max(FORM_BYTES_MAX))
             .with_state(Arc::clone(&page));
         tokio::spawn(async { axum::serve(listener, routes).await });
@@ -128,28 +128,29 @@ impl ParticipantPage {
             return None;
         }
 
-        let (answered, answer) = oneshot::channel();
+        let (reply_sender, reply_receiver) = oneshot::channel();
         {
             let mut state = session.state.lock();
             if state.is_away {
                 return Some(String::new());
             }
-            state.asked += 1;
+            state.questions_asked += 1;
             state.open = Some(OpenQuestion {
-                number: state.asked,
+                number: state.questions_asked,
                 question: question.clone(),
-                answered,
+                reply_sender,
             });
         }
         session.changed.notify_waiters();
 
         let reply = tokio::select! {
             biased;
-            reply = tokio::time::timeout(self.wait, answer) => Some(reply.ok().and_then(Result::ok).unwrap_or_default()),
-            () = stop.given() => None,
+            reply = tokio::time::timeout(self.wait, reply_receiver) => Some(reply.ok().and_then(Result::ok).unwrap_or_default()),
+            () = stop.triggered() => None,
         };
 
         let mut state = session.state.lock();
+        // An answer would have removed the question, so one that is still open was missed.
         if state.open.take().is_some() {
             (state.is_away, state.is_present) = (true, false);
         }
@@ -183,14 +184,17 @@ fn html(status: StatusCode, page: String) -> Response {
     (status, headers, Html(page)).into_response()
 }
 
-fn unknown() -> Response {
+fn unknown_link() -> Response {
     let text = "This link is not known. Ask whoever runs the experiment for yours.";
     html(StatusCode::NOT_FOUND, form::notice(text))
 }
 
-async fn show(State(page): State<Arc<ParticipantPage>>, Path(secret): Path<String>) -> Response {
+async fn show_page(
+    State(page): State<Arc<ParticipantPage>>,
+    Path(secret): Path<String>,
+) -> Response {
     let Some(session) = page.session(&secret) else {
-        return unknown();
+        return unknown_link();
     };
 
     // Subscribe before looking, so that a question that arrives in between is not missed.
@@ -207,13 +211,13 @@ async fn show(State(page): State<Arc<ParticipantPage>>, Path(secret): Path<Strin
     html(StatusCode::OK, shown)
 }
 
-async fn take(
+async fn submit_answer(
     State(page): State<Arc<ParticipantPage>>,
     Path(secret): Path<String>,
     Form(fields): Form<HashMap<String, String>>,
 ) -> Response {
     let Some(session) = page.session(&secret) else {
-        return unknown();
+        return unknown_link();
     };
 
     let mut state = session.state.lock();
@@ -223,12 +227,12 @@ async fn take(
     if let Some(open) = state.open.take_if(|open| Some(open.number) == number) {
         let Some(reply) = form::reply(&open.question, &fields) else {
             let complaint = "Please give an answer of the kind that is asked for.";
-            let again = form::question(&open.question, open.number, Some(complaint));
+            let form_with_complaint = form::question(&open.question, open.number, Some(complaint));
             state.open = Some(open);
-            return html(StatusCode::UNPROCESSABLE_ENTITY, again);
+            return html(StatusCode::UNPROCESSABLE_ENTITY, form_with_complaint);
         };
         // This fails only if the wait for the answer has just ended.
-        let _ = open.answered.send(reply);
+        let _ = open.reply_sender.send(reply);
     }
     // Relative, so that it works behind a proxy.
     Redirect::to(&secret).into_response()
