@@ -115,7 +115,7 @@ impl HttpProxy {
         let client_address = if self.listens_only_locally && is_from_here(&mut parts).await {
             None
         } else {
-            self.proxies.origin(&mut parts).await
+            self.proxies.client_address(&mut parts).await
         };
         let path = parts.uri.path_and_query().map_or("/", |path| path.as_str());
         let url = format!("{}{path}", self.base);

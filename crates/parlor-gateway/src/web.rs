@@ -191,7 +191,7 @@ impl AssetRequest {
             self.if_none_match = None;
         }
         let template = std::str::from_utf8(&ASSETS.get(INDEX_PATH)?.plain).ok()?;
-        let preview = preview::of(app, &self.path).await.unwrap_or_default();
+        let preview = preview::for_path(app, &self.path).await.unwrap_or_default();
         let page = preview.written_into(template, &self.origin);
         let mut response = self.respond_with(&PageAsset::new(INDEX_PATH.to_owned(), page.into()));
         if !self.is_view {

@@ -100,7 +100,7 @@ pub(crate) async fn events(
     let filter = EventFilter {
         world: world.map(|world| world.name.clone()),
         conversation,
-        closed: viewer.is_admin(),
+        includes_restricted: viewer.is_admin(),
     };
     let sign_in_watch = viewer.person().map(|person| app.auth.watch(person));
     let watching = keep_watching(app.worlds.clone(), filter.world.clone());

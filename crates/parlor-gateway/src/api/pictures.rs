@@ -21,7 +21,7 @@ const POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'; sandbox";
 /// Responds with 304 if the caller already has the picture.
 pub(crate) fn respond_with(file: PictureFile, headers: &HeaderMap) -> Response {
     let policy = [(header::CONTENT_SECURITY_POLICY, POLICY)];
-    (policy, etag::answer(headers, file.media_type, file.bytes)).into_response()
+    (policy, etag::respond(headers, file.media_type, file.bytes)).into_response()
 }
 
 /// Picture of a character

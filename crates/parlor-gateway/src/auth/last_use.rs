@@ -33,7 +33,12 @@ pub(crate) async fn record_request(
     next.run(Request::from_parts(parts, body)).await
 }
 
+/// The id of the talk in a request's `path`, if its `route` is that of a talk.
 fn talk_in(route: &str, path: &str) -> Option<ConversationId> {
-    TALK_ROUTES.iter().find(|start| route.starts_with(*start))?;
+    let is_talk_route = TALK_ROUTES.iter().any(|prefix| route.starts_with(prefix));
+    if !is_talk_route {
+        return None;
+    }
+    // The segments are "", "me", "sessions" or "rooms", and the id.
     path.split('/').nth(3)?.parse().ok()
 }

@@ -134,6 +134,7 @@ where
 
     async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, Problem> {
         let person = <Person as FromRequestParts<S>>::from_request_parts(parts, state).await?;
+        // A cookie is resolved through the account, so the name is already there. A token doesn't carry it.
         if let PresentedCredential::Cookie(_) = PresentedCredential::in_headers(&parts.headers) {
             return Ok(Self(person));
         }
@@ -181,7 +182,7 @@ impl Person {
         match PresentedCredential::in_headers(headers) {
             PresentedCredential::Bearer(token) => Self::of_token(auth, &token).await.map(Some),
             PresentedCredential::Cookie(cookie) => {
-                check_page(method, headers, &cookie)?;
+                check_csrf(method, headers, &cookie)?;
                 Ok(auth.person_with(&cookie).await?.map(Self))
             }
             PresentedCredential::Nothing => Ok(None),
@@ -197,7 +198,7 @@ impl Person {
 /// A browser sends its cookie with any request that a page makes, and `SameSite` doesn't stop pages on other ports
 /// of this machine. So a request that changes something needs the token that only our page knows. A WebSocket must
 /// have our page as its origin instead, because scripts can't add headers to one.
-fn check_page(method: &Method, headers: &HeaderMap, cookie: &GrantToken) -> Result<(), Problem> {
+fn check_csrf(method: &Method, headers: &HeaderMap, cookie: &GrantToken) -> Result<(), Problem> {
     let is_from_own_page = if headers.contains_key(header::UPGRADE) {
         header_text(headers, &header::ORIGIN)
             .and_then(|origin| origin.split_once("://"))

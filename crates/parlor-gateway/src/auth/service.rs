@@ -22,7 +22,7 @@ impl AuthService {
     }
 
     /// The account that a request's cookie belongs to, and that cookie.
-    pub(crate) async fn on_page(
+    pub(crate) async fn account_of_cookie(
         &self,
         headers: &HeaderMap,
     ) -> PortResult<Option<(Account, GrantToken)>> {

@@ -31,7 +31,7 @@ impl<T: DeserializeOwned, S: Send + Sync> FromRequest<S> for FormOrJson<T> {
         } else if is_json(&media_type) {
             parse_json(&bytes)?
         } else if media_type == FORM {
-            form(bytes).await?
+            parse_form(bytes).await?
         } else {
             return Err(Problem::new(
                 StatusCode::UNSUPPORTED_MEDIA_TYPE,
@@ -45,7 +45,8 @@ impl<T: DeserializeOwned, S: Send + Sync> FromRequest<S> for FormOrJson<T> {
 }
 
 /// Parses the fields of a form, rejecting duplicates.
-async fn form(bytes: Vec<u8>) -> Result<Value, Problem> {
+async fn parse_form(bytes: Vec<u8>) -> Result<Value, Problem> {
+    // The bytes are wrapped in a request of their own, so that axum's `Form` can parse them.
     let request = Request::post("/")
         .header(header::CONTENT_TYPE, FORM)
         .body(Body::from(bytes))
@@ -76,7 +77,7 @@ where
     type Rejection = Infallible;
 
     async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, Infallible> {
-        Ok(Self(Proxies::from_ref(state).origin(parts).await))
+        Ok(Self(Proxies::from_ref(state).client_address(parts).await))
     }
 }
 
@@ -103,14 +104,14 @@ impl Proxies {
     }
 
     /// The client's address, if known.
-    pub(crate) async fn origin(&self, parts: &mut Parts) -> Option<IpAddr> {
-        let peer = ConnectInfo::<SocketAddr>::from_request_parts(parts, &())
+    pub(crate) async fn client_address(&self, parts: &mut Parts) -> Option<IpAddr> {
+        let ConnectInfo(peer) = ConnectInfo::<SocketAddr>::from_request_parts(parts, &())
             .await
-            .ok()?
-            .0
-            .ip()
-            .to_canonical();
-        if !is_local(peer) && !self.has(peer) {
+            .ok()?;
+        let peer = peer.ip().to_canonical();
+
+        let is_trusted_proxy = is_local(peer) || self.contains(peer);
+        if !is_trusted_proxy {
             return Some(peer);
         }
         self.forwarded_for(&parts.headers).or(Some(peer))
@@ -119,26 +120,26 @@ impl Proxies {
     /// Each proxy appends the address it saw to `X-Forwarded-For`. So the client is the last entry that is not
     /// itself a proxy; anything before it may be forged.
     fn forwarded_for(&self, headers: &HeaderMap) -> Option<IpAddr> {
-        let all = headers
+        let entries_from_last = headers
             .get_all("x-forwarded-for")
             .iter()
             .rev()
             .flat_map(|value| value.to_str().unwrap_or_default().rsplit(','));
-        let mut seen = None;
-        for text in all {
+        let mut client = None;
+        for text in entries_from_last {
             let Ok(address) = text.trim().parse::<IpAddr>() else {
                 break;
             };
             let address = address.to_canonical();
-            seen = Some(address);
-            if !self.has(address) {
+            client = Some(address);
+            if !self.contains(address) {
                 break;
             }
         }
-        seen
+        client
     }
 
-    fn has(&self, address: IpAddr) -> bool {
+    fn contains(&self, address: IpAddr) -> bool {
         self.0.iter().any(|network| network.contains(&address))
     }
 }
@@ -164,7 +165,10 @@ mod tests {
         let peer = ConnectInfo(SocketAddr::from((peer, 40_000)));
         request.extensions_mut().unwrap().insert(peer);
         let (mut parts, ()) = request.body(()).unwrap().into_parts();
-        Proxies::new(&proxies).unwrap().origin(&mut parts).await
+        Proxies::new(&proxies)
+            .unwrap()
+            .client_address(&mut parts)
+            .await
     }
 
     #[tokio::test]

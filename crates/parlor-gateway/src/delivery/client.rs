@@ -28,7 +28,7 @@ const UNDELIVERED: &str = "lines can't be delivered to another process";
 pub struct GrpcCourier {
     channels: Mutex<HashMap<String, Channel>>,
     /// Addresses that timed out, and until when they are skipped.
-    silent: Mutex<HashMap<String, Instant>>,
+    skipped_until: Mutex<HashMap<String, Instant>>,
 }
 
 impl GrpcCourier {
@@ -52,24 +52,24 @@ impl GrpcCourier {
         Ok(channel)
     }
 
-    fn is_silent(&self, address: &str) -> bool {
-        let mut silent = self.silent.lock();
-        if !silent.is_empty() {
+    fn is_skipped(&self, address: &str) -> bool {
+        let mut skipped_until = self.skipped_until.lock();
+        if !skipped_until.is_empty() {
             let now = Instant::now();
-            silent.retain(|_, until| *until > now);
+            skipped_until.retain(|_, until| *until > now);
         }
-        silent.contains_key(address)
+        skipped_until.contains_key(address)
     }
 
     /// Checks that a process accepts pushes at this address, without delivering any.
     pub async fn reach(&self, address: &str) -> PortResult<()> {
         let mut client = self.client(address)?;
-        let asked = deliver(&mut client, DeliverRequest::default());
-        match tokio::time::timeout(CALL_TIME_MAX, asked).await {
+        let empty_call = deliver(&mut client, DeliverRequest::default());
+        match tokio::time::timeout(CALL_TIME_MAX, empty_call).await {
             // The peer accepts pushes, but only from callers that know its instance id.
             Ok(Err(status)) if status.code() == Code::PermissionDenied => Ok(()),
-            Ok(reply) => reply.map_err(|status| failed(status.message())),
-            Err(_) => Err(failed("it does not answer")),
+            Ok(reply) => reply.map_err(|status| delivery_error(status.message())),
+            Err(_) => Err(delivery_error("it does not answer")),
         }
     }
 
@@ -79,7 +79,11 @@ impl GrpcCourier {
             .max_encoding_message_size(CALL_BYTES_MAX))
     }
 
-    async fn call(&self, to: &SessionHolder, pushes: Vec<SessionPush>) -> PortResult<()> {
+    async fn deliver_in_batches(
+        &self,
+        to: &SessionHolder,
+        pushes: Vec<SessionPush>,
+    ) -> PortResult<()> {
         let mut client = self.client(&to.address)?;
         let mut pushes = pushes.into_iter().map(WirePush::from).peekable();
         while pushes.peek().is_some() {
@@ -89,7 +93,7 @@ impl GrpcCourier {
             };
             deliver(&mut client, request)
                 .await
-                .map_err(|status| failed(status.to_string()))?;
+                .map_err(|status| delivery_error(status.to_string()))?;
         }
         Ok(())
     }
@@ -98,20 +102,21 @@ impl GrpcCourier {
 #[async_trait]
 impl Courier for GrpcCourier {
     async fn hand(&self, to: &SessionHolder, pushes: Vec<SessionPush>) -> PortResult<()> {
-        if self.is_silent(&to.address) {
-            return Err(failed("it did not answer a moment ago"));
+        if self.is_skipped(&to.address) {
+            return Err(delivery_error("it did not answer a moment ago"));
         }
         // The timeout covers connecting too, because other processes are waiting for their pushes.
-        let delivered = tokio::time::timeout(CALL_TIME_MAX, self.call(to, pushes)).await;
+        let delivered =
+            tokio::time::timeout(CALL_TIME_MAX, self.deliver_in_batches(to, pushes)).await;
         delivered.unwrap_or_else(|_| {
             let until = Instant::now() + SKIPPED_FOR;
-            self.silent.lock().insert(to.address.clone(), until);
-            Err(failed("it does not answer"))
+            self.skipped_until.lock().insert(to.address.clone(), until);
+            Err(delivery_error("it does not answer"))
         })
     }
 }
 
-fn failed(cause: impl std::fmt::Display) -> PortError {
+fn delivery_error(cause: impl std::fmt::Display) -> PortError {
     PortError::retryable(UNDELIVERED, cause)
 }
 

@@ -20,7 +20,7 @@ pub(super) struct WirePush {
     #[prost(string, tag = "1")]
     session_id: String,
     #[prost(oneof = "PushKind", tags = "2, 3, 4, 5, 6")]
-    what: Option<PushKind>,
+    kind: Option<PushKind>,
 }
 
 #[derive(Clone, PartialEq, prost::Oneof)]
@@ -71,7 +71,7 @@ struct WireGone {}
 
 impl From<SessionPush> for WirePush {
     fn from(push: SessionPush) -> Self {
-        let (session, what) = match push {
+        let (session, kind) = match push {
             SessionPush::Line(session, line) => {
                 let line = WireLine {
                     message_id: line.id.to_string(),
@@ -103,7 +103,7 @@ impl From<SessionPush> for WirePush {
         };
         Self {
             session_id: session.to_string(),
-            what: Some(what),
+            kind: Some(kind),
         }
     }
 }
@@ -112,7 +112,7 @@ impl WirePush {
     /// Decodes the push; `None` if it is malformed.
     pub(super) fn into_push(self) -> Option<SessionPush> {
         let session: ConversationId = self.session_id.parse().ok()?;
-        Some(match self.what? {
+        Some(match self.kind? {
             PushKind::Line(line) => {
                 let line = SessionLine {
                     id: line.message_id.parse().ok()?,

@@ -44,7 +44,7 @@ impl NamedService for DeliveryService {
 }
 
 impl DeliveryService {
-    async fn take(&self, request: DeliverRequest) -> Result<DeliverReply, Status> {
+    async fn accept_pushes(&self, request: DeliverRequest) -> Result<DeliverReply, Status> {
         if request.instance != self.here.instance.to_string() {
             return Err(Status::permission_denied("this is another process"));
         }
@@ -72,7 +72,12 @@ impl UnaryService<DeliverRequest> for DeliveryService {
 
     fn call(&mut self, request: Request<DeliverRequest>) -> Self::Future {
         let service = self.clone();
-        Box::pin(async move { service.take(request.into_inner()).await.map(Response::new) })
+        Box::pin(async move {
+            service
+                .accept_pushes(request.into_inner())
+                .await
+                .map(Response::new)
+        })
     }
 }
 

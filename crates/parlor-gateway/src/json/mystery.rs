@@ -32,7 +32,7 @@ impl MysteryShape {
             evidence: mystery
                 .evidence
                 .iter()
-                .map(|asked| asked.question.clone())
+                .map(|evidence| evidence.question.clone())
                 .collect(),
             has_contradictions: world
                 .plot

@@ -41,7 +41,7 @@ impl OwnLifeState {
             && !world.has_bots()
             && world.trigger.when_watched == WhenWatched::Scripted;
         let uses_model = life.mode != OwnLifeMode::Scripted;
-        let has_script = world
+        let has_scripted_character = world
             .public_cast()
             .filter_map(|character| world.dialects.get(&character.dialect))
             .any(|dialect| dialect.kind != DialectKind::Llm);
@@ -49,7 +49,7 @@ impl OwnLifeState {
         Self {
             uses_model,
             model: model.filter(|_| uses_model),
-            partly_scripted: uses_model && has_script && !world.travels(),
+            partly_scripted: uses_model && has_scripted_character && !world.travels(),
             scripted_when_watched: life.mode == OwnLifeMode::AsStarted && begins_when_watched,
             can_switch: life.can_switch,
             calls_per_hour: life.calls_per_hour,
@@ -94,11 +94,11 @@ impl super::World {
         }
 
         // A process with all roles reports no model, because it is its own gateway.
-        let own = self.own_life.as_ref().and_then(|life| life.model.clone());
+        let local_model = self.own_life.as_ref().and_then(|life| life.model.clone());
         let reported: Vec<_> = writers
             .iter()
             .map(|role| match role.role.as_str() {
-                "all" => own.as_deref(),
+                "all" => local_model.as_deref(),
                 _ => role.models.get(&world.name).map(String::as_str),
             })
             .collect();
@@ -115,7 +115,7 @@ impl super::World {
             return;
         }
 
-        let of_others = OwnLife {
+        let remote_life = OwnLife {
             mode: OwnLifeMode::AsStarted,
             can_switch: false,
             calls_per_hour: None,
@@ -123,9 +123,10 @@ impl super::World {
         };
         let life = self
             .own_life
-            .get_or_insert_with(|| OwnLifeState::of(of_others, world, None));
+            .get_or_insert_with(|| OwnLifeState::of(remote_life, world, None));
         if life.uses_model {
             life.model = Some(models.join(", "));
+            // A writer that reports no model speaks scripted lines.
             life.partly_scripted |= reported.contains(&None);
         }
     }

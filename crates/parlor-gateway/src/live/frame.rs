@@ -15,7 +15,7 @@ pub(crate) struct EventFilter {
     pub(crate) world: Option<Slug>,
     pub(crate) conversation: Option<ConversationId>,
     /// Also include worlds that are not open to everybody.
-    pub(crate) closed: bool,
+    pub(crate) includes_restricted: bool,
 }
 
 impl EventFilter {
@@ -24,10 +24,14 @@ impl EventFilter {
     }
 
     fn matches(&self, frame: &EventFrame) -> bool {
-        let world = self.world.as_ref();
-        (self.closed || frame.is_open)
-            && world.is_none_or(|world| *world == frame.world)
-            && (self.conversation.is_none() || self.conversation == frame.conversation)
+        let is_visible = self.includes_restricted || frame.is_open;
+        let world_matches = self
+            .world
+            .as_ref()
+            .is_none_or(|world| *world == frame.world);
+        let conversation_matches =
+            self.conversation.is_none() || self.conversation == frame.conversation;
+        is_visible && world_matches && conversation_matches
     }
 }
 
@@ -66,18 +70,18 @@ impl FrameBatch {
         let mut frames = Vec::with_capacity(changes.len());
 
         for change in changes {
-            let Some(of) = worlds.iter().find(|world| world.name == change.world) else {
+            let Some(served_world) = worlds.iter().find(|world| world.name == change.world) else {
                 continue;
             };
             let cursor = change.cursor;
             let world = change.world.clone();
             let conversation = change.what.conversation();
             let begin = buffer.len();
-            write(&mut buffer, change);
+            write_frame(&mut buffer, change);
             frames.push(EventFrame {
                 cursor,
                 world,
-                is_open: of.access == Access::Open,
+                is_open: served_world.access == Access::Open,
                 conversation,
                 range: begin..buffer.len(),
             });
@@ -94,8 +98,9 @@ impl FrameBatch {
 
     /// The bytes of the frames after `after` that match `filter`.
     pub(crate) fn select(&self, filter: &EventFilter, after: Cursor) -> Bytes {
-        let is_whole = filter.is_everything() && (filter.closed || self.is_open);
-        if is_whole && after <= self.from {
+        let wants_all_frames =
+            filter.is_everything() && (filter.includes_restricted || self.is_open);
+        if wants_all_frames && after <= self.from {
             return self.bytes.clone();
         }
         let mut buffer = BytesMut::new();
@@ -108,7 +113,7 @@ impl FrameBatch {
     }
 }
 
-fn write(buffer: &mut BytesMut, change: Change) {
+fn write_frame(buffer: &mut BytesMut, change: Change) {
     let (event, data) = match change.what {
         Happening::Message(message) => ("message", to_json(&message)),
         Happening::Opened(conversation) => ("conversation.opened", to_json(&conversation)),
@@ -119,7 +124,7 @@ fn write(buffer: &mut BytesMut, change: Change) {
             let changed = json::WorldChanged { world, pace };
             ("world.changed", to_json(&changed))
         }
-        Happening::Moved(made) => ("characters.moved", to_json(&json::Move::from(*made))),
+        Happening::Moved(made_move) => ("characters.moved", to_json(&json::Move::from(*made_move))),
         Happening::Paused(paused) => {
             let event = match paused {
                 true => "world.paused",

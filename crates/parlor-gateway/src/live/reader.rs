@@ -19,6 +19,7 @@ pub(crate) struct EventReader {
     batches: broadcast::Receiver<Arc<FrameBatch>>,
     /// True if the broadcast batches should continue from the cursor; otherwise the store is read next.
     caught_up: bool,
+    /// True once the stream's opening comment has been sent.
     greeted: bool,
     retry: Retry,
     _slot: ReaderSlot,
@@ -33,12 +34,12 @@ impl LiveView {
     ) -> Result<EventReader, Problem> {
         let slot = self.take_slot()?;
         let batches = self.batches.subscribe();
-        let now = self.store.latest_change().await?;
+        let latest = self.store.latest_change().await?;
         Ok(EventReader {
             view: self.clone(),
             filter,
             // A cursor beyond the end comes from another database, whose events will never arrive.
-            cursor: after.filter(|after| *after <= now).unwrap_or(now),
+            cursor: after.filter(|after| *after <= latest).unwrap_or(latest),
             batches,
             caught_up: false,
             greeted: false,
@@ -83,7 +84,7 @@ impl EventReader {
                 self.retry.succeeded();
                 self.caught_up = changes.len() < BATCH_MAX as usize;
                 let batch = FrameBatch::render(self.cursor, changes, &self.view.worlds);
-                Some(self.take(&batch))
+                Some(self.consume_batch(&batch))
             }
             // The tail task has already logged the error.
             Err(_) => {
@@ -93,10 +94,10 @@ impl EventReader {
         }
     }
 
-    /// Waits for the next batch; keeps the connection alive meanwhile.
+    /// Waits for the next batch; keeps the connection alive meanwhile. Returns `None` if the store must be read next.
     async fn listen(&mut self) -> Option<Bytes> {
         match tokio::time::timeout(self.view.keep_alive, self.batches.recv()).await {
-            Ok(Ok(batch)) if batch.from <= self.cursor => Some(self.take(&batch)),
+            Ok(Ok(batch)) if batch.from <= self.cursor => Some(self.consume_batch(&batch)),
             // There is a gap between the cursor and this batch, or we fell behind the ring buffer.
             Ok(Ok(_) | Err(RecvError::Lagged(_) | RecvError::Closed)) => {
                 self.caught_up = false;
@@ -110,7 +111,8 @@ impl EventReader {
         }
     }
 
-    fn take(&mut self, batch: &FrameBatch) -> Bytes {
+    /// Returns the frames of a batch that this reader wants, and moves its cursor past the batch.
+    fn consume_batch(&mut self, batch: &FrameBatch) -> Bytes {
         let bytes = batch.select(&self.filter, self.cursor);
         self.cursor = self.cursor.max(batch.to);
         bytes

@@ -15,7 +15,7 @@ use tower_http::cors::{AllowHeaders, AllowOrigin, CorsLayer, ExposeHeaders};
 /// The wildcard for all origins.
 const ALL: &str = "*";
 /// How long a browser may cache a preflight response.
-const REMEMBERED: Duration = Duration::from_secs(600);
+const PREFLIGHT_MAX_AGE: Duration = Duration::from_secs(600);
 
 /// Origins: scheme, host and port of a page.
 #[derive(Debug, Clone, Default)]
@@ -23,11 +23,16 @@ pub(crate) struct Origins(Arc<HashSet<String>>);
 
 impl Origins {
     pub(crate) fn new(origins: &[String]) -> Self {
-        Self(Arc::new(origins.iter().map(|origin| key(origin)).collect()))
+        Self(Arc::new(
+            origins
+                .iter()
+                .map(|origin| normalize_origin(origin))
+                .collect(),
+        ))
     }
 
-    pub(crate) fn allow(&self, origin: &str) -> bool {
-        self.0.contains(ALL) || self.0.contains(&key(origin))
+    pub(crate) fn allows(&self, origin: &str) -> bool {
+        self.0.contains(ALL) || self.0.contains(&normalize_origin(origin))
     }
 
     /// The layer that allows these origins and answers preflight requests; `None` if there are no origins.
@@ -37,7 +42,7 @@ impl Origins {
         }
         let origins = self.clone();
         let allowed = AllowOrigin::predicate(move |origin, _| {
-            origin.to_str().is_ok_and(|origin| origins.allow(origin))
+            origin.to_str().is_ok_and(|origin| origins.allows(origin))
         });
         let layer = CorsLayer::new()
             .allow_origin(allowed)
@@ -50,7 +55,7 @@ impl Origins {
             ]))
             // Required for a public page to call a server on a private network.
             .allow_private_network(true)
-            .max_age(REMEMBERED);
+            .max_age(PREFLIGHT_MAX_AGE);
         Some(layer)
     }
 }
@@ -74,7 +79,7 @@ pub(crate) async fn admit_game_pages(
     let origin = headers
         .get(header::ORIGIN)
         .and_then(|value| value.to_str().ok());
-    let is_admitted = origin.is_some_and(|origin| pages.origins.allow(origin))
+    let is_admitted = origin.is_some_and(|origin| pages.origins.allows(origin))
         && !is_own_page(headers, &pages.allowed_hosts)
         && headers
             .get("sec-fetch-site")
@@ -114,6 +119,6 @@ fn is_for_players(method: &Method, path: &str) -> bool {
     }
 }
 
-fn key(origin: &str) -> String {
+fn normalize_origin(origin: &str) -> String {
     origin.trim().trim_end_matches('/').to_ascii_lowercase()
 }

@@ -50,6 +50,7 @@ impl RequestProgress {
         };
         let now = Instant::now();
         if now < state.since + allowed {
+            // The next check is at most `stall_max` away, because the request may begin to wait for its client meanwhile.
             return Ok((state.since + allowed).min(now + state.stall_max));
         }
 
@@ -83,7 +84,7 @@ pub(crate) async fn deadline(
         request = request.map(|body| {
             Body::new(WatchedBody {
                 body,
-                bytes: 0,
+                bytes_read: 0,
                 progress,
             })
         });
@@ -105,7 +106,7 @@ pub(crate) async fn deadline(
 /// A body that reports whether its reader is waiting for the client.
 struct WatchedBody {
     body: Body,
-    bytes: usize,
+    bytes_read: usize,
     progress: RequestProgress,
 }
 
@@ -119,13 +120,14 @@ impl HttpBody for WatchedBody {
     ) -> Poll<Option<Result<Frame<Bytes>, axum::Error>>> {
         let polled = Pin::new(&mut self.body).poll_frame(context);
         if let Poll::Ready(Some(Ok(frame))) = &polled {
-            self.bytes += frame.data_ref().map_or(0, Bytes::len);
-            if self.bytes > UPLOAD_BYTES_MIN {
+            self.bytes_read += frame.data_ref().map_or(0, Bytes::len);
+            if self.bytes_read > UPLOAD_BYTES_MIN {
                 self.progress.treat_as_upload();
             }
         }
 
         let mut state = self.progress.0.lock();
+        // Polling again while still waiting for the client is no progress.
         if polled.is_ready() || !state.waits_for_client {
             state.since = Instant::now();
         }

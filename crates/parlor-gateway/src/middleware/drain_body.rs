@@ -25,17 +25,17 @@ pub(crate) async fn drain_body(request: Request, next: Next) -> Response {
     if request.body().is_end_stream() {
         return next.run(request).await;
     }
-    let (back, mut left) = oneshot::channel();
-    let begun = !request.headers().contains_key(header::EXPECT);
+    let (return_sender, mut returned_body) = oneshot::channel();
+    let is_sending = !request.headers().contains_key(header::EXPECT);
     let request = request.map(|body| {
         Body::new(ReclaimableBody {
             body,
-            begun,
-            back: Some(back),
+            is_sending,
+            return_sender: Some(return_sender),
         })
     });
     let response = next.run(request).await;
-    if let Ok(body) = left.try_recv() {
+    if let Ok(body) = returned_body.try_recv() {
         discard(body).await;
     }
     response
@@ -43,10 +43,10 @@ pub(crate) async fn drain_body(request: Request, next: Next) -> Response {
 
 async fn discard(body: Body) {
     let mut stream = body.into_data_stream();
-    let mut read = 0;
+    let mut discarded_bytes = 0;
     while let Ok(Some(Ok(chunk))) = timeout(PAUSE_MAX, stream.next()).await {
-        read += chunk.len();
-        if read > BYTES_MAX {
+        discarded_bytes += chunk.len();
+        if discarded_bytes > BYTES_MAX {
             return;
         }
     }
@@ -56,8 +56,8 @@ async fn discard(body: Body) {
 struct ReclaimableBody {
     body: Body,
     /// The client is sending the body, rather than waiting for `100 Continue`.
-    begun: bool,
-    back: Option<oneshot::Sender<Body>>,
+    is_sending: bool,
+    return_sender: Option<oneshot::Sender<Body>>,
 }
 
 impl HttpBody for ReclaimableBody {
@@ -68,7 +68,8 @@ impl HttpBody for ReclaimableBody {
         mut self: Pin<&mut Self>,
         context: &mut Context<'_>,
     ) -> Poll<Option<Result<Frame<Bytes>, axum::Error>>> {
-        self.begun = true;
+        // Reading the body makes the server send `100 Continue`, if the client waits for that.
+        self.is_sending = true;
         Pin::new(&mut self.body).poll_frame(context)
     }
 
@@ -83,12 +84,12 @@ impl HttpBody for ReclaimableBody {
 
 impl Drop for ReclaimableBody {
     fn drop(&mut self) {
-        if let Some(back) = self.back.take()
-            && self.begun
+        if let Some(return_sender) = self.return_sender.take()
+            && self.is_sending
             && !self.body.is_end_stream()
         {
             // The receiver may be gone.
-            let _ = back.send(mem::take(&mut self.body));
+            let _ = return_sender.send(mem::take(&mut self.body));
         }
     }
 }

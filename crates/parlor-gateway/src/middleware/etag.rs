@@ -11,37 +11,37 @@ const TAG_BYTES: usize = 16;
 
 /// Responds with these bytes, or 304 if the caller has them. Only the caller may cache them, and must revalidate
 /// each time.
-pub(crate) fn answer(headers: &HeaderMap, media: &'static str, bytes: Vec<u8>) -> Response {
+pub(crate) fn respond(headers: &HeaderMap, media: &'static str, bytes: Vec<u8>) -> Response {
     let tag = tag_of(&bytes);
-    let is_known = has(headers, &tag);
+    let is_cached = is_listed(headers, &tag);
     let caching = [
         (header::CACHE_CONTROL, "private, no-cache"),
         (header::VARY, "authorization, cookie"),
     ];
     let tag = [(header::ETAG, tag)];
-    if is_known {
+    if is_cached {
         return (StatusCode::NOT_MODIFIED, tag, caching).into_response();
     }
     (tag, caching, [(header::CONTENT_TYPE, media)], bytes).into_response()
 }
 
-/// Like `answer`, but for a JSON body.
+/// Like `respond`, but for a JSON body.
 pub(crate) fn json(headers: &HeaderMap, shape: &impl Serialize) -> Result<Response, Problem> {
     let bytes = serde_json::to_vec(shape).map_err(|error| {
         tracing::error!(%error, "an answer can't be written as JSON");
         Problem::internal()
     })?;
-    Ok(answer(headers, "application/json", bytes))
+    Ok(respond(headers, "application/json", bytes))
 }
 
-/// Callers may list several tags, and proxies that compress mark them as weak.
-fn has(headers: &HeaderMap, tag: &HeaderValue) -> bool {
+/// True if `If-None-Match` names this tag. Callers may list several tags, and proxies that compress mark them as weak.
+fn is_listed(headers: &HeaderMap, tag: &HeaderValue) -> bool {
     headers
         .get_all(header::IF_NONE_MATCH)
         .iter()
         .flat_map(|value| value.as_bytes().split(|byte| *byte == b','))
-        .map(|shown| shown.trim_ascii())
-        .any(|shown| shown.strip_prefix(b"W/").unwrap_or(shown) == tag.as_bytes())
+        .map(|listed| listed.trim_ascii())
+        .any(|listed| listed.strip_prefix(b"W/").unwrap_or(listed) == tag.as_bytes())
 }
 
 /// A tag that is unique to these bytes.
@@ -59,7 +59,7 @@ mod tests {
 
     #[test]
     fn a_matching_etag_gets_not_modified() {
-        let first = answer(&HeaderMap::new(), "text/plain", b"tea".to_vec());
+        let first = respond(&HeaderMap::new(), "text/plain", b"tea".to_vec());
         assert_eq!(first.status(), StatusCode::OK);
         let tag = first.headers()[header::ETAG].to_str().unwrap();
         for (shown, status) in [
@@ -68,7 +68,7 @@ mod tests {
             ("\"other\"".to_owned(), StatusCode::OK),
         ] {
             let headers = HeaderMap::from_iter([(header::IF_NONE_MATCH, shown.parse().unwrap())]);
-            let again = answer(&headers, "text/plain", b"tea".to_vec());
+            let again = respond(&headers, "text/plain", b"tea".to_vec());
             assert_eq!(again.status(), status, "{shown}");
         }
     }

@@ -67,6 +67,7 @@ impl HostGuard {
     fn check_host(&self, uri: &Uri, headers: &HeaderMap) -> Result<(), Problem> {
         let host = match (uri.host(), headers.get(header::HOST)) {
             (Some(host), _) => host,
+            // A `Host` that is not text is treated as an unknown name.
             (None, Some(value)) => value.to_str().map_or("?", host_of),
             // Only an old or hand-written client sends none; no browser does.
             (None, None) => return Ok(()),
@@ -87,7 +88,7 @@ impl HostGuard {
 
     fn check_origin(&self, headers: &HeaderMap) -> Result<(), Problem> {
         let is_cross_site = match header_or_placeholder(headers, "origin") {
-            Some(origin) if self.origins.allow(origin) => false,
+            Some(origin) if self.origins.allows(origin) => false,
             Some(origin) => {
                 let host = origin
                     .split_once("://")

@@ -26,16 +26,16 @@ pub(crate) struct RouteLabel(pub(crate) &'static str);
 
 /// Counts and times requests by route template (a live-event stream: until it begins).
 pub(crate) async fn measure(request: Request, next: Next) -> Response {
-    let begun = Instant::now();
+    let started_at = Instant::now();
     let method = request.method().clone();
     let matched = request.extensions().get::<MatchedPath>().cloned();
     let span = RequestSpan::of(&request);
-    let answer = next.run(request);
-    let answer = match &span {
-        Some(span) => span.here.clone().during(answer).await,
-        None => answer.await,
+    let handling = next.run(request);
+    let raw_response = match &span {
+        Some(span) => span.active.clone().during(handling).await,
+        None => handling.await,
     };
-    let response = as_problem(answer);
+    let response = as_problem(raw_response);
     let route = match (&matched, response.extensions().get::<RouteLabel>()) {
         (Some(path), _) => path.as_str(),
         (None, Some(label)) => label.0,
@@ -43,7 +43,7 @@ pub(crate) async fn measure(request: Request, next: Next) -> Response {
     };
     let route = route.to_owned();
     let status = response.status();
-    let took = begun.elapsed();
+    let took = started_at.elapsed();
     let seconds = took.as_secs_f64();
     access_log::log_if_refused(&route, &response);
     let trace = span.map(|span| span.end(&route, status, took));

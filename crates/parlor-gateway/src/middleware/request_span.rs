@@ -18,7 +18,7 @@ pub(crate) const TRACEPARENT: HeaderName = HeaderName::from_static("traceparent"
 pub(crate) struct RequestSpan {
     tracer: &'static dyn Tracer,
     /// The active span for work done on this request.
-    pub(crate) here: ActiveSpan,
+    pub(crate) active: ActiveSpan,
     began: DateTime<Utc>,
     /// The caller's own span.
     caller: Option<SpanContext>,
@@ -43,17 +43,18 @@ impl RequestSpan {
             return None;
         }
         let caller = header_text(request.headers(), TRACEPARENT).and_then(SpanContext::parse);
-        let fresh = tracer.fresh();
-        let here = match caller {
+        let fresh_id = tracer.fresh();
+        let active = match caller {
+            // The new span joins the caller's trace.
             Some(caller) => ActiveSpan::at(SpanContext {
                 trace: caller.trace,
-                span: ActiveSpan::open(fresh).place().span,
+                span: ActiveSpan::open(fresh_id).place().span,
             }),
-            None => ActiveSpan::open(fresh),
+            None => ActiveSpan::open(fresh_id),
         };
         Some(Self {
             tracer,
-            here,
+            active,
             began: tracer.now(),
             caller,
             method: request.method().clone(),
@@ -64,17 +65,18 @@ impl RequestSpan {
 
     /// Ends the span, and returns its trace id.
     pub(crate) fn end(self, route: &str, status: StatusCode, took: Duration) -> Uuid {
-        let SpanContext { trace, span: id } = self.here.place();
+        let SpanContext { trace, span: id } = self.active.place();
         if !self.tracer.wants(trace) {
             return trace;
         }
+        // A parent of zero marks a root span.
         let parent = self.caller.map_or(0, |caller| caller.span);
-        let place = SpanContext {
+        let parent_context = SpanContext {
             trace,
             span: parent,
         };
         let name = format!("{} {route}", self.method);
-        let mut span = Span::new(place, id, SpanKind::Server, name)
+        let mut span = Span::new(parent_context, id, SpanKind::Server, name)
             .at(self.began, took)
             .with("http.request.method", self.method.as_str())
             .with("http.route", route)

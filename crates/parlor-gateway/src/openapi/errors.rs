@@ -64,7 +64,8 @@ error_sets! {
 
 /// Appends the codes of the operation's sets, and those that its shape implies, to its own.
 pub(super) fn add_shared(operation: &mut Operation, method: &Method, path: &str) {
-    let implied = implied(operation);
+    let implied = implied_errors(operation);
+    // The keys are plain statuses, and the entries of error sets, which consist of a status, a space and a code.
     let responses = &mut operation.responses.responses;
     let mut errors: BTreeSet<String> = responses.keys().cloned().collect();
     errors.extend(implied.into_iter().map(str::to_owned));
@@ -81,6 +82,8 @@ pub(super) fn add_shared(operation: &mut Operation, method: &Method, path: &str)
             errors.insert("403 csrf".to_owned());
         }
     }
+
+    // Each entry with a code is merged into the description of the response for its status.
     responses.retain(|key, _| !key.contains(' '));
     for (status, code) in errors.iter().filter_map(|error| error.split_once(' ')) {
         let response = responses.entry(status.to_owned());
@@ -95,7 +98,8 @@ pub(super) fn add_shared(operation: &mut Operation, method: &Method, path: &str)
     }
 }
 
-fn implied(operation: &Operation) -> Vec<&'static str> {
+/// The errors that follow from an operation's query, body and `security`.
+fn implied_errors(operation: &Operation) -> Vec<&'static str> {
     let mut errors = Vec::new();
     for parameter in operation.parameters.iter().flatten() {
         if let RefOr::T(parameter) = parameter

@@ -18,17 +18,19 @@ const FRAME_BYTES: usize = 8 << 10;
 /// The large responses that a server is sending.
 pub(super) struct HeldResponses {
     cache: DataCache,
-    /// The places of the bytes that are being read, by their digest.
-    places: Mutex<BTreeMap<Vec<u8>, Weak<Cached<Bytes>>>>,
+    /// The cache slots of the bytes that are being read, by their digest.
+    slots: Mutex<BTreeMap<Vec<u8>, Weak<Cached<Bytes>>>>,
 }
 
 pub(super) struct HeldBytes {
-    place: HeldPlace,
+    storage: HeldStorage,
     length: usize,
 }
 
-enum HeldPlace {
+enum HeldStorage {
+    /// Small bytes, which the reader holds itself.
     Own(Bytes),
+    /// Large bytes in the cache, which may drop them at any time.
     Shared(Arc<Cached<Bytes>>, Digest),
 }
 
@@ -36,7 +38,7 @@ impl HeldResponses {
     pub(super) fn new(cache: &DataCache) -> Self {
         Self {
             cache: cache.clone(),
-            places: Mutex::default(),
+            slots: Mutex::default(),
         }
     }
 
@@ -44,26 +46,27 @@ impl HeldResponses {
     pub(super) fn hold(&self, bytes: Bytes) -> HeldBytes {
         let length = bytes.len();
         if length <= SMALL_BYTES_MAX {
-            let place = HeldPlace::Own(bytes);
-            return HeldBytes { place, length };
+            let storage = HeldStorage::Own(bytes);
+            return HeldBytes { storage, length };
         }
 
         let digest = digest(&SHA256, &bytes);
-        let shared = self.place_for(digest);
+        let shared = self.slot_for(digest);
         shared.get_or(|| (bytes, length));
-        let place = HeldPlace::Shared(shared, digest);
-        HeldBytes { place, length }
+        let storage = HeldStorage::Shared(shared, digest);
+        HeldBytes { storage, length }
     }
 
-    fn place_for(&self, digest: Digest) -> Arc<Cached<Bytes>> {
-        let mut places = self.places.lock();
-        places.retain(|_, place| place.strong_count() > 0);
-        let known = places.entry(digest.as_ref().to_vec()).or_default();
-        let place = known
+    fn slot_for(&self, digest: Digest) -> Arc<Cached<Bytes>> {
+        let mut slots = self.slots.lock();
+        slots.retain(|_, slot| slot.strong_count() > 0);
+
+        let weak_slot = slots.entry(digest.as_ref().to_vec()).or_default();
+        let slot = weak_slot
             .upgrade()
             .unwrap_or_else(|| Arc::new(self.cache.place()));
-        *known = Arc::downgrade(&place);
-        place
+        *weak_slot = Arc::downgrade(&slot);
+        slot
     }
 }
 
@@ -90,8 +93,11 @@ impl HeldBytes {
                 if let Some(frame) = held.frame_at(start) {
                     break frame;
                 }
-                let again = remake().await;
-                if !again.is_some_and(|bytes| held.take_again(bytes)) {
+                let is_restored = match remake().await {
+                    Some(bytes) => held.restore(bytes),
+                    None => false,
+                };
+                if !is_restored {
                     return Err(io::Error::other("the response changed while it was read"));
                 }
             };
@@ -100,23 +106,24 @@ impl HeldBytes {
         })
     }
 
+    /// The frame that begins at this offset, or `None` if the cache has dropped the bytes.
     fn frame_at(&self, start: usize) -> Option<Bytes> {
         let range = start..self.length.min(start + FRAME_BYTES);
-        match &self.place {
-            HeldPlace::Own(bytes) => Some(bytes.slice(range)),
-            // A slice would keep all of them in memory.
-            HeldPlace::Shared(place, _) => Some(Bytes::copy_from_slice(&place.get()?[range])),
+        match &self.storage {
+            HeldStorage::Own(bytes) => Some(bytes.slice(range)),
+            // The frame is copied, because a slice would keep all the bytes in memory.
+            HeldStorage::Shared(slot, _) => Some(Bytes::copy_from_slice(&slot.get()?[range])),
         }
     }
 
     /// Puts the bytes back into the cache. Returns false if they are not the same.
-    fn take_again(&self, bytes: Bytes) -> bool {
-        let HeldPlace::Shared(place, before) = &self.place else {
+    fn restore(&self, bytes: Bytes) -> bool {
+        let HeldStorage::Shared(slot, original_digest) = &self.storage else {
             return false;
         };
-        let is_same = digest(&SHA256, &bytes).as_ref() == before.as_ref();
+        let is_same = digest(&SHA256, &bytes).as_ref() == original_digest.as_ref();
         if is_same {
-            place.get_or(|| (bytes, self.length));
+            slot.get_or(|| (bytes, self.length));
         }
         is_same
     }
@@ -134,9 +141,9 @@ mod tests {
     }
 
     fn place_of(held: &HeldBytes) -> Arc<Cached<Bytes>> {
-        match &held.place {
-            HeldPlace::Shared(place, _) => place.clone(),
-            HeldPlace::Own(_) => panic!("the bytes are small"),
+        match &held.storage {
+            HeldStorage::Shared(place, _) => place.clone(),
+            HeldStorage::Own(_) => panic!("the bytes are small"),
         }
     }
 

@@ -33,7 +33,7 @@ pub(crate) async fn send_in_pieces(
 ) -> Response {
     let (head, body) = request.into_parts();
     // Only a GET can be repeated without an effect.
-    let repeatable =
+    let repeat_with =
         (head.method == Method::GET).then(|| (memory.clone(), head.clone(), next.clone()));
     let mut response = memory
         .clone()
@@ -47,14 +47,17 @@ pub(crate) async fn send_in_pieces(
         return response;
     }
 
-    let bytes = whole(std::mem::take(response.body_mut())).await;
+    let bytes = collect_body(std::mem::take(response.body_mut())).await;
     let frames = memory.held.hold(bytes.unwrap_or_default()).into_frames(
         move || -> BoxFuture<'static, Option<Bytes>> {
-            let Some((memory, head, next)) = repeatable.clone() else {
+            // This closure makes the response again if the cache has dropped its bytes.
+            let Some((memory, head, next)) = repeat_with.clone() else {
                 return ready(None).boxed();
             };
-            let again = memory.run(Request::from_parts(head, Body::empty()), next);
-            again.then(|response| whole(response.into_body())).boxed()
+            let repeated = memory.run(Request::from_parts(head, Body::empty()), next);
+            repeated
+                .then(|response| collect_body(response.into_body()))
+                .boxed()
         },
     );
     response
@@ -64,7 +67,7 @@ pub(crate) async fn send_in_pieces(
 }
 
 /// The bytes of a body that is in memory.
-async fn whole(body: Body) -> Option<Bytes> {
+async fn collect_body(body: Body) -> Option<Bytes> {
     to_bytes(body, usize::MAX).await.ok()
 }
 

@@ -81,16 +81,19 @@ impl PartMaker {
             }
         };
 
-        let (bytes, rest) = make_with_permit().await?;
+        let (bytes, continuation) = make_with_permit().await?;
         let part = ResponsePart {
             bytes: self.0.held.hold(bytes.into()),
             remake: Box::new(move || {
                 make_with_permit()
-                    .map(|made| Some(made.ok()?.0.into()))
+                    .map(|remade| {
+                        let (bytes, _) = remade.ok()?;
+                        Some(bytes.into())
+                    })
                     .boxed()
             }),
         };
-        Ok((part, rest))
+        Ok((part, continuation))
     }
 }
 
@@ -157,10 +160,12 @@ impl PartWriter {
         self.part(part).await
     }
 
+    /// Writes the comma before an item of the open list, unless it is the first.
     pub(crate) fn begin_item(&mut self) {
-        if !std::mem::replace(&mut self.is_list_empty, false) {
+        if !self.is_list_empty {
             self.collected.push(b',');
         }
+        self.is_list_empty = false;
     }
 
     pub(crate) async fn part(&mut self, part: ResponsePart) -> Result<(), BrokenOff> {

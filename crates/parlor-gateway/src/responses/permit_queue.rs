@@ -15,7 +15,7 @@ struct PermitWaiters {
     is_newest_next: bool,
 }
 
-/// Dropping it passes the permit on.
+/// Dropping it passes the permit on, unless it holds `None`.
 pub(crate) struct QueuePermit(Option<Arc<PermitQueue>>);
 
 impl PermitQueue {
@@ -49,7 +49,9 @@ impl PermitQueue {
             waiters.waiting.pop_front()
         };
         waiters.is_newest_next = !waiters.is_newest_next;
-        waiters.free_permits += usize::from(next.is_none());
+        if next.is_none() {
+            waiters.free_permits += 1;
+        }
         next
     }
 }
@@ -60,7 +62,7 @@ impl Drop for QueuePermit {
         while let Some(waiter) = queue.next_waiter() {
             match waiter.send(Self(Some(queue.clone()))) {
                 Ok(()) => return,
-                // The waiter has given up, and this loop passes the permit on.
+                // The waiter has given up. The returned permit is emptied, because this loop passes it on instead.
                 Err(mut unused) => unused.0 = None,
             }
         }

@@ -12,7 +12,8 @@ use parking_lot::Mutex;
 use parlor_model::process::cached::DataCache;
 use std::sync::Arc;
 
-/// More than one account may have in progress, and fewer than a store has connections.
+/// The number of reads that run at once. It is more than one account may have in progress, and fewer than a store has
+/// connections.
 const READS_MAX: usize = 6;
 
 /// What bounds the memory of a server's responses.

@@ -24,7 +24,7 @@ impl Listener for StallListener {
         (
             StallWatch {
                 stream,
-                stalled: None,
+                stall_timer: None,
             },
             address,
         )
@@ -49,22 +49,23 @@ fn limit_unsent_bytes(stream: &TcpStream) {
 pub(crate) struct StallWatch<S> {
     pub(crate) stream: S,
     /// Runs while a write waits.
-    stalled: Option<Pin<Box<Sleep>>>,
+    stall_timer: Option<Pin<Box<Sleep>>>,
 }
 
 impl<S> StallWatch<S> {
-    fn watch(
+    /// Passes on the result of a write, or a timeout once writes have been pending for too long.
+    fn fail_if_stalled(
         &mut self,
         written: Poll<io::Result<usize>>,
         context: &mut Context<'_>,
     ) -> Poll<io::Result<usize>> {
         if written.is_ready() {
-            self.stalled = None;
+            self.stall_timer = None;
             return written;
         }
 
         let timer = self
-            .stalled
+            .stall_timer
             .get_or_insert_with(|| Box::pin(sleep(STALL_MAX)));
         ready!(timer.as_mut().poll(context));
         Poll::Ready(Err(io::ErrorKind::TimedOut.into()))
@@ -88,7 +89,7 @@ impl<S: AsyncWrite + Unpin> AsyncWrite for StallWatch<S> {
         bytes: &[u8],
     ) -> Poll<io::Result<usize>> {
         let written = Pin::new(&mut self.stream).poll_write(context, bytes);
-        self.watch(written, context)
+        self.fail_if_stalled(written, context)
     }
 
     fn poll_write_vectored(
@@ -97,7 +98,7 @@ impl<S: AsyncWrite + Unpin> AsyncWrite for StallWatch<S> {
         slices: &[IoSlice<'_>],
     ) -> Poll<io::Result<usize>> {
         let written = Pin::new(&mut self.stream).poll_write_vectored(context, slices);
-        self.watch(written, context)
+        self.fail_if_stalled(written, context)
     }
 
     fn is_write_vectored(&self) -> bool {
@@ -129,7 +130,7 @@ mod tests {
         });
         StallWatch {
             stream,
-            stalled: None,
+            stall_timer: None,
         }
         .write_all(&[0; 10])
         .await

@@ -29,7 +29,7 @@ pub(super) fn origin(headers: &HeaderMap) -> String {
 }
 
 /// The preview for one of the page's paths; `None` if it has none of its own.
-pub(super) async fn of(app: &AppState, path: &str) -> Option<Preview> {
+pub(super) async fn for_path(app: &AppState, path: &str) -> Option<Preview> {
     let stranger = Viewer::from(None);
     let parts: Vec<_> = path.split('/').filter(|part| !part.is_empty()).collect();
     match parts[..] {
@@ -40,22 +40,27 @@ pub(super) async fn of(app: &AppState, path: &str) -> Option<Preview> {
                 _ => None,
             };
             let may_meet = stranger.may_meet_cast(&world);
-            Some(
-                match character.filter(|character| character.is_public() || may_meet) {
-                    Some(character) => of_character(&world, character),
-                    None => Preview::new(&world.title, &world.about),
-                },
-            )
+            let preview = match character {
+                Some(character) if character.is_public() || may_meet => {
+                    of_character(&world, character)
+                }
+                _ => Preview::new(&world.title, &world.about),
+            };
+            Some(preview)
         }
         ["chat", id, ..] => {
             let (world, character) = stranger.cast_view().find_partner(&app.worlds, None, id)?;
             Some(of_character(&world, &character))
         }
         ["conversations", id] => {
-            let talk = app.conversation(&stranger, id.parse().ok()?).await.ok()?;
-            let world = app.worlds.get(&talk.world)?;
-            let title = format!("{} · {}", talk.participants.join(" and "), world.title);
-            let topic = talk
+            let conversation = app.conversation(&stranger, id.parse().ok()?).await.ok()?;
+            let world = app.worlds.get(&conversation.world)?;
+            let title = format!(
+                "{} · {}",
+                conversation.participants.join(" and "),
+                world.title
+            );
+            let topic = conversation
                 .topic
                 .map(|topic| format!("A conversation about {topic}."));
             Some(Preview::new(&title, &topic.unwrap_or_default()))
@@ -72,11 +77,11 @@ fn of_character(world: &World, character: &Character) -> Preview {
     let stranger = Viewer::from(None);
     let about = json::Character::about(&stranger, world, character);
     // Apps that show previews don't render SVG.
-    let is_shown = match world.visiting.faces.get(&character.slug) {
+    let has_usable_picture = match world.visiting.faces.get(&character.slug) {
         Some(face) => !face.media_type.contains("svg"),
         None => character.picture && stranger.may_meet_cast(world),
     };
-    let image = is_shown.then(|| match character.is_public() {
+    let image = has_usable_picture.then(|| match character.is_public() {
         true => format!(
             "/api/worlds/{}/characters/{}/picture",
             world.name,
@@ -106,7 +111,7 @@ impl Preview {
     pub(super) fn written_into(self, page: &str, origin: &str) -> String {
         let mut page = page.to_owned();
         if let Some(title) = &self.title {
-            replace(&mut page, ["<title", ">", "<"], |_| escaped(title));
+            replace_between(&mut page, ["<title", ">", "<"], |_| escaped(title));
         }
         let title = &self.title;
         let description = &self.description;
@@ -116,26 +121,34 @@ impl Preview {
             ("\"og:description\"", description),
         ] {
             if let Some(text) = text {
-                replace(&mut page, [name, "content=\"", "\""], |_| escaped(text));
+                replace_between(&mut page, [name, "content=\"", "\""], |_| escaped(text));
             }
         }
-        replace(&mut page, ["\"og:image\"", "content=\"", "\""], |own| {
-            escaped(&format!("{origin}{}", self.image.as_deref().unwrap_or(own)))
-        });
+        replace_between(
+            &mut page,
+            ["\"og:image\"", "content=\"", "\""],
+            |default_path| {
+                escaped(&format!(
+                    "{origin}{}",
+                    self.image.as_deref().unwrap_or(default_path)
+                ))
+            },
+        );
         page
     }
 }
 
-/// Replaces the text between the first `open` after `mark` and the next `close`.
-fn replace(
+/// Replaces the text between the first `open` after `mark` and the next `close`. Returns `None`, and changes nothing, if
+/// one of the three is missing.
+fn replace_between(
     page: &mut String,
     [mark, open, close]: [&str; 3],
-    with: impl FnOnce(&str) -> String,
+    replacement: impl FnOnce(&str) -> String,
 ) -> Option<()> {
-    let marked = page.find(mark)?;
-    let start = marked + page[marked..].find(open)? + open.len();
+    let mark_at = page.find(mark)?;
+    let start = mark_at + page[mark_at..].find(open)? + open.len();
     let end = start + page[start..].find(close)?;
-    let text = with(&page[start..end]);
+    let text = replacement(&page[start..end]);
     page.replace_range(start..end, &text);
     Some(())
 }

@@ -15,7 +15,10 @@ use serde_json::{Value, json};
 use std::sync::Arc;
 
 /// The body of a delivery; `None` if there is nothing to send.
-pub(super) async fn of(talks: &Talks, delivery: &WebhookDelivery) -> PortResult<Option<Value>> {
+pub(super) async fn payload_for(
+    talks: &Talks,
+    delivery: &WebhookDelivery,
+) -> PortResult<Option<Value>> {
     let worlds = &talks.worlds;
     let talk = NotifiedTalk::of(talks, delivery).await?;
     let (event, data) = match (delivery.kind, &talk) {
@@ -28,36 +31,41 @@ pub(super) async fn of(talks: &Talks, delivery: &WebhookDelivery) -> PortResult<
             ("line_deleted", Some(data))
         }
         (_, None) => return Ok(None),
-        (WebhookKind::Line, Some(talk)) => ("line", talk.line(talks, delivery).await?),
+        (WebhookKind::Line, Some(talk)) => ("line", talk.line_data(talks, delivery).await?),
         (WebhookKind::LineChanged, Some(talk)) => {
-            ("line_changed", talk.line(talks, delivery).await?)
+            ("line_changed", talk.line_data(talks, delivery).await?)
         }
         (WebhookKind::Mood, Some(talk)) => {
-            let lines = talk.latest(talks, delivery, TREATED_LINES_MAX).await?;
-            (
-                "mood",
-                talk.character(worlds)
-                    .and_then(|me| new_mood(&lines, &me.name)),
-            )
+            let lines = talk
+                .latest_lines(talks, delivery, TREATED_LINES_MAX)
+                .await?;
+            let mood = talk
+                .character(worlds)
+                .and_then(|character| new_mood(&lines, &character.name));
+            ("mood", mood)
         }
         (WebhookKind::Ending, Some(_)) => ("ended", Some(json!({ "lines": delivery.order }))),
     };
 
     let kind = if delivery.in_room { "room" } else { "session" };
-    Ok(data.map(|mut data| {
-        data[format!("{kind}_id")] = json!(delivery.talk);
-        data["world"] = json!(
-            talk.as_ref()
-                .map(NotifiedTalk::world)
-                .or(delivery.world.as_ref())
-        );
-        if !delivery.in_room
-            && let Some(chat) = talk
-        {
-            chat.name_both(worlds, &mut data);
-        }
-        json!({ "type": format!("{kind}.{event}"), "timestamp": delivery.at, "data": data })
-    }))
+    let Some(mut data) = data else {
+        return Ok(None);
+    };
+
+    data[format!("{kind}_id")] = json!(delivery.talk);
+    let world = talk
+        .as_ref()
+        .map(NotifiedTalk::world)
+        .or(delivery.world.as_ref());
+    data["world"] = json!(world);
+    if !delivery.in_room
+        && let Some(chat) = talk
+    {
+        chat.add_participants(worlds, &mut data);
+    }
+    Ok(Some(
+        json!({ "type": format!("{kind}.{event}"), "timestamp": delivery.at, "data": data }),
+    ))
 }
 
 /// The talk of a delivery, wherever it is stored now. A chat may have become a room while its deliveries waited.
@@ -82,25 +90,29 @@ impl NotifiedTalk {
     }
 
     /// Adds the person and the character of a chat.
-    fn name_both(&self, worlds: &Worlds, data: &mut Value) {
+    fn add_participants(&self, worlds: &Worlds, data: &mut Value) {
         let slug = self.0.first_character();
         let address = match &self.0.chat_details {
             Some(chat) => Some(chat.address.clone()),
-            None => self.character(worlds).map(|me| me.address().clone()),
+            None => self
+                .character(worlds)
+                .map(|character| character.address().clone()),
         };
         data["account_id"] = json!(self.0.owner);
         data["character_id"] = json!(slug.map(|slug| character_id(self.world(), slug)));
         data["character_slug"] = json!(address.as_ref().or(slug));
     }
 
-    /// The last `most` lines, ending with the delivery's line.
-    async fn latest(
+    /// The last `count_max` lines, ending with the delivery's line.
+    async fn latest_lines(
         &self,
         talks: &Talks,
         delivery: &WebhookDelivery,
-        most: usize,
+        count_max: usize,
     ) -> PortResult<Vec<TalkLine>> {
-        let limit = delivery.order.min(u32::try_from(most).unwrap_or(u32::MAX));
+        let limit = delivery
+            .order
+            .min(u32::try_from(count_max).unwrap_or(u32::MAX));
         let page = LinePage {
             after: Some(delivery.order - limit),
             before: Some(delivery.order + 1),
@@ -110,8 +122,12 @@ impl NotifiedTalk {
     }
 
     /// The delivery's line as it is now. Gossip is left out: it is said outside the talk, where no person hears it.
-    async fn line(&self, talks: &Talks, delivery: &WebhookDelivery) -> PortResult<Option<Value>> {
-        let line = self.latest(talks, delivery, 1).await?.pop();
+    async fn line_data(
+        &self,
+        talks: &Talks,
+        delivery: &WebhookDelivery,
+    ) -> PortResult<Option<Value>> {
+        let line = self.latest_lines(talks, delivery, 1).await?.pop();
         let Some(line) = line.filter(|line| !line.changes.deleted && line.passes_on.is_none())
         else {
             return Ok(None);
@@ -126,7 +142,7 @@ impl NotifiedTalk {
             data["revision"] = json!(line.changes.revision);
         }
         if delivery.in_room {
-            name_witnesses(&self.0, &line, &mut data);
+            add_witnesses(&self.0, &line, &mut data);
         }
         Ok(Some(data))
     }
@@ -138,7 +154,7 @@ impl NotifiedTalk {
         delivery: &WebhookDelivery,
         data: &mut Value,
     ) -> PortResult<()> {
-        let line = self.latest(talks, delivery, 1).await?.pop();
+        let line = self.latest_lines(talks, delivery, 1).await?.pop();
         if let Some(line) = line.filter(|line| line.order == delivery.order) {
             add_plot(&line, delivery, data);
             self.add_values(talks, &line, data).await?;
@@ -173,6 +189,7 @@ fn add_plot(line: &TalkLine, delivery: &WebhookDelivery, data: &mut Value) {
         .actions()
         .filter(|action| action.talk == delivery.talk)
         .partition(|action| action.withdrawn_in.is_none());
+    // The actions that a line was said with have revision 0.
     standing.retain(|action| (action.revision > 0) == is_change);
 
     if !standing.is_empty() {
@@ -191,7 +208,7 @@ fn add_plot(line: &TalkLine, delivery: &WebhookDelivery, data: &mut Value) {
 }
 
 /// Adds who said a line of a room and which people heard it, so that a receiver can keep it from the others.
-fn name_witnesses(room: &Talk, line: &TalkLine, data: &mut Value) {
+fn add_witnesses(room: &Talk, line: &TalkLine, data: &mut Value) {
     let speaker = room.member(line.seat);
     let character = speaker.and_then(|member| member.character.as_ref());
     let members = line.audience.iter().filter_map(|seat| room.member(*seat));
@@ -203,7 +220,8 @@ fn name_witnesses(room: &Talk, line: &TalkLine, data: &mut Value) {
     data["seat"] = json!(line.seat);
     data["from"] = json!(room.name_of(line.seat));
     data["account_id"] = json!(speaker.and_then(|member| member.account));
-    data["character_id"] = json!(character.map(|me| character_id(&room.world, &me.slug)));
+    data["character_id"] =
+        json!(character.map(|character| character_id(&room.world, &character.slug)));
     data["whisper"] = json!(line.whisper);
     data["heard_by"] = json!(Vec::from_iter(people));
 }

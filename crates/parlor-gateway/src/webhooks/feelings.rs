@@ -17,9 +17,9 @@ pub(super) fn new_mood(lines: &[TalkLine], name: &str) -> Option<Value> {
         .filter(|line| line.role == SpeakerRole::User)
         .map(|line| Treatment::of(&line.text, name))
         .collect();
-    let (_, earlier) = treatments.split_last()?;
+    let (_, before_last) = treatments.split_last()?;
     let (mood, bond) = mood_and_bond_after(&treatments);
-    let is_new = mood_and_bond_after(earlier) != (mood, bond);
+    let is_new = mood_and_bond_after(before_last) != (mood, bond);
     let order = lines.last().map(|line| line.order);
     is_new.then(|| json!({ "order": order, "mood": mood, "bond": bond }))
 }
@@ -27,10 +27,11 @@ pub(super) fn new_mood(lines: &[TalkLine], name: &str) -> Option<Value> {
 fn mood_and_bond_after(treatments: &[Option<Treatment>]) -> (&'static str, &'static str) {
     let mood = mood::treated(treatments.iter().copied());
     let bond = mood::bond_treated(treatments.iter().copied());
-    (MOODS[step(mood)], BONDS[step(bond)])
+    (MOODS[label_index(mood)], BONDS[label_index(bond)])
 }
 
-fn step(feeling: Option<f64>) -> usize {
+/// The index into [`MOODS`] or [`BONDS`], which is the number of thresholds that the feeling has passed.
+fn label_index(feeling: Option<f64>) -> usize {
     let feeling = feeling.unwrap_or_default();
     let reached = [
         feeling > -0.6,
@@ -38,5 +39,5 @@ fn step(feeling: Option<f64>) -> usize {
         feeling >= 0.25,
         feeling >= 0.6,
     ];
-    reached.into_iter().filter(|is| *is).count()
+    reached.into_iter().filter(|has_passed| *has_passed).count()
 }

@@ -99,13 +99,14 @@ impl WebhookSender {
     /// Runs until cancelled. Each webhook has its own task, so a slow one doesn't delay the others.
     pub async fn run(self, cancel: CancellationToken) {
         let this = Arc::new(self);
-        let mut serving = HashMap::new();
+        let mut tasks = HashMap::new();
         while let Some(listed) = cancel.run_until_cancelled(this.store.webhooks()).await {
             // A store outage is already logged elsewhere.
             if let Ok(webhooks) = listed {
-                serving.retain(|id, _| webhooks.iter().any(|webhook| webhook.id == *id));
+                // Dropping the handle of a removed webhook aborts its task.
+                tasks.retain(|id, _| webhooks.iter().any(|webhook| webhook.id == *id));
                 for webhook in webhooks {
-                    let task = serving.entry(webhook.id);
+                    let task = tasks.entry(webhook.id);
                     task.or_insert_with(|| {
                         AbortOnDropHandle::new(tokio::spawn(this.clone().serve(webhook)))
                     });
@@ -151,27 +152,28 @@ impl WebhookSender {
             return Ok(0);
         }
 
-        let mut taken = self
+        let mut claimed = self
             .store
             .take_deliveries(endpoint.webhook.id, now, now + CLAIMED_FOR, BATCH_MAX)
             .await?;
-        taken.sort_by_key(|delivery| delivery.number);
+        claimed.sort_by_key(|delivery| delivery.number);
         let mut talks: BTreeMap<_, Vec<_>> = BTreeMap::new();
-        for delivery in &taken {
+        for delivery in &claimed {
             talks.entry(delivery.talk).or_default().push(delivery);
         }
 
         let sending = talks
             .values()
             .map(|deliveries| self.send_in_order(endpoint, deliveries));
-        let ends = join_all(sending).await.concat();
-        if !ends.is_empty() {
-            self.store.settle_deliveries(&ends).await?;
+        let retry_times = join_all(sending).await.concat();
+        if !retry_times.is_empty() {
+            self.store.settle_deliveries(&retry_times).await?;
         }
-        Ok(taken.len())
+        Ok(claimed.len())
     }
 
-    /// Returns each delivery's retry time, if it needs one. Deliveries after a failed one wait for its retry.
+    /// Returns each delivery's number, with its retry time if it needs one. Deliveries after a failed one wait for its
+    /// retry.
     async fn send_in_order(
         &self,
         endpoint: &WebhookEndpoint,
@@ -179,26 +181,30 @@ impl WebhookSender {
     ) -> Vec<(i64, Option<DateTime<Utc>>)> {
         let webhook = &endpoint.webhook;
         let began = Instant::now();
-        let mut due_again = None;
-        let mut ends = Vec::new();
+        // Once this is set, nothing more is sent, and all remaining deliveries get the same time.
+        let mut retry_at = None;
+        let mut retry_times = Vec::new();
         for delivery in deliveries {
-            due_again = due_again.or_else(|| endpoint.pause_end(self.clock.now()));
-            if due_again.is_none() && began.elapsed() > BATCH_TIME_MAX {
-                due_again = Some(self.clock.now());
+            retry_at = retry_at.or_else(|| endpoint.pause_end(self.clock.now()));
+            if retry_at.is_none() && began.elapsed() > BATCH_TIME_MAX {
+                retry_at = Some(self.clock.now());
             }
-            if due_again.is_none()
+            if retry_at.is_none()
                 && let Err(error) = self.send(endpoint, delivery).await
             {
                 let failures = (delivery.tries as usize).clamp(1, PAUSES.len());
-                let usual = self.clock.now() + TimeDelta::seconds(PAUSES[failures - 1]);
+                let backoff_end = self.clock.now() + TimeDelta::seconds(PAUSES[failures - 1]);
                 tracing::warn!(error, webhook = %webhook.id, tries = delivery.tries, "a webhook delivery failed");
-                if delivery.tries < TRIES_MAX || !self.give_up(webhook, delivery).await {
-                    due_again = Some(endpoint.pause_end(usual).unwrap_or(usual));
+                let is_abandoned =
+                    delivery.tries >= TRIES_MAX && self.give_up(webhook, delivery).await;
+                if !is_abandoned {
+                    // The receiver may have asked for a longer pause.
+                    retry_at = Some(endpoint.pause_end(backoff_end).unwrap_or(backoff_end));
                 }
             }
-            ends.push((delivery.number, due_again));
+            retry_times.push((delivery.number, retry_at));
         }
-        ends
+        retry_times
     }
 
     /// Returns false if the store could not count the event, which then gets another try.
@@ -222,7 +228,7 @@ impl WebhookSender {
         let WebhookEndpoint {
             webhook, client, ..
         } = endpoint;
-        let event = event::of(&self.talks, delivery).await;
+        let event = event::payload_for(&self.talks, delivery).await;
         let Some(event) = event.map_err(|error| error.to_string())? else {
             return Ok(());
         };
@@ -250,26 +256,29 @@ impl WebhookSender {
         if response.status().is_success() {
             return Ok(());
         }
-        self.obey(endpoint, &response)
+        self.handle_refusal(endpoint, &response)
             .await
             .map_err(|error| error.to_string())?;
         Err(format!("it answers {}", response.status()))
     }
 
     /// Does what an error response asks for: pauses deliveries, or removes the webhook.
-    async fn obey(
+    async fn handle_refusal(
         &self,
         endpoint: &WebhookEndpoint,
         refusal: &reqwest::Response,
     ) -> PortResult<()> {
         let now = self.clock.now();
-        let asked = refusal.headers().get(header::RETRY_AFTER);
-        if let Some(wait) = asked.and_then(|value| http::retry_after(value.to_str().ok()?, now)) {
+        let retry_after = refusal.headers().get(header::RETRY_AFTER);
+        if let Some(wait) =
+            retry_after.and_then(|value| http::retry_after(value.to_str().ok()?, now))
+        {
             endpoint.keep_quiet_until(now + wait.min(WAIT_MAX));
         }
 
         if refusal.status() == StatusCode::GONE {
             let id = endpoint.webhook.id;
+            // The pause keeps further deliveries back until this webhook's task has been stopped.
             endpoint.keep_quiet_until(now + CLAIMED_FOR);
             tracing::error!(webhook = %id, "a webhook answers 410 Gone, and is removed: `parlor webhook add` makes a new one");
             self.store.remove_webhook(id).await?;

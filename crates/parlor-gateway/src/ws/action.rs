@@ -30,7 +30,7 @@ impl ActionShape {
         }
     }
 
-    /// Those that are not withdrawn.
+    /// The actions of a line that are not withdrawn.
     pub(crate) fn standing(plot: &LinePlot) -> Vec<Self> {
         plot.actions()
             .filter(|action| action.withdrawn_in.is_none())

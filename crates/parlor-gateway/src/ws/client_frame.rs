@@ -74,69 +74,74 @@ pub(crate) fn mistake(code: &'static str, message: &str) -> FrameMistake {
 }
 
 /// Parses a frame. Unknown fields are ignored, and so is `type` unless `has_commands` is set.
-pub(crate) fn read(
+pub(crate) fn parse_frame(
     text: &str,
     bytes_max: usize,
     has_commands: bool,
 ) -> Result<ClientFrame, FrameMistake> {
-    let mut sent = object(text)?;
-    let kind = sent.remove("type").filter(|_| has_commands);
+    let mut fields = parse_json_object(text)?;
+    let kind = fields.remove("type").filter(|_| has_commands);
     match kind.as_ref().and_then(Value::as_str) {
-        None | Some("message") => line_in(&mut sent, bytes_max),
-        kind => command(kind, sent, bytes_max).map(ClientFrame::Command),
+        None | Some("message") => parse_line(&mut fields, bytes_max),
+        kind => parse_command(kind, fields, bytes_max).map(ClientFrame::Command),
     }
 }
 
-/// What a frame without a type means.
-pub(crate) fn line_in(
-    sent: &mut Map<String, Value>,
+/// Parses the fields of a frame that has no type, or the type `message`.
+pub(crate) fn parse_line(
+    fields: &mut Map<String, Value>,
     bytes_max: usize,
 ) -> Result<ClientFrame, FrameMistake> {
-    let actions = serde_json::from_value(sent.remove("actions").unwrap_or_default())
+    let actions = serde_json::from_value(fields.remove("actions").unwrap_or_default())
         .map_err(|_| mistake("invalid_content", "'actions' must be a list of names"))?;
-    typed(content(sent)?, own_id(sent)?, actions, bytes_max)
+    frame_for_text(
+        take_content(fields)?,
+        sender_chosen_id(fields)?,
+        actions,
+        bytes_max,
+    )
 }
 
 /// The command in a frame of this type.
-pub(crate) fn command(
+pub(crate) fn parse_command(
     kind: Option<&str>,
-    mut sent: Map<String, Value>,
+    mut fields: Map<String, Value>,
     bytes_max: usize,
 ) -> Result<TalkCommand, FrameMistake> {
-    let content = content(&mut sent);
-    // A missing id is reported only for a command that needs one.
-    let line = sent
+    // A missing content or id is reported only for a command that needs it.
+    let content = take_content(&mut fields);
+    let line = fields
         .get("line")
         .and_then(Value::as_str)
         .and_then(|id| id.parse::<MessageId>().ok())
         .ok_or_else(|| mistake("invalid_id", "'line' must be the id of a line"));
-    let scope = edit_scope(sent.get("keep_branches").and_then(Value::as_bool));
+    let scope = edit_scope(fields.get("keep_branches").and_then(Value::as_bool));
     let command = match kind {
-        Some("regenerate") => regeneration(line?, sent.get("instruction"))?,
+        Some("regenerate") => regeneration(line?, fields.get("instruction"))?,
         Some("continue") => TalkCommand::Continue(line?),
         Some("edit") => TalkCommand::edit(
             line?,
-            LineEdit::Replace(checked(content?, bytes_max)?),
+            LineEdit::Replace(checked_content(content?, bytes_max)?),
             scope,
         ),
         Some("delete") => TalkCommand::edit(line?, LineEdit::Delete, scope),
         Some("choose") => {
-            let version = sent
+            let version = fields
                 .get("version")
                 .and_then(Value::as_u64)
                 .and_then(|version| usize::try_from(version).ok());
-            let form = "'version' must be a whole number, 0 or more";
+            let detail = "'version' must be a whole number, 0 or more";
             TalkCommand::Edit(
                 line?,
-                LineEdit::Choose(version.ok_or_else(|| mistake("invalid_version", form))?),
+                LineEdit::Choose(version.ok_or_else(|| mistake("invalid_version", detail))?),
             )
         }
         Some("stop") => TalkCommand::Stop,
         Some("branch") => TalkCommand::Branch(line?),
         _ => {
-            let known =
+            let detail =
                 "'type' is message, regenerate, continue, choose, edit, delete, stop or branch";
-            return Err(mistake("unknown_type", known));
+            return Err(mistake("unknown_type", detail));
         }
     };
     Ok(command)
@@ -155,11 +160,11 @@ pub(crate) fn regeneration(
     line: MessageId,
     instruction: Option<&Value>,
 ) -> Result<TalkCommand, FrameMistake> {
-    let Some(sent) = instruction.filter(|sent| !sent.is_null()) else {
+    let Some(value) = instruction.filter(|value| !value.is_null()) else {
         return Ok(TalkCommand::Regenerate(line));
     };
 
-    match sent.as_str().map(str::trim) {
+    match value.as_str().map(str::trim) {
         Some("") => Ok(TalkCommand::Regenerate(line)),
         Some(text)
             if text.chars().count() <= INSTRUCTION_CHARS_MAX && !text.contains(is_unprintable) =>
@@ -175,20 +180,20 @@ pub(crate) fn regeneration(
     }
 }
 
-pub(crate) fn object(text: &str) -> Result<Map<String, Value>, FrameMistake> {
+pub(crate) fn parse_json_object(text: &str) -> Result<Map<String, Value>, FrameMistake> {
     serde_json::from_str(text)
         .map_err(|_| mistake("invalid_json", "send a JSON object: {\"content\": \"..\"}"))
 }
 
-fn content(sent: &mut Map<String, Value>) -> Result<String, FrameMistake> {
-    match sent.remove("content") {
+fn take_content(fields: &mut Map<String, Value>) -> Result<String, FrameMistake> {
+    match fields.remove("content") {
         Some(Value::String(content)) => Ok(content),
         _ => Err(mistake("invalid_content", "'content' must be a string")),
     }
 }
 
-/// What somebody means who sends these words as a line, through any entry point: a blank one asks a character to go on.
-pub(crate) fn typed(
+/// Interprets a text that somebody sends as a line, through any entry point. A blank one asks a character to go on.
+pub(crate) fn frame_for_text(
     content: String,
     id: Option<MessageId>,
     actions: Option<Vec<String>>,
@@ -197,7 +202,7 @@ pub(crate) fn typed(
     if content.trim().is_empty() {
         return Ok(ClientFrame::Command(TalkCommand::GoOn { id, to: None }));
     }
-    let content = checked(content, bytes_max)?;
+    let content = checked_content(content, bytes_max)?;
     Ok(ClientFrame::Line {
         content,
         id,
@@ -206,8 +211,9 @@ pub(crate) fn typed(
 }
 
 /// The id that the sender has given their line, if any.
-fn own_id(sent: &Map<String, Value>) -> Result<Option<MessageId>, FrameMistake> {
-    sent.get("id")
+fn sender_chosen_id(fields: &Map<String, Value>) -> Result<Option<MessageId>, FrameMistake> {
+    fields
+        .get("id")
         .filter(|id| !id.is_null())
         .map(|id| {
             id.as_str()
@@ -218,7 +224,7 @@ fn own_id(sent: &Map<String, Value>) -> Result<Option<MessageId>, FrameMistake> 
 }
 
 /// Validates the text of a line.
-pub(crate) fn checked(content: String, bytes_max: usize) -> Result<String, FrameMistake> {
+pub(crate) fn checked_content(content: String, bytes_max: usize) -> Result<String, FrameMistake> {
     Talks::check_line(&content, bytes_max).map_err(|error| {
         let problem = Problem::from(error);
         mistake(problem.code(), problem.detail())
@@ -240,17 +246,23 @@ mod tests {
         };
         let id = MessageId(Uuid::from_u128(7));
         assert_eq!(
-            read(r#"{"content":"hi","x":[1]}"#, 10, false).unwrap(),
+            parse_frame(r#"{"content":"hi","x":[1]}"#, 10, false).unwrap(),
             line("hi", None)
         );
         let with_id = json!({"content": "hi", "id": id}).to_string();
-        assert_eq!(read(&with_id, 10, false).unwrap(), line("hi", Some(id)));
+        assert_eq!(
+            parse_frame(&with_id, 10, false).unwrap(),
+            line("hi", Some(id))
+        );
         let blank = json!({"content": " \n", "id": id}).to_string();
         let go_on = TalkCommand::GoOn {
             id: Some(id),
             to: None,
         };
-        assert_eq!(read(&blank, 10, false), Ok(ClientFrame::Command(go_on)));
+        assert_eq!(
+            parse_frame(&blank, 10, false),
+            Ok(ClientFrame::Command(go_on))
+        );
         for (text, expected) in [
             ("hello", "invalid_json"),
             ("[]", "invalid_json"),
@@ -262,7 +274,11 @@ mod tests {
             (r#"{"content":"hi","id":"7"}"#, "invalid_id"),
             (r#"{"content":"hi","id":7}"#, "invalid_id"),
         ] {
-            assert_eq!(read(text, 10, false).unwrap_err().0, expected, "{text}");
+            assert_eq!(
+                parse_frame(text, 10, false).unwrap_err().0,
+                expected,
+                "{text}"
+            );
         }
     }
 
@@ -270,11 +286,11 @@ mod tests {
     fn a_typed_frame_is_a_command_only_if_the_client_enabled_commands() {
         let sent = r#"{"type":"stop","content":"hi"}"#;
         assert!(matches!(
-            read(sent, 10, false),
+            parse_frame(sent, 10, false),
             Ok(ClientFrame::Line { .. })
         ));
         assert_eq!(
-            read(sent, 10, true),
+            parse_frame(sent, 10, true),
             Ok(ClientFrame::Command(TalkCommand::Stop))
         );
         let line = Uuid::from_u128(7);
@@ -291,7 +307,10 @@ mod tests {
             ),
             (json!({"type": "swipe"}), "unknown_type"),
         ] {
-            assert_eq!(read(&sent.to_string(), 10, true).unwrap_err().0, expected);
+            assert_eq!(
+                parse_frame(&sent.to_string(), 10, true).unwrap_err().0,
+                expected
+            );
         }
     }
 }

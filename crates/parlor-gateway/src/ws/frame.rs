@@ -164,10 +164,10 @@ pub(crate) fn state_in_words(state: AnswerState) -> String {
 
 impl<'a> ServerFrame<'a> {
     pub(crate) fn line(session_id: ConversationId, line: &'a TalkLine) -> Self {
-        let said = LineFrame::of(session_id, line);
+        let frame = LineFrame::of(session_id, line);
         match line.role {
-            SpeakerRole::User => Self::Echo(said),
-            SpeakerRole::Ai => Self::AiResponse(said),
+            SpeakerRole::User => Self::Echo(frame),
+            SpeakerRole::Ai => Self::AiResponse(frame),
         }
     }
 

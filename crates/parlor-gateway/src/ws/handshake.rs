@@ -35,7 +35,7 @@ pub(crate) fn frame_bytes_max(text_bytes_max: usize) -> usize {
     text_bytes_max * ESCAPED_BYTES_MAX + JSON_OVERHEAD_BYTES
 }
 
-pub(crate) fn bounded(text_bytes_max: usize) -> WebSocketConfig {
+pub(crate) fn socket_config(text_bytes_max: usize) -> WebSocketConfig {
     WebSocketConfig::default()
         .read_buffer_size(READ_BUFFER)
         .write_buffer_size(WRITE_BUFFER)
@@ -55,15 +55,15 @@ impl<S: Send + Sync> FromRequestParts<S> for SocketRequest {
 
     async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, Problem> {
         let connection = parts.extensions.get::<OnUpgrade>().cloned();
-        let checked = WebSocketUpgrade::from_request_parts(parts, state).await;
+        let upgrade = WebSocketUpgrade::from_request_parts(parts, state).await;
         let key = parts.headers.get(header::SEC_WEBSOCKET_KEY);
-        let (Some(connection), Ok(checked), Some(key)) = (connection, checked, key) else {
+        let (Some(connection), Ok(upgrade), Some(key)) = (connection, upgrade, key) else {
             return Err(Problem::websocket_required());
         };
         Ok(Self {
             connection,
             accept_key: derive_accept_key(key.as_bytes()),
-            protocol: checked.protocols([PROTOCOL]).selected_protocol().cloned(),
+            protocol: upgrade.protocols([PROTOCOL]).selected_protocol().cloned(),
         })
     }
 }
@@ -78,12 +78,12 @@ impl SocketRequest {
         let connection = self.connection;
         tokio::spawn(async move {
             // Boxed, so that it takes no space in the task while the connection stays open.
-            let opening = Box::pin(async move {
+            let socket = Box::pin(async move {
                 let stream = TokioIo::new(connection.await.ok()?);
                 Some(WebSocket::from_raw_socket(stream, Role::Server, Some(config)).await)
             })
             .await;
-            let Some(serving) = opening.map(serve).map(Box::pin) else {
+            let Some(serving) = socket.map(serve).map(Box::pin) else {
                 return;
             };
             serving.await;
@@ -102,19 +102,20 @@ impl SocketRequest {
 }
 
 /// Authenticates a caller of `route` by header, cookie, or the token in the query.
-pub(crate) async fn person(
+pub(crate) async fn authenticate(
     auth: &Auth,
     route: &'static str,
     (method, headers): (&Method, &HeaderMap),
     token: Option<&str>,
 ) -> Result<Person, CloseReason> {
-    let found = match token_in(headers).or(token) {
+    let authenticated = match token_in(headers).or(token) {
+        // An `Authorization` header takes precedence over a token from the protocol or the query.
         Some(token) if !headers.contains_key(header::AUTHORIZATION) => {
             Person::of_token(auth, token).await.map(Some)
         }
         _ => Person::of_request(auth, method, headers).await,
     };
-    match found {
+    match authenticated {
         Ok(Some(person)) => Ok(person),
         Ok(None) => Err(CloseReason::NOT_SIGNED_IN),
         Err(problem) => {

@@ -15,7 +15,8 @@ use parlor_services::worlds::Worlds;
 use serde::Serialize;
 use uuid::Uuid;
 
-/// Declares a struct with the shared fields and these further ones, and a constructor `new(line, further values..)`.
+/// Declares a struct with the shared fields and these further ones, and a constructor `new(line, (further values..))`
+/// that takes the further values as a tuple, in the order of their fields.
 macro_rules! line_shape {
     (
         $(#[$($meta:tt)*])*
@@ -280,7 +281,9 @@ impl From<ShownLine> for RoomLineShape {
             audience,
         } = named;
         let passes_on = line.passes_on.map(|id| id.0);
-        let own = (
+        // Only the list of gossip has an origin, which it adds with `with_origin`.
+        let origin = None;
+        let room_fields = (
             from,
             line.seat,
             to,
@@ -290,10 +293,10 @@ impl From<ShownLine> for RoomLineShape {
             line.said_at(),
             help,
             passes_on,
-            None,
+            origin,
             withheld,
         );
-        Self::new(&line, own)
+        Self::new(&line, room_fields)
     }
 }
 

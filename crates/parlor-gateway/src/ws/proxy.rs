@@ -48,9 +48,9 @@ const RESPONSE_HEADERS: [HeaderName; 5] = [
 /// A proxy to a `chat-ws`. Cheap to clone.
 #[derive(Clone)]
 pub struct WebSocketProxy {
-    forward: HttpProxy,
+    http: HttpProxy,
     shutdown: CancellationToken,
-    open: TaskTracker,
+    connections: TaskTracker,
 }
 
 impl WebSocketProxy {
@@ -64,17 +64,17 @@ impl WebSocketProxy {
         shutdown: CancellationToken,
     ) -> Result<Self, String> {
         Ok(Self {
-            forward: HttpProxy::new("chat-ws", address, proxies)?,
+            http: HttpProxy::new("chat-ws", address, proxies)?,
             shutdown,
-            open: TaskTracker::new(),
+            connections: TaskTracker::new(),
         })
     }
 
     /// Returns once every client has been told that the gateway is shutting down.
     pub async fn ended(self) {
         self.shutdown.cancelled().await;
-        self.open.close();
-        self.open.wait().await;
+        self.connections.close();
+        self.connections.wait().await;
     }
 
     /// Proxies a request, whether or not it opens a WebSocket.
@@ -98,17 +98,16 @@ async fn proxy_connection(
     mut request: Request,
 ) -> Result<Response, Problem> {
     let Some(client) = request.extensions_mut().remove::<OnUpgrade>() else {
-        let answer = proxy
-            .forward
-            .send_upstream(request, HeaderMap::new())
-            .await?;
+        // The request opens no WebSocket, so it is proxied as plain HTTP.
+        let answer = proxy.http.send_upstream(request, HeaderMap::new()).await?;
         return Ok(relay_response(answer));
     };
-    let more = copy_headers(request.headers(), &REQUEST_HEADERS);
-    let answer = proxy.forward.send_upstream(request, more).await?;
+    let upgrade_headers = copy_headers(request.headers(), &REQUEST_HEADERS);
+    let answer = proxy.http.send_upstream(request, upgrade_headers).await?;
     if answer.status() != StatusCode::SWITCHING_PROTOCOLS {
         return Ok(relay_response(answer));
     }
+
     let mut response = Response::default();
     *response.status_mut() = answer.status();
     *response.headers_mut() = copy_headers(answer.headers(), &RESPONSE_HEADERS);
@@ -119,11 +118,12 @@ async fn proxy_connection(
     if access_log::may_log() {
         tracing::info!("proxying a connection to chat-ws");
     }
+
     let write_timeout = WriteTimeout {
         send_time_max: limits.chat.send_time_max,
         shutdown: proxy.shutdown.clone(),
     };
-    proxy.open.spawn(async move {
+    proxy.connections.spawn(async move {
         if let Ok(client) = client.await {
             pump(TokioIo::new(client), upstream, &write_timeout).await;
         }
@@ -141,8 +141,8 @@ struct WriteTimeout {
 impl WriteTimeout {
     async fn wait_for(&self, sending: impl Future<Output = io::Result<()>>) -> io::Result<()> {
         let deadline = async {
-            let leaving = timeout(self.send_time_max, self.shutdown.cancelled()).await;
-            if leaving.is_ok() {
+            let shutdown_in_time = timeout(self.send_time_max, self.shutdown.cancelled()).await;
+            if shutdown_in_time.is_ok() {
                 sleep(CLOSE_TIMEOUT).await;
             }
         };
@@ -162,47 +162,48 @@ async fn pump(
 ) {
     let (from_client, to_client) = tokio::io::split(client);
     let (from_upstream, mut to_upstream) = tokio::io::split(upstream);
-    let up = async {
+    let upward = async {
         let mut from_client = BufReader::with_capacity(CHUNK, from_client);
         // On EOF or error alike the client is gone, and the `chat-ws` must be told.
         let _ = tokio::io::copy_buf(&mut from_client, &mut to_upstream).await;
         let _ = to_upstream.shutdown().await;
     };
-    let down = down(from_upstream, to_client, write_timeout);
-    tokio::pin!(up, down);
+    let downward = forward_to_client(from_upstream, to_client, write_timeout);
+    tokio::pin!(upward, downward);
     let mut is_connected = true;
     loop {
         tokio::select! {
-            () = &mut up, if is_connected => is_connected = false,
+            () = &mut upward, if is_connected => is_connected = false,
             // Errors don't matter: an unreachable client needs nothing more.
-            _ = &mut down => break,
+            _ = &mut downward => break,
         }
     }
     if is_connected {
         // Keep reading from the client: closing the connection first could discard our last frame.
-        let _ = timeout(CLOSE_TIMEOUT, up).await;
+        let _ = timeout(CLOSE_TIMEOUT, upward).await;
     }
 }
 
-async fn down(
+/// Forwards what the `chat-ws` sends. If the stream ends between two frames without a close frame, it adds one.
+async fn forward_to_client(
     mut from: impl AsyncRead + Unpin,
     mut to: impl AsyncWrite + Unpin,
     write_timeout: &WriteTimeout,
 ) -> io::Result<()> {
     let mut buffer = [0; CHUNK];
     let mut frames = FrameBoundaries::default();
-    let end = loop {
+    let close_reason = loop {
         let read = tokio::select! {
             biased;
-            () = write_timeout.shutdown.cancelled(), if frames.is_between() => break CloseReason::SHUTTING_DOWN,
+            () = write_timeout.shutdown.cancelled(), if frames.is_between_frames() => break CloseReason::SHUTTING_DOWN,
             read = from.read(&mut buffer) => read,
         };
         match read {
             Ok(0) | Err(_) => break CloseReason::TRY_AGAIN,
-            Ok(read) => {
-                frames.pass(&buffer[..read]);
+            Ok(length) => {
+                frames.advance(&buffer[..length]);
                 let sending = async {
-                    to.write_all(&buffer[..read]).await?;
+                    to.write_all(&buffer[..length]).await?;
                     to.flush().await
                 };
                 write_timeout.wait_for(sending).await?;
@@ -210,8 +211,8 @@ async fn down(
         }
     };
     let ending = async {
-        if frames.is_between() && !frames.closed {
-            to.write_all(&close(end)).await?;
+        if frames.is_between_frames() && !frames.has_closed {
+            to.write_all(&close_frame(close_reason)).await?;
         }
         to.shutdown().await
     };
@@ -219,9 +220,10 @@ async fn down(
 }
 
 /// A frame that closes a connection (RFC 6455, 5.5.1).
-fn close(CloseReason(code, reason): CloseReason) -> Vec<u8> {
+fn close_frame(CloseReason(code, reason): CloseReason) -> Vec<u8> {
     // Our reasons are far shorter than the 123 bytes allowed.
     let length = u8::try_from(2 + reason.len()).unwrap_or(2);
+    // 0x88 marks a final frame with the opcode for close. The payload is a two-byte code and the reason.
     let mut frame = vec![0x88, length];
     frame.extend(code.to_be_bytes());
     frame.extend(reason.bytes().take(usize::from(length) - 2));
@@ -231,57 +233,64 @@ fn close(CloseReason(code, reason): CloseReason) -> Vec<u8> {
 /// Finds where frames end (RFC 6455, 5.2).
 #[derive(Debug, Default)]
 struct FrameBoundaries {
-    head: [u8; 14],
+    /// The header of the current frame, which takes at most 14 bytes.
+    header: [u8; 14],
     /// The number of header bytes read so far.
-    have: usize,
+    header_len: usize,
     /// Bytes of the frame that are still to come.
-    rest: u64,
+    payload_left: u64,
     /// A close frame has passed through.
-    closed: bool,
+    has_closed: bool,
 }
 
 impl FrameBoundaries {
-    fn is_between(&self) -> bool {
-        self.have == 0 && self.rest == 0
+    fn is_between_frames(&self) -> bool {
+        self.header_len == 0 && self.payload_left == 0
     }
 
-    fn pass(&mut self, mut bytes: &[u8]) {
-        while let Some((first, more)) = bytes.split_first() {
-            if self.rest > 0 {
-                let skipped = usize::try_from(self.rest)
+    /// Takes account of the next bytes of the stream.
+    fn advance(&mut self, mut bytes: &[u8]) {
+        while let Some((first, remaining)) = bytes.split_first() {
+            if self.payload_left > 0 {
+                let skipped = usize::try_from(self.payload_left)
                     .unwrap_or(usize::MAX)
                     .min(bytes.len());
-                self.rest -= skipped as u64;
+                self.payload_left -= skipped as u64;
                 bytes = &bytes[skipped..];
                 continue;
             }
-            self.head[self.have] = *first;
-            self.have += 1;
-            bytes = more;
-            if let Some(length) = length(&self.head[..self.have]) {
-                self.closed |= self.head[0] & 0x0f == 0x8;
-                self.rest = length;
-                self.have = 0;
+            self.header[self.header_len] = *first;
+            self.header_len += 1;
+            bytes = remaining;
+            if let Some(length) = payload_length(&self.header[..self.header_len]) {
+                // The low four bits of the first byte are the opcode.
+                let is_close_frame = self.header[0] & 0x0f == 0x8;
+                self.has_closed |= is_close_frame;
+                self.payload_left = length;
+                self.header_len = 0;
             }
         }
     }
 }
 
 /// The length of the payload after this header; `None` until the header is complete.
-fn length(head: &[u8]) -> Option<u64> {
-    let (&[_, second], more) = head.split_first_chunk()?;
-    let size = match second & 0x7f {
+fn payload_length(header: &[u8]) -> Option<u64> {
+    let (&[_, second], extension) = header.split_first_chunk()?;
+
+    // The second byte has the mask bit and a length. 126 and 127 mean that the length follows in 2 or 8 bytes.
+    let length_bytes = match second & 0x7f {
         126 => 2,
         127 => 8,
         _ => 0,
     };
-    let mask = if second & 0x80 == 0 { 0 } else { 4 };
-    if more.len() < size + mask {
+    let mask_bytes = if second & 0x80 == 0 { 0 } else { 4 };
+    if extension.len() < length_bytes + mask_bytes {
         return None;
     }
-    Some(match size {
+
+    Some(match length_bytes {
         0 => u64::from(second & 0x7f),
-        _ => more[..size]
+        _ => extension[..length_bytes]
             .iter()
             .fold(0, |length, byte| length << 8 | u64::from(*byte)),
     })
@@ -319,26 +328,26 @@ mod tests {
                 let mut passed = 0;
                 let mut between = Vec::new();
                 for bytes in bytes.chunks(chunk) {
-                    frames.pass(bytes);
+                    frames.advance(bytes);
                     passed += bytes.len();
-                    if frames.is_between() {
+                    if frames.is_between_frames() {
                         between.push(passed);
                     }
                 }
                 assert_eq!(between.last(), Some(&bytes.len()), "{length} by {chunk}");
                 let first = frame(length).len();
                 assert_eq!(between.contains(&first), first.is_multiple_of(chunk));
-                assert!(!frames.closed);
+                assert!(!frames.has_closed);
             }
         }
         let mut frames = FrameBoundaries::default();
-        frames.pass(&close(CloseReason::TRY_AGAIN));
-        assert!(frames.closed && frames.is_between());
+        frames.advance(&close_frame(CloseReason::TRY_AGAIN));
+        assert!(frames.has_closed && frames.is_between_frames());
         // A client's frame has a mask.
-        frames.pass(&[0x81, 0x82, 1, 2, 3, 4, b'a']);
-        assert!(!frames.is_between());
-        frames.pass(b"b");
-        assert!(frames.is_between());
+        frames.advance(&[0x81, 0x82, 1, 2, 3, 4, b'a']);
+        assert!(!frames.is_between_frames());
+        frames.advance(b"b");
+        assert!(frames.is_between_frames());
     }
 
     fn write_timeout(send_time_max: Duration) -> WriteTimeout {
@@ -387,7 +396,7 @@ mod tests {
         person.read_to_end(&mut rest).await.unwrap();
         assert_eq!(
             rest,
-            [&whole[4..], &close(CloseReason::SHUTTING_DOWN)].concat()
+            [&whole[4..], &close_frame(CloseReason::SHUTTING_DOWN)].concat()
         );
         drop(person);
         pumping.await.unwrap();
@@ -397,10 +406,10 @@ mod tests {
     #[tokio::test]
     async fn a_lost_upstream_server_is_reported_to_the_client_once() {
         for (said, expected) in [
-            (Vec::new(), close(CloseReason::TRY_AGAIN)),
+            (Vec::new(), close_frame(CloseReason::TRY_AGAIN)),
             (
-                close(CloseReason::SHUTTING_DOWN),
-                close(CloseReason::SHUTTING_DOWN),
+                close_frame(CloseReason::SHUTTING_DOWN),
+                close_frame(CloseReason::SHUTTING_DOWN),
             ),
             // No close frame can be sent in the middle of another frame.
             (vec![0x81, 5, b'h'], vec![0x81, 5, b'h']),

@@ -108,8 +108,9 @@ pub(crate) struct TimedSocket {
     /// How long the client has been silent, counted in pings: the time in which this process was frozen, or waited for
     /// the store, is not the client's.
     silence: Duration,
+    /// When the idle timer was last reset.
     active_at: Instant,
-    malformed: u32,
+    malformed_in_a_row: u32,
 }
 
 /// An event on the socket that the caller must handle.
@@ -130,7 +131,7 @@ impl TimedSocket {
             ping,
             silence: Duration::ZERO,
             active_at: now,
-            malformed: 0,
+            malformed_in_a_row: 0,
         }
     }
 
@@ -176,14 +177,14 @@ impl TimedSocket {
 
     /// Records that the last frame was valid.
     pub(crate) fn reset_failures(&mut self) {
-        self.malformed = 0;
+        self.malformed_in_a_row = 0;
     }
 
     /// Sends the error for a malformed frame.
     pub(crate) async fn refuse(&mut self, frame: Utf8Bytes) -> Result<(), Ending> {
-        self.malformed += 1;
+        self.malformed_in_a_row += 1;
         self.send(frame).await?;
-        if self.malformed >= MALFORMED_MAX {
+        if self.malformed_in_a_row >= MALFORMED_MAX {
             return Err(Ending::Close(CloseReason::MALFORMED));
         }
         Ok(())
@@ -201,10 +202,11 @@ impl TimedSocket {
             let mut kind = Data::Text;
             loop {
                 let piece = rest.split_to(rest.len().min(FRAGMENT_BYTES_MAX));
-                let fragment = Frame::message(piece, OpCode::Data(kind), rest.is_empty());
-                // This waits until the socket has taken the fragment before.
+                let is_final = rest.is_empty();
+                let fragment = Frame::message(piece, OpCode::Data(kind), is_final);
+                // This waits until the socket has taken the previous fragment.
                 self.socket.feed(Message::Frame(fragment)).await?;
-                if rest.is_empty() {
+                if is_final {
                     return Ok(());
                 }
                 kind = Data::Continue;
@@ -237,10 +239,11 @@ async fn written_within(
 
 /// Ends a connection with a code.
 pub(crate) async fn close(mut socket: WebSocket, end: CloseReason, send_time_max: Duration) {
-    access_log::log_closed_connection(end.0, end.1);
+    let CloseReason(code, reason) = end;
+    access_log::log_closed_connection(code, reason);
     let frame = CloseFrame {
-        code: end.0.into(),
-        reason: tungstenite::Utf8Bytes::from_static(end.1),
+        code: code.into(),
+        reason: tungstenite::Utf8Bytes::from_static(reason),
     };
     let closing = async {
         socket.send(Message::Close(Some(frame))).await.ok()?;

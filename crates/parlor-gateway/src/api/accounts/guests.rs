@@ -26,7 +26,7 @@ pub(crate) async fn come_as_guest(
     FromHere(is_here): FromHere,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    let (account, token) = match service.on_page(&headers).await? {
+    let (account, token) = match service.account_of_cookie(&headers).await? {
         Some(signed_in) => signed_in,
         None => {
             service

@@ -392,7 +392,7 @@ pub(crate) async fn session(
         csrf: None,
         sign_up: service.sign_up.into(),
     };
-    if let Some((account, cookie)) = service.on_page(&headers).await? {
+    if let Some((account, cookie)) = service.account_of_cookie(&headers).await? {
         session.account = Some(Account::with_details(&*service.auth.store, account).await?);
         session.csrf = Some(cookie.csrf());
     }

@@ -113,8 +113,8 @@ async fn upgrade_connection(
     request: SocketRequest,
 ) -> Response {
     let token = query.token.as_deref();
-    let person = handshake::person(&endpoint.auth, ROUTE, (&method, &headers), token).await;
-    let config = handshake::bounded(endpoint.text_bytes_max);
+    let person = handshake::authenticate(&endpoint.auth, ROUTE, (&method, &headers), token).await;
+    let config = handshake::socket_config(endpoint.text_bytes_max);
     request.accept(config, move |socket| async move {
         match person {
             Ok(person) => endpoint.serve(socket, person, &character, query).await,

@@ -216,7 +216,7 @@ pub(crate) async fn persona_picture(
     let (media, bytes) = bytes
         .and_then(|bytes| Some((Media::of(&bytes)?, bytes)))
         .ok_or_else(|| Problem::not_found("no_picture", "this persona has no picture"))?;
-    Ok(etag::answer(&headers, media.as_str(), bytes))
+    Ok(etag::respond(&headers, media.as_str(), bytes))
 }
 
 /// Give a persona of yours a picture

@@ -55,7 +55,7 @@ pub(crate) async fn feed(
         after: query.cursor,
         limit: Some(page_limit(query.limit)?),
     };
-    posts(&viewer, &app, query.world.as_deref(), request).await
+    request_posts(&viewer, &app, query.world.as_deref(), request).await
 }
 
 #[derive(Debug, Deserialize, IntoParams)]
@@ -81,7 +81,7 @@ pub(crate) async fn profile(
     Query(query): Query<ProfileQuery>,
 ) -> Result<Json<Profile>, Problem> {
     let request = BotRequest::Profile { name };
-    match ask(&viewer, &app, query.world.as_deref(), request).await? {
+    match ask_bot_api(&viewer, &app, query.world.as_deref(), request).await? {
         BotReply::Profile(profile) => Ok(Json(profile.into())),
         _ => Err(unexpected_reply()),
     }
@@ -102,7 +102,7 @@ pub(crate) async fn latest(
         after: query.cursor,
         limit: Some(page_limit(query.limit)?),
     };
-    posts(&viewer, &app, query.world.as_deref(), request).await
+    request_posts(&viewer, &app, query.world.as_deref(), request).await
 }
 
 /// Replies to a post
@@ -128,7 +128,7 @@ pub(crate) async fn replies(
         after: query.cursor,
         limit: Some(page_limit(query.limit)?),
     };
-    posts(&viewer, &app, query.world.as_deref(), request).await
+    request_posts(&viewer, &app, query.world.as_deref(), request).await
 }
 
 #[derive(Debug, Deserialize, IntoParams)]
@@ -169,7 +169,7 @@ pub(crate) async fn timeline(
         after: query.cursor,
         limit: Some(page_limit(query.limit)?),
     };
-    posts(&viewer, &app, query.world.as_deref(), request).await
+    request_posts(&viewer, &app, query.world.as_deref(), request).await
 }
 
 #[derive(Debug, Deserialize, IntoParams)]
@@ -197,19 +197,20 @@ pub(crate) async fn trending(
     let request = BotRequest::Trends {
         limit: Some(page_limit(query.limit)?),
     };
-    match ask(&viewer, &app, query.world.as_deref(), request).await? {
+    match ask_bot_api(&viewer, &app, query.world.as_deref(), request).await? {
         BotReply::Trends { items } => Ok(Json(items.into_iter().map(Into::into).collect())),
         _ => Err(unexpected_reply()),
     }
 }
 
-async fn posts(
+/// Sends the bot API a request that it answers with a page of posts.
+async fn request_posts(
     viewer: &Viewer,
     app: &AppState,
     world: Option<&str>,
     request: BotRequest,
 ) -> Result<Json<List<Post>>, Problem> {
-    match ask(viewer, app, world, request).await? {
+    match ask_bot_api(viewer, app, world, request).await? {
         BotReply::Posts { items, next } => Ok(Json(List {
             items: items.into_iter().map(Into::into).collect(),
             next_cursor: next,
@@ -218,7 +219,7 @@ async fn posts(
     }
 }
 
-async fn ask(
+async fn ask_bot_api(
     viewer: &Viewer,
     app: &AppState,
     world: Option<&str>,

@@ -18,31 +18,33 @@ const TRACED_FACTS_MAX: usize = 100;
 /// Maximum number of playthroughs whose events are searched.
 const PLAYTHROUGHS_MAX: u32 = 5_000;
 
+/// The facts that match a search.
 #[derive(Default)]
 pub(super) struct TracedFacts<'a> {
     world: Option<&'a World>,
     ids: HashSet<FactId>,
     pub(super) lines: Vec<WitnessedLine>,
-    pub(super) is_cut: bool,
+    /// True if a limit was reached, so that facts may be missing.
+    pub(super) is_truncated: bool,
 }
 
 impl<'a> TracedFacts<'a> {
     /// Without the world's file, only posted facts are found. Events of single playthroughs count as secrets.
     pub(super) async fn find(
         store: &dyn Store,
-        name: &Slug,
+        world_slug: &Slug,
         world: Option<&'a World>,
         has_words: impl Fn(&str) -> bool,
         with_secrets: bool,
     ) -> PortResult<Self> {
-        let changes = store.fact_changes(name, 0, u32::MAX).await?;
+        let changes = store.fact_changes(world_slug, 0, u32::MAX).await?;
         let playthroughs = if with_secrets {
-            store.playthroughs_in(name, PLAYTHROUGHS_MAX).await?
+            store.playthroughs_in(world_slug, PLAYTHROUGHS_MAX).await?
         } else {
             Vec::new()
         };
 
-        let of_file = world
+        let from_file = world
             .into_iter()
             .flat_map(|world| world.plot.facts.all())
             .filter(|fact| has_words(&fact.text))
@@ -56,23 +58,28 @@ impl<'a> TracedFacts<'a> {
             .iter()
             .flat_map(|playthrough| &playthrough.facts)
             .filter(|event| {
-                !event.known_by.0.is_empty() && event.text.as_deref().is_some_and(&has_words)
+                let has_witnesses = !event.known_by.0.is_empty();
+                has_witnesses && event.text.as_deref().is_some_and(&has_words)
             })
             .filter_map(|event| Fact::of_playthrough(event, None));
 
         // In a mystery, even a fact that is not secret is a clue, so it is hidden too.
         let is_mystery = world.is_some_and(|world| world.plot.mystery.is_some());
-        let mut shown = of_file
-            .chain(posted)
-            .chain(events)
-            .filter(|fact| with_secrets || !(fact.is_secret() || fact.starts_off || is_mystery));
-        let facts: Vec<_> = shown.by_ref().take(TRACED_FACTS_MAX).collect();
+        let mut visible_facts = from_file.chain(posted).chain(events).filter(|fact| {
+            let is_hidden = fact.is_secret() || fact.starts_off || is_mystery;
+            with_secrets || !is_hidden
+        });
+        let facts: Vec<_> = visible_facts.by_ref().take(TRACED_FACTS_MAX).collect();
 
         Ok(Self {
             world,
             ids: facts.iter().map(|fact| fact.id).collect(),
-            lines: facts.into_iter().map(|fact| as_line(world, fact)).collect(),
-            is_cut: shown.next().is_some() || playthroughs.len() == PLAYTHROUGHS_MAX as usize,
+            lines: facts
+                .into_iter()
+                .map(|fact| fact_as_line(world, fact))
+                .collect(),
+            is_truncated: visible_facts.next().is_some()
+                || playthroughs.len() == PLAYTHROUGHS_MAX as usize,
         })
     }
 
@@ -102,8 +109,8 @@ fn witnesses_of(world: Option<&World>, fact: &Fact) -> Vec<Name> {
     if let Some(world) = world {
         return world
             .public_cast()
-            .filter(|me| fact.is_witnessed_by(me))
-            .map(|me| me.name.clone())
+            .filter(|character| fact.is_witnessed_by(character))
+            .map(|character| character.name.clone())
             .collect();
     }
 
@@ -119,7 +126,8 @@ fn witnesses_of(world: Option<&World>, fact: &Fact) -> Vec<Name> {
         .collect()
 }
 
-fn as_line(world: Option<&World>, fact: Fact) -> WitnessedLine {
+/// Represents a fact as a line of the narrator's that belongs to no conversation.
+fn fact_as_line(world: Option<&World>, fact: Fact) -> WitnessedLine {
     WitnessedLine {
         id: MessageId(fact.id.0),
         conversation: ConversationId(Uuid::nil()),

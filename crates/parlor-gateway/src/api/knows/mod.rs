@@ -125,19 +125,21 @@ impl Knowledge {
     pub async fn find(store: &dyn Store, request: KnowledgeRequest<'_>) -> Result<Self, Problem> {
         let words = words_of(request.text)?;
         let world = request.world;
+        // Companion rules that fail to parse also count as having companions.
         let has_companions = request
             .file
             .is_some_and(|file| !matches!(CompanionRules::of(file), Ok(None)));
 
         let mut search = LineSearch::new(store, world, &words);
-        search.in_world(request.now).await?;
+        search.search_world(request.now).await?;
+        // Without the world's file, it is unknown whether its characters travel.
         if request.file.is_none_or(World::travels) {
-            search.among_scenes(request.file).await?;
+            search.search_scenes(request.file).await?;
         }
-        search
-            .among_facts(request.file, request.administrator.is_some())
-            .await?;
+        let with_secrets = request.administrator.is_some();
+        search.search_facts(request.file, with_secrets).await?;
 
+        // People's own talks are searched only for an administrator, and only if the world has any.
         if let Some(searcher) = request.administrator
             && (has_companions || !store.private_talks(world, 1).await?.is_empty())
         {
@@ -148,9 +150,9 @@ impl Knowledge {
                 world: world.clone(),
             };
             store.note_private_search(&record).await?;
-            search.among_people(request.file).await?;
+            search.search_private_talks(request.file).await?;
             if has_companions {
-                search.among_companions().await?;
+                search.search_companions().await?;
             }
         }
 

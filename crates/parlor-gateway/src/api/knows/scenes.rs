@@ -15,16 +15,18 @@ const READ_MAX: usize = 10_000;
 const TRACED_MAX: usize = 500;
 const PAGE_SIZE: u32 = 1_000;
 
+/// The scenes that match a search, as lines.
 #[derive(Default)]
 pub(super) struct TracedScenes {
     pub(super) lines: Vec<WitnessedLine>,
-    pub(super) is_cut: bool,
+    /// True if a limit was reached, so that scenes may be missing.
+    pub(super) is_truncated: bool,
 }
 
 impl TracedScenes {
     pub(super) async fn find(
         store: &dyn Store,
-        name: &Slug,
+        world_slug: &Slug,
         world: Option<&World>,
         has_words: impl Fn(&str) -> bool,
     ) -> PortResult<Self> {
@@ -32,7 +34,7 @@ impl TracedScenes {
         let mut after = None;
         loop {
             let page = store
-                .scene_moves(name, RunFilter::All, after, PAGE_SIZE)
+                .scene_moves(world_slug, RunFilter::All, after, PAGE_SIZE)
                 .await?;
             moves.extend(page.items);
             after = page.next;
@@ -41,23 +43,24 @@ impl TracedScenes {
             }
         }
 
-        let mut matching = moves.iter().filter(|made| {
-            let outcome = made.outcome().unwrap_or_default();
-            has_words(&format!("{} {outcome}", made.incident.text))
+        let mut matching = moves.iter().filter(|scene| {
+            let outcome = scene.outcome().unwrap_or_default();
+            has_words(&format!("{} {outcome}", scene.incident.text))
         });
         let mut runs: HashMap<RunId, RunJourneys<'_>> = HashMap::new();
         let mut lines = Vec::new();
         for scene in matching.by_ref().take(TRACED_MAX) {
             let journeys = runs.entry(scene.run).or_insert_with(|| {
-                let of_run = moves.iter().rev().filter(|made| made.run == scene.run);
-                RunJourneys::new(world, of_run)
+                // The moves were read newest first, so this puts them in the order in which they were made.
+                let moves_of_run = moves.iter().rev().filter(|other| other.run == scene.run);
+                RunJourneys::new(world, moves_of_run)
             });
             lines.extend(journeys.line_of(scene));
         }
 
         Ok(Self {
             lines,
-            is_cut: after.is_some() || matching.next().is_some(),
+            is_truncated: after.is_some() || matching.next().is_some(),
         })
     }
 }

@@ -38,15 +38,15 @@ pub(super) struct LineSearch<'a> {
     found: HashMap<(ConversationId, MessageId), WitnessedLine>,
     /// Lines of the world whose gossip is still to be followed.
     unfollowed: Vec<Message>,
-    talks: HashMap<ConversationId, KnownConversation>,
+    conversations: HashMap<ConversationId, CachedConversation>,
     facts: TracedFacts<'a>,
     scenes: TracedScenes,
-    private_lines: u32,
+    private_lines_scanned: u32,
     is_complete: bool,
 }
 
 /// The data cached for each conversation.
-struct KnownConversation {
+struct CachedConversation {
     conversation: Conversation,
     audiences: HashMap<MessageId, Vec<Name>>,
     side_threads: Vec<Conversation>,
@@ -60,15 +60,16 @@ impl<'a> LineSearch<'a> {
             words,
             found: HashMap::new(),
             unfollowed: Vec::new(),
-            talks: HashMap::new(),
+            conversations: HashMap::new(),
             facts: TracedFacts::default(),
             scenes: TracedScenes::default(),
-            private_lines: 0,
+            private_lines_scanned: 0,
             is_complete: true,
         }
     }
 
     pub(super) fn finish(self) -> FoundWitnesses {
+        // Facts and scenes are sources that nobody said.
         let unspoken = [self.facts.lines, self.scenes.lines].concat();
         let has_unspoken_sources = !unspoken.is_empty();
         let mut lines: Vec<_> = self.found.into_values().chain(unspoken).collect();
@@ -77,15 +78,15 @@ impl<'a> LineSearch<'a> {
             link_to_sources(&mut lines);
         }
 
-        let is_cut = self.facts.is_cut || self.scenes.is_cut;
+        let is_truncated = self.facts.is_truncated || self.scenes.is_truncated;
         FoundWitnesses {
             lines,
-            is_complete: self.is_complete && !is_cut,
+            is_complete: self.is_complete && !is_truncated,
         }
     }
 
     /// Searches the scenes of the world's travels.
-    pub(super) async fn among_scenes(&mut self, file: Option<&World>) -> PortResult<()> {
+    pub(super) async fn search_scenes(&mut self, file: Option<&World>) -> PortResult<()> {
         self.scenes =
             TracedScenes::find(self.store, self.world, file, |text| self.has_words(text)).await?;
         Ok(())
@@ -93,7 +94,7 @@ impl<'a> LineSearch<'a> {
 
     /// Searches the world's facts. Call this before searching people's talks, so that the lines
     /// which told these facts are found too.
-    pub(super) async fn among_facts(
+    pub(super) async fn search_facts(
         &mut self,
         file: Option<&'a World>,
         with_secrets: bool,
@@ -112,7 +113,7 @@ impl<'a> LineSearch<'a> {
     /// Indexes what was said up to `now`, and returns false if a limit was reached first. With
     /// PostgreSQL, this may have to wait for another process that is indexing, or for an older
     /// transaction that is still open.
-    async fn catch_up(&self, now: DateTime<Utc>) -> PortResult<bool> {
+    async fn catch_up_index(&self, now: DateTime<Utc>) -> PortResult<bool> {
         let began = Instant::now();
         let mut batches = 0;
         while batches < INDEXED_BATCHES_MAX {
@@ -120,8 +121,8 @@ impl<'a> LineSearch<'a> {
                 batches += 1;
                 continue;
             }
-            let unindexed = self.store.unindexed_since().await?;
-            if unindexed.is_none_or(|since| since > now) {
+            let unindexed_since = self.store.unindexed_since().await?;
+            if unindexed_since.is_none_or(|since| since > now) {
                 return Ok(true);
             }
             if began.elapsed() > INDEX_WAIT_MAX {
@@ -133,8 +134,8 @@ impl<'a> LineSearch<'a> {
     }
 
     /// Searches what the world's characters said to each other up to `now`.
-    pub(super) async fn in_world(&mut self, now: DateTime<Utc>) -> PortResult<()> {
-        self.is_complete = self.catch_up(now).await?;
+    pub(super) async fn search_world(&mut self, now: DateTime<Utc>) -> PortResult<()> {
+        self.is_complete = self.catch_up_index(now).await?;
 
         let request = SearchRequest {
             worlds: vec![self.world.clone()],
@@ -144,31 +145,31 @@ impl<'a> LineSearch<'a> {
         let mut after = None;
         loop {
             let page = self.store.search(&request, after, PAGE_SIZE).await?;
-            let of_world = page
+            let world_hits = page
                 .items
                 .into_iter()
-                .filter(|found| found.conversation.kind != ConversationKind::Group);
-            self.unfollowed.extend(of_world.map(|found| found.message));
-            self.follow().await?;
+                .filter(|hit| hit.conversation.kind != ConversationKind::Group);
+            self.unfollowed.extend(world_hits.map(|hit| hit.message));
+            self.follow_gossip().await?;
             after = page.next;
-            if after.is_none() || !self.has_capacity() {
+            if after.is_none() || !self.check_capacity() {
                 return Ok(());
             }
         }
     }
 
     /// Searches what people's companions said to each other.
-    pub(super) async fn among_companions(&mut self) -> PortResult<()> {
+    pub(super) async fn search_companions(&mut self) -> PortResult<()> {
         let mut after = None;
         while self.may_keep_scanning() {
             let mut page = self
                 .store
                 .world_messages(self.world, after, PAGE_SIZE)
                 .await?;
-            self.private_lines += PAGE_SIZE;
+            self.private_lines_scanned += PAGE_SIZE;
             page.items.retain(|message| self.has_words(&message.text));
             self.unfollowed.extend(page.items);
-            self.follow().await?;
+            self.follow_gossip().await?;
             after = page.next;
             if after.is_none() {
                 break;
@@ -178,34 +179,35 @@ impl<'a> LineSearch<'a> {
     }
 
     /// Adds the queued lines, the lines they pass on, and the gossip that passes them on.
-    async fn follow(&mut self) -> PortResult<()> {
+    async fn follow_gossip(&mut self) -> PortResult<()> {
         while let Some(message) = self.unfollowed.pop() {
             let key = (message.conversation_id, message.id);
-            if self.found.contains_key(&key) || !self.has_capacity() {
+            if self.found.contains_key(&key) || !self.check_capacity() {
                 continue;
             }
 
-            self.read_conversation(message.conversation_id).await?;
-            let Some(talk) = self.talks.get(&message.conversation_id) else {
+            self.cache_conversation(message.conversation_id).await?;
+            let Some(cached) = self.conversations.get(&message.conversation_id) else {
                 continue;
             };
 
             let is_line = message.kind == MessageKind::Line;
             // A side thread continues its parent's exchange count from the line that it passes on.
-            let exchange = talk.conversation.carried + message.order;
-            let mut linked = Vec::new();
-            for thread in &talk.side_threads {
+            let exchange = cached.conversation.carried + message.order;
+            let mut retellings = Vec::new();
+            for thread in &cached.side_threads {
                 if is_line && thread.carried == exchange {
-                    linked.extend(self.line(thread.id, 1).await?);
+                    retellings.extend(self.line_at(thread.id, 1).await?);
                 }
             }
+            // Only the first line of a side thread passes on another line.
             let cause = if is_line && message.order == 1 {
-                self.cause_of(&talk.conversation).await?
+                self.cause_of(&cached.conversation).await?
             } else {
                 None
             };
 
-            let audience = talk.audiences.get(&message.id).cloned();
+            let audience = cached.audiences.get(&message.id).cloned();
             let line = WitnessedLine {
                 id: message.id,
                 conversation: message.conversation_id,
@@ -218,24 +220,28 @@ impl<'a> LineSearch<'a> {
                 passes_on: cause.as_ref().map(|cause| cause.id),
             };
             self.found.insert(key, line);
-            self.unfollowed.extend(linked.into_iter().chain(cause));
+            self.unfollowed.extend(retellings.into_iter().chain(cause));
         }
         Ok(())
     }
 
     /// The line that a side thread's first line passes on.
     async fn cause_of(&self, thread: &Conversation) -> PortResult<Option<Message>> {
-        let Some(parent) = thread.parent_id else {
+        let Some(parent_id) = thread.parent_id else {
             return Ok(None);
         };
-        let Some(parent) = self.store.conversation(parent).await? else {
+        let Some(parent) = self.store.conversation(parent_id).await? else {
             return Ok(None);
         };
         let order = thread.carried.saturating_sub(parent.carried);
-        self.line(parent.id, order).await
+        self.line_at(parent.id, order).await
     }
 
-    async fn line(&self, conversation: ConversationId, order: u32) -> PortResult<Option<Message>> {
+    async fn line_at(
+        &self,
+        conversation: ConversationId,
+        order: u32,
+    ) -> PortResult<Option<Message>> {
         // Asides may come before the line.
         const ASIDES_MAX: u32 = 16;
         let after = MessageCursor::Order(order.saturating_sub(1));
@@ -246,8 +252,9 @@ impl<'a> LineSearch<'a> {
             .find(|message| message.kind == MessageKind::Line && message.order == order))
     }
 
-    async fn read_conversation(&mut self, id: ConversationId) -> PortResult<()> {
-        if self.talks.contains_key(&id) {
+    /// Reads a conversation into the cache, unless it is there already or does not exist.
+    async fn cache_conversation(&mut self, id: ConversationId) -> PortResult<()> {
+        if self.conversations.contains_key(&id) {
             return Ok(());
         }
         let Some(conversation) = self.store.conversation(id).await? else {
@@ -270,17 +277,17 @@ impl<'a> LineSearch<'a> {
             }
         }
 
-        let known = KnownConversation {
+        let cached = CachedConversation {
             conversation,
             audiences: store.audiences(id).await?,
             side_threads,
         };
-        self.talks.insert(id, known);
+        self.conversations.insert(id, cached);
         Ok(())
     }
 
     /// Searches people's sessions and rooms. `file` supplies the characters' names.
-    pub(super) async fn among_people(&mut self, file: Option<&World>) -> PortResult<()> {
+    pub(super) async fn search_private_talks(&mut self, file: Option<&World>) -> PortResult<()> {
         let talks = self
             .store
             .private_talks(self.world, PRIVATE_LINES_MAX)
@@ -305,23 +312,23 @@ impl<'a> LineSearch<'a> {
     }
 
     fn add_talk(&mut self, id: ConversationId, talk: TracedTalk) {
-        self.private_lines = self.private_lines.saturating_add(talk.length);
-        for named in talk.lines {
+        self.private_lines_scanned = self.private_lines_scanned.saturating_add(talk.length);
+        for traced in talk.lines {
             let line = WitnessedLine {
-                id: named.line.id,
+                id: traced.line.id,
                 conversation: id,
                 talk: match talk.kind {
                     TalkKind::Chat => LineVenue::Session,
                     TalkKind::Room => LineVenue::Room,
                 },
-                order: named.line.order,
-                from: named.from,
-                audience: named.audience,
-                text: named.line.text,
-                at: named.line.at,
-                passes_on: named.line.passes_on,
+                order: traced.line.order,
+                from: traced.from,
+                audience: traced.audience,
+                text: traced.line.text,
+                at: traced.line.at,
+                passes_on: traced.line.passes_on,
             };
-            self.facts.add_gossip(&line, &named.line.changes.plot);
+            self.facts.add_gossip(&line, &traced.line.changes.plot);
             self.found.insert((id, line.id), line);
         }
     }
@@ -334,17 +341,17 @@ impl<'a> LineSearch<'a> {
     }
 
     /// Returns false, and marks the result incomplete, once the limit on found lines is reached.
-    fn has_capacity(&mut self) -> bool {
+    fn check_capacity(&mut self) -> bool {
         let has_capacity = self.found.len() < FOUND_MAX;
         self.is_complete &= has_capacity;
         has_capacity
     }
 
-    /// Like `has_capacity`, but also checks the limit on scanning people's lines.
+    /// Like `check_capacity`, but also checks the limit on scanning people's lines.
     fn may_keep_scanning(&mut self) -> bool {
-        let is_below_limit = self.private_lines < PRIVATE_LINES_MAX;
+        let is_below_limit = self.private_lines_scanned < PRIVATE_LINES_MAX;
         self.is_complete &= is_below_limit;
-        self.has_capacity() && is_below_limit
+        self.check_capacity() && is_below_limit
     }
 }
 

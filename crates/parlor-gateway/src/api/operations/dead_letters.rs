@@ -47,16 +47,16 @@ pub(crate) async fn dead_letters(
         None => app.enterable_worlds(&viewer),
     };
     for world in worlds {
-        let left = limit - items.len();
-        if left == 0 {
+        let remaining = limit - items.len();
+        if remaining == 0 {
             break;
         }
         let letters = app
             .bus
-            .dead_letters(&world.name, left)
+            .dead_letters(&world.name, remaining)
             .await?
             .into_iter()
-            .take(left);
+            .take(remaining);
         items.extend(letters.map(|letter| DeadLetter::of(letter, &world)));
     }
     Ok(Json(List::whole(items)))
@@ -77,10 +77,16 @@ pub(crate) struct DeadLetterChoice {
 
 impl DeadLetterChoice {
     /// Checks that the viewer may operate the world, and returns it with the ids (empty means all).
-    fn checked(self, viewer: &Viewer, app: &AppState) -> Result<(Slug, Vec<String>), Problem> {
+    fn into_world_and_ids(
+        self,
+        viewer: &Viewer,
+        app: &AppState,
+    ) -> Result<(Slug, Vec<String>), Problem> {
         let world = app.enter(viewer, &self.world)?.name.clone();
         viewer.require_operator()?;
-        if self.all == self.ids.is_empty() && self.ids.len() <= IDS_MAX {
+        let has_ids = !self.ids.is_empty();
+        let is_either_all_or_ids = self.all != has_ids;
+        if is_either_all_or_ids && self.ids.len() <= IDS_MAX {
             return Ok((world, self.ids));
         }
         Err(Problem::refused(
@@ -107,7 +113,7 @@ pub(crate) async fn replay(
     State(app): State<AppState>,
     JsonBody(choice): JsonBody<DeadLetterChoice>,
 ) -> Result<Json<DeadLettersTaken>, Problem> {
-    let (world, ids) = choice.checked(&viewer, &app)?;
+    let (world, ids) = choice.into_world_and_ids(&viewer, &app)?;
     let count = app.bus.replay_dead_letters(&world, &ids).await?;
     Ok(Json(DeadLettersTaken { count }))
 }
@@ -127,7 +133,7 @@ pub(crate) async fn drop_some(
     State(app): State<AppState>,
     JsonBody(choice): JsonBody<DeadLetterChoice>,
 ) -> Result<Json<DeadLettersTaken>, Problem> {
-    let (world, ids) = choice.checked(&viewer, &app)?;
+    let (world, ids) = choice.into_world_and_ids(&viewer, &app)?;
     let count = app.bus.drop_dead_letters(&world, &ids).await?;
     Ok(Json(DeadLettersTaken { count }))
 }

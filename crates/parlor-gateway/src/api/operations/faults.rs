@@ -65,7 +65,7 @@ pub(crate) struct FaultRequest {
 #[operation(get, path = "/api/faults", tag = "operation",
     responses((status = 200, body = Faults, description = "As it is now.")))]
 pub(crate) async fn list_faults(State(app): State<AppState>) -> Json<Faults> {
-    faults(&app)
+    current_faults(&app)
 }
 
 /// Switch a fault on
@@ -88,7 +88,7 @@ pub(crate) async fn begin_fault(
     JsonBody(FaultRequest { lasts, by, share }): JsonBody<FaultRequest>,
 ) -> Result<Json<Faults>, Problem> {
     let kind = kind_named(&kind)?;
-    let switches = switches(&app)?;
+    let switches = fault_switches(&app)?;
     let fault = FaultTable {
         kind,
         after: None,
@@ -97,7 +97,7 @@ pub(crate) async fn begin_fault(
         share,
     }
     .checked();
-    let fault = fault.map_err(|wrong| Problem::refused("invalid_fault", wrong.to_string()))?;
+    let fault = fault.map_err(|error| Problem::refused("invalid_fault", error.to_string()))?;
 
     switches.switch_off(Some(kind));
     switches.plan(fault);
@@ -107,7 +107,7 @@ pub(crate) async fn begin_fault(
         "a fault was switched on"
     );
 
-    Ok(faults(&app))
+    Ok(current_faults(&app))
 }
 
 /// End a fault
@@ -127,8 +127,8 @@ pub(crate) async fn end_fault(
     Path(kind): Path<String>,
 ) -> Result<Json<Faults>, Problem> {
     let kind = kind_named(&kind)?;
-    switches(&app)?.switch_off(Some(kind));
-    Ok(faults(&app))
+    fault_switches(&app)?.switch_off(Some(kind));
+    Ok(current_faults(&app))
 }
 
 /// End all faults
@@ -144,11 +144,11 @@ pub(crate) async fn end_faults(
     _: Operator,
     State(app): State<AppState>,
 ) -> Result<Json<Faults>, Problem> {
-    switches(&app)?.switch_off(None);
-    Ok(faults(&app))
+    fault_switches(&app)?.switch_off(None);
+    Ok(current_faults(&app))
 }
 
-fn switches(app: &AppState) -> Result<&FaultSwitches, Problem> {
+fn fault_switches(app: &AppState) -> Result<&FaultSwitches, Problem> {
     let detail = "this server was not started for faults: start one with parlor up --faults";
     app.bus
         .faults()
@@ -159,25 +159,25 @@ fn kind_named(name: &str) -> Result<FaultKind, Problem> {
     FaultKind::named(name).map_err(|detail| Problem::not_found("unknown_fault", detail))
 }
 
-fn faults(app: &AppState) -> Json<Faults> {
+fn current_faults(app: &AppState) -> Json<Faults> {
     let periods = app.bus.faults().map(FaultSwitches::periods);
     let now = app.clock.now();
     let items = periods
         .as_ref()
-        .map(|periods| FaultKind::ALL.map(|kind| state(kind, periods, now)));
+        .map(|periods| FaultKind::ALL.map(|kind| fault_state(kind, periods, now)));
     Json(Faults {
         enabled: items.is_some(),
         items: items.into_iter().flatten().collect(),
     })
 }
 
-fn state(kind: FaultKind, periods: &[FaultPeriod], now: DateTime<Utc>) -> FaultState {
-    let next = periods
+fn fault_state(kind: FaultKind, periods: &[FaultPeriod], now: DateTime<Utc>) -> FaultState {
+    let earliest = periods
         .iter()
         .filter(|period| period.fault.kind == kind)
         .min_by_key(|period| period.from);
-    let current = next.filter(|period| period.from <= now);
-    let coming = next.filter(|period| period.from > now);
+    let current = earliest.filter(|period| period.from <= now);
+    let coming = earliest.filter(|period| period.from > now);
 
     FaultState {
         kind: kind.name().to_owned(),
@@ -185,10 +185,10 @@ fn state(kind: FaultKind, periods: &[FaultPeriod], now: DateTime<Utc>) -> FaultS
         on: current.is_some(),
         seconds_left: current.map(|period| seconds_rounded_up(period.until - now)),
         seconds_ahead: coming.map(|period| seconds_rounded_up(period.from - now)),
-        by: next
+        by: earliest
             .and_then(|period| period.fault.by)
-            .map(|by| Pace::new(by).to_string()),
-        share: next.and_then(|period| period.fault.share),
+            .map(|delay| Pace::new(delay).to_string()),
+        share: earliest.and_then(|period| period.fault.share),
     }
 }
 

@@ -1,6 +1,6 @@
 //! Health, readiness and metrics, shared by the gateway and each role's listener.
 
-use crate::api::operations::metrics::answer;
+use crate::api::operations::metrics::metrics_response;
 use crate::described::ToSchema;
 use axum::Json;
 use axum::extract::State;
@@ -47,25 +47,25 @@ pub(crate) async fn health(State(vitals): State<Vitals>) -> Json<Health> {
 ))]
 pub(crate) async fn ready(State(vitals): State<Vitals>) -> (StatusCode, Json<Readiness>) {
     let (bus, store) = tokio::join!(
-        dependency("bus", vitals.bus.capabilities().name, vitals.bus.ping()),
-        dependency("store", vitals.store.name(), vitals.store.ping()),
+        check_dependency("bus", vitals.bus.capabilities().name, vitals.bus.ping()),
+        check_dependency("store", vitals.store.name(), vitals.store.ping()),
     );
     let dependencies = vec![bus, store];
     let ready = dependencies.iter().all(|dependency| dependency.ready);
-    let (status, word) = if ready {
+    let (status, status_name) = if ready {
         (StatusCode::OK, "ready")
     } else {
         (StatusCode::SERVICE_UNAVAILABLE, "unready")
     };
     let readiness = Readiness {
-        status: word,
+        status: status_name,
         role: vitals.role,
         dependencies,
     };
     (status, Json(readiness))
 }
 
-async fn dependency(
+async fn check_dependency(
     name: &'static str,
     kind: &'static str,
     ping: impl Future<Output = PortResult<()>>,
@@ -87,7 +87,7 @@ async fn dependency(
     responses((status = 200, body = String, content_type = "text/plain",
         description = "Prometheus text format; OpenMetrics, with exemplars, where `Accept` asks for it.")))]
 pub(crate) async fn metrics(State(vitals): State<Vitals>, headers: HeaderMap) -> Response {
-    answer(&vitals.metrics, &headers)
+    metrics_response(&vitals.metrics, &headers)
 }
 
 /// The process is alive.

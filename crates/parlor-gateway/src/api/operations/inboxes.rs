@@ -26,10 +26,13 @@ use std::collections::{BTreeSet, HashMap};
 const CONVERSATIONS_MAX: u32 = 1_000;
 
 /// The inboxes of active conversations, in worlds with one inbox per conversation.
-async fn of_conversations(app: &AppState, entered: &[Slug]) -> Result<Vec<InboxAddress>, Problem> {
+async fn conversation_inboxes(
+    app: &AppState,
+    visible_worlds: &[Slug],
+) -> Result<Vec<InboxAddress>, Problem> {
     let mut inboxes = Vec::new();
     for world in app.worlds.all().iter() {
-        if !entered.contains(&world.name) || world.routing.inbox != InboxKind::Conversation {
+        if !visible_worlds.contains(&world.name) || world.routing.inbox != InboxKind::Conversation {
             continue;
         }
         let filter = ConversationFilter {
@@ -38,12 +41,12 @@ async fn of_conversations(app: &AppState, entered: &[Slug]) -> Result<Vec<InboxA
             ..ConversationFilter::default()
         };
 
-        let open = app
+        let active = app
             .store
             .conversations(&filter, None, CONVERSATIONS_MAX)
             .await?
             .items;
-        let names = open
+        let names = active
             .iter()
             .filter(|conversation| conversation.kind != ConversationKind::Feed)
             .map(|conversation| world.inbox_between(&conversation.participants));
@@ -85,33 +88,31 @@ pub(crate) async fn inboxes(
     State(app): State<AppState>,
     Query(query): Query<InboxesQuery>,
 ) -> Result<Json<List<Inbox>>, Problem> {
-    let entered = app.enter_or_all(&viewer, query.world.as_deref())?;
-    let from = query.cursor.as_deref().map(parse_cursor).transpose()?;
+    let visible_worlds = app.enter_or_all(&viewer, query.world.as_deref())?;
+    let cursor = query.cursor.as_deref().map(parse_cursor).transpose()?;
     let limit = page_limit(query.limit)?;
 
-    let mut all = app.inboxes();
-    let temporary = of_conversations(&app, &entered).await?;
+    let mut addresses = app.inboxes();
+    let temporary = conversation_inboxes(&app, &visible_worlds).await?;
     if !temporary.is_empty() {
-        all = all.iter().cloned().chain(temporary).collect();
+        addresses = addresses.iter().cloned().chain(temporary).collect();
     }
+    let name_part = query.name.as_deref().unwrap_or_default();
     let page = page_of(
-        &all,
-        |inbox| {
-            let name = query.name.as_deref().unwrap_or_default();
-            inbox.name.contains(name) && inbox.is_visible_to(&viewer, &entered)
-        },
-        from,
+        &addresses,
+        |inbox| inbox.name.contains(name_part) && inbox.is_visible_to(&viewer, &visible_worlds),
+        cursor,
         limit,
     );
 
     let names: Vec<_> = page.items.iter().map(|inbox| inbox.name.clone()).collect();
     let statuses = app.bus.inboxes(&names).await?;
-    let traffic = traffic(&app).await?;
+    let traffic_by_name = traffic_by_inbox(&app).await?;
 
     let items = page.items.iter().zip(statuses);
     let idle = InboxTraffic::default();
     let items = items.map(|(inbox, status)| {
-        let traffic = traffic.get(&inbox.name).unwrap_or(&idle);
+        let traffic = traffic_by_name.get(&inbox.name).unwrap_or(&idle);
         Inbox {
             name: inbox.name.clone(),
             world: inbox.world.to_string(),
@@ -131,10 +132,11 @@ pub(crate) async fn inboxes(
     }))
 }
 
-/// A page of the matching inboxes. The cursor is visible to the caller, so it counts only those.
+/// A page of the matching inboxes. The cursor's `minor` is the number of inboxes to skip. The caller can read it, so it
+/// counts only matching inboxes.
 fn page_of(
     all: &[InboxAddress],
-    wanted: impl Fn(&InboxAddress) -> bool,
+    is_wanted: impl Fn(&InboxAddress) -> bool,
     from: Option<Cursor>,
     limit: u32,
 ) -> Page<InboxAddress> {
@@ -142,9 +144,14 @@ fn page_of(
         .and_then(|cursor| usize::try_from(cursor.minor).ok())
         .unwrap_or(0);
     let limit = limit as usize;
-    let mut rest = all.iter().filter(|inbox| wanted(inbox)).skip(skip);
-    let items = rest.by_ref().take(limit).cloned().collect();
-    let next = rest.next().and_then(|_| i64::try_from(skip + limit).ok());
+    let mut remaining = all.iter().filter(|inbox| is_wanted(inbox)).skip(skip);
+    let items = remaining.by_ref().take(limit).cloned().collect();
+    let has_more = remaining.next().is_some();
+    let next = if has_more {
+        i64::try_from(skip + limit).ok()
+    } else {
+        None
+    };
     Page {
         items,
         next: next.map(|minor| Cursor { major: 0, minor }),
@@ -152,7 +159,7 @@ fn page_of(
 }
 
 /// The traffic reported by live roles, summed by inbox.
-async fn traffic(app: &AppState) -> Result<HashMap<String, InboxTraffic>, Problem> {
+async fn traffic_by_inbox(app: &AppState) -> Result<HashMap<String, InboxTraffic>, Problem> {
     let mut sums: HashMap<String, InboxTraffic> = HashMap::new();
     for report in app.live_role_reports().await? {
         for traffic in report.inboxes {

@@ -50,12 +50,13 @@ pub(crate) async fn message(
         .store
         .inspect(id, within)
         .await?
-        .ok_or_else(|| unknown(id, query.conversation))?;
+        .ok_or_else(|| unknown_message(id, query.conversation))?;
 
-    let conversation = inspected.message.conversation_id;
-    let conversation = match app.conversation(&viewer, conversation).await {
+    let conversation_id = inspected.message.conversation_id;
+    let conversation = match app.conversation(&viewer, conversation_id).await {
+        // A message in a conversation that the viewer may not see is reported as unknown.
         Err(problem) if problem.code() == "unknown_conversation" => {
-            return Err(unknown(id, query.conversation));
+            return Err(unknown_message(id, query.conversation));
         }
         other => other?,
     };
@@ -74,7 +75,7 @@ pub(crate) async fn message(
     }))
 }
 
-fn unknown(id: MessageId, conversation: Option<Uuid>) -> Problem {
+fn unknown_message(id: MessageId, conversation: Option<Uuid>) -> Problem {
     let detail = match conversation {
         Some(conversation) => format!("there is no message {id} in conversation {conversation}"),
         None => format!(

@@ -66,7 +66,7 @@ pub(crate) struct Role {
 
 impl Role {
     /// A role as of `now`. Its pid and host are included only if the caller may operate the server.
-    pub(crate) fn of(record: RoleRecord, now: DateTime<Utc>, operates: bool) -> Self {
+    pub(crate) fn of(record: RoleRecord, now: DateTime<Utc>, is_operator: bool) -> Self {
         let status = record.status(now);
         let supervised = record.is_supervised(now);
         let report = record.report;
@@ -75,8 +75,12 @@ impl Role {
             role: report.role,
             worlds: report.worlds.into_iter().map(Into::into).collect(),
             names: report.names.into_iter().map(Into::into).collect(),
-            pid: report.pid.filter(|_| operates),
-            host: if operates { report.host } else { String::new() },
+            pid: report.pid.filter(|_| is_operator),
+            host: if is_operator {
+                report.host
+            } else {
+                String::new()
+            },
             started_at: report.started_at,
             last_seen: record.seen_at,
             status: status.into(),
@@ -226,17 +230,17 @@ pub(crate) struct BusEnvelope {
 
 impl BusEnvelope {
     /// Converts an envelope that carries `message`.
-    pub(crate) fn of(of: &Envelope, message: &model::Message) -> Self {
+    pub(crate) fn of(event: &Envelope, message: &model::Message) -> Self {
         Self {
             specversion: envelope::SPEC_VERSION,
-            id: of.id.0,
-            source: format!("/worlds/{}", of.world),
-            kind: of.kind(),
-            subject: of.conversation.0,
-            time: of.time,
-            recipient: of.recipient.to_string(),
+            id: event.id.0,
+            source: format!("/worlds/{}", event.world),
+            kind: event.kind(),
+            subject: event.conversation.0,
+            time: event.time,
+            recipient: event.recipient.to_string(),
             datacontenttype: envelope::CONTENT_TYPE,
-            traceparent: of.traceparent.to_string(),
+            traceparent: event.traceparent.to_string(),
             data: message.clone(),
         }
     }
@@ -305,12 +309,14 @@ impl Hop {
             spoke,
         } = inspected.latency?;
 
+        // Only durations are stored, so the times are computed backwards from the message's own time.
         let spoken_at = inspected.message.created_at;
         let decided_at = micros_before(spoken_at, spoke);
         let loaded_at = micros_before(decided_at, decided);
         let received_at = micros_before(loaded_at, loaded);
 
-        // Clock skew between two machines can exceed the transit time.
+        // Clock skew between two machines can exceed the transit time, so the receipt is moved up to `spoken_at`
+        // if it seems to come first.
         let committed_at = inspected
             .next
             .and_then(|next| next.received_at())

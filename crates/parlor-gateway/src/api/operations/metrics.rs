@@ -9,15 +9,15 @@ use prometheus_client::registry::Registry;
 const OPEN_METRICS: &str = "application/openmetrics-text; version=1.0.0; charset=utf-8";
 
 /// Responds with OpenMetrics, which has exemplars, if the scraper prefers it, and else with the Prometheus text format.
-pub(crate) fn answer(registry: &Registry, headers: &HeaderMap) -> Response {
+pub(crate) fn metrics_response(registry: &Registry, headers: &HeaderMap) -> Response {
     let mut body = String::new();
-    let (content_type, written) = if prefers_open_metrics(headers) {
+    let (content_type, encoded) = if prefers_open_metrics(headers) {
         (OPEN_METRICS, text::encode(&mut body, registry))
     } else {
-        let written = prometheus_text::encode(&mut body, registry);
-        (prometheus_text::CONTENT_TYPE, written)
+        let encoded = prometheus_text::encode(&mut body, registry);
+        (prometheus_text::CONTENT_TYPE, encoded)
     };
-    if let Err(error) = written {
+    if let Err(error) = encoded {
         tracing::error!(%error, "the metrics can't be encoded");
         return Problem::internal().into_response();
     }

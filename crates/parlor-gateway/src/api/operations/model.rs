@@ -146,7 +146,7 @@ pub(crate) struct TestResult {
 #[operation(get, path = "/api/model", tag = "operation",
     responses((status = 200, body = ModelState, description = "As it is now."), OperatorErrors))]
 pub(crate) async fn model_state(_: Operator, State(app): State<AppState>) -> Json<ModelState> {
-    state(&app)
+    current_model_state(&app)
 }
 
 /// Connect a model
@@ -172,7 +172,7 @@ pub(crate) async fn connect_model(
     if preselects && let Err(error) = app.models.preselect().await {
         tracing::warn!(%error, "the model is connected, but not all that suits it could be switched on");
     }
-    Ok(state(&app))
+    Ok(current_model_state(&app))
 }
 
 /// Disconnect the model
@@ -189,7 +189,7 @@ pub(crate) async fn disconnect_model(
     State(app): State<AppState>,
 ) -> Result<Json<ModelState>, Problem> {
     app.models.disconnect().await?;
-    Ok(state(&app))
+    Ok(current_model_state(&app))
 }
 
 /// Find local models
@@ -268,6 +268,7 @@ pub(crate) async fn test_model(
 }
 
 impl ConnectRequest {
+    /// Splits the request into the access to the provider and the model's name.
     pub(super) fn into_parts(self) -> (ProviderAccess, String) {
         let access = ProviderAccess {
             provider: self.provider,
@@ -279,7 +280,7 @@ impl ConnectRequest {
     }
 }
 
-fn state(app: &AppState) -> Json<ModelState> {
+fn current_model_state(app: &AppState) -> Json<ModelState> {
     let status = app.models.status();
     let scripted = status.scripted_worlds.iter().map(ToString::to_string);
     Json(ModelState {

@@ -84,7 +84,7 @@ pub(crate) struct AnswerEstimate {
 #[operation(get, path = "/api/model/limits", tag = "operation",
     responses((status = 200, body = LimitState, description = "As they are now."), OperatorErrors))]
 pub(crate) async fn model_limits(_: Operator, State(app): State<AppState>) -> Json<LimitState> {
-    state(&app)
+    current_limit_state(&app)
 }
 
 /// Change the model's limits
@@ -111,7 +111,7 @@ pub(crate) async fn change_model_limits(
         check_every_line: values.check_every_line,
     };
     app.models.set_limits(limits).await?;
-    Ok(state(&app))
+    Ok(current_limit_state(&app))
 }
 
 /// Estimate an answer
@@ -145,7 +145,7 @@ pub(crate) async fn estimate_answer(
     }))
 }
 
-fn state(app: &AppState) -> Json<LimitState> {
+fn current_limit_state(app: &AppState) -> Json<LimitState> {
     let status = app.models.status();
     let limits = status.limits;
     let fixed = status.fixed_limits.into_iter();

@@ -48,7 +48,7 @@ pub(crate) struct RecallSwitch {
 #[operation(get, path = "/api/model/recall", tag = "operation",
     responses((status = 200, body = RecallState, description = "As it is now."), OperatorErrors))]
 pub(crate) async fn meaning_recall(_: Operator, State(app): State<AppState>) -> Json<RecallState> {
-    state(&app).await
+    current_recall_state(&app).await
 }
 
 /// Switch recall by meaning
@@ -69,10 +69,10 @@ pub(crate) async fn switch_meaning_recall(
     JsonBody(switch): JsonBody<RecallSwitch>,
 ) -> Result<Json<RecallState>, Problem> {
     app.models.switch_meaning_recall(switch.on).await?;
-    Ok(state(&app).await)
+    Ok(current_recall_state(&app).await)
 }
 
-async fn state(app: &AppState) -> Json<RecallState> {
+async fn current_recall_state(app: &AppState) -> Json<RecallState> {
     let recall = app.models.meaning_recall().await;
     Json(RecallState {
         on: recall.is_on,

@@ -40,14 +40,14 @@ pub(crate) async fn roles(
 ) -> Result<Json<List<Role>>, Problem> {
     let limit = match query.limit {
         None => ROLES_MAX,
-        wanted => page_limit(wanted)?,
+        requested => page_limit(requested)?,
     };
     let now = app.clock.now();
     let records = app.store.roles(limit).await?;
-    let operates = viewer.require_operator().is_ok();
+    let is_operator = viewer.require_operator().is_ok();
     let items = records
         .into_iter()
-        .map(|record| Role::of(record, now, operates));
+        .map(|record| Role::of(record, now, is_operator));
     Ok(Json(items.collect()))
 }
 
@@ -69,7 +69,7 @@ pub(crate) async fn stop(
     State(app): State<AppState>,
     Id(id): Id<Uuid>,
 ) -> Result<(StatusCode, Json<Role>), Problem> {
-    let role = supervised(&app, id).await?;
+    let role = supervised_role(&app, id).await?;
     if role.report.role == "gateway" {
         return Err(Problem::conflict(
             "gateway_stays",
@@ -96,17 +96,17 @@ pub(crate) async fn start(
     State(app): State<AppState>,
     Id(id): Id<Uuid>,
 ) -> Result<(StatusCode, Json<Role>), Problem> {
-    let role = supervised(&app, id).await?;
+    let role = supervised_role(&app, id).await?;
     set_desired_state(&app, role, DesiredState::Running).await
 }
 
 /// The role with this id, provided that a supervisor can stop and start it.
-async fn supervised(app: &AppState, id: Uuid) -> Result<RoleRecord, Problem> {
+async fn supervised_role(app: &AppState, id: Uuid) -> Result<RoleRecord, Problem> {
     let records = app.store.roles(ROLES_MAX).await?;
     let role = records
         .into_iter()
         .find(|record| record.id == id)
-        .ok_or_else(|| unknown(id))?;
+        .ok_or_else(|| unknown_role(id))?;
     if role.is_supervised(app.clock.now()) {
         return Ok(role);
     }
@@ -122,14 +122,16 @@ async fn set_desired_state(
     role: RoleRecord,
     wanted: DesiredState,
 ) -> Result<(StatusCode, Json<Role>), Problem> {
-    if !app.store.set_desired_state(role.id, wanted).await? {
-        return Err(unknown(role.id));
+    let role_exists = app.store.set_desired_state(role.id, wanted).await?;
+    if !role_exists {
+        return Err(unknown_role(role.id));
     }
     let role = RoleRecord { wanted, ..role };
-    let shape = Role::of(role, app.clock.now(), true);
+    let is_operator = true;
+    let shape = Role::of(role, app.clock.now(), is_operator);
     Ok((StatusCode::ACCEPTED, Json(shape)))
 }
 
-fn unknown(id: Uuid) -> Problem {
+fn unknown_role(id: Uuid) -> Problem {
     Problem::not_found("unknown_role", format!("there is no role {id}"))
 }

@@ -16,8 +16,8 @@ use parlor_ports::inspect::COUNTED_MAX;
 use serde::Deserialize;
 
 /// Cache keys for all open worlds and for all worlds. No world can have these names.
-const OPEN: &str = "";
-const ALL: &str = "*";
+const OPEN_WORLDS_KEY: &str = "";
+const ALL_WORLDS_KEY: &str = "*";
 
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
@@ -39,8 +39,12 @@ pub(crate) async fn stats(
 ) -> Result<Json<Stats>, Problem> {
     // Only names of existing worlds get past this line, so the cache stays small.
     let worlds = app.enter_or_all(&viewer, query.world.as_deref())?;
-    let of_all = if viewer.is_admin() { ALL } else { OPEN };
-    let key = query.world.unwrap_or_else(|| of_all.to_owned());
+    let default_key = if viewer.is_admin() {
+        ALL_WORLDS_KEY
+    } else {
+        OPEN_WORLDS_KEY
+    };
+    let key = query.world.unwrap_or_else(|| default_key.to_owned());
     if let Some(stats) = app.stats.fresh(&key) {
         return Ok(Json(stats));
     }
@@ -55,6 +59,7 @@ async fn measure(app: &AppState, worlds: &[Slug]) -> Result<Stats, Problem> {
     let outbox_depth = store.outbox_depth(worlds).await?;
 
     let mut closed = u64::from(tally.conversations.saturating_sub(tally.active));
+    // Conversations that were removed from the store still count as closed.
     for world in worlds {
         let months = store
             .removed_months(world, HistoryKind::Conversations)
@@ -64,18 +69,22 @@ async fn measure(app: &AppState, worlds: &[Slug]) -> Result<Stats, Problem> {
 
     let mut rates = [0.0; 3];
     for report in app.live_role_reports().await? {
-        let stored = report.stored.iter();
-        for stored in stored.filter(|stored| worlds.contains(&stored.world)) {
+        for stored in report
+            .stored
+            .iter()
+            .filter(|stored| worlds.contains(&stored.world))
+        {
             for (sum, rate) in rates.iter_mut().zip(stored.per_second) {
                 *sum += rate;
             }
         }
     }
+    let [rate_now, rate_over_10s, rate_over_60s] = rates;
 
     Ok(Stats {
-        messages_per_second: rates[0],
-        messages_per_second_over_10s: rates[1],
-        messages_per_second_over_60s: rates[2],
+        messages_per_second: rate_now,
+        messages_per_second_over_10s: rate_over_10s,
+        messages_per_second_over_60s: rate_over_60s,
         conversations_active: tally.active,
         conversations_closed: u32::try_from(closed).unwrap_or(u32::MAX),
         conversations_at_least: tally.conversations >= COUNTED_MAX,

@@ -41,48 +41,42 @@ pub(crate) async fn model_usage(
     State(app): State<AppState>,
     Query(query): Query<UsageQuery>,
 ) -> Result<Json<UsageReport>, Problem> {
-    let days = days(query.days)?;
+    let days = checked_days(query.days)?;
     let sees_all = viewer.may_see_all_usage();
-    let only = query
-        .world
-        .as_deref()
-        .map(|name| {
-            if sees_all {
-                app.world(name)
-            } else {
-                app.enter(&viewer, name)
-            }
-        })
-        .transpose()?;
+    let only_world = match query.world.as_deref() {
+        Some(name) if sees_all => Some(app.world(name)?),
+        Some(name) => Some(app.enter(&viewer, name)?),
+        None => None,
+    };
 
     let served = app.worlds.all();
     let worlds: Vec<_> = served
         .iter()
         .map(|world| usage::WorldLimits::of(world.name.clone(), Some(world)))
         .collect();
-    let wanted = UsageFilter {
-        world: only.as_ref().map(|world| &world.name),
+    let filter = UsageFilter {
+        world: only_world.as_ref().map(|world| &world.name),
         days,
         today: app.clock.now().date_naive(),
     };
-    let mut report = usage::report(&*app.store, &worlds, app.models.daily_limits(), wanted).await?;
+    let mut report = usage::report(&*app.store, &worlds, app.models.daily_limits(), filter).await?;
 
     report.currency = app.limits.currency;
 
-    let entered = app.enterable_worlds(&viewer);
-    let is_entered = |name: &str| entered.iter().any(|world| world.name.as_str() == name);
+    let enterable = app.enterable_worlds(&viewer);
+    let may_enter = |name: &str| enterable.iter().any(|world| world.name.as_str() == name);
     // The counts of crisis help are about people, so even operators see them only for worlds that
     // they may enter.
-    report.crisis_help.retain(|day| is_entered(&day.world));
+    report.crisis_help.retain(|day| may_enter(&day.world));
     if !sees_all {
-        keep_only(&mut report, is_entered);
+        restrict_to_worlds(&mut report, may_enter);
     }
     Ok(Json(report))
 }
 
 /// Removes what only operators may see, and records whether any world was hidden. The store may
 /// also hold worlds that this server does not serve.
-fn keep_only(report: &mut UsageReport, is_shown: impl Fn(&str) -> bool) {
+fn restrict_to_worlds(report: &mut UsageReport, is_shown: impl Fn(&str) -> bool) {
     let rows_before = report.items.len() + report.budgets.len();
     report.items.retain(|item| is_shown(&item.world));
     report.budgets.retain(|budget| is_shown(&budget.world));
@@ -90,8 +84,8 @@ fn keep_only(report: &mut UsageReport, is_shown: impl Fn(&str) -> bool) {
     report.latest_failures.clear();
 }
 
-fn days(wanted: Option<u32>) -> Result<u32, Problem> {
-    check_one_to(DAYS_MAX, "days", wanted.unwrap_or(DAYS_DEFAULT))
+fn checked_days(requested: Option<u32>) -> Result<u32, Problem> {
+    check_one_to(DAYS_MAX, "days", requested.unwrap_or(DAYS_DEFAULT))
 }
 
 #[derive(Debug, Deserialize, IntoParams)]
@@ -111,7 +105,7 @@ pub(crate) async fn my_usage(
     State(app): State<AppState>,
     Query(query): Query<DaysQuery>,
 ) -> Result<Json<PersonUsageReport>, Problem> {
-    of_people(&app, Some(person.account.0), &query).await
+    person_usage_report(&app, Some(person.account.0), &query).await
 }
 
 /// Language model usage by person
@@ -125,15 +119,16 @@ pub(crate) async fn usage_of_people(
     State(app): State<AppState>,
     Query(query): Query<DaysQuery>,
 ) -> Result<Json<PersonUsageReport>, Problem> {
-    of_people(&app, None, &query).await
+    person_usage_report(&app, None, &query).await
 }
 
-async fn of_people(
+/// The usage of one account, or of everybody if `account` is `None`.
+async fn person_usage_report(
     app: &AppState,
     account: Option<Uuid>,
     query: &DaysQuery,
 ) -> Result<Json<PersonUsageReport>, Problem> {
-    let from = usage::first_day(app.clock.now().date_naive(), days(query.days)?);
+    let from = usage::first_day(app.clock.now().date_naive(), checked_days(query.days)?);
     let report = person_usage::report(&*app.store, account, from, app.limits.person).await?;
     Ok(Json(report))
 }

@@ -100,16 +100,16 @@ impl PlaythroughShape {
             PlaythroughTalk {
                 id: talk.id.0,
                 kind: talk.kind.name(),
-                characters: addresses(world, characters),
+                characters: public_slugs(world, characters),
                 saved_as: None,
             }
         });
 
-        let changed = playthrough.dates.last().map(|change| &change.date);
+        let changed_date = playthrough.dates.last().map(|change| &change.date);
         let rules = &world.plot.values;
         Self {
             values: rules.shown(playthrough.values.current(rules)).into(),
-            date: changed.unwrap_or(&world.plot.date).to_string(),
+            date: changed_date.unwrap_or(&world.plot.date).to_string(),
             talks: talks.collect(),
             saves: saves.into_iter().map(SaveShape::from).collect(),
         }
@@ -132,7 +132,7 @@ impl LoadedShape {
         let talks = loaded.talks.iter().map(|talk| PlaythroughTalk {
             id: talk.id.0,
             kind: talk.kind.name(),
-            characters: addresses(world, talk.characters.iter()),
+            characters: public_slugs(world, talk.characters.iter()),
             saved_as: Some(talk.saved_as.0),
         });
         Self {
@@ -144,9 +144,13 @@ impl LoadedShape {
 }
 
 /// The slugs by which people find these characters.
-fn addresses<'a>(world: &'a World, characters: impl Iterator<Item = &'a Slug>) -> Vec<String> {
+fn public_slugs<'a>(world: &'a World, characters: impl Iterator<Item = &'a Slug>) -> Vec<String> {
     characters
-        .map(|slug| world.character(slug).map_or(slug, |me| me.address()))
+        .map(|slug| {
+            world
+                .character(slug)
+                .map_or(slug, |character| character.address())
+        })
         .map(Slug::to_string)
         .collect()
 }

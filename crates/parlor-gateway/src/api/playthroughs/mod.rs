@@ -19,7 +19,7 @@ use parlor_services::rooms::ROOMS_LISTED_MAX;
 use parlor_world::World;
 use std::sync::Arc;
 
-/// The person as a player of a world.
+/// Returns the world and the person as its player, and records that their playthrough was used.
 fn player_in(
     app: &AppState,
     person: &Person,
@@ -47,16 +47,17 @@ async fn check_not_reserved(
     player: &WorldPlayer,
     name: &str,
 ) -> Result<(), Problem> {
+    // No save has a NUL in its name, so the store is not asked for one.
     if !world.plot.reserves_save_data || name.contains('\0') {
         return Ok(());
     }
     match app.store.save_content(player, name).await? {
-        Some(save) if !save.data.is_null() => Err(reserved()),
+        Some(save) if !save.data.is_null() => Err(data_reserved()),
         _ => Ok(()),
     }
 }
 
-fn reserved() -> Problem {
+fn data_reserved() -> Problem {
     let detail = "in this world, only the game's backend writes and loads a save that has 'data': send its key to \
                   /api/worlds/WORLD/players/PLAYER/saves/NAME";
     Problem::forbidden("data_reserved", detail)
@@ -106,6 +107,7 @@ pub(crate) async fn start_over(
     Path(world): Path<String>,
 ) -> Result<StatusCode, Problem> {
     let (_, player) = player_in(&app, &person, &world)?;
+    // Loading no save resets the playthrough.
     app.talks.load_save(&player, None, app.clock.now()).await?;
     Ok(StatusCode::NO_CONTENT)
 }
@@ -134,7 +136,7 @@ pub(crate) async fn save_playthrough(
 ) -> Result<Json<SaveShape>, Problem> {
     let (world, player) = player_in(&app, &person, &world)?;
     if world.plot.reserves_save_data && !body.data.is_null() {
-        return Err(reserved());
+        return Err(data_reserved());
     }
     check_not_reserved(&app, &world, &player, &name).await?;
 
@@ -196,7 +198,10 @@ pub(crate) async fn delete_save(
             owner: person.account.0,
             world,
         },
-        Err(_) => player_in(&app, &person, &world)?.1,
+        Err(_) => {
+            let (_, player) = player_in(&app, &person, &world)?;
+            player
+        }
     };
     app.talks.delete_save(&player, &name).await?;
     Ok(StatusCode::NO_CONTENT)

@@ -25,7 +25,9 @@ use serde::Deserialize;
 const ROUTE: &str = "/ws/rooms/{id}";
 
 pub(crate) fn router(endpoint: ChatEndpoint) -> Router {
-    Router::new().route(ROUTE, get(enter)).with_state(endpoint)
+    Router::new()
+        .route(ROUTE, get(upgrade_to_socket))
+        .with_state(endpoint)
 }
 
 #[derive(Debug, Deserialize)]
@@ -40,7 +42,7 @@ struct RoomQuery {
     _frames: Option<String>,
 }
 
-async fn enter(
+async fn upgrade_to_socket(
     State(endpoint): State<ChatEndpoint>,
     Path(id): Path<String>,
     Query(query): Query<RoomQuery>,
@@ -49,17 +51,16 @@ async fn enter(
     request: SocketRequest,
 ) -> Response {
     let token = query.token.as_deref();
-    let person = handshake::person(&endpoint.auth, ROUTE, (&method, &headers), token).await;
+    let person = handshake::authenticate(&endpoint.auth, ROUTE, (&method, &headers), token).await;
 
-    let config = handshake::bounded(endpoint.text_bytes_max);
+    let config = handshake::socket_config(endpoint.text_bytes_max);
     request.accept(config, move |socket| async move {
-        match (person, id.parse()) {
-            (Ok(person), Ok(id)) => serve(endpoint, socket, person, (id, query)).await,
-            (person, ..) => {
-                let reason = person.err().unwrap_or(CloseReason::NOT_IN_ROOM);
-                Box::pin(close(socket, reason, endpoint.limits.send_time_max)).await
-            }
-        }
+        let reason = match (person, id.parse()) {
+            (Ok(person), Ok(id)) => return serve(endpoint, socket, person, (id, query)).await,
+            (Err(reason), _) => reason,
+            (Ok(_), Err(_)) => CloseReason::NOT_IN_ROOM,
+        };
+        Box::pin(close(socket, reason, endpoint.limits.send_time_max)).await;
     })
 }
 
@@ -71,15 +72,15 @@ async fn serve(
 ) {
     let signed_in = endpoint.auth.watch(&person);
     // The futures are boxed, so that they take no space in the task while the connection stays open.
-    let (client, first) = match Box::pin(join(&endpoint, &person, id, &query)).await {
+    let (client, first_frame) = match Box::pin(join(&endpoint, &person, id, &query)).await {
         Ok(joined) => joined,
         Err(error) => {
             let send_time_max = endpoint.limits.send_time_max;
-            return Box::pin(close(socket, refusal(error), send_time_max)).await;
+            return Box::pin(close(socket, close_reason_for(error), send_time_max)).await;
         }
     };
     let connection = TalkSocket::new(socket, client);
-    connection.serve(first, &signed_in).await;
+    connection.serve(first_frame, &signed_in).await;
 }
 
 /// Subscribes the person to the room, after accepting any invitation in the query. Also returns the first frame.
@@ -95,15 +96,15 @@ async fn join(
     }
 
     let after = query.after.as_deref().map(last_line);
-    let pieces = matches!(query.stream.as_deref(), Some("1" | "true"));
-    let named = TalkRef::new(room, TalkKind::Room);
-    let talk = endpoint.talks.locate(visitor.account, named).await?;
+    let wants_pieces = matches!(query.stream.as_deref(), Some("1" | "true"));
+    let requested = TalkRef::new(room, TalkKind::Room);
+    let talk_ref = endpoint.talks.locate(visitor.account, requested).await?;
     let (talk, subscription) = endpoint
         .talks
-        .subscribe(visitor, talk, after, pieces)
+        .subscribe(visitor, talk_ref, after, wants_pieces)
         .await?;
 
-    let first = RoomFrame::Connection {
+    let connection_frame = RoomFrame::Connection {
         message: "Connected to room",
         title: &talk.state.title,
         you: subscription.seat.slot().seat,
@@ -112,17 +113,17 @@ async fn join(
         resumed: query.after.is_some(),
         timestamp: endpoint.clock.now(),
     };
-    let first = first.text(room);
+    let first_frame = connection_frame.text(room);
     let client = TalkClient::new(
         TalkHandlerState::from_ref(endpoint),
         &talk,
         subscription,
         &RoomFrames,
     );
-    Ok((client.with_actions(query.actions.as_deref()), first))
+    Ok((client.with_actions(query.actions.as_deref()), first_frame))
 }
 
-fn refusal(error: TalkError) -> CloseReason {
+fn close_reason_for(error: TalkError) -> CloseReason {
     match error {
         TalkError::RoomFull(_)
         | TalkError::TooManyRooms { .. }

@@ -149,10 +149,10 @@ pub(crate) async fn remove_member(
     Path((id, seat)): Path<(String, String)>,
 ) -> Result<StatusCode, Problem> {
     let id = parse_id(&id)?;
-    let command = RoomCommand::Remove(
-        seat.parse()
-            .map_err(|_| TalkError::UnknownMember(excerpt(&seat)))?,
-    );
+    let seat_number = seat
+        .parse()
+        .map_err(|_| TalkError::UnknownMember(excerpt(&seat)))?;
+    let command = RoomCommand::Remove(seat_number);
     app.talks.rearrange(person.account.0, id, command).await?;
     Ok(StatusCode::NO_CONTENT)
 }

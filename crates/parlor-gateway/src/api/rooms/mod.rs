@@ -53,7 +53,7 @@ pub(crate) async fn make_room(
     let owner = person.visitor(&app.talks).await?;
     let choices = request.take_choices(&app.talks, owner.account).await?;
     let cast = match (request.characters, request.conversation, request.place) {
-        (Some(wanted), None, None) => RoomCast::Characters(wanted),
+        (Some(names), None, None) => RoomCast::Characters(names),
         (None, Some(id), None) => {
             let viewer = Viewer::from(person);
             let conversation = app.conversation(&viewer, ConversationId(id)).await?;
@@ -100,15 +100,19 @@ pub(crate) async fn list_rooms(
     LenientQuery(query): LenientQuery<RoomListQuery>,
 ) -> Result<Json<RoomList>, Problem> {
     let account = person.account.0;
-    let has_chats = query.chats == Some(true);
+    let includes_chats = query.chats == Some(true);
     let after = query.cursor.as_deref().map(parse_cursor).transpose()?;
-    let limit = match has_chats || after.is_some() || query.limit.is_some() {
-        true => page_limit(query.limit)?,
-        false => ROOMS_LISTED_MAX,
+    let is_paged = includes_chats || after.is_some() || query.limit.is_some();
+    let limit = if is_paged {
+        page_limit(query.limit)?
+    } else {
+        ROOMS_LISTED_MAX
     };
-    let (selection, own_name) = match has_chats {
-        true => (TalkSelection::All, app.talks.visitor(account).await?.name),
-        false => (TalkSelection::Rooms, None),
+    // A chat may lack its owner's name, which is then taken from the account.
+    let (selection, account_name) = if includes_chats {
+        (TalkSelection::All, app.talks.visitor(account).await?.name)
+    } else {
+        (TalkSelection::Rooms, None)
     };
 
     let page = app
@@ -120,10 +124,10 @@ pub(crate) async fn list_rooms(
         .items
         .into_iter()
         .zip(last_lines)
-        .map(|(mut talk, last)| {
-            talk.name_owner(own_name.as_deref());
+        .map(|(mut talk, last_line)| {
+            talk.name_owner(account_name.as_deref());
             let mut shape = RoomShape::of(&talk, account, &app.worlds);
-            shape.last = last.map(|line| {
+            shape.last = last_line.map(|line| {
                 LastWords::of(line.role, &talk.name_at(line.seat, line.at), &line.text)
             });
             shape
@@ -170,8 +174,8 @@ pub(crate) async fn room_gossip(
     Query(query): Query<LinesQuery>,
 ) -> Result<Json<RoomLineList>, Problem> {
     let account = person.account.0;
-    let talk = path.locate(&app.talks, &person).await?;
-    let talk = app.talks.find(account, talk).await?;
+    let talk_ref = path.locate(&app.talks, &person).await?;
+    let talk = app.talks.find(account, talk_ref).await?;
     let page = query.page()?;
     let gossip = app.talks.gossip(&talk, account, page).await?;
 

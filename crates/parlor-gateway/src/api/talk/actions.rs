@@ -16,21 +16,27 @@ pub(super) struct ActionFrames {
 
 impl ActionFrames {
     /// The frames for a line that is new to the client.
-    pub(super) fn of_line(&mut self, talk: ConversationId, line: &TalkLine) -> Vec<Utf8Bytes> {
+    pub(super) fn for_new_line(&mut self, talk: ConversationId, line: &TalkLine) -> Vec<Utf8Bytes> {
         if !line.changes.is_none() {
             self.revisions.insert(line.id, line.changes.revision);
         }
         frames_since(talk, line, 0)
     }
 
-    pub(super) fn of_change(&mut self, talk: ConversationId, line: &TalkLine) -> Vec<Utf8Bytes> {
+    /// The frames for those revisions of a changed line that the client has not received yet.
+    pub(super) fn for_changed_line(
+        &mut self,
+        talk: ConversationId,
+        line: &TalkLine,
+    ) -> Vec<Utf8Bytes> {
         let revision = line.changes.revision;
-        let known = self
+        // If no revision of the line is recorded, only its latest one counts as new.
+        let received_revision = self
             .revisions
             .entry(line.id)
             .or_insert(revision.saturating_sub(1));
-        let first_new = *known + 1;
-        *known = revision.max(*known);
+        let first_new = *received_revision + 1;
+        *received_revision = revision.max(*received_revision);
         frames_since(talk, line, first_new)
     }
 }

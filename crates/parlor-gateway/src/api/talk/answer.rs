@@ -99,6 +99,7 @@ pub(crate) async fn respond(
         return Ok(stream::respond(connection, Some(awaited)));
     }
 
+    // A request that only waits does not count against the limit on requests that are being handled.
     release_slot();
     let waiting = async {
         while !awaited.is_over {
@@ -109,9 +110,13 @@ pub(crate) async fn respond(
     };
     // On timeout, the answer is reported as still pending.
     let _ = tokio::time::timeout(WAIT_MAX, waiting).await;
-    let (status, state) = match awaited.state {
-        state if awaited.is_over => (StatusCode::OK, state),
-        state => (StatusCode::ACCEPTED, state.or(Some(AnswerState::Writing))),
+    let (status, state) = if awaited.is_over {
+        (StatusCode::OK, awaited.state)
+    } else {
+        (
+            StatusCode::ACCEPTED,
+            awaited.state.or(Some(AnswerState::Writing)),
+        )
     };
 
     let world = connection
@@ -126,25 +131,29 @@ pub(crate) async fn respond(
         .find_map(|named| ShownHelp::with_line(crisis, seat.slot().seat, &named.line));
     let help = help.map(|help| help.text);
     let values = connection.client.values().await;
-    Ok((status, body(&connection, awaited, help, state, values)).into_response())
+    Ok((
+        status,
+        answer_body(&connection, awaited, help, state, values),
+    )
+        .into_response())
 }
 
-fn body(
+fn answer_body(
     connection: &RequestConnection,
     awaited: AwaitedAnswer,
     help: Option<String>,
     state: Option<AnswerState>,
     values: ValuesShape,
 ) -> Response {
-    let shown = |named: NamedTalkLine| ShownLine {
+    let to_shown_line = |named: NamedTalkLine| ShownLine {
         needs_name: !connection.talk.is_chat(),
         ..named.into()
     };
     let line = ShownLine {
         help,
-        ..shown(awaited.line)
+        ..to_shown_line(awaited.line)
     };
-    let answers: Vec<_> = awaited.answers.into_iter().map(shown).collect();
+    let answers: Vec<_> = awaited.answers.into_iter().map(to_shown_line).collect();
     let answer = answers.first().cloned();
     let message = state.map(state_in_words);
     let cause = state.and_then(AnswerState::cause);

@@ -59,7 +59,9 @@ impl TalkClient {
             TalkUpdate::Changed(named) => named.line.is_by_character(),
             _ => false,
         };
-        has_answer.then_some(())?;
+        if !has_answer {
+            return None;
+        }
 
         let values = self.values().await;
         self.values_frame(values)
@@ -76,18 +78,19 @@ impl TalkClient {
     /// The frame with the person's values, if they are watched and the client doesn't know them yet.
     pub(super) async fn changed_values(&mut self) -> Option<Utf8Bytes> {
         let values = self.values().await;
-        if self.value_watch.as_ref()?.known == values {
+        if self.value_watch.as_ref()?.client_values == values {
             return None;
         }
         self.values_frame(values)
     }
 
+    /// Builds the frame for these values and records them as sent. Returns `None` if there are no values.
     fn values_frame(&mut self, values: ValuesShape) -> Option<Utf8Bytes> {
         if values.is_empty() {
             return None;
         }
         if let Some(watch) = &mut self.value_watch {
-            watch.known = values.clone();
+            watch.client_values = values.clone();
         }
         let session_id = self.subscription.seat.slot().talk;
         Some(ServerFrame::Values { session_id, values }.text())
@@ -95,7 +98,8 @@ impl TalkClient {
 
     /// Also sends frames for actions, if the query's `actions` asks for them.
     pub(crate) fn with_actions(mut self, query: Option<&str>) -> Self {
-        self.encoder.actions = matches!(query, Some("1" | "true")).then(Box::default);
+        let wants_actions = matches!(query, Some("1" | "true"));
+        self.encoder.actions = wants_actions.then(Box::default);
         self
     }
 }

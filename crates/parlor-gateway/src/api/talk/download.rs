@@ -49,15 +49,14 @@ pub(crate) async fn download(
         parts: parts.clone(),
     };
 
-    let (
-        first,
-        FilePiece {
-            character,
-            mut next,
-        },
-    ) = file.piece(0).await?;
+    // The first piece is made before the response begins, because the file's name depends on it.
+    let (first_part, first_piece) = file.piece(0).await?;
+    let FilePiece {
+        character,
+        mut next,
+    } = first_piece;
     let body = PartWriter::body(parts, |mut writer| async move {
-        writer.part(first).await?;
+        writer.part(first_part).await?;
         while let Some(after) = next {
             let (part, piece) = file.piece(after).await?;
             writer.part(part).await?;
@@ -68,13 +67,13 @@ pub(crate) async fn download(
 
     let character = character.as_ref().map_or("chat", Slug::as_str);
     let day = state.auth.clock.now().date_naive();
-    let name = format!(
+    let disposition = format!(
         "attachment; filename=\"{character}-{day}.{}\"",
         format.ending()
     );
     let headers = [
         (header::CONTENT_TYPE, "application/octet-stream"),
-        (header::CONTENT_DISPOSITION, name.as_str()),
+        (header::CONTENT_DISPOSITION, disposition.as_str()),
     ];
     Ok((headers, body).into_response())
 }
@@ -95,6 +94,7 @@ struct FilePiece {
 }
 
 impl TalkFile {
+    /// Makes the part of the response that holds the lines after the order `after`.
     async fn piece(&self, after: u32) -> Result<(ResponsePart, FilePiece), Problem> {
         let file = self.clone();
         self.parts
@@ -104,13 +104,13 @@ impl TalkFile {
 
     async fn write(self, after: u32) -> Result<(Vec<u8>, FilePiece), Problem> {
         let (piece, next) = self.talk.piece(after).await?;
-        let place = PiecePlace {
+        let position = PiecePlace {
             is_first: after == 0,
             is_last: next.is_none(),
         };
         let character = Slug::candidates(piece.character(0)).next();
         Ok((
-            self.format.write(&piece, place).into(),
+            self.format.write(&piece, position).into(),
             FilePiece { character, next },
         ))
     }

@@ -3,7 +3,7 @@
 use super::actions::ActionFrames;
 use super::state::TalkHandlerState;
 use crate::ws::CloseReason;
-use crate::ws::client_frame::{FrameMistake, read};
+use crate::ws::client_frame::{FrameMistake, parse_frame};
 use crate::ws::frame::ServerFrame;
 use axum::extract::ws::Utf8Bytes;
 use parlor_crisis::CrisisHelp;
@@ -26,7 +26,7 @@ pub(crate) trait FrameSet: Sync {
     fn read(&self, frame: &str, state: &TalkHandlerState) -> Result<SeatRequest, FrameMistake>;
 
     /// The reason with which a socket is closed when the talk, or the client's seat in it, no longer exists.
-    fn gone(&self) -> CloseReason;
+    fn reason_when_gone(&self) -> CloseReason;
 }
 
 /// The frames of a chat. Those of a room extend them.
@@ -47,10 +47,10 @@ impl ChatFrames {
 pub(crate) struct FrameEncoder {
     talk: ConversationId,
     reader: SeatNumber,
-    pub(super) set: &'static dyn FrameSet,
+    pub(super) frame_set: &'static dyn FrameSet,
     crisis: Option<Arc<CrisisHelp>>,
     /// The order of the latest line that was sent, or that was said before the client connected.
-    last: u32,
+    last_order: u32,
     /// Present if the client has asked for the frames of actions.
     pub(super) actions: Option<Box<ActionFrames>>,
 }
@@ -65,9 +65,9 @@ impl FrameEncoder {
         Self {
             talk: talk.id,
             reader,
-            set,
+            frame_set: set,
             crisis,
-            last: talk.state.lines,
+            last_order: talk.state.lines,
             actions: None,
         }
     }
@@ -78,13 +78,13 @@ impl FrameEncoder {
             return lines.iter().flat_map(|line| self.line(line)).collect();
         }
 
-        let mut frames = Vec::from_iter(self.set.notice(self.talk, update));
+        let mut frames = Vec::from_iter(self.frame_set.notice(self.talk, update));
         if let TalkUpdate::Changed(named) = update {
             // Even a client that is told of no changes gets the help for a danger that a model has noticed.
-            frames.extend(self.help(&named.line));
+            frames.extend(self.help_frame(&named.line));
         }
         if let (Some(actions), TalkUpdate::Changed(named)) = (&mut self.actions, update) {
-            frames.extend(actions.of_change(self.talk, &named.line));
+            frames.extend(actions.for_changed_line(self.talk, &named.line));
         }
         frames
     }
@@ -92,27 +92,28 @@ impl FrameEncoder {
     /// The frames for a new line.
     pub(crate) fn line(&mut self, named: &NamedTalkLine) -> Vec<Utf8Bytes> {
         let line = &named.line;
-        self.last = self.last.max(line.order);
-        let mut frames = vec![self.set.line(self.talk, named)];
-        frames.extend(self.help(line));
+        self.last_order = self.last_order.max(line.order);
+        let mut frames = vec![self.frame_set.line(self.talk, named)];
+        frames.extend(self.help_frame(line));
         if let Some(actions) = &mut self.actions {
-            frames.extend(actions.of_line(self.talk, line));
+            frames.extend(actions.for_new_line(self.talk, line));
         }
         frames
     }
 
     /// True if this line was already sent or predates the connection, so that no later update will carry it.
     pub(crate) fn has_passed(&self, line: &TalkLine) -> bool {
-        line.order <= self.last
+        line.order <= self.last_order
     }
 
     /// The frame for a resent line, unless an update is still going to carry that line.
-    pub(crate) fn repeated(&self, named: &NamedTalkLine) -> Option<Utf8Bytes> {
+    pub(crate) fn frame_for_resent(&self, named: &NamedTalkLine) -> Option<Utf8Bytes> {
         self.has_passed(&named.line)
-            .then(|| self.set.line(self.talk, named))
+            .then(|| self.frame_set.line(self.talk, named))
     }
 
-    fn help(&self, line: &TalkLine) -> Option<Utf8Bytes> {
+    /// The frame with the crisis help that this reader is shown with the line, if any.
+    fn help_frame(&self, line: &TalkLine) -> Option<Utf8Bytes> {
         let help = ShownHelp::with_line(self.crisis.as_deref(), self.reader, line)?;
         let frame = ServerFrame::Help {
             session_id: self.talk,
@@ -126,11 +127,11 @@ impl FrameEncoder {
 
 impl FrameSet for ChatFrames {
     fn read(&self, frame: &str, state: &TalkHandlerState) -> Result<SeatRequest, FrameMistake> {
-        let frame = read(frame, state.text_bytes_max, self.has_commands)?;
+        let frame = parse_frame(frame, state.text_bytes_max, self.has_commands)?;
         Ok(frame.into_request(&*state.talks.ids))
     }
 
-    fn gone(&self) -> CloseReason {
+    fn reason_when_gone(&self) -> CloseReason {
         CloseReason::SESSION_GONE
     }
 
@@ -146,6 +147,7 @@ impl FrameSet for ChatFrames {
                 answers: piece.answers,
                 content: &piece.text,
             },
+            // The updates below are notices, which only a set with commands has.
             _ if !self.has_commands => return None,
             TalkUpdate::Changed(named) => ServerFrame::changed(session_id, &named.line),
             &TalkUpdate::Rewriting { line, continues } => ServerFrame::Rewriting {

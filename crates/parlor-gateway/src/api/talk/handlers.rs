@@ -11,7 +11,7 @@ use super::requests::{
     AfterLine, AfterRoomLine, AnswerOptions, EditQuery, LineChange, RoomNewcomer, SaidRoomLine,
     last_line,
 };
-use super::room_frames::said;
+use super::room_frames::with_addressees;
 use super::session_shapes::SessionShape;
 use super::shapes::RoomShape;
 use super::state::{LinePath, RouteFamily, TalkHandlerState, TalkPath};
@@ -19,7 +19,7 @@ use super::stream;
 use crate::auth::Person;
 use crate::extract::{JsonBody, LenientQuery, Query};
 use crate::problem::Problem;
-use crate::ws::client_frame::{edit_scope, regeneration, typed};
+use crate::ws::client_frame::{edit_scope, frame_for_text, regeneration};
 use crate::ws::line::{LineShape, RoomLineShape};
 use axum::Json;
 use axum::extract::State;
@@ -31,7 +31,7 @@ use parlor_services::rooms::LastLine;
 use parlor_services::talk::command::{TalkCommand, TalkOutcome};
 use parlor_talks::SeatRequest;
 
-async fn command(
+async fn run_command(
     state: &TalkHandlerState,
     person: &Person,
     path: TalkPath,
@@ -65,6 +65,7 @@ pub(crate) async fn change(
     let account = person.account.0;
     let talk = path.locate(&state.talks, &person).await?;
     if request == TalkChangeRequest::default() {
+        // A talk that the person does not have is reported before the empty request is.
         state.talks.find(account, talk).await?;
         return Err(TalkChangeRequest::nothing_to_change());
     }
@@ -91,21 +92,22 @@ pub(crate) async fn say(
     JsonBody(body): JsonBody<SaidRoomLine>,
 ) -> Result<Response, Problem> {
     let id = body.id.map(MessageId);
-    let line = typed(body.content, id, body.actions, state.text_bytes_max)?;
+    let line = frame_for_text(body.content, id, body.actions, state.text_bytes_max)?;
     let mut request = line.into_request(&*state.talks.ids);
-    // A chat and its routes ignore `to` and `whisper`.
     let talk = path.locate(&state.talks, &person).await?;
+    // A chat and its routes ignore `to` and `whisper`.
     if path.family == RouteFamily::Rooms && talk.kind == Some(TalkKind::Room) {
-        request = said(request, body.to.as_ref(), body.whisper.as_ref())?;
+        request = with_addressees(request, body.to.as_ref(), body.whisper.as_ref())?;
     }
     if let SeatRequest::Line(line) = &mut request {
+        // The sender may disconnect and fetch the answers later, so they count as heard either way.
         line.is_owed = true;
     }
 
     let is_streamed = stream::is_wanted(body.stream, &headers);
     let now = state.auth.clock.now();
     let connection =
-        RequestConnection::to(state, &person, (talk, path.family), None, is_streamed).await?;
+        RequestConnection::open(state, &person, (talk, path.family), None, is_streamed).await?;
     let request = match request {
         SeatRequest::Line(event) if body.narration == Some(true) => {
             connection
@@ -124,18 +126,26 @@ pub(crate) async fn events(
     person: Person,
     State(state): State<TalkHandlerState>,
     path: TalkPath,
-    strict: Result<Query<AfterLine>, Problem>,
-    Query(query): Query<AfterRoomLine>,
+    session_query: Result<Query<AfterLine>, Problem>,
+    Query(room_query): Query<AfterRoomLine>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    let after = match path.family {
-        RouteFamily::Sessions => strict?.0.after.map(|id| LastLine::Id(MessageId(id))),
-        RouteFamily::Rooms => query.after.as_deref().map(last_line),
+    // Under `/me/sessions`, `after` must be an id. Under `/me/rooms` it may also be an order, so a failure to parse it as
+    // an id is ignored.
+    let after_in_query = match path.family {
+        RouteFamily::Sessions => {
+            let Query(AfterLine { after }) = session_query?;
+            after.map(|id| LastLine::Id(MessageId(id)))
+        }
+        RouteFamily::Rooms => room_query.after.as_deref().map(last_line),
     };
-    let after = stream::last_event(&headers).map(LastLine::Id).or(after);
+    let after = stream::last_event_id(&headers)
+        .map(LastLine::Id)
+        .or(after_in_query);
     let talk = path.locate(&state.talks, &person).await?;
+    let wants_pieces = true;
     let mut connection =
-        RequestConnection::to(state, &person, (talk, path.family), after, true).await?;
+        RequestConnection::open(state, &person, (talk, path.family), after, wants_pieces).await?;
     connection.client.watch_values().await;
     Ok(stream::respond(connection, None))
 }
@@ -145,7 +155,7 @@ pub(crate) async fn stop(
     State(state): State<TalkHandlerState>,
     path: TalkPath,
 ) -> Result<StatusCode, Problem> {
-    command(&state, &person, path, TalkCommand::Stop).await?;
+    run_command(&state, &person, path, TalkCommand::Stop).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -154,23 +164,23 @@ pub(crate) async fn dismiss_alarm(
     State(state): State<TalkHandlerState>,
     path: TalkPath,
 ) -> Result<StatusCode, Problem> {
-    command(&state, &person, path, TalkCommand::FalseAlarm).await?;
+    run_command(&state, &person, path, TalkCommand::FalseAlarm).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
 pub(crate) async fn change_line(
     person: Person,
     State(state): State<TalkHandlerState>,
-    LinePath(path, line): LinePath,
+    LinePath(path, line_id): LinePath,
     LenientQuery(query): LenientQuery<EditQuery>,
     JsonBody(change): JsonBody<LineChange>,
 ) -> Result<Response, Problem> {
     let edit = TalkCommand::edit(
-        line,
-        change.edit(state.text_bytes_max)?,
+        line_id,
+        change.into_edit(state.text_bytes_max)?,
         edit_scope(query.keep_branches),
     );
-    let TalkOutcome::Changed(line) = command(&state, &person, path, edit).await? else {
+    let TalkOutcome::Changed(line) = run_command(&state, &person, path, edit).await? else {
         return Err(Problem::internal());
     };
 
@@ -193,14 +203,14 @@ pub(crate) async fn delete_line(
     LenientQuery(query): LenientQuery<EditQuery>,
 ) -> Result<StatusCode, Problem> {
     let delete = TalkCommand::edit(line, LineEdit::Delete, edit_scope(query.keep_branches));
-    command(&state, &person, path, delete).await?;
+    run_command(&state, &person, path, delete).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
 pub(crate) async fn regenerate(
     person: Person,
     State(state): State<TalkHandlerState>,
-    path: LinePath,
+    LinePath(path, line): LinePath,
     headers: HeaderMap,
     body: Result<JsonBody<AnswerOptions>, Problem>,
 ) -> Result<Response, Problem> {
@@ -208,18 +218,18 @@ pub(crate) async fn regenerate(
         .as_ref()
         .ok()
         .and_then(|JsonBody(options)| options.instruction.as_ref());
-    let task = regeneration(path.1, instruction)?;
+    let task = regeneration(line, instruction)?;
     rewrite(state, &person, path, task, (&headers, body)).await
 }
 
 pub(crate) async fn continue_line(
     person: Person,
     State(state): State<TalkHandlerState>,
-    path: LinePath,
+    LinePath(path, line): LinePath,
     headers: HeaderMap,
     body: Result<JsonBody<AnswerOptions>, Problem>,
 ) -> Result<Response, Problem> {
-    let task = TalkCommand::Continue(path.1);
+    let task = TalkCommand::Continue(line);
     rewrite(state, &person, path, task, (&headers, body)).await
 }
 
@@ -228,20 +238,23 @@ pub(crate) async fn continue_line(
 async fn rewrite(
     state: TalkHandlerState,
     person: &Person,
-    LinePath(path, _): LinePath,
+    path: TalkPath,
     task: TalkCommand,
     (headers, body): (&HeaderMap, Result<JsonBody<AnswerOptions>, Problem>),
 ) -> Result<Response, Problem> {
-    let is_asked_to_wait = body.as_ref().is_ok_and(|body| body.0.wait == Some(true));
+    let is_asked_to_wait = body
+        .as_ref()
+        .is_ok_and(|JsonBody(options)| options.wait == Some(true));
     if path.family == RouteFamily::Rooms && !is_asked_to_wait {
-        command(&state, person, path, task).await?;
+        run_command(&state, person, path, task).await?;
         return Ok(StatusCode::ACCEPTED.into_response());
     }
 
-    let is_streamed = stream::is_wanted(body?.0.stream, headers);
+    let JsonBody(options) = body?;
+    let is_streamed = stream::is_wanted(options.stream, headers);
     let talk = path.locate(&state.talks, person).await?;
     let connection =
-        RequestConnection::to(state, person, (talk, path.family), None, is_streamed).await?;
+        RequestConnection::open(state, person, (talk, path.family), None, is_streamed).await?;
     respond(connection, SeatRequest::Command(task), is_streamed).await
 }
 
@@ -250,13 +263,13 @@ pub(crate) async fn branch(
     State(state): State<TalkHandlerState>,
     LinePath(path, line): LinePath,
 ) -> Result<(StatusCode, Response), Problem> {
-    let outcome = command(&state, &person, path, TalkCommand::Branch(line)).await?;
+    let outcome = run_command(&state, &person, path, TalkCommand::Branch(line)).await?;
     let TalkOutcome::Branched(branch) = outcome else {
         return Err(Problem::internal());
     };
-    let made = state.talks.find(person.account.0, branch.into()).await?;
-    let made = talk_json(&state, &person, &made, path.family)?;
-    Ok((StatusCode::CREATED, made))
+    let new_talk = state.talks.find(person.account.0, branch.into()).await?;
+    let response = talk_json(&state, &person, &new_talk, path.family)?;
+    Ok((StatusCode::CREATED, response))
 }
 
 pub(crate) async fn invite(
@@ -264,7 +277,10 @@ pub(crate) async fn invite(
     State(state): State<TalkHandlerState>,
     path: TalkPath,
 ) -> Result<Json<RoomShape>, Problem> {
-    let (room, code) = state.talks.invite(person.account.0, path.named()).await?;
+    let (room, code) = state
+        .talks
+        .invite(person.account.0, path.as_requested())
+        .await?;
     let shape = RoomShape::of(&room, person.account.0, &state.talks.worlds);
     Ok(Json(shape.with_invitation(code)))
 }
@@ -278,7 +294,7 @@ pub(crate) async fn bring(
     let owner = person.account.0;
     let room = state
         .talks
-        .bring(owner, path.named(), &newcomer.character)
+        .bring(owner, path.as_requested(), &newcomer.character)
         .await?;
     Ok(Json(RoomShape::of(&room, owner, &state.talks.worlds)))
 }

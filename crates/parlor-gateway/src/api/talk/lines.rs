@@ -64,8 +64,12 @@ pub(crate) fn next_cursor(talk: &Talk, page: LinePage, lines: &[NamedTalkLine]) 
         _ => (FORWARDS, last, last < talk.state.lines),
     };
 
+    let is_page_full = lines.len() == page.limit as usize;
+    if !has_more || !is_page_full {
+        return None;
+    }
     let minor = order.into();
-    (has_more && lines.len() == page.limit as usize).then(|| Cursor { major, minor }.to_string())
+    Some(Cursor { major, minor }.to_string())
 }
 
 pub(crate) async fn lines(
@@ -113,6 +117,7 @@ pub(crate) async fn lines_json(
     let lines = match state.talks.lines_unless_large(talk, reader, page).await? {
         Some(lines) => lines,
         None => {
+            // The page is large, so it is read under a permit for large reads.
             permit.exchange_for_large().await;
             state.talks.lines(talk, reader, page).await?
         }

@@ -210,9 +210,14 @@ impl TalkChangeRequest {
         talks: &Talks,
         account: Uuid,
     ) -> Result<TalkChange, Problem> {
+        // The outer `None` leaves the persona as it is. An empty id takes the person's persona off.
         let mut persona = None;
         if let Some(id) = &self.persona {
-            let id = (!id.is_empty()).then(|| parse_id(id)).transpose()?;
+            let id = if id.is_empty() {
+                None
+            } else {
+                Some(parse_id(id)?)
+            };
             persona = Some(talks.persona_choice(account, id).await?);
         }
         Ok(TalkChange {
@@ -272,21 +277,23 @@ impl TalkOptionsShape {
     /// The talk's options as this member sees them.
     pub(crate) fn of(talk: &Talk, account: Uuid, world: Option<&World>) -> Self {
         let is_owner = talk.owner == account;
-        let has_story = talk.state.confided_through > 0 || !talk.state.options.note.is_empty();
+        // What can be shared is the lines from when the talk was a chat, and the author's note.
+        let has_story_to_share =
+            talk.state.confided_through > 0 || !talk.state.options.note.is_empty();
 
         let options = talk.options_for(account);
         Self {
             greeting: world
                 .filter(|_| talk.has_heard_greeting(account))
                 .and_then(|world| world.greeting_in(talk))
-                .map(|(_, words)| words),
+                .map(|(_, text)| text),
             greeting_number: options.greeting,
             reply_length: options.reply_length,
             date: options.date().map(ToString::to_string),
             story: world.map_or(options.is_story == Some(true), |world| world.is_story(talk)),
             blank: options.is_blank,
             separate: options.is_separate,
-            share_story: (is_owner && has_story).then_some(options.shares_story),
+            share_story: (is_owner && has_story_to_share).then_some(options.shares_story),
             persona: talk.persona_of(account),
             note: options.note,
         }

@@ -29,6 +29,7 @@ pub(crate) struct RequestConnection {
 
 pub(super) enum RequestEvent {
     Update(TalkUpdate),
+    /// Nothing has happened that the client needs to be told.
     Silence,
     /// The person's values may have changed. Only a connection that watches them gets this.
     ValuesDue,
@@ -37,20 +38,24 @@ pub(super) enum RequestEvent {
 }
 
 impl RequestConnection {
-    /// Subscribes to one of the person's talks. The client already has the lines up to `after`.
-    pub(crate) async fn to(
+    /// Subscribes to one of the person's talks. The client already has the lines up to `after`. With `wants_pieces`, it
+    /// also gets the pieces of an answer while that is being written.
+    pub(crate) async fn open(
         state: TalkHandlerState,
         person: &Person,
         (talk, family): (TalkRef, RouteFamily),
         after: Option<LastLine>,
-        pieces: bool,
+        wants_pieces: bool,
     ) -> Result<Self, Problem> {
         let visitor = state.visitor(person).await?;
         let person = person.clone();
 
         // This runs in its own task, so that a request that is cancelled halfway doesn't leak a subscription.
         let opening = tokio::spawn(async move {
-            let (talk, subscription) = state.talks.subscribe(visitor, talk, after, pieces).await?;
+            let (talk, subscription) = state
+                .talks
+                .subscribe(visitor, talk, after, wants_pieces)
+                .await?;
             let frames: &dyn FrameSet = match family {
                 RouteFamily::Sessions => ChatFrames::ALL,
                 RouteFamily::Rooms => &RoomFrames,

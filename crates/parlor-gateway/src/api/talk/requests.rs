@@ -2,7 +2,7 @@
 
 use crate::described::{IntoParams, ToSchema};
 use crate::problem::Problem;
-use crate::ws::client_frame::checked;
+use crate::ws::client_frame::checked_content;
 use parlor_model::LineEdit;
 use parlor_services::rooms::LastLine;
 use serde::Deserialize;
@@ -43,10 +43,10 @@ pub(crate) struct LineChange {
 }
 
 impl LineChange {
-    pub(crate) fn edit(self, text_bytes_max: usize) -> Result<LineEdit, Problem> {
+    pub(crate) fn into_edit(self, text_bytes_max: usize) -> Result<LineEdit, Problem> {
         match (self.content, self.version, self.restore.unwrap_or_default()) {
             (Some(content), None, false) => {
-                Ok(LineEdit::Replace(checked(content, text_bytes_max)?))
+                Ok(LineEdit::Replace(checked_content(content, text_bytes_max)?))
             }
             (None, None, true) => Ok(LineEdit::Restore),
             (None, Some(version), false) => Ok(LineEdit::Choose(version)),

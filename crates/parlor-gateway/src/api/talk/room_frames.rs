@@ -4,7 +4,7 @@ use super::encoder::{ChatFrames, FrameSet};
 use super::shapes::RoomMemberShape;
 use super::state::TalkHandlerState;
 use crate::ws::CloseReason;
-use crate::ws::client_frame::{self, FrameMistake, line_in, mistake, object};
+use crate::ws::client_frame::{self, FrameMistake, mistake, parse_json_object, parse_line};
 use crate::ws::line::RoomLineShape;
 use axum::extract::ws::Utf8Bytes;
 use chrono::{DateTime, Utc};
@@ -72,10 +72,10 @@ pub(crate) struct RoomFrames;
 
 impl FrameSet for RoomFrames {
     fn read(&self, frame: &str, state: &TalkHandlerState) -> Result<SeatRequest, FrameMistake> {
-        read(frame, state.text_bytes_max, &*state.talks.ids)
+        parse_frame(frame, state.text_bytes_max, &*state.talks.ids)
     }
 
-    fn gone(&self) -> CloseReason {
+    fn reason_when_gone(&self) -> CloseReason {
         CloseReason::ROOM_GONE
     }
 
@@ -111,29 +111,33 @@ impl FrameSet for RoomFrames {
 }
 
 /// Parses a frame. `new_id` provides the id for a line without one.
-fn read(
+fn parse_frame(
     text: &str,
     bytes_max: usize,
     new_id: impl Fn() -> Uuid,
 ) -> Result<SeatRequest, FrameMistake> {
-    let mut sent = object(text)?;
-    let kind = sent.remove("type");
-    let who = sent.get("who").filter(|who| !who.is_null());
+    let mut fields = parse_json_object(text)?;
+    let kind = fields.remove("type");
+    let who = fields.get("who").filter(|who| !who.is_null());
 
     let command = match kind.as_ref().and_then(Value::as_str) {
         None | Some("message") => {
-            let line = line_in(&mut sent, bytes_max)?.into_request(new_id);
-            return said(line, sent.get("to"), sent.get("whisper"));
+            let line = parse_line(&mut fields, bytes_max)?.into_request(new_id);
+            return with_addressees(line, fields.get("to"), fields.get("whisper"));
         }
-        Some("leave") => RoomCommand::SetPresent(who.map(member).transpose()?, false),
-        Some("return") => RoomCommand::SetPresent(who.map(member).transpose()?, true),
+        Some("leave") => RoomCommand::SetPresent(who.map(parse_member).transpose()?, false),
+        Some("return") => RoomCommand::SetPresent(who.map(parse_member).transpose()?, true),
         Some("stop" | "regenerate" | "continue" | "choose" | "edit" | "delete" | "branch") => {
-            return client_frame::command(kind.as_ref().and_then(Value::as_str), sent, bytes_max)
-                .map(SeatRequest::Command);
+            return client_frame::parse_command(
+                kind.as_ref().and_then(Value::as_str),
+                fields,
+                bytes_max,
+            )
+            .map(SeatRequest::Command);
         }
         Some(_) => {
-            let known = "'type' is message, leave, return, stop, regenerate, continue, choose, edit, delete or branch";
-            return Err(mistake("unknown_type", known));
+            let detail = "'type' is message, leave, return, stop, regenerate, continue, choose, edit, delete or branch";
+            return Err(mistake("unknown_type", detail));
         }
     };
     Ok(SeatRequest::Seating(command))
@@ -141,16 +145,17 @@ fn read(
 
 /// Adds the addressees in `to` and `whisper` to a typed line. For a blank line, `to` names the character who should
 /// continue.
-pub(crate) fn said(
-    mut typed: SeatRequest,
+pub(crate) fn with_addressees(
+    mut request: SeatRequest,
     to: Option<&Value>,
     whisper: Option<&Value>,
 ) -> Result<SeatRequest, FrameMistake> {
-    let whisper = whisper.filter(|to| !matches!(to, Value::Null | Value::Bool(false)));
-    // `true` whispers to the members in `to`.
-    let mut members = members(whisper.filter(|to| !to.is_boolean()).or(to))?;
+    let whisper = whisper.filter(|value| !matches!(value, Value::Null | Value::Bool(false)));
+    // `whisper` either names the addressees itself, or is `true` and whispers to the members in `to`.
+    let whisper_names = whisper.filter(|value| !value.is_boolean());
+    let mut members = parse_members(whisper_names.or(to))?;
 
-    match &mut typed {
+    match &mut request {
         SeatRequest::Line(line) => {
             line.to = members;
             line.whisper = whisper.is_some();
@@ -161,22 +166,22 @@ pub(crate) fn said(
             *to = members.pop();
         }
         _ => {
-            let form = "a blank 'content' asks one character to go on: name at most one in 'to', and don't whisper";
-            return Err(mistake("invalid_content", form));
+            let detail = "a blank 'content' asks one character to go on: name at most one in 'to', and don't whisper";
+            return Err(mistake("invalid_content", detail));
         }
     }
-    Ok(typed)
+    Ok(request)
 }
 
-fn members(list: Option<&Value>) -> Result<Vec<String>, FrameMistake> {
+fn parse_members(list: Option<&Value>) -> Result<Vec<String>, FrameMistake> {
     match list {
         None | Some(Value::Null) => Ok(Vec::new()),
-        Some(Value::Array(all)) => all.iter().map(member).collect(),
-        Some(one) => Ok(vec![member(one)?]),
+        Some(Value::Array(all)) => all.iter().map(parse_member).collect(),
+        Some(one) => Ok(vec![parse_member(one)?]),
     }
 }
 
-fn member(who: &Value) -> Result<String, FrameMistake> {
+fn parse_member(who: &Value) -> Result<String, FrameMistake> {
     match who {
         Value::String(name) => Ok(name.clone()),
         Value::Number(seat) => Ok(seat.to_string()),
@@ -193,7 +198,7 @@ mod tests {
 
     #[test]
     fn a_whisper_is_never_taken_for_a_line_to_everybody() {
-        let read = |fields: &str| match read(
+        let read = |fields: &str| match parse_frame(
             &format!(r#"{{"content":"psst",{fields}}}"#),
             99,
             Uuid::nil,

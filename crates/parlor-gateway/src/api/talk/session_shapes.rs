@@ -75,11 +75,12 @@ impl SessionShape {
             .get(&talk.world)
             .filter(|world| !world.is_closed() || world.partner(slug, talk.owner).is_some());
         let world = world.as_deref();
-        let me = world.and_then(|world| world.partner(slug, talk.owner));
+        let partner = world.and_then(|world| world.partner(slug, talk.owner));
 
         let is_connected = talk.is_attended_by(PERSON_SEAT);
         let (address, ended_at, options) = match &talk.chat_details {
             Some(chat) => (&chat.address, chat.ended_at, options_of_chat(talk, world)),
+            // The chat has become a room.
             None => (
                 slug,
                 (!is_connected).then_some(talk.updated_at),
@@ -92,15 +93,17 @@ impl SessionShape {
             character_id: character_id(&talk.world, slug),
             world: talk.world.to_string(),
             world_closed: world.is_none(),
-            character_slug: me.map_or(address, |me| me.address()).to_string(),
-            character: me.map(|me| me.name.to_string()),
-            character_label: world.zip(me).and_then(|(world, me)| {
-                Some(world.label_of(me, Some(talk.owner)))
-                    .filter(|label| *label != me.name.as_str())
+            character_slug: partner
+                .map_or(address, |partner| partner.address())
+                .to_string(),
+            character: partner.map(|partner| partner.name.to_string()),
+            character_label: world.zip(partner).and_then(|(world, partner)| {
+                let label = world.label_of(partner, Some(talk.owner));
+                (label != partner.name.as_str()).then_some(label)
             }),
             thumbnail: world
-                .zip(me)
-                .and_then(|(world, me)| thumbnail_url(world, me)),
+                .zip(partner)
+                .and_then(|(world, partner)| thumbnail_url(world, partner)),
             title: title_of(talk),
             status: match is_connected {
                 true => ConversationStatus::Active,
@@ -208,7 +211,7 @@ pub(crate) struct ExportedSession {
 
 impl ExportedSession {
     /// A chat without its lines, which are written afterwards. `None` for a room.
-    pub(crate) fn head(talk: &Talk) -> Option<Self> {
+    pub(crate) fn without_lines(talk: &Talk) -> Option<Self> {
         let chat = talk.chat_details.as_ref()?;
         let options = &talk.state.options;
         Some(Self {

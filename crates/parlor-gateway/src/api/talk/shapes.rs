@@ -142,6 +142,7 @@ impl RoomMemberShape {
     }
 
     fn of(member: &TalkMember, room: &Talk) -> Self {
+        let character = member.character.as_ref();
         Self {
             seat: member.seat,
             name: member.name.to_string(),
@@ -150,12 +151,9 @@ impl RoomMemberShape {
             } else {
                 SpeakerRole::Ai
             },
-            character: member.character.as_ref().map(|me| me.slug.to_string()),
-            character_id: member
-                .character
-                .as_ref()
-                .map(|me| character_id(&room.world, &me.slug)),
-            companion: member.character.as_ref().and_then(|me| me.companion),
+            character: character.map(|character| character.slug.to_string()),
+            character_id: character.map(|character| character_id(&room.world, &character.slug)),
+            companion: character.and_then(|character| character.companion),
             present: member.is_present(),
         }
     }
@@ -183,7 +181,7 @@ pub(crate) struct ExportedRoom {
 
 impl ExportedRoom {
     /// The room without its lines, which are written afterwards.
-    pub(crate) fn head(room: &Talk, account: Uuid, worlds: &Worlds) -> Self {
+    pub(crate) fn without_lines(room: &Talk, account: Uuid, worlds: &Worlds) -> Self {
         let shape = RoomShape::of(room, account, worlds);
         Self {
             room: match room.seat_of(account) {

@@ -20,7 +20,7 @@ pub(crate) struct TalkSocket {
 }
 
 /// A frame for the sender of a request alone. All other results reach the sender as updates, like everybody else.
-type OwnReply = Result<Option<Utf8Bytes>, TalkError>;
+type ReplyToSender = Result<Option<Utf8Bytes>, TalkError>;
 
 // Short-lived futures are boxed here, so that they take no space in the task while the connection stays open.
 impl TalkSocket {
@@ -35,7 +35,7 @@ impl TalkSocket {
         self.record_use();
         let ended = match Box::pin(self.begin(first)).await {
             Ok(()) => self.run(signed_in).await,
-            ended => ended,
+            Err(ending) => Err(ending),
         };
 
         self.record_use();
@@ -51,6 +51,7 @@ impl TalkSocket {
             .record_use(slot.account, UsedThing::Talk(slot.talk));
     }
 
+    /// Sends the first frame, and then the lines that the client has missed.
     async fn begin(&mut self, first: Utf8Bytes) -> Result<(), Ending> {
         self.client.watch_values().await;
         self.socket.send(first).await?;
@@ -105,7 +106,11 @@ impl TalkSocket {
         let mut next = Some(first);
         while let Some(update) = next {
             match &update {
-                TalkUpdate::Gone => return Err(Ending::Close(self.client.encoder.set.gone())),
+                TalkUpdate::Gone => {
+                    return Err(Ending::Close(
+                        self.client.encoder.frame_set.reason_when_gone(),
+                    ));
+                }
                 TalkUpdate::Lines(lines) => {
                     for line in lines {
                         self.queue_line(line).await?;
@@ -144,9 +149,11 @@ impl TalkSocket {
         Ok(())
     }
 
+    /// Parses a frame from the client, carries out its request, and sends any reply.
     async fn carry_out(&mut self, text: &str) -> Result<(), Ending> {
         let seat = &self.client.subscription.seat;
-        let request = match self.client.encoder.set.read(text, &self.client.state) {
+        let request = match self.client.encoder.frame_set.read(text, &self.client.state) {
+            // The chat's character has been hidden from the person since they connected.
             Ok(_) if !seat.may_meet() => return Err(Ending::Close(CloseReason::UNKNOWN)),
             Ok(request) => request,
             Err(mistake) => return self.socket.refuse(ServerFrame::from(mistake).text()).await,
@@ -172,17 +179,19 @@ impl TalkSocket {
     }
 }
 
-async fn say(client: &TalkClient, line: SentRoomLine) -> OwnReply {
+async fn say(client: &TalkClient, line: SentRoomLine) -> ReplyToSender {
     match client.subscription.seat.say(line).await {
         // A resent line is not broadcast again, but its sender is still waiting for an echo.
-        Ok(said) => Ok(said.and_then(|said| client.encoder.repeated(&said))),
+        Ok(stored_line) => {
+            Ok(stored_line.and_then(|stored_line| client.encoder.frame_for_resent(&stored_line)))
+        }
         // The client learns from the close code that the talk is gone.
         Err(TalkError::UnknownSession(_)) => Ok(None),
         Err(error) => Err(error),
     }
 }
 
-async fn run_command(seat: &TalkSeat, command: TalkCommand) -> OwnReply {
+async fn run_command(seat: &TalkSeat, command: TalkCommand) -> ReplyToSender {
     let TalkOutcome::Branched(branch) = seat.command(command).await? else {
         return Ok(None);
     };

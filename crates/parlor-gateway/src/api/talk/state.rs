@@ -82,13 +82,13 @@ pub(crate) struct LinePath(pub(crate) TalkPath, pub(crate) MessageId);
 
 impl TalkPath {
     /// The talk, as the kind that its path suggests.
-    pub(crate) fn named(self) -> TalkRef {
+    pub(crate) fn as_requested(self) -> TalkRef {
         TalkRef::new(self.id, self.family.kind())
     }
 
     /// The talk, as the kind that it is stored as.
     pub(crate) async fn locate(self, talks: &Talks, person: &Person) -> TalkResult<TalkRef> {
-        talks.locate(person.account.0, self.named()).await
+        talks.locate(person.account.0, self.as_requested()).await
     }
 
     fn parse(parts: &Parts, id: &str) -> Result<Self, Problem> {

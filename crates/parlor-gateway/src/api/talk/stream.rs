@@ -16,18 +16,18 @@ use std::time::{Duration, Instant};
 
 /// After this much silence, a comment is sent to keep the stream alive.
 const KEEP_ALIVE: Duration = Duration::from_secs(10);
-const COMMENT: &str = ":\n\n";
+const EMPTY_COMMENT: &str = ":\n\n";
 
 /// True if a request asks for events, in its `stream` field or else in its `Accept` header.
-pub(crate) fn is_wanted(field: Option<bool>, headers: &HeaderMap) -> bool {
+pub(crate) fn is_wanted(stream_field: Option<bool>, headers: &HeaderMap) -> bool {
     let accepted = headers
         .get(header::ACCEPT)
         .and_then(|value| value.to_str().ok());
-    field.unwrap_or_else(|| accepted.is_some_and(|types| types.starts_with(EVENT_STREAM)))
+    stream_field.unwrap_or_else(|| accepted.is_some_and(|types| types.starts_with(EVENT_STREAM)))
 }
 
 /// The id of the last line that a reconnecting client received, from its `Last-Event-ID` header.
-pub(crate) fn last_event(headers: &HeaderMap) -> Option<MessageId> {
+pub(crate) fn last_event_id(headers: &HeaderMap) -> Option<MessageId> {
     headers.get("last-event-id")?.to_str().ok()?.parse().ok()
 }
 
@@ -50,9 +50,9 @@ pub(crate) fn respond(
         last_update_at: Instant::now(),
     };
 
-    let first = format!("{COMMENT}{}", live.earlier_events());
-    let rest = stream::unfold(live, |mut rest| async move {
-        rest.next().await.map(|text| (text, rest))
+    let first = format!("{EMPTY_COMMENT}{}", live.earlier_events());
+    let rest = stream::unfold(live, |mut live| async move {
+        live.next().await.map(|text| (text, live))
     });
     let body = stream::iter([first]).chain(rest).map(Ok::<_, Infallible>);
     (EVENT_STREAM_HEADERS, Body::from_stream(body)).into_response()
@@ -76,6 +76,7 @@ impl TalkStream {
         earlier.iter().map(|line| self.line_events(line)).collect()
     }
 
+    /// The next text to send: events, or a comment that keeps the stream alive. `None` ends the stream.
     async fn next(&mut self) -> Option<String> {
         // If the missed lines can't be read, the stream ends, and the client reconnects with its last event id.
         let missed = self.connection.client.subscription.missed().await.ok()?;
@@ -95,18 +96,18 @@ impl TalkStream {
                     self.last_update_at = Instant::now();
                     let events = self.events(&update);
                     let values = self.connection.client.values_after(&update).await;
-                    return Some(with_data(events, Vec::from_iter(values)));
+                    return Some(append_events(events, Vec::from_iter(values)));
                 }
                 RequestEvent::ValuesDue => {
                     if let Some(values) = self.connection.client.changed_values().await {
-                        return Some(with_data(String::new(), vec![values]));
+                        return Some(append_events(String::new(), vec![values]));
                     }
                 }
                 RequestEvent::Silence => {}
                 RequestEvent::End => break,
             }
             if silent_since.elapsed() >= KEEP_ALIVE {
-                return Some(COMMENT.to_owned());
+                return Some(EMPTY_COMMENT.to_owned());
             }
         }
         None
@@ -126,18 +127,19 @@ impl TalkStream {
     fn events(&mut self, update: &TalkUpdate) -> String {
         match update {
             TalkUpdate::Lines(lines) => lines.iter().map(|line| self.line_events(line)).collect(),
-            _ => with_data(String::new(), self.connection.client.encoder.frames(update)),
+            _ => append_events(String::new(), self.connection.client.encoder.frames(update)),
         }
     }
 
     /// A line's event carries the line's id, which a client uses to resume.
     fn line_events(&mut self, named: &NamedTalkLine) -> String {
         let frames = self.connection.client.encoder.line(named);
-        with_data(format!("id: {}\n", named.line.id), frames)
+        append_events(format!("id: {}\n", named.line.id), frames)
     }
 }
 
-fn with_data(head: String, frames: Vec<Utf8Bytes>) -> String {
+/// Appends one event for each frame to `head`. Any fields in `head` belong to the first of these events.
+fn append_events(head: String, frames: Vec<Utf8Bytes>) -> String {
     frames.iter().fold(head, |text, frame| {
         text + "data: " + frame.as_str() + "\n\n"
     })

@@ -12,20 +12,25 @@ const CHECK_EVERY: Duration = Duration::from_secs(1);
 pub(super) struct ValueWatch {
     checks: Interval,
     /// What the client was last sent, or could read when it connected.
-    pub(super) known: ValuesShape,
+    pub(super) client_values: ValuesShape,
 }
 
 impl ValueWatch {
-    pub(super) fn new(known: ValuesShape) -> Self {
+    pub(super) fn new(client_values: ValuesShape) -> Self {
         let mut checks = interval_at(Instant::now() + CHECK_EVERY, CHECK_EVERY);
         checks.set_missed_tick_behavior(MissedTickBehavior::Delay);
-        Self { checks, known }
+        Self {
+            checks,
+            client_values,
+        }
     }
 
     /// Waits until the values should be read again, or for ever if none are watched. Cancel-safe.
     pub(super) async fn due(watch: &mut Option<Box<Self>>) {
         match watch {
-            Some(watch) => drop(watch.checks.tick().await),
+            Some(watch) => {
+                watch.checks.tick().await;
+            }
             None => std::future::pending().await,
         }
     }

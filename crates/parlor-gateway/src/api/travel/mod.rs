@@ -83,7 +83,7 @@ pub(crate) struct JourneyQuery {
     limit: Option<u32>,
 }
 
-fn runs(text: Option<&str>) -> Result<RunFilter, Problem> {
+fn parse_run_filter(text: Option<&str>) -> Result<RunFilter, Problem> {
     match text {
         None | Some("latest") => Ok(RunFilter::Latest),
         Some("all") => Ok(RunFilter::All),
@@ -116,23 +116,25 @@ pub(crate) async fn journey(
         .find_named(&world, &name)
         .cloned()
         .ok_or_else(|| unknown_character(&world, &name))?;
-    let from = query.cursor.as_deref().map(parse_cursor).transpose()?;
+    let cursor = query.cursor.as_deref().map(parse_cursor).transpose()?;
 
     let store = &app.store;
-    let found = store.where_is(&world.name, &character.slug).await?;
-    let runs = runs(query.runs.as_deref())?;
+    let whereabouts = store.where_is(&world.name, &character.slug).await?;
+    let runs = parse_run_filter(query.runs.as_deref())?;
     let limit = page_limit(query.limit)?;
     let page = store
-        .journey(&world.name, &character.slug, runs, from, limit)
+        .journey(&world.name, &character.slug, runs, cursor, limit)
         .await?;
 
     let home = world.home_of(&character).map(|home| home.name.clone());
-    let place = found.as_ref().map(|found| place_name(&world, &found.place));
+    let place = whereabouts
+        .as_ref()
+        .map(|whereabouts| place_name(&world, &whereabouts.place));
     Ok(Json(Journey {
         character: character.name.to_string(),
         home,
         place,
-        travelling: found.is_some_and(|found| found.state == MoveState::Sent),
+        travelling: whereabouts.is_some_and(|whereabouts| whereabouts.state == MoveState::Sent),
         removed: crate::removed::gaps(&**store, &world.name, HistoryKind::Moves).await?,
         items: page.items.into_iter().map(Move::from).collect(),
         next_cursor: page.next.map(|cursor| cursor.to_string()),
@@ -176,11 +178,11 @@ pub(crate) async fn latest_moves(
     Query(query): Query<MovesQuery>,
 ) -> Result<Json<List<Move>>, Problem> {
     let world = app.enter(&viewer, &name)?;
-    let runs = runs(query.runs.as_deref())?;
-    let from = query.cursor.as_deref().map(parse_cursor).transpose()?;
+    let runs = parse_run_filter(query.runs.as_deref())?;
+    let cursor = query.cursor.as_deref().map(parse_cursor).transpose()?;
     let page = app
         .store
-        .scene_moves(&world.name, runs, from, page_limit(query.limit)?)
+        .scene_moves(&world.name, runs, cursor, page_limit(query.limit)?)
         .await?;
     Ok(Json(List::of(page)))
 }
@@ -214,12 +216,12 @@ pub(crate) async fn send(
         to: body.to,
         key: (app.ids)(),
     };
-    let made = app
+    let started_move = app
         .options
         .director
         .send_by_hand(&world.name, request)
         .await?;
-    Ok((StatusCode::ACCEPTED, Json(made.into())))
+    Ok((StatusCode::ACCEPTED, Json(started_move.into())))
 }
 
 /// Begin a run
@@ -296,30 +298,34 @@ async fn states_of(app: &AppState, world: &World) -> Result<States, Problem> {
         .collect();
     // If the bus is unavailable, queue depths are unknown but locations can still be reported.
     let statuses = app.bus.inboxes(&inboxes).await.unwrap_or_default();
-    let living = app.live_role_reports().await?;
+    let live_roles = app.live_role_reports().await?;
 
     let mut places = Vec::with_capacity(world.places.len());
-    for (n, place) in world.places.iter().enumerate() {
+    for (index, place) in world.places.iter().enumerate() {
         let crowd = crowd_by_place.get(&place.slug);
         let here = crowd.map_or(&[][..], |crowd| &crowd.people);
-        let coming = here.iter().filter(|found| found.state == MoveState::Sent);
+        let coming = here
+            .iter()
+            .filter(|whereabouts| whereabouts.state == MoveState::Sent);
         places.push(PlaceState {
             place: place.name.clone(),
             slug: place.slug.to_string(),
             about: place.about.clone(),
             capacity: place.capacity,
             via: place.via.as_ref().map(Slug::to_string),
-            queue: inboxes.get(n).cloned().unwrap_or_default(),
-            up: living
+            queue: inboxes.get(index).cloned().unwrap_or_default(),
+            up: live_roles
                 .iter()
                 .any(|role| role.serves(&world.name, &place.slug)),
-            waiting: statuses.get(n).map(|status| status.ready),
+            waiting: statuses.get(index).map(|status| status.ready),
             count: crowd.map_or(0, |crowd| crowd.here + crowd.coming),
             characters: here
                 .iter()
-                .map(|found| character_name(world, found))
+                .map(|whereabouts| character_name(world, whereabouts))
                 .collect(),
-            travelling: coming.map(|found| character_name(world, found)).collect(),
+            travelling: coming
+                .map(|whereabouts| character_name(world, whereabouts))
+                .collect(),
         });
     }
 
@@ -327,9 +333,9 @@ async fn states_of(app: &AppState, world: &World) -> Result<States, Problem> {
     Ok(States { world, places })
 }
 
-fn character_name(world: &World, found: &Whereabouts) -> String {
-    world.character(&found.character).map_or_else(
-        || found.character.to_string(),
+fn character_name(world: &World, whereabouts: &Whereabouts) -> String {
+    world.character(&whereabouts.character).map_or_else(
+        || whereabouts.character.to_string(),
         |character| character.name.to_string(),
     )
 }

@@ -25,6 +25,7 @@ impl FromRequestParts<OpenAiState> for Caller {
                 let key = state.app.auth.key(text).await?;
                 Ok(Self(Viewer::from(Some(key))))
             }
+            // An access token is a JWT, which has three parts.
             Some(text) if text.split('.').count() == 3 => {
                 Ok(Self(Viewer::with_token(text, &state.app.auth).await))
             }

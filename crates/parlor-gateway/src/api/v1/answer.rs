@@ -1,7 +1,7 @@
 //! Produces the next line of a talk for either of the two APIs, whole or streamed.
 
 use super::cut::StopFilter;
-use super::failure::failed;
+use super::failure::completion_problem;
 use super::form::FormFields;
 use super::format::{AnswerFormat, AnswerHeader, FinalAnswer};
 use super::help::Help;
@@ -27,47 +27,48 @@ use std::sync::Arc;
 use tokio::sync::mpsc;
 use tokio::time::Instant;
 
-/// Answers a talk in the format that `format` provides.
+/// Answers a talk in the format that `make_format` provides.
 pub(super) async fn answer<F: AnswerFormat>(
     state: &OpenAiState,
     viewer: &Viewer,
-    mut sent: TalkRequest,
-    format: impl FnOnce(AnswerHeader) -> F,
+    mut request: TalkRequest,
+    make_format: impl FnOnce(AnswerHeader) -> F,
 ) -> Result<Response, Problem> {
     let deadline = Instant::now() + MODEL_TIME_MAX;
-    let (world, character) = models::find(state, viewer, &sent.model)?;
+    let (world, character) = models::find(state, viewer, &request.model)?;
 
     let options = &state.app.options;
     if let Some(account) = viewer.account() {
         if let Some(chat) = state.app.chat_in_use(&world) {
+            // This fails if the person has reached their limit on lines.
             chat.count_line(account).await?;
         }
-        if sent.person.is_none() {
-            let account = options.store.account(AccountId(account)).await?;
-            sent.person = account.and_then(|account| account.called());
+        if request.person.is_none() {
+            let stored = options.store.account(AccountId(account)).await?;
+            request.person = stored.and_then(|stored| stored.called());
         }
     }
 
-    let is_story = world.is_story_with(std::slice::from_ref(&character), sent.is_story);
-    let mut help = Help::of(&world, is_story, &mut sent.talk, &sent.form);
+    let is_story = world.is_story_with(std::slice::from_ref(&character), request.is_story);
+    let mut help = Help::of(&world, is_story, &mut request.talk, &request.form);
     count_help(state, &world, &help).await;
 
     let header = AnswerHeader {
         id: (options.ids)(),
         created: options.clock.now().timestamp(),
-        model: sent.model,
+        model: request.model,
     };
-    let filter = StopFilter::new(sent.stops.clone());
+    let filter = StopFilter::new(request.stops.clone());
     // The usage and the tool calls are known only at the end of the model's reply.
-    let needs_end = sent.usage_in_stream || sent.form.may_call();
+    let needs_end = request.usage_in_stream || request.form.may_call();
     let client = Arc::new(ClientParts {
-        interludes: sent.talk.interludes,
-        form: sent.form,
-        stops: sent.stops,
-        reasoning_effort: sent.reasoning_effort,
-        seed: sent.seed.map(u64::cast_signed),
-        is_false_alarm: sent.is_false_alarm,
-        is_story: sent.is_story,
+        interludes: request.talk.interludes,
+        form: request.form,
+        stops: request.stops,
+        reasoning_effort: request.reasoning_effort,
+        seed: request.seed.map(u64::cast_signed),
+        is_false_alarm: request.is_false_alarm,
+        is_story: request.is_story,
         refuses_fallback: !options.v1_fallback,
     });
 
@@ -78,30 +79,30 @@ pub(super) async fn answer<F: AnswerFormat>(
             id: header.id,
             world: world.name.clone(),
             character: character.slug.clone(),
-            person: sent.person,
-            lines: sent.talk.lines,
-            note: sent.talk.note,
-            seed: sent.seed,
+            person: request.person,
+            lines: request.talk.lines,
+            note: request.talk.note,
+            seed: request.seed,
             payer: viewer.account(),
-            sampling: sent.sampling,
+            sampling: request.sampling,
             client: Some(client.clone()),
         },
         client,
-        fields: sent.fields,
+        fields: request.fields,
         help: help.clone(),
     };
 
-    let format = format(header);
-    if !sent.stream {
+    let format = make_format(header);
+    if !request.stream {
         let answer = question.ask(None).await?;
         help.note_answer(&answer);
-        return Ok(whole(&answer, &format, filter, &help));
+        return Ok(whole_response(&answer, &format, filter, &help));
     }
 
     let (sender, pieces) = mpsc::channel(PIECES_MAX);
     let pending = question.ask(Some(sender)).boxed();
     let stream = AnswerStream::new(pending, pieces, format, help, deadline)
-        .stopped_by(filter, needs_end)
+        .with_stop_filter(filter, needs_end)
         .begin()
         .await?;
     let shutdown = options.shutdown.clone().cancelled_owned();
@@ -138,29 +139,26 @@ impl PendingQuestion {
             Ok(answer) => return Ok(answer),
             Err(error) => error,
         };
-        self.help.answer_for(&error, id).ok_or_else(|| {
-            self.help.added_to(failed(
-                error,
-                &self.character,
-                &self.client.form,
-                self.fields,
-            ))
-        })
+        if let Some(fallback) = self.help.fallback_answer(&error, id) {
+            return Ok(fallback);
+        }
+        let problem = completion_problem(error, &self.character, &self.client.form, self.fields);
+        Err(self.help.added_to(problem))
     }
 }
 
-fn whole(
+fn whole_response(
     answer: &CharacterAnswer,
     format: &impl AnswerFormat,
     mut filter: StopFilter,
     help: &Help,
 ) -> Response {
-    let words = filter.take(&answer.text) + &filter.finish();
+    let words = filter.feed(&answer.text) + &filter.finish();
     let end = FinalAnswer {
-        text: &format!("{words}{}", help.after(&words)),
+        text: &format!("{words}{}", help.suffix_for(&words)),
         answer,
         has_stopped: filter.has_stopped(),
-        help_apart: help.apart(),
+        help_apart: help.separate_paragraph(),
     };
     Json(format.whole(&end)).into_response()
 }

@@ -10,7 +10,7 @@ use uuid::Uuid;
 const SIGNATURE_SEPARATOR: &str = "__signed__";
 
 /// The id of `call`, which is number `index` in the answer `answer`.
-pub(super) fn write(call: &ToolCall, answer: Uuid, index: usize) -> String {
+pub(super) fn encode(call: &ToolCall, answer: Uuid, index: usize) -> String {
     let mut id = match call.id.as_str() {
         "" => format!("call_{}{index}", answer.simple()),
         given => given.to_owned(),
@@ -23,8 +23,8 @@ pub(super) fn write(call: &ToolCall, answer: Uuid, index: usize) -> String {
 }
 
 /// Parses an id into the provider's id and the signature.
-pub(super) fn read(sent: &str) -> ToolCall {
-    let (id, signature) = match signed(sent) {
+pub(super) fn decode(sent: &str) -> ToolCall {
+    let (id, signature) = match split_signature(sent) {
         Some((id, signature)) => (id, Some(signature)),
         None => (sent, None),
     };
@@ -35,7 +35,7 @@ pub(super) fn read(sent: &str) -> ToolCall {
     }
 }
 
-fn signed(sent: &str) -> Option<(&str, String)> {
+fn split_signature(sent: &str) -> Option<(&str, String)> {
     let (id, signature) = sent.split_once(SIGNATURE_SEPARATOR)?;
     let signature = BASE64_URL_SAFE_NO_PAD.decode(signature).ok()?;
     Some((id, String::from_utf8(signature).ok()?))

@@ -6,7 +6,7 @@ use super::access::Caller;
 use super::answer::answer;
 use super::format::{AnswerFormat, AnswerHeader, FinalAnswer};
 use super::request::TalkRequest;
-use super::{OpenAiState, body_of, call_id, error};
+use super::{OpenAiState, body_of, call_id, error_json};
 use crate::problem::Problem;
 use axum::extract::{Request, State};
 use axum::response::Response;
@@ -55,8 +55,8 @@ impl Chunks {
         })
     }
 
-    fn chunk(&self, delta: Value, finish: Option<&str>) -> Value {
-        let mut choice = json!({ "index": 0, "logprobs": null, "finish_reason": finish });
+    fn chunk(&self, delta: Value, finish_reason: Option<&str>) -> Value {
+        let mut choice = json!({ "index": 0, "logprobs": null, "finish_reason": finish_reason });
         choice["delta"] = delta;
         let mut chunk = self.object("chat.completion.chunk", Value::Array(vec![choice]));
         if self.with_usage {
@@ -68,7 +68,7 @@ impl Chunks {
     fn calls(&self, end: &FinalAnswer<'_>) -> Vec<Value> {
         let calls = end.answer.calls.iter().enumerate().map(|(index, call)| {
             json!({
-                "id": call_id::write(call, self.header.id, index),
+                "id": call_id::encode(call, self.header.id, index),
                 "type": "function",
                 "function": { "name": call.name, "arguments": call.arguments },
             })
@@ -80,7 +80,9 @@ impl Chunks {
 impl AnswerFormat for Chunks {
     fn whole(&self, end: &FinalAnswer<'_>) -> Value {
         let calls = self.calls(end);
-        let content = Some(end.text).filter(|text| !text.is_empty() || calls.is_empty());
+        // An answer that consists only of tool calls has `null` as its content.
+        let is_only_calls = end.text.is_empty() && !calls.is_empty();
+        let content = if is_only_calls { None } else { Some(end.text) };
         let mut message = json!({ "role": "assistant", "content": content, "refusal": null });
         if !calls.is_empty() {
             message["tool_calls"] = calls.into();
@@ -93,7 +95,7 @@ impl AnswerFormat for Chunks {
         }]);
         let mut whole = self.object("chat.completion", choices);
         whole["usage"] = usage(end);
-        end.extend(&mut whole);
+        end.add_own_fields(&mut whole);
         whole
     }
 
@@ -103,12 +105,13 @@ impl AnswerFormat for Chunks {
     }
 
     fn words(&mut self, text: &str) -> Vec<Bytes> {
+        // A chunk with empty words is serialized once, and each piece of text is spliced into it.
         let (before, after) = self.around_words.get_or_init(|| {
             let mut before = self.chunk(json!({ "content": "" }), None).to_string();
             // Only fields without text follow the words, so these are the last empty string.
-            let at = before.rfind("\"\"").expect("the chunk has empty words");
-            let after = before.split_off(at + 2);
-            before.truncate(at);
+            let quotes_at = before.rfind("\"\"").expect("the chunk has empty words");
+            let after = before.split_off(quotes_at + 2);
+            before.truncate(quotes_at);
             (before, after)
         });
         vec![format!("data: {before}{}{after}\n\n", Value::from(text)).into()]
@@ -121,19 +124,19 @@ impl AnswerFormat for Chunks {
             frames.push(frame(&self.chunk(json!({ "tool_calls": [call] }), None)));
         }
         let mut finish = self.chunk(json!({}), Some(finish_reason(end)));
-        end.extend(&mut finish);
+        end.add_own_fields(&mut finish);
         frames.push(frame(&finish));
         if self.with_usage {
             let mut chunk = self.object("chat.completion.chunk", json!([]));
             chunk["usage"] = usage(end);
             frames.push(frame(&chunk));
         }
-        frames.push(done());
+        frames.push(done_frame());
         frames
     }
 
     fn failed(&mut self, _: &str, problem: &Problem) -> Vec<Bytes> {
-        vec![frame(&error(problem)), done()]
+        vec![frame(&error_json(problem)), done_frame()]
     }
 }
 
@@ -157,7 +160,7 @@ fn usage(end: &FinalAnswer<'_>) -> Value {
     })
 }
 
-fn done() -> Bytes {
+fn done_frame() -> Bytes {
     Bytes::from_static(b"data: [DONE]\n\n")
 }
 

@@ -5,7 +5,7 @@
 #[derive(Debug, Default)]
 pub(super) struct StopFilter {
     stops: Vec<String>,
-    held: String,
+    held_back: String,
     has_stopped: bool,
 }
 
@@ -18,26 +18,31 @@ impl StopFilter {
     }
 
     /// Accepts a piece and returns the text that can be shown now, which may be empty.
-    pub(super) fn take(&mut self, piece: &str) -> String {
+    pub(super) fn feed(&mut self, piece: &str) -> String {
         if self.has_stopped {
             return String::new();
         }
-        self.held.push_str(piece);
-        let stop = self.stops.iter().filter_map(|stop| self.held.find(stop));
-        if let Some(end) = stop.min() {
+        self.held_back.push_str(piece);
+
+        let first_stop_at = self
+            .stops
+            .iter()
+            .filter_map(|stop| self.held_back.find(stop))
+            .min();
+        if let Some(end) = first_stop_at {
             self.has_stopped = true;
-            self.held.truncate(end);
+            self.held_back.truncate(end);
             return self.finish();
         }
-        let rest = self
-            .held
-            .split_off(self.held.len() - self.partial_stop_len());
-        std::mem::replace(&mut self.held, rest)
+
+        let safe_len = self.held_back.len() - self.partial_stop_len();
+        let partial_stop = self.held_back.split_off(safe_len);
+        std::mem::replace(&mut self.held_back, partial_stop)
     }
 
     /// Ends the line and returns any text that was held back.
     pub(super) fn finish(&mut self) -> String {
-        std::mem::take(&mut self.held)
+        std::mem::take(&mut self.held_back)
     }
 
     pub(super) fn has_stopped(&self) -> bool {
@@ -47,11 +52,11 @@ impl StopFilter {
     /// The number of trailing bytes that could be the start of a stop sequence.
     fn partial_stop_len(&self) -> usize {
         let longest = self.stops.iter().map(String::len).max().unwrap_or(0);
-        let from = self.held.len().saturating_sub(longest);
-        (from..self.held.len())
-            .filter(|at| self.held.is_char_boundary(*at))
-            .map(|at| &self.held[at..])
-            .find(|end| self.stops.iter().any(|stop| stop.starts_with(end)))
+        let from = self.held_back.len().saturating_sub(longest);
+        (from..self.held_back.len())
+            .filter(|at| self.held_back.is_char_boundary(*at))
+            .map(|at| &self.held_back[at..])
+            .find(|suffix| self.stops.iter().any(|stop| stop.starts_with(suffix)))
             .map_or(0, str::len)
     }
 }
@@ -63,7 +68,7 @@ mod tests {
     fn cut(stops: &[&str], pieces: &[&str]) -> (String, bool) {
         let stops = stops.iter().map(|stop| (*stop).to_owned()).collect();
         let mut filter = StopFilter::new(stops);
-        let mut shown: String = pieces.iter().map(|piece| filter.take(piece)).collect();
+        let mut shown: String = pieces.iter().map(|piece| filter.feed(piece)).collect();
         shown.push_str(&filter.finish());
         (shown, filter.has_stopped())
     }

@@ -12,7 +12,7 @@ use parlor_services::completion::CompletionError;
 const SHOULD_RETRY: HeaderName = HeaderName::from_static("x-should-retry");
 
 /// Converts a completion error to a problem. The provider's message is logged, not shown to the caller.
-pub(super) fn failed(
+pub(super) fn completion_problem(
     error: CompletionError,
     character: &str,
     form: &ReplyForm,
@@ -63,18 +63,18 @@ fn too_long(character: &str, fields: FormFields) -> Problem {
 }
 
 fn form_refused(character: &str, form: &ReplyForm, fields: FormFields) -> Problem {
-    let (param, named) = match (&form.json, form.tools.is_empty()) {
+    let (param, field_names) = match (&form.json, form.tools.is_empty()) {
         (None, _) => ("tools", "'tools'".to_owned()),
         (Some(_), true) => (fields.format, format!("'{}'", fields.format)),
         (Some(_), false) => ("tools", format!("'tools' or '{}'", fields.format)),
     };
-    let missed = if form.must_call() {
+    let missed_call = if form.must_call() {
         "did not make the required call, or "
     } else {
         ""
     };
     let detail = format!(
-        "the language model of '{character}' {missed}does not support {named} as sent: change the \
+        "the language model of '{character}' {missed_call}does not support {field_names} as sent: change the \
          request, or use another model; the server's log says more"
     );
     Problem::malformed("unsupported_parameter", detail).with("param", param)

@@ -31,19 +31,22 @@ impl SentForm<'_> {
             .tools
             .iter()
             .enumerate()
-            .map(|(n, sent)| tool(sent).map_err(|e| invalid(&format!("tools[{n}]"), e)))
+            .map(|(n, sent)| parse_tool(sent).map_err(|e| invalid(&format!("tools[{n}]"), e)))
             .collect::<Result<Vec<_>, _>>()?;
-        let chosen = self
+        let tool_choice = self
             .tool_choice
-            .map(|sent| choice(sent, &mut tools))
+            .map(|sent| parse_tool_choice(sent, &mut tools))
             .transpose()
             .map_err(|e| invalid("tool_choice", e))?;
-        let json = self.format.map_or(Ok(None), json);
+        let json = match self.format {
+            Some(format) => parse_format(format),
+            None => Ok(None),
+        };
         let has_tools = !tools.is_empty();
         Ok(ReplyForm {
             tools,
             // Providers refuse these two without tools.
-            tool_choice: chosen.filter(|_| has_tools),
+            tool_choice: tool_choice.filter(|_| has_tools),
             parallel_calls: self.parallel_calls.filter(|_| has_tools),
             json: json.map_err(|e| invalid(fields.format, e))?,
         })
@@ -51,13 +54,13 @@ impl SentForm<'_> {
 }
 
 /// The type of `sent`, and the object with its fields.
-fn unwrapped(sent: &Value) -> (&str, &Value) {
+fn type_and_fields(sent: &Value) -> (&str, &Value) {
     let kind = sent["type"].as_str().unwrap_or_default();
     (kind, sent.get(kind).unwrap_or(sent))
 }
 
-fn tool(sent: &Value) -> Result<OfferedTool, String> {
-    let ("function", fields) = unwrapped(sent) else {
+fn parse_tool(sent: &Value) -> Result<OfferedTool, String> {
+    let ("function", fields) = type_and_fields(sent) else {
         return Err(
             "only tools of the type 'function' are passed on: leave this one out".to_owned(),
         );
@@ -75,8 +78,8 @@ fn tool(sent: &Value) -> Result<OfferedTool, String> {
 }
 
 /// Reads a choice. If it allows only some tools, the others are removed from `tools`.
-fn choice(sent: &Value, tools: &mut Vec<OfferedTool>) -> Result<ToolChoice, String> {
-    let (kind, fields) = unwrapped(sent);
+fn parse_tool_choice(sent: &Value, tools: &mut Vec<OfferedTool>) -> Result<ToolChoice, String> {
+    let (kind, fields) = type_and_fields(sent);
     match (sent.as_str(), kind) {
         (Some("auto"), _) => Ok(ToolChoice::Auto),
         (Some("none"), _) => Ok(ToolChoice::Never),
@@ -99,10 +102,13 @@ fn choice(sent: &Value, tools: &mut Vec<OfferedTool>) -> Result<ToolChoice, Stri
                 .as_array()
                 .into_iter()
                 .flatten()
-                .map(|tool| unwrapped(tool).1["name"].as_str())
+                .map(|tool| {
+                    let (_, tool_fields) = type_and_fields(tool);
+                    tool_fields["name"].as_str()
+                })
                 .collect();
             tools.retain(|tool| allowed.contains(&Some(tool.name.as_str())));
-            choice(&fields["mode"], tools)
+            parse_tool_choice(&fields["mode"], tools)
         }
         _ => Err(
             "'tool_choice' must be \"auto\", \"none\", \"required\", or name a function".to_owned(),
@@ -110,8 +116,9 @@ fn choice(sent: &Value, tools: &mut Vec<OfferedTool>) -> Result<ToolChoice, Stri
     }
 }
 
-fn json(sent: &Value) -> Result<Option<WantedJson>, String> {
-    match unwrapped(sent) {
+/// Parses a response format. Returns `None` for plain text.
+fn parse_format(sent: &Value) -> Result<Option<WantedJson>, String> {
+    match type_and_fields(sent) {
         ("text", _) => Ok(None),
         ("json_object", _) => Ok(Some(WantedJson::Object)),
         ("json_schema", fields) => match NamedSchema::deserialize(fields) {

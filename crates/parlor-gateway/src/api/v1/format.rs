@@ -8,6 +8,7 @@ use serde_json::{Value, json};
 use uuid::Uuid;
 
 pub(super) trait AnswerFormat: Send + 'static {
+    /// The body of a response that is not streamed.
     fn whole(&self, end: &FinalAnswer<'_>) -> Value;
 
     /// The frames that precede the text of a stream.
@@ -49,7 +50,7 @@ impl FinalAnswer<'_> {
     }
 
     /// Adds Parlor's own fields, if they apply.
-    pub(super) fn extend(&self, object: &mut Value) {
+    pub(super) fn add_own_fields(&self, object: &mut Value) {
         if self.answer.fallback {
             object["fallback"] = json!(true);
         }

@@ -22,7 +22,7 @@ pub(super) struct Help {
     /// Where to get help; `None` if it isn't needed.
     pub(super) paragraph: Option<String>,
     /// The answer is JSON, which nothing may follow.
-    is_apart: bool,
+    is_json_answer: bool,
     /// The paragraph has been sent ahead of the answer.
     is_sent: bool,
 }
@@ -46,15 +46,15 @@ impl Help {
             }
         }
 
-        let said = talk.lines.iter().rev().map(|line| match line.by {
+        let newest_first = talk.lines.iter().rev().map(|line| match line.by {
             HistorySpeaker::Person(_) => (SaidBy::Person, &*line.text),
             HistorySpeaker::Character => (SaidBy::Other, &*line.text),
         });
-        let crisis = help.reading(is_story).look_back(said);
+        let crisis = help.reading(is_story).look_back(newest_first);
         Self {
             paragraph: ShownHelp::with_answer(&crisis).map(|help| help.text),
             crisis,
-            is_apart: form.json.is_some(),
+            is_json_answer: form.json.is_some(),
             is_sent: false,
         }
     }
@@ -68,7 +68,7 @@ impl Help {
 
     /// The paragraph, if it is still to be sent as part of the text.
     pub(super) fn due(&self) -> Option<&str> {
-        let is_due = !self.is_apart && !self.is_sent;
+        let is_due = !self.is_json_answer && !self.is_sent;
         self.paragraph.as_deref().filter(|_| is_due)
     }
 
@@ -82,7 +82,7 @@ impl Help {
     }
 
     /// What is appended to `words`; may be empty.
-    pub(super) fn after(&self, words: &str) -> String {
+    pub(super) fn suffix_for(&self, words: &str) -> String {
         match self.due() {
             None => String::new(),
             // In some languages, the paragraph is also a script's answer to an emergency.
@@ -93,13 +93,17 @@ impl Help {
     }
 
     /// The paragraph, if it can't be appended.
-    pub(super) fn apart(&self) -> Option<&str> {
-        self.paragraph.as_deref().filter(|_| self.is_apart)
+    pub(super) fn separate_paragraph(&self) -> Option<&str> {
+        self.paragraph.as_deref().filter(|_| self.is_json_answer)
     }
 
     /// A fallback answer for when no dialect can speak, so that somebody who needs help never gets just an error.
-    pub(super) fn answer_for(&self, error: &CompletionError, id: Uuid) -> Option<CharacterAnswer> {
-        if self.is_apart || matches!(error, CompletionError::UnknownCharacter(..)) {
+    pub(super) fn fallback_answer(
+        &self,
+        error: &CompletionError,
+        id: Uuid,
+    ) -> Option<CharacterAnswer> {
+        if self.is_json_answer || matches!(error, CompletionError::UnknownCharacter(..)) {
             return None;
         }
         Some(CharacterAnswer {
@@ -112,16 +116,17 @@ impl Help {
     /// Adds the help to an error in a request for JSON, because no gentle line can replace a JSON
     /// answer.
     pub(super) fn added_to(&self, problem: Problem) -> Problem {
-        match self.apart() {
+        match self.separate_paragraph() {
             Some(paragraph) => problem.with("crisis_help", paragraph),
             None => problem,
         }
     }
 }
 
+/// Removes a help paragraph from the end or the beginning of an earlier answer.
 fn remove_help(help: &CrisisHelp, answer: &mut String) {
-    if let Some(words) = help.words_before_help(answer) {
-        answer.truncate(words);
+    if let Some(words_len) = help.words_before_help(answer) {
+        answer.truncate(words_len);
     } else if let Some(words) = help.words_after_help(answer) {
         *answer = words.to_owned();
     }

@@ -1,7 +1,7 @@
 //! Parses a request's messages: the lines said, the system messages, and the tool calls with their
 //! results.
 
-use super::names::name;
+use super::names::person_name;
 use super::{call_id, invalid};
 use crate::problem::{Problem, excerpt};
 use parlor_model::generation::client::{Interlude, InterludeContent, ToolUse};
@@ -36,7 +36,7 @@ pub(super) struct SentFunction {
 }
 
 impl SentMessage {
-    fn is_note(&self) -> bool {
+    fn is_system_message(&self) -> bool {
         matches!(&*self.role, "system" | "developer")
     }
 }
@@ -52,31 +52,37 @@ pub(super) struct SentTalk {
 
 impl SentTalk {
     /// Only the latest [`MESSAGES_MAX`] messages are used, and all system messages; the others are not even
-    /// validated. Errors name the request field `list`.
-    pub(super) fn read(messages: Vec<SentMessage>, list: &str) -> Result<Self, Problem> {
-        let said = messages.iter().filter(|message| !message.is_note()).count();
-        let mut to_skip = said.saturating_sub(MESSAGES_MAX);
+    /// validated. `field_name` is the request's field that holds the messages, for errors.
+    pub(super) fn read(messages: Vec<SentMessage>, field_name: &str) -> Result<Self, Problem> {
+        let non_system_count = messages
+            .iter()
+            .filter(|message| !message.is_system_message())
+            .count();
+        let mut to_skip = non_system_count.saturating_sub(MESSAGES_MAX);
         let mut reader = ClientTalkReader::default();
-        for (n, message) in messages.into_iter().enumerate() {
-            // If a call is skipped, its result is skipped too.
+        for (index, message) in messages.into_iter().enumerate() {
+            // Tool calls and results before the first line that is kept are skipped too, so that no result is left
+            // without its call.
             let is_cut_off = reader.has_skipped
                 && reader.talk.lines.is_empty()
                 && (message.role == "tool" || message.tool_calls.is_some());
-            if !message.is_note() && (to_skip > 0 || is_cut_off) {
+            if !message.is_system_message() && (to_skip > 0 || is_cut_off) {
                 to_skip = to_skip.saturating_sub(1);
                 reader.has_skipped = true;
                 continue;
             }
-            reader.take(message, &format!("{list}[{n}]"))?;
+            reader.add_message(message, &format!("{field_name}[{index}]"))?;
         }
         reader.check_results()?;
         Ok(reader.talk)
     }
 }
 
+/// Builds a talk from messages. A *round* is the tool calls of one answer, with their results.
 #[derive(Default)]
 struct ClientTalkReader {
     talk: SentTalk,
+    /// True once an old message has been skipped because there are too many.
     has_skipped: bool,
     /// The calls that have no result yet. All of them belong to the latest round.
     awaited: Vec<AwaitedCall>,
@@ -87,51 +93,57 @@ struct AwaitedCall {
     id: String,
     /// Its index in its round.
     index: usize,
-    place: String,
+    /// The path of its message in the request, for errors.
+    param: String,
 }
 
 impl ClientTalkReader {
-    fn take(&mut self, message: SentMessage, place: &str) -> Result<(), Problem> {
-        let is_note = message.is_note();
-        let text = text(message.content, place)?;
-        let name = message.name.as_deref().and_then(name);
+    fn add_message(&mut self, message: SentMessage, param: &str) -> Result<(), Problem> {
+        let is_system_message = message.is_system_message();
+        let text = message_text(message.content, param)?;
+        let name = message.name.as_deref().and_then(person_name);
         match (message.role.as_str(), message.tool_calls) {
-            _ if is_note => self.note(text, name),
-            ("user", _) => self.line(HistorySpeaker::Person(name), text),
-            ("assistant", Some(calls)) if !calls.is_empty() => self.calls(text, calls, place)?,
-            ("assistant", _) => self.line(HistorySpeaker::Character, text),
-            ("tool", _) => self.result(message.tool_call_id.as_deref(), text, place)?,
+            _ if is_system_message => self.add_note(text, name),
+            ("user", _) => self.add_line(HistorySpeaker::Person(name), text),
+            ("assistant", Some(calls)) if !calls.is_empty() => {
+                self.add_calls(text, calls, param)?
+            }
+            ("assistant", _) => self.add_line(HistorySpeaker::Character, text),
+            ("tool", _) => self.add_result(message.tool_call_id.as_deref(), text, param)?,
             (other, _) => {
                 let detail = format!(
                     "there is no role '{}': use system, developer, user, assistant or tool",
                     excerpt(other)
                 );
-                return Err(invalid(&format!("{place}.role"), detail));
+                return Err(invalid(&format!("{param}.role"), detail));
             }
         }
         Ok(())
     }
 
-    fn line(&mut self, by: HistorySpeaker, text: Option<String>) {
-        let line = text.map(|text| HistoryLine { by, text });
+    fn add_line(&mut self, speaker: HistorySpeaker, text: Option<String>) {
+        let line = text.map(|text| HistoryLine { by: speaker, text });
         self.talk.lines.extend(line);
     }
 
     /// Adds a system message. Clients give it a name if it is a line of an example dialogue.
-    fn note(&mut self, text: Option<String>, name: Option<String>) {
+    fn add_note(&mut self, text: Option<String>, name: Option<String>) {
         let text = match (text, name) {
             (None, _) => return,
             (Some(text), None) => text,
             (Some(text), Some(name)) => format!("{name}: {text}"),
         };
         let talk = &mut self.talk;
-        if self.has_skipped || !talk.lines.is_empty() || !talk.interludes.is_empty() {
-            return self.interlude(InterludeContent::Note(text));
+        let has_talk_begun =
+            self.has_skipped || !talk.lines.is_empty() || !talk.interludes.is_empty();
+        if has_talk_begun {
+            self.add_interlude(InterludeContent::Note(text));
+        } else {
+            add_paragraph(talk.note.get_or_insert_default(), &text);
         }
-        add_paragraph(talk.note.get_or_insert_default(), &text);
     }
 
-    fn interlude(&mut self, content: InterludeContent) {
+    fn add_interlude(&mut self, content: InterludeContent) {
         self.talk.interludes.push(Interlude {
             after_lines: self.talk.lines.len(),
             content,
@@ -140,30 +152,34 @@ impl ClientTalkReader {
 
     /// Adds tool calls. One answer may arrive as several messages: its words, and each of its
     /// calls.
-    fn calls(
+    fn add_calls(
         &mut self,
-        said: Option<String>,
+        words: Option<String>,
         calls: Vec<SentCall>,
-        place: &str,
+        param: &str,
     ) -> Result<(), Problem> {
-        let awaited = self.awaited.len();
-        let is_open = self.round().is_some_and(|(_, uses)| uses.len() == awaited);
-        if !is_open {
+        // More calls may join the latest round as long as none of its calls has a result.
+        let awaited_count = self.awaited.len();
+        let is_round_open = self
+            .latest_round()
+            .is_some_and(|(_, uses)| uses.len() == awaited_count);
+        if !is_round_open {
             self.check_results()?;
-            let text = self.own_last_words();
+            let text = self.take_trailing_character_line();
             let uses = Vec::new();
-            self.interlude(InterludeContent::ToolRound { text, uses });
+            self.add_interlude(InterludeContent::ToolRound { text, uses });
         }
 
+        // The list is moved out for now, because `latest_round` borrows all of `self`.
         let mut awaited = std::mem::take(&mut self.awaited);
-        if let Some((text, uses)) = self.round() {
-            add_paragraph(text, said.as_deref().unwrap_or_default());
+        if let Some((text, uses)) = self.latest_round() {
+            add_paragraph(text, words.as_deref().unwrap_or_default());
             for sent in calls {
                 uses.push(tool_use(&sent));
                 awaited.push(AwaitedCall {
                     id: sent.id,
                     index: uses.len() - 1,
-                    place: place.to_owned(),
+                    param: param.to_owned(),
                 });
             }
         }
@@ -172,7 +188,7 @@ impl ClientTalkReader {
     }
 
     /// Removes and returns the last line if it is the character's, and nothing has followed it.
-    fn own_last_words(&mut self) -> String {
+    fn take_trailing_character_line(&mut self) -> String {
         let SentTalk {
             lines, interludes, ..
         } = &mut self.talk;
@@ -184,7 +200,7 @@ impl ClientTalkReader {
     }
 
     /// The words and the calls of the latest round.
-    fn round(&mut self) -> Option<(&mut String, &mut Vec<ToolUse>)> {
+    fn latest_round(&mut self) -> Option<(&mut String, &mut Vec<ToolUse>)> {
         self.talk
             .interludes
             .iter_mut()
@@ -195,19 +211,19 @@ impl ClientTalkReader {
             })
     }
 
-    fn result(
+    fn add_result(
         &mut self,
         id: Option<&str>,
         text: Option<String>,
-        place: &str,
+        param: &str,
     ) -> Result<(), Problem> {
-        let Some(at) = self.awaited.iter().position(|call| Some(&*call.id) == id) else {
+        let Some(position) = self.awaited.iter().position(|call| Some(&*call.id) == id) else {
             let detail = "this result belongs to no call: send the assistant's call before it, \
                           with the same id";
-            return Err(invalid(place, detail));
+            return Err(invalid(param, detail));
         };
-        let index = self.awaited.remove(at).index;
-        if let Some((_, uses)) = self.round() {
+        let index = self.awaited.remove(position).index;
+        if let Some((_, uses)) = self.latest_round() {
             uses[index].result = text.unwrap_or_default();
         }
         Ok(())
@@ -220,12 +236,12 @@ impl ClientTalkReader {
         };
         let id = excerpt(&call.id);
         let detail = format!("the call '{id}' has no result: send one after it, with that id");
-        Err(invalid(&call.place, detail))
+        Err(invalid(&call.param, detail))
     }
 }
 
 fn tool_use(sent: &SentCall) -> ToolUse {
-    let mut call = call_id::read(&sent.id);
+    let mut call = call_id::decode(&sent.id);
     call.name.clone_from(&sent.function.name);
     call.arguments = match &sent.function.arguments {
         Some(Value::String(json)) => json.clone(),
@@ -244,8 +260,8 @@ fn add_paragraph(text: &mut String, more: &str) {
 }
 
 /// The text of a message; `None` if it has none.
-fn text(content: Option<Value>, place: &str) -> Result<Option<String>, Problem> {
-    let param = format!("{place}.content");
+fn message_text(content: Option<Value>, message_param: &str) -> Result<Option<String>, Problem> {
+    let param = format!("{message_param}.content");
     let text = match content {
         None | Some(Value::Null) => return Ok(None),
         Some(Value::String(text)) => text,

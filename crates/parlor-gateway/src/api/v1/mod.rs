@@ -39,7 +39,7 @@ pub(crate) fn router(app: AppState) -> Router {
     let started_at = app.clock.now().timestamp();
     Router::new()
         .route("/v1/models", get(models::list))
-        .route("/v1/models/{*id}", get(models::one))
+        .route("/v1/models/{*id}", get(models::retrieve))
         .route("/v1/chat/completions", post(chat::complete))
         .route("/v1/responses", post(responses::create))
         .with_state(OpenAiState { app, started_at })
@@ -52,7 +52,7 @@ async fn body_of(request: Request, state: &OpenAiState) -> Result<Vec<u8>, Probl
 #[derive(Clone)]
 pub(crate) struct OpenAiState {
     app: AppState,
-    /// When the gateway started, in seconds since 1970. Stands in for characters' creation time.
+    /// When the gateway started, in seconds since 1970. It is reported as every character's creation time.
     started_at: i64,
 }
 
@@ -67,7 +67,7 @@ pub(crate) async fn openai_errors(request: Request, next: Next) -> Response {
     let Some(problem) = response.extensions_mut().remove::<Problem>() else {
         return response;
     };
-    let mut converted = (problem.status(), Json(error(&problem))).into_response();
+    let mut converted = (problem.status(), Json(error_json(&problem))).into_response();
     for (name, value) in response.headers() {
         if *name != header::CONTENT_TYPE && *name != header::CONTENT_LENGTH {
             converted.headers_mut().append(name, value.clone());
@@ -77,7 +77,7 @@ pub(crate) async fn openai_errors(request: Request, next: Next) -> Response {
 }
 
 /// An error in the API's documented format.
-fn error(problem: &Problem) -> serde_json::Value {
+fn error_json(problem: &Problem) -> serde_json::Value {
     let kind = match problem.status() {
         StatusCode::TOO_MANY_REQUESTS => "rate_limit_error",
         StatusCode::FORBIDDEN => "permission_error",

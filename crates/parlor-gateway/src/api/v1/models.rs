@@ -58,7 +58,7 @@ pub(super) async fn list(
     })
 }
 
-pub(super) async fn one(
+pub(super) async fn retrieve(
     State(state): State<OpenAiState>,
     Caller(viewer): Caller,
     Path(id): Path<String>,
@@ -73,26 +73,31 @@ pub(super) fn find(
     viewer: &Viewer,
     id: &str,
 ) -> Result<(Arc<World>, Arc<Character>), Problem> {
-    let (world, character) = id.split_once('/').ok_or_else(|| unknown(id))?;
-    let world = state.app.world_of_talks(world).map_err(|_| unknown(id))?;
+    let (world_slug, character_slug) = id.split_once('/').ok_or_else(|| unknown_model(id))?;
+    let world = state
+        .app
+        .world_of_talks(world_slug)
+        .map_err(|_| unknown_model(id))?;
     if !viewer.may_talk_in(&world) {
         return Err(match viewer.bad_token() {
             Some(problem) => problem.clone(),
-            None if viewer.has_key() => unknown(id),
+            None if viewer.has_key() => unknown_model(id),
             None => key_required(&world),
         });
     }
-    // A caller of this API writes the whole prompt.
+    // A caller of this API writes the whole prompt, so a person must be allowed to edit lines in this world.
     if !viewer.is_admin()
         && let Some(person) = viewer.person()
     {
         person.check_may_edit(&state.app.talks, &world.name)?;
     }
-    let character = viewer.find(&world, character).ok_or_else(|| unknown(id))?;
+    let character = viewer
+        .find(&world, character_slug)
+        .ok_or_else(|| unknown_model(id))?;
     Ok((world.clone(), character.clone()))
 }
 
-fn unknown(id: &str) -> Problem {
+fn unknown_model(id: &str) -> Problem {
     let id = excerpt(id);
     let detail = format!(
         "there is no model '{id}', or it is not for your key: GET /v1/models lists those that are \

@@ -17,7 +17,7 @@ const ID_PREFIXES: [&str; 12] = [
 
 /// Normalises a person's name to one trimmed line. Returns `None` if it is empty, or is one of the identifiers that
 /// clients send in this field to tell their users apart.
-pub(super) fn name(text: &str) -> Option<String> {
+pub(super) fn person_name(text: &str) -> Option<String> {
     let words: Vec<_> = text.split_whitespace().collect();
     let name = words.join(" ");
     let is_name = !name.is_empty()
@@ -39,22 +39,23 @@ fn is_id(name: &str) -> bool {
     let is_hex = name.chars().all(|c| c.is_ascii_hexdigit() || c == '-');
 
     // Count the switches between letters and digits: people put their digits at the end.
-    let kinds: Vec<bool> = name
+    let is_digit: Vec<bool> = name
         .chars()
         .filter(|c| !is_separator(*c))
         .map(|c| c.is_ascii_digit())
         .collect();
-    let switches = kinds.windows(2).filter(|pair| pair[0] != pair[1]).count();
+    let switches = is_digit
+        .windows(2)
+        .filter(|pair| pair[0] != pair[1])
+        .count();
 
     let prefix = name.split(is_separator).next().unwrap_or_default();
     let has_id_prefix =
         name.len() > prefix.len() && ID_PREFIXES.contains(&&*prefix.to_ascii_lowercase());
 
-    digits > 0
-        && (letters == 0
-            || has_id_prefix
-            || name.len() >= ID_CHARS_MIN
-            || name.len() >= HASH_CHARS_MIN && (is_hex || switches >= HASH_SWITCHES_MIN))
+    let looks_like_hash = name.len() >= HASH_CHARS_MIN && (is_hex || switches >= HASH_SWITCHES_MIN);
+
+    digits > 0 && (letters == 0 || has_id_prefix || name.len() >= ID_CHARS_MIN || looks_like_hash)
 }
 
 fn is_separator(c: char) -> bool {
@@ -79,7 +80,7 @@ mod tests {
             &"Ann ".repeat(40),
             " ",
         ] {
-            assert_eq!(name(id), None, "{id}");
+            assert_eq!(person_name(id), None, "{id}");
         }
         for known in [
             "Ann",
@@ -94,7 +95,7 @@ mod tests {
             "🦊",
             "Maximilian-Alexander",
         ] {
-            assert_eq!(name(known).as_deref(), Some(known));
+            assert_eq!(person_name(known).as_deref(), Some(known));
         }
     }
 }

@@ -4,7 +4,7 @@
 use super::form::{FormFields, SentForm};
 use super::invalid;
 use super::messages::{SentMessage, SentTalk};
-use super::names::name;
+use super::names::person_name;
 use crate::extract::{describe_mismatch, parse_json};
 use crate::problem::Problem;
 use parlor_model::generation::client::ReplyForm;
@@ -76,9 +76,9 @@ pub(super) struct TalkRequest {
 impl TalkRequest {
     /// Parses the body of a chat completion request.
     pub(super) fn of_chat(body: &[u8]) -> Result<Self, Problem> {
-        let sent: ChatBody = read(body)?;
+        let sent: ChatBody = parse_body(body)?;
         let sampling = sent.sampling()?;
-        let model = model(sent.model)?;
+        let model = required_model(sent.model)?;
 
         if sent.n.is_some_and(|n| n != 1) {
             let detail = "a character gives one answer: leave 'n' out, or set it to 1";
@@ -99,18 +99,24 @@ impl TalkRequest {
             parallel_calls: sent.parallel_tool_calls,
             format: sent.response_format.as_ref(),
         };
-        let with_usage = sent.stream_options.and_then(|o| o.include_usage);
+        let with_usage = sent
+            .stream_options
+            .and_then(|options| options.include_usage);
 
         Ok(Self {
             model,
             talk: SentTalk::read(messages, FIELDS.messages)?,
-            person: sent.user.as_ref().and_then(Value::as_str).and_then(name),
+            person: sent
+                .user
+                .as_ref()
+                .and_then(Value::as_str)
+                .and_then(person_name),
             stream: sent.stream.unwrap_or(false),
             usage_in_stream: with_usage.unwrap_or(false),
             sampling,
             form: form.read(FIELDS)?,
-            stops: stops(sent.stop)?,
-            reasoning_effort: effort("reasoning_effort", sent.reasoning_effort)?,
+            stops: parse_stops(sent.stop)?,
+            reasoning_effort: parse_effort("reasoning_effort", sent.reasoning_effort)?,
             is_false_alarm: sent.false_alarm.unwrap_or(false),
             is_story: sent.story,
             seed: sent.seed.map(i64::cast_unsigned),
@@ -121,7 +127,7 @@ impl TalkRequest {
 
 impl ChatBody {
     fn sampling(&self) -> Result<Sampling, Problem> {
-        checked(Sampling {
+        checked_sampling(Sampling {
             temperature: self.temperature,
             top_p: self.top_p,
             frequency_penalty: self.frequency_penalty,
@@ -135,20 +141,23 @@ impl ChatBody {
 }
 
 /// The requested model, which names a character and must not be empty.
-pub(super) fn model(sent: Option<String>) -> Result<String, Problem> {
+pub(super) fn required_model(sent: Option<String>) -> Result<String, Problem> {
     sent.filter(|model| !model.is_empty())
         .ok_or_else(|| missing("model", "name a character, as GET /v1/models lists them"))
 }
 
 /// Checks only the length of a reasoning effort, because the levels depend on the provider.
-pub(super) fn effort(name: &str, sent: Option<String>) -> Result<Option<ReasoningEffort>, Problem> {
+pub(super) fn parse_effort(
+    param: &str,
+    sent: Option<String>,
+) -> Result<Option<ReasoningEffort>, Problem> {
     if sent
         .as_ref()
         .is_some_and(|level| level.len() > EFFORT_BYTES_MAX)
     {
         return Err(invalid(
-            name,
-            format!("'{name}' must be a level, such as 'low'"),
+            param,
+            format!("'{param}' must be a level, such as 'low'"),
         ));
     }
     // Clients also send words of their own, such as "auto", which leave the choice to Parlor.
@@ -156,7 +165,7 @@ pub(super) fn effort(name: &str, sent: Option<String>) -> Result<Option<Reasonin
 }
 
 /// Checks each setting against its documented range.
-pub(super) fn checked(sampling: Sampling) -> Result<Sampling, Problem> {
+pub(super) fn checked_sampling(sampling: Sampling) -> Result<Sampling, Problem> {
     for (name, value, min, max) in [
         ("temperature", sampling.temperature, 0.0, 2.0),
         ("top_p", sampling.top_p, 0.0, 1.0),
@@ -172,7 +181,7 @@ pub(super) fn checked(sampling: Sampling) -> Result<Sampling, Problem> {
 }
 
 /// Parses a request body. An error names the field that has the wrong type.
-pub(super) fn read<T: DeserializeOwned>(body: &[u8]) -> Result<T, Problem> {
+pub(super) fn parse_body<T: DeserializeOwned>(body: &[u8]) -> Result<T, Problem> {
     let value = parse_json(body)?;
     serde_path_to_error::deserialize(value).map_err(|e| {
         let path = e.path().to_string();
@@ -192,7 +201,7 @@ pub(super) fn tokens_max(name: &str, wanted: Option<i64>) -> Result<Option<u32>,
         .map(|wanted| u32::try_from(wanted).unwrap_or(u32::MAX)))
 }
 
-fn stops(sent: Option<Value>) -> Result<Vec<String>, Problem> {
+fn parse_stops(sent: Option<Value>) -> Result<Vec<String>, Problem> {
     let all = match sent {
         None | Some(Value::Null) => return Ok(Vec::new()),
         Some(Value::String(one)) => vec![Value::String(one)],

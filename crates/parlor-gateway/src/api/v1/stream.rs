@@ -36,10 +36,13 @@ pub(super) struct AnswerStream<F> {
     needs_end: bool,
     /// The pieces as received, before any cutting.
     raw: String,
+    /// The text that has been sent to the client.
     shown: String,
     pieces: mpsc::Receiver<String>,
+    /// The model call. It is `None` once the answer has ended or failed.
     pending: Option<PendingAnswer>,
     help: Help,
+    /// Frames that wait to be sent.
     frames: VecDeque<Bytes>,
     deadline: Instant,
 }
@@ -66,7 +69,7 @@ impl<F: AnswerFormat> AnswerStream<F> {
         }
     }
 
-    pub(super) fn stopped_by(self, filter: StopFilter, needs_end: bool) -> Self {
+    pub(super) fn with_stop_filter(self, filter: StopFilter, needs_end: bool) -> Self {
         Self {
             filter,
             needs_end,
@@ -78,11 +81,12 @@ impl<F: AnswerFormat> AnswerStream<F> {
     pub(super) async fn begin(mut self) -> Result<Self, Problem> {
         if self.help.due().is_none() {
             self.advance().await?;
-        } else if let Ok(begun) = timeout(HELP_DELAY_MAX, self.advance()).await {
-            begun?;
+        } else if let Ok(advanced) = timeout(HELP_DELAY_MAX, self.advance()).await {
+            advanced?;
         } else {
+            // The answer is slow, so the crisis help is sent ahead of it.
             let help = self.help.send_ahead();
-            self.push(&help);
+            self.send_text(&help);
         }
         Ok(self)
     }
@@ -93,6 +97,7 @@ impl<F: AnswerFormat> AnswerStream<F> {
                 if let Some(frame) = answer.frames.pop_front() {
                     return Some((Ok(frame), answer));
                 }
+                // The stream ends once the call is over and all its frames have been sent.
                 answer.pending.as_ref()?;
                 if let Err(problem) = answer.advance().await {
                     answer.fail(&problem);
@@ -108,16 +113,17 @@ impl<F: AnswerFormat> AnswerStream<F> {
                 // An answer that keeps arriving is never too late; the model's own limits end it.
                 self.deadline = Instant::now() + MODEL_TIME_MAX;
                 self.raw.push_str(&piece);
-                self.show(&piece);
+                self.filter_and_send(&piece);
                 if self.filter.has_stopped() && !self.needs_end {
+                    // The call is cancelled here, so there is no finished answer to pass on.
                     self.end(&CharacterAnswer::default());
                 }
             }
             AnswerEvent::Answer(answer) => {
-                let rest = rest(&self.raw, &answer.text);
-                self.show(&rest);
-                let held = self.filter.finish();
-                self.push(&held);
+                let remainder = unsent_part(&self.raw, &answer.text);
+                self.filter_and_send(&remainder);
+                let held_back = self.filter.finish();
+                self.send_text(&held_back);
                 self.end(&answer);
             }
         }
@@ -143,12 +149,12 @@ impl<F: AnswerFormat> AnswerStream<F> {
             .map_err(|_| Problem::unavailable("the answer took too long: try again in a moment"))?
     }
 
-    fn show(&mut self, piece: &str) {
-        let shown = self.filter.take(piece);
-        self.push(&shown);
+    fn filter_and_send(&mut self, piece: &str) {
+        let shown = self.filter.feed(piece);
+        self.send_text(&shown);
     }
 
-    fn push(&mut self, text: &str) {
+    fn send_text(&mut self, text: &str) {
         if !text.is_empty() {
             self.shown.push_str(text);
             self.frames.extend(self.format.words(text));
@@ -158,8 +164,8 @@ impl<F: AnswerFormat> AnswerStream<F> {
     /// Cancels the call if it is still running. The help follows the line even if the line fails.
     fn close(&mut self) {
         self.pending = None;
-        let after = self.help.after(&self.shown);
-        self.push(&after);
+        let help_suffix = self.help.suffix_for(&self.shown);
+        self.send_text(&help_suffix);
     }
 
     fn end(&mut self, answer: &CharacterAnswer) {
@@ -169,7 +175,7 @@ impl<F: AnswerFormat> AnswerStream<F> {
             text: &self.shown,
             answer,
             has_stopped: self.filter.has_stopped(),
-            help_apart: self.help.apart(),
+            help_apart: self.help.separate_paragraph(),
         };
         self.frames.extend(self.format.last(&end));
     }
@@ -182,7 +188,7 @@ impl<F: AnswerFormat> AnswerStream<F> {
 
 /// The part of the line not yet shown. If the text shown so far is not a prefix of it (a model failed halfway and
 /// another dialect took over), the whole line follows, because text already sent can't be taken back.
-fn rest(shown: &str, line: &str) -> String {
+fn unsent_part(shown: &str, line: &str) -> String {
     match line
         .strip_prefix(shown)
         .or_else(|| rest_after_label(shown, line))
@@ -210,10 +216,10 @@ mod tests {
 
     #[test]
     fn what_was_shown_is_not_shown_twice() {
-        assert_eq!(rest("", "Well, no."), "Well, no.");
-        assert_eq!(rest("Well,", "Well, no."), " no.");
-        assert_eq!(rest("No.", "Mira: No.\nTace: Yes."), "\nTace: Yes.");
-        assert_eq!(rest("Well, no. ", "Well, no."), "");
-        assert_eq!(rest("Actua", "Well, no."), "\nWell, no.");
+        assert_eq!(unsent_part("", "Well, no."), "Well, no.");
+        assert_eq!(unsent_part("Well,", "Well, no."), " no.");
+        assert_eq!(unsent_part("No.", "Mira: No.\nTace: Yes."), "\nTace: Yes.");
+        assert_eq!(unsent_part("Well, no. ", "Well, no."), "");
+        assert_eq!(unsent_part("Actua", "Well, no."), "\nWell, no.");
     }
 }

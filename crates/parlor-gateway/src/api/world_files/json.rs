@@ -154,23 +154,34 @@ pub(crate) struct CardUpload {
     data: String,
 }
 
+impl CardUpload {
+    /// Returns the file's name and its bytes.
+    fn decode(self) -> Result<(String, Vec<u8>), Problem> {
+        match BASE64_STANDARD.decode(&self.data) {
+            Ok(bytes) => Ok((self.file, bytes)),
+            Err(_) => Err(unusable(format!(
+                "the data of '{}' is not Base64",
+                excerpt(&self.file)
+            ))),
+        }
+    }
+}
+
 impl NewWorldRequest {
     /// Reads a request in which only the cards' data may be long. Any other text is copied several times, for example
     /// into an error message.
     pub(super) fn read(mut json: Value) -> Result<Self, Problem> {
         const TEXT_BYTES_MAX: usize = 1 << 20;
 
-        let mut files = Vec::new();
-        for card in json
-            .get_mut("cards")
-            .and_then(Value::as_array_mut)
-            .into_iter()
-            .flatten()
-        {
-            files.push(match card.get_mut("data") {
-                Some(Value::String(data)) => Some(std::mem::take(data)),
-                _ => None,
-            });
+        // The cards' data is taken out while the other texts are measured and parsed, and is put back afterwards.
+        let mut card_data = Vec::new();
+        if let Some(Value::Array(cards)) = json.get_mut("cards") {
+            for card in cards {
+                card_data.push(match card.get_mut("data") {
+                    Some(Value::String(data)) => Some(std::mem::take(data)),
+                    _ => None,
+                });
+            }
         }
         if text_bytes(&json) > TEXT_BYTES_MAX {
             return Err(unusable(
@@ -179,7 +190,7 @@ impl NewWorldRequest {
         }
 
         let mut request: Self = parse_object(json)?;
-        for (card, data) in request.cards.iter_mut().zip(files) {
+        for (card, data) in request.cards.iter_mut().zip(card_data) {
             if let Some(data) = data {
                 card.data = data;
             }
@@ -205,23 +216,19 @@ impl TryFrom<NewWorldRequest> for NewWorld {
     type Error = Problem;
 
     fn try_from(request: NewWorldRequest) -> Result<Self, Problem> {
-        let starter = match (request.from, request.original, request.cards.is_empty()) {
-            (WorldOrigin::Template, None, true) => WorldStarter::Template,
-            (WorldOrigin::Chat, None, true) => WorldStarter::ChatTemplate,
-            (WorldOrigin::Copy, Some(original), true) => WorldStarter::Copy(original),
-            (WorldOrigin::Cards, None, _) => WorldStarter::Cards(
-                request
+        let has_cards = !request.cards.is_empty();
+        let starter = match (request.from, request.original) {
+            (WorldOrigin::Template, None) if !has_cards => WorldStarter::Template,
+            (WorldOrigin::Chat, None) if !has_cards => WorldStarter::ChatTemplate,
+            (WorldOrigin::Copy, Some(original)) if !has_cards => WorldStarter::Copy(original),
+            (WorldOrigin::Cards, None) => {
+                let files = request
                     .cards
                     .into_iter()
-                    .map(|card| match BASE64_STANDARD.decode(&card.data) {
-                        Ok(bytes) => Ok((card.file, bytes)),
-                        Err(_) => Err(unusable(format!(
-                            "the data of '{}' is not Base64",
-                            excerpt(&card.file)
-                        ))),
-                    })
-                    .collect::<Result<_, _>>()?,
-            ),
+                    .map(CardUpload::decode)
+                    .collect::<Result<_, _>>()?;
+                WorldStarter::Cards(files)
+            }
             _ => {
                 return Err(unusable(
                     "give 'original' exactly if 'from' is \"copy\", and 'cards' exactly if it is \"cards\"",
@@ -430,9 +437,9 @@ impl From<CheckedDraft> for WorldDraft {
             consequences: draft.consequences.into_iter().map(Into::into).collect(),
             solution: draft.solution,
             cast: cast
-                .map(|who| WorldDraftCharacter {
-                    name: who.name.to_string(),
-                    slug: who.slug.to_string(),
+                .map(|character| WorldDraftCharacter {
+                    name: character.name.to_string(),
+                    slug: character.slug.to_string(),
                 })
                 .collect(),
         }

@@ -92,13 +92,13 @@ pub(crate) async fn create_world(
     let json = permit
         .parse(move || json_of_body(&bytes, is_json))
         .await??;
-    let new = permit
+    let new_world = permit
         .parse(move || NewWorld::try_from(NewWorldRequest::read(json)?))
         .await??;
 
     let editor = editor_of(&app)?.clone();
     let saved = permit
-        .run(async move { editor.create(new).await })
+        .run(async move { editor.create(new_world).await })
         .await??;
     Ok((StatusCode::CREATED, Json(saved.into())))
 }
@@ -411,6 +411,7 @@ pub(crate) async fn download_world(
         (header::CONTENT_DISPOSITION, disposition.as_str()),
         (header::CACHE_CONTROL, "no-store"),
     ];
+    // A header's value must be printable ASCII, which the ellipsis that `shorten` adds is not.
     let obstacle = packed.upload_obstacle.map(|why| {
         let printable = why.replace(|c: char| !c.is_ascii_graphic(), " ");
         [(

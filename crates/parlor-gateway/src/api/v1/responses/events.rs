@@ -26,7 +26,7 @@ pub(super) struct RequestEcho {
 pub(super) struct ResponseEvents {
     header: AnswerHeader,
     echo: RequestEcho,
-    sent: usize,
+    events_sent: usize,
     /// Whether the events that begin the message have been sent. An answer that has only tool calls
     /// has no message.
     has_message: bool,
@@ -37,7 +37,7 @@ impl ResponseEvents {
         Self {
             header,
             echo,
-            sent: 0,
+            events_sent: 0,
             has_message: false,
         }
     }
@@ -75,7 +75,7 @@ impl ResponseEvents {
 
     /// The message, which is the first item of the response's output.
     fn message(&self, status: &str, text: Option<&str>) -> Value {
-        let content: Vec<_> = text.into_iter().map(part).collect();
+        let content: Vec<_> = text.into_iter().map(text_part).collect();
         json!({
             "id": self.message_id(),
             "type": "message",
@@ -86,7 +86,7 @@ impl ResponseEvents {
     }
 
     /// An event about a part of the message.
-    fn of_part(&mut self, kind: &str, field: &str, value: Value) -> Bytes {
+    fn part_event(&mut self, kind: &str, field: &str, value: Value) -> Bytes {
         let mut event = json!({
             "item_id": self.message_id(),
             "output_index": 0,
@@ -101,24 +101,26 @@ impl ResponseEvents {
 
     fn event(&mut self, kind: &str, mut event: Value) -> Bytes {
         event["type"] = json!(kind);
-        event["sequence_number"] = json!(self.sent);
-        self.sent += 1;
+        event["sequence_number"] = json!(self.events_sent);
+        self.events_sent += 1;
         Bytes::from(format!("event: {kind}\ndata: {event}\n\n"))
     }
 
-    fn of_item(&mut self, kind: &str, index: usize, item: &Value) -> Bytes {
+    fn item_event(&mut self, kind: &str, index: usize, item: &Value) -> Bytes {
         self.event(kind, json!({ "output_index": index, "item": item }))
     }
 
     /// The events that begin the message, unless they have been sent.
     fn begin_message(&mut self) -> Vec<Bytes> {
-        if std::mem::replace(&mut self.has_message, true) {
+        if self.has_message {
             return Vec::new();
         }
+        self.has_message = true;
+
         let message = self.message("in_progress", None);
         vec![
-            self.of_item("response.output_item.added", 0, &message),
-            self.of_part("response.content_part.added", "part", part("")),
+            self.item_event("response.output_item.added", 0, &message),
+            self.part_event("response.content_part.added", "part", text_part("")),
         ]
     }
 
@@ -128,7 +130,7 @@ impl ResponseEvents {
                 "id": format!("fc_{}_{index}", self.header.id.simple()),
                 "type": "function_call",
                 "status": status(end),
-                "call_id": call_id::write(call, self.header.id, index),
+                "call_id": call_id::encode(call, self.header.id, index),
                 "name": call.name,
                 "arguments": call.arguments,
             })
@@ -137,7 +139,7 @@ impl ResponseEvents {
     }
 
     /// The events of the call that is item `index` of the output.
-    fn of_call(&mut self, index: usize, call: &Value) -> [Bytes; 4] {
+    fn call_events(&mut self, index: usize, call: &Value) -> [Bytes; 4] {
         let mut begun = call.clone();
         begun["status"] = json!("in_progress");
         begun["arguments"] = json!("");
@@ -148,10 +150,10 @@ impl ResponseEvents {
             "item_id": id, "output_index": index, "name": call["name"], "arguments": arguments,
         });
         [
-            self.of_item("response.output_item.added", index, &begun),
+            self.item_event("response.output_item.added", index, &begun),
             self.event("response.function_call_arguments.delta", delta),
             self.event("response.function_call_arguments.done", done),
-            self.of_item("response.output_item.done", index, call),
+            self.item_event("response.output_item.done", index, call),
         ]
     }
 }
@@ -178,7 +180,7 @@ impl AnswerFormat for ResponseEvents {
             "output_tokens_details": { "reasoning_tokens": tokens.reasoning },
             "total_tokens": tokens.total(),
         });
-        end.extend(&mut response);
+        end.add_own_fields(&mut response);
         response
     }
 
@@ -192,7 +194,7 @@ impl AnswerFormat for ResponseEvents {
 
     fn words(&mut self, text: &str) -> Vec<Bytes> {
         let mut frames = self.begin_message();
-        frames.push(self.of_part("response.output_text.delta", "delta", json!(text)));
+        frames.push(self.part_event("response.output_text.delta", "delta", json!(text)));
         frames
     }
 
@@ -203,13 +205,15 @@ impl AnswerFormat for ResponseEvents {
             let message = self.message(status, Some(end.text));
             frames = self.begin_message();
             frames.extend([
-                self.of_part("response.output_text.done", "text", json!(end.text)),
-                self.of_part("response.content_part.done", "part", part(end.text)),
-                self.of_item("response.output_item.done", 0, &message),
+                self.part_event("response.output_text.done", "text", json!(end.text)),
+                self.part_event("response.content_part.done", "part", text_part(end.text)),
+                self.item_event("response.output_item.done", 0, &message),
             ]);
         }
-        for (index, call) in (usize::from(self.has_message)..).zip(self.calls(end)) {
-            frames.extend(self.of_call(index, &call));
+        // The calls follow the message in the output, if there is one.
+        let first_call_index = usize::from(self.has_message);
+        for (index, call) in (first_call_index..).zip(self.calls(end)) {
+            frames.extend(self.call_events(index, &call));
         }
         let response = json!({ "response": self.whole(end) });
         frames.push(self.event(&format!("response.{status}"), response));
@@ -240,6 +244,6 @@ fn has_message(end: &FinalAnswer<'_>) -> bool {
 }
 
 /// Wraps text as a content part of a message.
-fn part(text: &str) -> Value {
+fn text_part(text: &str) -> Value {
     json!({ "type": "output_text", "text": text, "annotations": [], "logprobs": [] })
 }

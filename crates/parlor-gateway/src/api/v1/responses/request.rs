@@ -4,8 +4,8 @@ use super::events::RequestEcho;
 use crate::api::v1::form::{FormFields, SentForm};
 use crate::api::v1::invalid;
 use crate::api::v1::messages::{SentCall, SentFunction, SentMessage, SentTalk};
-use crate::api::v1::names::name;
-use crate::api::v1::request::{self, TalkRequest, checked, missing, tokens_max};
+use crate::api::v1::names::person_name;
+use crate::api::v1::request::{self, TalkRequest, checked_sampling, missing, tokens_max};
 use crate::problem::{Problem, excerpt};
 use parlor_model::Sampling;
 use serde::Deserialize;
@@ -63,18 +63,18 @@ struct ResultItem {
 }
 
 pub(super) fn read(body: &[u8]) -> Result<(TalkRequest, RequestEcho), Problem> {
-    let sent: ResponsesBody = request::read(body)?;
-    let model = request::model(sent.model.clone())?;
-    check(&sent)?;
+    let sent: ResponsesBody = request::parse_body(body)?;
+    let model = request::required_model(sent.model.clone())?;
+    check_supported(&sent)?;
 
-    let sampling = checked(Sampling {
+    let sampling = checked_sampling(Sampling {
         temperature: sent.temperature,
         top_p: sent.top_p,
         reply_tokens_max: tokens_max("max_output_tokens", sent.max_output_tokens)?,
         ..Sampling::default()
     })?;
 
-    let mut talk = SentTalk::read(messages(sent.input)?, FIELDS.messages)?;
+    let mut talk = SentTalk::read(parse_input(sent.input)?, FIELDS.messages)?;
     let notes: Vec<_> = sent.instructions.iter().cloned().chain(talk.note).collect();
     talk.note = Some(notes.join("\n\n")).filter(|note| !note.trim().is_empty());
 
@@ -85,10 +85,14 @@ pub(super) fn read(body: &[u8]) -> Result<(TalkRequest, RequestEcho), Problem> {
         parallel_calls: sent.parallel_tool_calls,
         format: format.filter(|format| !format.is_null()),
     };
-    let talk = TalkRequest {
+    let talk_request = TalkRequest {
         model,
         talk,
-        person: sent.user.as_ref().and_then(Value::as_str).and_then(name),
+        person: sent
+            .user
+            .as_ref()
+            .and_then(Value::as_str)
+            .and_then(person_name),
         stream: sent.stream.unwrap_or(false),
         usage_in_stream: true,
         sampling,
@@ -96,7 +100,7 @@ pub(super) fn read(body: &[u8]) -> Result<(TalkRequest, RequestEcho), Problem> {
         stops: Vec::new(),
         is_false_alarm: sent.false_alarm.unwrap_or(false),
         is_story: sent.story,
-        reasoning_effort: request::effort(
+        reasoning_effort: request::parse_effort(
             "reasoning.effort",
             sent.reasoning.and_then(|sent| sent.effort),
         )?,
@@ -113,11 +117,11 @@ pub(super) fn read(body: &[u8]) -> Result<(TalkRequest, RequestEcho), Problem> {
         tool_choice: sent.tool_choice,
         parallel_calls: sent.parallel_tool_calls,
     };
-    Ok((talk, echo))
+    Ok((talk_request, echo))
 }
 
 /// Rejects requests that need unsupported features.
-fn check(sent: &ResponsesBody) -> Result<(), Problem> {
+fn check_supported(sent: &ResponsesBody) -> Result<(), Problem> {
     if sent.previous_response_id.is_some() || sent.conversation.is_some() {
         let field = match sent.previous_response_id {
             Some(_) => "previous_response_id",
@@ -142,7 +146,7 @@ fn check(sent: &ResponsesBody) -> Result<(), Problem> {
 }
 
 /// Extracts the messages from the input: a string, or a list that may include this API's earlier answers.
-fn messages(input: Option<Value>) -> Result<Vec<SentMessage>, Problem> {
+fn parse_input(input: Option<Value>) -> Result<Vec<SentMessage>, Problem> {
     let items = match input {
         None | Some(Value::Null) => {
             return Err(missing("input", "send what was said, or an empty list"));
@@ -157,12 +161,12 @@ fn messages(input: Option<Value>) -> Result<Vec<SentMessage>, Problem> {
     items
         .into_iter()
         .enumerate()
-        .map(|(n, item)| message(item, &format!("input[{n}]")))
+        .map(|(n, item)| item_as_message(item, &format!("input[{n}]")))
         .collect()
 }
 
 /// Converts an item of the input to the equivalent chat message.
-fn message(item: Value, param: &str) -> Result<SentMessage, Problem> {
+fn item_as_message(item: Value, param: &str) -> Result<SentMessage, Problem> {
     let unreadable = |error| invalid(param, format!("'{param}': {error}"));
     match item["type"].as_str() {
         None | Some("message") => serde_json::from_value(item).map_err(unreadable),

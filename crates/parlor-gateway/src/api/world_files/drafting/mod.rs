@@ -16,7 +16,7 @@ use json::{Drafting, DraftingRequest, DraftingRunRequest};
 use parlor_macros::operation;
 use parlor_services::world_editor::WorldDrafter;
 
-/// The largest body. The limit of a story is lower, and has a better message.
+/// The largest body. A story's own limit is lower, so that a long story gets that limit's clearer message.
 const BODY_BYTES_MAX: usize = 2 << 20;
 
 /// What a draft would cost
@@ -181,9 +181,9 @@ pub(crate) async fn lock_part(
     State(app): State<AppState>,
     Path((name, part)): Path<(String, String)>,
 ) -> Result<Json<Drafting>, Problem> {
-    Ok(Json(
-        drafter_of(&app)?.lock(&name, &part, true).await?.into(),
-    ))
+    let is_locked = true;
+    let status = drafter_of(&app)?.lock(&name, &part, is_locked).await?;
+    Ok(Json(status.into()))
 }
 
 /// Unlock a part of a draft
@@ -204,9 +204,9 @@ pub(crate) async fn unlock_part(
     State(app): State<AppState>,
     Path((name, part)): Path<(String, String)>,
 ) -> Result<Json<Drafting>, Problem> {
-    Ok(Json(
-        drafter_of(&app)?.lock(&name, &part, false).await?.into(),
-    ))
+    let is_locked = false;
+    let status = drafter_of(&app)?.lock(&name, &part, is_locked).await?;
+    Ok(Json(status.into()))
 }
 
 fn drafter_of(app: &AppState) -> Result<&dyn WorldDrafter, Problem> {

@@ -330,9 +330,13 @@ impl ExportWriter {
         let mut export = self.talks.export(account, kind).await?;
         while let Some(talk) = export.next_talk().await? {
             owned.extend(talk.as_owned());
-            let head = match ExportedSession::head(&talk.known) {
+            let head = match ExportedSession::without_lines(&talk.known) {
                 Some(chat) => json_items([chat]),
-                None => json_items([ExportedRoom::head(&talk.known, account, &self.talks.worlds)]),
+                None => json_items([ExportedRoom::without_lines(
+                    &talk.known,
+                    account,
+                    &self.talks.worlds,
+                )]),
             };
             // The last field is an empty list, which is left open for the lines.
             self.out.begin_item();
