@@ -19,7 +19,7 @@ macro_rules! uuid_id {
             /// The id of the thing called `part` that `cause` produces: UUIDv5 (RFC 9562) with the cause as
             /// namespace. The same cause and part always give the same id.
             pub fn derive(cause: Uuid, part: &str) -> Self {
-                Self(derived(cause, part))
+                Self(derive_uuid(cause, part))
             }
         }
 
@@ -104,15 +104,15 @@ impl ConversationId {
 
 /// Same result as `Uuid::new_v5`, but uses the CPU's SHA-1 instructions if available, because each line needs two
 /// ids.
-fn derived(cause: Uuid, part: &str) -> Uuid {
+fn derive_uuid(cause: Uuid, part: &str) -> Uuid {
     let hash: [u8; 20] = Sha1::new()
         .chain_update(cause)
         .chain_update(part)
         .finalize()
         .into();
-    let mut first = [0; 16];
-    first.copy_from_slice(&hash[..16]);
-    uuid::Builder::from_sha1_bytes(first).into_uuid()
+    let mut uuid_bytes = [0; 16];
+    uuid_bytes.copy_from_slice(&hash[..16]);
+    uuid::Builder::from_sha1_bytes(uuid_bytes).into_uuid()
 }
 
 /// A source of new random ids.

@@ -38,6 +38,7 @@ impl FromStr for Pace {
             .and_then(|seconds| Duration::try_from_secs_f64(seconds).ok());
         match duration {
             Some(duration) if duration <= PACE_MAX => Ok(Self(duration)),
+            // The error quotes only the start of a long text.
             _ => Err(InvalidPace(text.chars().take(40).collect())),
         }
     }

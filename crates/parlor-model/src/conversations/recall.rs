@@ -30,7 +30,7 @@ pub const CANDIDATES_MAX: u32 = 12;
 /// A word is common if more lines than this contain it. Common words do not trigger recall, and a search for only
 /// common words scans a part of the lines at a time, so neither gets slower as the number of lines grows.
 pub const COMMON_LINES: u64 = 10_000;
-/// Maximum number of names from `with` in a store query; with more, the results are filtered instead.
+/// Maximum number of names from a reminder's company in a store query; with more, the results are filtered instead.
 const COMPANY_MAX: usize = 32;
 /// Once there are many lines, a word is ignored if more than one line in this many contains it.
 const FREQUENT_SHARE: u64 = 4;
@@ -59,11 +59,14 @@ pub struct Reminder {
 }
 
 impl Reminder {
-    /// The informative words of `said`: no fillers, and no names of those present, since nearly every line contains
+    /// The informative words of `text`: no fillers, and no names of those present, since nearly every line contains
     /// them.
-    pub fn words_of(said: &str, present: &[&str]) -> Vec<String> {
-        let names: HashSet<_> = present.iter().flat_map(|name| words::query(name)).collect();
-        words::query(said)
+    pub fn words_of(text: &str, present_names: &[&str]) -> Vec<String> {
+        let names: HashSet<_> = present_names
+            .iter()
+            .flat_map(|name| words::query(name))
+            .collect();
+        words::query(text)
             .into_iter()
             .filter(|word| !is_filler(word) && !names.contains(word))
             .take(CONSIDERED_MAX)
@@ -82,30 +85,40 @@ impl Reminder {
             .collect()
     }
 
-    /// The best of `found`, best first. Skips known lines, lines whose audience (`heard`) does not include the
-    /// viewer, and duplicate texts.
-    pub fn best(&self, scale: &Scale, found: Vec<(Message, Vec<Name>)>) -> Vec<Message> {
+    /// Selects the best of `candidates`, best first. Each is a line with its audience. Skips lines that are already
+    /// remembered, lines that do not qualify, and duplicate texts.
+    pub fn best(&self, scale: &Scale, candidates: Vec<(Message, Vec<Name>)>) -> Vec<Message> {
         let mut seen: HashSet<MessageId> = self.known.iter().copied().collect();
-        let mut ranked: Vec<(f64, Message)> = found
-            .into_iter()
-            .filter(|(message, heard)| self.admits(message, heard) && seen.insert(message.id))
-            .map(|(message, _)| (scale.score(&message), message))
-            .filter(|(score, _)| *score > 0.0)
-            .collect();
+        let mut ranked: Vec<(f64, Message)> = Vec::new();
+        for (message, audience) in candidates {
+            if !self.admits(&message, &audience) {
+                continue;
+            }
+            let is_new = seen.insert(message.id);
+            if !is_new {
+                continue;
+            }
+            let score = scale.score(&message);
+            if score > 0.0 {
+                ranked.push((score, message));
+            }
+        }
 
-        ranked.sort_by(|(one, a), (other, b)| {
-            let newer = (b.created_at, b.id).cmp(&(a.created_at, a.id));
-            other.total_cmp(one).then(newer)
+        ranked.sort_by(|(score_a, a), (score_b, b)| {
+            let newer_first = (b.created_at, b.id).cmp(&(a.created_at, a.id));
+            score_b.total_cmp(score_a).then(newer_first)
         });
 
+        // Of several lines with the same text, only the best stays.
         let mut texts = HashSet::new();
         ranked.retain(|(_, message)| texts.insert(message.text.clone()));
         ranked.truncate(usize::try_from(self.limit).unwrap_or(usize::MAX));
         ranked.into_iter().map(|(_, message)| message).collect()
     }
 
-    fn admits(&self, message: &Message, heard: &[Name]) -> bool {
-        heard.contains(&self.viewer)
+    /// True if the viewer witnessed the line by now, and it was said by, or by the viewer to, somebody who is with them.
+    fn admits(&self, message: &Message, audience: &[Name]) -> bool {
+        audience.contains(&self.viewer)
             && self.with.iter().any(|name| {
                 message.from == *name || (message.from == self.viewer && message.to.contains(name))
             })
@@ -129,42 +142,44 @@ pub struct QueryWord {
 }
 
 /// The words worth querying, rarest first: those that occur in some lines but not in most.
-pub fn distinctive_words(mut counted: Vec<QueryWord>, volume: Volume) -> Vec<QueryWord> {
-    counted.retain(|asked| {
-        (1..=COMMON_LINES).contains(&asked.lines)
-            && (volume.lines < MANY_LINES || asked.lines * FREQUENT_SHARE <= volume.lines)
+pub fn distinctive_words(mut candidates: Vec<QueryWord>, volume: Volume) -> Vec<QueryWord> {
+    candidates.retain(|word| {
+        let is_frequent = volume.lines >= MANY_LINES && word.lines * FREQUENT_SHARE > volume.lines;
+        (1..=COMMON_LINES).contains(&word.lines) && !is_frequent
     });
-    counted.sort_by(|a, b| a.lines.cmp(&b.lines).then_with(|| a.word.cmp(&b.word)));
-    counted.truncate(ASKED_MAX);
-    counted
+    candidates.sort_by(|a, b| a.lines.cmp(&b.lines).then_with(|| a.word.cmp(&b.word)));
+    candidates.truncate(ASKED_MAX);
+    candidates
 }
 
 /// Scores how relevant lines are.
 #[derive(Debug, Clone)]
 pub struct Scale {
+    /// Each query word with its weight, which is higher for rarer words.
     weights: Vec<(String, f64)>,
-    words_mean: f64,
+    mean_words_per_line: f64,
+    /// The time from which the ages of lines are counted.
     at: DateTime<Utc>,
 }
 
 impl Scale {
-    /// A scale for the words `asked` at time `at`.
-    pub fn new(asked: &[QueryWord], volume: Volume, at: DateTime<Utc>) -> Self {
+    /// A scale for a query that is made at time `at`.
+    pub fn new(query_words: &[QueryWord], volume: Volume, at: DateTime<Utc>) -> Self {
         let lines = volume.lines.max(1) as f64;
-        let weights = asked
+        let weights = query_words
             .iter()
-            .map(|asked| {
+            .map(|query_word| {
                 // This is the inverse document frequency of BM25.
-                let lines_with_word = (asked.lines as f64).min(lines);
+                let lines_with_word = (query_word.lines as f64).min(lines);
                 let weight =
                     libm::log(1.0 + (lines - lines_with_word + 0.5) / (lines_with_word + 0.5));
-                (asked.word.clone(), weight)
+                (query_word.word.clone(), weight)
             })
             .collect();
 
         Self {
             weights,
-            words_mean: (volume.words as f64 / lines).max(1.0),
+            mean_words_per_line: (volume.words as f64 / lines).max(1.0),
             at,
         }
     }
@@ -177,17 +192,22 @@ impl Scale {
             * (1.0 + message.sentiment.abs().min(1.0))
     }
 
+    /// The text's BM25 score, as a fraction of the highest possible one.
     fn relevance(&self, text: &str) -> f64 {
         let words = words::words(text);
-        let length = 1.0 - B + B * words.len() as f64 / self.words_mean;
-        let mut found = 0.0;
-        let mut perfect = 0.0;
+        let length_factor = 1.0 - B + B * words.len() as f64 / self.mean_words_per_line;
+        let mut score = 0.0;
+        let mut score_max = 0.0;
         for (word, weight) in &self.weights {
-            let times = words.iter().filter(|w| w.text == *word).count() as f64;
-            found += weight * times * (K1 + 1.0) / (times + K1 * length);
-            perfect += weight * (K1 + 1.0);
+            let occurrences = words.iter().filter(|w| w.text == *word).count() as f64;
+            score += weight * occurrences * (K1 + 1.0) / (occurrences + K1 * length_factor);
+            score_max += weight * (K1 + 1.0);
         }
-        if perfect > 0.0 { found / perfect } else { 0.0 }
+        if score_max > 0.0 {
+            score / score_max
+        } else {
+            0.0
+        }
     }
 }
 

@@ -68,7 +68,9 @@ pub struct Incident {
 impl Incident {
     /// The storyline of which this scene is a part. On a detour, the scene is not a part of it.
     pub fn part_of(&self) -> Option<&StorylineProgress> {
-        self.storyline.as_ref().filter(|told| told.detours == 0)
+        self.storyline
+            .as_ref()
+            .filter(|progress| progress.detours == 0)
     }
 }
 
@@ -164,7 +166,7 @@ impl Move {
         }
     }
 
-    /// What came of the scene, if its sentence doesn't say so. Only a model tells that apart.
+    /// What came of the scene. `None` unless a model decided the move, since a scripted sentence already says so.
     pub fn outcome(&self) -> Option<&str> {
         Some(self.incident.consequence.as_str())
             .filter(|text| self.by == MovedBy::Model && !text.is_empty())

@@ -113,6 +113,7 @@ fn detect(bytes: &[u8], is_whole: bool) -> Result<&'static Encoding, UnreadableT
     }
 
     if is_utf_8(bytes, is_whole) {
+        // ISO-2022-JP uses only ASCII bytes, and is recognised by the escape sequences that switch to kanji.
         let is_japanese_mail = [&b"\x1b$B"[..], b"\x1b$@"]
             .iter()
             .any(|shift| memchr::memmem::find(bytes, shift).is_some());
@@ -122,18 +123,19 @@ fn detect(bytes: &[u8], is_whole: bool) -> Result<&'static Encoding, UnreadableT
     if memchr::memchr(0, bytes).is_some() {
         return Err(UnreadableText::NoText);
     }
-    if let Some(declared) = declared(bytes).filter(|encoding| *encoding != UTF_8) {
+    if let Some(declared) = declared_encoding(bytes).filter(|encoding| *encoding != UTF_8) {
         return Ok(declared);
     }
 
-    let guess = guess(bytes, is_whole);
+    let guess = guess_encoding(bytes, is_whole);
+    // The detector never guesses Mac Roman, so that is tried second.
     [guess, MACINTOSH]
         .into_iter()
         .find(|encoding| has_plausible_words(&encoding.decode_without_bom_handling(bytes).0))
         .ok_or(UnreadableText::Unsure(guess.name()))
 }
 
-fn guess(bytes: &[u8], is_whole: bool) -> &'static Encoding {
+fn guess_encoding(bytes: &[u8], is_whole: bool) -> &'static Encoding {
     let mut detector = chardetng::EncodingDetector::new(chardetng::Iso2022JpDetection::Deny);
     detector.feed(bytes, is_whole);
     detector.guess(None, chardetng::Utf8Detection::Deny)
@@ -156,65 +158,70 @@ fn has_appended_utf_16(bytes: &[u8]) -> bool {
 
 /// Only UTF-16 has a zero byte next to every space and newline.
 fn utf_16_without_bom(bytes: &[u8]) -> Option<&'static Encoding> {
+    // A text without any zero byte is not examined further.
     memchr::memchr(0, &bytes[..bytes.len().min(CHUNK_BYTES)])?;
 
-    let mut little = 0;
-    let mut big = 0;
-    let mut others = 0;
+    let mut little_endian_spaces = 0;
+    let mut big_endian_spaces = 0;
+    let mut other_spaces = 0;
     let (pairs, _) = bytes.as_chunks::<2>();
     for pair in pairs.iter().take(CHUNK_BYTES) {
         match pair {
-            [b' ' | b'\n', 0] => little += 1,
-            [0, b' ' | b'\n'] => big += 1,
-            [b' ' | b'\n', _] | [_, b' ' | b'\n'] => others += 1,
+            [b' ' | b'\n', 0] => little_endian_spaces += 1,
+            [0, b' ' | b'\n'] => big_endian_spaces += 1,
+            [b' ' | b'\n', _] | [_, b' ' | b'\n'] => other_spaces += 1,
             _ => {}
         }
     }
 
     // In other scripts, one byte of a letter may equal the byte of a space.
-    if little > big && 4 * little > others {
+    if little_endian_spaces > big_endian_spaces && 4 * little_endian_spaces > other_spaces {
         Some(UTF_16LE)
-    } else if big > little && 4 * big > others {
+    } else if big_endian_spaces > little_endian_spaces && 4 * big_endian_spaces > other_spaces {
         Some(UTF_16BE)
     } else {
         None
     }
 }
 
-/// True for UTF-8, even if partly damaged: other encodings' letters hardly ever look like UTF-8.
+/// True for UTF-8, even if partly damaged: other encodings' letters hardly ever look like UTF-8. A damaged text must
+/// have more than four valid non-ASCII letters for each invalid sequence.
 fn is_utf_8(bytes: &[u8], is_whole: bool) -> bool {
     let mut letters = 0usize;
     let mut damaged = 0usize;
     let mut rest = bytes;
     while let Err(error) = std::str::from_utf8(rest) {
-        let (valid, others) = rest.split_at(error.valid_up_to());
+        let (valid, from_error) = rest.split_at(error.valid_up_to());
         letters += letters_beyond_ascii(valid);
-        let Some(width) = error.error_len() else {
+        let Some(invalid_len) = error.error_len() else {
             // The last character is truncated, either in the file or only in the sample.
             return damaged == 0 && !is_whole || letters > 4 * damaged;
         };
         damaged += 1;
+        // Give up early on a text that is clearly in another encoding.
         if damaged > 100 && letters < damaged {
             return false;
         }
-        rest = &others[width..];
+        rest = &from_error[invalid_len..];
     }
     damaged == 0 || letters + letters_beyond_ascii(rest) > 4 * damaged
 }
 
 fn letters_beyond_ascii(valid: &[u8]) -> usize {
+    // In UTF-8, each character of several bytes begins with exactly one byte from 0xc0 up.
     valid.iter().filter(|byte| **byte >= 0xc0).count()
 }
 
 /// The encoding declared by `<?xml encoding=".."?>` or `<meta charset="..">`.
-fn declared(bytes: &[u8]) -> Option<&'static Encoding> {
+fn declared_encoding(bytes: &[u8]) -> Option<&'static Encoding> {
     let head = bytes[..bytes.len().min(DECLARATION_BYTES)].trim_ascii_start();
     if !head.starts_with(b"<") {
         return None;
     }
     let label = ["encoding=", "charset="].iter().find_map(|key| {
-        let at = memchr::memmem::find(head, key.as_bytes())? + key.len();
-        head[at..]
+        let value_start = memchr::memmem::find(head, key.as_bytes())? + key.len();
+        // If the value is quoted, the first piece is empty and the label is the second.
+        head[value_start..]
             .split(|byte| b"\"' >?;".contains(byte))
             .take(2)
             .find(|label| !label.is_empty())
@@ -226,14 +233,14 @@ fn declared(bytes: &[u8]) -> Option<&'static Encoding> {
 /// symbol in the middle. Text decoded with the wrong encoding is full of those.
 fn has_plausible_words(text: &str) -> bool {
     let mut words = 0usize;
-    let mut odd = 0usize;
+    let mut odd_words = 0usize;
     for word in text.split(separates_words).filter(|word| !word.is_ascii()) {
         words += 1;
-        odd += usize::from(is_odd(word));
+        odd_words += usize::from(is_implausible_word(word));
     }
 
     // One word in ten may be odd.
-    odd * 10 <= words
+    odd_words * 10 <= words
 }
 
 /// Symbols outside ASCII don't separate words, because a wrong encoding turns letters into them.
@@ -241,31 +248,32 @@ fn separates_words(c: char) -> bool {
     !c.is_alphanumeric() && (c.is_ascii() || c.is_whitespace())
 }
 
-fn is_odd(word: &str) -> bool {
-    let mut before: Option<char> = None;
+fn is_implausible_word(word: &str) -> bool {
+    let mut previous: Option<char> = None;
     let mut script = None;
     let mut is_after_sign = false;
     for c in word.chars() {
+        // These are control characters, private-use characters and the replacement character.
         if matches!(c, '\u{80}'..='\u{9f}' | '\u{e000}'..='\u{f8ff}' | '\u{fffd}') {
             return true;
         }
 
         if !c.is_alphabetic() {
             is_after_sign =
-                !c.is_ascii() && !may_occur_in_word(c) && before.is_some_and(char::is_alphabetic);
-            before = Some(c);
+                !c.is_ascii() && !may_occur_in_word(c) && previous.is_some_and(char::is_alphabetic);
+            previous = Some(c);
             continue;
         }
 
         let is_capital_inside =
-            !c.is_ascii() && c.is_uppercase() && before.is_some_and(char::is_lowercase);
+            !c.is_ascii() && c.is_uppercase() && previous.is_some_and(char::is_lowercase);
         let letter_script = script_of(c);
         let is_mixed = script.is_some() && letter_script.is_some() && script != letter_script;
         if is_after_sign || is_capital_inside || is_mixed {
             return true;
         }
         script = script.or(letter_script);
-        before = Some(c);
+        previous = Some(c);
     }
     false
 }
@@ -279,15 +287,27 @@ fn may_occur_in_word(c: char) -> bool {
     ) || c >= '\u{590}' && !matches!(c, '\u{2000}'..='\u{2bff}')
 }
 
-/// Identifies scripts that never mix in a word, by the blocks that code pages cover; otherwise `None`.
-fn script_of(c: char) -> Option<u8> {
+/// The scripts that code pages cover. They never mix in a word.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum WritingSystem {
+    Latin,
+    Greek,
+    Cyrillic,
+    Hebrew,
+    Arabic,
+    Thai,
+}
+
+fn script_of(c: char) -> Option<WritingSystem> {
     match c {
-        'a'..='z' | 'A'..='Z' | '\u{aa}'..='\u{24f}' | '\u{1e00}'..='\u{1eff}' => Some(0),
-        '\u{370}'..='\u{3ff}' => Some(1),
-        '\u{400}'..='\u{52f}' => Some(2),
-        '\u{590}'..='\u{5ff}' => Some(3),
-        '\u{600}'..='\u{6ff}' => Some(4),
-        '\u{e00}'..='\u{e7f}' => Some(5),
+        'a'..='z' | 'A'..='Z' | '\u{aa}'..='\u{24f}' | '\u{1e00}'..='\u{1eff}' => {
+            Some(WritingSystem::Latin)
+        }
+        '\u{370}'..='\u{3ff}' => Some(WritingSystem::Greek),
+        '\u{400}'..='\u{52f}' => Some(WritingSystem::Cyrillic),
+        '\u{590}'..='\u{5ff}' => Some(WritingSystem::Hebrew),
+        '\u{600}'..='\u{6ff}' => Some(WritingSystem::Arabic),
+        '\u{e00}'..='\u{e7f}' => Some(WritingSystem::Thai),
         _ => None,
     }
 }
@@ -299,15 +319,16 @@ fn script_of(c: char) -> Option<u8> {
 /// Detection is deferred while the text is ASCII, so the first non-ASCII character may come arbitrarily late.
 pub struct Utf8Reader<R> {
     input: R,
-    /// The bytes read so far; decoded up to `raw_at`.
+    /// The bytes read so far; decoded up to `raw_offset`.
     raw: Vec<u8>,
-    raw_at: usize,
-    has_ended: bool,
+    raw_offset: usize,
+    has_input_ended: bool,
     encoding: Detection,
     /// True if no more text follows `ready`.
     is_done: bool,
+    /// The decoded text; consumed up to `ready_offset`.
     ready: String,
-    at: usize,
+    ready_offset: usize,
     has_replaced: bool,
 }
 
@@ -316,12 +337,12 @@ impl<R: Read> Utf8Reader<R> {
         Self {
             input,
             raw: Vec::new(),
-            raw_at: 0,
-            has_ended: false,
+            raw_offset: 0,
+            has_input_ended: false,
             encoding: Detection::Ascii,
             is_done: false,
             ready: String::new(),
-            at: 0,
+            ready_offset: 0,
             has_replaced: false,
         }
     }
@@ -341,8 +362,8 @@ impl<R: Read> Utf8Reader<R> {
 
     /// Returns the upcoming text without consuming it: at least `bytes` bytes, if that many remain.
     pub fn peek(&mut self, bytes: usize) -> io::Result<&str> {
-        self.ready.drain(..self.at);
-        self.at = 0;
+        self.ready.drain(..self.ready_offset);
+        self.ready_offset = 0;
         while self.ready.len() < bytes && !self.is_done {
             self.read_more()?;
         }
@@ -352,13 +373,14 @@ impl<R: Read> Utf8Reader<R> {
     /// Like [`BufRead::fill_buf`].
     pub fn fill_str(&mut self) -> io::Result<&str> {
         self.fill()?;
-        Ok(self.ready.get(self.at..).unwrap_or_default())
+        Ok(self.ready.get(self.ready_offset..).unwrap_or_default())
     }
 
+    /// Decodes more text if all decoded text has been consumed.
     fn fill(&mut self) -> io::Result<()> {
-        if self.at == self.ready.len() {
+        if self.ready_offset == self.ready.len() {
             self.ready.clear();
-            self.at = 0;
+            self.ready_offset = 0;
             while self.ready.is_empty() && !self.is_done {
                 self.read_more()?;
             }
@@ -368,43 +390,44 @@ impl<R: Read> Utf8Reader<R> {
 
     /// The unconsumed part of the chunk that was returned last.
     pub fn ready(&self) -> &[u8] {
-        &self.ready.as_bytes()[self.at..]
+        &self.ready.as_bytes()[self.ready_offset..]
     }
 
     /// Reads until `bytes` bytes are buffered or the input ends.
     fn read_raw(&mut self, bytes: usize) -> io::Result<()> {
-        while self.raw.len() < bytes && !self.has_ended {
+        while self.raw.len() < bytes && !self.has_input_ended {
             let space = (bytes - self.raw.len()) as u64;
             let read = self.input.by_ref().take(space).read_to_end(&mut self.raw)?;
-            self.has_ended = read == 0;
+            self.has_input_ended = read == 0;
         }
         Ok(())
     }
 
     /// Appends the next decoded chunk to `ready`.
     fn read_more(&mut self) -> io::Result<()> {
-        if self.raw.len() - self.raw_at < CHARACTER_BYTES_MAX && !self.has_ended {
-            self.raw.drain(..self.raw_at);
-            self.raw_at = 0;
+        // The undecoded remainder may be an incomplete character, which needs more input.
+        if self.raw.len() - self.raw_offset < CHARACTER_BYTES_MAX && !self.has_input_ended {
+            self.raw.drain(..self.raw_offset);
+            self.raw_offset = 0;
             self.read_raw(CHUNK_BYTES)?;
         }
 
         if matches!(self.encoding, Detection::Ascii) {
-            if let Some(text) = plain_ascii(&self.raw[self.raw_at..]) {
+            if let Some(text) = plain_ascii(&self.raw[self.raw_offset..]) {
                 self.ready.push_str(text);
-                self.raw_at = self.raw.len();
-                self.is_done = self.has_ended;
+                self.raw_offset = self.raw.len();
+                self.is_done = self.has_input_ended;
                 return Ok(());
             }
 
             self.read_raw(SAMPLE_BYTES)?;
-            let encoding = detect(&self.raw[self.raw_at..], self.has_ended)
+            let encoding = detect(&self.raw[self.raw_offset..], self.has_input_ended)
                 .map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))?;
 
             if encoding == UTF_8 {
                 self.encoding = Detection::Utf8;
-                let has_bom = self.raw[self.raw_at..].starts_with(UTF_8_BOM);
-                self.raw_at += if has_bom { UTF_8_BOM.len() } else { 0 };
+                let has_bom = self.raw[self.raw_offset..].starts_with(UTF_8_BOM);
+                self.raw_offset += if has_bom { UTF_8_BOM.len() } else { 0 };
             } else {
                 self.encoding = Detection::Other(encoding.new_decoder_with_bom_removal());
             }
@@ -415,9 +438,9 @@ impl<R: Read> Utf8Reader<R> {
 
     /// Decodes the next chunk of the raw buffer.
     fn decode(&mut self) {
-        let end = self.raw.len().min(self.raw_at + CHUNK_BYTES);
-        let part = &self.raw[self.raw_at..end];
-        let is_last = self.has_ended && end == self.raw.len();
+        let end = self.raw.len().min(self.raw_offset + CHUNK_BYTES);
+        let part = &self.raw[self.raw_offset..end];
+        let is_last = self.has_input_ended && end == self.raw.len();
         let (read, has_replaced) = match &mut self.encoding {
             Detection::Other(decoder) => {
                 let space = decoder.max_utf8_buffer_length(part.len());
@@ -430,7 +453,7 @@ impl<R: Read> Utf8Reader<R> {
             Detection::Ascii | Detection::Utf8 => add_utf_8(part, is_last, &mut self.ready),
         };
 
-        self.raw_at += read;
+        self.raw_offset += read;
         self.is_done = is_last;
         self.has_replaced |= has_replaced;
     }
@@ -458,21 +481,22 @@ fn add_utf_8(bytes: &[u8], is_last: bool, text: &mut String) -> (usize, bool) {
             Err(error) => error,
         };
 
-        let (valid, others) = rest.split_at(error.valid_up_to());
+        let (valid, from_error) = rest.split_at(error.valid_up_to());
         text.push_str(std::str::from_utf8(valid).unwrap_or_default());
-        let width = match error.error_len() {
+        let invalid_len = match error.error_len() {
             Some(width) => width,
-            None if is_last => others.len(),
-            None => return (bytes.len() - others.len(), has_replaced),
+            None if is_last => from_error.len(),
+            None => return (bytes.len() - from_error.len(), has_replaced),
         };
         text.push(char::REPLACEMENT_CHARACTER);
         has_replaced = true;
-        rest = &others[width..];
+        rest = &from_error[invalid_len..];
     }
 }
 
 /// Returns the bytes as text if they read the same in every supported encoding except UTF-16.
 fn plain_ascii(bytes: &[u8]) -> Option<&str> {
+    // A zero byte may belong to UTF-16, and an escape (0x1b) to ISO-2022-JP.
     let is_plain = bytes.is_ascii() && memchr::memchr2(0, 0x1b, bytes).is_none();
     if !is_plain {
         return None;
@@ -496,7 +520,7 @@ impl<R: Read> BufRead for Utf8Reader<R> {
     }
 
     fn consume(&mut self, count: usize) {
-        self.at = self.ready.len().min(self.at + count);
+        self.ready_offset = self.ready.len().min(self.ready_offset + count);
     }
 }
 

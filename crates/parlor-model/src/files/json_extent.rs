@@ -42,22 +42,22 @@ impl JsonExtent {
     /// Scans `json` up to the first limit that it exceeds. Mistakes of syntax are left to the parser.
     pub fn check(self, json: &[u8]) -> Result<(), JsonExcess> {
         // The counts of items in the containers around the current one.
-        let mut outer = Vec::new();
+        let mut outer_item_counts = Vec::new();
         let mut items = 0;
         let mut values = 0;
-        let mut at = 0;
-        while let Some(byte) = json.get(at) {
-            at += 1;
+        let mut offset = 0;
+        while let Some(byte) = json.get(offset) {
+            offset += 1;
             match byte {
-                b'"' => at = end_of_string(json, at),
+                b'"' => offset = end_of_string(json, offset),
                 b'{' | b'[' => {
                     // No comma separates the rows of JSON Lines.
-                    let is_row = outer.is_empty();
-                    outer.push(items + usize::from(is_row));
+                    let is_row = outer_item_counts.is_empty();
+                    outer_item_counts.push(items + usize::from(is_row));
                     items = 1;
                     values += CONTAINER_WEIGHT;
                 }
-                b'}' | b']' => items = outer.pop().unwrap_or(items),
+                b'}' | b']' => items = outer_item_counts.pop().unwrap_or(items),
                 b',' => {
                     items += 1;
                     values += 1;
@@ -65,7 +65,7 @@ impl JsonExtent {
                 _ => continue,
             }
 
-            if outer.len() > self.depth_max {
+            if outer_item_counts.len() > self.depth_max {
                 return Err(JsonExcess::Depth(self.depth_max));
             }
             if items > self.items_max {
@@ -79,17 +79,18 @@ impl JsonExtent {
     }
 }
 
-/// The offset after the closing quote of the string whose content begins at `at`.
-fn end_of_string(json: &[u8], mut at: usize) -> usize {
-    while let Some(found) = json
-        .get(at..)
+/// The offset after the closing quote of the string whose content begins at `offset`.
+fn end_of_string(json: &[u8], mut offset: usize) -> usize {
+    while let Some(distance) = json
+        .get(offset..)
         .and_then(|rest| memchr::memchr2(b'"', b'\\', rest))
     {
-        at += found + 1;
-        if json[at - 1] == b'"' {
-            return at;
+        offset += distance + 1;
+        if json[offset - 1] == b'"' {
+            return offset;
         }
-        at += 1;
+        // It was a backslash, so skip the character that it escapes.
+        offset += 1;
     }
     json.len()
 }

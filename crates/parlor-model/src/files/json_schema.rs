@@ -90,25 +90,30 @@ impl<'s> Validator<'s> {
 
     /// The ways in which `value` violates the schema. If there are [`VIOLATIONS_MAX`] or more, some may be missing.
     pub fn violations<'a>(&'a self, value: &'a Value) -> Vec<Violation<'a>> {
-        self.against(self.root, value, &ValuePath::Root)
+        self.schema_violations(self.root, value, &ValuePath::Root)
     }
 
+    /// Checks that `schema` and its subschemas use only supported keywords, and compiles their patterns.
     fn prepare(&mut self, schema: &'s Value) -> Result<(), SchemaError> {
         if !schema.is_object() && *schema != Value::Bool(true) {
             return Err(SchemaError(schema.to_string()));
         }
 
-        for (keyword, given) in schema.as_object().into_iter().flatten() {
-            match (keyword.as_str(), given) {
-                ("properties" | "$defs", Value::Object(named)) => {
-                    named.values().try_for_each(|inner| self.prepare(inner))?;
+        for (keyword, operand) in schema.as_object().into_iter().flatten() {
+            match (keyword.as_str(), operand) {
+                ("properties" | "$defs", Value::Object(subschemas)) => {
+                    subschemas
+                        .values()
+                        .try_for_each(|inner| self.prepare(inner))?;
                 }
-                ("anyOf" | "oneOf", Value::Array(all)) => {
-                    all.iter().try_for_each(|inner| self.prepare(inner))?;
+                ("anyOf" | "oneOf", Value::Array(subschemas)) => {
+                    subschemas
+                        .iter()
+                        .try_for_each(|inner| self.prepare(inner))?;
                 }
                 ("additionalProperties", Value::Bool(false)) => {}
-                ("additionalProperties" | "items", _) => self.prepare(given)?,
-                ("$ref", _) if self.resolve_reference(given).is_some() => {}
+                ("additionalProperties" | "items", _) => self.prepare(operand)?,
+                ("$ref", _) if self.resolve_reference(operand).is_some() => {}
                 ("pattern", Value::String(pattern)) if self.patterns.contains_key(&**pattern) => {}
                 ("pattern", Value::String(pattern)) => {
                     // As in JavaScript, `\d` matches only ASCII digits.
@@ -119,7 +124,7 @@ impl<'s> Validator<'s> {
                     self.patterns.insert(pattern, regex);
                 }
                 (known, _) if ANNOTATIONS.contains(&known) => {}
-                (known, _) if ASSERTIONS.contains(&known) && has_valid_operand(known, given) => {}
+                (known, _) if ASSERTIONS.contains(&known) && has_valid_operand(known, operand) => {}
                 _ => return Err(SchemaError(keyword.clone())),
             }
         }
@@ -130,56 +135,62 @@ impl<'s> Validator<'s> {
         self.root.pointer(reference.as_str()?.strip_prefix('#')?)
     }
 
-    fn against<'a>(
+    fn schema_violations<'a>(
         &'a self,
         schema: &'a Value,
         value: &'a Value,
-        at: &ValuePath<'_>,
+        path: &ValuePath<'_>,
     ) -> Vec<Violation<'a>> {
+        // A schema that is not an object, such as `true` or that of an unlisted property, allows any value.
         let Some(rule) = schema.as_object() else {
             return Vec::new();
         };
 
-        let mut found = Vec::new();
-        for (keyword, given) in rule {
-            found.extend(self.within(rule, keyword, value, at));
-            let details = self.broken(rule, keyword, given, value, at);
-            found.extend(details.into_iter().map(|detail| Violation {
-                pointer: at.pointer(),
+        let mut violations = Vec::new();
+        for (keyword, operand) in rule {
+            violations.extend(self.subschema_violations(rule, keyword, value, path));
+            let details = self.keyword_violations(rule, keyword, operand, value, path);
+            violations.extend(details.into_iter().map(|detail| Violation {
+                pointer: path.pointer(),
                 value,
                 rule,
                 keyword,
                 detail,
             }));
         }
-        found
+        violations
     }
 
     /// Violations of the subschemas that a keyword applies to the value or its parts.
-    fn within<'a>(
+    fn subschema_violations<'a>(
         &'a self,
         rule: &'a Map<String, Value>,
         keyword: &str,
         value: &'a Value,
-        at: &ValuePath<'_>,
+        path: &ValuePath<'_>,
     ) -> Vec<Violation<'a>> {
-        let given = &rule[keyword];
-        let member =
-            |schema, key: &str, value| self.against(schema, value, &ValuePath::Key(at, key));
+        let operand = &rule[keyword];
+        let member_violations = |schema, key: &str, value| {
+            self.schema_violations(schema, value, &ValuePath::Key(path, key))
+        };
         match (keyword, value) {
             ("$ref", _) => self
-                .resolve_reference(given)
-                .map_or_else(Vec::new, |schema| self.against(schema, value, at)),
+                .resolve_reference(operand)
+                .map_or_else(Vec::new, |schema| {
+                    self.schema_violations(schema, value, path)
+                }),
             ("items", Value::Array(items)) => (items.iter().enumerate())
-                .flat_map(|(index, item)| self.against(given, item, &ValuePath::Index(at, index)))
+                .flat_map(|(index, item)| {
+                    self.schema_violations(operand, item, &ValuePath::Index(path, index))
+                })
                 .take(VIOLATIONS_MAX)
                 .collect(),
             ("properties", Value::Object(members)) => (members.iter())
-                .flat_map(|(key, value)| member(&given[key], key, value))
+                .flat_map(|(key, value)| member_violations(&operand[key], key, value))
                 .take(VIOLATIONS_MAX)
                 .collect(),
-            ("additionalProperties", Value::Object(members)) => additional(rule, members)
-                .flat_map(|(key, value)| member(given, key, value))
+            ("additionalProperties", Value::Object(members)) => additional_members(rule, members)
+                .flat_map(|(key, value)| member_violations(operand, key, value))
                 .take(VIOLATIONS_MAX)
                 .collect(),
             _ => Vec::new(),
@@ -187,46 +198,50 @@ impl<'s> Validator<'s> {
     }
 
     /// The ways in which the value itself violates a keyword.
-    fn broken<'a>(
+    fn keyword_violations<'a>(
         &'a self,
         rule: &'a Map<String, Value>,
         keyword: &str,
-        given: &'a Value,
+        operand: &'a Value,
         value: &'a Value,
-        at: &ValuePath<'_>,
+        path: &ValuePath<'_>,
     ) -> Vec<ViolationDetail<'a>> {
-        let alternatives = || {
-            items(given)
+        let violations_per_alternative = || {
+            items(operand)
                 .iter()
-                .map(|schema| self.against(schema, value, at))
+                .map(|schema| self.schema_violations(schema, value, path))
         };
-        let holds = match (keyword, value) {
+        let is_satisfied = match (keyword, value) {
             ("required", Value::Object(members)) => {
-                return items(given)
+                return items(operand)
                     .iter()
                     .filter_map(Value::as_str)
                     .filter(|key| !members.contains_key(*key))
                     .map(ViolationDetail::Missing)
                     .collect();
             }
-            ("additionalProperties", Value::Object(members)) if *given == Value::Bool(false) => {
-                return additional(rule, members)
+            ("additionalProperties", Value::Object(members)) if *operand == Value::Bool(false) => {
+                return additional_members(rule, members)
                     .map(|(key, _)| ViolationDetail::Unknown(key))
                     .take(VIOLATIONS_MAX)
                     .collect();
             }
-            ("anyOf", _) if alternatives().all(|found| !found.is_empty()) => {
-                return vec![ViolationDetail::Alternatives(alternatives().collect())];
+            ("anyOf", _)
+                if violations_per_alternative().all(|violations| !violations.is_empty()) =>
+            {
+                return vec![ViolationDetail::Alternatives(
+                    violations_per_alternative().collect(),
+                )];
             }
-            ("oneOf", _) => alternatives().filter(Vec::is_empty).count() == 1,
-            ("pattern", Value::String(text)) => given
+            ("oneOf", _) => violations_per_alternative().filter(Vec::is_empty).count() == 1,
+            ("pattern", Value::String(text)) => operand
                 .as_str()
-                .and_then(|given| self.patterns.get(given))
+                .and_then(|pattern| self.patterns.get(pattern))
                 .is_some_and(|regex| regex.is_match(text)),
-            _ => holds(keyword, given, value),
+            _ => satisfies_keyword(keyword, operand, value),
         };
 
-        if holds {
+        if is_satisfied {
             Vec::new()
         } else {
             vec![ViolationDetail::None]
@@ -235,50 +250,52 @@ impl<'s> Validator<'s> {
 }
 
 /// True if the value given for an assertion is of the type that the assertion takes.
-fn has_valid_operand(assertion: &str, given: &Value) -> bool {
+fn has_valid_operand(assertion: &str, operand: &Value) -> bool {
     const TYPES: [&str; 7] = [
         "array", "boolean", "integer", "null", "number", "object", "string",
     ];
     match assertion {
         "const" => true,
-        "enum" => given.is_array(),
-        "required" => given
+        "enum" => operand.is_array(),
+        "required" => operand
             .as_array()
-            .is_some_and(|all| all.iter().all(Value::is_string)),
-        "type" => types(given).next().is_some() && types(given).all(|kind| TYPES.contains(&kind)),
-        "uniqueItems" => given.is_boolean(),
-        _ => given.is_number(),
+            .is_some_and(|keys| keys.iter().all(Value::is_string)),
+        "type" => {
+            types(operand).next().is_some() && types(operand).all(|kind| TYPES.contains(&kind))
+        }
+        "uniqueItems" => operand.is_boolean(),
+        _ => operand.is_number(),
     }
 }
 
 /// The types listed in the value of a `type` keyword.
-pub fn types(given: &Value) -> impl Iterator<Item = &str> {
-    let all = given
+pub fn types(operand: &Value) -> impl Iterator<Item = &str> {
+    let names = operand
         .as_array()
-        .map_or(std::slice::from_ref(given), Vec::as_slice);
-    all.iter().filter_map(Value::as_str)
+        .map_or(std::slice::from_ref(operand), Vec::as_slice);
+    names.iter().filter_map(Value::as_str)
 }
 
 /// Checks a keyword that has no subschema. A keyword meant for another type of value always holds.
-fn holds(keyword: &str, given: &Value, value: &Value) -> bool {
+fn satisfies_keyword(keyword: &str, operand: &Value, value: &Value) -> bool {
     match (keyword, value) {
-        ("type", _) => types(given).any(|name| is_of_type(name, value)),
-        ("const", _) => value == given,
-        ("enum", _) => items(given).contains(value),
-        ("minimum", Value::Number(number)) => compare(number, given).is_none_or(Ordering::is_ge),
-        ("maximum", Value::Number(number)) => compare(number, given).is_none_or(Ordering::is_le),
+        ("type", _) => types(operand).any(|name| is_of_type(name, value)),
+        ("const", _) => value == operand,
+        ("enum", _) => items(operand).contains(value),
+        ("minimum", Value::Number(number)) => compare(number, operand).is_none_or(Ordering::is_ge),
+        ("maximum", Value::Number(number)) => compare(number, operand).is_none_or(Ordering::is_le),
         ("exclusiveMinimum", Value::Number(number)) => {
-            compare(number, given).is_none_or(Ordering::is_gt)
+            compare(number, operand).is_none_or(Ordering::is_gt)
         }
         ("exclusiveMaximum", Value::Number(number)) => {
-            compare(number, given).is_none_or(Ordering::is_lt)
+            compare(number, operand).is_none_or(Ordering::is_lt)
         }
-        ("minLength", Value::String(text)) => is_at_least(text.chars().count(), given),
-        ("maxLength", Value::String(text)) => is_at_most(text.chars().count(), given),
-        ("minItems", Value::Array(items)) => is_at_least(items.len(), given),
-        ("maxItems", Value::Array(items)) => is_at_most(items.len(), given),
-        ("maxProperties", Value::Object(members)) => is_at_most(members.len(), given),
-        ("uniqueItems", Value::Array(items)) if *given == Value::Bool(true) => {
+        ("minLength", Value::String(text)) => is_at_least(text.chars().count(), operand),
+        ("maxLength", Value::String(text)) => is_at_most(text.chars().count(), operand),
+        ("minItems", Value::Array(items)) => is_at_least(items.len(), operand),
+        ("maxItems", Value::Array(items)) => is_at_most(items.len(), operand),
+        ("maxProperties", Value::Object(members)) => is_at_most(members.len(), operand),
+        ("uniqueItems", Value::Array(items)) if *operand == Value::Bool(true) => {
             items.iter().collect::<HashSet<_>>().len() == items.len()
         }
         _ => true,
@@ -286,11 +303,11 @@ fn holds(keyword: &str, given: &Value, value: &Value) -> bool {
 }
 
 fn is_at_least(count: usize, limit: &Value) -> bool {
-    as_count(limit).is_none_or(|least| count >= least)
+    as_count(limit).is_none_or(|min| count >= min)
 }
 
 fn is_at_most(count: usize, limit: &Value) -> bool {
-    as_count(limit).is_none_or(|most| count <= most)
+    as_count(limit).is_none_or(|max| count <= max)
 }
 
 fn as_count(value: &Value) -> Option<usize> {
@@ -320,19 +337,19 @@ fn compare(number: &Number, limit: &Value) -> Option<Ordering> {
 }
 
 /// The items of an array; none for any other value.
-pub fn items(given: &Value) -> &[Value] {
-    given.as_array().map(Vec::as_slice).unwrap_or_default()
+pub fn items(value: &Value) -> &[Value] {
+    value.as_array().map(Vec::as_slice).unwrap_or_default()
 }
 
 /// The members that the rule's `properties` don't name.
-fn additional<'a>(
+fn additional_members<'a>(
     rule: &'a Map<String, Value>,
     members: &'a Map<String, Value>,
 ) -> impl Iterator<Item = (&'a String, &'a Value)> {
-    let named = rule.get("properties");
+    let properties = rule.get("properties");
     members
         .iter()
-        .filter(move |(key, _)| named.is_none_or(|named| named.get(key).is_none()))
+        .filter(move |(key, _)| properties.is_none_or(|properties| properties.get(key).is_none()))
 }
 
 /// The path to a value; it is formatted only when there is a violation.

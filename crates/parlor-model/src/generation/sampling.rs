@@ -40,15 +40,15 @@ impl Sampling {
     /// The maximum length of a reply, in tokens, if none is set.
     pub const REPLY_TOKENS_DEFAULT: u32 = 1_024;
 
-    /// These settings, with any unset values taken from `wider`.
+    /// These settings, with any unset values taken from `fallback`.
     #[must_use]
-    pub fn or(self, wider: Self) -> Self {
+    pub fn or(self, fallback: Self) -> Self {
         Self {
-            temperature: self.temperature.or(wider.temperature),
-            top_p: self.top_p.or(wider.top_p),
-            frequency_penalty: self.frequency_penalty.or(wider.frequency_penalty),
-            presence_penalty: self.presence_penalty.or(wider.presence_penalty),
-            reply_tokens_max: self.reply_tokens_max.or(wider.reply_tokens_max),
+            temperature: self.temperature.or(fallback.temperature),
+            top_p: self.top_p.or(fallback.top_p),
+            frequency_penalty: self.frequency_penalty.or(fallback.frequency_penalty),
+            presence_penalty: self.presence_penalty.or(fallback.presence_penalty),
+            reply_tokens_max: self.reply_tokens_max.or(fallback.reply_tokens_max),
         }
     }
 

@@ -20,10 +20,10 @@ pub struct TokenCount {
 
 impl TokenCount {
     /// A count without cached or reasoning tokens.
-    pub fn new(read: u64, written: u64) -> Self {
+    pub fn new(input: u64, output: u64) -> Self {
         Self {
-            read,
-            written,
+            read: input,
+            written: output,
             ..Self::default()
         }
     }
@@ -34,16 +34,17 @@ impl TokenCount {
 }
 
 impl AddAssign for TokenCount {
-    fn add_assign(&mut self, more: Self) {
-        self.read = self.read.saturating_add(more.read);
-        self.cached = self.cached.saturating_add(more.cached);
-        self.cache_written = self.cache_written.saturating_add(more.cache_written);
-        self.written = self.written.saturating_add(more.written);
-        self.reasoning = self.reasoning.saturating_add(more.reasoning);
+    fn add_assign(&mut self, other: Self) {
+        self.read = self.read.saturating_add(other.read);
+        self.cached = self.cached.saturating_add(other.cached);
+        self.cache_written = self.cache_written.saturating_add(other.cache_written);
+        self.written = self.written.saturating_add(other.written);
+        self.reasoning = self.reasoning.saturating_add(other.reasoning);
+        // The sum is `None` only if neither cost was reported.
         self.reported_nanos = self
             .reported_nanos
             .into_iter()
-            .chain(more.reported_nanos)
+            .chain(other.reported_nanos)
             .reduce(u64::saturating_add);
     }
 }

@@ -40,7 +40,8 @@ impl TokenPrice {
             + tokens.written as f64 * self.written
     }
 
-    /// What `tokens` have cost, in millionths: as their provider has reported it, or else at this price.
+    /// What `tokens` have cost, in millionths: as their provider has reported it, or else at `price`. `None` if neither
+    /// is known.
     pub fn charged(price: Option<Self>, tokens: TokenCount) -> Option<f64> {
         tokens
             .reported_nanos
@@ -51,9 +52,9 @@ impl TokenPrice {
     /// The worst-case price for a request that has not been made yet: all input is charged at the highest input price.
     #[must_use]
     pub fn at_most(&self) -> Self {
-        let of_cache = self.cache_read.into_iter().chain(self.cache_write);
+        let cache_prices = self.cache_read.into_iter().chain(self.cache_write);
         Self {
-            read: of_cache.fold(self.read, f64::max),
+            read: cache_prices.fold(self.read, f64::max),
             written: self.written,
             cache_read: None,
             cache_write: None,
@@ -68,10 +69,10 @@ impl TokenPrice {
             ("cache_read", self.cache_read),
             ("cache_write", self.cache_write),
         ];
-        prices.into_iter().find_map(|(key, sum)| {
-            sum.is_some_and(|sum| !sum.is_finite() || sum < 0.0)
-                .then_some(key)
-        })
+        prices
+            .into_iter()
+            .find(|(_, price)| price.is_some_and(|price| !price.is_finite() || price < 0.0))
+            .map(|(key, _)| key)
     }
 }
 

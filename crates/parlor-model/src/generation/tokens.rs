@@ -3,8 +3,8 @@
 //! Every provider tokenizes differently, so an exact count for one is only a guess for the others.
 //! `docs/decisions/language-models.md` has the measurements and explains why there is no tokenizer here.
 
-/// The costs of characters are counted in these parts of a token.
-const PARTS: usize = 8;
+/// The costs of characters are counted in eighths of a token, which this module calls parts.
+const PARTS_PER_TOKEN: usize = 8;
 
 /// For each ASCII character: a mask whose bits are all set if it is a letter, and its tokens if it is not.
 static ASCII_COSTS: [(usize, usize); 128] = {
@@ -27,45 +27,50 @@ static ASCII_COSTS: [(usize, usize); 128] = {
 /// Digits and symbols cost one each; spaces are free and other whitespace costs one. Any other character has a fixed
 /// cost, which depends on its script.
 pub fn estimate(text: &str) -> usize {
-    let mut letters = 0;
-    let parts: usize = text.chars().map(|c| cost(c, &mut letters)).sum();
-    parts.div_ceil(PARTS)
+    let mut letter_run = 0;
+    let parts: usize = text
+        .chars()
+        .map(|c| character_cost(c, &mut letter_run))
+        .sum();
+    parts.div_ceil(PARTS_PER_TOKEN)
 }
 
-/// The parts of a token that a character adds. `letters` counts the ASCII letters directly before it.
-fn cost(c: char, letters: &mut usize) -> usize {
+/// The parts of a token that a character adds. `letter_run` counts the ASCII letters directly before it, and is updated.
+fn character_cost(c: char, letter_run: &mut usize) -> usize {
     if c.is_ascii() {
         // This has no branches, because a processor can't predict where words end, and each prompt is counted several times.
         let (letter_mask, sign_tokens) = ASCII_COSTS[c as usize];
-        *letters = (*letters + 1) & letter_mask;
-        return PARTS * (sign_tokens + usize::from((*letters % 4 == 1) | (*letters > 12)));
+        *letter_run = (*letter_run + 1) & letter_mask;
+        let starts_token = (*letter_run % 4 == 1) | (*letter_run > 12);
+        return PARTS_PER_TOKEN * (sign_tokens + usize::from(starts_token));
     }
 
-    *letters = 0;
+    *letter_run = 0;
     match c {
         // The letters of Russian, and the vowels of Vietnamese.
         'А'..='я' | '\u{1e00}'..='\u{1eff}' => 3,
         // Greek; from Armenian over Hebrew, Arabic and the scripts of India to Thai; and Georgian.
         '\u{370}'..='\u{3ff}' | '\u{530}'..='\u{e7f}' | '\u{10a0}'..='\u{10ff}' => 4,
         // Lao, Tibetan and Ethiopic, which tokenizers have seen little of.
-        '\u{e80}'..='\u{fff}' | '\u{1200}'..='\u{139f}' => 2 * PARTS,
+        '\u{e80}'..='\u{fff}' | '\u{1200}'..='\u{139f}' => 2 * PARTS_PER_TOKEN,
         // Emoji and rare ideographs.
-        '\u{10000}'.. => 3 * PARTS,
-        _ => PARTS,
+        '\u{10000}'.. => 3 * PARTS_PER_TOKEN,
+        _ => PARTS_PER_TOKEN,
     }
 }
 
 /// The prefix of `text` that fits in `tokens_max` tokens, cut at a word boundary if possible.
 pub fn head(text: &str, tokens_max: usize) -> &str {
-    let parts_max = tokens_max.saturating_mul(PARTS);
+    let parts_max = tokens_max.saturating_mul(PARTS_PER_TOKEN);
     let mut parts = 0;
-    let mut letters = 0;
-    text.char_indices()
-        .find(|(_, c)| {
-            parts += cost(*c, &mut letters);
-            parts > parts_max
-        })
-        .map_or(text, |(end, _)| whole_words(&text[..end]))
+    let mut letter_run = 0;
+    for (offset, c) in text.char_indices() {
+        parts += character_cost(c, &mut letter_run);
+        if parts > parts_max {
+            return whole_words(&text[..offset]);
+        }
+    }
+    text
 }
 
 /// Removes the last word of a text that was cut, unless that is most of the text.

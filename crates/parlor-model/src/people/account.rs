@@ -31,12 +31,12 @@ pub struct InvalidUsername;
 impl Username {
     pub fn new(text: impl Into<String>) -> Result<Self, InvalidUsername> {
         let text = text.into();
-        let is_good = (USERNAME_CHARS_MIN..=USERNAME_CHARS_MAX).contains(&text.len())
+        let is_valid = (USERNAME_CHARS_MIN..=USERNAME_CHARS_MAX).contains(&text.len())
             && text.starts_with(|c: char| c.is_ascii_alphanumeric())
             && text
                 .chars()
                 .all(|c| c.is_ascii_alphanumeric() || "._-@+".contains(c));
-        if is_good {
+        if is_valid {
             Ok(Self(text))
         } else {
             Err(InvalidUsername)
@@ -126,14 +126,14 @@ impl Account {
     /// The name this person chose, which characters and their dialects may use. `None` if they chose none: the name
     /// is then the username, which is private, or an e-mail address.
     pub fn called(&self) -> Option<String> {
-        let mut seen: Vec<char> = self
+        let mut visible_chars: Vec<char> = self
             .name
             .chars()
             .filter(|c| !is_hidden(*c) && !c.is_control())
             .collect();
         // Many spaces could push the end of a name out of sight.
-        seen.dedup_by(|next, last| next.is_whitespace() && last.is_whitespace());
-        let name = String::from_iter(seen).trim().to_owned();
+        visible_chars.dedup_by(|next, last| next.is_whitespace() && last.is_whitespace());
+        let name = String::from_iter(visible_chars).trim().to_owned();
 
         let username = self.username.folded();
         let reveals_username = username.contains('@') && name.to_lowercase().contains(&username);

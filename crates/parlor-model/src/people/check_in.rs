@@ -48,11 +48,11 @@ impl CheckIn {
 
             // If daylight saving skips this time, the check-in comes an hour later.
             let local = day.and_time(self.time);
-            let at = [local, local + TimeDelta::hours(1)]
+            let due_at = [local, local + TimeDelta::hours(1)]
                 .iter()
                 .find_map(|local| local.and_local_timezone(zone).earliest());
-            match at.map(|at| at.to_utc()) {
-                Some(at) if at > now && is_within_limits => return at,
+            match due_at.map(|due_at| due_at.to_utc()) {
+                Some(due_at) if due_at > now && is_within_limits => return due_at,
                 _ => day = day + Days::new(1),
             }
         }
@@ -61,8 +61,8 @@ impl CheckIn {
     /// Records that the check-in due at `due_at` was sent.
     pub fn note_sent(&mut self, due_at: DateTime<Utc>) {
         self.sent.push(due_at);
-        let too_many = self.sent.len().saturating_sub(PER_WEEK_MAX as usize);
-        self.sent.drain(..too_many);
+        let excess = self.sent.len().saturating_sub(PER_WEEK_MAX as usize);
+        self.sent.drain(..excess);
     }
 }
 

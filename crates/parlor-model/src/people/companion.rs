@@ -201,7 +201,7 @@ pub const PAST_CONVERSATIONS_MAX: usize = 16;
 
 /// The topic and day of a stored record that lists the templates of the conversation before it. Earlier releases read
 /// it as a conversation on a day that never comes.
-const SAID_MARKER: [u8; 6] = [0xff; 6];
+const TEMPLATES_MARKER: [u8; 6] = [0xff; 6];
 
 /// A conversation that companions of one person remember.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -232,17 +232,20 @@ impl PastConversation {
     pub fn to_bytes(conversations: &[Self]) -> Vec<u8> {
         let mut bytes = Vec::new();
         for conversation in conversations {
-            let who = &conversation.who[..conversation.who.len().min(u8::MAX.into())];
+            let participants = &conversation.who[..conversation.who.len().min(u8::MAX.into())];
             bytes.extend(conversation.topic.to_be_bytes());
             bytes.extend(conversation.day.to_be_bytes());
-            bytes.extend(u8::try_from(who.len()));
-            bytes.extend(who);
+            // The list was cut to fit, so the conversion succeeds and adds one byte.
+            bytes.extend(u8::try_from(participants.len()));
+            bytes.extend(participants);
 
-            let said = &conversation.said[..conversation.said.len().min(usize::from(u8::MAX / 2))];
-            if !said.is_empty() {
-                bytes.extend(SAID_MARKER);
-                bytes.extend(u8::try_from(2 * said.len()));
-                bytes.extend(said.iter().flat_map(|number| number.to_be_bytes()));
+            // Each template takes two bytes, and their total length must fit in one byte.
+            let templates =
+                &conversation.said[..conversation.said.len().min(usize::from(u8::MAX / 2))];
+            if !templates.is_empty() {
+                bytes.extend(TEMPLATES_MARKER);
+                bytes.extend(u8::try_from(2 * templates.len()));
+                bytes.extend(templates.iter().flat_map(|number| number.to_be_bytes()));
             }
         }
         bytes
@@ -251,14 +254,16 @@ impl PastConversation {
     /// Decodes the output of [`PastConversation::to_bytes`], ignoring an incomplete last record.
     pub fn from_bytes(mut bytes: &[u8]) -> Vec<Self> {
         let mut conversations: Vec<Self> = Vec::new();
-        while let Some((&[a, b, c, d, e, f, count], rest)) = bytes.split_first_chunk::<7>() {
-            let Some((body, rest)) = rest.split_at_checked(count.into()) else {
+        while let Some((header, rest)) = bytes.split_first_chunk::<7>() {
+            let [topic_and_day @ .., body_len] = *header;
+            let Some((body, rest)) = rest.split_at_checked(body_len.into()) else {
                 break;
             };
-            if [a, b, c, d, e, f] != SAID_MARKER {
+            if topic_and_day != TEMPLATES_MARKER {
+                let [topic @ .., day_high, day_low] = topic_and_day;
                 conversations.push(Self {
-                    topic: u32::from_be_bytes([a, b, c, d]),
-                    day: u16::from_be_bytes([e, f]),
+                    topic: u32::from_be_bytes(topic),
+                    day: u16::from_be_bytes([day_high, day_low]),
                     who: body.to_vec(),
                     said: Vec::new(),
                 });
@@ -314,8 +319,8 @@ impl Household {
         })
     }
 
-    /// The index of the companion that came first of the latest arrivals, if it has not talked yet. For a new owner,
-    /// that is the one that they chose.
+    /// The index of the first of the most recently added companions, if it has not talked yet. For a new owner, that is
+    /// the one that they chose.
     pub fn debutant(&self) -> Option<usize> {
         let latest = self
             .companions
@@ -335,10 +340,11 @@ impl Household {
 
     /// The remembered conversations after adding `conversation`.
     pub fn remember(&self, conversation: PastConversation) -> Vec<PastConversation> {
-        let old = (self.past_conversations.len() + 1).saturating_sub(PAST_CONVERSATIONS_MAX);
+        let forgotten_count =
+            (self.past_conversations.len() + 1).saturating_sub(PAST_CONVERSATIONS_MAX);
         self.past_conversations
             .iter()
-            .skip(old)
+            .skip(forgotten_count)
             .cloned()
             .chain([conversation])
             .collect()

@@ -16,7 +16,7 @@ pub const DEFAULT_CACHE_MIB: NonZeroU32 = NonZeroU32::new(64).expect("it is not 
 /// About what an entry takes besides its value.
 const ENTRY_BYTES: usize = 256;
 
-/// Holds the values of [`Cached`] places within one budget. Clones share it.
+/// Holds the values of [`Cached`] slots within one budget. Clones share it.
 #[derive(Clone)]
 pub struct DataCache(Arc<Mutex<CacheEntries>>);
 
@@ -26,16 +26,16 @@ impl DataCache {
         Self(Arc::new(Mutex::new(CacheEntries::new(bytes_max))))
     }
 
-    /// An empty place for one value.
+    /// An empty slot for one value.
     pub fn place<T>(&self) -> Cached<T> {
         Cached(Mutex::new(CachedSlot::new(self)))
     }
 
-    /// An empty map of places.
+    /// An empty map of slots.
     pub fn map<K, T>(&self) -> CachedMap<K, T> {
         CachedMap {
             cache: self.clone(),
-            places: Mutex::default(),
+            slots: Mutex::default(),
         }
     }
 }
@@ -66,21 +66,22 @@ impl CacheEntries {
         }
     }
 
-    /// Makes a value the most recently used. Returns the values that gave way, which must be dropped outside the lock.
+    /// Makes a value the most recently used. Returns the evicted values, which must be dropped outside the lock.
     fn put(&mut self, id: u64, value: AnyValue, bytes: usize) -> Vec<AnyValue> {
-        // Otherwise a value that is larger than the budget would be dropped by the next small one, each time it is made.
+        // The size is capped at three quarters of the budget. Otherwise the next small value would evict a larger one
+        // each time it is made.
         let bytes = (ENTRY_BYTES + bytes).min(self.bytes_max / 4 * 3);
         self.bytes += bytes;
         let mut dropped = Vec::new();
-        if let Some((before, its_bytes)) = self.values.put(id, (value, bytes)) {
-            self.bytes -= its_bytes;
-            dropped.push(before);
+        if let Some((replaced, replaced_bytes)) = self.values.put(id, (value, bytes)) {
+            self.bytes -= replaced_bytes;
+            dropped.push(replaced);
         }
 
         while self.bytes > self.bytes_max
-            && let Some((_, (oldest, its_bytes))) = self.values.pop_lru()
+            && let Some((_, (oldest, oldest_bytes))) = self.values.pop_lru()
         {
-            self.bytes -= its_bytes;
+            self.bytes -= oldest_bytes;
             dropped.push(oldest);
         }
         dropped
@@ -93,7 +94,7 @@ impl CacheEntries {
     }
 }
 
-/// A place in a cache for one value. Dropping it frees the value, and a clone is empty.
+/// A slot in a cache for one value. Dropping it frees the value, and a clone is empty.
 pub struct Cached<T>(Mutex<CachedSlot<T>>);
 
 struct CachedSlot<T> {
@@ -117,8 +118,9 @@ impl<T> CachedSlot<T> {
     }
 
     fn clear(&mut self) {
-        if std::mem::take(&mut self.value).strong_count() > 0 {
-            // A value may own other places, so it is dropped outside the lock.
+        let was_alive = std::mem::take(&mut self.value).strong_count() > 0;
+        if was_alive {
+            // A value may own other slots, so it is dropped outside the lock.
             let dropped = locked(&self.cache.0).remove(self.id);
             drop(dropped);
         }
@@ -139,6 +141,7 @@ impl<T: Send + Sync + 'static> CachedSlot<T> {
     }
 
     fn mark_used(&self, value: &Arc<T>) {
+        // As in `clear`, the evicted values are dropped outside the lock.
         let dropped = locked(&self.cache.0).put(self.id, value.clone(), self.bytes);
         drop(dropped);
     }
@@ -178,7 +181,7 @@ impl<T> Cached<T> {
         locked(&self.0).clear();
     }
 
-    /// Empties the place, and keeps its later values in another cache.
+    /// Empties the slot, and keeps its later values in another cache.
     pub fn move_to(&self, cache: &DataCache) {
         let mut slot = locked(&self.0);
         slot.clear();
@@ -204,43 +207,46 @@ impl<T> fmt::Debug for Cached<T> {
     }
 }
 
-/// Places in a cache, by key.
+/// Slots in a cache, by key.
 pub struct CachedMap<K, T> {
     cache: DataCache,
-    places: Mutex<HashMap<K, Arc<Cached<T>>>>,
+    slots: Mutex<HashMap<K, Arc<Cached<T>>>>,
 }
 
 impl<K: Eq + Hash, T: Send + Sync + 'static> CachedMap<K, T> {
-    /// The place for this key, which may be empty.
+    /// The slot for this key, which may be empty.
     pub fn place(&self, key: K) -> Arc<Cached<T>> {
-        let mut places = locked(&self.places);
-        if places.len() == places.capacity() {
+        let mut slots = locked(&self.slots);
+        if slots.len() == slots.capacity() {
             // The map would grow, so it first forgets the keys whose values are gone.
-            places.retain(|_, place| Arc::strong_count(place) > 1 || !place.is_empty());
-            let kept = places.len();
-            places.reserve(kept);
+            slots.retain(|_, slot| Arc::strong_count(slot) > 1 || !slot.is_empty());
+            // Space for as many keys again keeps these sweeps rare.
+            let live_count = slots.len();
+            slots.reserve(live_count);
         }
-        places
+        slots
             .entry(key)
             .or_insert_with(|| Arc::new(self.cache.place()))
             .clone()
     }
 
     pub fn get(&self, key: &K) -> Option<Arc<T>> {
-        let place = locked(&self.places).get(key).cloned();
-        place?.get()
+        let slot = locked(&self.slots).get(key).cloned();
+        slot?.get()
     }
 
     pub fn remove(&self, key: &K) {
-        let place = locked(&self.places).remove(key);
-        drop(place);
+        // The slot is dropped after the map's lock is released.
+        let slot = locked(&self.slots).remove(key);
+        drop(slot);
     }
 
     /// Frees the values for which `keep` returns false. Asking doesn't count as a use.
     pub fn retain(&self, keep: impl Fn(&T) -> bool) {
-        locked(&self.places).retain(|_, place| {
-            let value = locked(&place.0).value.upgrade();
-            Arc::strong_count(place) > 1 || value.is_some_and(|value| keep(&value))
+        locked(&self.slots).retain(|_, slot| {
+            let value = locked(&slot.0).value.upgrade();
+            // A slot that somebody else holds is always kept.
+            Arc::strong_count(slot) > 1 || value.is_some_and(|value| keep(&value))
         });
     }
 }
@@ -306,6 +312,6 @@ mod tests {
         }
 
         assert_eq!(map.get(&0).as_deref(), Some(&"kept"));
-        assert!(locked(&map.places).len() < 10);
+        assert!(locked(&map.slots).len() < 10);
     }
 }

@@ -37,9 +37,11 @@ pub fn on_the_host(address: &str) -> Option<String> {
 
 fn host_of(address: &str) -> Option<String> {
     // Kafka's brokers are a list, and have no scheme.
-    let rest = address.split_once("://").map_or(address, |(_, rest)| rest);
-    let first = rest.rsplit('@').next()?.split(',').next()?;
-    let url = Url::parse(&format!("tcp://{first}")).ok()?;
+    let without_scheme = address
+        .split_once("://")
+        .map_or(address, |(_, without_scheme)| without_scheme);
+    let first_host = without_scheme.rsplit('@').next()?.split(',').next()?;
+    let url = Url::parse(&format!("tcp://{first_host}")).ok()?;
     url.host_str().map(str::to_owned)
 }
 

@@ -36,11 +36,11 @@ impl Dice {
     /// with the seed) of event and label.
     #[inline]
     pub fn roll(&self, label: &str) -> Roll {
-        let mut start = SipHasher13::new_with_keys(self.seed, 0);
-        start.write(self.event.as_bytes());
-        start.write(label.as_bytes());
+        let mut hasher = SipHasher13::new_with_keys(self.seed, 0);
+        hasher.write(self.event.as_bytes());
+        hasher.write(label.as_bytes());
         Roll {
-            rng: Pcg64Mcg::new(start.finish128().as_u128()),
+            rng: Pcg64Mcg::new(hasher.finish128().as_u128()),
         }
     }
 
@@ -70,6 +70,7 @@ impl Roll {
     pub fn unit(&mut self) -> f64 {
         // 53 bits fit a double exactly.
         let whole = (self.bits() >> 11) as f64;
+        // The divisor is 2^53.
         whole * (1.0 / 9_007_199_254_740_992.0)
     }
 
@@ -91,7 +92,7 @@ impl Roll {
 
         let mut next = 0;
         loop {
-            // Never negative, and the cast saturates.
+            // The gap is never negative, and the cast saturates.
             let gap = (libm::log(1.0 - self.unit()) / libm::log1p(-probability)) as usize;
             next = gap.saturating_add(next);
             if next >= n {

@@ -17,7 +17,9 @@ pub fn retry_after(value: &str, now: DateTime<Utc>) -> Option<Duration> {
 /// Parses a whole or fractional number of seconds, up to a year.
 pub fn seconds(text: &str) -> Option<Duration> {
     let seconds: f64 = text.trim().parse().ok()?;
-    (0.0..31_536_000.0)
-        .contains(&seconds)
-        .then(|| Duration::from_secs_f64(seconds))
+    if (0.0..31_536_000.0).contains(&seconds) {
+        Some(Duration::from_secs_f64(seconds))
+    } else {
+        None
+    }
 }

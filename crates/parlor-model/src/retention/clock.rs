@@ -39,7 +39,7 @@ impl ClockRecord {
     /// Compares `now` with the last recorded time, and starts or ends the wait after a jump.
     pub(super) fn observe(&mut self, now: DateTime<Utc>) {
         let seen_at = self.jump.map_or(self.trusted_at, |jump| jump.seen_at);
-        if !follows(seen_at, now) {
+        if !is_without_jump(seen_at, now) {
             self.jump = Some(ClockJump {
                 from: seen_at,
                 to: now,
@@ -68,7 +68,7 @@ impl ClockRecord {
 }
 
 /// True if a clock that showed `earlier` can show `now` without having jumped.
-pub(super) fn follows(earlier: DateTime<Utc>, now: DateTime<Utc>) -> bool {
+pub(super) fn is_without_jump(earlier: DateTime<Utc>, now: DateTime<Utc>) -> bool {
     (-SKEW_MAX..=GAP_MAX).contains(&(now - earlier))
 }
 

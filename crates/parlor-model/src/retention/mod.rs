@@ -14,10 +14,15 @@ use std::fmt;
 use std::ops::RangeInclusive;
 use std::str::FromStr;
 
-const DAY: u32 = 24;
-const HOURS_BY_UNIT: [(char, u32); 4] = [('h', 1), ('d', DAY), ('w', 7 * DAY), ('y', 365 * DAY)];
-/// A repeated request is recognised for a day, by what the first one made.
-const HOURS: RangeInclusive<u32> = DAY..=100 * 365 * DAY;
+const HOURS_PER_DAY: u32 = 24;
+const HOURS_BY_UNIT: [(char, u32); 4] = [
+    ('h', 1),
+    ('d', HOURS_PER_DAY),
+    ('w', 7 * HOURS_PER_DAY),
+    ('y', 365 * HOURS_PER_DAY),
+];
+/// The minimum is a day, because a repeated request is recognised for that long by the data that the first one stored.
+const ALLOWED_HOURS: RangeInclusive<u32> = HOURS_PER_DAY..=100 * 365 * HOURS_PER_DAY;
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
@@ -36,11 +41,11 @@ impl Retention {
         match (self, other) {
             (Self::Keep, _) => false,
             (Self::Hours(_), Self::Keep) => true,
-            (Self::Hours(own), Self::Hours(other)) => own < other,
+            (Self::Hours(hours), Self::Hours(other_hours)) => hours < other_hours,
         }
     }
 
-    /// What is older than this has expired.
+    /// The time before which data has expired; `None` if everything is kept.
     pub fn cutoff(self, now: DateTime<Utc>) -> Option<DateTime<Utc>> {
         match self {
             Self::Keep => None,
@@ -62,7 +67,7 @@ impl FromStr for Retention {
             number.checked_mul(hours)
         });
         hours
-            .filter(|hours| HOURS.contains(hours))
+            .filter(|hours| ALLOWED_HOURS.contains(hours))
             .map(Self::Hours)
             .ok_or_else(|| InvalidRetention(text.chars().take(40).collect()))
     }
@@ -72,7 +77,9 @@ impl fmt::Display for Retention {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match *self {
             Self::Keep => f.write_str("keep"),
-            Self::Hours(hours) if hours.is_multiple_of(DAY) => write!(f, "{}d", hours / DAY),
+            Self::Hours(hours) if hours.is_multiple_of(HOURS_PER_DAY) => {
+                write!(f, "{}d", hours / HOURS_PER_DAY)
+            }
             Self::Hours(hours) => write!(f, "{hours}h"),
         }
     }

@@ -3,7 +3,7 @@
 //! A longer retention applies at once. A shorter one is announced, and applies after a day or when the operator
 //! confirms it.
 
-use super::clock::{ClockRecord, RECORD_EVERY, follows};
+use super::clock::{ClockRecord, RECORD_EVERY, is_without_jump};
 use super::{Retention, RetentionSetting};
 use crate::Slug;
 use chrono::{DateTime, TimeDelta, Utc};
@@ -72,6 +72,7 @@ impl RetentionRule {
         self.overrides_file = request.overrides_file;
     }
 
+    /// Adopts a retention that is not shorter. Announces a shorter one, and adopts it once its notice has run out.
     fn request(&mut self, request: RetentionRequest, now: DateTime<Utc>, clock: ClockRecord) {
         // A process without the setting leaves alone what another process has announced with it.
         let may_change_notice =
@@ -90,6 +91,7 @@ impl RetentionRule {
         match &mut self.notice {
             Some(notice) if notice.request == request => {
                 if trusts_clock {
+                    // A notice that was dated ahead while the clock was in doubt begins now at the latest.
                     notice.announced_at = notice.announced_at.min(now);
                 }
                 if trusts_clock && notice.takes_effect_at() <= now {
@@ -110,6 +112,7 @@ impl RetentionRule {
         }
     }
 
+    /// Puts the announced retention into force, if there is one.
     fn confirm(&mut self) {
         if let Some(notice) = self.notice.take() {
             self.adopt(notice.request);
@@ -154,9 +157,9 @@ impl RetentionState {
 
     /// The record of the clock, if a jump holds up a retention that is in force or announced.
     pub fn clock_in_doubt(&self) -> Option<ClockRecord> {
-        let deletes =
+        let deletes_data =
             |rule: RetentionRule| rule.in_force != Retention::Keep || rule.notice.is_some();
-        let is_affected = self.rules().any(|(_, rule)| deletes(rule));
+        let is_affected = self.rules().any(|(_, rule)| deletes_data(rule));
         self.clock
             .filter(|clock| clock.jump.is_some() && is_affected)
     }
@@ -177,7 +180,7 @@ impl RetentionState {
     pub fn drop_lapsed_notices(&mut self, now: DateTime<Utc>) {
         for rule in self.rules_mut() {
             rule.notice
-                .take_if(|notice| !follows(notice.renewed_at, now));
+                .take_if(|notice| !is_without_jump(notice.renewed_at, now));
         }
     }
 

@@ -44,11 +44,11 @@ pub struct NewPost {
 }
 
 impl NewPost {
-    /// The effects that store this post. `on_feed` is the feed's post count, or `None` if there is no feed yet.
-    pub fn effects(&self, on_feed: Option<u32>) -> Vec<Effects> {
+    /// The effects that store this post. `post_count` is the feed's post count, or `None` if there is no feed yet.
+    pub fn effects(&self, post_count: Option<u32>) -> Vec<Effects> {
         let event = EventId(self.message.id.0);
         let mut effects = Vec::with_capacity(2);
-        if on_feed.is_none() {
+        if post_count.is_none() {
             effects.push(Effects {
                 guard: Guard::Open,
                 opened: vec![self.feed.clone()],
@@ -56,7 +56,7 @@ impl NewPost {
             });
         }
 
-        let exchanges = on_feed.unwrap_or(0);
+        let exchanges = post_count.unwrap_or(0);
         let message = Message {
             order: exchanges + 1,
             ..self.message.clone()

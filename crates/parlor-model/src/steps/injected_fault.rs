@@ -11,10 +11,10 @@ use serde::{Deserialize, Serialize};
 use std::time::Duration;
 
 /// Default duration of a fault.
-const LASTS_DEFAULT: Duration = Duration::from_secs(30);
-const LASTS_MAX: Duration = Duration::from_hours(1);
+const DURATION_DEFAULT: Duration = Duration::from_secs(30);
+const DURATION_MAX: Duration = Duration::from_hours(1);
 /// Longest time for which a message is held.
-const BY_MAX: Duration = Duration::from_mins(1);
+const HOLD_MAX: Duration = Duration::from_mins(1);
 
 /// What goes wrong.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -148,12 +148,15 @@ pub struct InvalidFault {
 impl FaultTable {
     /// The fault that the table describes, unless a value is out of range or does not apply to its kind.
     pub fn checked(&self) -> Result<InjectedFault, InvalidFault> {
-        let (by, share) = self.kind.defaults();
-        let inapplicable = [
-            ("by", self.by.is_some() && by.is_none()),
-            ("share", self.share.is_some() && share.is_none()),
-        ];
-        if let Some((key, _)) = inapplicable.into_iter().find(|(_, is)| *is) {
+        let (default_hold, default_share) = self.kind.defaults();
+        let inapplicable_key = if self.by.is_some() && default_hold.is_none() {
+            Some("by")
+        } else if self.share.is_some() && default_share.is_none() {
+            Some("share")
+        } else {
+            None
+        };
+        if let Some(key) = inapplicable_key {
             let kind = self.kind.name();
             let problem = format!("does not apply to the fault '{kind}': leave it out");
             return Err(InvalidFault { key, problem });
@@ -169,15 +172,18 @@ impl FaultTable {
 
         Ok(InjectedFault {
             kind: self.kind,
-            after: time("after", self.after.as_deref(), LASTS_MAX)?.unwrap_or_default(),
-            lasts: time("for", self.lasts.as_deref(), LASTS_MAX)?.unwrap_or(LASTS_DEFAULT),
-            by: time("by", self.by.as_deref(), BY_MAX)?.or(by),
-            share: self.share.or(share),
+            after: parse_duration("after", self.after.as_deref(), DURATION_MAX)?
+                .unwrap_or_default(),
+            lasts: parse_duration("for", self.lasts.as_deref(), DURATION_MAX)?
+                .unwrap_or(DURATION_DEFAULT),
+            by: parse_duration("by", self.by.as_deref(), HOLD_MAX)?.or(default_hold),
+            share: self.share.or(default_share),
         })
     }
 }
 
-fn time(
+/// Parses the value of `key`, if the table has one.
+fn parse_duration(
     key: &'static str,
     text: Option<&str>,
     max: Duration,

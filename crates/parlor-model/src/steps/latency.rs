@@ -25,16 +25,16 @@ pub struct LatencyBreakdown {
 impl LatencyBreakdown {
     /// The time from when a role received the event until the text was ready.
     pub fn in_hand(&self) -> Duration {
-        let decided = self.loaded.saturating_add(self.decided);
-        Duration::from_micros(decided.saturating_add(self.spoke))
+        let until_decided = self.loaded.saturating_add(self.decided);
+        Duration::from_micros(until_decided.saturating_add(self.spoke))
     }
 
     /// Packs all four into one number for the store: exact up to 2 ms, then with an error below 0.1%.
     pub fn pack(&self) -> i64 {
-        let all = [self.waited, self.loaded, self.decided, self.spoke];
-        let bits = all
-            .into_iter()
-            .fold(0u64, |bits, leg| bits << LEG_BITS | u64::from(shrink(leg)));
+        let legs = [self.waited, self.loaded, self.decided, self.spoke];
+        let bits = legs.into_iter().fold(0u64, |bits, leg| {
+            bits << LEG_BITS | u64::from(encode_leg(leg))
+        });
         i64::from_le_bytes(bits.to_le_bytes())
     }
 
@@ -42,7 +42,7 @@ impl LatencyBreakdown {
     pub fn unpack(packed: i64) -> Self {
         let bits = u64::from_le_bytes(packed.to_le_bytes());
         let [spoke, decided, loaded, waited] =
-            [0, 1, 2, 3].map(|index| grow(bits >> (LEG_BITS * index)));
+            [0, 1, 2, 3].map(|index| decode_leg(bits >> (LEG_BITS * index)));
         Self {
             waited,
             loaded,
@@ -53,7 +53,7 @@ impl LatencyBreakdown {
 }
 
 /// A small floating-point number: the leading eleven bits, and the count of bits dropped after them.
-fn shrink(micros: u64) -> u16 {
+fn encode_leg(micros: u64) -> u16 {
     let exponent = (u64::BITS - micros.leading_zeros()).saturating_sub(MANTISSA_BITS);
     if exponent > EXPONENT_MAX {
         return u16::MAX;
@@ -62,7 +62,8 @@ fn shrink(micros: u64) -> u16 {
     u16::try_from(u64::from(exponent) << MANTISSA_BITS | mantissa).unwrap_or(u16::MAX)
 }
 
-fn grow(bits: u64) -> u64 {
+/// Reverses [`encode_leg`] for the lowest [`LEG_BITS`] bits, and ignores the others.
+fn decode_leg(bits: u64) -> u64 {
     let exponent = bits >> MANTISSA_BITS & u64::from(EXPONENT_MAX);
     (bits & ((1 << MANTISSA_BITS) - 1)) << exponent
 }

@@ -30,6 +30,7 @@ impl SpanContext {
         let text = traceparent.as_bytes();
         let is_dash = |at: usize| text.get(at) == Some(&b'-');
         let has_end = text.len() == TRACEPARENT.len() || is_dash(TRACEPARENT.len());
+        // The format is `version-trace-span-flags`, with 2, 32, 16 and 2 hexadecimal digits.
         if !(is_dash(2) && is_dash(35) && is_dash(52) && has_end) {
             return None;
         }
@@ -48,6 +49,7 @@ impl fmt::Display for SpanContext {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mut text = TRACEPARENT;
         self.trace.simple().encode_lower(&mut text[3..35]);
+        // The span id is formatted as the first half of a UUID, which gives its 16 hexadecimal digits.
         let mut span = Uuid::encode_buffer();
         Uuid::from_u64_pair(self.span, 0)
             .simple()
@@ -57,7 +59,7 @@ impl fmt::Display for SpanContext {
     }
 }
 
-/// The id of the span in which an event was made: the first half of its own id.
+/// The id of the span in which an event was made: the first half of its own id, but never the invalid span id 0.
 pub fn made_id(event: EventId) -> u64 {
     event.0.as_u64_pair().0.max(1)
 }

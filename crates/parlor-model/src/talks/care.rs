@@ -96,14 +96,15 @@ impl LineCare {
     pub fn graver(one: Option<Self>, other: Option<Self>) -> Option<Self> {
         let level = one.iter().chain(&other).map(|care| care.level).max()?;
         let emergency = one.iter().chain(&other).map(|care| care.emergency).max()?;
-        let telling = one
+        // The language and the parts come from a mark of a crisis if there is one, and then from the one with more parts.
+        let leading_mark = one
             .into_iter()
             .chain(other)
             .max_by_key(|care| (care.is_crisis(), care.parts))?;
         Some(Self {
             level,
             emergency,
-            ..telling
+            ..leading_mark
         })
     }
 }
@@ -118,13 +119,18 @@ pub enum CareVerdict {
 }
 
 impl CareVerdict {
-    /// The mark of an answer that would otherwise get `usual`.
-    pub fn mark_of_answer(verdict: Option<&Self>, usual: Option<LineCare>) -> Option<LineCare> {
+    /// The mark of an answer that would otherwise get `usual_mark`.
+    pub fn mark_of_answer(
+        verdict: Option<&Self>,
+        usual_mark: Option<LineCare>,
+    ) -> Option<LineCare> {
         match verdict {
-            None => usual,
+            None => usual_mark,
             Some(Self::Harmless) => None,
             Some(Self::Danger(care)) => Some(LineCare {
-                emergency: care.emergency.max(usual.and_then(|usual| usual.emergency)),
+                emergency: care
+                    .emergency
+                    .max(usual_mark.and_then(|usual| usual.emergency)),
                 ..care.clone()
             }),
         }
@@ -156,13 +162,13 @@ impl CareStretch {
 
     /// The stretch after a model has found a danger in this line. It begins again, and is at least as serious as before.
     pub fn confirmed(
-        before: Option<&Self>,
+        previous: Option<&Self>,
         care: &LineCare,
         line: MessageId,
         now: DateTime<Utc>,
     ) -> Self {
         let mut care = care.followed();
-        if let Some(running) = before.filter(|stretch| stretch.is_running(now)) {
+        if let Some(running) = previous.filter(|stretch| stretch.is_running(now)) {
             care.level = care.level.max(running.care.level);
             care.emergency = care.emergency.max(running.care.emergency);
         }
@@ -174,27 +180,28 @@ impl CareStretch {
         self.lines_left > 0 && now < self.until
     }
 
-    /// The stretch after one more line, which has the mark `own` by its words. A mere hint `is_painful` without a mark.
-    /// `None` if that line is not part of a stretch.
+    /// The stretch after one more line, or `None` if that line is not part of a stretch. `line_mark` is the mark that the
+    /// line's own words call for. A mere hint of pain sets `is_painful`, but has no mark.
     pub fn after(
-        before: Option<&Self>,
+        previous: Option<&Self>,
         line: MessageId,
-        own: Option<LineCare>,
+        line_mark: Option<LineCare>,
         is_painful: bool,
         now: DateTime<Utc>,
     ) -> Option<Self> {
-        let before = before.filter(|stretch| stretch.is_running(now));
+        let running = previous.filter(|stretch| stretch.is_running(now));
         // For a person in a crisis, even a hint means that they are still on the subject.
         let continues_crisis =
-            is_painful && before.is_some_and(|stretch| stretch.care.level == CareLevel::Crisis);
-        let lines_left = match before {
-            Some(stretch) if own.is_none() && !continues_crisis => {
+            is_painful && running.is_some_and(|stretch| stretch.care.level == CareLevel::Crisis);
+        let lines_left = match running {
+            Some(stretch) if line_mark.is_none() && !continues_crisis => {
+                // A line that is sent again counts only once.
                 stretch.lines_left - usize::from(stretch.line != line)
             }
             _ => GENTLE_LINES - 1,
         };
         Some(Self {
-            care: LineCare::graver(before.map(|stretch| stretch.care.followed()), own)?,
+            care: LineCare::graver(running.map(|stretch| stretch.care.followed()), line_mark)?,
             line,
             lines_left,
             until: now + STRETCH_PAUSE,

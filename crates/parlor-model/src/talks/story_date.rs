@@ -50,6 +50,7 @@ impl StoryDate {
         }
 
         let parts: Vec<_> = text.split('-').collect();
+        // Only `year-month-day` is read as a day. A text such as `3-4-5` counts as words.
         if parts.len() == 3 && parts[0].len() > 2 && parts.iter().copied().all(is_number) {
             return text.parse().map(Self::Day).map_err(|_| InvalidStoryDate);
         }
@@ -113,6 +114,7 @@ impl StoryCalendar {
         self.changes.partition_point(|change| change.at <= at)
     }
 
+    /// The date after the first `period` changes.
     pub fn date_of(&self, period: usize) -> &StoryDate {
         let change = self.changes[..period].last();
         let first = if self.begins_undated {
@@ -133,26 +135,31 @@ impl StoryCalendar {
 
     /// Lets the dates that were chosen for a talk override this calendar.
     pub fn follow(&mut self, dates: &[TalkDate]) {
-        let world = self.clone();
+        let world_calendar = self.clone();
         for chosen in dates {
-            let at = chosen.after.map_or(DateTime::<Utc>::MIN_UTC, |after| {
+            let starts_at = chosen.after.map_or(DateTime::<Utc>::MIN_UTC, |after| {
                 after + TimeDelta::microseconds(1)
             });
-            let period = world.period_at(at);
+            let period = world_calendar.period_at(starts_at);
             let date = chosen
                 .date
                 .as_ref()
-                .unwrap_or(world.date_of(period))
+                .unwrap_or(world_calendar.date_of(period))
                 .clone();
 
             self.is_of_one_talk |= chosen
                 .date
                 .as_ref()
                 .is_some_and(|date| *date != StoryDate::Real);
-            self.changes.retain(|change| change.at < at);
-            self.changes.push(DateChange { at, date });
+            self.changes.retain(|change| change.at < starts_at);
+            self.changes.push(DateChange {
+                at: starts_at,
+                date,
+            });
+            // The talk has gone back to the world's date, so the world's later changes apply again.
             if chosen.date.is_none() {
-                self.changes.extend_from_slice(&world.changes[period..]);
+                self.changes
+                    .extend_from_slice(&world_calendar.changes[period..]);
             }
         }
     }

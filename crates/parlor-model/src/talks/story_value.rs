@@ -34,7 +34,9 @@ impl StoryValue {
     #[must_use]
     pub fn after(self, change: Self) -> Self {
         match (self, change) {
-            (Self::Number(number), Self::Number(more)) => Self::Number(number.saturating_add(more)),
+            (Self::Number(number), Self::Number(delta)) => {
+                Self::Number(number.saturating_add(delta))
+            }
             (Self::Flag(_), Self::Flag(_)) => change,
             _ => self,
         }

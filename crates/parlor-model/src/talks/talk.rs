@@ -118,7 +118,7 @@ pub struct TalkState {
     pub invitation: Option<String>,
     /// The order of the latest line.
     pub lines: u32,
-    /// The characters who have left the table only because their world no longer has them.
+    /// The characters who have left the room only because their world no longer has them.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub missing: Vec<SeatNumber>,
     /// The last seat number assigned.
@@ -170,8 +170,8 @@ pub struct RoomLapse {
 }
 
 /// Removes invisible characters, because earlier releases stored titles without checking them.
-fn stored_title<'de, D: serde::Deserializer<'de>>(stored: D) -> Result<String, D::Error> {
-    String::deserialize(stored).map(|title| crate::text::without_invisible(&title))
+fn stored_title<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<String, D::Error> {
+    String::deserialize(deserializer).map(|title| crate::text::without_invisible(&title))
 }
 
 /// Identifies a character in a room.
@@ -208,9 +208,9 @@ pub struct TalkMember {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum MemberStanding {
-    /// At the table; a person counts as present only while connected.
+    /// In the room; a person counts as present only while connected.
     Seated,
-    /// Has left the table for a while.
+    /// Has left the room for a while.
     Away,
     /// Has no seat: has given it up, or has only heard gossip.
     Outside,
@@ -266,7 +266,7 @@ pub struct RoomTurn {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Privacy {
-    /// Said aloud at this table.
+    /// Said aloud in this room.
     Open,
     /// From a whisper, another talk, a former chat, a note or a crisis, and so kept from the people who missed it. This is the
     /// default when nothing is known.
@@ -375,7 +375,9 @@ impl TalkLine {
         let mut line = self.clone();
         line.changes
             .apply(edit, &mut line.text, &mut line.fallback)?;
-        line.care.take_if(|_| *edit == LineEdit::FalseAlarm);
+        if *edit == LineEdit::FalseAlarm {
+            line.care = None;
+        }
         Some(line)
     }
 }
@@ -393,14 +395,15 @@ pub struct NamedTalkLine {
 }
 
 impl TalkMember {
-    /// True for a member who may come to the table.
+    /// True for a member who may enter the room.
     pub fn has_seat(&self) -> bool {
         matches!(self.standing, MemberStanding::Seated | MemberStanding::Away)
     }
 
-    /// True while they hear what is said at the table.
+    /// True while they hear what is said in the room.
     pub fn is_present(&self) -> bool {
-        self.standing == MemberStanding::Seated && !(self.is_person() && self.hosts.is_empty())
+        let is_disconnected_person = self.is_person() && self.hosts.is_empty();
+        self.standing == MemberStanding::Seated && !is_disconnected_person
     }
 
     pub fn is_person(&self) -> bool {
@@ -459,7 +462,7 @@ impl Talk {
         self.members.iter().filter(|member| member.has_seat())
     }
 
-    /// Everybody who is at the table.
+    /// Everybody who is in the room now.
     pub fn present(&self) -> impl Iterator<Item = &TalkMember> {
         self.members.iter().filter(|member| member.is_present())
     }
@@ -474,12 +477,12 @@ impl Talk {
 
     pub fn name_of(&self, seat: SeatNumber) -> Name {
         let member = self.member(seat);
-        let nobody = if seat == NARRATOR_SEAT {
+        let fallback_name = if seat == NARRATOR_SEAT {
             NARRATOR
         } else {
             "Somebody"
         };
-        member.map_or_else(|| nobody.into(), |member| member.name.clone())
+        member.map_or_else(|| fallback_name.into(), |member| member.name.clone())
     }
 
     /// The names for those of `seats` that still have a member.

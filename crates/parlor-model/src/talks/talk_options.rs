@@ -157,8 +157,8 @@ impl TalkOptions {
         if let Some(greeting) = change.greeting {
             self.greeting = greeting;
         }
-        if let Some(kept) = &change.kept_greeting {
-            self.kept_greeting.clone_from(kept);
+        if let Some(kept_greeting) = &change.kept_greeting {
+            self.kept_greeting.clone_from(kept_greeting);
         }
         if let Some(edited) = &change.edited_greeting {
             self.edited_greeting.clone_from(edited);
@@ -249,18 +249,24 @@ impl TalkChange {
     /// talk's latest line.
     pub fn dated(
         mut self,
-        earlier: &[TalkDate],
+        earlier_dates: &[TalkDate],
         after: Option<DateTime<Utc>>,
     ) -> Result<Self, InvalidTalkOption> {
         let Some(text) = &self.date else {
             return Ok(self);
         };
-        let date = (!text.trim().is_empty())
-            .then(|| StoryDate::parse(text))
-            .transpose()
-            .map_err(|error| InvalidTalkOption::new("date", "invalid_date", error.to_string()))?;
+        let date = if text.trim().is_empty() {
+            None
+        } else {
+            let date = StoryDate::parse(text).map_err(|error| {
+                InvalidTalkOption::new("date", "invalid_date", error.to_string())
+            })?;
+            Some(date)
+        };
 
-        let mut dates = earlier[earlier.len().saturating_sub(TALK_DATES_MAX)..].to_vec();
+        let mut dates =
+            earlier_dates[earlier_dates.len().saturating_sub(TALK_DATES_MAX)..].to_vec();
+        // A date that was chosen since the latest line has never applied to a line, so it is replaced.
         dates.retain(|chosen| chosen.after < after);
         if dates.last().and_then(|last| last.date.as_ref()) != date.as_ref() {
             dates.push(TalkDate { after, date });
@@ -276,6 +282,7 @@ impl TalkChange {
         }
         let edited_greeting = match self.edited_greeting.flatten() {
             Some(text) => Some(Some(checked_greeting(&text, greeter)?)),
+            // Choosing a greeting without a text removes the owner's earlier text.
             None => self.greeting.map(|_| None),
         };
 
@@ -367,10 +374,10 @@ fn checked_title(text: &str) -> Result<String, InvalidTalkOption> {
 fn check_greeting(number: usize, greeter: Option<&impl Greeter>) -> Result<(), InvalidTalkOption> {
     let remedy = match greeter {
         _ if number == 0 => return Ok(()),
-        Some(me) if me.has_greeting(number) => return Ok(()),
-        Some(me) => format!(
+        Some(greeter) if greeter.has_greeting(number) => return Ok(()),
+        Some(greeter) => format!(
             "{} has no greeting {number}: give a 'number' from the character's 'greetings'",
-            me.name()
+            greeter.name()
         ),
         None => NO_GREETER.to_owned(),
     };

@@ -71,7 +71,7 @@ impl TranscriptAudience {
     pub fn includes(&self, character: usize) -> bool {
         self.characters
             .as_ref()
-            .is_none_or(|heard| heard.contains(&character))
+            .is_none_or(|listeners| listeners.contains(&character))
     }
 }
 

@@ -82,7 +82,8 @@ impl NameLook {
         })
     }
 
-    /// `pick` selects the letters to compare, given the number of letters in the other name.
+    /// True if a reading of this name matches one of `other`. `pick` selects the letters of this name to compare, given
+    /// the number of letters in the other.
     fn compare(&self, other: &Self, pick: fn(&[char], usize) -> Option<&[char]>) -> bool {
         let is_same = |mine: &[char], theirs: &[char]| {
             pick(mine, theirs.len()).is_some_and(|mine| {
@@ -110,13 +111,15 @@ struct NameReading {
 
 /// Cached because Unicode table lookups are slow, and names are compared for every line that addresses somebody.
 static ASCII_READINGS: LazyLock<[NameReading; 128]> = LazyLock::new(|| {
-    std::array::from_fn(|code| NameReading::looked_up(&char::from(code as u8).to_string()))
+    std::array::from_fn(|code| {
+        NameReading::from_unicode_tables(&char::from(code as u8).to_string())
+    })
 });
 
 impl NameReading {
     fn of(text: &str) -> Self {
         if !text.is_ascii() {
-            return Self::looked_up(text);
+            return Self::from_unicode_tables(text);
         }
 
         let mut reading = Self {
@@ -131,11 +134,12 @@ impl NameReading {
         reading
     }
 
-    fn looked_up(text: &str) -> Self {
+    fn from_unicode_tables(text: &str) -> Self {
         let mut reading = Self {
             shapes: Vec::new(),
             lower_case: Vec::new(),
         };
+        // A `|` is no letter, but can pass for one, so it counts among the shapes.
         for c in text
             .chars()
             .filter(|c| *c == '|' || counts_in_name(*c))
@@ -152,6 +156,7 @@ impl NameReading {
             }
 
             for shape in skeleton(c.encode_utf8(&mut [0; 4])) {
+                // A skeleton turns `I` into `l`. The capitals are kept apart here for `is_same_letter`.
                 match shape {
                     'l' if c.is_uppercase() => reading.shapes.push('I'),
                     'L' => reading.shapes.push('L'),
@@ -177,14 +182,14 @@ fn is_same_letter((one, other): (&char, &char)) -> bool {
 pub struct NamesInTalk {
     looks: Vec<NameLook>,
     /// The last number that was tried. It only grows, so that numbering many namesakes stays cheap.
-    number: u32,
+    last_number: u32,
 }
 
 impl NamesInTalk {
     pub fn of<'a>(names: impl IntoIterator<Item = &'a str>) -> Self {
         Self {
             looks: names.into_iter().map(NameLook::of).collect(),
-            number: 1,
+            last_number: 1,
         }
     }
 
@@ -197,8 +202,8 @@ impl NamesInTalk {
                 self.looks.push(look);
                 return name.into();
             }
-            self.number += 1;
-            name = numbered(wanted, self.number);
+            self.last_number += 1;
+            name = numbered(wanted, self.last_number);
         }
     }
 }

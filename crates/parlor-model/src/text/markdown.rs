@@ -18,7 +18,7 @@ pub struct CodeTracker {
     /// The fence was opened in this row.
     is_fence_new: bool,
     /// How many backticks opened the code within this row; 0 if none is open.
-    span: usize,
+    inline_backticks: usize,
     /// The run that is being read.
     run: Option<Run>,
     /// The row contains more than whitespace, list markers and quotation markers.
@@ -34,7 +34,10 @@ impl CodeTracker {
 
     pub fn push(&mut self, c: char) {
         match &mut self.run {
-            Some(run) if run.sign == c => return run.length += 1,
+            Some(run) if run.sign == c => {
+                run.length += 1;
+                return;
+            }
             Some(_) => self.end_run(c),
             None => {}
         }
@@ -48,6 +51,7 @@ impl CodeTracker {
                 self.has_text = true;
             }
             '\n' => self.end_row(),
+            // Indentation, quotation markers and list markers don't count as text, so a fence may follow them.
             ' ' | '\t' | '\r' | '>' => {}
             '-' | '*' | '.' | '0'..='9' if self.fence.is_none() => {}
             _ => self.has_text = true,
@@ -57,7 +61,7 @@ impl CodeTracker {
     /// True in a fenced block, and between backticks.
     pub fn is_in_code(mut self) -> bool {
         self.end_run(' ');
-        self.fence.is_some() || self.span > 0
+        self.fence.is_some() || self.inline_backticks > 0
     }
 
     pub fn is_in_fence(mut self) -> bool {
@@ -65,6 +69,7 @@ impl CodeTracker {
         self.fence.is_some()
     }
 
+    /// Opens or closes code with the run that has just ended. `next` is the character after it.
     fn end_run(&mut self, next: char) {
         let Some(run) = self.run.take() else { return };
         match self.fence {
@@ -80,22 +85,22 @@ impl CodeTracker {
                 self.is_fence_new = true;
             }
             None if run.sign != '`' => {}
-            None if self.span == 0 => self.span = run.length,
-            None if self.span == run.length => self.span = 0,
+            None if self.inline_backticks == 0 => self.inline_backticks = run.length,
+            None if self.inline_backticks == run.length => self.inline_backticks = 0,
             None => {}
         }
     }
 
     fn end_row(&mut self) {
         // People also open a block at the end of a sentence.
-        if self.span >= FENCE_SIGNS_MIN {
+        if self.inline_backticks >= FENCE_SIGNS_MIN {
             self.fence = Some(Run {
                 sign: '`',
-                length: self.span,
+                length: self.inline_backticks,
                 begins_row: false,
             });
         }
-        self.span = 0;
+        self.inline_backticks = 0;
         self.has_text = false;
         self.is_fence_new = false;
     }
@@ -105,12 +110,14 @@ impl CodeTracker {
 pub fn is_block_row(row: &str) -> bool {
     let row = row.trim_start();
     let after_number = row.trim_start_matches(|c: char| c.is_ascii_digit());
-    let marks: &[&str] = if after_number.len() < row.len() {
+    let markers: &[&str] = if after_number.len() < row.len() {
         &[". ", ") "]
     } else {
         &["- ", "* ", "+ ", "• ", "|", ">", "```", "~~~"]
     };
-    marks.iter().any(|mark| after_number.starts_with(mark))
+    markers
+        .iter()
+        .any(|marker| after_number.starts_with(marker))
 }
 
 #[cfg(test)]

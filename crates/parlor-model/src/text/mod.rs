@@ -21,21 +21,21 @@ pub fn tidy(text: String) -> String {
     }
 
     let mut line = String::with_capacity(text.len().min(4 * LINE_CHARS_MAX));
-    let mut chars = 0;
+    let mut char_count = 0;
     for word in text.split(|c: char| c.is_whitespace() || c.is_control() || is_invisible(c)) {
         if word.is_empty() {
             continue;
         }
         if !line.is_empty() {
             line.push(' ');
-            chars += 1;
+            char_count += 1;
         }
         for c in word.chars() {
-            if chars >= LINE_CHARS_MAX {
+            if char_count >= LINE_CHARS_MAX {
                 return line.trim_end().to_owned();
             }
             line.push(c);
-            chars += 1;
+            char_count += 1;
         }
     }
 
@@ -66,9 +66,15 @@ pub fn is_invisible(c: char) -> bool {
 /// Removes [invisible](is_invisible) characters from a title or name, so that it stays on one line and is displayed in
 /// the order in which it is written.
 pub fn without_invisible(title: &str) -> String {
-    let shown = title.chars().filter_map(|c| match is_invisible(c) {
-        true => c.is_whitespace().then_some(' '),
-        false => Some(c),
+    let shown = title.chars().filter_map(|c| {
+        if !is_invisible(c) {
+            Some(c)
+        } else if c.is_whitespace() {
+            // A line or paragraph separator still separates words.
+            Some(' ')
+        } else {
+            None
+        }
     });
     String::from_iter(shown).trim().to_owned()
 }
@@ -92,7 +98,7 @@ pub fn searchable(text: &str) -> String {
     if text.is_ascii() {
         return text.to_ascii_lowercase();
     }
-    // A capital sigma has one small form this way, wherever it stands.
+    // Converting each character by itself gives a capital sigma the same lower-case form, even at the end of a word.
     crate::text::words::plain_spelling(text)
         .chars()
         .flat_map(char::to_lowercase)

@@ -79,7 +79,7 @@ impl Slug {
     ///
     /// Addresses and conversations depend on the result, so it must not change; newcomers use [`Slug::candidates`].
     pub fn of_name(name: &str) -> Option<Self> {
-        Self::joined(name)
+        Self::from_ascii_words(name)
             .or_else(|| Self::transliterated(name))
             .or_else(|| (!name.is_ascii()).then(|| Self::hashed("name", name, HASH_DIGITS[1])))
     }
@@ -87,21 +87,21 @@ impl Slug {
     /// Slugs for a newcomer, best first: the name transliterated to ASCII (`Zoë` → `zoe`, `李白` → `li-bai`, `🦊` →
     /// `fox-face`), then the same with a few digits unique to this name. The same name always gives the same slugs.
     pub fn candidates(name: &str) -> impl Iterator<Item = Self> + use<> {
-        let own = Self::of_this_name_alone(name);
-        Self::transliterated(name).into_iter().chain(own)
+        let unique_slugs = Self::of_this_name_alone(name);
+        Self::transliterated(name).into_iter().chain(unique_slugs)
     }
 
     /// Slugs unique to this name, shortest first: the name in ASCII with a hash suffix (`zoe-1f0c`).
     pub fn of_this_name_alone(name: &str) -> impl Iterator<Item = Self> + use<> {
         let transliterated = Self::transliterated(name);
         let stem = transliterated.as_ref().map_or("name", Self::as_str);
-        let own = HASH_DIGITS.map(|digits| Self::hashed(stem, name, digits));
-        own.into_iter()
+        let slugs = HASH_DIGITS.map(|digits| Self::hashed(stem, name, digits));
+        slugs.into_iter()
     }
 
     /// The name transliterated to ASCII from any script.
     fn transliterated(name: &str) -> Option<Self> {
-        Self::joined(&deunicode(name))
+        Self::from_ascii_words(&deunicode(name))
     }
 
     /// A stem with the first digits of the name's hash.
@@ -113,7 +113,7 @@ impl Slug {
     }
 
     /// The ASCII letters and digits of a text, with one hyphen for whatever is between them.
-    fn joined(text: &str) -> Option<Self> {
+    fn from_ascii_words(text: &str) -> Option<Self> {
         let mut slug = String::new();
         for c in text.chars().flat_map(char::to_lowercase) {
             if slug.len() >= SLUG_BYTES_MAX {

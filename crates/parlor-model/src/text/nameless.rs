@@ -23,7 +23,7 @@ fn may_follow_name(c: char) -> bool {
 /// Returns `text` as it should be said to `to`: a nameless person is not addressed by the placeholder.
 pub fn said_to(to: &[Name], text: String) -> String {
     if to == [NAMELESS] {
-        unaddressed(&text)
+        without_address(&text)
     } else {
         text
     }
@@ -31,38 +31,39 @@ pub fn said_to(to: &[Name], text: String) -> String {
 
 /// Removes [`NAMELESS`] where it is used to address somebody: `Mind the step, Guest.` becomes `Mind the step.`, and
 /// `Hello Guest, come in!` becomes `Hello, come in!`. Third-person mentions are kept.
-fn unaddressed(text: &str) -> String {
-    let mut said = String::with_capacity(text.len());
+fn without_address(text: &str) -> String {
+    let mut output = String::with_capacity(text.len());
     let mut rest = text;
     while let Some(at) = rest.find(NAMELESS) {
-        let (before, from) = rest.split_at(at);
-        let after = &from[NAMELESS.len()..];
-        said.push_str(before);
-        rest = strip_address(&mut said, after).unwrap_or_else(|| {
-            said.push_str(NAMELESS);
+        let (before, from_name) = rest.split_at(at);
+        let after = &from_name[NAMELESS.len()..];
+        output.push_str(before);
+        rest = strip_address(&mut output, after).unwrap_or_else(|| {
+            output.push_str(NAMELESS);
             after
         });
-        if said.trim_end().is_empty() || said.trim_end().ends_with(precedes_speech) {
-            rest = capitalise(&mut said, rest);
+        // If a sentence began with the name, it now begins with the next word.
+        if output.trim_end().is_empty() || output.trim_end().ends_with(precedes_speech) {
+            rest = capitalise(&mut output, rest);
         }
     }
-    said + rest
+    output + rest
 }
 
-/// If the name is used to address somebody, trims the lead-in from `said` and returns the remaining text; otherwise
+/// If the name is used to address somebody, trims the lead-in from `output` and returns the remaining text; otherwise
 /// `None`.
-fn strip_address<'a>(said: &mut String, after: &'a str) -> Option<&'a str> {
-    let before = said.trim_end();
-    let is_word = said.ends_with(char::is_alphanumeric);
+fn strip_address<'a>(output: &mut String, after: &'a str) -> Option<&'a str> {
+    let before = output.trim_end();
+    let is_inside_word = output.ends_with(char::is_alphanumeric);
     // Text between asterisks describes an action: `*smiles at Guest.*`
     let is_action = !before.matches('*').count().is_multiple_of(2);
-    if is_word || is_action || !(after.trim_end().is_empty() || after.starts_with(may_follow_name))
-    {
+    let ends_clause = after.trim_end().is_empty() || after.starts_with(may_follow_name);
+    if is_inside_word || is_action || !ends_clause {
         return None;
     }
 
     if before.ends_with(COMMAS) {
-        said.truncate(before.trim_end_matches(COMMAS).len());
+        output.truncate(before.trim_end_matches(COMMAS).len());
         return Some(after);
     }
 
@@ -71,7 +72,7 @@ fn strip_address<'a>(said: &mut String, after: &'a str) -> Option<&'a str> {
         // `Guest, come in!`
         0 => after.strip_prefix(COMMAS).map(str::trim_start),
         1..=GREETING_WORDS_MAX => {
-            said.truncate(before.len());
+            output.truncate(before.len());
             Some(after)
         }
         _ => None,
@@ -82,12 +83,12 @@ fn is_clause_break(c: char) -> bool {
     precedes_speech(c) || COMMAS.contains(&c) || c == ';'
 }
 
-/// Begins a sentence with a capital letter.
-fn capitalise<'a>(said: &mut String, rest: &'a str) -> &'a str {
+/// Moves the first letter of `rest` to `output` as a capital, and returns what remains.
+fn capitalise<'a>(output: &mut String, rest: &'a str) -> &'a str {
     let mut letters = rest.chars();
     match letters.next().filter(|first| first.is_alphabetic()) {
         Some(first) => {
-            said.extend(first.to_uppercase());
+            output.extend(first.to_uppercase());
             letters.as_str()
         }
         None => rest,
@@ -111,7 +112,7 @@ mod tests {
             ("¡Hola, Guest!", "¡Hola!"),
             ("你好，Guest！", "你好！"),
         ] {
-            assert_eq!(unaddressed(text), said);
+            assert_eq!(without_address(text), said);
         }
     }
 
@@ -126,7 +127,7 @@ mod tests {
             "I was thinking about Guest.",
             "The Guest of honour, at last.",
         ] {
-            assert_eq!(unaddressed(text), text);
+            assert_eq!(without_address(text), text);
         }
     }
 }

@@ -25,8 +25,9 @@ pub fn nearest<'c>(word: &str, candidates: impl IntoIterator<Item = &'c str>) ->
     }
 
     let word = word.to_lowercase();
-    let chars = word.chars().count();
-    let allowed = (chars / 3).max(1).min(chars.saturating_sub(1));
+    let char_count = word.chars().count();
+    // About a third of a word may be wrong, but never all of it.
+    let distance_max = (char_count / 3).max(1).min(char_count.saturating_sub(1));
 
     candidates
         .into_iter()
@@ -36,20 +37,20 @@ pub fn nearest<'c>(word: &str, candidates: impl IntoIterator<Item = &'c str>) ->
             let distance = strsim::damerau_levenshtein(&word, &candidate.to_lowercase());
             (distance, candidate)
         })
-        .filter(|(distance, _)| *distance <= allowed)
+        .filter(|(distance, _)| *distance <= distance_max)
         .min_by_key(|(distance, _)| *distance)
         .map(|(_, candidate)| candidate)
 }
 
 /// The first dozen words, separated by commas.
 pub fn list<'c>(words: impl IntoIterator<Item = &'c str>) -> String {
-    const LISTED: usize = 12;
+    const LISTED_MAX: usize = 12;
     let mut words = words.into_iter();
-    let listed: Vec<_> = words.by_ref().take(LISTED).map(shorten).collect();
+    let listed: Vec<_> = words.by_ref().take(LISTED_MAX).map(shorten).collect();
     let mut text = listed.join(", ");
-    let left = words.count();
-    if left > 0 {
-        text.push_str(&format!(" and {left} more"));
+    let unlisted = words.count();
+    if unlisted > 0 {
+        text.push_str(&format!(" and {unlisted} more"));
     }
     text
 }

@@ -51,7 +51,7 @@ pub struct Word {
 /// pair.
 pub fn words(text: &str) -> Vec<Word> {
     let cutter = WordCutter {
-        singles: true,
+        emits_single_chars: true,
         ..WordCutter::default()
     };
     cutter.cut(text)
@@ -75,7 +75,7 @@ struct WordCutter {
     /// Adjacent characters of a script without spaces, not yet split.
     dense: Vec<Word>,
     /// Whether each of those characters is also a word by itself.
-    singles: bool,
+    emits_single_chars: bool,
 }
 
 impl WordCutter {
@@ -103,13 +103,13 @@ impl WordCutter {
     }
 
     fn push(&mut self, start: usize, segment: &str) {
-        let bare = segment
+        let without_possessive = segment
             .strip_suffix("'s")
             .or_else(|| segment.strip_suffix("’s"))
             .unwrap_or(segment);
-        let text = fold(bare);
+        let text = fold(without_possessive);
         if !text.is_empty() {
-            let end = start + bare.len();
+            let end = start + without_possessive.len();
             self.words.push(Word { text, start, end });
         }
     }
@@ -125,10 +125,11 @@ impl WordCutter {
         }
     }
 
+    /// Turns the pending characters of a script without spaces into words.
     fn flush(&mut self) {
-        let alone = self.dense.len() == 1;
+        let is_alone = self.dense.len() == 1;
         for (index, unit) in self.dense.iter().enumerate() {
-            if self.singles || alone {
+            if self.emits_single_chars || is_alone {
                 self.words.push(unit.clone());
             }
             if let Some(next) = self.dense.get(index + 1) {

@@ -71,7 +71,7 @@ impl EventBody {
     /// The body inside a redelivery, or else this body itself.
     pub fn original(&self) -> &Self {
         match self {
-            Self::Again(again) => &again.body,
+            Self::Again(redelivery) => &redelivery.body,
             _ => self,
         }
     }
@@ -106,7 +106,9 @@ impl EventBody {
             TYPE_WROTE => serde_json::from_slice(data).map(Self::Wrote),
             TYPE_ANSWERED => serde_json::from_slice(data).map(Self::Answered),
             TYPE_ARRIVAL => serde_json::from_slice(data).map(Self::Arrival),
-            TYPE_AGAIN => Redelivery::from_json(data).map(|again| Self::Again(Box::new(again))),
+            TYPE_AGAIN => {
+                Redelivery::from_json(data).map(|redelivery| Self::Again(Box::new(redelivery)))
+            }
             _ => return None,
         })
     }
@@ -179,14 +181,14 @@ impl Envelope {
         self.body.kind()
     }
 
-    /// Asks `first` to open a conversation, with `text` as its first line if there is one.
-    pub fn opening(conversation: &Conversation, first: &Slug, text: Option<String>) -> Self {
+    /// Asks `opener` to open a conversation, with `text` as its first line if there is one.
+    pub fn opening(conversation: &Conversation, opener: &Slug, text: Option<String>) -> Self {
         let id = EventId::derive(conversation.id.0, "opening");
         Self {
             id,
             world: conversation.world.clone(),
             conversation: conversation.id,
-            recipient: first.clone(),
+            recipient: opener.clone(),
             time: conversation.created_at,
             traceparent: SpanContext::made(conversation.id.0, id),
             body: EventBody::Opening(Opening { text }),
@@ -208,15 +210,15 @@ impl Envelope {
     }
 
     /// Delivers a move's travellers to their destination, in the trace of their group.
-    pub fn arrival(made: &Move) -> Self {
+    pub fn arrival(journey: &Move) -> Self {
         Self {
-            id: made.id,
-            world: made.world.clone(),
-            conversation: made.group,
-            recipient: made.to.slug.clone(),
-            time: made.sent_at,
-            traceparent: SpanContext::made(made.group.0, made.id),
-            body: EventBody::Arrival(Box::new(made.clone())),
+            id: journey.id,
+            world: journey.world.clone(),
+            conversation: journey.group,
+            recipient: journey.to.slug.clone(),
+            time: journey.sent_at,
+            traceparent: SpanContext::made(journey.group.0, journey.id),
+            body: EventBody::Arrival(Box::new(journey.clone())),
         }
     }
 
@@ -262,6 +264,7 @@ impl Envelope {
     pub fn data(&self) -> Vec<u8> {
         match &self.body {
             EventBody::Wrote(event) | EventBody::Answered(event) => {
+                // The bus carries the order as an attribute instead.
                 let mut without_order = event.clone();
                 without_order.order = 0;
                 serde_json::to_vec(&without_order).expect("strings and numbers always serialise")
@@ -288,31 +291,35 @@ impl Envelope {
         let required = |name| attribute(name).ok_or(EnvelopeError::Missing(name));
         let version = required("specversion")?;
         if version != SPEC_VERSION {
-            return Err(invalid("specversion", version, "1.0"));
+            return Err(invalid_attribute("specversion", version, "1.0"));
         }
 
         let id = required("id")?;
-        let id = id.parse().map_err(|_| invalid("id", id, "a UUID"))?;
+        let id = id
+            .parse()
+            .map_err(|_| invalid_attribute("id", id, "a UUID"))?;
         let kind = required("type")?;
         let source = required("source")?;
         let world = source
             .strip_prefix("/worlds/")
             .and_then(|name| Slug::new(name).ok())
-            .ok_or_else(|| invalid("source", source, "/worlds/ and a world's slug"))?;
+            .ok_or_else(|| invalid_attribute("source", source, "/worlds/ and a world's slug"))?;
         let subject = required("subject")?;
         let conversation: ConversationId = subject
             .parse()
-            .map_err(|_| invalid("subject", subject, "a conversation's UUID"))?;
+            .map_err(|_| invalid_attribute("subject", subject, "a conversation's UUID"))?;
         let recipient = required("recipient")?;
         let recipient = Slug::new(recipient)
-            .map_err(|_| invalid("recipient", recipient, "a character's slug"))?;
+            .map_err(|_| invalid_attribute("recipient", recipient, "a character's slug"))?;
         let time = required("time")?;
         let time = DateTime::parse_from_rfc3339(time)
-            .map_err(|_| invalid("time", time, "an RFC 3339 time"))?
+            .map_err(|_| invalid_attribute("time", time, "an RFC 3339 time"))?
             .with_timezone(&Utc);
 
         let mut body = EventBody::decode(kind, data)
-            .ok_or_else(|| invalid("type", kind, "one of the parlor.* types of this version"))?
+            .ok_or_else(|| {
+                invalid_attribute("type", kind, "one of the parlor.* types of this version")
+            })?
             .map_err(|error| EnvelopeError::Data {
                 kind: kind.to_owned(),
                 reason: error.to_string(),
@@ -322,7 +329,7 @@ impl Envelope {
         {
             event.order = order
                 .parse()
-                .map_err(|_| invalid("order", order, "a number"))?;
+                .map_err(|_| invalid_attribute("order", order, "a number"))?;
         }
 
         let traceparent = attribute("traceparent")
@@ -345,7 +352,7 @@ impl Envelope {
     }
 }
 
-fn invalid(name: &'static str, value: &str, expected: &'static str) -> EnvelopeError {
+fn invalid_attribute(name: &'static str, value: &str, expected: &'static str) -> EnvelopeError {
     EnvelopeError::Invalid {
         name,
         value: value.chars().take(80).collect(),

@@ -72,9 +72,9 @@ impl Envelope {
     /// The original event: unwrapped if this is a redelivery, otherwise this envelope itself.
     pub fn event(self: &Arc<Self>) -> Arc<Self> {
         match &self.body {
-            EventBody::Again(again) => Arc::new(Self {
-                id: again.first,
-                body: again.body.clone(),
+            EventBody::Again(redelivery) => Arc::new(Self {
+                id: redelivery.first,
+                body: redelivery.body.clone(),
                 ..Self::clone(self)
             }),
             _ => self.clone(),
@@ -84,7 +84,7 @@ impl Envelope {
     /// The move of an arrival, even a redelivered one; `None` for anything else.
     pub fn arriving(&self) -> Option<&Move> {
         match self.body.original() {
-            EventBody::Arrival(made) => Some(made),
+            EventBody::Arrival(journey) => Some(journey),
             _ => None,
         }
     }
@@ -92,7 +92,7 @@ impl Envelope {
     /// How many times generating text for this event has failed so far.
     pub fn tries(&self) -> u32 {
         match &self.body {
-            EventBody::Again(again) => again.tries,
+            EventBody::Again(redelivery) => redelivery.tries,
             _ => 0,
         }
     }
@@ -102,7 +102,7 @@ impl Envelope {
     #[must_use]
     pub fn again(&self, tries: u32) -> Self {
         let (first, body) = match &self.body {
-            EventBody::Again(again) => (again.first, again.body.clone()),
+            EventBody::Again(redelivery) => (redelivery.first, redelivery.body.clone()),
             body => (self.id, body.clone()),
         };
         Self {

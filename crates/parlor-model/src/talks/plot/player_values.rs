@@ -60,7 +60,8 @@ impl<'a> ValuedLine<'a> {
             .any(|(action, _)| action.withdrawn_in.unwrap_or(action.revision) == revision)
     }
 
-    /// The actions that a branch has copied count only in the talk in which they were taken.
+    /// The line's actions that change values, each with its change. Actions that a branch has copied are left out,
+    /// because they count only in the talk in which they were taken.
     fn own_changes(self) -> impl Iterator<Item = (&'a TakenAction, &'a ValueMap)> {
         self.changes
             .plot
@@ -90,6 +91,7 @@ impl PlayerValues {
             .fold(self.base_of(name, start), StoryValue::after)
     }
 
+    /// A value before the recorded changes. A stored base of another kind than `start` is ignored.
     fn base_of(&self, name: &str, start: StoryValue) -> StoryValue {
         self.base
             .get(name)
@@ -107,20 +109,20 @@ impl PlayerValues {
         line: ValuedLine<'_>,
         rules: &ValueRules,
     ) -> Result<ValueMap, BrokenBound> {
-        let without = self.without_line(line);
-        let before = without.current(rules);
-        rules.check(&self.current(rules), &before)?;
-        self.check_later_conditions(&without, &without, rules)?;
+        let without_line = self.without_line(line);
+        let before = without_line.current(rules);
+        rules.check_bounds(&self.current(rules), &before)?;
+        self.check_later_conditions(&without_line, &without_line, rules)?;
         Ok(before)
     }
 
     #[must_use]
     pub fn without_line(&self, line: ValuedLine<'_>) -> Self {
-        let mut without = self.clone();
+        let mut remaining = self.clone();
         for (action, _) in line.own_changes() {
-            without.undo(action.id);
+            remaining.undo(action.id);
         }
-        without
+        remaining
     }
 
     fn undo(&mut self, action: ActionId) {
@@ -138,23 +140,26 @@ impl PlayerValues {
         rules: &ValueRules,
     ) -> Result<Self, BrokenBound> {
         let mut after = self.clone();
-        let mut taken = Vec::new();
+        let mut new_actions = Vec::new();
         for line in lines {
             for (action, change) in line.own_changes() {
                 if action.withdrawn_in.is_some() {
                     after.undo(action.id);
                 } else if action.revision == line.changes.revision {
+                    // If this revision was counted before, it must not count twice.
                     after.undo(action.id);
-                    taken.push((action, line.at, change));
+                    new_actions.push((action, line.at, change));
                 }
             }
         }
 
-        let undone = (after.changes.len() < self.changes.len()).then(|| after.clone());
-        for (action, at, change) in taken {
+        // If a change was undone, the conditions of later actions must be checked again at the end.
+        let has_undone_change = after.changes.len() < self.changes.len();
+        let undone = has_undone_change.then(|| after.clone());
+        for (action, at, change) in new_actions {
             let values = after.current(rules);
             rules.allow(&action.name, &values)?;
-            after.count(
+            after.record_change(
                 action,
                 at,
                 rules.applied(&action.name, &values, change),
@@ -162,7 +167,7 @@ impl PlayerValues {
             );
         }
 
-        rules.check(&self.current(rules), &after.current(rules))?;
+        rules.check_bounds(&self.current(rules), &after.current(rules))?;
         if let Some(undone) = undone {
             self.check_later_conditions(&undone, &after, rules)?;
         }
@@ -179,11 +184,12 @@ impl PlayerValues {
     ) -> Result<(), BrokenBound> {
         let unmet_before = self.unmet_conditions(rules);
         let unmet_after = after.unmet_conditions(rules);
-        undone
-            .unmet_conditions(rules)
-            .into_iter()
-            .find(|(id, _)| !unmet_before.contains_key(id) && unmet_after.contains_key(id))
-            .map_or(Ok(()), |(_, broken)| Err(broken))
+        for (id, broken) in undone.unmet_conditions(rules) {
+            if !unmet_before.contains_key(&id) && unmet_after.contains_key(&id) {
+                return Err(broken);
+            }
+        }
+        Ok(())
     }
 
     /// Replays the changes, and returns the actions whose condition didn't hold in their place. There can be some
@@ -203,22 +209,24 @@ impl PlayerValues {
                     format!("the later action {action} depends on what this line did to {name}");
                 unmet.insert(counted.action, rules.refusal(&name, reason));
             }
-            for (name, by) in &counted.change {
+            for (name, change) in &counted.change {
                 if let Some(value) = values.get_mut(name) {
-                    *value = value.after(*by);
+                    *value = value.after(*change);
                 }
             }
         }
         unmet
     }
 
-    fn count(
+    /// Inserts an action's change in the order of the story, and folds the oldest into the base if there are too many.
+    fn record_change(
         &mut self,
         action: &TakenAction,
         mut at: DateTime<Utc>,
         change: ValueMap,
         rules: &ValueRules,
     ) {
+        // From its first change on, a value no longer follows the `start` in the world's file.
         for (name, rule) in rules.iter().filter(|(name, _)| change.contains_key(*name)) {
             self.base
                 .insert(name.clone(), self.base_of(name, rule.start));
@@ -234,9 +242,9 @@ impl PlayerValues {
         {
             at = at.max(latest.at);
         }
-        let place = self.changes.partition_point(|earlier| earlier.at <= at);
+        let index = self.changes.partition_point(|earlier| earlier.at <= at);
         self.changes.insert(
-            place,
+            index,
             CountedChange {
                 action: action.id,
                 at,
@@ -259,8 +267,9 @@ impl PlayerValues {
         let mut base = value;
         for counted in &mut self.changes {
             match (value, counted.change.get(name)) {
-                (StoryValue::Number(_), Some(StoryValue::Number(by))) => {
-                    base = base.after(StoryValue::Number(-by));
+                (StoryValue::Number(_), Some(StoryValue::Number(delta))) => {
+                    // The change stays recorded, so the base compensates for it.
+                    base = base.after(StoryValue::Number(-delta));
                 }
                 _ => {
                     counted.change.remove(name);

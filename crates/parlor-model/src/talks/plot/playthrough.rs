@@ -130,8 +130,8 @@ impl Playthrough {
     }
 
     fn add(&mut self, new: PlaythroughFact) -> Result<(), PlaythroughFull> {
-        if let Some(known) = self.facts.iter_mut().find(|fact| fact.id == new.id) {
-            known.given_at = known.given_at.or(new.given_at);
+        if let Some(existing) = self.facts.iter_mut().find(|fact| fact.id == new.id) {
+            existing.given_at = existing.given_at.or(new.given_at);
         } else if self.facts.len() < PLAYTHROUGH_FACTS_MAX {
             self.facts.push(new);
         } else {
@@ -150,15 +150,15 @@ impl Playthrough {
         }
 
         self.dates.push(change);
-        let too_many = self.dates.len().saturating_sub(DATE_CHANGES_MAX);
-        self.dates.drain(..too_many);
+        let excess = self.dates.len().saturating_sub(DATE_CHANGES_MAX);
+        self.dates.drain(..excess);
     }
 
     pub fn abandon(&mut self, span: AbandonedSpan) {
-        let place = self
+        let index = self
             .abandoned
             .partition_point(|other| other.after <= span.after);
-        self.abandoned.insert(place, span);
+        self.abandoned.insert(index, span);
         if self.abandoned.len() > ABANDONED_SPANS_MAX {
             let oldest = self.abandoned.remove(0);
             let next = &mut self.abandoned[0];

@@ -58,8 +58,11 @@ pub struct BrokenBound {
 impl ValueRule {
     /// A number may be beyond a bound because the world's file has changed. It may then move towards that bound, but no
     /// further away.
-    fn nearest_allowed(&self, was: i64, wanted: i64) -> i64 {
-        wanted.clamp(was.min(*self.range.start()), was.max(*self.range.end()))
+    fn nearest_allowed(&self, current: i64, wanted: i64) -> i64 {
+        wanted.clamp(
+            current.min(*self.range.start()),
+            current.max(*self.range.end()),
+        )
     }
 }
 
@@ -115,12 +118,15 @@ impl ValueRules {
     /// # Errors
     /// Fails with the first value that doesn't.
     pub fn allow(&self, action: &str, values: &ValueMap) -> Result<(), BrokenBound> {
-        self.by_action
-            .get(action)
-            .and_then(|rule| rule.conditions.first_unmet(values))
-            .map_or(Ok(()), |name| {
+        let Some(rule) = self.by_action.get(action) else {
+            return Ok(());
+        };
+        match rule.conditions.first_unmet(values) {
+            Some(name) => {
                 Err(self.refusal(name, format!("{name} no longer allows the action {action}")))
-            })
+            }
+            None => Ok(()),
+        }
     }
 
     /// True if an action's `only_if` says something about values.
@@ -150,10 +156,10 @@ impl ValueRules {
             .iter()
             .filter(|(_, rule)| action_stops || rule.stops_at_bounds)
         {
-            if let (Some(&StoryValue::Number(was)), Some(StoryValue::Number(by))) =
+            if let (Some(&StoryValue::Number(current)), Some(StoryValue::Number(delta))) =
                 (values.get(name), applied.get_mut(name))
             {
-                *by = rule.nearest_allowed(was, was.saturating_add(*by)) - was;
+                *delta = rule.nearest_allowed(current, current.saturating_add(*delta)) - current;
             }
         }
         applied
@@ -172,13 +178,18 @@ impl ValueRules {
         let change = self.applied(action, values, change);
         let mut changed = values.clone();
         for (name, value) in &mut changed {
-            *value = change.get(name).map_or(*value, |by| value.after(*by));
+            *value = change.get(name).map_or(*value, |delta| value.after(*delta));
         }
-        self.check(values, &changed)?;
+        self.check_bounds(values, &changed)?;
         Ok(changed)
     }
 
-    pub(super) fn check(&self, before: &ValueMap, after: &ValueMap) -> Result<(), BrokenBound> {
+    /// Fails if a number has moved beyond one of its bounds, or further beyond it.
+    pub(super) fn check_bounds(
+        &self,
+        before: &ValueMap,
+        after: &ValueMap,
+    ) -> Result<(), BrokenBound> {
         for (name, rule) in self.iter() {
             let (Some(&StoryValue::Number(was)), Some(&StoryValue::Number(would_be))) =
                 (before.get(name), after.get(name))

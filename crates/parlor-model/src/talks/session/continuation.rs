@@ -8,53 +8,59 @@ const REPEATED_BYTES_MAX: usize = 400;
 /// The minimum number of letters in a repeat of several words. Fewer may match by chance, as in a list of numbers.
 const REPEATED_LETTERS_MIN: usize = 8;
 
-/// Joins `text` and `more`, dropping only the ellipsis of a line that was stopped and whatever the continuation
+/// Joins `text` and its `continuation`, dropping only the ellipsis of a line that was stopped and whatever the continuation
 /// repeats.
-pub(super) fn joined(text: &str, more: &str) -> String {
-    let stopped = text.strip_suffix('…');
-    let text = stopped.unwrap_or(text);
-    let more = more.strip_prefix('…').unwrap_or(more);
+pub(super) fn join_continuation(text: &str, continuation: &str) -> String {
+    let without_ellipsis = text.strip_suffix('…');
+    let text = without_ellipsis.unwrap_or(text);
+    let continuation = continuation.strip_prefix('…').unwrap_or(continuation);
     let is_code = CodeTracker::after(text).is_in_fence();
-    let more = if is_code { without_fence(more) } else { more };
+    let continuation = if is_code {
+        without_fence(continuation)
+    } else {
+        continuation
+    };
 
-    if let Some(rest) = after_repeat(text, more) {
+    if let Some(rest) = after_repeat(text, continuation) {
         return format!("{}{rest}", text.trim_end());
     }
 
-    let may_be_mid_word = stopped.is_none();
-    let gap = if is_code && may_be_mid_word {
+    let may_be_mid_word = without_ellipsis.is_none();
+    let separator = if is_code && may_be_mid_word {
         ""
     } else {
-        gap(text, more, may_be_mid_word)
+        separator(text, continuation, may_be_mid_word)
     };
-    format!("{text}{gap}{more}")
+    format!("{text}{separator}{continuation}")
 }
 
 /// Strips an opening fence, because a model that continues inside a code block often opens the block again.
-fn without_fence(more: &str) -> &str {
-    more.trim_start()
+fn without_fence(continuation: &str) -> &str {
+    continuation
+        .trim_start()
         .strip_prefix("```")
         .filter(|rest| rest.starts_with(char::is_alphabetic))
         .and_then(|rest| rest.split_once('\n'))
-        .map_or(more, |(_, code)| code)
+        .map_or(continuation, |(_, code)| code)
 }
 
-/// If `more` begins by repeating the end of `text`, returns the rest of `more`.
-fn after_repeat<'m>(text: &str, more: &'m str) -> Option<&'m str> {
-    let from = text.ceil_char_boundary(text.len().saturating_sub(REPEATED_BYTES_MAX));
-    let starts = text[from..]
+/// If `continuation` begins by repeating the end of `text`, returns the rest of `continuation`.
+fn after_repeat<'m>(text: &str, continuation: &'m str) -> Option<&'m str> {
+    let tail_start = text.ceil_char_boundary(text.len().saturating_sub(REPEATED_BYTES_MAX));
+    let word_starts = text[tail_start..]
         .match_indices(|c: char| !c.is_alphanumeric() || is_dense(c))
-        .map(|(at, sign)| from + at + sign.len());
-    std::iter::once(0).chain(starts).find_map(|start| {
-        let end = text[start..].trim();
-        let rest = more.trim_start().strip_prefix(end)?;
-        let is_repeat = if end.chars().all(char::is_alphanumeric) {
+        .map(|(at, sign)| tail_start + at + sign.len());
+    // The longest candidate is tried first: the whole text, then its suffix from each word on.
+    std::iter::once(0).chain(word_starts).find_map(|start| {
+        let suffix = text[start..].trim();
+        let rest = continuation.trim_start().strip_prefix(suffix)?;
+        let is_repeat = if suffix.chars().all(char::is_alphanumeric) {
             // " very" after "very" is another word, and so is "theatre" after "the".
-            let is_same_word = !rest.starts_with(char::is_alphanumeric) || !is_common(end);
-            let is_begun_again = text.ends_with(end) && more.starts_with(end);
-            is_begun_again && is_same_word && end.contains(char::is_alphabetic)
+            let is_same_word = !rest.starts_with(char::is_alphanumeric) || !is_common(suffix);
+            let is_begun_again = text.ends_with(suffix) && continuation.starts_with(suffix);
+            is_begun_again && is_same_word && suffix.contains(char::is_alphabetic)
         } else {
-            let letters = end.chars().filter(|c| c.is_alphabetic()).count();
+            let letters = suffix.chars().filter(|c| c.is_alphabetic()).count();
             start == 0 || letters >= REPEATED_LETTERS_MIN && !text.ends_with('\n')
         };
         is_repeat.then_some(rest)
@@ -62,43 +68,46 @@ fn after_repeat<'m>(text: &str, more: &'m str) -> Option<&'m str> {
 }
 
 /// The separator to put between the two parts. Chat models seldom begin with a space, even where one is needed.
-fn gap(text: &str, more: &str, may_be_mid_word: bool) -> &'static str {
-    let (Some(last), Some(first)) = (text.chars().next_back(), more.chars().next()) else {
+fn separator(text: &str, continuation: &str, may_be_mid_word: bool) -> &'static str {
+    let (Some(last), Some(first)) = (text.chars().next_back(), continuation.chars().next()) else {
         return "";
     };
     if last.is_whitespace() || first.is_whitespace() {
         return "";
     }
-    if is_block_row(more) || more.starts_with('#') || text.ends_with("```") {
+    if is_block_row(continuation) || continuation.starts_with('#') || text.ends_with("```") {
         return "\n";
     }
 
-    let closes_emphasis = more.starts_with('*')
-        && !more
+    let closes_emphasis = continuation.starts_with('*')
+        && !continuation
             .trim_start_matches('*')
             .starts_with(char::is_alphanumeric);
-    let is_tight = "([/-'’“".contains(last)
+    let needs_no_space = "([/-'’“".contains(last)
         || ".,!?;:)]'’”".contains(first)
         || closes_emphasis
         || is_dense(last)
         || "。，、！？".contains(last)
-        || may_be_mid_word && is_cut_mid_word(text, more);
-    if is_tight { "" } else { " " }
+        || may_be_mid_word && is_cut_mid_word(text, continuation);
+    if needs_no_space { "" } else { " " }
 }
 
 /// True if the tokens ran out inside a word or a number, as far as one can tell without a dictionary.
-fn is_cut_mid_word(text: &str, more: &str) -> bool {
-    let last = text.rsplit(is_between_words).next().unwrap_or_default();
-    let first = more.split(is_between_words).next().unwrap_or_default();
-    if first.starts_with(char::is_numeric) {
+fn is_cut_mid_word(text: &str, continuation: &str) -> bool {
+    let last_word = text.rsplit(is_between_words).next().unwrap_or_default();
+    let first_word = continuation
+        .split(is_between_words)
+        .next()
+        .unwrap_or_default();
+    if first_word.starts_with(char::is_numeric) {
         let number = text.strip_suffix(['.', ',', ':']).unwrap_or(text);
         return number.ends_with(char::is_numeric);
     }
 
-    last.ends_with(char::is_alphabetic)
-        && first.starts_with(|c: char| c.is_alphabetic() && !c.is_uppercase())
-        && !is_common(last)
-        && !is_common(first)
+    last_word.ends_with(char::is_alphabetic)
+        && first_word.starts_with(|c: char| c.is_alphabetic() && !c.is_uppercase())
+        && !is_common(last_word)
+        && !is_common(first_word)
 }
 
 fn is_between_words(c: char) -> bool {
@@ -116,7 +125,11 @@ mod tests {
     #[track_caller]
     fn all(table: &[(&str, &str, &str)]) {
         for (text, more, whole) in table {
-            assert_eq!(joined(text, more), *whole, "{text:?} and {more:?}");
+            assert_eq!(
+                join_continuation(text, more),
+                *whole,
+                "{text:?} and {more:?}"
+            );
         }
     }
 
@@ -155,8 +168,11 @@ mod tests {
         let code = "```py\ndef area(r):\n    x = [0, 0, 0, 0]\n    return 2*r*r + a**2\n```";
         for at in "```py\n".len()..code.len() - "``".len() {
             let (text, more) = code.split_at(at);
-            assert_eq!(joined(text, more), code, "{text:?}");
+            assert_eq!(join_continuation(text, more), code, "{text:?}");
         }
-        assert_eq!(joined("```py\na\n", "```py\nb\n```"), "```py\na\nb\n```");
+        assert_eq!(
+            join_continuation("```py\na\n", "```py\nb\n```"),
+            "```py\na\nb\n```"
+        );
     }
 }

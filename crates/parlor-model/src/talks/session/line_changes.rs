@@ -1,7 +1,7 @@
 //! Changes that a person makes to a line of their session afterwards. The line keeps its id and order.
 
 use super::SessionLine;
-use super::continuation::joined;
+use super::continuation::join_continuation;
 use crate::talks::session::line_plot::{LinePlot, PlotMark};
 use chrono::{DateTime, Utc};
 use serde::{Deserialize, Serialize};
@@ -187,7 +187,7 @@ impl LineChanges {
 
     /// Adds the plot marks of the latest text. Call it after the edit that added that text.
     pub fn add_plot(&mut self, mut plot: LinePlot) {
-        plot.place_actions(self.revision, self.chosen);
+        plot.stamp_actions(self.revision, self.chosen);
         self.plot.0.extend(plot.0);
     }
 
@@ -197,8 +197,8 @@ impl LineChanges {
     fn revise_plot(&mut self, edit: &LineEdit) {
         match edit {
             LineEdit::Add(_) => {
-                let oldest = self.revision.saturating_sub(VERSIONS_MAX as u32);
-                self.plot.withdraw_actions(self.revision, oldest);
+                let oldest_revision = self.revision.saturating_sub(VERSIONS_MAX as u32);
+                self.plot.withdraw_actions(self.revision, oldest_revision);
             }
             LineEdit::Replace(_) | LineEdit::Amend { .. } | LineEdit::Follow { .. } => {
                 self.plot
@@ -238,6 +238,7 @@ impl LineChanges {
             return None;
         }
 
+        // An edit clears the fallback mark, unless its arm below puts the mark back.
         let was_fallback = std::mem::take(fallback);
         self.revision += 1;
         self.revise_plot(edit);
@@ -286,6 +287,7 @@ impl LineChanges {
                 self.set_refused_action(false);
                 self.set_story_gap(false);
             }
+            // A fallback line is overwritten instead of being kept as a version.
             LineEdit::Add(new) if was_fallback => {
                 let replaced = self.chosen;
                 self.plot
@@ -297,21 +299,22 @@ impl LineChanges {
                     self.versions.push(text.clone());
                 }
                 self.versions.push(new.clone());
-                let too_many = self.versions.len().saturating_sub(VERSIONS_MAX);
-                self.versions.drain(..too_many);
-                self.cut_off.drop_oldest(too_many);
-                self.unmatched.drop_oldest(too_many);
-                self.refused_action.drop_oldest(too_many);
-                self.story_gap.drop_oldest(too_many);
+                let excess = self.versions.len().saturating_sub(VERSIONS_MAX);
+                self.versions.drain(..excess);
+                self.cut_off.drop_oldest(excess);
+                self.unmatched.drop_oldest(excess);
+                self.refused_action.drop_oldest(excess);
+                self.story_gap.drop_oldest(excess);
                 self.plot
-                    .renumber_versions(|version| version.checked_sub(too_many));
+                    .renumber_versions(|version| version.checked_sub(excess));
                 self.chosen = self.versions.len() - 1;
                 text.clone_from(new);
             }
-            LineEdit::Extend(more) => {
-                *text = joined(text, more);
+            LineEdit::Extend(continuation) => {
+                *text = join_continuation(text, continuation);
                 self.set_cut_off(false);
             }
+            // A line without versions has only version 0, which is already chosen.
             LineEdit::Choose(0) if self.versions.is_empty() => *fallback = was_fallback,
             LineEdit::Choose(version) => {
                 text.clone_from(self.versions.get(*version)?);
@@ -323,10 +326,11 @@ impl LineChanges {
                     .versions
                     .iter_mut()
                     .chain([&mut *text])
-                    .filter(|words| *words == taken_back)
+                    .filter(|version| *version == taken_back)
                     .peekable();
+                // The edit does not apply if no version has the text that was taken back.
                 stale.peek()?;
-                stale.for_each(|words| words.clone_from(new));
+                stale.for_each(|version| version.clone_from(new));
             }
             LineEdit::Delete => {
                 text.clear();
@@ -339,6 +343,7 @@ impl LineChanges {
             }
         }
 
+        // The list of versions also holds the current text.
         if let Some(chosen) = self.versions.get_mut(self.chosen) {
             chosen.clone_from(text);
         }
@@ -402,7 +407,9 @@ impl SessionLine {
         let mut line = self.clone();
         line.changes
             .apply(edit, &mut line.text, &mut line.fallback)?;
-        line.care.take_if(|_| *edit == LineEdit::FalseAlarm);
+        if *edit == LineEdit::FalseAlarm {
+            line.care = None;
+        }
         Some(line)
     }
 }

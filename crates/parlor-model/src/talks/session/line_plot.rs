@@ -187,7 +187,7 @@ impl LinePlot {
         }
     }
 
-    /// The actions that are not withdrawn in words, if there are any.
+    /// Describes the actions that are not withdrawn, if there are any.
     pub fn deeds(&self) -> Option<String> {
         let deeds: Vec<_> = self
             .actions()
@@ -213,7 +213,7 @@ impl LinePlot {
     }
 
     /// Records that its actions were taken with this revision and version of their line.
-    pub(super) fn place_actions(&mut self, revision: u32, version: usize) {
+    pub(super) fn stamp_actions(&mut self, revision: u32, version: usize) {
         for action in self.actions_mut() {
             action.revision = revision;
             action.set_version(Some(version));
@@ -221,10 +221,10 @@ impl LinePlot {
     }
 
     /// Withdraws all actions for a new version. Those without a change are forgotten if they were withdrawn no later than
-    /// the revision `oldest`.
-    pub(super) fn withdraw_actions(&mut self, revision: u32, oldest: u32) {
+    /// `oldest_revision`.
+    pub(super) fn withdraw_actions(&mut self, revision: u32, oldest_revision: u32) {
         self.retain_actions(|action| {
-            action.change.is_some() || action.withdrawn_in.is_none_or(|at| at > oldest)
+            action.change.is_some() || action.withdrawn_in.is_none_or(|at| at > oldest_revision)
         });
         for action in self.actions_mut() {
             action.withdrawn_in.get_or_insert(revision);
@@ -232,6 +232,7 @@ impl LinePlot {
         self.forget_old_changes(revision);
     }
 
+    /// Drops the actions that were withdrawn long ago and that no version can bring back.
     fn forget_old_changes(&mut self, revision: u32) {
         let oldest = revision.saturating_sub(WITHDRAWN_REVISIONS_MAX);
         self.retain_actions(|action| {
@@ -260,6 +261,7 @@ impl LinePlot {
                     withdrawn_in: None,
                     ..action.clone()
                 }));
+                // The withdrawn original stays on record, but must not come back a second time.
                 action.set_version(None);
                 action.arguments = Value::Null;
             }

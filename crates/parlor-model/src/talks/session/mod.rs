@@ -49,13 +49,13 @@ pub struct Session {
 }
 
 impl Session {
-    /// What the owner is called in it: by their persona's name, or else by `own_name`.
-    pub fn person_name<'a>(&'a self, own_name: Option<&'a str>) -> Option<&'a str> {
+    /// What the owner is called in it: by their persona's name, or else by `account_name`.
+    pub fn person_name<'a>(&'a self, account_name: Option<&'a str>) -> Option<&'a str> {
         self.options
             .persona
             .as_ref()
             .map(|persona| persona.name.as_str())
-            .or(own_name)
+            .or(account_name)
     }
 
     pub fn lineage(&self) -> TalkLineage {
@@ -236,8 +236,8 @@ pub enum AnswerState {
 }
 
 impl AnswerState {
-    /// The state that clients are told. They get the more exact states as a separate cause, because they may know only
-    /// the others.
+    /// The state that clients are told. A client may know only these general states, so it gets a more exact one
+    /// separately, as the [`Self::cause`].
     #[must_use]
     pub fn general(self) -> Self {
         match self {
@@ -279,6 +279,7 @@ pub fn title_of(text: &str) -> String {
     let words = text.split_whitespace();
     let mut title = String::new();
     for word in words {
+        // Two characters are reserved, for a space and the ellipsis.
         let chars_left = TITLE_CHARS_MAX.saturating_sub(title.chars().count() + 2);
         if word.chars().count() > chars_left {
             if title.is_empty() {

@@ -58,8 +58,8 @@ impl Talk {
     }
 
     /// Gives the owner their account's name, if the talk lacks it.
-    pub fn name_owner(&mut self, own_name: Option<&str>) {
-        if let Some(name) = own_name
+    pub fn name_owner(&mut self, account_name: Option<&str>) {
+        if let Some(name) = account_name
             && self.lacks_owner_name()
             && let Some(owner) = self.member_mut(PERSON_SEAT)
         {

@@ -40,7 +40,7 @@ impl Talk {
 
     /// Renames a member without revealing the new name to those who have left.
     pub fn rename(&mut self, seat: SeatNumber, name: Name) {
-        let former: Vec<_> = self
+        let former_seats: Vec<_> = self
             .members
             .iter()
             .filter(|member| member.had_seat && !member.has_seat())
@@ -50,10 +50,10 @@ impl Talk {
             return;
         };
 
-        let before = std::mem::replace(&mut member.name, name);
-        if !before.is_empty() {
-            for reader in former {
-                member.known_as.entry(reader).or_insert(before.clone());
+        let old_name = std::mem::replace(&mut member.name, name);
+        if !old_name.is_empty() {
+            for reader in former_seats {
+                member.known_as.entry(reader).or_insert(old_name.clone());
             }
         }
     }
@@ -62,31 +62,31 @@ impl Talk {
     /// names are newer, so other people are left out. A title that was given after they left is empty.
     #[must_use]
     pub fn as_known_to(&self, reader: &TalkMember) -> Self {
-        let mut known = self.clone();
+        let mut view = self.clone();
         if reader.has_seat() {
-            return known;
+            return view;
         }
 
         if self.state.missed_title.contains(&reader.seat) {
-            known.state.title.clear();
+            view.state.title.clear();
         }
 
-        let members = &mut known.members;
+        let members = &mut view.members;
+        // Without `had_seat`, the reader's departure was not recorded.
         members.retain(|member| reader.had_seat || !member.is_person() || member == reader);
         for member in members {
             if let Some(name) = member.known_as.remove(&reader.seat) {
                 // The personas after the one that they knew last may have names that they never learned.
                 let earlier = &mut member.earlier_personas.0;
-                earlier.truncate(
-                    earlier
-                        .iter()
-                        .position(|persona| persona.name == name)
-                        .unwrap_or(0),
-                );
+                let known_count = earlier
+                    .iter()
+                    .position(|persona| persona.name == name)
+                    .unwrap_or(0);
+                earlier.truncate(known_count);
                 member.name = name;
             }
         }
-        known
+        view
     }
 
     /// True if this person said or heard the line in its current form. Never true for somebody who is only named in a

@@ -23,27 +23,31 @@ impl Talk {
         };
 
         let is_owner = self.owner == account;
-        self.state.titled_by = self.title_giver().map(|seat| merge.seat(seat));
+        self.state.titled_by = self.title_giver().map(|seat| merge.map_seat(seat));
         self.members.retain(|member| member.seat != merge.from);
 
-        let kept = self.member_mut(merge.into)?;
-        let may_return = kept.standing != MemberStanding::Removed || is_owner;
-        if guest.has_seat() && !kept.has_seat() && may_return {
-            kept.standing = MemberStanding::Seated;
+        let merged = self.member_mut(merge.into)?;
+        let may_return = merged.standing != MemberStanding::Removed || is_owner;
+        if guest.has_seat() && !merged.has_seat() && may_return {
+            merged.standing = MemberStanding::Seated;
         }
-        kept.had_seat &= guest.had_seat || guest.has_seat();
+        // If the guest's departure was not recorded, the merged member's counts as unrecorded too.
+        merged.had_seat &= guest.had_seat || guest.has_seat();
 
         for member in &mut self.members {
-            merge.keys(&mut member.known_as);
+            merge.merge_keys(&mut member.known_as);
         }
 
         let state = &mut self.state;
-        merge.keys(&mut state.partners);
-        state.bonds.values_mut().for_each(|bonds| merge.keys(bonds));
+        merge.merge_keys(&mut state.partners);
+        state
+            .bonds
+            .values_mut()
+            .for_each(|bonds| merge.merge_keys(bonds));
         for turn in &mut state.turns {
-            turn.to = merge.seat(turn.to);
-            turn.asker = merge.seat(turn.asker);
-            merge.list(&mut turn.audience);
+            turn.to = merge.map_seat(turn.to);
+            turn.asker = merge.map_seat(turn.asker);
+            merge.merge_list(&mut turn.audience);
         }
         Some(merge)
     }
@@ -52,26 +56,27 @@ impl Talk {
 impl SeatMerge {
     /// Replaces the guest's seat with the account's throughout a line.
     pub fn apply(self, line: &mut TalkLine) {
-        line.seat = self.seat(line.seat);
-        self.list(&mut line.to);
-        self.list(&mut line.audience);
+        line.seat = self.map_seat(line.seat);
+        self.merge_list(&mut line.to);
+        self.merge_list(&mut line.audience);
     }
 
-    fn seat(self, seat: SeatNumber) -> SeatNumber {
+    fn map_seat(self, seat: SeatNumber) -> SeatNumber {
         if seat == self.from { self.into } else { seat }
     }
 
-    fn list(self, seats: &mut Vec<SeatNumber>) {
+    /// Replaces the guest's seat in a list, without listing the account's twice.
+    fn merge_list(self, seats: &mut Vec<SeatNumber>) {
         if seats.contains(&self.into) {
             seats.retain(|seat| *seat != self.from);
         }
         for seat in seats {
-            *seat = self.seat(*seat);
+            *seat = self.map_seat(*seat);
         }
     }
 
     /// Moves the value of the merged seat to the account's seat. If both seats have a value, the account's is kept.
-    fn keys<T>(self, by_seat: &mut BTreeMap<SeatNumber, T>) {
+    fn merge_keys<T>(self, by_seat: &mut BTreeMap<SeatNumber, T>) {
         if let Some(value) = by_seat.remove(&self.from) {
             by_seat.entry(self.into).or_insert(value);
         }

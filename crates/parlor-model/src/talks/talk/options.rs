@@ -44,10 +44,10 @@ impl Talk {
 
     /// True if this person knows the greeting. That of a room which began as a chat belongs to its story.
     pub fn has_heard_greeting(&self, account: Uuid) -> bool {
-        let is_told = self
+        let is_story_shared = self
             .seat_of(account)
             .is_some_and(|seat| self.state.story_told_to.contains(&seat));
-        account == self.owner || self.state.confided_through == 0 || is_told
+        account == self.owner || self.state.confided_through == 0 || is_story_shared
     }
 
     /// How private the greeting makes an answer, or `None` if a prompt for these listeners must not have it. A card's greeting
@@ -65,7 +65,9 @@ impl Talk {
 
     /// True if the owner has shared this answer with those who missed it.
     pub fn has_shared(&self, answer: &TalkLine) -> bool {
-        Some(answer.order) <= self.state.answers_shared_through
+        self.state
+            .answers_shared_through
+            .is_some_and(|through| answer.order <= through)
             && !answer.whisper
             && self
                 .seat_of(self.owner)
@@ -86,18 +88,18 @@ impl Talk {
             self.state.title.clone_from(title);
         }
 
-        if change
+        let is_note_changed = change
             .note
             .as_ref()
-            .is_some_and(|note| *note != self.state.options.note)
-        {
+            .is_some_and(|note| *note != self.state.options.note);
+        if is_note_changed {
             self.state.note_audience = self.seated().map(|member| member.seat).collect();
         }
         if let Some(shares) = change.shares_answers {
             self.state.answers_shared_through = shares.then_some(self.state.lines);
         }
         self.state.options.apply(change);
-        // In a room it belongs to a seat: see `Self::choose_persona`.
+        // In a room, a persona belongs to a seat: see `Self::choose_persona`.
         self.state.options.persona = None;
     }
 }

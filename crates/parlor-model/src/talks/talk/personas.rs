@@ -1,4 +1,4 @@
-//! Who learns a persona. Its name is its person's name at the table. Its description is like a line that they say
+//! Who learns a persona. Its name is its person's name in the room. Its description is like a line that they say
 //! aloud before each answer that they hear.
 
 use super::{Privacy, SeatNumber, SeatPersona, Talk};
@@ -39,13 +39,21 @@ impl Talk {
 
     /// The name that a member had at that time, unless it could now pass for another member's.
     pub fn name_at(&self, seat: SeatNumber, at: DateTime<Utc>) -> Name {
-        let mut others = self.members.iter().filter(|member| member.seat != seat);
-        self.earlier_persona(seat, at)
-            .filter(|earlier| !others.any(|other| look_alike(&other.name, &earlier.name)))
-            .map_or_else(|| self.name_of(seat), |earlier| earlier.name.clone())
+        let Some(earlier) = self.earlier_persona(seat, at) else {
+            return self.name_of(seat);
+        };
+        let is_ambiguous = self
+            .members
+            .iter()
+            .any(|other| other.seat != seat && look_alike(&other.name, &earlier.name));
+        if is_ambiguous {
+            self.name_of(seat)
+        } else {
+            earlier.name.clone()
+        }
     }
 
-    /// Records that a person chooses a persona at this table, or none. Call it before they get their new name, because
+    /// Records that a person chooses a persona in this room, or none. Call it before they get their new name, because
     /// their lines so far keep the one that they have.
     pub fn choose_persona(&mut self, seat: SeatNumber, persona: Option<Uuid>) {
         let ended = EarlierPersona {

@@ -56,6 +56,7 @@ pub fn is_left_out(c: char) -> bool {
             | '\u{93c}' | '\u{9bc}' | '\u{a3c}' | '\u{abc}' | '\u{fe00}'..='\u{fe0f}')
 }
 
+/// True for a character without width, such as a zero-width space or a soft hyphen.
 pub fn is_invisible(c: char) -> bool {
     matches!(
         c,

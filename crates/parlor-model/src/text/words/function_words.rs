@@ -43,7 +43,7 @@ const MORE_PREPOSITIONS: [(&str, &str); 5] = [
 const SHORT_WORD_CHARS_MAX: usize = 2;
 
 /// For each folded word, the languages that list it: one bit for each of [`LANGUAGES`].
-static LISTED: LazyLock<HashMap<String, u64>> = LazyLock::new(|| {
+static LANGUAGES_BY_WORD: LazyLock<HashMap<String, u64>> = LazyLock::new(|| {
     let mut listed = HashMap::default();
     for (bit, language) in LANGUAGES.into_iter().enumerate() {
         let more = MORE_PREPOSITIONS
@@ -57,6 +57,7 @@ static LISTED: LazyLock<HashMap<String, u64>> = LazyLock::new(|| {
             .copied()
             .chain(more)
         {
+            // Only an entry that is a single word as a whole is used.
             let whole = words(entry)
                 .into_iter()
                 .find(|word| word.end - word.start == entry.len());
@@ -73,31 +74,42 @@ struct LikeliestLanguages {
     /// One bit for each of [`LANGUAGES`].
     bits: u64,
     /// How many of the text's words each of them lists.
-    words: usize,
+    word_count: usize,
 }
 
 impl LikeliestLanguages {
     /// `None` if English is as likely as any other.
     fn of(words: &[String]) -> Option<Self> {
-        let listed: Vec<_> = words.iter().map(|word| languages_of(word)).collect();
-        let counts: [usize; LANGUAGES.len()] =
-            std::array::from_fn(|bit| listed.iter().filter(|bits| *bits & 1 << bit != 0).count());
-        let most = counts.into_iter().max()?;
+        let languages_per_word: Vec<_> = words.iter().map(|word| languages_of(word)).collect();
+        let counts: [usize; LANGUAGES.len()] = std::array::from_fn(|bit| {
+            languages_per_word
+                .iter()
+                .filter(|bits| *bits & (1 << bit) != 0)
+                .count()
+        });
+        let count_max = counts.into_iter().max()?;
 
         let likeliest = counts
             .into_iter()
             .enumerate()
-            .filter(|(_, count)| *count == most);
-        let in_english = words.iter().filter(|word| is_english_function_word(word));
-        (most > in_english.count()).then(|| Self {
+            .filter(|(_, count)| *count == count_max);
+        let english_count = words
+            .iter()
+            .filter(|word| is_english_function_word(word))
+            .count();
+        if count_max <= english_count {
+            return None;
+        }
+        Some(Self {
             bits: likeliest.fold(0, |bits, (bit, _)| bits | 1 << bit),
-            words: most,
+            word_count: count_max,
         })
     }
 
-    fn list(&self, word: &str) -> bool {
-        let is_sure = self.words > 1 || word.chars().count() <= SHORT_WORD_CHARS_MAX;
-        is_sure && languages_of(word) & self.bits != 0
+    fn has_function_word(&self, word: &str) -> bool {
+        let is_language_certain =
+            self.word_count > 1 || word.chars().count() <= SHORT_WORD_CHARS_MAX;
+        is_language_certain && languages_of(word) & self.bits != 0
     }
 }
 
@@ -106,7 +118,7 @@ pub fn remove_function_words(words: &mut Vec<String>) {
     let foreign = LikeliestLanguages::of(words);
     words.retain(|word| {
         let is_listed = match &foreign {
-            Some(languages) => languages.list(word),
+            Some(languages) => languages.has_function_word(word),
             None => is_english_function_word(word),
         };
         !is_listed && !is_hiragana_ending(word)
@@ -116,11 +128,11 @@ pub fn remove_function_words(words: &mut Vec<String>) {
 /// True if the function words of a text show that it is not in English.
 pub fn is_foreign(text: &str) -> bool {
     let folded: Vec<_> = words(text).into_iter().map(|word| word.text).collect();
-    LikeliestLanguages::of(&folded).is_some_and(|languages| languages.words > 1)
+    LikeliestLanguages::of(&folded).is_some_and(|languages| languages.word_count > 1)
 }
 
 fn languages_of(word: &str) -> u64 {
-    LISTED.get(word).copied().unwrap_or(0)
+    LANGUAGES_BY_WORD.get(word).copied().unwrap_or(0)
 }
 
 fn is_english_function_word(word: &str) -> bool {

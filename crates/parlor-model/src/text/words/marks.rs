@@ -37,6 +37,6 @@ fn digest(parts: &[&str]) -> String {
         hash.update([0]);
     }
     let hash: [u8; 32] = hash.finalize().into();
-    let (words, _) = hash.as_chunks();
-    format!("{:016x}", u64::from_be_bytes(words[0]))
+    let (chunks, _) = hash.as_chunks();
+    format!("{:016x}", u64::from_be_bytes(chunks[0]))
 }

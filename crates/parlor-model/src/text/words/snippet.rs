@@ -13,33 +13,33 @@ pub struct Snippet {
     pub marks: Vec<(usize, usize)>,
 }
 
-/// Cuts about `chars_max` characters out of `text`, around the first match of `wanted` (words as returned by
+/// Cuts about `chars_max` characters out of `text`, around the first match of `query_words` (words as returned by
 /// [`super::query`]).
-pub fn snippet(text: &str, wanted: &[String], chars_max: usize) -> Snippet {
+pub fn snippet(text: &str, query_words: &[String], chars_max: usize) -> Snippet {
     let words = words(text);
-    let found = words.iter().filter(|word| wanted.contains(&word.text));
-    let found = merged(found.map(|word| (word.start, word.end)));
-    let (from, to) = window(text, found.first().copied(), chars_max);
+    let matches = words.iter().filter(|word| query_words.contains(&word.text));
+    let matches = merged(matches.map(|word| (word.start, word.end)));
+    let (from, to) = window(text, matches.first().copied(), chars_max);
 
-    let mut piece = Snippet::default();
+    let mut snippet = Snippet::default();
     if from > 0 {
-        piece.text.push('…');
+        snippet.text.push('…');
     }
-    let mut units = piece.text.encode_utf16().count();
-    let mut at = from;
-    for (start, end) in found.into_iter().filter(|(s, e)| *s >= from && *e <= to) {
-        units += push_line(&mut piece.text, &text[at..start]);
-        let first = units;
-        units += push_line(&mut piece.text, &text[start..end]);
-        piece.marks.push((first, units));
-        at = end;
+    let mut utf16_len = snippet.text.encode_utf16().count();
+    let mut copied_to = from;
+    for (start, end) in matches.into_iter().filter(|(s, e)| *s >= from && *e <= to) {
+        utf16_len += push_line(&mut snippet.text, &text[copied_to..start]);
+        let mark_start = utf16_len;
+        utf16_len += push_line(&mut snippet.text, &text[start..end]);
+        snippet.marks.push((mark_start, utf16_len));
+        copied_to = end;
     }
 
-    push_line(&mut piece.text, &text[at..to]);
+    push_line(&mut snippet.text, &text[copied_to..to]);
     if to < text.len() {
-        piece.text.push('…');
+        snippet.text.push('…');
     }
-    piece
+    snippet
 }
 
 /// Appends text, keeping the result on one line; returns its length in UTF-16 code units.
@@ -57,7 +57,7 @@ fn merged(ranges: impl Iterator<Item = (usize, usize)>) -> Vec<(usize, usize)> {
     let mut merged: Vec<(usize, usize)> = Vec::new();
     for (start, end) in ranges {
         match merged.last_mut() {
-            Some(last) if start <= last.1 => last.1 = last.1.max(end),
+            Some((_, last_end)) if start <= *last_end => *last_end = end.max(*last_end),
             _ => merged.push((start, end)),
         }
     }

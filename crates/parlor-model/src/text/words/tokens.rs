@@ -83,12 +83,12 @@ impl<'a> TextToken<'a> {
 
 /// The tokens of a text, in order. Together they cover everything but its spaces.
 pub fn tokens(text: &str) -> TextTokens<'_> {
-    TextTokens { text, at: 0 }
+    TextTokens { text, offset: 0 }
 }
 
 pub struct TextTokens<'a> {
     text: &'a str,
-    at: usize,
+    offset: usize,
 }
 
 impl<'a> Iterator for TextTokens<'a> {
@@ -96,11 +96,11 @@ impl<'a> Iterator for TextTokens<'a> {
 
     fn next(&mut self) -> Option<TextToken<'a>> {
         let rest =
-            self.text[self.at..].trim_start_matches(|c: char| c.is_whitespace() && c != '\n');
+            self.text[self.offset..].trim_start_matches(|c: char| c.is_whitespace() && c != '\n');
         let start = self.text.len() - rest.len();
         let first = rest.chars().next()?;
 
-        let (mut kind, bytes) = if is_spelling(first) {
+        let (mut kind, bytes) = if is_word_letter(first) {
             (TextTokenKind::Word, word_bytes(rest))
         } else if is_letter(first) {
             let end = rest.find(|c| !is_letter(c) || !is_han_or_kana(c));
@@ -109,13 +109,13 @@ impl<'a> Iterator for TextTokens<'a> {
             (TextTokenKind::of_sign(first), first.len_utf8())
         };
         let (text, after) = rest.split_at(bytes);
-        if kind == TextTokenKind::Joiner
-            && !(self.text[..start].ends_with(is_letter) && after.starts_with(is_letter))
-        {
+        let is_between_letters =
+            || self.text[..start].ends_with(is_letter) && after.starts_with(is_letter);
+        if kind == TextTokenKind::Joiner && !is_between_letters() {
             kind = TextTokenKind::Symbol;
         }
 
-        self.at = start + bytes;
+        self.offset = start + bytes;
         Some(TextToken { kind, text, start })
     }
 }
@@ -123,14 +123,14 @@ impl<'a> Iterator for TextTokens<'a> {
 /// The length of the word with which `text` begins.
 fn word_bytes(text: &str) -> usize {
     // Most of the time for a scripted line is spent here, so ASCII is read without decoding it.
-    let ascii = text.bytes().take_while(u8::is_ascii_alphanumeric).count();
-    let rest = &text[ascii..];
+    let ascii_len = text.bytes().take_while(u8::is_ascii_alphanumeric).count();
+    let rest = &text[ascii_len..];
     for (at, c) in rest.char_indices() {
-        let belongs = is_spelling(c)
+        let is_part_of_word = is_word_letter(c)
             || !c.is_ascii() && is_combining_mark(c)
-            || is_apostrophe(c) && rest[at + c.len_utf8()..].starts_with(is_spelling);
-        if !belongs {
-            return ascii + at;
+            || is_apostrophe(c) && rest[at + c.len_utf8()..].starts_with(is_word_letter);
+        if !is_part_of_word {
+            return ascii_len + at;
         }
     }
     text.len()
@@ -147,7 +147,7 @@ fn is_letter(c: char) -> bool {
 }
 
 /// True for a letter or digit of a [`TextTokenKind::Word`].
-fn is_spelling(c: char) -> bool {
+fn is_word_letter(c: char) -> bool {
     is_letter(c) && !is_han_or_kana(c)
 }
 
