@@ -135,13 +135,13 @@ impl JsonSchema for AnswersTable {
             .iter()
             .map(|(name, description)| ((*name).to_owned(), answer_list_schema(description)))
             .collect();
-        let own =
+        let custom =
             answer_list_schema("Answers to one of [questions], or about a character (about-SLUG).");
         json_schema!({
             "description": "Lists of answers, by question. An answer may use #me#, #you#, #like#, #catchphrase#, #home#, #here# and #friend#.",
             "type": "object",
             "properties": shared,
-            "additionalProperties": own,
+            "additionalProperties": custom,
         })
     }
 }
@@ -197,7 +197,7 @@ impl ScriptedAnswers {
     /// What a character's own answers say about their life, the most important first. Each entry is a subject and the
     /// answers on it.
     pub fn life_of(&self, me: &Character) -> Vec<String> {
-        let others = self
+        let opinion_keys = self
             .by_character
             .get(&me.slug)
             .into_iter()
@@ -206,7 +206,7 @@ impl ScriptedAnswers {
             .filter(|key| key.starts_with(ABOUT) && *key != "about-me");
         LIFE_QUESTIONS
             .into_iter()
-            .chain(others)
+            .chain(opinion_keys)
             .filter_map(|key| self.entry(key, &key.replace('-', " "), me))
             .collect()
     }
@@ -236,7 +236,7 @@ impl ScriptedAnswers {
         !self.own(question, me).is_empty() || !self.everybody.to(question).is_empty()
     }
 
-    /// The question of the world's own that a line is exactly, if `me` can answer it. Case, accents and punctuation
+    /// The world's own question for which `line` is exactly one of the phrases, if `me` can answer it. Case, accents and punctuation
     /// make no difference, and neither does the character's name at either end.
     pub fn exact_question(&self, line: &str, me: &Character) -> Option<&str> {
         if self.by_phrase.is_empty() {
@@ -249,13 +249,13 @@ impl ScriptedAnswers {
             .chain([me.name.as_str()])
             .map(letters_of)
             .collect();
-        let unaddressed = names
+        let without_name = names
             .iter()
             .flat_map(|name| [letters.strip_prefix(name), letters.strip_suffix(name)]);
 
         [letters.as_str()]
             .into_iter()
-            .chain(unaddressed.flatten())
+            .chain(without_name.flatten())
             .filter_map(|phrase| self.by_phrase.get(phrase))
             .flatten()
             .find(|question| self.has(question, me))
@@ -305,6 +305,7 @@ fn fixed_words<'a>(answer: &'a str, me: &Character) -> Option<Cow<'a, str>> {
     is_fixed.then(|| parts.join(me.name.as_str()).into())
 }
 
+/// True if a text has grammar syntax: a `#symbol#`, an `[action]` or an escape.
 fn has_symbols(text: &str) -> bool {
     ['#', '[', '\\'].into_iter().any(|sign| text.contains(sign))
 }

@@ -17,9 +17,11 @@ impl World {
 
     /// The bot with this name. It speaks `dialect` if the world has it, otherwise the world's dialect for bots.
     pub fn bot(&self, name: &Slug, dialect: Option<&str>) -> Character {
-        let named = dialect.filter(|dialect| self.dialects.contains_key(*dialect));
+        let known_dialect = dialect.filter(|dialect| self.dialects.contains_key(*dialect));
         Character {
-            dialect: named.unwrap_or_else(|| self.dialect_of_bots()).to_owned(),
+            dialect: known_dialect
+                .unwrap_or_else(|| self.dialect_of_bots())
+                .to_owned(),
             origin: Origin::Registered,
             persona: self.persona_of_bot(name),
             ..Character::new(name.clone(), name.to_string())
@@ -52,14 +54,14 @@ impl World {
     }
 
     /// The bot's dedicated inbox, if it has one regardless of the routing.
-    pub fn foreign_inbox(&self, name: &Slug, foreign: bool) -> Option<String> {
-        let own = foreign && self.routing.inbox != InboxKind::Character;
-        own.then(|| format!("{}.bot.{name}", self.name))
+    pub fn foreign_inbox(&self, name: &Slug, is_foreign: bool) -> Option<String> {
+        let needs_own_inbox = is_foreign && self.routing.inbox != InboxKind::Character;
+        needs_own_inbox.then(|| format!("{}.bot.{name}", self.name))
     }
 
     /// The bot for an entry of the directory.
-    pub fn bot_of(&self, name: Slug, dialect: Option<&str>, foreign: bool) -> Character {
-        if foreign {
+    pub fn bot_of(&self, name: Slug, dialect: Option<&str>, is_foreign: bool) -> Character {
+        if is_foreign {
             self.foreign_bot(&name)
         } else {
             self.bot(&name, dialect)
@@ -78,21 +80,22 @@ impl World {
 
     /// What must exist on the bus for these characters, in addition to what everybody shares.
     pub fn topology_of_all(&self, characters: &[Arc<Character>]) -> Topology {
-        let own = match self.routing.inbox {
+        // Where places have the inboxes, characters have none.
+        let with_inboxes = match self.routing.inbox {
             InboxKind::Place => &[],
             _ => characters,
         };
-        self.routing.topology(&self.name, own)
+        self.routing.topology(&self.name, with_inboxes)
     }
 
     /// The dialect of bots that name none.
     pub fn dialect_of_bots(&self) -> &str {
-        let named = self
+        let configured = self
             .mechanics
             .get("bots")
             .and_then(|bots| bots["dialect"].as_str());
         let first = self.dialects.keys().next().map(String::as_str);
-        named.or(first).unwrap_or(DEFAULT_DIALECT)
+        configured.or(first).unwrap_or(DEFAULT_DIALECT)
     }
 
     /// Members of the cast who register themselves.
@@ -101,8 +104,8 @@ impl World {
     }
 
     /// True if the recipient of an event may have left since it was sent.
-    pub fn may_have_left(&self, who: &Slug) -> bool {
-        self.has_bots() && self.character(who).is_none()
+    pub fn may_have_left(&self, recipient: &Slug) -> bool {
+        self.has_bots() && self.character(recipient).is_none()
     }
 
     /// The inbox where a character hears what is said in a conversation.
@@ -129,7 +132,8 @@ impl World {
         let [opener, partner] = [0, 1].map(|index| {
             let name = participants.get(index).map_or("", Name::as_str);
             // A bot that has left can't be looked up, but its name is its slug.
-            self.named(name).map_or(name, |known| known.slug.as_str())
+            self.named(name)
+                .map_or(name, |character| character.slug.as_str())
         });
         let values = [("a", opener), ("b", partner), ("world", self.name.as_str())];
         self.routing.queue.fill(&values)

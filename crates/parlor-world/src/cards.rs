@@ -17,14 +17,14 @@ const INTRODUCTION_CHARS_MAX: usize = 240;
 impl Character {
     /// The catalogue character for a card. Its dialect is left unset.
     pub fn of_card(card: &Arc<Card>, slug: Slug) -> Self {
-        let own = card.own();
+        let parlor_fields = card.own();
         Self {
-            about: own.about,
+            about: parlor_fields.about,
             style: card.style(),
             origin: Origin::Catalogue,
-            owner: own.owner,
-            is_featured: own.owner.is_none(),
-            visibility: own.visibility,
+            owner: parlor_fields.owner,
+            is_featured: parlor_fields.owner.is_none(),
+            visibility: parlor_fields.visibility,
             card: Some(card.clone()),
             picture: card.picture().is_some(),
             ..Self::new(slug, card.name())
@@ -99,14 +99,19 @@ impl Character {
         };
 
         let fields = card.fields();
-        let own = [
+        let card_texts = [
             &fields.scenario,
             &fields.first_mes,
             &fields.mes_example,
             &fields.system_prompt,
             &fields.post_history_instructions,
         ];
-        texts.extend(own.into_iter().chain(&fields.alternate_greetings).cloned());
+        texts.extend(
+            card_texts
+                .into_iter()
+                .chain(&fields.alternate_greetings)
+                .cloned(),
+        );
         texts.extend(fields.depth_prompt.iter().map(|note| note.text.clone()));
         for entry in card.book().iter().flat_map(|book| &book.entries) {
             texts.extend([entry.name.clone(), entry.content.clone()]);
@@ -145,7 +150,9 @@ impl Character {
     /// As much of a greeting's text as is used.
     pub(super) fn greeting_text(&self, number: usize) -> Option<String> {
         let fields = self.card.as_ref()?.fields();
-        let (_, text) = fields.all_greetings().find(|(found, _)| *found == number)?;
+        let (_, text) = fields
+            .all_greetings()
+            .find(|(candidate, _)| *candidate == number)?;
         Some(text[..text.floor_char_boundary(TEXT_BYTES_MAX)].to_owned())
     }
 

@@ -93,41 +93,43 @@ impl CastSearch {
     }
 
     pub fn run<'a>(&self, listed: Vec<ListedCharacter<'a>>) -> CastFindings<'a> {
-        let mut found = Vec::new();
+        let mut matches = Vec::new();
+        // For each search key: the tag as it was first spelled, and how many matches have it.
         let mut counts: HashMap<String, (String, usize)> = HashMap::default();
-        for one in listed {
-            let tags = one.tags();
-            let name = search_key(&one.character.name);
+        for candidate in listed {
+            let tags = candidate.tags();
+            let name = search_key(&candidate.character.name);
             if self.tags.iter().all(|tag| tags.contains_key(tag))
-                && let Some(relevance) = self.relevance(one, &name, &tags)
+                && let Some(relevance) = self.relevance(candidate, &name, &tags)
             {
-                found.push((relevance, name, one));
+                matches.push((relevance, name, candidate));
                 for (key, tag) in tags {
-                    counts.entry(key).or_insert((tag, 0)).1 += 1;
+                    let (_, count) = counts.entry(key).or_insert((tag, 0));
+                    *count += 1;
                 }
             }
         }
 
         match self.order {
-            CastOrder::Recent => found.sort_by_key(|(relevance, _, listed)| {
+            CastOrder::Recent => matches.sort_by_key(|(relevance, _, listed)| {
                 (*relevance, Reverse(listed.character.card_version))
             }),
-            CastOrder::Name => found.sort_by_cached_key(|(relevance, name, listed)| {
+            CastOrder::Name => matches.sort_by_cached_key(|(relevance, name, listed)| {
                 (*relevance, name.clone(), listed.character.since)
             }),
         }
         let mut tags: Vec<_> = counts.into_values().collect();
         tags.sort_by_cached_key(|(tag, count)| (Reverse(*count), search_key(tag)));
         CastFindings {
-            characters: found.into_iter().map(|(_, _, listed)| listed).collect(),
+            characters: matches.into_iter().map(|(_, _, listed)| listed).collect(),
             tags,
         }
     }
 
-    /// The worst place in which one of the words was found; `None` if one is missing.
+    /// The least relevant field in which one of the words was found; `None` if one is missing.
     fn relevance(
         &self,
-        one: ListedCharacter<'_>,
+        candidate: ListedCharacter<'_>,
         name: &str,
         tags: &IndexMap<String, String>,
     ) -> Option<Relevance> {
@@ -135,8 +137,8 @@ impl CastSearch {
             return Some(Relevance::StartOfName);
         }
 
-        let character = one.character;
-        let creator = one.creator();
+        let character = candidate.character;
+        let creator = candidate.creator();
         let keywords = [&creator, &character.about]
             .into_iter()
             .chain(&character.likes)
@@ -146,7 +148,7 @@ impl CastSearch {
         for word in self.words.iter().filter(|word| !word.is_in(name)) {
             if word.is_in(&keywords) || tags.keys().any(|tag| word.is_in(tag)) {
                 worst = worst.max(Relevance::Keywords);
-            } else if one.shows_texts && character.card.as_ref()?.mentions(word) {
+            } else if candidate.shows_texts && character.card.as_ref()?.mentions(word) {
                 worst = Relevance::Texts;
             } else {
                 return None;

@@ -1,5 +1,5 @@
 //! What a language model is told of a character. Talks, conversations, travel, companions and bots all use this
-//! description, cut to the room that they have.
+//! description, cut to the space that they have.
 
 use super::{Character, World};
 use parlor_model::text::{shorten, tidy};
@@ -48,13 +48,13 @@ impl Character {
         let wants = Some(&self.wants).filter(|wants| !wants.is_empty());
         let catchphrases = match reader {
             DescribedTo::GentleSpeaker => None,
-            _ => listed(&self.catchphrases, " / "),
+            _ => join_items(&self.catchphrases, " / "),
         };
         let details = [
             notable_traits(&self.traits).map(|traits| format!("{are} {traits}.")),
             wants.map(|wants| format!("{want}: {wants}")),
-            listed(&self.likes, "; ").map(|likes| format!("{like}: {likes}.")),
-            listed(&self.dislikes, "; ").map(|dislikes| format!("{dislike}: {dislikes}.")),
+            join_items(&self.likes, "; ").map(|likes| format!("{like}: {likes}.")),
+            join_items(&self.dislikes, "; ").map(|dislikes| format!("{dislike}: {dislikes}.")),
             catchphrases.map(|catchphrases| format!("{sayings}: {catchphrases}")),
         ];
         details.into_iter().flatten().collect()
@@ -69,6 +69,7 @@ impl World {
             "" => String::new(),
             persona => tidy(persona.to_owned()),
         };
+        // One character is reserved for the ellipsis.
         let mut text = shorten(&persona, chars_max.saturating_sub(1));
         let mut chars_left = chars_max.saturating_sub(text.chars().count());
 
@@ -84,8 +85,8 @@ impl World {
             .chain(life)
         {
             let row = tidy(row);
-            if let Some(left) = chars_left.checked_sub(row.chars().count() + 1) {
-                chars_left = left;
+            if let Some(remaining) = chars_left.checked_sub(row.chars().count() + 1) {
+                chars_left = remaining;
                 text = format!("{text} {row}");
             }
         }
@@ -93,13 +94,13 @@ impl World {
     }
 }
 
-fn listed(items: &[String], between: &str) -> Option<String> {
+fn join_items(items: &[String], separator: &str) -> Option<String> {
     let items: Vec<_> = items
         .iter()
         .take(LIST_MAX)
         .map(|item| shorten(item, ITEM_CHARS_MAX))
         .collect();
-    (!items.is_empty()).then(|| items.join(between))
+    (!items.is_empty()).then(|| items.join(separator))
 }
 
 /// Describes a character's notable traits: "very curious and inventive, rather reserved and quiet". Traits from 0.4
@@ -107,11 +108,11 @@ fn listed(items: &[String], between: &str) -> Option<String> {
 fn notable_traits(traits: &BTreeMap<String, f64>) -> Option<String> {
     let words: Vec<String> = POLES
         .iter()
-        .filter_map(|(name, much, little)| match *traits.get(*name)? {
-            value if value >= 0.8 => Some(format!("very {much}")),
-            value if value > 0.6 => Some(format!("rather {much}")),
-            value if value <= 0.2 => Some(format!("very {little}")),
-            value if value < 0.4 => Some(format!("rather {little}")),
+        .filter_map(|(name, high, low)| match *traits.get(*name)? {
+            value if value >= 0.8 => Some(format!("very {high}")),
+            value if value > 0.6 => Some(format!("rather {high}")),
+            value if value <= 0.2 => Some(format!("very {low}")),
+            value if value < 0.4 => Some(format!("rather {low}")),
             _ => None,
         })
         .collect();

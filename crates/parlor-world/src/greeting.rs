@@ -17,13 +17,14 @@ use uuid::Uuid;
 #[derive(Debug, Clone, Copy, Default)]
 pub struct GreetingMoment {
     /// The source of the dice.
-    pub(super) talk: Uuid,
+    pub(super) dice_id: Uuid,
     pub(super) at: Option<DateTime<FixedOffset>>,
 }
 
 impl GreetingMoment {
     /// The moment at which a talk began. A branch has the dice of the talk that it comes from.
     fn of(talk: &TalkLineage, options: &TalkOptions, world: Option<&World>) -> Self {
+        // Only a date that holds from the talk's beginning applies to its greeting.
         let date = options
             .dates
             .first()
@@ -36,22 +37,27 @@ impl GreetingMoment {
             .as_ref()
             .and_then(|name| name.parse().ok());
         Self {
-            talk: talk.branched_from.last().unwrap_or(&talk.id).0,
+            dice_id: talk.branched_from.last().unwrap_or(&talk.id).0,
             at: date.time_at(talk.created_at, zone),
         }
     }
 
-    pub(super) fn macros(self, me: String, to: &[Name], allowance: MacroAllowance) -> MacroValues {
+    pub(super) fn macros(
+        self,
+        speaker_name: String,
+        to: &[Name],
+        allowance: MacroAllowance,
+    ) -> MacroValues {
         MacroValues {
             at: self.at,
             allowance,
-            ..named_macros(me, to, None, Dice::new(0, self.talk))
+            ..named_macros(speaker_name, to, None, Dice::new(0, self.dice_id))
         }
     }
 
     /// Fills in the macros of a single greeting. A talk keeps it without its card, so its allowance follows its own length.
-    pub(super) fn fill(self, text: &str, me: String, to: &[Name]) -> Option<String> {
-        let macros = self.macros(me, to, MacroAllowance::of(text.len()));
+    pub(super) fn fill(self, text: &str, speaker_name: String, to: &[Name]) -> Option<String> {
+        let macros = self.macros(speaker_name, to, MacroAllowance::of(text.len()));
         fill_greeting(&macros, text, to)
     }
 }
@@ -64,7 +70,7 @@ pub(super) fn fill_greeting(macros: &MacroValues, text: &str, to: &[Name]) -> Op
         let end = words.floor_char_boundary(GREETING_BYTES_MAX - '…'.len_utf8());
         return Some(format!("{}…", &words[..end]));
     }
-    (!words.is_empty()).then_some(words)
+    if words.is_empty() { None } else { Some(words) }
 }
 
 fn greeting_text(options: &TalkOptions, me: &Character) -> Option<String> {
@@ -93,7 +99,7 @@ impl World {
     /// The moment of a greeting that is shown before there is a talk, to somebody in the time zone of this name.
     pub fn greeting_at(&self, now: DateTime<Utc>, zone: Option<&str>) -> GreetingMoment {
         GreetingMoment {
-            talk: Uuid::nil(),
+            dice_id: Uuid::nil(),
             at: self
                 .plot
                 .date
@@ -108,12 +114,12 @@ impl World {
 
     /// The first character in a talk, whose greeting opens it. `None` if the person joined in, because the talk has
     /// begun without them, and if the talk was imported.
-    pub fn greeter_in(&self, room: &Talk) -> Option<(SeatNumber, &Character)> {
-        if room.state.joined_in || room.state.options.is_imported {
+    pub fn greeter_in(&self, talk: &Talk) -> Option<(SeatNumber, &Character)> {
+        if talk.state.joined_in || talk.state.options.is_imported {
             return None;
         }
 
-        let first = room.members.iter().find(|member| !member.is_person())?;
+        let first = talk.members.iter().find(|member| !member.is_person())?;
         let character = self.character(&first.character.as_ref()?.slug)?;
         Some((first.seat, character))
     }
@@ -128,24 +134,24 @@ impl World {
     }
 
     /// The greeting that [`Self::greeter_in`] says to the owner, with the greeter's seat. It is not stored as a line.
-    pub fn greeting_in(&self, room: &Talk) -> Option<(SeatNumber, String)> {
-        let (seat, character) = self.greeter_in(room)?;
-        let owner = room.person(room.owner)?.name.clone();
-        let moment = GreetingMoment::of(&room.lineage(), &room.state.options, Some(self));
-        let words = greeting_by(&room.state.options, character, owner, moment)?;
+    pub fn greeting_in(&self, talk: &Talk) -> Option<(SeatNumber, String)> {
+        let (seat, character) = self.greeter_in(talk)?;
+        let owner = talk.person(talk.owner)?.name.clone();
+        let moment = GreetingMoment::of(&talk.lineage(), &talk.state.options, Some(self));
+        let words = greeting_by(&talk.state.options, character, owner, moment)?;
         Some((seat, words))
     }
 
     /// The variables that a talk's greeting sets, if the character at `seat` said it.
-    pub fn greeting_variables(&self, room: &Talk, seat: SeatNumber) -> Option<Arc<SharedMacros>> {
+    pub fn greeting_variables(&self, talk: &Talk, seat: SeatNumber) -> Option<Arc<SharedMacros>> {
         let (_, character) = self
-            .greeter_in(room)
+            .greeter_in(talk)
             .filter(|(greeter, _)| *greeter == seat)?;
-        let options = &room.state.options;
+        let options = &talk.state.options;
         let text = greeting_text(options, character)?;
-        let owner = room.person(room.owner)?.name.clone();
+        let owner = talk.person(talk.owner)?.name.clone();
 
-        let mut macros = GreetingMoment::of(&room.lineage(), options, Some(self)).macros(
+        let mut macros = GreetingMoment::of(&talk.lineage(), options, Some(self)).macros(
             character.name_in_macros(),
             &[owner],
             MacroAllowance::of(text.len()),
@@ -185,20 +191,22 @@ impl Greeter for Character {
     }
 
     fn greeting_source(&self, number: usize) -> Option<String> {
+        // A character without a card has no greetings at all.
         self.card.as_ref()?;
         let text = self.greeting_text(number).unwrap_or_default();
         Some(with_names(&text, Some(&self.name_in_macros()), "{{user}}"))
     }
 }
 
+/// The macro values that need nothing but names and dice. The speaker is called `speaker_name`.
 pub(super) fn named_macros(
-    me: String,
+    speaker_name: String,
     to: &[Name],
     conversation: Option<Uuid>,
     dice: Dice,
 ) -> MacroValues {
     MacroValues {
-        me,
+        me: speaker_name,
         other: if to.is_empty() {
             "everybody".to_owned()
         } else {

@@ -83,7 +83,7 @@ impl World {
             self.cast
                 .iter()
                 .enumerate()
-                .map(|(index, who)| (character_id(&self.name, &who.slug), index))
+                .map(|(index, character)| (character_id(&self.name, &character.slug), index))
                 .collect()
         });
         by_id
@@ -95,7 +95,7 @@ impl World {
     /// The character that talks here know by this slug. It may be somebody's private character, or a guest.
     pub fn character(&self, slug: &Slug) -> Option<&Arc<Character>> {
         self.cast_member(slug)
-            .or_else(|| self.owned.seated(&self.name, slug))
+            .or_else(|| self.owned.in_world(&self.name, slug))
     }
 
     pub(crate) fn cast_member(&self, slug: &Slug) -> Option<&Arc<Character>> {
@@ -111,18 +111,20 @@ impl World {
             _ => return character.name.to_string(),
         };
 
-        let public = self
+        let public_namesake = self
             .named(&character.name)
             .filter(|other| other.is_public() && other.owner != account);
         let id = character_id(&self.name, &character.slug);
-        let own = self
+        let own_namesakes = self
             .owned
             .namesakes(owner, &character.name)
             .filter(|(home, other)| {
                 (other.since, character_id(home, &other.slug)) < (character.since, id)
             });
-        let older = public.into_iter().chain(own.map(|(_, other)| other));
-        match older.count() {
+        let older_namesakes = public_namesake
+            .into_iter()
+            .chain(own_namesakes.map(|(_, other)| other));
+        match older_namesakes.count() {
             0 => character.name.to_string(),
             count => format!("{} ({})", character.name, count + 1),
         }
@@ -130,14 +132,15 @@ impl World {
 
     /// The character with this display name.
     pub fn named(&self, name: &str) -> Option<&Arc<Character>> {
-        let renamed = self.index.by_name.get(name);
-        if let Some(found) = renamed.and_then(|i| self.cast.get(*i)) {
-            return Some(found);
+        let position = self.index.by_name.get(name);
+        if let Some(character) = position.and_then(|i| self.cast.get(*i)) {
+            return Some(character);
         }
+        // A name that equals its slug, such as a bot's, is not in `by_name`.
         let index = self.index.by_slug.get(name)?;
         self.cast
             .get(*index)
-            .filter(|found| found.name == name && !found.is_apart())
+            .filter(|character| character.name == name && !character.is_apart())
     }
 
     /// The character with this public address.
@@ -148,7 +151,7 @@ impl World {
             .and_then(|index| self.cast.get(*index))
             .or_else(|| {
                 self.cast_member(slug)
-                    .filter(|found| found.address.is_none())
+                    .filter(|character| character.address.is_none())
             })
     }
 
@@ -162,8 +165,10 @@ impl World {
     }
 
     fn find_by_slug(&self, slug: &Slug) -> Option<&Arc<Character>> {
-        self.addressed(slug)
-            .or_else(|| self.cast_member(slug).filter(|found| !found.is_apart()))
+        self.addressed(slug).or_else(|| {
+            self.cast_member(slug)
+                .filter(|character| !character.is_apart())
+        })
     }
 
     fn find_ignoring_case(&self, name: &str) -> Option<&Arc<Character>> {
@@ -175,9 +180,10 @@ impl World {
 
     /// The character at this address for `account`: its own character first, then the public one.
     pub fn addressed_for(&self, account: Option<Uuid>, slug: &Slug) -> Option<&Arc<Character>> {
-        let own = account.and_then(|owner| self.owned.addressed(owner, &self.name, slug));
-        // In the cast, a public character may have a number.
-        own.and_then(|own| self.character(&own.slug))
+        let own_character = account.and_then(|owner| self.owned.addressed(owner, &self.name, slug));
+        // It is looked up again by its slug, because the cast may have added a number to a public character's name.
+        own_character
+            .and_then(|character| self.character(&character.slug))
             .or_else(|| self.addressed(slug))
     }
 }

@@ -417,7 +417,8 @@ impl World {
     pub fn key_of(&self, character: &Character) -> String {
         match self.home_of(character) {
             Some(home) if self.routing.inbox == InboxKind::Place => {
-                self.routing.of_place(&self.name, home).1
+                let (_inbox, key) = self.routing.of_place(&self.name, home);
+                key
             }
             _ => self.routing.key_of(&self.name, character),
         }
@@ -427,7 +428,7 @@ impl World {
     #[must_use]
     pub fn with_bus_prefix(&self, prefix: &str) -> Self {
         Self {
-            routing: self.routing.under(prefix),
+            routing: self.routing.with_prefix(prefix),
             ..self.clone()
         }
     }
@@ -440,9 +441,11 @@ impl World {
     /// The current name of the inbox that was called `inbox` before the bus prefix changed. `None` if it is not an
     /// inbox that receives envelopes for `recipient`.
     pub fn renamed_inbox(&self, inbox: &str, recipient: &Slug) -> Option<String> {
-        let own = self.character(recipient).map(|who| self.inbox_of(who));
+        let recipient_inbox = self
+            .character(recipient)
+            .map(|character| self.inbox_of(character));
         let places = self.places.iter().map(|place| self.inbox_of_place(place));
-        own.into_iter()
+        recipient_inbox.into_iter()
             .chain(places)
             .chain(self.routing.answers.clone())
             // The old prefix is unknown, so names are matched by their ends, and the longest match is the most specific.
@@ -466,9 +469,10 @@ impl World {
     /// Like `topology`, as if `cast` were the whole cast.
     pub fn topology_of_those(&self, cast: &[Arc<Character>]) -> Topology {
         let mut topology = self.topology_of_all(cast);
-        let places = self.places.iter().map(|place| Binding {
-            inbox: self.inbox_of_place(place),
-            key: self.routing.of_place(&self.name, place).1,
+        let places = self.places.iter().map(|place| {
+            let inbox = self.inbox_of_place(place);
+            let (_, key) = self.routing.of_place(&self.name, place);
+            Binding { inbox, key }
         });
         topology.inboxes.extend(places);
         if self.has_bots() {

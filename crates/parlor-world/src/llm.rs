@@ -136,28 +136,29 @@ impl World {
     /// Everybody who uses a model where there is one: characters, the bots that are still to come, and the mind of the
     /// places. The banner, the page and the API all go by this.
     pub fn model_users(&self) -> impl Iterator<Item = ModelUser<'_>> {
-        let cast = self.cast.iter().map(|who| {
+        // Each candidate is a task, the name of its dialect, and a model that overrides the dialect's.
+        let cast = self.cast.iter().map(|character| {
             (
                 ModelTask::Speech,
-                who.dialect.as_str(),
-                who.model.as_deref(),
+                character.dialect.as_str(),
+                character.model.as_deref(),
             )
         });
-        let owned = self
+        let owned_characters = self
             .is_placeholder()
             .then(|| (ModelTask::Speech, self.default_dialect(), None));
         let bots = self
             .has_bots()
             .then(|| (ModelTask::Speech, self.dialect_of_bots(), None));
-        let mind = self
+        let travel_mind = self
             .mechanics
             .get("travel")
             .and_then(|travel| travel["mind"].as_str())
             .map(|dialect| (ModelTask::Travel, dialect, None));
 
-        cast.chain(owned)
+        cast.chain(owned_characters)
             .chain(bots)
-            .chain(mind)
+            .chain(travel_mind)
             .filter_map(|(task, dialect, own_model)| {
                 let dialect = self
                     .dialects

@@ -12,13 +12,13 @@ use std::sync::Arc;
 impl Character {
     /// The character that a card becomes in a catalogue, found at `address`, before it has joined a cast.
     pub fn of_catalogue(slug: Slug, address: Slug, card: &Arc<Card>) -> Self {
-        let own = card.own();
+        let parlor_fields = card.own();
         Self {
             address: Some(address),
-            dialect: own.dialect.unwrap_or_default(),
-            traits: own.traits,
-            likes: own.likes,
-            catchphrases: own.catchphrases,
+            dialect: parlor_fields.dialect.unwrap_or_default(),
+            traits: parlor_fields.traits,
+            likes: parlor_fields.likes,
+            catchphrases: parlor_fields.catchphrases,
             ..Self::of_card(card, slug)
         }
     }
@@ -50,14 +50,14 @@ impl World {
 
     /// The dialect for a character that names none.
     pub fn default_dialect(&self) -> &str {
-        let model = self
+        let model_dialect = self
             .dialects
             .iter()
             .find(|(_, spec)| spec.kind == DialectKind::Llm);
-        let own_cast = self.cast.iter().find(|c| c.origin == Origin::World);
+        let first_character = self.cast.iter().find(|c| c.origin == Origin::World);
         (self.dialect.as_ref())
-            .or(model.map(|(name, _)| name))
-            .or_else(|| own_cast.map(|character| &character.dialect))
+            .or(model_dialect.map(|(name, _)| name))
+            .or_else(|| first_character.map(|character| &character.dialect))
             .map_or(DEFAULT_DIALECT, String::as_str)
     }
 
@@ -70,14 +70,14 @@ impl World {
         taken
     }
 
-    /// True if a character may remember a line. It may not if it is apart, or if it or anybody
+    /// True if a character may remember a line. It may not if it is known only through its owner, or if it or anybody
     /// named in the line joined after the line was said: the line then belongs to somebody else of
     /// the same name.
     pub fn may_remember(&self, me: &Character, line: &Message) -> bool {
         let mut others = std::iter::once(&line.from)
             .chain(&line.to)
             .filter_map(|name| self.named(name));
-        !me.is_apart() && was_there_for(me, line) && others.all(|who| was_there_for(who, line))
+        !me.is_apart() && was_there_for(me, line) && others.all(|other| was_there_for(other, line))
     }
 
     /// Returns this world with its file's cast plus `newcomers`, and the rejected newcomers with the reason for
@@ -104,7 +104,7 @@ impl World {
                 continue;
             }
             match taken.objection(self, &newcomer) {
-                Some(why) => clashing.push((newcomer, why)),
+                Some(objection) => clashing.push((newcomer, objection)),
                 None => {
                     taken.add(self, &newcomer);
                     cast.push(newcomer);
@@ -113,13 +113,13 @@ impl World {
         }
 
         let mut refused = Vec::new();
-        for (newcomer, why) in clashing {
+        for (newcomer, objection) in clashing {
             match self.numbered_namesake(&taken, &newcomer) {
                 Some(namesake) => {
                     taken.add(self, &namesake);
                     cast.push(Arc::new(namesake));
                 }
-                None => refused.push((newcomer.slug.clone(), why)),
+                None => refused.push((newcomer.slug.clone(), objection)),
             }
         }
 
@@ -149,7 +149,8 @@ impl World {
     }
 }
 
-/// The newcomer under its name with this number, once for each address that it could take. They hold only names.
+/// The newcomer under its name with this number, once for each address that it could take. The results have no card
+/// or other details, because they serve only to find a free name.
 fn namesakes(newcomer: &Character, number: usize) -> impl Iterator<Item = Character> {
     let name = numbered_name(&newcomer.name, number);
     newcomer
@@ -165,6 +166,7 @@ fn namesakes(newcomer: &Character, number: usize) -> impl Iterator<Item = Charac
 }
 
 /// True if the character had joined, and had its present name, when the line was said.
-fn was_there_for(who: &Character, line: &Message) -> bool {
-    who.since.max(who.named_at) <= Some(line.created_at)
+fn was_there_for(character: &Character, line: &Message) -> bool {
+    // `None` sorts before every time, so a character with neither time has always been there.
+    character.since.max(character.named_at) <= Some(line.created_at)
 }

@@ -1,5 +1,5 @@
 //! The characters that people own. Each has a *home*, the world under whose name its card, chats and memories are stored.
-//! Its owner can also seat it at a table in any other world for chats, where it is a *guest*.
+//! Its owner can also seat it in a room of any other world for chats, where it is a *guest*.
 
 use crate::{Character, World, WorldStanding};
 use parlor_model::talks::session::character_id;
@@ -15,6 +15,7 @@ use uuid::Uuid;
 pub struct OwnedCast {
     by_id: HashTrieMapSync<Uuid, Arc<OwnedEntry>>,
     by_address: RedBlackTreeMapSync<AddressKey, Arc<OwnedEntry>>,
+    /// Keyed by owner, name and id.
     by_name: RedBlackTreeMapSync<(Uuid, Name, Uuid), Arc<OwnedEntry>>,
 }
 
@@ -94,7 +95,7 @@ impl OwnedCast {
     }
 
     /// The character that has this slug in a talk in `world`, at home or as a guest.
-    pub(crate) fn seated(&self, world: &Slug, slug: &Slug) -> Option<&Arc<Character>> {
+    pub(crate) fn in_world(&self, world: &Slug, slug: &Slug) -> Option<&Arc<Character>> {
         // Computing an id takes a hash, and most worlds have no such characters.
         if self.by_id.is_empty() {
             return None;
@@ -125,7 +126,11 @@ impl OwnedCast {
     }
 
     /// A person's characters in one home, by address.
-    fn of<'a>(&'a self, owner: Uuid, home: &'a Slug) -> impl Iterator<Item = &'a Arc<Character>> {
+    fn in_home<'a>(
+        &'a self,
+        owner: Uuid,
+        home: &'a Slug,
+    ) -> impl Iterator<Item = &'a Arc<Character>> {
         self.by_address
             .range((owner, home.clone(), None)..)
             .map(|(_, entry)| entry)
@@ -133,7 +138,7 @@ impl OwnedCast {
             .map(|entry| &entry.character)
     }
 
-    fn all_of(&self, owner: Uuid) -> impl Iterator<Item = &Arc<OwnedEntry>> {
+    fn entries_of(&self, owner: Uuid) -> impl Iterator<Item = &Arc<OwnedEntry>> {
         self.by_name
             .range((owner, Name::default(), Uuid::nil())..)
             .map(|(_, entry)| entry)
@@ -171,19 +176,19 @@ impl World {
             .filter(move |character| character.is_public() || character.is_owned_by(account));
         let owned = account
             .into_iter()
-            .flat_map(|owner| self.owned.of(owner, &self.name));
+            .flat_map(|owner| self.owned.in_home(owner, &self.name));
         cast.chain(owned.filter(|character| self.cast_member(&character.slug).is_none()))
     }
 
-    /// A person's characters that are at home in other worlds, as they would sit at a table here.
+    /// A person's characters that are at home in other worlds, as they would appear in a room here.
     pub fn guests_of(&self, owner: Uuid) -> impl Iterator<Item = &Arc<Character>> {
         self.owned
-            .all_of(owner)
+            .entries_of(owner)
             .filter(|entry| entry.home != self.name)
             .map(|entry| &entry.guest)
     }
 
-    /// True if this character, who sits at a table here, is at home in another world.
+    /// True if this character, who is in a room here, is at home in another world.
     pub fn is_guest(&self, character: &Character) -> bool {
         let id = character_id(&self.name, &character.slug);
         self.owned
@@ -195,8 +200,9 @@ impl World {
     /// The character with this slug, if `account` may have a chat with it. In a closed world, only its owner may.
     pub fn partner(&self, slug: &Slug, account: Uuid) -> Option<&Arc<Character>> {
         let account = Some(account);
-        self.character(slug)
-            .filter(|me| me.is_for(account) && (!self.is_closed() || me.is_owned_by(account)))
+        self.character(slug).filter(|character| {
+            character.is_for(account) && (!self.is_closed() || character.is_owned_by(account))
+        })
     }
 
     /// False if a talk has to wait until this world is open again. It goes on if its owner has a character in it, and
@@ -214,10 +220,9 @@ impl World {
             .iter()
             .any(|slug| self.partner(slug, talk.owner).is_some());
         // The slug of a character that is not from the world's file is an id.
-        has_own_character
-            && slugs
-                .iter()
-                .all(|slug| self.character(slug).is_some() || slug.as_str().parse::<Uuid>().is_ok())
+        let is_missing =
+            |slug: &Slug| self.character(slug).is_none() && slug.as_str().parse::<Uuid>().is_err();
+        has_own_character && !slugs.iter().any(|slug| is_missing(slug))
     }
 
     /// This world with these characters of people, if it is a world for chats.

@@ -73,20 +73,21 @@ impl World {
     /// ([`Place::via`]).
     pub fn next_stop<'a>(&'a self, from: &'a Place, to: &'a Arc<Place>) -> &'a Arc<Place> {
         // Walk back from `to` to the start of its route; a validated world has no cycles.
-        let mut gate = to;
+        let mut stop = to;
         for _ in &self.places {
-            if gate.via.as_ref() == Some(&from.slug) {
-                return gate;
+            if stop.via.as_ref() == Some(&from.slug) {
+                return stop;
             }
-            match gate.via.as_ref().and_then(|via| self.place(via)) {
-                Some(before) => gate = before,
+            match stop.via.as_ref().and_then(|via| self.place(via)) {
+                Some(previous) => stop = previous,
                 None => break,
             }
         }
+        // `from` is not on that route, so leave it through its own passage, or else go to the start of the route.
         from.via
             .as_ref()
             .and_then(|via| self.place(via))
-            .unwrap_or(gate)
+            .unwrap_or(stop)
     }
 
     /// Finds a place by slug, or by display name ignoring case.
@@ -109,8 +110,11 @@ impl World {
 
     pub fn inbox_of_place(&self, place: &Place) -> String {
         match &place.queue {
-            Some(own) => format!("{}{own}", self.routing.prefix),
-            None => self.routing.of_place(&self.name, place).0,
+            Some(queue) => format!("{}{queue}", self.routing.prefix),
+            None => {
+                let (inbox, _key) = self.routing.of_place(&self.name, place);
+                inbox
+            }
         }
     }
 }
@@ -122,8 +126,8 @@ impl super::Routing {
             let values = [("place", place.slug.as_str()), ("world", world.as_str())];
             (self.queue.fill(&values), self.key.fill(&values))
         } else {
-            let own = format!("{world}.at.{}", place.slug);
-            (format!("{}{own}", self.prefix), own)
+            let key = format!("{world}.at.{}", place.slug);
+            (format!("{}{key}", self.prefix), key)
         }
     }
 }

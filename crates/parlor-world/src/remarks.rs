@@ -22,12 +22,12 @@ impl World {
     /// Remarks on names that yield the same slug, which none of them then gets.
     fn slug_conflicts(&self) -> Vec<String> {
         let mut conflicts: HashMap<Slug, Vec<String>> = HashMap::new();
-        let own = self.cast.iter().filter(|c| c.origin == Origin::World);
-        for character in own {
-            let bare = Slug::of_name(&character.name).filter(|slug| *slug != character.slug);
-            if let Some(bare) = bare.filter(|slug| self.character(slug).is_none()) {
-                let named = format!("'{}' is {}", character.name, character.slug);
-                conflicts.entry(bare).or_default().push(named);
+        let file_cast = self.cast.iter().filter(|c| c.origin == Origin::World);
+        for character in file_cast {
+            let plain_slug = Slug::of_name(&character.name).filter(|slug| *slug != character.slug);
+            if let Some(plain_slug) = plain_slug.filter(|slug| self.character(slug).is_none()) {
+                let entry = format!("'{}' is {}", character.name, character.slug);
+                conflicts.entry(plain_slug).or_default().push(entry);
             }
         }
         let mut remarks: Vec<String> = conflicts

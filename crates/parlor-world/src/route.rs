@@ -106,11 +106,14 @@ impl Template {
         let mut rest = text.as_str();
         while let Some((before, after)) = rest.split_once('{') {
             let (name, after) = after.split_once('}').ok_or(TemplateError::Unclosed)?;
-            let known = PLACEHOLDERS.into_iter().find(|known| *known == name);
+            let placeholder = PLACEHOLDERS
+                .into_iter()
+                .find(|placeholder| *placeholder == name);
             parts.push(TemplatePart {
                 before: before.to_owned(),
                 placeholder: Some(
-                    known.ok_or_else(|| TemplateError::Unknown(name.chars().take(40).collect()))?,
+                    placeholder
+                        .ok_or_else(|| TemplateError::Unknown(name.chars().take(40).collect()))?,
                 ),
             });
             rest = after;
@@ -131,7 +134,7 @@ impl Template {
     }
 
     /// A copy of the template with `prefix` prepended.
-    fn after(&self, prefix: &str) -> Self {
+    fn with_prefix(&self, prefix: &str) -> Self {
         let mut parts = self.parts.clone();
         if let Some(first) = parts.first_mut() {
             first.before.insert_str(0, prefix);
@@ -151,11 +154,11 @@ impl Template {
 
     /// True if [`Template::fill`] would return `text`.
     pub fn gives(&self, values: &[(&str, &str)], text: &str) -> bool {
-        let mut left = Some(text);
+        let mut unmatched = Some(text);
         self.each_part(values, |part| {
-            left = left.and_then(|left| left.strip_prefix(part));
+            unmatched = unmatched.and_then(|unmatched| unmatched.strip_prefix(part));
         });
-        left == Some("")
+        unmatched == Some("")
     }
 
     fn each_part(&self, values: &[(&str, &str)], mut visit: impl FnMut(&str)) {
@@ -180,11 +183,11 @@ impl fmt::Display for Template {
 impl Routing {
     /// The same names with `prefix` prepended. Routing keys are unchanged: they belong to the exchange.
     #[must_use]
-    pub(super) fn under(&self, prefix: &str) -> Self {
+    pub(super) fn with_prefix(&self, prefix: &str) -> Self {
         Self {
             prefix: format!("{prefix}{}", self.prefix),
             exchange: format!("{prefix}{}", self.exchange),
-            queue: self.queue.after(prefix),
+            queue: self.queue.with_prefix(prefix),
             answers: self.answers.as_ref().map(|name| format!("{prefix}{name}")),
             ..self.clone()
         }
@@ -202,30 +205,38 @@ impl Routing {
 
     pub fn inbox_of(&self, world: &Slug, character: &Character) -> String {
         match &character.inbox {
-            Some(own) => format!("{}{own}", self.prefix),
-            None => self.shard_of(self.queue.fill(&values(world, character)), character),
+            Some(dedicated) => format!("{}{dedicated}", self.prefix),
+            None => self.with_shard(
+                self.queue.fill(&placeholder_values(world, character)),
+                character,
+            ),
         }
     }
 
     /// True if [`Routing::inbox_of`] would return `inbox`; avoids building the name where it can.
     pub fn is_inbox_of(&self, world: &Slug, character: &Character, inbox: &str) -> bool {
         match &character.inbox {
-            Some(own) => inbox.strip_prefix(&self.prefix) == Some(own),
-            None if self.shards <= 1 => self.queue.gives(&values(world, character), inbox),
+            Some(dedicated) => inbox.strip_prefix(&self.prefix) == Some(dedicated),
+            None if self.shards <= 1 => self
+                .queue
+                .gives(&placeholder_values(world, character), inbox),
             None => self.inbox_of(world, character) == inbox,
         }
     }
 
     pub fn key_of(&self, world: &Slug, character: &Character) -> String {
         match &character.inbox {
-            Some(own) => own.clone(),
-            None => self.shard_of(self.key.fill(&values(world, character)), character),
+            Some(dedicated) => dedicated.clone(),
+            None => self.with_shard(
+                self.key.fill(&placeholder_values(world, character)),
+                character,
+            ),
         }
     }
 
     /// Appends the character's shard to a shared name. The shard is the same in every process (32-bit FNV-1a of the
     /// slug).
-    fn shard_of(&self, name: String, character: &Character) -> String {
+    fn with_shard(&self, name: String, character: &Character) -> String {
         if self.shards <= 1 {
             return name;
         }
@@ -243,7 +254,8 @@ impl Routing {
                 continue;
             }
             let inbox = self.inbox_of(world, character);
-            if seen.insert(inbox.clone()) {
+            let is_new = seen.insert(inbox.clone());
+            if is_new {
                 inboxes.push(Binding {
                     inbox,
                     key: self.key_of(world, character),
@@ -271,7 +283,10 @@ impl Routing {
 }
 
 /// What the placeholders of a template stand for.
-fn values<'a>(world: &'a Slug, character: &'a Character) -> [(&'static str, &'a str); 5] {
+fn placeholder_values<'a>(
+    world: &'a Slug,
+    character: &'a Character,
+) -> [(&'static str, &'a str); 5] {
     [
         ("Name", name_on_bus(character)),
         ("slug", character.slug.as_str()),
@@ -335,7 +350,7 @@ mod tests {
             ..shared(1)
         };
         let without = routing.topology(&world, &cast);
-        let routing = routing.under("ann.");
+        let routing = routing.with_prefix("ann.");
         let with = routing.topology(&world, &cast);
         let named = |name: &String| format!("ann.{name}");
         assert_eq!(with.exchange, named(&without.exchange));

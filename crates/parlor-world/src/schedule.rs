@@ -8,9 +8,9 @@ use croner::parser::{CronParser, Seconds, Year};
 use parlor_model::people::companion::DEFAULT_BATCH;
 
 /// Number of fields in a cron expression.
-const FIELDS: usize = 5;
+const CRON_FIELDS: usize = 5;
 /// Maximum length of a cron expression.
-const TIME_BYTES_MAX: usize = 500;
+const CRON_BYTES_MAX: usize = 500;
 
 /// A world's schedule, in a time zone.
 ///
@@ -20,6 +20,7 @@ const TIME_BYTES_MAX: usize = 500;
 pub struct Schedule {
     times: Vec<Cron>,
     zone: Tz,
+    /// How many conversations are started in one batch.
     pub batch: u32,
 }
 
@@ -33,7 +34,7 @@ pub enum ScheduleError {
 impl Schedule {
     /// True for a valid cron expression: minute, hour, day of month, month, day of week.
     pub fn is_time(time: &str) -> bool {
-        parse(time).is_some()
+        parse_cron(time).is_some()
     }
 
     /// Parses the times and the zone.
@@ -44,7 +45,7 @@ impl Schedule {
         let times = times
             .iter()
             .enumerate()
-            .map(|(index, time)| parse(time).ok_or(ScheduleError::Time(index)));
+            .map(|(index, time)| parse_cron(time).ok_or(ScheduleError::Time(index)));
         Ok(Self {
             times: times.collect::<Result<_, _>>()?,
             zone: zone.parse().map_err(|_| ScheduleError::Zone)?,
@@ -67,15 +68,15 @@ impl Schedule {
     pub fn day_opened_by(&self, due_at: DateTime<Utc>) -> Option<DateTime<Utc>> {
         let day = due_at.with_timezone(&self.zone).date_naive();
         // In some zones daylight saving skips midnight.
-        let began = (0..24).find_map(|hour| {
+        let day_start = (0..24).find_map(|hour| {
             let time = day.and_hms_opt(hour, 0, 0)?;
             Some(time.and_local_timezone(self.zone).earliest()?.to_utc())
         })?;
-        let is_first = self.next_after(began - TimeDelta::seconds(1)) == Some(due_at);
+        let is_first = self.next_after(day_start - TimeDelta::seconds(1)) == Some(due_at);
         let has_more = self
             .next_after(due_at)
             .is_some_and(|next| next.with_timezone(&self.zone).date_naive() == day);
-        (is_first && has_more).then_some(began)
+        (is_first && has_more).then_some(day_start)
     }
 
     pub fn zone(&self) -> &'static str {
@@ -83,8 +84,8 @@ impl Schedule {
     }
 }
 
-fn parse(time: &str) -> Option<Cron> {
-    if time.len() > TIME_BYTES_MAX || time.split_ascii_whitespace().count() != FIELDS {
+fn parse_cron(time: &str) -> Option<Cron> {
+    if time.len() > CRON_BYTES_MAX || time.split_ascii_whitespace().count() != CRON_FIELDS {
         return None;
     }
     let parser = CronParser::builder()

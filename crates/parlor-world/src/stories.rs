@@ -28,25 +28,25 @@ impl World {
                 .any(|character| character.borrow().is_roleplay_card())
     }
 
-    /// What is stored with a person's line, as [`parlor_model::LineChanges::in_story`].
+    /// What is stored with a person's line, as [`parlor_model::LineChanges::in_story`]: `None` if it is the world's default.
     pub fn story_mark(&self, is_story: bool) -> Option<bool> {
         (is_story != self.crisis_phrases.is_story()).then_some(is_story)
     }
 
     /// The characters who have a seat in a talk, as far as the world still has them.
-    pub fn cast_in(&self, room: &Talk) -> Vec<Arc<Character>> {
-        room.seated()
+    pub fn cast_in(&self, talk: &Talk) -> Vec<Arc<Character>> {
+        talk.seated()
             .filter_map(|member| member.character.as_ref())
             .filter_map(|character| self.character(&character.slug).cloned())
             .collect()
     }
 
-    pub fn is_story(&self, room: &Talk) -> bool {
-        self.is_story_with(&self.cast_in(room), room.state.options.is_story)
+    pub fn is_story(&self, talk: &Talk) -> bool {
+        self.is_story_with(&self.cast_in(talk), talk.state.options.is_story)
     }
 
     /// True for a story that one person plays alone. Nobody else's words are in it, and theirs are fiction.
-    pub fn is_solo_story(&self, room: &Talk) -> bool {
-        room.has_had_only(room.owner) && self.is_story(room)
+    pub fn is_solo_story(&self, talk: &Talk) -> bool {
+        talk.has_had_only(talk.owner) && self.is_story(talk)
     }
 }

@@ -12,8 +12,8 @@ pub const NAMESAKES_MAX: usize = 1_000;
 /// A name is truncated to this many characters before a number is appended.
 const NUMBERED_CHARS_MAX: usize = 55;
 
-/// The names, addresses, slugs and inboxes of a cast. Each belongs to one character; a character that is apart
-/// ([`Character::is_apart`]) reserves only its slug.
+/// The names, addresses, slugs and inboxes of a cast. Each belongs to one character; a character that is known only
+/// through its owner ([`Character::is_apart`]) reserves only its slug.
 #[derive(Debug, Clone, Default)]
 pub struct TakenNames {
     /// Maps a name's [`name_key`] to its owner's slug.
@@ -75,13 +75,13 @@ impl TakenNames {
     pub fn objection(&self, world: &World, newcomer: &Character) -> Option<Objection> {
         let name = &newcomer.name;
         let address = newcomer.address();
-        let has_slug = self.slugs.contains(&newcomer.slug);
-        let clash = || Objection::Slug {
+        let is_slug_taken = self.slugs.contains(&newcomer.slug);
+        let slug_clash = || Objection::Slug {
             world: world.name.clone(),
             slug: address.clone(),
         };
         if newcomer.is_apart() {
-            return has_slug.then(clash);
+            return is_slug_taken.then(slug_clash);
         }
 
         let inbox = world.inbox_of(newcomer);
@@ -90,8 +90,8 @@ impl TakenNames {
                 world: world.name.clone(),
                 name: name.to_string(),
             })
-        } else if has_slug || self.addresses.contains_key(address) {
-            Some(clash())
+        } else if is_slug_taken || self.addresses.contains_key(address) {
+            Some(slug_clash())
         } else if world.routing.inbox == InboxKind::Character && self.inboxes.contains(&inbox) {
             Some(Objection::Inbox(inbox))
         } else {

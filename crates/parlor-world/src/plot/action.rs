@@ -43,24 +43,24 @@ impl WorldAction {
     /// # Errors
     /// Returns what is wrong with the arguments, worded for their author or for a model.
     pub fn check(&self, arguments: &Value) -> Result<(), String> {
-        let written = arguments.to_string();
+        let json = arguments.to_string();
         // PostgreSQL stores no NUL in JSON.
-        if written.len() > ARGUMENT_BYTES_MAX || written.contains("\\u0000") {
+        if json.len() > ARGUMENT_BYTES_MAX || json.contains("\\u0000") {
             return Err(format!(
                 "the arguments must be at most {ARGUMENT_BYTES_MAX} bytes, without a NUL"
             ));
         }
 
         let schema = Validator::new(&self.parameters).map_err(|error| error.to_string())?;
-        let Some(wrong) = schema.violations(arguments).into_iter().next() else {
+        let Some(violation) = schema.violations(arguments).into_iter().next() else {
             return Ok(());
         };
-        Err(match wrong.detail {
+        Err(match violation.detail {
             ViolationDetail::Missing(key) => format!("the argument '{key}' is missing"),
             ViolationDetail::Unknown(key) => format!("there is no argument '{key}'"),
             _ => format!(
                 "arguments{} must fit {} = {}",
-                wrong.pointer, wrong.keyword, wrong.rule[wrong.keyword]
+                violation.pointer, violation.keyword, violation.rule[violation.keyword]
             ),
         })
     }

@@ -27,9 +27,9 @@ impl FactBook {
         phrases: &CrisisHelp,
         books: &[&Self],
     ) -> Self {
-        let facts = playthrough.facts.iter().filter_map(|own| {
-            let in_world = books.iter().find_map(|book| book.get(own.id));
-            Fact::of_playthrough(own, in_world.map(Arc::as_ref)).map(Arc::new)
+        let facts = playthrough.facts.iter().filter_map(|added| {
+            let in_world = books.iter().find_map(|book| book.get(added.id));
+            Fact::of_playthrough(added, in_world.map(Arc::as_ref)).map(Arc::new)
         });
         let mut book = Self::default();
         book.extend(phrases, facts);
@@ -78,8 +78,8 @@ impl FactBook {
     pub fn withdraw(&mut self, phrases: &CrisisHelp, id: FactId) {
         self.by_id.remove(&id);
         if self.by_id.len() * 2 < self.facts.len() {
-            let before = std::mem::take(self);
-            self.extend(phrases, before.all().cloned());
+            let old_book = std::mem::take(self);
+            self.extend(phrases, old_book.all().cloned());
         }
     }
 
@@ -87,14 +87,16 @@ impl FactBook {
         self.by_id.get(&id).map(|position| &self.facts[*position])
     }
 
-    fn at(&self, position: usize) -> Option<&Arc<Fact>> {
+    /// The fact at this position, unless it has been withdrawn.
+    fn fact_at(&self, position: usize) -> Option<&Arc<Fact>> {
         let fact = &self.facts[position];
-        (self.by_id.len() == self.facts.len() || self.by_id.contains_key(&fact.id)).then_some(fact)
+        let has_no_withdrawals = self.by_id.len() == self.facts.len();
+        (has_no_withdrawals || self.by_id.contains_key(&fact.id)).then_some(fact)
     }
 
     /// Oldest first.
     pub fn all(&self) -> impl Iterator<Item = &Arc<Fact>> {
-        (0..self.facts.len()).filter_map(|position| self.at(position))
+        (0..self.facts.len()).filter_map(|position| self.fact_at(position))
     }
 
     /// The facts of which the character is a first witness, oldest first.
@@ -104,7 +106,7 @@ impl FactBook {
         positions.dedup();
         positions
             .into_iter()
-            .filter_map(|position| self.at(position))
+            .filter_map(|position| self.fact_at(position))
             .filter(|fact| fact.is_witnessed_by(me))
             .collect()
     }
@@ -128,7 +130,7 @@ impl FactBook {
     }
 
     /// The facts in these books that are relevant to a line, best first. Only those that the character has witnessed, and
-    /// those in `heard`, are put to `may_recall`.
+    /// those in `heard`, are passed to `may_recall`.
     pub fn relevant<'a>(
         books: &[&'a Self],
         me: &Character,
@@ -159,7 +161,7 @@ struct FactScope<'a, 'b> {
 
 impl<'a> FactScope<'a, '_> {
     fn fact(&self, found: FoundLine<'_>) -> Option<&'a Arc<Fact>> {
-        self.books[found.source].at(found.indexed.line.order as usize)
+        self.books[found.source].fact_at(found.indexed.line.order as usize)
     }
 }
 

@@ -37,11 +37,11 @@ impl CircleNames {
         places: impl Iterator<Item = &'a Place>,
     ) -> Self {
         let mut names = Self::default();
-        for me in cast {
-            for name in [me.address().as_str(), me.name.as_str()] {
-                names.add(name, CircleMember::Character(me.slug.clone()));
+        for character in cast {
+            for name in [character.address().as_str(), character.name.as_str()] {
+                names.add(name, CircleMember::Character(character.slug.clone()));
             }
-            for group in &me.groups {
+            for group in &character.groups {
                 names.add(group, CircleMember::Group(group.clone()));
             }
         }
@@ -62,19 +62,19 @@ impl CircleNames {
 
     /// Resolves a slug or name, ignoring case. A prefix such as `place:` chooses among several
     /// meanings.
-    pub fn find(&self, written: &str) -> Option<CircleMember> {
-        match self.meanings(written)[..] {
+    pub fn find(&self, text: &str) -> Option<CircleMember> {
+        match self.meanings(text)[..] {
             [only] => Some(only.clone()),
             // A renamed character keeps its slug, and another may have been given its former name. The slug is written
             // in lower case, and anything else means the name.
             [CircleMember::Character(one), CircleMember::Character(other)] => {
-                let written = written.trim().trim_start_matches("character:").trim();
-                let (by_slug, by_name) = match written.to_lowercase() {
+                let bare_text = text.trim().trim_start_matches("character:").trim();
+                let (by_slug, by_name) = match bare_text.to_lowercase() {
                     slug if one.as_str() == slug => (one, other),
                     slug if other.as_str() == slug => (other, one),
                     _ => return None,
                 };
-                let meant = if by_slug.as_str() == written {
+                let meant = if by_slug.as_str() == bare_text {
                     by_slug
                 } else {
                     by_name
@@ -85,12 +85,12 @@ impl CircleNames {
         }
     }
 
-    fn meanings(&self, written: &str) -> Vec<&CircleMember> {
-        let written = written.trim().to_lowercase();
-        if let Some(all) = self.0.get(&written) {
-            return all.iter().collect();
+    fn meanings(&self, text: &str) -> Vec<&CircleMember> {
+        let text = text.trim().to_lowercase();
+        if let Some(members) = self.0.get(&text) {
+            return members.iter().collect();
         }
-        let (kind, name) = written.split_once(':').unwrap_or_default();
+        let (kind, name) = text.split_once(':').unwrap_or_default();
         self.0
             .get(name.trim())
             .into_iter()
@@ -100,10 +100,10 @@ impl CircleNames {
     }
 
     /// Why [`Self::find`] found nothing, with the remedy.
-    pub fn objection(&self, written: &str) -> String {
-        let short = shorten(written);
+    pub fn objection(&self, text: &str) -> String {
+        let short = shorten(text);
         let choices: Vec<_> = self
-            .meanings(written)
+            .meanings(text)
             .into_iter()
             .map(|member| format!("'{}:{short}'", kind_of(member)))
             .collect();
@@ -113,7 +113,7 @@ impl CircleNames {
                 choices.join(" or ")
             );
         }
-        let help = suggest(written, "the names", self.0.keys().map(String::as_str))
+        let help = suggest(text, "the names", self.0.keys().map(String::as_str))
             .unwrap_or_else(|| "add it to the world file".to_owned());
         format!("'{short}' is no character, place or group: {help}")
     }

@@ -114,8 +114,8 @@ impl Fact {
     }
 
     /// Returns `None` if it has no text of its own. A fact that the world has too keeps its rules and its witnesses.
-    pub fn of_playthrough(own: &PlaythroughFact, in_world: Option<&Self>) -> Option<Self> {
-        let text = own.text.clone()?;
+    pub fn of_playthrough(added: &PlaythroughFact, in_world: Option<&Self>) -> Option<Self> {
+        let text = added.text.clone()?;
         if let Some(fact) = in_world {
             return Some(Self {
                 terms: TermSet::of_subjects(&text),
@@ -124,9 +124,9 @@ impl Fact {
             });
         }
 
-        let mut fact = Self::new(own.id, text, own.known_by.clone());
-        fact.at = Some(own.at);
-        if own.secret {
+        let mut fact = Self::new(added.id, text, added.known_by.clone());
+        fact.at = Some(added.at);
+        if added.secret {
             fact.secrecy = FactSecrecy::Kept;
         }
         Some(fact)

@@ -125,10 +125,10 @@ impl WorldPlot {
             return fact.id;
         }
 
-        let named = id_of_fact(world.as_str(), name);
-        match self.facts.get(named) {
-            Some(_) => named,
-            None => name.parse().unwrap_or(named),
+        let derived_id = id_of_fact(world.as_str(), name);
+        match self.facts.get(derived_id) {
+            Some(_) => derived_id,
+            None => name.parse().unwrap_or(derived_id),
         }
     }
 }

@@ -14,8 +14,8 @@ const PREPOSITIONS: [&str; 9] = [
 
 /// A question made from one of the phrases that ask for a fact. Returns `None` if no phrase is sure to make a sentence.
 pub fn derived_question(text: &str, asked_by: &[String]) -> Option<String> {
-    let whole = asked_by.iter().find_map(|phrase| as_question(phrase));
-    whole.or_else(|| {
+    let whole_question = asked_by.iter().find_map(|phrase| as_question(phrase));
+    whole_question.or_else(|| {
         let text_words = words::words(text);
         let subject = asked_by
             .iter()
@@ -44,34 +44,36 @@ fn as_question(phrase: &str) -> Option<String> {
 
 /// The phrase as the fact's text has it, if the text uses it for a thing or a name.
 fn as_subject(phrase: &str, text: &str, text_words: &[Word]) -> Option<String> {
-    let mut wanted = words::words(phrase);
-    let has_article = wanted.len() > 1 && wanted[0].text == "the";
-    wanted.drain(..usize::from(has_article));
-    if is_filler(&wanted.last()?.text) && !has_article {
+    let mut phrase_words = words::words(phrase);
+    let has_article = phrase_words.len() > 1 && phrase_words[0].text == "the";
+    if has_article {
+        phrase_words.remove(0);
+    }
+    if is_filler(&phrase_words.last()?.text) && !has_article {
         return None;
     }
 
     let Some(start) = text_words
-        .windows(wanted.len())
-        .position(|run| run.iter().zip(&wanted).all(|(a, b)| a.text == b.text))
+        .windows(phrase_words.len())
+        .position(|run| run.iter().zip(&phrase_words).all(|(a, b)| a.text == b.text))
     else {
         return has_article.then(|| phrase.trim().to_owned());
     };
-    let written = text
-        .get(text_words[start].start..text_words[start + wanted.len() - 1].end)?
+    let subject = text
+        .get(text_words[start].start..text_words[start + phrase_words.len() - 1].end)?
         .trim_end_matches("'s")
         .trim_end_matches("’s");
     let word_before = text_words[..start].last().map(|word| &*word.text);
     let follows_determiner = word_before.is_some_and(|word| DETERMINERS.contains(&word));
     let follows_preposition = word_before.is_some_and(|word| PREPOSITIONS.contains(&word));
     let leading = text[..text_words[start].start].trim_end();
-    let is_owned = leading.ends_with("'s") || leading.ends_with("’s");
+    let follows_possessive = leading.ends_with("'s") || leading.ends_with("’s");
 
-    if has_article || follows_determiner || is_owned {
-        return Some(format!("the {written}"));
+    if has_article || follows_determiner || follows_possessive {
+        return Some(format!("the {subject}"));
     }
     let is_name = phrase.starts_with(char::is_uppercase);
-    (is_name || follows_preposition).then(|| written.to_owned())
+    (is_name || follows_preposition).then(|| subject.to_owned())
 }
 
 #[cfg(test)]

@@ -62,33 +62,34 @@ impl Prompt {
         };
         let fields = &*card.fields();
         let book = card.book();
-        let mut filling = self.macro_values();
+        let mut macros = self.macro_values();
         let entries = match &book {
-            Some(book) => active_entries(book, fields, self, &filling),
+            Some(book) => active_entries(book, fields, self, &macros),
             None => Vec::new(),
         };
 
         // Conditions may ask for these texts, and the texts may read variables, so they are expanded before and after.
-        share_parts(&mut filling, fields);
+        share_parts(&mut macros, fields);
         let note = self
             .chat
             .as_ref()
             .map_or("", |chat| chat.authors_note.trim());
-        share_variables(&mut filling, fields, &entries, note);
-        share_parts(&mut filling, fields);
+        share_variables(&mut macros, fields, &entries, note);
+        share_parts(&mut macros, fields);
 
-        self.lore = lore_of(&entries, &mut filling);
-        self.lore
-            .extend(fields.depth_prompt.as_ref().and_then(|said| {
-                Some(Lore {
-                    text: trimmed(&filling.fill("depth_prompt", &said.text))?,
-                    place: LorePlace::Depth(said.depth),
-                    role: said.role,
-                    constant: true,
-                    priority: f64::MAX,
-                })
-            }));
-        self.macros = filling.shared;
+        self.lore = lore_of(&entries, &mut macros);
+        if let Some(depth_prompt) = &fields.depth_prompt
+            && let Some(text) = trimmed(&macros.fill("depth_prompt", &depth_prompt.text))
+        {
+            self.lore.push(Lore {
+                text,
+                place: LorePlace::Depth(depth_prompt.depth),
+                role: depth_prompt.role,
+                constant: true,
+                priority: f64::MAX,
+            });
+        }
+        self.macros = macros.shared;
     }
 }
 
@@ -101,49 +102,46 @@ fn quotable_parts(fields: &CardFields) -> [(&'static str, &str); 3] {
     ]
 }
 
-fn share_parts(filling: &mut MacroValues, fields: &CardFields) {
+/// Expands the texts that macros can quote, and makes the results available to those macros.
+fn share_parts(macros: &mut MacroValues, fields: &CardFields) {
     let parts = quotable_parts(fields)
-        .map(|(part, text)| (part, trimmed(&filling.fill(part, text)).unwrap_or_default()));
-    filling.shared_mut().parts = parts.into();
+        .map(|(part, text)| (part, trimmed(&macros.fill(part, text)).unwrap_or_default()));
+    macros.shared_mut().parts = parts.into();
 }
 
 /// Records what each text does to the variables, in the order that the manual states.
 fn share_variables(
-    filling: &mut MacroValues,
+    macros: &mut MacroValues,
     fields: &CardFields,
     entries: &[ActiveEntry<'_>],
     authors_note: &str,
 ) {
-    filling.share_variables("system_prompt", &fields.system_prompt);
+    macros.share_variables("system_prompt", &fields.system_prompt);
     for (part, text) in quotable_parts(fields) {
-        filling.share_variables(part, text);
+        macros.share_variables(part, text);
     }
-    filling.share_variables("mes_example", &fields.mes_example);
+    macros.share_variables("mes_example", &fields.mes_example);
 
     for active in entries {
-        filling.share_variables(&active.part(), &active.entry.content);
+        macros.share_variables(&active.part(), &active.entry.content);
     }
-    filling.share_variables("authors_note", authors_note);
+    macros.share_variables("authors_note", authors_note);
     if let Some(note) = &fields.depth_prompt {
-        filling.share_variables("depth_prompt", &note.text);
+        macros.share_variables("depth_prompt", &note.text);
     }
-    filling.share_variables(
+    macros.share_variables(
         "post_history_instructions",
         &fields.post_history_instructions,
     );
 }
 
 /// Expands the entries. Those that have an outlet go to its macro instead of the result.
-fn lore_of(entries: &[ActiveEntry<'_>], filling: &mut MacroValues) -> Vec<Lore> {
+fn lore_of(entries: &[ActiveEntry<'_>], macros: &mut MacroValues) -> Vec<Lore> {
     let mut placed = Vec::new();
     for active in entries {
-        match (active.lore(filling), &active.entry.outlet) {
+        match (active.lore(macros), &active.entry.outlet) {
             (Some(lore), Some(name)) => {
-                let outlet = filling
-                    .shared_mut()
-                    .outlets
-                    .entry(name.clone())
-                    .or_default();
+                let outlet = macros.shared_mut().outlets.entry(name.clone()).or_default();
                 outlet.extend([lore.text.as_str(), "\n"]);
             }
             (lore, _) => placed.extend(lore),
@@ -156,7 +154,7 @@ fn active_entries<'b>(
     book: &'b Book,
     fields: &CardFields,
     prompt: &Prompt,
-    filling: &MacroValues,
+    macros: &MacroValues,
 ) -> Vec<ActiveEntry<'b>> {
     let (speakers, lines): (Vec<&str>, Vec<&str>) = prompt
         .memory
@@ -164,22 +162,28 @@ fn active_entries<'b>(
         .map(|line| (line.from.as_str(), line.text.as_str()))
         .unzip();
 
-    let in_group = prompt.present.len() > 2;
-    let is_mine = prompt.present.first() == Some(&prompt.speaker.name);
-    let greeting = (is_mine && in_group).then(|| fields.choose_group_greeting(filling.lasting));
+    // Entries can depend on which greeting opened the talk. Among characters, that is the first greeting, unless the
+    // speaker has opened a group's conversation.
+    let is_group = prompt.present.len() > 2;
+    let is_opener = prompt.present.first() == Some(&prompt.speaker.name);
+    let group_greeting = if is_opener && is_group {
+        fields.choose_group_greeting(macros.lasting)
+    } else {
+        None
+    };
     let greeting = match &prompt.chat {
         Some(chat) => chat.greeting,
-        None => Some(greeting.flatten().map_or(0, |(index, _)| index)),
+        None => Some(group_greeting.map_or(0, |(index, _)| index)),
     };
 
-    let all_said = prompt.order.saturating_sub(1);
-    let talk = LoreContext {
+    let line_count = prompt.order.saturating_sub(1);
+    let context = LoreContext {
         lines: &lines,
         speakers: &speakers,
         me: &prompt.speaker.name,
         topic: prompt.topic.as_deref().unwrap_or_default(),
         sources: [
-            &filling.persona,
+            &macros.persona,
             &fields.description,
             &fields.personality,
             fields.depth_prompt.as_ref().map_or("", |note| &note.text),
@@ -192,11 +196,12 @@ fn active_entries<'b>(
             _ => LoreTrigger::Answer,
         },
         scan_depth: prompt.setting.lore_scan_depth,
-        said: all_said / prompt.present.len().max(2) as u32,
-        all_said,
+        // This estimates the speaker's own lines as an equal share of all.
+        said: line_count / prompt.present.len().max(2) as u32,
+        all_said: line_count,
         greeting,
-        filling: Some(filling),
+        filling: Some(macros),
     };
 
-    active(book, &talk)
+    active(book, &context)
 }

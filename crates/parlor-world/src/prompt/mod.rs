@@ -44,7 +44,7 @@ pub enum Purpose {
 }
 
 impl Purpose {
-    /// The line's place in its event, from which the message's id is derived
+    /// The line's role in its event, from which the message's id is derived
     /// ([`parlor_model::MessageId::derive`]).
     pub fn part(&self) -> &'static str {
         match self {
@@ -211,7 +211,7 @@ pub struct ChatPrompt {
     pub narration: BTreeMap<usize, Vec<PromptNarration>>,
     /// The personas of the people who will hear the line.
     pub personas: Vec<PromptPersona>,
-    /// The other characters at the table, each with what everybody knows of them.
+    /// The other characters in the room, each with what everybody knows of them.
     pub company: Vec<PromptPersona>,
     /// In a mystery: the rest of the cast, in the same form.
     pub absent_cast: Vec<PromptPersona>,

@@ -12,7 +12,7 @@ use std::sync::Arc;
 pub struct PromptPlot {
     /// Most important first; a prompt takes as many as it has space for.
     pub facts: Vec<PromptFact>,
-    /// True if such secrets have been left out.
+    /// True if secrets that a listener may not be told yet have been left out.
     pub hides_more: bool,
     /// True if `facts` has all that the speaker may use of the world file's facts, and not a selection for this line.
     pub has_all_authored: bool,
