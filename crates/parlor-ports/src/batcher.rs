@@ -51,7 +51,7 @@ impl<R: Send + Sync + 'static, O: Send + 'static> Batcher<R, O> {
         let (reply, outcome) = oneshot::channel();
         self.waiting.lock().push_back((request, reply));
 
-        // Every request brings a task, so none is left waiting. Most tasks find that their work is done already.
+        // Every request spawns a task, so no request is left waiting. Most tasks find their request written already.
         let batcher = self.clone();
         tokio::spawn(async move { batcher.write_waiting(&writer).await });
 
@@ -82,7 +82,8 @@ impl<R: Send + Sync + 'static, O: Send + 'static> Batcher<R, O> {
         }
     }
 
-    /// Drops the requests of callers that are gone, so that they don't pile up while the store is unavailable.
+    /// Takes the next batch of requests, with the senders for their outcomes. Drops the requests of callers that are gone,
+    /// so that they don't pile up while the store is unavailable.
     fn take_batch(&self) -> (Vec<R>, Vec<OutcomeSender<O>>) {
         let mut waiting = self.waiting.lock();
         std::iter::from_fn(|| waiting.pop_front())
@@ -99,7 +100,7 @@ async fn write_one_by_one<R, W: BatchWriter<R>>(
     let mut outcomes = Vec::with_capacity(requests.len());
     for request in requests {
         match writer.write_batch(slice::from_ref(request)).await {
-            Ok(written) => outcomes.extend(written.into_iter().map(Ok)),
+            Ok(outcome) => outcomes.extend(outcome.into_iter().map(Ok)),
             Err(error) => outcomes.push(Err(error)),
         }
     }

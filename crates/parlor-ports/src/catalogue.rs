@@ -72,7 +72,9 @@ pub struct CatalogueListing {
 impl CatalogueListing {
     /// True if this entry's address is unavailable to a character with this `owner` and `is_apart`.
     pub fn binds(&self, owner: Option<Uuid>, is_apart: bool) -> bool {
-        !(self.is_apart || is_apart) || (owner.is_some() && self.owner == owner)
+        let are_both_shared = !self.is_apart && !is_apart;
+        let has_same_owner = owner.is_some() && self.owner == owner;
+        are_both_shared || has_same_owner
     }
 }
 
@@ -146,7 +148,7 @@ pub enum PutResult {
 #[delegable]
 pub trait Catalogue: Send + Sync {
     /// Stores a character, if it may replace any existing one with its slug. Of concurrent calls with the same name
-    /// (ignoring case), the first wins, unless the characters are apart.
+    /// (ignoring case), the first wins, unless a name is scoped to its owner.
     async fn put_character(
         &self,
         entry: &CatalogueEntry,
@@ -287,14 +289,14 @@ pub struct SlugHolder {
 pub struct PutContext {
     /// The existing character with the same slug.
     pub before: Option<SlugHolder>,
-    /// Another character with the same name (ignoring case) that is not apart from this one.
+    /// Another character with the same name (ignoring case), unless one of the two is scoped to its owner.
     pub namesake: Option<Slug>,
-    /// Another character with the same address that is not apart from this one.
+    /// Another character that holds the same address, in a scope that this one shares.
     pub neighbour: Option<Slug>,
     /// The total size of the world's other characters.
     pub others: CatalogueSize,
     /// The total size of the other characters in all worlds that count against a quota, with their earlier versions. The
-    /// owner's earlier versions are left out, because they give way. Zero if the character is exempt.
+    /// owner's earlier versions are left out, because they are deleted to make space. Zero if the character is exempt.
     pub counted: CatalogueSize,
     /// The owner's part of that.
     pub theirs: CatalogueSize,
@@ -305,43 +307,46 @@ impl PutContext {
     pub fn decide(
         &self,
         entry: &CatalogueEntry,
-        over: ReplacePolicy,
+        policy: ReplacePolicy,
         quota: &dyn QuotaRule,
     ) -> PutResult {
-        let before = self.before.as_ref();
+        let existing = self.before.as_ref();
         // A character can keep a name and address that others now have too, but cannot make them public.
-        let kept = before.filter(|before| entry.is_apart || !before.is_apart);
-        let keeps_name =
-            kept.is_some_and(|before| before.name.to_lowercase() == entry.name.to_lowercase());
-        let keeps_address = kept.is_some_and(|before| before.address == entry.address);
+        let name_holder = existing.filter(|existing| entry.is_apart || !existing.is_apart);
+        let keeps_name = name_holder
+            .is_some_and(|existing| existing.name.to_lowercase() == entry.name.to_lowercase());
+        let keeps_address = name_holder.is_some_and(|existing| existing.address == entry.address);
 
-        match (over, before) {
-            (ReplacePolicy::Version(version), _) if before.map(|b| b.version) != Some(version) => {
-                return PutResult::NoAccount;
+        match policy {
+            ReplacePolicy::Version(version) => {
+                let Some(replaced) = existing.filter(|existing| existing.version == version) else {
+                    return PutResult::NoAccount;
+                };
+                if replaced.owner != entry.owner {
+                    return PutResult::NotTheirs;
+                }
             }
-            (ReplacePolicy::Version(_), Some(before)) if before.owner != entry.owner => {
-                return PutResult::NotTheirs;
-            }
-            (ReplacePolicy::Nobody, Some(_)) if keeps_name => {
-                return PutResult::NameTaken(entry.slug.clone());
-            }
-            _ => {}
+            // The existing character with this slug has the name too.
+            ReplacePolicy::Nobody if keeps_name => return PutResult::NameTaken(entry.slug.clone()),
+            ReplacePolicy::Nobody => {}
         }
 
-        if let (Some(namesake), false) = (self.namesake.clone(), keeps_name) {
-            return PutResult::NameTaken(namesake);
+        if let Some(namesake) = &self.namesake
+            && !keeps_name
+        {
+            return PutResult::NameTaken(namesake.clone());
         }
-        let is_new = over == ReplacePolicy::Nobody;
-        if (is_new && before.is_some()) || (self.neighbour.is_some() && !keeps_address) {
+        let is_new = policy == ReplacePolicy::Nobody;
+        if (is_new && existing.is_some()) || (self.neighbour.is_some() && !keeps_address) {
             return PutResult::SlugTaken;
         }
 
         let growth = CatalogueGrowth {
-            old_size: before.map(|before| before.amount).unwrap_or_default(),
+            old_size: existing.map(|existing| existing.amount).unwrap_or_default(),
             new_size: entry.size(),
         };
-        match (quota.refusal(self, growth), before) {
-            (Some(why), _) => PutResult::Full(why),
+        match (quota.refusal(self, growth), existing) {
+            (Some(reason), _) => PutResult::Full(reason),
             (None, Some(_)) => PutResult::Replaced { dropped: 0 },
             (None, None) => PutResult::Added { dropped: 0 },
         }

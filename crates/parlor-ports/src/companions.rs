@@ -291,7 +291,7 @@ impl Attempt {
         if attempts != self.attempts {
             return AttemptOutcome::Stale;
         }
-        let Some(left) = coins.checked_sub(self.price.into()) else {
+        let Some(balance) = coins.checked_sub(self.price.into()) else {
             return AttemptOutcome::TooFewCoins(coins);
         };
 
@@ -300,7 +300,7 @@ impl Attempt {
             success: self.succeeds,
             difficulty: self.difficulty,
             price: self.price,
-            coins: left,
+            coins: balance,
             text: self.text.clone(),
         })
     }

@@ -41,7 +41,7 @@ impl ExpiryCounts {
         at: DateTime<Utc>,
     ) -> PortResult<Self> {
         match retention.cutoff(at) {
-            Some(before) => count(store, scope, before, COUNTED_MAX).await,
+            Some(before) => count_expired(store, scope, before, COUNTED_MAX).await,
             None => Ok(Self::default()),
         }
     }
@@ -57,10 +57,14 @@ impl ExpiryCounts {
         }
     }
 
-    pub fn add(&mut self, noun: &'static str, more: u64) {
-        match self.counts.iter_mut().find(|(known, _)| *known == noun) {
-            Some((_, count)) => *count += more,
-            None if more > 0 => self.counts.push((noun, more)),
+    pub fn add(&mut self, noun: &'static str, added: u64) {
+        match self
+            .counts
+            .iter_mut()
+            .find(|(counted_noun, _)| *counted_noun == noun)
+        {
+            Some((_, count)) => *count += added,
+            None if added > 0 => self.counts.push((noun, added)),
             None => {}
         }
     }
@@ -72,12 +76,12 @@ impl fmt::Display for ExpiryCounts {
             return f.write_str("nothing");
         }
         let kinds = self.counts.iter().map(|(noun, count)| {
-            let more = if self.limit.is_some_and(|limit| *count >= limit) {
+            let suffix = if self.limit.is_some_and(|limit| *count >= limit) {
                 " or more"
             } else {
                 ""
             };
-            format!("{noun}: {count}{more}")
+            format!("{noun}: {count}{suffix}")
         });
         f.write_str(&kinds.collect::<Vec<_>>().join(", "))
     }
@@ -89,10 +93,13 @@ pub async fn is_empty(
     scope: &RetentionScope,
     now: DateTime<Utc>,
 ) -> PortResult<bool> {
-    Ok(count(store, scope, now + FAR_AHEAD, 1).await?.is_empty())
+    Ok(count_expired(store, scope, now + FAR_AHEAD, 1)
+        .await?
+        .is_empty())
 }
 
-async fn count(
+/// Counts the items that are older than `before`, up to `limit` of each kind.
+async fn count_expired(
     store: &dyn ExpiryStore,
     scope: &RetentionScope,
     before: DateTime<Utc>,

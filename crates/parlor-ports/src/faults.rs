@@ -14,7 +14,7 @@ pub struct FaultPeriod {
     pub from: DateTime<Utc>,
     pub until: DateTime<Utc>,
     /// The accumulated share; the fault hits a message when this reaches 1.
-    owed: f64,
+    accumulated_share: f64,
 }
 
 /// The fault switches of a server that was started with faults enabled.
@@ -32,14 +32,14 @@ impl FaultSwitches {
         }
     }
 
-    /// Adds a fault, which begins after its `after`.
+    /// Adds a fault, which begins after its delay.
     pub fn plan(&self, fault: InjectedFault) {
         let from = self.clock.now() + fault.after;
         self.periods.lock().push(FaultPeriod {
             fault,
             from,
             until: from + fault.lasts,
-            owed: 0.0,
+            accumulated_share: 0.0,
         });
     }
 
@@ -67,11 +67,12 @@ impl FaultSwitches {
     /// message.
     pub fn hits(&self, kind: FaultKind) -> Option<InjectedFault> {
         self.with_current(kind, |period| {
-            period.owed += period.fault.share.unwrap_or(1.0);
-            (period.owed >= 1.0).then(|| {
-                period.owed -= 1.0;
-                period.fault
-            })
+            period.accumulated_share += period.fault.share.unwrap_or(1.0);
+            if period.accumulated_share < 1.0 {
+                return None;
+            }
+            period.accumulated_share -= 1.0;
+            Some(period.fault)
         })
     }
 
@@ -89,16 +90,17 @@ impl FaultSwitches {
         }
     }
 
+    /// Applies `decide` to the period of this kind that is active now, if there is one.
     fn with_current(
         &self,
         kind: FaultKind,
-        ask: impl FnOnce(&mut FaultPeriod) -> Option<InjectedFault>,
+        decide: impl FnOnce(&mut FaultPeriod) -> Option<InjectedFault>,
     ) -> Option<InjectedFault> {
         let now = self.clock.now();
         let mut periods = self.periods.lock();
         periods
             .iter_mut()
             .find(|period| period.fault.kind == kind && (period.from..period.until).contains(&now))
-            .and_then(ask)
+            .and_then(decide)
     }
 }

@@ -35,8 +35,8 @@ pub struct AnswerTiming {
 impl AnswerTiming {
     /// When a role received the event that this line answers.
     pub fn received_at(&self) -> Option<DateTime<Utc>> {
-        let in_hand = TimeDelta::from_std(self.latency?.in_hand()).ok()?;
-        self.created_at.checked_sub_signed(in_hand)
+        let processing_time = TimeDelta::from_std(self.latency?.in_hand()).ok()?;
+        self.created_at.checked_sub_signed(processing_time)
     }
 }
 

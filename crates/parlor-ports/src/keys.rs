@@ -18,7 +18,7 @@ pub const KEY_SIGN: &str = "pk-";
 /// Number of random bytes in a key: first the prefix's, then the secret's.
 pub const KEY_BYTES: usize = PREFIX_BYTES + SECRET_BYTES;
 /// The granularity with which a key's last use is recorded.
-pub const USE_KEPT_EVERY: TimeDelta = TimeDelta::minutes(1);
+pub const USE_RECORDING_INTERVAL: TimeDelta = TimeDelta::minutes(1);
 /// Maximum number of keys in a list.
 pub const KEYS_MAX: u32 = 10_000;
 /// Longest name of a key, in characters.
@@ -38,10 +38,11 @@ impl ApiKey {
     /// Builds a key from these bytes, which must come from the system's source of randomness.
     pub fn of_random(bytes: [u8; KEY_BYTES]) -> Self {
         let mut text = KEY_SIGN.to_owned();
-        for (at, byte) in bytes.iter().enumerate() {
-            if at == PREFIX_BYTES {
+        for (index, byte) in bytes.iter().enumerate() {
+            if index == PREFIX_BYTES {
                 text.push('-');
             }
+            // Writing to a `String` can't fail.
             let _ = write!(text, "{byte:02x}");
         }
         Self(text)
@@ -50,13 +51,13 @@ impl ApiKey {
     /// Parses a key; `None` if the text is malformed.
     pub fn parse(text: &str) -> Option<Self> {
         let (prefix, secret) = text.strip_prefix(KEY_SIGN)?.split_once('-')?;
-        let fits = text.len() == KEY_CHARS
+        let is_well_formed = text.len() == KEY_CHARS
             && prefix.len() == 2 * PREFIX_BYTES
             && prefix
                 .bytes()
                 .chain(secret.bytes())
                 .all(|c| c.is_ascii_digit() || (b'a'..=b'f').contains(&c));
-        fits.then(|| Self(text.to_owned()))
+        is_well_formed.then(|| Self(text.to_owned()))
     }
 
     /// The prefix by which it is listed and revoked.
@@ -88,6 +89,7 @@ pub struct KeyDigest(pub [u8; 32]);
 impl KeyDigest {
     /// Compares two digests in constant time.
     pub fn matches(&self, other: &Self) -> bool {
+        // `black_box` keeps the compiler from stopping at the first difference.
         let differing = self
             .0
             .iter()
@@ -116,7 +118,7 @@ pub struct KeyRecord {
     pub created_at: DateTime<Utc>,
     pub expires_at: Option<DateTime<Utc>>,
     pub revoked_at: Option<DateTime<Utc>>,
-    /// Roughly when it was last used, to within [`USE_KEPT_EVERY`].
+    /// Roughly when it was last used, to within [`USE_RECORDING_INTERVAL`].
     pub last_used_at: Option<DateTime<Utc>>,
 }
 
@@ -134,7 +136,7 @@ impl KeyRecord {
     /// True if its use at `now` should be recorded.
     pub fn use_is_news(&self, now: DateTime<Utc>) -> bool {
         self.last_used_at
-            .is_none_or(|at| now - at >= USE_KEPT_EVERY)
+            .is_none_or(|at| now - at >= USE_RECORDING_INTERVAL)
     }
 }
 

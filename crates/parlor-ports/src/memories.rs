@@ -20,19 +20,19 @@ pub struct Acquaintance {
 impl Acquaintance {
     /// Each person who is or was in a talk, with each of its characters.
     pub fn all_in(talk: &Talk) -> Vec<Self> {
-        let mut all = Vec::new();
+        let mut acquaintances = Vec::new();
         for owner in talk.members.iter().filter_map(|member| member.account) {
             let characters = talk
                 .members
                 .iter()
                 .filter_map(|other| other.character.as_ref());
-            all.extend(characters.map(|character| Self {
+            acquaintances.extend(characters.map(|character| Self {
                 owner,
                 world: talk.world.clone(),
                 character: character.slug.clone(),
             }));
         }
-        all
+        acquaintances
     }
 }
 

@@ -87,14 +87,17 @@ impl AnswerRecall {
             .collect()
     }
 
-    pub fn unpack(of: Acquaintance, keys: &[u8]) -> Self {
+    pub fn unpack(acquaintance: Acquaintance, keys: &[u8]) -> Self {
         let keys = keys
             .as_chunks()
             .0
             .iter()
             .map(|key| LineKey(Uuid::from_bytes(*key)))
             .collect();
-        Self { of, keys }
+        Self {
+            of: acquaintance,
+            keys,
+        }
     }
 }
 

@@ -73,10 +73,10 @@ impl<T> Page<T> {
     /// Builds a page from up to `limit` + 1 items, each with its cursor. The extra item shows that there is a next
     /// page.
     pub fn of_items(mut items: Vec<(Cursor, T)>, limit: u32) -> Self {
-        let more = items.len() > limit as usize;
+        let has_more = items.len() > limit as usize;
         items.truncate(limit as usize);
         Self {
-            next: items.last().filter(|_| more).map(|(cursor, _)| *cursor),
+            next: items.last().filter(|_| has_more).map(|(cursor, _)| *cursor),
             items: items.into_iter().map(|(_, item)| item).collect(),
         }
     }
@@ -99,15 +99,20 @@ impl<T> Page<T> {
         from: Cursor,
         key: impl Fn(&T) -> i64,
     ) -> Self {
-        let more = items.len() > limit as usize;
+        let has_more = items.len() > limit as usize;
         items.truncate(limit as usize);
 
-        let next = items.last().filter(|_| more).map(&key).map(|last| {
-            let same = items.iter().filter(|item| key(item) == last).count();
-            let before = if last == from.major { from.minor } else { 0 };
+        let next = items.last().filter(|_| has_more).map(&key).map(|last_key| {
+            // The cursor counts the items with the last key that have been shown, on this page and on earlier ones.
+            let on_this_page = items.iter().filter(|item| key(item) == last_key).count();
+            let on_earlier_pages = if last_key == from.major {
+                from.minor
+            } else {
+                0
+            };
             Cursor {
-                major: last,
-                minor: before + i64::try_from(same).unwrap_or(i64::MAX),
+                major: last_key,
+                minor: on_earlier_pages + i64::try_from(on_this_page).unwrap_or(i64::MAX),
             }
         });
         Self { items, next }

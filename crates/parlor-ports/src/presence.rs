@@ -155,12 +155,13 @@ pub struct RoleRecord {
 impl RoleRecord {
     /// Its status at `now`. The machines' clocks must agree to within a second or two.
     pub fn status(&self, now: DateTime<Utc>) -> RoleStatus {
-        let silent = self.seen_at.map_or(TimeDelta::MAX, |at| now - at);
-        if !self.ended && silent <= LATE_AFTER {
+        let silent_for = self.seen_at.map_or(TimeDelta::MAX, |at| now - at);
+        if !self.ended && silent_for <= LATE_AFTER {
             RoleStatus::Up
         } else if self.wanted == DesiredState::Stopped && self.is_supervised(now) {
             RoleStatus::Stopped
-        } else if !self.ended && (silent <= GONE_AFTER || self.seen_at.is_none()) {
+        // A role that has never reported counts as late, not as gone.
+        } else if !self.ended && (silent_for <= GONE_AFTER || self.seen_at.is_none()) {
             RoleStatus::Late
         } else {
             RoleStatus::Gone

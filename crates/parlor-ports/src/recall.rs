@@ -47,10 +47,10 @@ pub type Hits = Vec<(i64, Message)>;
 /// A page of up to `limit` of the newest `hits`. `floor` is the lowest position that was searched, or 0 if the
 /// search reached the end.
 pub fn newest_page(mut hits: Hits, floor: i64, limit: u32) -> Page<Message> {
-    let shown = usize::try_from(limit).unwrap_or(usize::MAX);
-    let next = if hits.len() > shown {
-        hits.truncate(shown);
-        hits.last().map(|(place, _)| *place)
+    let page_size = usize::try_from(limit).unwrap_or(usize::MAX);
+    let next = if hits.len() > page_size {
+        hits.truncate(page_size);
+        hits.last().map(|(position, _)| *position)
     } else {
         Some(floor).filter(|floor| *floor > 0)
     };
@@ -64,27 +64,29 @@ pub fn newest_page(mut hits: Hits, floor: i64, limit: u32) -> Page<Message> {
 /// the number of lines shown and `end`, so that new lines do not shift the pages.
 pub fn best_page(
     hits: Hits,
-    (asked, volume): (&[QueryWord], Volume),
+    (query_words, volume): (&[QueryWord], Volume),
     after: Option<Cursor>,
     end: i64,
     limit: u32,
 ) -> Page<Message> {
     let latest = hits.first().map(|(_, message)| message.created_at);
-    let scale = Scale::new(asked, volume, latest.unwrap_or_default());
+    let scale = Scale::new(query_words, volume, latest.unwrap_or_default());
     let mut ranked: Vec<_> = hits
         .into_iter()
-        .map(|(place, message)| (scale.score(&message), place, message))
+        .map(|(position, message)| (scale.score(&message), position, message))
         .collect();
-    ranked.sort_by(|a, b| b.0.total_cmp(&a.0).then(b.1.cmp(&a.1)));
+    ranked.sort_by(|(score_a, position_a, _), (score_b, position_b, _)| {
+        score_b.total_cmp(score_a).then(position_b.cmp(position_a))
+    });
 
-    let skip = usize::try_from(after.map_or(0, |cursor| cursor.major)).unwrap_or(usize::MAX);
-    let upto = skip.saturating_add(usize::try_from(limit).unwrap_or(usize::MAX));
-    let next = (ranked.len() > upto).then(|| Cursor {
-        major: i64::try_from(upto).unwrap_or(i64::MAX),
+    let page_start = usize::try_from(after.map_or(0, |cursor| cursor.major)).unwrap_or(usize::MAX);
+    let page_end = page_start.saturating_add(usize::try_from(limit).unwrap_or(usize::MAX));
+    let next = (ranked.len() > page_end).then(|| Cursor {
+        major: i64::try_from(page_end).unwrap_or(i64::MAX),
         minor: end,
     });
 
-    let items = ranked.into_iter().take(upto).skip(skip);
+    let items = ranked.into_iter().take(page_end).skip(page_start);
     Page {
         items: items.map(|(_, _, message)| message).collect(),
         next,
@@ -133,8 +135,9 @@ pub fn reminder(request: &SceneRequest, record: &SceneRecord) -> Option<Reminder
     }
 
     let conversation = &record.conversation;
-    let said = match (&record.message, request.message) {
+    let text = match (&record.message, request.message) {
         (Some(message), _) => message.text.as_str(),
+        // The event names a message that the store doesn't have.
         (None, Some(_)) => return None,
         (None, None) => conversation.topic.as_deref()?,
     };
@@ -145,19 +148,19 @@ pub fn reminder(request: &SceneRequest, record: &SceneRecord) -> Option<Reminder
         .map(Name::as_str)
         .chain([request.viewer.as_str()])
         .collect();
-    let words = Reminder::words_of(said, &present);
-    let with = conversation.others(&request.viewer);
-    if words.is_empty() || with.is_empty() {
+    let words = Reminder::words_of(text, &present);
+    let company = conversation.others(&request.viewer);
+    if words.is_empty() || company.is_empty() {
         return None;
     }
 
-    let known = record.memory.iter().chain(&record.message);
+    let remembered = record.memory.iter().chain(&record.message);
     Some(Reminder {
         world: conversation.world.clone(),
         viewer: request.viewer.clone(),
-        with,
+        with: company,
         words,
-        known: known.map(|message| message.id).collect(),
+        known: remembered.map(|message| message.id).collect(),
         at: record
             .message
             .as_ref()

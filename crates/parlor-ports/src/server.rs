@@ -24,7 +24,7 @@ impl ServerReport {
             version: format!("{name} {version}"),
             warnings: Vec::new(),
         };
-        if numbers(version) < numbers(oldest) {
+        if version_numbers(version) < version_numbers(oldest) {
             report.warn(
                 format!(
                     "{name} {version} is older than {oldest}, the oldest that Parlor is tested with"
@@ -35,16 +35,16 @@ impl ServerReport {
         report
     }
 
-    pub fn warn(&mut self, what: impl Into<String>, remedy: impl Into<String>) {
+    pub fn warn(&mut self, problem: impl Into<String>, remedy: impl Into<String>) {
         self.warnings.push(ServerWarning {
-            what: what.into(),
+            what: problem.into(),
             remedy: remedy.into(),
         });
     }
 }
 
 /// `15.18 (Debian 15.18-0)` → 15, 18.
-fn numbers(version: &str) -> Vec<u32> {
+fn version_numbers(version: &str) -> Vec<u32> {
     let end = version.find(|c: char| c != '.' && !c.is_ascii_digit());
     let version = &version[..end.unwrap_or(version.len())];
     version.split('.').map_while(|n| n.parse().ok()).collect()

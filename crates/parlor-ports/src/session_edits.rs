@@ -26,9 +26,9 @@ pub struct SessionState {
 
 impl SessionState {
     /// True if the person has stopped the answer that this event requests. The check compares no clocks.
-    pub fn has_stopped(&self, asked: &SessionEvent) -> bool {
-        match asked.task {
-            None => self.stopped_after >= asked.order,
+    pub fn has_stopped(&self, request: &SessionEvent) -> bool {
+        match request.task {
+            None => self.stopped_after >= request.order,
             Some(
                 AnswerTask::Retry { stops }
                 | AnswerTask::GoOn { stops, .. }

@@ -61,7 +61,7 @@ impl AppendResult {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SessionFilter {
     pub owner: Uuid,
-    /// With this character of this world.
+    /// Only those with one character, given as the slugs of its world and of itself.
     pub with: Option<(Slug, Slug)>,
 }
 
@@ -196,10 +196,10 @@ impl NewLine {
 
 /// Builds a page of [`Sessions::sessions`] from up to `limit` sessions, each with its position. A full page always has
 /// a next cursor.
-pub fn sessions_page(found: Vec<(Session, i64)>, limit: u32) -> Page<Session> {
-    let last = found.last().filter(|_| found.len() == limit as usize);
+pub fn sessions_page(sessions: Vec<(Session, i64)>, limit: u32) -> Page<Session> {
+    let last = sessions.last().filter(|_| sessions.len() == limit as usize);
     Page {
         next: last.map(|&(_, minor)| Cursor { major: 0, minor }),
-        items: found.into_iter().map(|(session, _)| session).collect(),
+        items: sessions.into_iter().map(|(session, _)| session).collect(),
     }
 }

@@ -39,11 +39,12 @@ pub struct StoreGrowth {
 impl StoreGrowth {
     /// `samples` are oldest first.
     pub fn of(mut size: StoreSize, samples: &[SizeSample], now: DateTime<Utc>) -> Self {
-        let left = samples
+        let capacity_left = samples
             .last()
             .and_then(|latest| latest.capacity_bytes)
             .map(|capacity| capacity.saturating_sub(size.bytes));
-        size.free_bytes = size.free_bytes.into_iter().chain(left).min();
+        // The lower of the disk's free space and the remaining capacity counts.
+        size.free_bytes = size.free_bytes.into_iter().chain(capacity_left).min();
 
         let span = samples
             .first()
@@ -64,7 +65,9 @@ impl StoreGrowth {
 
     /// `None` if the store is not growing, or its free space is unknown.
     pub fn days_until_full(&self) -> Option<f64> {
-        Some(self.size.free_bytes? as f64 / self.bytes_per_day.filter(|rate| *rate > 0.0)?)
+        let free_bytes = self.size.free_bytes?;
+        let bytes_per_day = self.bytes_per_day.filter(|rate| *rate > 0.0)?;
+        Some(free_bytes as f64 / bytes_per_day)
     }
 }
 

@@ -24,10 +24,10 @@ pub enum TalkSelection {
 }
 
 impl From<&Acquaintance> for TalkSelection {
-    fn from(of: &Acquaintance) -> Self {
+    fn from(acquaintance: &Acquaintance) -> Self {
         Self::ChatsWith {
-            world: of.world.clone(),
-            character: of.character.clone(),
+            world: acquaintance.world.clone(),
+            character: acquaintance.character.clone(),
         }
     }
 }

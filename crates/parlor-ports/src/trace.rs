@@ -92,11 +92,11 @@ pub struct Span {
 
 impl Span {
     /// A successful span without attributes.
-    pub fn new(place: SpanContext, id: u64, kind: SpanKind, name: impl Into<String>) -> Self {
+    pub fn new(parent: SpanContext, id: u64, kind: SpanKind, name: impl Into<String>) -> Self {
         Self {
-            trace: place.trace,
+            trace: parent.trace,
             id,
-            parent: place.span,
+            parent: parent.span,
             kind,
             name: name.into(),
             began: DateTime::UNIX_EPOCH,
@@ -108,15 +108,15 @@ impl Span {
     }
 
     #[must_use]
-    pub fn at(mut self, began: DateTime<Utc>, took: Duration) -> Self {
-        (self.began, self.took) = (began, took);
+    pub fn at(mut self, started_at: DateTime<Utc>, duration: Duration) -> Self {
+        (self.began, self.took) = (started_at, duration);
         self
     }
 
-    /// Marks the span as failed. `kind` is the class of failure (`error.type`); `why` is for people to read.
+    /// Marks the span as failed. `kind` is the class of failure (`error.type`); `reason` is for people to read.
     #[must_use]
-    pub fn failed(mut self, kind: impl Into<Value>, why: impl Into<String>) -> Self {
-        self.error = Some(why.into());
+    pub fn failed(mut self, kind: impl Into<Value>, reason: impl Into<String>) -> Self {
+        self.error = Some(reason.into());
         self.with("error.type", kind)
     }
 
@@ -192,37 +192,37 @@ struct SpanState {
     /// Set at creation, or decided later.
     trace: OnceLock<Uuid>,
     /// The trace id to use if none is ever set.
-    fresh: Uuid,
+    fallback_trace: Uuid,
 }
 
 tokio::task_local! {
-    static HERE: ActiveSpan;
+    static CURRENT_SPAN: ActiveSpan;
 }
 
 impl ActiveSpan {
     /// A span in a known trace.
-    pub fn at(place: SpanContext) -> Self {
+    pub fn at(context: SpanContext) -> Self {
         Self(Arc::new(SpanState {
-            span: place.span,
-            trace: OnceLock::from(place.trace),
-            fresh: place.trace,
+            span: context.span,
+            trace: OnceLock::from(context.trace),
+            fallback_trace: context.trace,
         }))
     }
 
     /// A span whose trace is not decided yet: it joins the conversation it starts, or else becomes a trace of its
     /// own.
-    pub fn open(fresh: Uuid) -> Self {
+    pub fn open(fresh_id: Uuid) -> Self {
         Self(Arc::new(SpanState {
-            span: handled_id(EventId(fresh)),
+            span: handled_id(EventId(fresh_id)),
             trace: OnceLock::new(),
-            fresh,
+            fallback_trace: fresh_id,
         }))
     }
 
-    /// This span's trace id and span id.
+    /// This span's trace id and span id. A span whose trace is still undecided gets one of its own from now on.
     pub fn place(&self) -> SpanContext {
         SpanContext {
-            trace: *self.0.trace.get_or_init(|| self.0.fresh),
+            trace: *self.0.trace.get_or_init(|| self.0.fallback_trace),
             span: self.0.span,
         }
     }
@@ -234,12 +234,12 @@ impl ActiveSpan {
 
     /// The current task's active span.
     pub fn now() -> Option<Self> {
-        HERE.try_with(Clone::clone).ok()
+        CURRENT_SPAN.try_with(Clone::clone).ok()
     }
 
     /// Runs `work` inside this span.
     pub async fn during<F: Future>(self, work: F) -> F::Output {
-        HERE.scope(self, work).await
+        CURRENT_SPAN.scope(self, work).await
     }
 }
 

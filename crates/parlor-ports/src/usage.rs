@@ -157,10 +157,10 @@ pub struct Latency {
 
 impl Latency {
     /// Counts one reply.
-    pub fn record(&mut self, took: Duration) {
-        let us = u64::try_from(took.as_micros()).unwrap_or(u64::MAX);
-        let slot = LATENCY_MS.partition_point(|ms| ms * 1_000 < us);
-        self.buckets[slot] += 1;
+    pub fn record(&mut self, duration: Duration) {
+        let us = u64::try_from(duration.as_micros()).unwrap_or(u64::MAX);
+        let bucket = LATENCY_MS.partition_point(|ms| ms * 1_000 < us);
+        self.buckets[bucket] += 1;
         self.sum_us = self.sum_us.saturating_add(us);
     }
 
@@ -189,29 +189,30 @@ impl Latency {
         )]
         let rank = ((count as f64 * quantile.clamp(0.0, 1.0)).ceil() as u64).clamp(1, count);
 
-        let mut before = 0;
-        for (slot, in_bucket) in self.buckets.iter().enumerate() {
-            if before + in_bucket >= rank {
-                let Some(high) = LATENCY_MS.get(slot) else {
+        let mut faster_count = 0;
+        for (bucket, in_bucket) in self.buckets.iter().enumerate() {
+            if faster_count + in_bucket >= rank {
+                let Some(high) = LATENCY_MS.get(bucket) else {
                     return Some(self.mean_of_slowest_ms());
                 };
-                let low = lower_bound_ms(slot);
-                return Some(low + (high - low) * (rank - before) / in_bucket.max(&1));
+                let low = lower_bound_ms(bucket);
+                return Some(low + (high - low) * (rank - faster_count) / in_bucket.max(&1));
             }
-            before += in_bucket;
+            faster_count += in_bucket;
         }
         None
     }
 
-    /// The last bucket has no upper bound, so its replies are given the time that the others leave of the sum. It also holds
-    /// the replies of over a minute that earlier versions have counted.
+    /// Estimates the mean of the last bucket, which has no upper bound, from the part of the sum that the other buckets
+    /// don't account for. That bucket also holds the replies of over a minute that earlier versions have counted.
     fn mean_of_slowest_ms(&self) -> u64 {
-        let of_others: u64 = LATENCY_MS
+        let other_buckets_ms: u64 = LATENCY_MS
             .iter()
             .enumerate()
-            .map(|(slot, high)| self.buckets[slot] * lower_bound_ms(slot).midpoint(*high))
+            .map(|(bucket, high)| self.buckets[bucket] * lower_bound_ms(bucket).midpoint(*high))
             .sum();
-        (self.sum_us / 1_000).saturating_sub(of_others) / self.buckets[LATENCY_MS.len()].max(1)
+        (self.sum_us / 1_000).saturating_sub(other_buckets_ms)
+            / self.buckets[LATENCY_MS.len()].max(1)
     }
 
     fn add(&mut self, other: &Self) {
@@ -222,8 +223,8 @@ impl Latency {
     }
 }
 
-fn lower_bound_ms(slot: usize) -> u64 {
-    slot.checked_sub(1).map_or(0, |below| LATENCY_MS[below])
+fn lower_bound_ms(bucket: usize) -> u64 {
+    bucket.checked_sub(1).map_or(0, |below| LATENCY_MS[below])
 }
 
 /// Usage figures for a model.
@@ -301,7 +302,7 @@ impl Usage {
         let failures = self.failures.iter();
         counters.extend(failures.map(|(kind, count)| (format!("failed.{kind}"), *count)));
         let buckets = self.latency.buckets.iter().enumerate();
-        counters.extend(buckets.map(|(slot, count)| (bucket_name(slot), *count)));
+        counters.extend(buckets.map(|(bucket, count)| (bucket_name(bucket), *count)));
 
         counters.retain(|(_, value)| *value > 0);
         counters
@@ -327,16 +328,18 @@ impl Usage {
                 if let Some(kind) = other.strip_prefix("failed.") {
                     self.failures.insert(kind.to_owned(), value);
                 }
-                if let Some(slot) = (0..LATENCY_BUCKETS).find(|slot| bucket_name(*slot) == other) {
-                    self.latency.buckets[slot] = value;
+                if let Some(bucket) =
+                    (0..LATENCY_BUCKETS).find(|bucket| bucket_name(*bucket) == other)
+                {
+                    self.latency.buckets[bucket] = value;
                 }
             }
         }
     }
 }
 
-fn bucket_name(slot: usize) -> String {
-    LATENCY_MS.get(slot).map_or_else(
+fn bucket_name(bucket: usize) -> String {
+    LATENCY_MS.get(bucket).map_or_else(
         || "latency_ms.more".to_owned(),
         |ms| format!("latency_ms.{ms}"),
     )
@@ -404,18 +407,19 @@ pub trait UsageStore: PersonUsageStore {
     async fn latest_failures(&self, since: DateTime<Utc>) -> PortResult<Vec<ModelFailure>>;
 }
 
-/// Reassembles entries from counters ordered by day, world and model.
+/// Reassembles entries from counters ordered by day, world and model. Each item is a day, a model, a counter's name
+/// and its value.
 pub fn entries_of(
     counters: impl IntoIterator<Item = (BudgetDay, String, String, u64)>,
 ) -> Vec<UsageEntry> {
     let mut entries: Vec<UsageEntry> = Vec::new();
-    for (of, model, counter, value) in counters {
-        let same = entries
+    for (budget_day, model, counter, value) in counters {
+        let is_same_entry = entries
             .last()
-            .is_some_and(|last| last.of == of && last.model == model);
-        if !same {
+            .is_some_and(|last| last.of == budget_day && last.model == model);
+        if !is_same_entry {
             entries.push(UsageEntry {
-                of,
+                of: budget_day,
                 model,
                 usage: Usage::default(),
             });
