@@ -17,8 +17,8 @@ pub fn listen(text: &str) -> Result<SocketAddr, String> {
         .strip_prefix("localhost:")
         .or(bare.strip_prefix(':'))
         .unwrap_or(&bare);
-    let here = port.parse().map(|port| SocketAddr::new(USUAL.ip(), port));
-    here.or_else(|_| bare.parse()).map_err(|_| {
+    let on_loopback = port.parse().map(|port| SocketAddr::new(USUAL.ip(), port));
+    on_loopback.or_else(|_| bare.parse()).map_err(|_| {
         "write a port (8001), localhost:8001, or an IP address with its port (0.0.0.0:8001 lets other machines in)".to_owned()
     })
 }
@@ -45,6 +45,7 @@ pub fn url(text: &str) -> String {
 
 /// The URL at which this machine reaches a server that listens on `listen`.
 pub fn url_of(mut listen: SocketAddr) -> String {
+    // Port 0 lets the system choose. Its choice can't be known here, so the usual port is assumed.
     if listen.port() == 0 {
         listen.set_port(USUAL.port());
     }

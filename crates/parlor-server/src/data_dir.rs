@@ -9,7 +9,7 @@ use std::path::Path;
 
 /// The file that a server holds locked while it uses the embedded default.
 pub(crate) const LOCK_FILE: &str = "server.lock";
-/// Says which store the server uses.
+/// The file that records which store the server uses.
 pub(crate) const STORE_NOTE_FILE: &str = "store-in-use.txt";
 /// The model that was connected on the page.
 pub(crate) const MODEL_FILE: &str = "model.json";
@@ -18,7 +18,7 @@ pub(crate) const OPENED_WORLDS_FILE: &str = "opened-worlds.json";
 pub(crate) const OWN_LIFE_FILE: &str = "own-life.json";
 /// The files that hold what was set on the page, and no key. A backup has them as they are.
 pub(crate) const PAGE_SETTINGS_FILES: [&str; 3] = [LIMITS_FILE, OPENED_WORLDS_FILE, OWN_LIFE_FILE];
-/// The name prefixes of all files that Parlor keeps there.
+/// Name prefixes by which the files that Parlor keeps in the data directory are recognised.
 const OWN_FILE_PREFIXES: [&str; 3] = ["parlor.db", LOCK_FILE, "signing-key.pem"];
 
 /// Creates the directory if it is missing. An existing one keeps the permissions it was given, with a warning if
@@ -30,7 +30,7 @@ pub fn make(dir: &Path) -> anyhow::Result<()> {
         return private::create_dir(dir).with_context(context);
     }
 
-    mend(dir);
+    make_private_if_old(dir);
     if let Some(OpenDirectory { mode, is_shared }) =
         private::open_directory(dir).with_context(context)?
     {
@@ -53,23 +53,25 @@ pub fn make(dir: &Path) -> anyhow::Result<()> {
 
 /// Replaces a private file atomically, so that a crash leaves either the old text or the new one.
 pub(crate) fn replace_file(path: &Path, text: &str) -> io::Result<()> {
-    path.parent().map_or(Ok(()), private::create_dir)?;
-    let part = path.with_added_extension("part");
-    let replaced = private::create(&part).and_then(|mut file| {
+    if let Some(dir) = path.parent() {
+        private::create_dir(dir)?;
+    }
+    let temporary = path.with_added_extension("part");
+    let replaced = private::create(&temporary).and_then(|mut file| {
         writeln!(file, "{text}")?;
         file.sync_all()?;
-        parlor_os::files::rename(&part, path)
+        parlor_os::files::rename(&temporary, path)
     });
 
     if replaced.is_err() {
         // The temporary file may not have been created.
-        let _ = fs::remove_file(&part);
+        let _ = fs::remove_file(&temporary);
     }
     replaced
 }
 
 /// Makes a directory private if an earlier version created it, where that is possible.
-pub(crate) fn mend(dir: &Path) {
+pub(crate) fn make_private_if_old(dir: &Path) {
     if private::restrict_old_directory(dir, &OWN_FILE_PREFIXES) {
         tracing::info!(dir = %dir.display(), "made the data directory private");
     }

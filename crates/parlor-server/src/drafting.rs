@@ -27,8 +27,10 @@ pub fn filler(
     let world = match running {
         Some(world) => world,
         None => {
+            // Calls are counted for a world, so a draft that isn't running yet gets a starter world of its name.
             let bundle = starters::from_template(name, name.as_str(), false)?.bundle;
-            load_from("draft.toml", &bundle.text, &bundle.files)?.0
+            let (world, _) = load_from("draft.toml", &bundle.text, &bundle.files)?;
+            world
         }
     };
 

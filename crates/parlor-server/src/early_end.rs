@@ -23,9 +23,11 @@ pub struct CallLimit {
 
 /// Ends a play early. Only the first reason is kept.
 pub struct EarlyEnd {
-    over: CancellationToken,
+    ended: CancellationToken,
     reason: Mutex<Option<Reason>>,
+    /// `None` if there is no limit.
     calls_max: Option<u64>,
+    /// How many requests to models have been made, including retries.
     calls: AtomicU64,
 }
 
@@ -37,7 +39,7 @@ enum Reason {
 impl EarlyEnd {
     pub fn new(limit: CallLimit) -> Arc<Self> {
         Arc::new(Self {
-            over: CancellationToken::new(),
+            ended: CancellationToken::new(),
             reason: Mutex::default(),
             calls_max: Some(limit.max_calls).filter(|max| *max > 0),
             calls: AtomicU64::new(0),
@@ -53,14 +55,14 @@ impl EarlyEnd {
 
     fn end(&self, reason: Reason) {
         self.reason.lock().get_or_insert(reason);
-        self.over.cancel();
+        self.ended.cancel();
     }
 
     /// Runs the play until it finishes or ends early.
     pub async fn run(&self, play: impl Future<Output = Result<()>>) -> Result<ExitStatus> {
         let played = tokio::select! {
             biased;
-            () = self.over.cancelled() => Ok(()),
+            () = self.ended.cancelled() => Ok(()),
             played = reader::while_read(play) => played,
         };
 
@@ -88,13 +90,15 @@ impl EarlyEnd {
 
     /// Counts the first request of a call, and returns how many requests the call may make. Returns `None` once the limit
     /// is used up.
-    fn reserve_call(&self, wanted: u32) -> Option<u32> {
+    fn reserve_call(&self, attempts_wanted: u32) -> Option<u32> {
         let Some(max) = self.calls_max else {
-            return Some(wanted);
+            return Some(attempts_wanted);
         };
-        let made = self.calls.fetch_add(1, Ordering::Relaxed);
-        let left = max.checked_sub(made).filter(|left| *left > 0)?;
-        Some(wanted.min(u32::try_from(left).unwrap_or(u32::MAX)))
+        let calls_made = self.calls.fetch_add(1, Ordering::Relaxed);
+        let calls_left = max
+            .checked_sub(calls_made)
+            .filter(|calls_left| *calls_left > 0)?;
+        Some(attempts_wanted.min(u32::try_from(calls_left).unwrap_or(u32::MAX)))
     }
 }
 
@@ -138,10 +142,13 @@ impl Model for CountedModel {
         request: &ModelRequest,
         sink: Option<&mut dyn ReplySink>,
     ) -> Result<Completion, ModelError> {
-        let own_max = self.model.attempts_max();
-        let wanted = request.attempts_max.unwrap_or(own_max).min(own_max);
+        let model_attempts_max = self.model.attempts_max();
+        let wanted = request
+            .attempts_max
+            .unwrap_or(model_attempts_max)
+            .min(model_attempts_max);
         let allowed = match self.end.reserve_call(wanted) {
-            Some(allowed) if !self.end.over.is_cancelled() => allowed,
+            Some(allowed) if !self.end.ended.is_cancelled() => allowed,
             _ => {
                 let max = self.end.calls_max.unwrap_or_default();
                 self.end.end(Reason::CallsSpent(max));
@@ -154,16 +161,16 @@ impl Model for CountedModel {
             attempts_max: Some(allowed),
             ..request.clone()
         };
-        let done = self.model.complete(&request, sink).await;
+        let outcome = self.model.complete(&request, sink).await;
 
-        let requests = match &done {
+        let requests = match &outcome {
             Ok(completion) => completion.attempts,
             Err(error) => error.requests,
         };
         // The first request was counted when the call was reserved.
         let retries = requests.saturating_sub(1);
         self.end.calls.fetch_add(retries.into(), Ordering::Relaxed);
-        done
+        outcome
     }
 
     fn fell_back(&self) {

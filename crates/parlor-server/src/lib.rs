@@ -29,7 +29,6 @@ mod library;
 #[doc(hidden)]
 pub mod process;
 #[doc(hidden)]
-#[doc(hidden)]
 pub mod telemetry;
 #[doc(hidden)]
 pub mod topics;

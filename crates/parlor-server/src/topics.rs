@@ -20,7 +20,7 @@ const BYTES_MAX: usize = 4 << 20;
 const TIMEOUT: Duration = Duration::from_secs(15);
 
 /// How many topics a model is asked for.
-const ASKED_FOR: usize = 20;
+const TOPICS_REQUESTED: usize = 20;
 
 /// A feed or a file.
 struct NamedSource {
@@ -91,13 +91,13 @@ fn parse_topic(topic: &Value) -> Option<Topic> {
 
 impl ModelSource {
     fn question(&self) -> DecisionRequest {
-        let known = match self.categories.as_slice() {
+        let categories_hint = match self.categories.as_slice() {
             [] => String::new(),
-            known => format!(" Categories that are known: {}.", known.join(", ")),
+            categories => format!(" Categories that are known: {}.", categories.join(", ")),
         };
         let text = format!(
-            "Name {ASKED_FOR} harmless topics of a few words each that everybody could have an opinion about \
-             this week, each with a category of one word and how most people feel about it, from -1 to 1.{known}"
+            "Name {TOPICS_REQUESTED} harmless topics of a few words each that everybody could have an opinion about \
+             this week, each with a category of one word and how most people feel about it, from -1 to 1.{categories_hint}"
         );
 
         let schema = json!({
@@ -136,6 +136,7 @@ impl NamedSource {
         let bytes = if is_url(&self.source) {
             download(&self.source).await?
         } else {
+            // A file that is not on disk may be one of those that come with the program.
             let bytes = match tokio::fs::read(&self.source).await {
                 Err(error) if error.kind() == ErrorKind::NotFound => bundled::text(&self.source)
                     .map(|text| text.as_bytes().to_vec())
@@ -151,7 +152,7 @@ impl NamedSource {
 
         let topics = topics_of(&bytes, self.category.as_deref())?;
         if topics.is_empty() {
-            // An address may hold a secret.
+            // A URL may contain a secret, so only a path is named in the error.
             ensure!(!is_url(&self.source), "the feed has no topics");
             bail!("'{}' has no topics", self.source);
         }

@@ -41,11 +41,11 @@ pub fn openings(
     let dialects = registry::build(&world, None)?;
     let dialect = dialects.get(NAME).context("the dialect was built")?;
 
-    let opening = |topic: usize, number: usize| {
-        let dice = Dice::new(topic as u64, Uuid::from_u128(number as u128));
+    let opening = |topic_index: usize, number: usize| {
+        let dice = Dice::new(topic_index as u64, Uuid::from_u128(number as u128));
         let prompt = Prompt {
             to: vec!["everybody".into()],
-            topic: Some(topics[topic].clone()).filter(|topic| !topic.is_empty()),
+            topic: Some(topics[topic_index].clone()).filter(|topic| !topic.is_empty()),
             ..Prompt::new(Arc::clone(&world.cast[0]), Purpose::Open, dice)
         };
         Ok(block_on(dialect.speak(&prompt))?.text.into())
@@ -65,6 +65,7 @@ pub fn kind_of(bytes: &[u8]) -> anyhow::Result<TryKind> {
     if template::looks_like_templates(text) {
         return Ok(TryKind::Template);
     }
+    // The first 64 KiB are enough to recognise a chat export.
     if parlor_import::chat::detect(bytes.get(..64 << 10).unwrap_or(bytes)).is_ok() {
         return Ok(TryKind::Replay);
     }
@@ -75,7 +76,8 @@ pub fn kind_of(bytes: &[u8]) -> anyhow::Result<TryKind> {
     bail!("the kind of this dialect file can't be recognised: name its kind with --kind")
 }
 
-/// A world with two characters who speak the dialect.
+/// A world with two characters who speak the dialect in `bytes`. `file` names it in errors, and `who` is the dialect's
+/// setting of that name.
 pub fn world(
     file: &str,
     who: Option<&String>,

@@ -17,9 +17,9 @@ use std::path::Path;
 use zip::write::SimpleFileOptions;
 use zip::{CompressionMethod, ZipWriter};
 
-/// Directories are followed through links, which may form a loop.
+/// Limits the recursion, because directories are followed through links, which may form a loop.
 const DEPTH_MAX: usize = 32;
-/// Pictures and most cards are compressed already.
+/// Only these files are compressed. Pictures and most cards are compressed already.
 const TEXT_EXTENSIONS: [&str; 3] = ["toml", "json", "txt"];
 
 /// What a backup holds besides the store.
@@ -54,6 +54,7 @@ pub fn append(
         notes: Vec::new(),
     };
 
+    // The model's file is added separately below, without its key.
     for entry in data_entries().filter(|entry| *entry != MODEL_FILE) {
         zip.add_tree(&data_dir.join(entry), &format!("{DATA}/{entry}"), 0)?;
     }
@@ -122,11 +123,9 @@ impl BackupZip {
         if metadata.is_file() {
             if let Some(file) = unless_gone(File::open(path), path)? {
                 self.add(name, file)?;
-                self.times.extend(
-                    metadata
-                        .modified()
-                        .map(|time| (name.to_owned(), time.into())),
-                );
+                if let Ok(modified_at) = metadata.modified() {
+                    self.times.insert(name.to_owned(), modified_at.into());
+                }
             }
             return Ok(());
         }
@@ -160,6 +159,7 @@ impl BackupZip {
     }
 }
 
+/// Turns the error "not found" into `None`.
 fn unless_gone<T>(result: io::Result<T>, path: &Path) -> anyhow::Result<Option<T>> {
     match result {
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),

@@ -32,6 +32,7 @@ pub enum ExistingFiles {
 /// The files of a backup, unpacked but not in place yet. What is left of them is deleted when this value is dropped.
 pub struct StagedFiles {
     data_dir: PathBuf,
+    /// The staging directory.
     dir: PathBuf,
     existing: ExistingFiles,
 }
@@ -59,14 +60,17 @@ impl StagedFiles {
         for entry in data_entries().filter(|entry| *entry != MODEL_FILE) {
             let (from, to) = (self.dir.join(DATA).join(entry), self.data_dir.join(entry));
             if existing == ExistingFiles::Replace && to.exists() {
+                // The old entry moves into the staging directory, which is deleted on drop.
                 rename(&to, &self.dir.join(entry)).with_context(|| unwritable(&to))?;
             }
-            add_missing(&from, &to, true, &mut notes).with_context(|| unwritable(&to))?;
+            add_missing(&from, &to, DirectoryMerge::ByEntry, &mut notes)
+                .with_context(|| unwritable(&to))?;
         }
         Ok(notes)
     }
 
-    /// A key that this directory has for the same address stays in use.
+    /// Restores the connected model, and returns notes for the operator. If the data directory has a key for the same
+    /// address, that key stays in use.
     fn place_model(&self, existing: ExistingFiles) -> anyhow::Result<Vec<String>> {
         let path = ConnectedModel::path(&self.data_dir);
         let mut restored = ConnectedModel::load(&self.dir.join(DATA))?;
@@ -75,14 +79,18 @@ impl StagedFiles {
 
         match (present, &mut restored) {
             (Some(present), Some(restored)) if existing == ExistingFiles::Keep => {
-                let differs = present.model != restored.model;
-                return Ok(Vec::from_iter(differs.then(|| kept(&path))));
+                if present.model != restored.model {
+                    notes.push(kept_file_note(&path));
+                }
+                return Ok(notes);
             }
             (Some(_), None) if existing == ExistingFiles::Keep => return Ok(notes),
             (Some(present), Some(restored))
                 if present.model.shares_endpoint_with(&restored.model) =>
             {
-                restored.awaits_key &= present.key.is_none();
+                if present.key.is_some() {
+                    restored.awaits_key = false;
+                }
                 restored.key = present.key;
             }
             (Some(present), _) if present.key.is_some() => {
@@ -122,34 +130,34 @@ impl StagedFiles {
     ) -> anyhow::Result<Vec<String>> {
         let mut notes = Vec::new();
         for (name, outline) in outlines {
-            let copy = self.dir.join(STARTED).join(name.as_str());
+            let staged_copy = self.dir.join(STARTED).join(name.as_str());
             let Some(original) = whereabouts::started_file(name, outline) else {
                 continue;
             };
-            if !copy.is_dir() {
+            if !staged_copy.is_dir() {
                 continue;
             }
 
             let file_name = format!("{name}.toml");
-            let own = files.get(name).cloned().or_else(|| {
+            let current_file = files.get(name).cloned().or_else(|| {
                 whereabouts::file_of(&self.data_dir, name, Some(outline))
-                    .filter(|file| self.is_of_this_server(file))
+                    .filter(|file| self.belongs_to_this_server(file))
             });
-            let is_unchanged = own
+            let is_unchanged = current_file
                 .as_ref()
-                .is_some_and(|own| have_same_contents(own, &copy.join(&file_name)));
+                .is_some_and(|file| have_same_contents(file, &staged_copy.join(&file_name)));
             if is_unchanged {
-                files.extend(own.map(|own| (name.clone(), own)));
+                files.extend(current_file.map(|file| (name.clone(), file)));
                 continue;
             }
 
             let dir = self.free_dir_for(name)?;
-            rename(&copy, &dir).with_context(|| unwritable(&dir))?;
+            rename(&staged_copy, &dir).with_context(|| unwritable(&dir))?;
             let file = dir.join(&file_name);
-            notes.push(match &own {
-                Some(own) => format!(
+            notes.push(match &current_file {
+                Some(current_file) => format!(
                     "'{}' has changed since the backup, and stays as it is. The backup's version is {}",
-                    own.display(),
+                    current_file.display(),
                     file.display()
                 ),
                 None => format!(
@@ -158,13 +166,14 @@ impl StagedFiles {
                     file.display()
                 ),
             });
-            files.insert(name.clone(), own.unwrap_or(file));
+            files.insert(name.clone(), current_file.unwrap_or(file));
         }
         Ok(notes)
     }
 
-    /// After a move, a file elsewhere on this machine may belong to the old server, and go when that is deleted.
-    fn is_of_this_server(&self, file: &Path) -> bool {
+    /// Whether a world file can be relied on to stay with this server. After a move, a file elsewhere on this machine may
+    /// belong to the old server, and be deleted with it.
+    fn belongs_to_this_server(&self, file: &Path) -> bool {
         let is_in_working_dir = file.is_relative()
             || std::env::current_dir().is_ok_and(|dir| file.parent() == Some(&dir));
         self.existing == ExistingFiles::Replace
@@ -172,6 +181,7 @@ impl StagedFiles {
             || file.starts_with(&self.data_dir)
     }
 
+    /// A path for a restored world that doesn't exist yet: `NAME`, or else `NAME.2`, `NAME.3` and so on.
     fn free_dir_for(&self, name: &Slug) -> anyhow::Result<PathBuf> {
         let parent = self.data_dir.join(RESTORED_WORLDS_DIR);
         private::create_dir(&parent).with_context(|| unwritable(&parent))?;
@@ -192,9 +202,22 @@ impl Drop for StagedFiles {
     }
 }
 
-/// Moves `from` to `to` if nothing is there. Of a directory that `is_list` of worlds or drafts, each entry is moved by
-/// itself. A world's own directory is never mixed from both.
-fn add_missing(from: &Path, to: &Path, is_list: bool, notes: &mut Vec<String>) -> io::Result<()> {
+/// How a directory is restored if it exists in both the backup and the data directory.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum DirectoryMerge {
+    /// It is a list of worlds or drafts, and each missing entry is added.
+    ByEntry,
+    /// It belongs to one world, whose files are never mixed from both sources.
+    Never,
+}
+
+/// Moves `from` to `to` if nothing is there. Adds a note for everything that stays although the backup's version differs.
+fn add_missing(
+    from: &Path,
+    to: &Path,
+    merge: DirectoryMerge,
+    notes: &mut Vec<String>,
+) -> io::Result<()> {
     if !from.exists() {
         return Ok(());
     }
@@ -202,24 +225,30 @@ fn add_missing(from: &Path, to: &Path, is_list: bool, notes: &mut Vec<String>) -
         return rename(from, to);
     }
 
-    if is_list && from.is_dir() && to.is_dir() {
+    if merge == DirectoryMerge::ByEntry && from.is_dir() && to.is_dir() {
         for name in names_in(from) {
-            let is_list = name.as_encoded_bytes().starts_with(b".");
-            add_missing(&from.join(&name), &to.join(&name), is_list, notes)?;
+            // A hidden directory is another list. Any other is a world's.
+            let entry_merge = if name.as_encoded_bytes().starts_with(b".") {
+                DirectoryMerge::ByEntry
+            } else {
+                DirectoryMerge::Never
+            };
+            add_missing(&from.join(&name), &to.join(&name), entry_merge, notes)?;
         }
     } else if !have_same_contents(from, to) {
-        notes.push(kept(to));
+        notes.push(kept_file_note(to));
     }
     Ok(())
 }
 
-fn kept(path: &Path) -> String {
+fn kept_file_note(path: &Path) -> String {
     format!(
         "'{}' was there already and stays, although the backup has another version: restore with --replace to get that",
         path.display()
     )
 }
 
+/// The sorted names in a directory. Whatever can't be read is skipped.
 fn names_in(dir: &Path) -> Vec<OsString> {
     let mut names: Vec<_> = fs::read_dir(dir)
         .into_iter()

@@ -24,13 +24,15 @@ pub struct BackupLayout {
 }
 
 impl BackupLayout {
+    /// Finds out where the store ends in a backup, and whether files follow it.
+    ///
     /// # Errors
     /// Fails if the backup's end is missing.
     pub fn of(backup: &Path) -> anyhow::Result<Self> {
         let mut file = File::open(backup)?;
         // A backup that was used as a database keeps its footer, while new pages overwrite the marker.
         if let Some(store_bytes) =
-            length_in_footer(&mut file).filter(|at| has_marker_at(&mut file, *at))
+            store_bytes_in_footer(&mut file).filter(|position| has_marker_at(&mut file, *position))
         {
             return Ok(Self {
                 store_bytes,
@@ -50,7 +52,7 @@ impl BackupLayout {
     }
 }
 
-fn length_in_footer(file: &mut File) -> Option<u64> {
+fn store_bytes_in_footer(file: &mut File) -> Option<u64> {
     let start = file
         .metadata()
         .ok()?
@@ -80,6 +82,7 @@ fn contains_marker(file: &mut File) -> io::Result<bool> {
         if memmem::find(&window, MARKER).is_some() {
             return Ok(true);
         }
+        // The end of the block is kept, because the marker may span two blocks.
         window.drain(..window.len().saturating_sub(MARKER.len()));
     }
     Ok(false)
@@ -100,7 +103,7 @@ pub(super) fn unpack(backup: &Path, dir: &Path) -> anyhow::Result<()> {
             continue;
         }
         ensure!(
-            belongs(&name),
+            is_allowed_entry(&name),
             "'{}' doesn't belong in a backup",
             name.escape_debug()
         );
@@ -122,8 +125,8 @@ pub(super) fn unpack(backup: &Path, dir: &Path) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// True for a name that stays inside one of the places that a backup has.
-fn belongs(name: &str) -> bool {
+/// Whether an entry of the zip has a known location, and a path that can't lead out of it.
+fn is_allowed_entry(name: &str) -> bool {
     let mut parts = name.split('/');
     let is_known = match (parts.next(), parts.next()) {
         (Some(DATA), Some(entry)) => data_entries().any(|known| known == entry),

@@ -40,28 +40,36 @@ fn with_quoted_path(line: &str) -> Option<String> {
     let (name, value) = line.split_once('=')?;
     let value = value.trim();
     let path = match value.strip_prefix(['"', '\'']) {
-        Some(quoted) => quoted.split_once(value.chars().next()?)?.0,
+        Some(quoted) => {
+            let quote = value.chars().next()?;
+            let (inside_quotes, _) = quoted.split_once(quote)?;
+            inside_quotes
+        }
+        // An unquoted value ends at a comment.
         None => value.split(" #").next()?.trim_end(),
     };
 
-    let (start, rest) = path.trim_start_matches("sqlite:").split_once('\\')?;
-    let is_drive = matches!(start.as_bytes(), [letter, b':'] if letter.is_ascii_alphabetic());
-    let is_anchored = (is_drive || matches!(start, "." | "..")) && !rest.starts_with('\\');
+    let (before_backslash, after_backslash) =
+        path.trim_start_matches("sqlite:").split_once('\\')?;
+    let is_drive =
+        matches!(before_backslash.as_bytes(), [letter, b':'] if letter.is_ascii_alphabetic());
+    let is_anchored =
+        (is_drive || matches!(before_backslash, "." | "..")) && !after_backslash.starts_with('\\');
 
-    let is_expected = ["_DIR", "_FILE"]
+    let is_path_variable = ["_DIR", "_FILE"]
         .iter()
         .any(|end| name.trim_end().ends_with(end));
-    let is_between_names = !start.contains(['/', '$', '%', '~'])
-        && rest.starts_with(|c: char| c.is_alphanumeric() || c == '.');
-    let is_relative = (is_expected || path.starts_with("sqlite:")) && is_between_names;
+    let is_between_names = !before_backslash.contains(['/', '$', '%', '~'])
+        && after_backslash.starts_with(|c: char| c.is_alphanumeric() || c == '.');
+    let is_relative = (is_path_variable || path.starts_with("sqlite:")) && is_between_names;
 
-    let is_path = is_anchored || is_relative;
-    is_path.then(|| {
-        format!(
-            "{name}=\"{}\"",
-            path.replace('\\', r"\\").replace('$', r"\$")
-        )
-    })
+    if !is_anchored && !is_relative {
+        return None;
+    }
+    Some(format!(
+        "{name}=\"{}\"",
+        path.replace('\\', r"\\").replace('$', r"\$")
+    ))
 }
 
 /// Warns of text that the file loses. There, `$name` stands for a variable, so a password with a `$` is cut unless it
@@ -79,18 +87,24 @@ fn warn_of_lost_text(text: &str, is_in_file: impl Fn(&str) -> bool) {
     }
 }
 
+/// Whether the value on this line has a `$name` that would be expanded although no such variable is set.
 fn loses_text(line: &str, is_set: impl Fn(&str) -> bool) -> bool {
     let (name, value) = line.split_once('=').unwrap_or_default();
+    // Nothing is expanded in a comment or in single quotes.
     if name.contains('#') || value.trim_start().starts_with('\'') {
         return false;
     }
     let value = value.split(" #").next().unwrap_or_default();
-    value.replace("\\$", "").split('$').skip(1).any(|rest| {
-        let mut words = rest
-            .trim_start_matches('{')
-            .split(|c: char| !c.is_alphanumeric() && c != '_');
-        !words.next().is_some_and(&is_set)
-    })
+    value
+        .replace("\\$", "")
+        .split('$')
+        .skip(1)
+        .any(|after_dollar| {
+            let mut words = after_dollar
+                .trim_start_matches('{')
+                .split(|c: char| !c.is_alphanumeric() && c != '_');
+            !words.next().is_some_and(&is_set)
+        })
 }
 
 #[cfg(test)]

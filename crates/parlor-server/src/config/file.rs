@@ -36,8 +36,10 @@ impl SettingsFile {
 
     /// Every mistake in the file, or `None` if it has none. No message quotes a value that may be a secret.
     pub(super) fn problems(&self, known: &KnownSettings) -> Option<FileProblems> {
+        // The empty schema checks only the syntax.
         let mut file = LocatedFile::read(&self.text, &json!({}));
         if file.is_good() {
+            // The prices are checked as a whole against their schema, and every other setting by itself.
             let schema = schema_of::<Settings>();
             let prices = json!({
                 "properties": { "prices": schema["properties"]["prices"] },
@@ -46,7 +48,7 @@ impl SettingsFile {
             file = LocatedFile::read(&self.text, &prices);
 
             for (path, value) in entries(file.json()) {
-                if let Some((message, help)) = mistake(&file, &schema, known, &path, &value) {
+                if let Some((message, help)) = find_mistake(&file, &schema, known, &path, &value) {
                     file.blame(&pointer(&path), message, help);
                 }
             }
@@ -85,6 +87,7 @@ fn entries(file: &Value) -> Vec<(Vec<String>, Value)> {
     entries
 }
 
+/// The JSON pointer for a path of keys.
 fn pointer(path: &[String]) -> String {
     let segments: Vec<_> = path
         .iter()
@@ -95,7 +98,7 @@ fn pointer(path: &[String]) -> String {
 }
 
 /// What is wrong with one entry: its key, its type, or its value.
-fn mistake(
+fn find_mistake(
     file: &LocatedFile<'_>,
     schema: &Value,
     known: &KnownSettings,
@@ -106,14 +109,17 @@ fn mistake(
     let name = path.last()?;
     if known.is_table(&key) {
         let help = format!("write the line [{key}] once, and its settings below it");
-        return (!value.is_object()).then(|| (format!("'{key}' must be a table"), Some(help)));
+        if value.is_object() {
+            return None;
+        }
+        return Some((format!("'{key}' must be a table"), Some(help)));
     }
     if !known.has(&key) {
         let (message, help) = known.unknown_key(&key);
         return Some((message, Some(help)));
     }
 
-    // The check takes whatever stands at the top of a file for a table, so every setting is checked inside one.
+    // The check treats every top-level entry of a file as a table, so the setting is wrapped in one.
     let check_against = |rule: &Value| {
         let table = json!({ "properties": { name: rule } });
         let schema = json!({ "properties": { "table": table }, "$defs": schema["$defs"] });
@@ -124,13 +130,17 @@ fn mistake(
         return Some(mistake);
     }
 
+    // What the schema can't express is found by loading the defaults with only this one setting changed.
     let defaults = Serialized::defaults(Settings::defaults(&Environment::new()));
-    let alone = Figment::from(defaults).merge(Serialized::default(&key, value));
-    match alone
+    let defaults_with_entry = Figment::from(defaults).merge(Serialized::default(&key, value));
+    match defaults_with_entry
         .extract::<Settings>()
         .map_err(|error| error.kind.clone())
     {
-        Ok(settings) => Some((settings.check_sampling().err()?.to_string(), None)),
+        Ok(settings) => {
+            let error = settings.check_sampling().err()?;
+            Some((error.to_string(), None))
+        }
         Err(Kind::UnknownVariant(_, choices)) => check_against(&json!({ "enum": choices })),
         Err(kind) => Some((format!("'{name}': {}", redact(&kind.to_string())), None)),
     }

@@ -7,7 +7,7 @@ use super::{AUTO, Config, connected_model};
 use anyhow::Context;
 use parlor_llm::{ModelSpec, NamedModel, Provider, ProviderKey, ProviderKeys};
 
-/// Stands in for a model's name where only its address matters.
+/// A placeholder for a model's name, where only its address matters.
 pub(crate) const ANY_MODEL: &str = "any";
 
 impl Config {
@@ -17,18 +17,18 @@ impl Config {
     /// # Errors
     /// Fails if a key can't be read or used. The message never contains a key.
     pub fn keys(&self) -> anyhow::Result<ProviderKeys> {
-        let lookup = |name: &str| self.env.get(name).map(|(value, _)| value.clone());
+        let lookup = |name: &str| self.env.get(name).map(|entry| entry.value.clone());
         let mut keys = ProviderKeys::from_lookup(lookup)?;
 
         for entry in &self.settings.llm_keys {
-            let (variable, at) = parse_entry(entry)?;
-            let (key, from) = ProviderKey::from_lookup(variable, lookup)?.with_context(|| {
+            let (variable, endpoint) = parse_entry(entry)?;
+            let (key, origin) = ProviderKey::from_lookup(variable, lookup)?.with_context(|| {
                 format!(
                     "setting 'llm_keys': the variable for {} is not set",
-                    at.host()
+                    endpoint.host()
                 )
             })?;
-            keys = keys.with_address(at, key, &from);
+            keys = keys.with_address(endpoint, key, &origin);
         }
 
         if let Some(connected) = self.connected.clone() {
@@ -36,7 +36,8 @@ impl Config {
             if let Some(workspace) = connected.workspace {
                 keys = keys.with_workspace(model.clone(), workspace);
             }
-            if !(model.is_at_home() && keys.get(model.provider()).is_some()) {
+            let uses_provider_key = model.is_at_home() && keys.get(model.provider()).is_some();
+            if !uses_provider_key {
                 keys = keys.with_endpoint(model, connected.key, connected_model::ORIGIN);
             }
         }
@@ -61,22 +62,22 @@ impl Config {
                 .filter(needs_key)
         };
 
-        let home = any_model_at(provider, None);
+        let at_provider = any_model_at(provider, None);
         let embeddings = settings.embeddings.as_deref().and_then(model_without_key);
 
-        let main = match settings.llm.as_str() {
-            AUTO if provider == Provider::Gemini => home.clone(),
+        let main_model = match settings.llm.as_str() {
+            AUTO if provider == Provider::Gemini => at_provider.clone(),
             AUTO => None,
             text => model_without_key(text),
         };
-        if let Some(main) = main {
-            // A local server rarely needs a key, while a provider's own address always does.
-            let hosted = embeddings
-                .filter(|model| main.is_local() && model.is_at_home() && !model.is_local());
-            return vec![hosted.unwrap_or(main)];
+        if let Some(main_model) = main_model {
+            // If the main model is local and the embeddings are at the provider's own address, the key is for the embeddings:
+            // a local server rarely needs one, while the provider always does.
+            let hosted_embeddings = embeddings
+                .filter(|model| main_model.is_local() && model.is_at_home() && !model.is_local());
+            return vec![hosted_embeddings.unwrap_or(main_model)];
         }
 
-        // Of several other addresses, nothing tells which one has issued the key.
         let mut others: Vec<_> = settings
             .llm_endpoints
             .iter()
@@ -85,10 +86,11 @@ impl Config {
             .chain(embeddings)
             .collect();
         others.retain(|model| !model.is_at_home());
+        // With several different addresses, it is unknown which one has issued the key, so none of them gets it.
         if others.iter().any(|model| model.base() != others[0].base()) {
             others.clear();
         }
-        others.extend(home);
+        others.extend(at_provider);
         others
     }
 }
@@ -101,11 +103,11 @@ fn any_model_at(provider: Provider, address: Option<&str>) -> Option<NamedModel>
 /// Parses an entry of `llm_keys`. The error doesn't quote it, in case somebody has written the key itself there.
 fn parse_entry(entry: &str) -> anyhow::Result<(&str, NamedModel)> {
     let parsed = entry.split_once('@').and_then(|(variable, address)| {
-        let at = NamedModel::new(Provider::OpenAi.as_str(), ANY_MODEL, Some(address)).ok()?;
+        let endpoint = NamedModel::new(Provider::OpenAi.as_str(), ANY_MODEL, Some(address)).ok()?;
         let is_name = variable
             .chars()
             .all(|c| c.is_ascii_alphanumeric() || c == '_');
-        (is_name && !variable.is_empty()).then_some((variable, at))
+        (is_name && !variable.is_empty()).then_some((variable, endpoint))
     });
     parsed.context(
         "setting 'llm_keys': write the name of a variable, '@' and an address, such as \
@@ -116,6 +118,7 @@ fn parse_entry(entry: &str) -> anyhow::Result<(&str, NamedModel)> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::config::EnvironmentValue;
 
     const ROUTER: &str = "openai:m@https://router.example/v1";
     const LOCAL: &str = "openai:m@http://127.0.0.1:9/v1";
@@ -127,7 +130,10 @@ mod tests {
         let dir = tempfile::tempdir()?;
         let mut config = Config::embedded(dir.path(), &[settings.to_owned()])?;
         let variables = [("OPENAI_API_KEY", "shared"), ("OWN", "own")];
-        let variables = variables.map(|(name, key)| (name.to_owned(), (key.to_owned(), ".env")));
+        let variables = variables.map(|(name, key)| {
+            let (value, origin) = (key.to_owned(), ".env");
+            (name.to_owned(), EnvironmentValue { value, origin })
+        });
         config.env = variables.into();
 
         let keys = config.keys()?;

@@ -7,7 +7,7 @@ use serde_json::Value;
 
 const PREFIX: &str = "PARLOR_";
 /// The remedy for a name that resembles no setting.
-const LISTED: &str = "`parlor config` lists the settings";
+const LIST_HINT: &str = "`parlor config` lists the settings";
 /// The table whose keys are chosen by the operator.
 pub(super) const PRICES: &str = "prices.";
 
@@ -24,7 +24,9 @@ impl KnownSettings {
         let all = serde_json::to_value(all)?;
         for (key, value) in all.as_object().into_iter().flatten() {
             match value {
-                Value::Object(table) => keys.extend(table.keys().map(|own| format!("{key}.{own}"))),
+                Value::Object(table) => {
+                    keys.extend(table.keys().map(|name| format!("{key}.{name}")))
+                }
                 _ => keys.push(key.clone()),
             }
         }
@@ -43,27 +45,30 @@ impl KnownSettings {
     /// The message about an unknown dotted key in the settings file, and its remedy.
     pub(super) fn unknown_key(&self, key: &str) -> (String, String) {
         let (table, name) = split(key);
-        let shown = name.escape_debug();
+        let escaped_name = name.escape_debug();
         let message = match table {
-            "" => format!("unknown setting '{shown}'"),
-            _ => format!("unknown setting '{shown}' in [{}]", table.escape_debug()),
+            "" => format!("unknown setting '{escaped_name}'"),
+            _ => format!(
+                "unknown setting '{escaped_name}' in [{}]",
+                table.escape_debug()
+            ),
         };
 
         let Some((right_table, right_name)) = self.likely_meant(table, name) else {
-            // That command fails too while the file has a mistake.
-            return (message, format!("remove the line; after that, {LISTED}"));
+            // `parlor config` also fails while the file has a mistake, so the line must be removed first.
+            return (message, format!("remove the line; after that, {LIST_HINT}"));
         };
 
-        let place = match right_table {
+        let location = match right_table {
             "" => "above the first table".to_owned(),
             _ => format!("below the line [{right_table}]"),
         };
         let remedy = if right_table == table {
             format!("did you mean '{right_name}'?")
         } else if right_name == name {
-            format!("move it {place}")
+            format!("move it {location}")
         } else {
-            format!("write '{right_name}' {place}")
+            format!("write '{right_name}' {location}")
         };
         (message, remedy)
     }
@@ -73,12 +78,17 @@ impl KnownSettings {
         let settings: Vec<_> = self.0.iter().map(|known| split(known)).collect();
         let joined = format!("{table}_{name}");
         let ending = format!("_{name}");
-        let similar = nearest(name, settings.iter().map(|(_, name)| *name));
+        let nearest_name = nearest(name, settings.iter().map(|(_, name)| *name));
 
+        // The same name in another table is preferred, then a similar spelling, then a longer name with this ending.
         settings
             .iter()
             .find(|(_, known)| *known == name || *known == joined)
-            .or_else(|| settings.iter().find(|(_, known)| Some(*known) == similar))
+            .or_else(|| {
+                settings
+                    .iter()
+                    .find(|(_, known)| Some(*known) == nearest_name)
+            })
             .or_else(|| settings.iter().find(|(_, known)| known.ends_with(&ending)))
             .copied()
     }
@@ -99,11 +109,11 @@ impl KnownSettings {
 
         // Compare without the prefix, which would make all names look similar.
         let name = variable.trim_start_matches(PREFIX);
-        let in_table = format!("__{name}");
-        let meant = names.clone().find(|known| known.ends_with(&in_table));
-        let remedy = match meant.or_else(|| nearest(name, names)) {
+        let table_suffix = format!("__{name}");
+        let same_name_in_table = names.clone().find(|known| known.ends_with(&table_suffix));
+        let remedy = match same_name_in_table.or_else(|| nearest(name, names)) {
             Some(near) => format!("did you mean {PREFIX}{near}?"),
-            None => LISTED.to_owned(),
+            None => LIST_HINT.to_owned(),
         };
         format!("{variable} in {origin} is not a setting and has no effect: {remedy}")
     }

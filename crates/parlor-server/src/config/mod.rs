@@ -50,7 +50,7 @@ use std::num::NonZeroU32;
 use std::path::{Path, PathBuf};
 
 /// Silences the bus libraries, which log errors that the buses handle themselves.
-const LIBRARIES: &str = "lapin=off,rdkafka=off,librdkafka=off";
+const QUIET_LIBRARIES: &str = "lapin=off,rdkafka=off,librdkafka=off";
 /// Parlor's variables that are not settings.
 const NOT_SETTINGS: [&str; 13] = [
     "PARLOR_API_KEY",
@@ -321,8 +321,15 @@ pub struct Tuning {
     pub data_cache_mib: NonZeroU32,
 }
 
-/// Variables by name, each with its value and where it was set.
-type Environment = BTreeMap<String, (String, &'static str)>;
+/// The variables of `.env` and of the environment, by name.
+type Environment = BTreeMap<String, EnvironmentValue>;
+
+#[derive(Clone)]
+struct EnvironmentValue {
+    value: String,
+    /// Where the variable was set, as messages name it.
+    origin: &'static str,
+}
 
 /// Settings with the origin of each.
 #[derive(Clone)]
@@ -332,7 +339,7 @@ pub struct Config {
     env: Environment,
     /// What is doubtful about the settings, such as a variable that has Parlor's prefix but is not a setting.
     warnings: Vec<String>,
-    /// Only set while nothing else sets `llm`.
+    /// The model that was connected on the page. It is `None` if anything else sets `llm`.
     connected: Option<ConnectedModel>,
     /// The limits from the page that nothing else overrides.
     page_limits: ModelLimits,
@@ -361,8 +368,8 @@ impl Config {
     /// layer.
     pub fn load(args: &SettingsArgs) -> anyhow::Result<Self> {
         let env = environment()?;
-        let named = args.config.as_deref().map(paths::in_home).transpose()?;
-        let file = match named {
+        let given_file = args.config.as_deref().map(paths::in_home).transpose()?;
+        let file = match given_file {
             Some(file) if !file.is_file() => {
                 anyhow::bail!("there is no settings file '{}'", file.display())
             }
@@ -381,32 +388,34 @@ impl Config {
 
         let aliases = ALIASES.map(|(variable, key)| (variable, key.to_owned()));
         let known = KnownSettings::new()?;
-        let (own, unknown): (Vec<_>, Vec<_>) = env
+        let (setting_variables, unknown_variables): (Vec<_>, Vec<_>) = env
             .keys()
             .filter_map(|name| Some((name.as_str(), setting_of(name)?)))
             .partition(|(_, key)| known.has(key));
-        let warnings = unknown
+        let warnings = unknown_variables
             .iter()
-            .map(|(name, _)| known.warning(name, env[*name].1))
+            .map(|(name, _)| known.warning(name, env[*name].origin))
             .collect();
-        for (variable, key) in aliases.into_iter().chain(own) {
-            if let Some((value, origin)) = env.get(variable) {
+        // Parlor's own variables are merged last, so that they override those of other programs.
+        for (variable, key) in aliases.into_iter().chain(setting_variables) {
+            if let Some(EnvironmentValue { value, origin }) = env.get(variable) {
                 let name = format!("{variable} in {origin}");
                 figment = figment.merge(Layer::one(&name, &key, value));
             }
         }
 
         let mut figment = figment.merge(flags(args)?);
+        // Variables such as `DB_HOST` only apply to a setting that nothing else has set.
         for server in SERVERS {
             if let Some(address) = server.address(&env)
                 && figment.find_metadata(server.key).is_none_or(is_default)
             {
-                let name = format!("{} in {}", server.host, env[server.host].1);
+                let name = format!("{} in {}", server.host, env[server.host].origin);
                 figment = figment.merge(Layer::one(&name, server.key, &address));
             }
         }
 
-        // The file's own check knows lines and remedies, which the error of the merged layers doesn't.
+        // Prefer the problems that the file's own check finds: unlike figment's error, they name lines and remedies.
         Self::from_layers(figment, env, warnings).map_err(|error| {
             file.and_then(|file| file.problems(&known))
                 .map_or(error, |problems| anyhow::anyhow!("{problems}"))
@@ -416,7 +425,7 @@ impl Config {
     /// Loads the settings of a server that is embedded in another program. They come only from
     /// these TOML texts; the environment provides only secrets.
     pub(crate) fn embedded(data_dir: &Path, texts: &[String]) -> anyhow::Result<Self> {
-        let env = with_variables(Environment::new());
+        let env = with_process_environment(Environment::new());
         let defaults = Settings {
             data_dir: data_dir.to_owned(),
             listen: SocketAddr::from(([127, 0, 0, 1], 0)),
@@ -477,12 +486,15 @@ impl Config {
         Ok(config.with_connected_model(connected))
     }
 
-    /// A provider's own address can't be used without a key, and a restored server must still start.
+    /// Whether the connected model can be used. One that was restored from a backup may lack the key that its provider
+    /// requires. It is then ignored, so that the server still starts.
     fn can_use(&self, connected: &ConnectedModel) -> bool {
-        let provider = connected.model.provider();
-        !(connected.awaits_key && connected.model.is_at_home())
-            || connected.model.is_local()
-            || self.keys().is_ok_and(|keys| keys.get(provider).is_some())
+        let model = &connected.model;
+        let needs_key = connected.awaits_key && model.is_at_home() && !model.is_local();
+        !needs_key
+            || self
+                .keys()
+                .is_ok_and(|keys| keys.get(model.provider()).is_some())
     }
 
     /// The model that was connected on the page, if it is the one in force.
@@ -524,10 +536,11 @@ impl Config {
     /// Every setting with its value (secrets redacted) and its origin.
     pub fn origins(&self) -> anyhow::Result<Vec<(String, String, String)>> {
         let mut values = self.values()?;
+        // The default of `tuning.chain` depends on the bus, so no layer has it.
         if self.settings.tuning.chain.is_none() {
             let key = "tuning.chain".to_owned();
-            let at = values.partition_point(|(other, _)| *other < key);
-            values.insert(at, (key, self.settings.chain().to_string()));
+            let index = values.partition_point(|(other, _)| *other < key);
+            values.insert(index, (key, self.settings.chain().to_string()));
         }
         let mut rows: Vec<_> = values
             .into_iter()
@@ -544,9 +557,9 @@ impl Config {
                 (key, redact(&value), origin)
             })
             .collect();
-        for limit in self.page_limit_origins()? {
-            let at = rows.partition_point(|(other, ..)| *other < limit.0);
-            rows.insert(at, limit);
+        for (key, value, origin) in self.page_limit_origins()? {
+            let index = rows.partition_point(|(other, ..)| *other < key);
+            rows.insert(index, (key, value, origin));
         }
         Ok(rows)
     }
@@ -563,7 +576,7 @@ impl Config {
         if self.is_set("log") {
             self.settings.log.clone()
         } else {
-            format!("info,{LIBRARIES}")
+            format!("info,{QUIET_LIBRARIES}")
         }
     }
 
@@ -578,7 +591,7 @@ impl Config {
     pub fn origin_of(&self, variable: &str) -> &'static str {
         self.env
             .get(variable)
-            .map_or("nowhere", |(_, origin)| origin)
+            .map_or("nowhere", |entry| entry.origin)
     }
 
     /// Logs what is doubtful about the settings.
@@ -600,13 +613,14 @@ impl Settings {
     /// The notice for a server's banner, if lines may skip its broker.
     pub fn chain_notice(&self) -> Option<String> {
         let lines = self.chain();
-        (self.has_broker() && lines > 1).then(|| {
-            format!(
-                "tuning.chain = {lines}: lines may skip the broker (1 sends them all); the process that says them \
-                 counts them in {}",
-                parlor_telemetry::metric::LINES_SKIPPED_BROKER
-            )
-        })
+        if !self.has_broker() || lines <= 1 {
+            return None;
+        }
+        Some(format!(
+            "tuning.chain = {lines}: lines may skip the broker (1 sends them all); the process that says them \
+             counts them in {}",
+            parlor_telemetry::metric::LINES_SKIPPED_BROKER
+        ))
     }
 
     pub fn has_broker(&self) -> bool {
@@ -615,9 +629,9 @@ impl Settings {
 
     fn defaults(env: &Environment) -> Self {
         let data_dir =
-            parlor_os::process::data_dir(|name| env.get(name).map(|(value, _)| value.as_str()))
+            parlor_os::process::data_dir(|name| env.get(name).map(|entry| entry.value.as_str()))
                 .unwrap_or_else(|| "parlor-data".into());
-        let load = parlor_workers::worker::character::Concurrency::default();
+        let concurrency = parlor_workers::worker::character::Concurrency::default();
         let llm = parlor_llm::ClientOptions::default();
         Self {
             bus: USUAL_BUS.into(),
@@ -676,7 +690,7 @@ impl Settings {
             issuer: None,
             prices: BTreeMap::new(),
             web: true,
-            log: format!("warn,{LIBRARIES}"),
+            log: format!("warn,{QUIET_LIBRARIES}"),
             log_format: LogFormat::Text,
             log_file: None,
             log_bytes_max: 10 << 20,
@@ -695,9 +709,9 @@ impl Settings {
                 picture_mib_for_everybody: None,
             },
             tuning: Tuning {
-                prefetch: load.prefetch,
-                batch: load.batch_max,
-                lanes: load.lanes,
+                prefetch: concurrency.prefetch,
+                batch: concurrency.batch_max,
+                lanes: concurrency.lanes,
                 chain: None,
                 store_connections: 8,
                 run_lease_seconds: GenerationOptions::LEASE_SECONDS,
@@ -713,36 +727,46 @@ impl Settings {
 fn environment() -> anyhow::Result<Environment> {
     let mut env = BTreeMap::new();
     for (name, value) in dotenv::read()? {
-        env.insert(parlor_os::process::variable_name(name), (value, ".env"));
+        let origin = ".env";
+        env.insert(
+            parlor_os::process::variable_name(name),
+            EnvironmentValue { value, origin },
+        );
     }
-    Ok(with_variables(env))
+    Ok(with_process_environment(env))
 }
 
-fn with_variables(mut env: Environment) -> Environment {
+/// Adds the process's environment to `env`, overriding it, and removes the variables that are empty.
+fn with_process_environment(mut env: Environment) -> Environment {
     for (name, value) in std::env::vars_os() {
         if let (Ok(name), Ok(value)) = (name.into_string(), value.into_string()) {
             env.insert(
                 parlor_os::process::variable_name(name),
-                (value, "the environment"),
+                EnvironmentValue {
+                    value,
+                    origin: "the environment",
+                },
             );
         }
     }
-    env.retain(|_, (value, _)| !value.is_empty());
+    env.retain(|_, entry| !entry.value.is_empty());
     env
 }
 
+/// Whether a value comes from the defaults, which are the only layer whose source is code.
 fn is_default(metadata: &Metadata) -> bool {
     matches!(metadata.source, Some(Source::Code(_)))
 }
 
-/// `PARLOR_LIMITS__BODY_BYTES` → `limits.body_bytes`.
+/// The key of the setting that a variable sets: `limits.body_bytes` for `PARLOR_LIMITS__BODY_BYTES`. Returns `None` for a
+/// variable that is not meant to be a setting.
 fn setting_of(variable: &str) -> Option<String> {
-    let special = NOT_SETTINGS.contains(&variable)
+    let has_other_purpose = NOT_SETTINGS.contains(&variable)
         || PASSWORDS
             .iter()
             .any(|(_, name)| variable.trim_end_matches("_FILE") == *name)
         || NOT_SETTINGS_PREFIX.iter().any(|p| variable.starts_with(p));
-    if special {
+    if has_other_purpose {
         return None;
     }
 
@@ -839,6 +863,7 @@ impl Layer {
             _ => None,
         };
         let parsed = parsed.unwrap_or_else(|| Value::from(value));
+        // A dotted key becomes nested tables, built from the innermost one outwards.
         let nested = key.rsplit('.').fold(parsed, |inner, key| {
             Value::from(Dict::from([(key.to_owned(), inner)]))
         });
@@ -867,6 +892,7 @@ fn layer_name(metadata: &Metadata) -> String {
         .map_or_else(|| metadata.name.to_string(), Source::to_string)
 }
 
+/// Words figment's errors, one on each line, with the setting and the layer that each is about.
 fn explain(error: figment::Error) -> anyhow::Error {
     let messages: Vec<_> = error
         .into_iter()
@@ -878,19 +904,22 @@ fn explain(error: figment::Error) -> anyhow::Error {
                 .iter()
                 .map(|origin| layer_name(&origin.metadata))
                 .collect();
-            let origin = (!origins.is_empty()).then(|| origins.join(", "));
-            let place = match (key.is_empty(), origin) {
-                (false, Some(origin)) => format!("setting '{key}' ({origin}): "),
-                (false, None) => format!("setting '{key}': "),
-                (true, Some(origin)) => format!("{origin}: "),
-                (true, None) => String::new(),
+            let origin = origins.join(", ");
+            let location = if origins.is_empty() && key.is_empty() {
+                String::new()
+            } else if origins.is_empty() {
+                format!("setting '{key}': ")
+            } else if key.is_empty() {
+                format!("{origin}: ")
+            } else {
+                format!("setting '{key}' ({origin}): ")
             };
             let remedy = if known::is_parameter(&key) {
                 r#"; in a variable, write JSON such as {"min_p": 0.05}"#
             } else {
                 ""
             };
-            format!("{place}{}{remedy}", redact(&e.kind.to_string()))
+            format!("{location}{}{remedy}", redact(&e.kind.to_string()))
         })
         .collect();
     anyhow::anyhow!(messages.join("\n"))
@@ -958,8 +987,10 @@ mod tests {
     fn server_addresses_are_built_from_conventional_variables_such_as_db_host() {
         let address = |key: &str, variables: &[(&str, &str)]| {
             let pairs = variables.iter();
-            let env =
-                pairs.map(|(name, value)| ((*name).to_owned(), ((*value).to_owned(), "here")));
+            let env = pairs.map(|(name, value)| {
+                let (value, origin) = ((*value).to_owned(), "here");
+                ((*name).to_owned(), EnvironmentValue { value, origin })
+            });
             let server = SERVERS.iter().find(|server| server.key == key).unwrap();
             server.address(&env.collect())
         };

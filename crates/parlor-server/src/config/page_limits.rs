@@ -21,7 +21,7 @@ const NAMES: [&str; 6] = [
     "check_every_line",
 ];
 
-/// What Parlor has switched on by itself, and so decides anew for the next model.
+/// Which options Parlor has switched on by itself, without the operator. It decides those anew for the next model.
 #[derive(Debug, Clone, Copy, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(crate) struct Preselected {
@@ -90,6 +90,7 @@ impl Config {
         let in_force = serde_json::to_value(self.settings.model_limits())?;
         let mut entered = serde_json::to_value(limits)?;
         let mut merged = entered.clone();
+        // A limit that another source sets keeps its value, and is not recorded as the page's.
         for name in fixed.into_keys() {
             merged[name] = in_force[name].clone();
             entered[name] = Value::Null;
@@ -98,8 +99,10 @@ impl Config {
 
         let mut config = self.clone();
         config.page_limits = serde_json::from_value(entered)?;
-        config.preselected.check_every_line &=
-            config.page_limits.check_every_line == self.page_limits.check_every_line;
+        // Once the operator changes the option, it no longer counts as preselected.
+        if config.page_limits.check_every_line != self.page_limits.check_every_line {
+            config.preselected.check_every_line = false;
+        }
 
         let settings = &mut config.settings;
         settings.llm_context_tokens_max = merged.context_tokens_max;
@@ -133,10 +136,8 @@ impl Config {
             .into_iter()
             .filter_map(|name| {
                 let metadata = self.figment.find_metadata(format!("llm_{name}"));
-                Some((
-                    name,
-                    layer_name(metadata.filter(|metadata| !is_default(metadata))?),
-                ))
+                let source = metadata.filter(|metadata| !is_default(metadata))?;
+                Some((name, layer_name(source)))
             })
             .collect()
     }

@@ -17,6 +17,7 @@ impl Settings {
             ("store", self.store.strip_prefix("sqlite:")),
         ];
         for (key, path) in paths {
+            // The path begins with a drive, such as `C:`, and an escape has put a control character into it.
             let is_mangled =
                 |path: &str| path.get(1..2) == Some(":") && path.contains(char::is_control);
             anyhow::ensure!(
@@ -50,16 +51,16 @@ impl Settings {
 
 /// Replaces a leading `~` in the variables that name the file of a key or a password.
 pub(super) fn expand_home_in_variables(env: &mut Environment) {
-    for (_, (value, _)) in env.iter_mut().filter(|(name, _)| name.ends_with("_FILE")) {
-        if let Ok(path) = in_home(Path::new(value)) {
-            *value = path.display().to_string();
+    for (_, entry) in env.iter_mut().filter(|(name, _)| name.ends_with("_FILE")) {
+        if let Ok(path) = in_home(Path::new(&entry.value)) {
+            entry.value = path.display().to_string();
         }
     }
 }
 
 /// The path with the home directory in place of a leading `~`.
 pub(super) fn in_home(path: &Path) -> anyhow::Result<PathBuf> {
-    let Ok(rest) = path.strip_prefix("~") else {
+    let Ok(below_home) = path.strip_prefix("~") else {
         return Ok(path.to_owned());
     };
     let home = std::env::home_dir().with_context(|| {
@@ -68,7 +69,7 @@ pub(super) fn in_home(path: &Path) -> anyhow::Result<PathBuf> {
             path.display()
         )
     })?;
-    Ok(home.join(rest))
+    Ok(home.join(below_home))
 }
 
 fn has_data(path: &Path) -> bool {
@@ -78,6 +79,8 @@ fn has_data(path: &Path) -> bool {
             .is_ok_and(|mut files| files.next().is_some())
 }
 
+/// Expands a leading `~`, unless a folder that is literally named `~` has data at this path. That path then stays in use,
+/// with a warning.
 fn in_home_unless_used(
     key: &str,
     path: &Path,
@@ -87,12 +90,12 @@ fn in_home_unless_used(
         return in_home(path);
     }
 
-    let used = std::path::absolute(path)?;
+    let path_in_use = std::path::absolute(path)?;
     warnings.push(format!(
         "setting '{key}': an earlier version has put its data into a folder named ~, so '{}' is still used, but only by \
          what is started in this directory. To use the home directory, stop the server and move it to '{}'",
-        used.display(),
+        path_in_use.display(),
         in_home(path).as_deref().unwrap_or(path).display()
     ));
-    Ok(used)
+    Ok(path_in_use)
 }

@@ -101,13 +101,12 @@ impl Settings {
             picture_bytes: mib_to_bytes(limits.picture_mib_per_person),
         });
 
-        let all = &mut quota.all_accounts;
-        all.card_bytes = limits
-            .card_mib_for_everybody
-            .map_or(all.card_bytes, mib_to_bytes);
-        all.picture_bytes = limits
-            .picture_mib_for_everybody
-            .map_or(all.picture_bytes, mib_to_bytes);
+        if let Some(mib) = limits.card_mib_for_everybody {
+            quota.all_accounts.card_bytes = mib_to_bytes(mib);
+        }
+        if let Some(mib) = limits.picture_mib_for_everybody {
+            quota.all_accounts.picture_bytes = mib_to_bytes(mib);
+        }
         quota
     }
 

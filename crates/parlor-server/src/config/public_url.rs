@@ -7,14 +7,14 @@ use reqwest::Url;
 impl Settings {
     /// Checks the public address, reduces it to its origin, and allows its host.
     pub(super) fn apply_public_url(&mut self) -> anyhow::Result<()> {
-        let Some(written) = self
+        let Some(url_text) = self
             .public_url
             .take()
             .filter(|text| !text.trim().is_empty())
         else {
             return Ok(());
         };
-        let url = bare_origin(&written).context(
+        let url = bare_origin(&url_text).context(
             "setting 'public_url' needs a scheme and a host, and can't have a path: write it like \
              https://parlor.example.org or http://192.168.1.20:8000",
         )?;
@@ -29,6 +29,7 @@ impl Settings {
     }
 }
 
+/// Parses an HTTP URL that is only an origin, without a user, a path or a query.
 fn bare_origin(text: &str) -> Option<Url> {
     Url::parse(text).ok().filter(|url| {
         matches!(url.scheme(), "http" | "https")

@@ -7,11 +7,11 @@ pub fn redact(text: &str) -> String {
     if query.is_empty() {
         return address;
     }
-    let shown = query.split('&').map(|pair| match pair.split_once('=') {
+    let parameters = query.split('&').map(|pair| match pair.split_once('=') {
         Some((name, _)) if is_secret(name) => format!("{name}=***"),
         _ => pair.to_owned(),
     });
-    format!("{address}?{}", shown.collect::<Vec<_>>().join("&"))
+    format!("{address}?{}", parameters.collect::<Vec<_>>().join("&"))
 }
 
 fn is_secret(name: &str) -> bool {

@@ -29,7 +29,9 @@ impl Config {
 /// The name and retention of a bundled world. `None` if the file is not a world, or sets no
 /// retention.
 fn retention_of(file: &File<'_>) -> Option<(Slug, Retention)> {
-    file.path().extension().filter(|ending| *ending == "toml")?;
+    if file.path().extension()? != "toml" {
+        return None;
+    }
     let file: toml::Table = file.contents_utf8()?.parse().ok()?;
     let world = file.get("world")?;
     let name = Slug::new(world.get("name")?.as_str()?).ok()?;

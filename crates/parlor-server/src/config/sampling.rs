@@ -51,11 +51,11 @@ impl Settings {
         let validator = Validator::new(&schema).map_err(|error| anyhow::anyhow!("{error}"))?;
         let values = serde_json::to_value(sampling)?;
         let violations = validator.violations(&values);
-        let Some(wrong) = violations.first() else {
+        let Some(violation) = violations.first() else {
             return Ok(());
         };
 
-        let name = wrong.pointer.trim_start_matches('/');
+        let name = violation.pointer.trim_start_matches('/');
         let range = &schema["properties"][name];
         anyhow::bail!(
             "setting 'llm_{name}': write a number from {} to {}",

@@ -1,24 +1,24 @@
 //! URLs of servers, made from separate variables and password files.
 
-use super::Environment;
+use super::{Environment, EnvironmentValue};
 use anyhow::Context;
 
 /// A password, from its variable or from the file that the variable with `_FILE` names.
 pub(super) fn password(env: &Environment, variable: &str) -> anyhow::Result<Option<String>> {
-    if let Some((password, _)) = env.get(variable) {
-        return Ok(Some(password.clone()));
+    if let Some(entry) = env.get(variable) {
+        return Ok(Some(entry.value.clone()));
     }
 
-    let named = format!("{variable}_FILE");
-    let Some((file, _)) = env.get(&named) else {
+    let file_variable = format!("{variable}_FILE");
+    let Some(EnvironmentValue { value: file, .. }) = env.get(&file_variable) else {
         return Ok(None);
     };
     let text = std::fs::File::open(file)
         .and_then(parlor_model::files::encoding::read_secret)
-        .with_context(|| format!("{named}: '{file}' can't be read"))?;
+        .with_context(|| format!("{file_variable}: '{file}' can't be read"))?;
     let password = text.trim_end_matches(['\r', '\n']);
     if password.is_empty() {
-        anyhow::bail!("{named}: '{file}' is empty");
+        anyhow::bail!("{file_variable}: '{file}' is empty");
     }
     Ok(Some(password.to_owned()))
 }
@@ -27,17 +27,21 @@ pub(super) fn password(env: &Environment, variable: &str) -> anyhow::Result<Opti
 pub(super) fn with_password(address: &str, password: &str) -> Option<String> {
     let (scheme, rest) = address.split_once("://")?;
     let (user, rest) = rest.split_once('@')?;
+    // With a slash before it, the `@` belongs to the path.
     if user.is_empty() || user.contains('/') {
         return None;
     }
     if user.contains(':') {
         return Some(address.to_owned());
     }
-    Some(format!("{scheme}://{user}:{}@{rest}", escaped(password)))
+    Some(format!(
+        "{scheme}://{user}:{}@{rest}",
+        percent_encoded(password)
+    ))
 }
 
 /// Percent-encodes text for use in a URL.
-fn escaped(text: &str) -> String {
+fn percent_encoded(text: &str) -> String {
     text.bytes()
         .map(|byte| match byte {
             _ if byte.is_ascii_alphanumeric() => char::from(byte).to_string(),
@@ -48,10 +52,11 @@ fn escaped(text: &str) -> String {
 
 /// The variables with which other programs configure a server: its host, its port and so on.
 pub(super) struct ServerVariables {
-    /// The setting that it stands for.
+    /// The setting that these variables replace.
     pub(super) key: &'static str,
     scheme: &'static str,
     pub(super) host: &'static str,
+    /// The variable that holds the port, and the default port.
     port: (&'static str, u16),
     /// The variable that holds the database's name. If a server needs one and it is unset, the
     /// other variables are ignored.
@@ -91,17 +96,20 @@ pub(super) const SERVERS: [ServerVariables; 3] = [
 ];
 
 impl ServerVariables {
+    /// The server's URL, or `None` if the variable for its host or its database is not set.
     pub(super) fn address(&self, env: &Environment) -> Option<String> {
-        let value = |name: &str| env.get(name).map(|(value, _)| value.as_str());
+        let value = |name: &str| env.get(name).map(|entry| entry.value.as_str());
         let host = value(self.host)?;
         let name = match self.name {
             Some(name) => format!("/{}", value(name)?),
             None => String::new(),
         };
-        let port = value(self.port.0).unwrap_or_default();
+        let (port_variable, default_port) = self.port;
+        let port = value(port_variable).unwrap_or_default();
         // Kubernetes sets variables with these names to its own addresses, so ignore anything but a port.
-        let port = port.parse().unwrap_or(self.port.1);
-        let user = value(self.user).map_or_else(String::new, |user| format!("{}@", escaped(user)));
+        let port = port.parse().unwrap_or(default_port);
+        let user =
+            value(self.user).map_or_else(String::new, |user| format!("{}@", percent_encoded(user)));
         let address = format!("{}://{user}{host}:{port}{name}", self.scheme);
         value(self.password)
             .and_then(|password| with_password(&address, password))

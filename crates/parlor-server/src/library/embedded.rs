@@ -106,7 +106,8 @@ impl ParlorBuilder {
             shutdown: server.shutdown(),
         });
 
-        // The program's handles are weak, so that they can't keep the server from stopping.
+        // The program's handles are weak, so that they can't keep the server from stopping. The task below holds the
+        // strong reference until shutdown.
         let talks = ParlorTalks(Arc::downgrade(&library));
         server
             .lifecycle

@@ -58,7 +58,7 @@ pub enum ParlorError {
 /// These conversions are functions, so that the types of Parlor's other crates stay out of the public API.
 impl ParlorError {
     #[expect(clippy::needless_pass_by_value, reason = "it is passed to `map_err`")]
-    pub(super) fn of_account(error: AccountError) -> Self {
+    pub(super) fn from_account_error(error: AccountError) -> Self {
         match error {
             AccountError::Port(_) | AccountError::Unavailable(_) | AccountError::Internal => {
                 Self::Unavailable(error.to_string())
@@ -67,7 +67,7 @@ impl ParlorError {
         }
     }
 
-    pub(super) fn of_character(error: CharacterError) -> Self {
+    pub(super) fn from_character_error(error: CharacterError) -> Self {
         let text = error.to_string();
         match error {
             CharacterError::UnknownWorld => Self::UnknownWorld(
@@ -77,12 +77,12 @@ impl ParlorError {
             CharacterError::NoAccount => Self::NotAllowed(text),
             CharacterError::Busy(_) => Self::Unavailable(text),
             CharacterError::Damaged => Self::Failed(text),
-            CharacterError::Port(error) => Self::of(error),
+            CharacterError::Port(error) => Self::from_talk_error(error),
             _ => Self::Invalid(text),
         }
     }
 
-    pub(super) fn of(error: impl Into<TalkError>) -> Self {
+    pub(super) fn from_talk_error(error: impl Into<TalkError>) -> Self {
         let error = error.into();
         let text = error.to_string();
         match error {

@@ -15,7 +15,7 @@ use uuid::Uuid;
 
 /// How many events may wait for the program before the talk's own queue begins to fill.
 const QUEUED_MAX: usize = 1_024;
-pub(super) const READ_AT_ONCE: u32 = 200;
+pub(super) const LINES_PER_PAGE: u32 = 200;
 
 /// Something that happens in a talk.
 #[derive(Debug, Clone, PartialEq)]
@@ -31,7 +31,7 @@ pub enum TalkEvent {
     Piece { from: String, text: String },
     /// The character who was writing has stopped without a line: it was interrupted, or its dialect has failed.
     NoAnswer,
-    /// Somebody has come or gone. These are the names of those at the table.
+    /// Somebody has come or gone. These are the names of those who are present.
     Presence(Vec<String>),
     /// The last event if the talk was deleted, the person has lost their seat, or a chat has become a room. In the last
     /// case, ask for the events again.
@@ -40,7 +40,7 @@ pub enum TalkEvent {
     FellBehind,
 }
 
-/// The events of a talk, for one person. They are at a room's table for as long as this exists. The stream ends when
+/// The events of a talk, for one person. They count as present in a room for as long as this exists. The stream ends when
 /// Parlor stops.
 #[derive(Debug)]
 pub struct TalkEvents(mpsc::Receiver<TalkEvent>);
@@ -90,12 +90,12 @@ pub(super) struct EventBacklog {
 }
 
 impl EventBacklog {
-    /// The next of the lines that come before the order `before`.
-    async fn next(&mut self, before: u32) -> TalkResult<Vec<NamedTalkLine>> {
+    /// Reads the next page of the lines that come before the order `before`. It is empty at the end.
+    async fn next_page(&mut self, before: u32) -> TalkResult<Vec<NamedTalkLine>> {
         let page = LinePage {
             after: Some(self.after),
             before: Some(before),
-            limit: READ_AT_ONCE,
+            limit: LINES_PER_PAGE,
         };
         let lines = self.talks.lines(&self.talk, self.reader, page).await?;
         self.after = lines.last().map_or(self.after, |last| last.line.order);
@@ -103,6 +103,7 @@ impl EventBacklog {
     }
 }
 
+/// Sends the lines that the program has missed, and then each event as it happens.
 #[expect(
     clippy::result_large_err,
     reason = "it fails once, when the receiver is gone"
@@ -111,38 +112,47 @@ async fn forward(
     subscription: &mut TalkSubscription,
     reader: &SeatView,
     mut backlog: Option<EventBacklog>,
-    to: &mpsc::Sender<TalkEvent>,
+    sender: &mpsc::Sender<TalkEvent>,
 ) -> Result<(), mpsc::error::SendError<TalkEvent>> {
     loop {
         let Ok(missed) = subscription.missed().await else {
-            return to.send(TalkEvent::FellBehind).await;
+            return sender.send(TalkEvent::FellBehind).await;
         };
-        let Some(first) = missed.first() else {
+        let Some(first_missed) = missed.first() else {
             break;
         };
 
+        // The backlog is older than the subscription's lines, so it is sent first.
         while let Some(earlier) = &mut backlog {
-            let Ok(lines) = earlier.next(first.line.order).await else {
-                return to.send(TalkEvent::FellBehind).await;
+            let Ok(lines) = earlier.next_page(first_missed.line.order).await else {
+                return sender.send(TalkEvent::FellBehind).await;
             };
-            backlog.take_if(|_| lines.is_empty());
+            if lines.is_empty() {
+                backlog = None;
+            }
             for line in &lines {
-                to.send(TalkEvent::Line(reader.show(line))).await?;
+                sender
+                    .send(TalkEvent::Line(reader.convert_line(line)))
+                    .await?;
             }
         }
         for line in &missed {
-            to.send(TalkEvent::Line(reader.show(line))).await?;
+            sender
+                .send(TalkEvent::Line(reader.convert_line(line)))
+                .await?;
         }
     }
 
     loop {
         match subscription.next().await {
-            SubscriptionEvent::Update(TalkUpdate::Gone) => return to.send(TalkEvent::Gone).await,
-            SubscriptionEvent::FellBehind => return to.send(TalkEvent::FellBehind).await,
+            SubscriptionEvent::Update(TalkUpdate::Gone) => {
+                return sender.send(TalkEvent::Gone).await;
+            }
+            SubscriptionEvent::FellBehind => return sender.send(TalkEvent::FellBehind).await,
             SubscriptionEvent::ConfirmDue => subscription.confirm().await,
             SubscriptionEvent::Update(update) => {
                 for event in events_of(&update, reader) {
-                    to.send(event).await?;
+                    sender.send(event).await?;
                 }
             }
         }
@@ -153,10 +163,10 @@ fn events_of(update: &TalkUpdate, reader: &SeatView) -> Vec<TalkEvent> {
     match update {
         TalkUpdate::Lines(lines) => lines
             .iter()
-            .map(|line| reader.show(line))
+            .map(|line| reader.convert_line(line))
             .map(TalkEvent::Line)
             .collect(),
-        TalkUpdate::Changed(line) => vec![TalkEvent::Changed(reader.show(line))],
+        TalkUpdate::Changed(line) => vec![TalkEvent::Changed(reader.convert_line(line))],
         TalkUpdate::Typing(_, from) => vec![TalkEvent::Typing {
             from: from.to_string(),
         }],

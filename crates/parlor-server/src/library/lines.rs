@@ -63,9 +63,9 @@ pub struct CharacterAction {
 /// Converts lines for the person in one seat.
 pub(super) struct SeatView {
     seat: SeatNumber,
-    /// A chat's lines don't have their person's name.
+    /// The person's name, if the talk is a chat, whose lines don't carry it.
     name_in_chat: Option<Name>,
-    /// Nor do a chat's status updates name its character.
+    /// The character's name, if the talk is a chat, whose status updates don't carry it.
     pub(super) partner_in_chat: Option<Name>,
     crisis: Option<Arc<CrisisHelp>>,
 }
@@ -83,7 +83,7 @@ impl SeatView {
         }
     }
 
-    pub(super) fn show(&self, named: &NamedTalkLine) -> ParlorLine {
+    pub(super) fn convert_line(&self, named: &NamedTalkLine) -> ParlorLine {
         let line = &named.line;
         let own_name = self
             .name_in_chat

@@ -74,7 +74,7 @@ impl DialectRequest {
         self
     }
 
-    fn of(prompt: &Prompt) -> Self {
+    fn from_prompt(prompt: &Prompt) -> Self {
         let lines = prompt.memory.iter();
         let facts = prompt
             .plot
@@ -85,6 +85,7 @@ impl DialectRequest {
                 is_secret: fact.kind == PromptFactKind::Kept,
             });
 
+        // A line may be in several of these lists, and is given only once.
         let mut seen = HashSet::new();
         let memories = prompt
             .chat
@@ -127,22 +128,22 @@ where
     F: Fn(DialectRequest) -> BoxFuture<'static, anyhow::Result<String>> + Send + Sync,
 {
     async fn speak(&self, prompt: &Prompt) -> PortResult<Utterance> {
-        let request = DialectRequest::of(prompt);
+        let request = DialectRequest::from_prompt(prompt);
         let speaking = AssertUnwindSafe(async { (self.0)(request).await }).catch_unwind();
-        let why = match timeout(SPEAKING_MAX, speaking).await {
+        let reason = match timeout(SPEAKING_MAX, speaking).await {
             Ok(Ok(Ok(text))) => return Ok(Utterance::new(text)),
             Ok(Ok(Err(error))) => format!("{error:#}"),
             Ok(Err(_)) => "it panicked".to_owned(),
             Err(_) => format!("it took more than {} s", SPEAKING_MAX.as_secs()),
         };
-        Err(PortError::terminal("the program's own dialect", why))
+        Err(PortError::terminal("the program's own dialect", reason))
     }
 
     fn needs_memories(&self, _: &Character, _: &str) -> bool {
         true
     }
 
-    /// Nobody knows what the function waits for.
+    /// The program's function may wait for anything, so it is assumed to be slow.
     fn is_slow(&self) -> bool {
         true
     }

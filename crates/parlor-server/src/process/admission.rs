@@ -26,11 +26,11 @@ pub(crate) struct WorldAdmission {
 
 /// Why a running world can't be replaced by a new version of its file.
 #[derive(Debug, thiserror::Error)]
-#[error("{what} can't change while the world runs")]
+#[error("{part_name} can't change while the world runs")]
 pub(crate) struct FixedWhileRunning {
     /// The JSON pointer of the part of the file.
     pub(crate) pointer: &'static str,
-    what: &'static str,
+    part_name: &'static str,
 }
 
 impl WorldAdmission {
@@ -58,15 +58,16 @@ impl WorldAdmission {
         let mut world = Arc::unwrap_or_clone(settings.bus_prefix.on_one(world));
 
         // An upgrade brings new bundled worlds, and must not admit guests on its own.
-        let may_invite = !(self.is_old_store && is_bundled);
+        let may_admit_guests = !(self.is_old_store && is_bundled);
         let guests = settings
             .guests
-            .unwrap_or(world.visiting.guests && may_invite);
+            .unwrap_or(world.visiting.guests && may_admit_guests);
         world.visiting.guests = settings.sign_up == SignUp::Open && guests;
         if settings.require_sign_in {
             world.access = Access::Session;
         }
 
+        // The lower limit applies, if both are set.
         let limits = [world.memory.tokens_max, settings.memory_tokens_max];
         world.memory.tokens_max = limits.into_iter().flatten().min();
         world.memory.lore_scan_depth = world.memory.lore_scan_depth.or(settings.lore_scan_depth);
@@ -79,7 +80,7 @@ impl WorldAdmission {
 /// Checks that a running world can be replaced by `next`. Messages are on their way under the old names, and the roles
 /// that run apart were chosen for the old kind of world.
 pub(crate) fn check_replaces(next: &World, running: &World) -> Result<(), FixedWhileRunning> {
-    let (pointer, what) = if next.name != running.name {
+    let (pointer, part_name) = if next.name != running.name {
         ("/world/name", "the world's name")
     } else if next.routing != running.routing {
         ("/routing", "[routing]")
@@ -88,11 +89,12 @@ pub(crate) fn check_replaces(next: &World, running: &World) -> Result<(), FixedW
     } else {
         return Ok(());
     };
-    Err(FixedWhileRunning { pointer, what })
+    Err(FixedWhileRunning { pointer, part_name })
 }
 
 /// Checks that every role of a world can be started, without touching anything that runs.
 pub(crate) fn check_startable(world: &Arc<World>) -> anyhow::Result<()> {
+    // The parts are built only to see whether that fails.
     runtime::runtime(world.clone(), 0, Duration::ZERO, None)?;
     if companion_rules(world)?.is_some() {
         producer(world)?;
@@ -121,8 +123,8 @@ pub(super) fn companion_rules(world: &Arc<World>) -> anyhow::Result<Option<Compa
 /// # Errors
 /// Fails if the world has no companions, or a character has no template dialect.
 pub fn producer(world: &Arc<World>) -> anyhow::Result<Producer> {
-    let books = registry::phrasing(world)?;
-    Ok(Producer::new(Arc::clone(world), &books)?)
+    let phrase_books = registry::phrasing(world)?;
+    Ok(Producer::new(Arc::clone(world), &phrase_books)?)
 }
 
 /// Checks that `world` takes no inbox of the `others`, which would make them consume each other's messages.
@@ -130,9 +132,9 @@ pub(super) fn check_own_inboxes<'a>(
     world: &World,
     others: impl Iterator<Item = &'a Arc<World>>,
 ) -> anyhow::Result<()> {
-    let own: HashSet<String> = inbox_names(world).collect();
+    let own_inboxes: HashSet<String> = inbox_names(world).collect();
     for other in others.filter(|other| other.name != world.name) {
-        if let Some(inbox) = inbox_names(other).find(|inbox| own.contains(inbox)) {
+        if let Some(inbox) = inbox_names(other).find(|inbox| own_inboxes.contains(inbox)) {
             bail!(
                 "'{}' and '{}' both use the queue '{inbox}': put {{world}} into the queue under [routing] of one \
                  of them, or close the other world",
@@ -155,10 +157,10 @@ fn inbox_names(world: &World) -> impl Iterator<Item = String> {
 /// Refuses a world whose routing the bus doesn't support.
 fn check_fits_bus(world: &World, bus: BusCapabilities) -> anyhow::Result<()> {
     let name = &world.name;
-    let on = bus.name;
+    let bus_name = bus.name;
     if world.routing.inbox == InboxKind::Conversation && !bus.passing {
         bail!(
-            "'{name}' gives every conversation an inbox of its own, and on {on} inboxes can't come and go \
+            "'{name}' gives every conversation an inbox of its own, and on {bus_name} inboxes can't come and go \
              so quickly: set --bus amqp://.. (RabbitMQ) or embedded, or inbox = \"character\" or \"shared\" \
              in its [routing]"
         );

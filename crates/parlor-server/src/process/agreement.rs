@@ -18,7 +18,8 @@ pub(super) async fn check_routing(
     clock: &dyn Clock,
     worlds: &[Arc<World>],
 ) -> anyhow::Result<()> {
-    let mut first_seen = HashMap::new();
+    // For each conflicting role, the time of its last report when this loop first saw it.
+    let mut first_reports = HashMap::new();
     loop {
         let mut is_undecided = false;
         for role in store.roles(ROLES_MAX).await? {
@@ -28,7 +29,9 @@ pub(super) async fn check_routing(
             let Some(refusal) = worlds.iter().find_map(|world| refusal(&role, world)) else {
                 continue;
             };
-            if *first_seen.entry(role.id).or_insert(role.seen_at) != role.seen_at {
+            let first_report = *first_reports.entry(role.id).or_insert(role.seen_at);
+            // A role that has reported again is alive.
+            if first_report != role.seen_at {
                 bail!(refusal);
             }
             is_undecided = true;
@@ -43,20 +46,26 @@ pub(super) async fn check_routing(
 
 /// Why a process with this version of a world can't join this role, if it can't.
 pub fn refusal(role: &RoleRecord, world: &World) -> Option<String> {
-    let theirs = role.report.routings.get(&world.name)?;
+    let their_routing = role.report.routings.get(&world.name)?;
     let differences: Vec<_> = world
         .routing
         .by_key()
         .into_iter()
         .filter_map(|(key, ours)| {
-            let theirs = theirs.get(&key).filter(|theirs| **theirs != ours)?;
+            let theirs = their_routing.get(&key).filter(|theirs| **theirs != ours)?;
             Some(format!("{key} is '{theirs}' there and '{ours}' here"))
         })
         .collect();
 
-    (!differences.is_empty()).then(|| format!(
+    if differences.is_empty() {
+        return None;
+    }
+    Some(format!(
         "the role {} on {} runs '{}' with another routing ({}): give this process the same [routing] and --bus-prefix. \
          To change them, wait until the queues are empty, stop all roles, and then start them again",
-        role.report.role, role.report.host, world.name, differences.join("; ")
+        role.report.role,
+        role.report.host,
+        world.name,
+        differences.join("; ")
     ))
 }

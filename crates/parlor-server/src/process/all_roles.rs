@@ -54,7 +54,7 @@ impl Server {
             role: "all",
             ..ProcessAnnouncement::default()
         });
-        record(self).await?;
+        start_recording(self).await?;
         self.start_upkeep();
 
         let chat = self.chat_parts(address.to_string(), None);
@@ -82,7 +82,7 @@ impl Server {
 }
 
 /// Records the run if a recording was requested, starting where the existing recording ends, or else from now.
-async fn record(server: &mut Server) -> anyhow::Result<()> {
+async fn start_recording(server: &mut Server) -> anyhow::Result<()> {
     let parts = &mut server.parts;
     let (Some(recorder), Some(world)) = (parts.recorder.take(), parts.started.first()) else {
         return Ok(());

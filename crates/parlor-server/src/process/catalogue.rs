@@ -14,7 +14,7 @@ use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 
 /// How many of a departed character's conversations are closed per page.
-const CLOSED_AT_ONCE: u32 = 200;
+const CONVERSATIONS_PER_PAGE: u32 = 200;
 
 /// What a process knows of the catalogue of one world.
 pub(super) struct CatalogueState {
@@ -25,13 +25,20 @@ pub(super) struct CatalogueState {
     cards: BTreeMap<Slug, Arc<Character>>,
     /// True if a change has not been reported yet, or could not be applied.
     has_changed: bool,
-    /// The version of the directory that has been read; 0: none yet.
-    directory: u64,
-    /// Bots of the directory, by name, with the dialect that they named.
-    bots: BTreeMap<Slug, (Option<String>, Arc<Character>)>,
+    /// The version of the directory that has been read, or 0 if none has.
+    directory_version: u64,
+    /// Bots of the directory, by name.
+    bots: BTreeMap<Slug, DirectoryBot>,
     /// Whether some bots were left out because their lease had expired. Renewing it before the sweep creates no new
     /// version.
     has_lapsed_bots: bool,
+}
+
+#[derive(Clone)]
+struct DirectoryBot {
+    /// The dialect that the bot named when it registered.
+    dialect: Option<String>,
+    character: Arc<Character>,
 }
 
 /// The versions of all catalogues and directories in the store.
@@ -57,7 +64,7 @@ impl CastVersions {
 
 impl CatalogueState {
     /// Starts from the world as defined in its file. Its cards, and those of the catalogue, will use `cache`.
-    pub(super) fn of(world: Arc<World>, cache: &DataCache) -> Self {
+    pub(super) fn new(world: Arc<World>, cache: &DataCache) -> Self {
         for card in world
             .cast
             .iter()
@@ -70,7 +77,7 @@ impl CatalogueState {
             reader: CatalogueReader::new(cache),
             cards: BTreeMap::new(),
             has_changed: false,
-            directory: 0,
+            directory_version: 0,
             bots: BTreeMap::new(),
             has_lapsed_bots: false,
         }
@@ -82,7 +89,7 @@ impl CatalogueState {
     }
 
     /// Makes the next [`Self::follow`] report a change, because the last one could not be applied.
-    pub(super) fn forget_versions(&mut self) {
+    pub(super) fn mark_changed(&mut self) {
         self.has_changed = true;
     }
 
@@ -97,29 +104,30 @@ impl CatalogueState {
         now: DateTime<Utc>,
     ) -> anyhow::Result<Option<Arc<World>>> {
         let name = self.world.name.clone();
-        let version = versions.catalogues.get(&name).copied().unwrap_or(0);
-        let directory = versions.directories.get(&name).copied().unwrap_or(0);
+        let catalogue_version = versions.catalogues.get(&name).copied().unwrap_or(0);
+        let directory_version = versions.directories.get(&name).copied().unwrap_or(0);
 
         // A concurrent change creates a later version, which is read next time.
-        self.read(store, version)
+        self.read_catalogue(store, catalogue_version)
             .await
             .with_context(|| format!("the catalogue of '{name}'"))?;
 
-        let bots_changed = directory != self.directory
+        let bots_changed = directory_version != self.directory_version
             || (self.has_lapsed_bots && !self.has_all_bots(store, now).await?);
         if bots_changed {
             self.read_directory(store, now)
                 .await
                 .with_context(|| format!("the directory of '{name}'"))?;
+            // Counting at the epoch includes the bots whose lease has expired.
             self.has_lapsed_bots = !self.has_all_bots(store, DateTime::UNIX_EPOCH).await?;
         }
 
-        self.directory = directory;
+        self.directory_version = directory_version;
         let cards_changed = std::mem::take(&mut self.has_changed);
-        Ok((cards_changed || bots_changed).then(|| self.joined()))
+        Ok((cards_changed || bots_changed).then(|| self.world_with_full_cast()))
     }
 
-    async fn read(&mut self, store: &dyn Store, version: u64) -> PortResult<()> {
+    async fn read_catalogue(&mut self, store: &dyn Store, version: u64) -> PortResult<()> {
         // In a world for chats, people's other characters are only in `World::owned`, so that saving one leaves the cast alone.
         let has_chat = self.world.has_chat();
         let changes = self
@@ -170,34 +178,36 @@ impl CatalogueState {
             after = Some(last.name.clone());
 
             for bot in page {
-                let before = self.bots.get(&bot.name).cloned();
-                let foreign = bot.is_foreign();
-                let kept = match before {
-                    Some((dialect, who))
-                        if dialect == bot.dialect
-                            && who.inbox == self.world.foreign_inbox(&bot.name, foreign) =>
+                let is_foreign = bot.is_foreign();
+                // The character of an unchanged bot is reused.
+                let entry = match self.bots.get(&bot.name) {
+                    Some(known)
+                        if known.dialect == bot.dialect
+                            && known.character.inbox
+                                == self.world.foreign_inbox(&bot.name, is_foreign) =>
                     {
-                        (dialect, who)
+                        known.clone()
                     }
                     _ => {
                         let dialect = bot.dialect.clone();
                         let name = bot.name.clone();
-                        let character = self.world.bot_of(name, dialect.as_deref(), foreign);
-                        (dialect, Arc::new(character))
+                        let character =
+                            Arc::new(self.world.bot_of(name, dialect.as_deref(), is_foreign));
+                        DirectoryBot { dialect, character }
                     }
                 };
-                bots.insert(bot.name, kept);
+                bots.insert(bot.name, entry);
             }
         }
     }
 
     /// The world, with all of the catalogue's characters and the bots that can join its cast.
-    fn joined(&self) -> Arc<World> {
+    fn world_with_full_cast(&self) -> Arc<World> {
         let mut newcomers: Vec<_> = self.cards.values().cloned().collect();
         newcomers.sort_by(|a, b| (a.address(), &a.slug).cmp(&(b.address(), &b.slug)));
         let newcomers = newcomers
             .into_iter()
-            .chain(self.bots.values().map(|(_, bot)| bot.clone()));
+            .chain(self.bots.values().map(|bot| bot.character.clone()));
 
         let (grown, refused) = self.world.with_newcomers(newcomers);
         for (slug, why) in refused {
@@ -223,9 +233,14 @@ pub async fn close_conversations_of(
     };
     let mut after = None;
     loop {
-        let page = store.conversations(&filter, after, CLOSED_AT_ONCE).await?;
-        let theirs = page.items.iter().filter(|talk| talk.created_at < until);
-        for conversation in theirs {
+        let page = store
+            .conversations(&filter, after, CONVERSATIONS_PER_PAGE)
+            .await?;
+        let begun_before = page
+            .items
+            .iter()
+            .filter(|conversation| conversation.created_at < until);
+        for conversation in begun_before {
             store.close_conversation(conversation.id, now).await?;
         }
         after = page.next;
@@ -268,7 +283,7 @@ mod tests {
         let taken = store.register_bots(&world.name, lease(start), &bots).await;
         assert_eq!(taken, Ok(vec![true]));
 
-        let mut state = CatalogueState::of(world, &DataCache::default());
+        let mut state = CatalogueState::new(world, &DataCache::default());
         let later = start + TimeDelta::seconds(3);
         let mut follow = async || {
             let versions = CastVersions::read(&store, true).await.unwrap();

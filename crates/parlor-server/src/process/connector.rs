@@ -31,7 +31,7 @@ use parlor_world::World;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-/// A local program answers quickly if it is running at all.
+/// The timeout for probing a local program, which answers quickly if it is running at all.
 const DISCOVERY_TIME_MAX: Duration = Duration::from_secs(3);
 const LIST_TIME_MAX: Duration = Duration::from_secs(15);
 /// Paths of individual API requests, which are stripped from an address to get the API's base.
@@ -80,7 +80,7 @@ impl LiveConnector {
         let model = NamedModel::new(
             &access.provider,
             model.trim(),
-            non_empty(access.address.as_deref()).map(base_of),
+            non_empty(access.address.as_deref()).map(api_base),
         )
         .map_err(|error| match error {
             SpecError::Url(why) => ConnectError::Invalid(format!("the address {why}")),
@@ -100,18 +100,19 @@ impl LiveConnector {
             )));
         }
 
-        let kept = current
+        // A key and a workspace that were given earlier for the same address stay, unless new ones are given.
+        let same_endpoint = current
             .config
             .connected_model()
-            .filter(|kept| kept.model.shares_endpoint_with(&model));
+            .filter(|connected| connected.model.shares_endpoint_with(&model));
         let workspace = match access.workspace.as_deref() {
-            Some(text) => workspace_in(text, model.provider())?,
+            Some(text) => parse_workspace(text, model.provider())?,
             // Another key may belong to another workspace.
             None if key.is_some() => None,
-            None => kept.and_then(|kept| kept.workspace.clone()),
+            None => same_endpoint.and_then(|connected| connected.workspace.clone()),
         };
         Ok(ConnectedModel {
-            key: key.or_else(|| kept?.key.clone()),
+            key: key.or_else(|| same_endpoint?.key.clone()),
             model,
             workspace,
             awaits_key: false,
@@ -131,6 +132,7 @@ impl LiveConnector {
         models::for_one_attempt(keys, options, self.clock.clone())
     }
 
+    /// Asks a local program for its models. Returns `None` if it doesn't answer.
     async fn probe(&self, title: &str, endpoint: NamedModel) -> Option<LocalProvider> {
         let clients = self.clients(ProviderKeys::default(), DISCOVERY_TIME_MAX);
         Some(LocalProvider {
@@ -141,12 +143,13 @@ impl LiveConnector {
         })
     }
 
+    /// Has the model say one line in a running world, without connecting it.
     async fn try_candidate(&self, candidate: &ConnectedModel) -> Result<ModelTrial, ConnectError> {
         let config = self.config_with(Some(candidate.clone()));
         let keys = config.keys().map_err(invalid)?;
         let key = keys.of(&candidate.model).cloned();
         let spec = ModelSpec::Named(candidate.model.clone());
-        let options = models::options(&self.slot.current().config);
+        let options = models::client_options(&self.slot.current().config);
         let model = models::for_one_attempt(keys, options, self.clock.clone())
             .get(&spec)
             .map_err(unusable)?;
@@ -169,6 +172,7 @@ impl LiveConnector {
         };
         let reply = match answer {
             Ok(reply) => reply,
+            // A model that declines to answer is still reachable.
             Err(error) if error.kind == ModelFault::Refused => None,
             Err(error) => return Err(failure(error)),
         };
@@ -183,21 +187,24 @@ impl LiveConnector {
     }
 
     /// Stores the choice and rebuilds every world with it. Everything that can fail is checked before the first change.
-    async fn switch(&self, connected: Option<ConnectedModel>) -> Result<(), ConnectError> {
+    async fn switch_model(&self, connected: Option<ConnectedModel>) -> Result<(), ConnectError> {
         self.check_can_connect()?;
         // No cast changes while this lock is held, so no world is replaced by an older version or rebuilt with the old
         // models.
-        let _held = self.registry.hold().await;
+        let _registry_lock = self.registry.hold().await;
 
         let worlds = self.runner.worlds().all();
         let mut config = self.config_with(connected);
-        // Talks that are held with another provider must not go to this one if it is connected again.
-        let is_chosen = config
+        // The chosen embedding model is dropped when the endpoint changes. Otherwise talks that are held with another
+        // provider would be sent to the old one if it is connected again.
+        let has_chosen_embeddings = config
             .page_embeddings
             .as_ref()
             .is_some_and(|spec| !spec.is_none());
-        let ends_recall = is_chosen && models::page_embedding_model(&config).is_none();
-        config.page_embeddings.take_if(|_| ends_recall);
+        let ends_recall = has_chosen_embeddings && models::page_embedding_model(&config).is_none();
+        if ends_recall {
+            config.page_embeddings = None;
+        }
         let next = self.slot.prepare(config).map_err(invalid)?;
         check_worlds(&worlds, &next).map_err(invalid)?;
         self.slot.switches.forget_all().map_err(not_saved)?;
@@ -207,7 +214,7 @@ impl LiveConnector {
         if ends_recall {
             next.config.save_page_limits().map_err(not_saved)?;
         }
-        save(&next.config)?;
+        save_connected_model(&next.config)?;
         let model = next.config.settings.llm.clone();
         strangers::warn(&worlds, &next.config);
         self.slot.replace(next);
@@ -224,7 +231,7 @@ impl LiveConnector {
         change: impl FnOnce(&Config) -> anyhow::Result<Config>,
     ) -> Result<(), ConnectError> {
         self.check_can_rebuild()?;
-        let _held = self.registry.hold().await;
+        let _registry_lock = self.registry.hold().await;
 
         let worlds = self.runner.worlds().all();
         let config = change(&self.slot.current().config).map_err(invalid)?;
@@ -254,12 +261,12 @@ impl ModelConnector for LiveConnector {
 
     fn own_life(&self, world: &World, pace: Duration) -> Option<OwnLife> {
         let runtime = self.runner.runtime(&world.name)?;
-        own_life::of(&runtime.engine, &self.slot, pace, self.obstacle.is_none())
+        own_life::describe(&runtime.engine, &self.slot, pace, self.obstacle.is_none())
     }
 
     async fn switch_own_life(&self, world: &World, uses_model: bool) -> Result<(), ConnectError> {
         self.check_can_rebuild()?;
-        let _held = self.registry.hold().await;
+        let _registry_lock = self.registry.hold().await;
         if self.own_life(world, Duration::ZERO).is_none() {
             let why = "no model speaks among this world's characters: connect one, and give them a dialect of kind llm";
             return if uses_model {
@@ -320,8 +327,8 @@ impl ModelConnector for LiveConnector {
         let settings = &self.slot.current().config.settings;
         let mut endpoints = local_programs::endpoints(&settings.llm_local)?;
         // Parlor lists its characters as models, and may itself be listening on llama.cpp's port.
-        let own = format!("127.0.0.1:{}", settings.listen.port());
-        endpoints.retain(|(_, endpoint)| endpoint.host() != own);
+        let own_address = format!("127.0.0.1:{}", settings.listen.port());
+        endpoints.retain(|(_, endpoint)| endpoint.host() != own_address);
 
         let probes: Vec<_> = endpoints
             .into_iter()
@@ -348,7 +355,7 @@ impl ModelConnector for LiveConnector {
     async fn connect(&self, access: &ProviderAccess, model: &str) -> Result<(), ConnectError> {
         let candidate = self.candidate(access, model)?;
         self.try_candidate(&candidate).await?;
-        self.switch(Some(candidate)).await
+        self.switch_model(Some(candidate)).await
     }
 
     async fn set_limits(&self, limits: ModelLimits) -> Result<(), ConnectError> {
@@ -362,7 +369,7 @@ impl ModelConnector for LiveConnector {
     }
 
     async fn meaning_recall(&self) -> MeaningRecall {
-        self.recall().await
+        self.recall_status().await
     }
 
     async fn switch_meaning_recall(&self, is_on: bool) -> Result<(), ConnectError> {
@@ -395,7 +402,7 @@ impl ModelConnector for LiveConnector {
     }
 
     async fn disconnect(&self) -> Result<(), ConnectError> {
-        self.switch(None).await
+        self.switch_model(None).await
     }
 }
 
@@ -405,7 +412,7 @@ fn non_empty(text: Option<&str>) -> Option<&str> {
 }
 
 /// Reads the field for the workspace, which may be empty.
-fn workspace_in(text: &str, provider: Provider) -> Result<Option<WorkspaceId>, ConnectError> {
+fn parse_workspace(text: &str, provider: Provider) -> Result<Option<WorkspaceId>, ConnectError> {
     let workspace = match non_empty(Some(text)) {
         None => return Ok(None),
         Some(_) if provider != Provider::Anthropic => {
@@ -418,7 +425,7 @@ fn workspace_in(text: &str, provider: Provider) -> Result<Option<WorkspaceId>, C
         .map_err(|why| ConnectError::Invalid(format!("that workspace can't be used: {why}")))
 }
 
-fn base_of(address: &str) -> &str {
+fn api_base(address: &str) -> &str {
     let address = address.trim_end_matches('/');
     REQUEST_PATHS
         .iter()
@@ -436,7 +443,7 @@ fn check_worlds(worlds: &[Arc<World>], next: &ConfiguredModels) -> anyhow::Resul
     Ok(())
 }
 
-fn save(config: &Config) -> Result<(), ConnectError> {
+fn save_connected_model(config: &Config) -> Result<(), ConnectError> {
     let dir = &config.settings.data_dir;
     let saved = match config.connected_model() {
         Some(connected) => connected.save(dir),
@@ -468,6 +475,7 @@ fn unusable(error: ClientBuildError) -> ConnectError {
 /// Converts a model's error and adds a remedy. An error that the provider returned already names its remedy.
 fn failure(error: ModelError) -> ConnectError {
     let remedy = match error.kind {
+        // A message with a semicolon has its remedy already.
         ModelFault::Unreachable if error.message.contains("; ") => "",
         ModelFault::Unreachable => "; check the address, and that the program there is running",
         _ => "",

@@ -153,7 +153,7 @@ impl Server {
             sign_in: self.sign_in()?,
             issuer: settings.issuer()?,
             allowed_hosts: settings.allowed_hosts.clone(),
-            allowed_origins: origins(&settings.allowed_origins)?,
+            allowed_origins: checked_origins(&settings.allowed_origins)?,
             address: ServerAddress {
                 public_url: settings.public_url.clone(),
                 listening_on: None,
@@ -170,8 +170,8 @@ impl Server {
     /// Also listens on a second port, if it is free and the first port was not left to the system to choose.
     fn listen_on_second_port(&self, port: u16, listener: &TcpListener, router: &Router) {
         let listen = self.parts.settings.listen;
-        let first = listener.local_addr().map(|address| address.port());
-        if listen.port() == 0 || first.is_ok_and(|first| first == port) {
+        let first_port = listener.local_addr().map(|address| address.port());
+        if listen.port() == 0 || first_port.is_ok_and(|first| first == port) {
             return;
         }
 
@@ -191,7 +191,7 @@ impl Server {
 }
 
 /// Validates the origins that may call from a browser: an invalid one would never match what a browser sends.
-fn origins(origins: &[String]) -> anyhow::Result<Vec<String>> {
+fn checked_origins(origins: &[String]) -> anyhow::Result<Vec<String>> {
     match origins.iter().find(|origin| !is_origin(origin)) {
         Some(origin) => anyhow::bail!(
             "setting 'allowed_origins': '{origin}' is not a web origin: write https://host, with the port \

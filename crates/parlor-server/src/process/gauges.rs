@@ -14,7 +14,7 @@ const POLL_EVERY: Duration = Duration::from_secs(5);
 
 /// Only the inboxes of a cast's first members are reported, up to this number: each is a separate series for the
 /// metrics collector, and there may be a million bots.
-const SHOWN_MAX: usize = 1_000;
+const REPORTED_CHARACTERS_MAX: usize = 1_000;
 
 /// Exposes this process's role and version as a metric.
 pub(crate) fn expose_info(role: &str) {
@@ -29,9 +29,9 @@ pub async fn poll(
     store: Arc<dyn Store>,
     shutdown: CancellationToken,
 ) {
-    let mut pause = tokio::time::interval(POLL_EVERY);
-    pause.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
-    while shutdown.run_until_cancelled(pause.tick()).await.is_some() {
+    let mut ticker = tokio::time::interval(POLL_EVERY);
+    ticker.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+    while shutdown.run_until_cancelled(ticker.tick()).await.is_some() {
         for world in worlds.all().iter() {
             poll_world(world, &*bus, &*store).await;
         }
@@ -51,12 +51,15 @@ async fn poll_webhooks(store: &dyn Store) {
 /// A gauge that can't be polled keeps its last value: the bus and the store report their own failures.
 async fn poll_world(world: &World, bus: &dyn Bus, store: &dyn Store) {
     let name = world.name.to_string();
-    let shown = world.cast.get(..SHOWN_MAX).unwrap_or(&world.cast);
+    let reported = world
+        .cast
+        .get(..REPORTED_CHARACTERS_MAX)
+        .unwrap_or(&world.cast);
     let names: Vec<_> = world
-        .topology_of_those(shown)
+        .topology_of_those(reported)
         .inboxes
         .into_iter()
-        .map(|bound| bound.inbox)
+        .map(|binding| binding.inbox)
         .collect();
     for inbox in bus.inboxes(&names).await.unwrap_or_default() {
         let labels = [("world", name.clone()), ("inbox", inbox.name)];

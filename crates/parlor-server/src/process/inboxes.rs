@@ -13,7 +13,7 @@ use std::sync::Arc;
 
 /// Declares everything that a world needs on the bus, except the inboxes that belong to its bots.
 pub(super) async fn declare_world(bus: &dyn Bus, world: &World) -> PortResult<()> {
-    let (bots, others) = split(world, &world.cast);
+    let (bots, others) = split_off_bots(world, &world.cast);
     bus.declare(&world.topology_of_those(&others)).await?;
     add_routes(bus, world, &bots).await
 }
@@ -24,7 +24,7 @@ pub(super) async fn declare_newcomers(
     world: &World,
     newcomers: &[Arc<Character>],
 ) -> PortResult<()> {
-    let (bots, others) = split(world, newcomers);
+    let (bots, others) = split_off_bots(world, newcomers);
     if !others.is_empty() {
         bus.declare(&world.topology_of_all(&others)).await?;
     }
@@ -49,7 +49,10 @@ async fn add_routes(bus: &dyn Bus, world: &World, bots: &[Arc<Character>]) -> Po
 }
 
 /// Separates the bots that have an inbox of their own from the rest of `cast`.
-fn split(world: &World, cast: &[Arc<Character>]) -> (Vec<Arc<Character>>, Vec<Arc<Character>>) {
+fn split_off_bots(
+    world: &World,
+    cast: &[Arc<Character>],
+) -> (Vec<Arc<Character>>, Vec<Arc<Character>>) {
     cast.iter().cloned().partition(|character| {
         let has_own_inbox =
             world.routing.inbox == InboxKind::Character || character.inbox.is_some();
@@ -84,8 +87,9 @@ pub(super) fn missing_from(other: &World, world: &World) -> Vec<Arc<Character>> 
         .cast
         .iter()
         .filter(|character| {
-            other.character(&character.slug).is_none_or(|same| {
-                !Arc::ptr_eq(same, character) && other.inbox_of(same) != world.inbox_of(character)
+            other.character(&character.slug).is_none_or(|counterpart| {
+                !Arc::ptr_eq(counterpart, character)
+                    && other.inbox_of(counterpart) != world.inbox_of(character)
             })
         })
         .cloned()
@@ -94,18 +98,20 @@ pub(super) fn missing_from(other: &World, world: &World) -> Vec<Arc<Character>> 
 
 /// The inboxes that a world had `before` and no longer needs `now`.
 pub(super) fn unused_inboxes(before: &World, now: &World) -> Vec<String> {
-    let of_departed = topology_of(before, &missing_from(now, before)).inboxes;
-    let gone = of_departed.into_iter().map(|binding| binding.inbox);
+    let departed_bindings = topology_of(before, &missing_from(now, before)).inboxes;
+    let departed_inboxes = departed_bindings.into_iter().map(|binding| binding.inbox);
     if now.routing.inbox == InboxKind::Character {
-        return gone.collect();
+        return departed_inboxes.collect();
     }
 
     // A character that stays may share the inbox.
-    let kept: HashSet<_> = now
+    let inboxes_in_use: HashSet<_> = now
         .topology()
         .inboxes
         .into_iter()
         .map(|binding| binding.inbox)
         .collect();
-    gone.filter(|inbox| !kept.contains(inbox)).collect()
+    departed_inboxes
+        .filter(|inbox| !inboxes_in_use.contains(inbox))
+        .collect()
 }

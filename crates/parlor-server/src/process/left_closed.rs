@@ -47,11 +47,11 @@ pub async fn find(parts: &ServerParts) -> PortResult<Vec<LeftClosed>> {
         );
     }
 
-    let own = OwnWorlds::in_data_dir(data_dir);
+    let own_worlds = OwnWorlds::in_data_dir(data_dir);
     let worlds = parts.registry.worlds();
     let mut closed = Vec::new();
     for name in names.into_iter().filter(|name| worlds.open(name).is_none()) {
-        let way = if own.has(&name) || bundled_names().contains(&name.as_str()) {
+        let way = if own_worlds.has(&name) || bundled_names().contains(&name.as_str()) {
             WayToOpen::ByName
         } else {
             let outline = parts.store.world_outline(&name).await?;

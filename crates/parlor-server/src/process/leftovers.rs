@@ -8,16 +8,17 @@ use parlor_world_files::own::OwnWorlds;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// Removes the files and the stored characters of a world that was never published. No world may be being made.
+/// Removes the files and the stored characters of a world that was never published. It must not be called while a world
+/// is being made.
 pub(super) async fn remove_unfinished_world(
-    own: &OwnWorlds,
+    own_worlds: &OwnWorlds,
     parts: &ServerParts,
 ) -> anyhow::Result<()> {
     // The files go first, because the store may need their space.
-    own.remove_unfinished_files()?;
+    own_worlds.remove_unfinished_files()?;
 
     // The server may have been restarted with a world file of that name, to which the catalogue then belongs.
-    if let Some((name, characters)) = own.unfinished_import()
+    if let Some((name, characters)) = own_worlds.unfinished_import()
         && !parts.started.contains(&name)
     {
         // The operator may have imported other cards while the server was down.
@@ -33,19 +34,19 @@ pub(super) async fn remove_unfinished_world(
         }
         tracing::info!(world.name = %name, "removed a world whose upload did not finish");
     }
-    Ok(own.forget_unfinished_name()?)
+    Ok(own_worlds.forget_unfinished_name()?)
 }
 
 /// Cleans up after the previous process. Call it before the editor is served.
-pub(super) async fn remove_all(own: &OwnWorlds, parts: &ServerParts) {
-    if let Err(error) = remove_unfinished_world(own, parts).await {
+pub(super) async fn remove_all(own_worlds: &OwnWorlds, parts: &ServerParts) {
+    if let Err(error) = remove_unfinished_world(own_worlds, parts).await {
         tracing::warn!(%error, "the rest of an unfinished upload stays until the next world is made");
     }
 
-    let mut files: Vec<_> = own
+    let mut files: Vec<_> = own_worlds
         .names()
         .into_iter()
-        .map(|name| (own.file_of(&name), name))
+        .map(|name| (own_worlds.file_of(&name), name))
         .collect();
     for world in parts.worlds().iter() {
         files.extend(

@@ -19,11 +19,18 @@ const GRACE_PERIOD: Duration = Duration::from_secs(8);
 pub struct Lifecycle {
     pub tasks: TaskTracker,
     pub shutdown: CancellationToken,
-    /// The task tracker and the shutdown token of the whole process, if this is the lifecycle of a part of it.
-    whole: Option<(TaskTracker, CancellationToken)>,
+    /// Set if this is the lifecycle of a part of a process.
+    parent: Option<ParentLifecycle>,
     signals: Option<Arc<Mutex<StopListener>>>,
     /// Why the process is ending, if a vital task failed.
     failure: Arc<OnceLock<String>>,
+}
+
+/// The task tracker and the shutdown token of the whole process.
+#[derive(Clone)]
+struct ParentLifecycle {
+    tasks: TaskTracker,
+    shutdown: CancellationToken,
 }
 
 impl Lifecycle {
@@ -41,7 +48,7 @@ impl Lifecycle {
         Self {
             tasks: TaskTracker::new(),
             shutdown: CancellationToken::new(),
-            whole: None,
+            parent: None,
             signals: None,
             failure: Arc::default(),
         }
@@ -52,7 +59,10 @@ impl Lifecycle {
         Self {
             tasks: TaskTracker::new(),
             shutdown: self.shutdown.child_token(),
-            whole: Some((self.tasks.clone(), self.shutdown.clone())),
+            parent: Some(ParentLifecycle {
+                tasks: self.tasks.clone(),
+                shutdown: self.shutdown.clone(),
+            }),
             ..self.clone()
         }
     }
@@ -94,19 +104,20 @@ impl Lifecycle {
             tracing::error!(task = name, %error, "a vital task failed, stopping the server");
             // If several tasks fail, the first failure is the one that is reported.
             let _ = lifecycle.failure.set(format!("{name}: {error}"));
-            lifecycle
-                .whole
-                .map(|(_, shutdown)| shutdown)
-                .unwrap_or(lifecycle.shutdown)
-                .cancel();
+            // The failure ends the whole process, not only this part.
+            match lifecycle.parent {
+                Some(parent) => parent.shutdown.cancel(),
+                None => lifecycle.shutdown.cancel(),
+            }
         });
     }
 
     /// Spawns a task that ends by itself.
     pub fn helper(&self, task: impl Future<Output = ()> + Send + 'static) {
         let task = self.tasks.track_future(task.boxed());
-        match &self.whole {
-            Some((tasks, _)) => tasks.spawn(task),
+        // The task of a part is tracked by the whole process too.
+        match &self.parent {
+            Some(parent) => parent.tasks.spawn(task),
             None => tokio::spawn(task),
         };
     }

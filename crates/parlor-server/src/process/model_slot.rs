@@ -32,11 +32,13 @@ impl ConfiguredModels {
         meter: &Arc<UsageMeter>,
         clock: Arc<dyn Clock>,
     ) -> anyhow::Result<Self> {
-        let in_force = config.clone();
+        let config_in_force = config.clone();
         Ok(Self {
             models: models::for_server(
                 &config,
-                Arc::new(move |world| switches.mode(world, &in_force) == OwnLifeMode::Scripted),
+                Arc::new(move |world| {
+                    switches.mode(world, &config_in_force) == OwnLifeMode::Scripted
+                }),
                 meter,
                 clock,
             )?,

@@ -37,7 +37,7 @@ pub fn assemble(
     clock: Arc<dyn Clock>,
 ) -> anyhow::Result<Option<Arc<Models>>> {
     meter.limit_server(config.settings.daily_limits());
-    Ok(wrapped(config, model_use, metered(meter.clone()), clock)?.map(Arc::new))
+    Ok(wrapped_models(config, model_use, metered(meter.clone()), clock)?.map(Arc::new))
 }
 
 /// The models of a server. In the `scripted` worlds they are used only to answer people.
@@ -47,7 +47,7 @@ pub(super) fn for_server(
     meter: &Arc<UsageMeter>,
     clock: Arc<dyn Clock>,
 ) -> anyhow::Result<Option<Arc<Models>>> {
-    let models = wrapped(config, ModelUse::BySettings, metered(meter.clone()), clock)?;
+    let models = wrapped_models(config, ModelUse::BySettings, metered(meter.clone()), clock)?;
     Ok(models.map(|models| Arc::new(models.with_scripted_worlds(scripted))))
 }
 
@@ -63,10 +63,11 @@ pub fn for_play(
     let metered = metered(meter);
     let end = end.clone();
     let wrap: Wrap = Arc::new(move |world, model| end.around(metered(world, model)));
-    Ok(wrapped(config, ModelUse::OnlyByName, wrap, clock)?.map(Arc::new))
+    Ok(wrapped_models(config, ModelUse::OnlyByName, wrap, clock)?.map(Arc::new))
 }
 
-fn wrapped(
+/// The models, each wrapped by `wrap`. Returns `None` if the settings and `model_use` allow no model.
+fn wrapped_models(
     config: &Config,
     model_use: ModelUse,
     wrap: Wrap,
@@ -82,14 +83,15 @@ fn wrapped(
 
 /// The models, without recording usage against their worlds.
 pub fn unmetered(config: &Config, clock: Arc<dyn Clock>) -> anyhow::Result<Models> {
-    with_options(config, options(config), clock)
+    with_options(config, client_options(config), clock)
 }
 
-/// The models for the estimate of one that the operator only considers, which its server should not load for that.
+/// The models for estimating the cost of a model that the operator is only considering. A local server is not asked to load
+/// it for that.
 pub(super) fn for_estimate(config: &Config, clock: Arc<dyn Clock>) -> anyhow::Result<Models> {
     let options = ClientOptions {
         loads_models: false,
-        ..options(config)
+        ..client_options(config)
     };
     with_options(config, options, clock)
 }
@@ -101,12 +103,13 @@ fn with_options(
 ) -> anyhow::Result<Models> {
     let settings = &config.settings;
     let keys = config.keys()?;
-    let default = spec(settings, &keys)?;
+    let default_spec = spec(settings, &keys)?;
     let dice = Dice::new(0, random_id());
     let clients = Clients::new(keys, options, clock, dice);
-    if !default.is_none() {
+    if !default_spec.is_none() {
+        // The client is built only so that a wrong model is reported now.
         clients
-            .get(&default)
+            .get(&default_spec)
             .with_context(|| match config.connected_model() {
                 Some(_) => format!(
                     "the model that was {} (to do without it, delete '{}')",
@@ -125,7 +128,7 @@ fn with_options(
     }
 
     models
-        .with_default(default)
+        .with_default(default_spec)
         .with_sampling(settings.sampling())
         .with_context_tokens_max(settings.llm_context_tokens_max)
         .with_every_line_checked(settings.llm_check_every_line == Some(true))
@@ -145,16 +148,10 @@ pub(super) fn page_embedding_model(config: &Config) -> Option<&NamedModel> {
 
 /// The model that embeds lines for recall, if the operator has named or chosen one.
 pub(crate) fn embedding_model(config: &Config) -> anyhow::Result<Option<NamedModel>> {
-    if config.settings.embeddings.is_none() {
-        return Ok(page_embedding_model(config).cloned());
-    }
-    let Some(text) = config
-        .settings
-        .embeddings
-        .as_deref()
-        .filter(|text| !text.is_empty())
-    else {
-        return Ok(None);
+    let text = match config.settings.embeddings.as_deref() {
+        None => return Ok(page_embedding_model(config).cloned()),
+        Some("") => return Ok(None),
+        Some(text) => text,
     };
 
     let spec: ModelSpec = text.parse().context("setting 'embeddings'")?;
@@ -200,7 +197,7 @@ pub fn is_off(settings: &Settings) -> bool {
     settings.llm == ModelSpec::None.to_string()
 }
 
-pub(super) fn options(config: &Config) -> ClientOptions {
+pub(super) fn client_options(config: &Config) -> ClientOptions {
     let settings = &config.settings;
     let timeout = settings.llm_timeout.duration();
     let attempts_max = settings.llm_attempts_max.max(1);
@@ -217,7 +214,7 @@ pub(super) fn options(config: &Config) -> ClientOptions {
 }
 
 /// The distinct models that these users of a world call. It is empty where all is scripted.
-fn called_by<'a>(
+fn models_called_by<'a>(
     users: impl Iterator<Item = ModelUser<'a>>,
     settings: &Settings,
     keys: &ProviderKeys,
@@ -226,30 +223,33 @@ fn called_by<'a>(
         return Vec::new();
     }
 
-    let default = spec(settings, keys).unwrap_or_default();
+    let default_spec = spec(settings, keys).unwrap_or_default();
     let mut models: Vec<NamedModel> = Vec::new();
     for user in users {
         let spec = match user.model {
             Some(text) => text.parse().unwrap_or_default(),
-            None => default.clone(),
+            None => default_spec.clone(),
         };
-        let named = spec.named().filter(|named| !models.contains(named));
-        models.extend(named.cloned());
+        if let Some(model) = spec.named()
+            && !models.contains(model)
+        {
+            models.push(model.clone());
+        }
     }
     models
 }
 
 /// The models that the characters and bots of a world speak through.
-fn named(world: &World, settings: &Settings, keys: &ProviderKeys) -> Vec<NamedModel> {
+fn speech_models(world: &World, settings: &Settings, keys: &ProviderKeys) -> Vec<NamedModel> {
     let speakers = world
         .model_users()
         .filter(|user| user.task == ModelTask::Speech);
-    called_by(speakers, settings, keys)
+    models_called_by(speakers, settings, keys)
 }
 
 /// True if a model speaks among the characters of the world, or decides where they travel.
 pub(super) fn serves_own_life(world: &World, settings: &Settings, keys: &ProviderKeys) -> bool {
-    let models = called_by(world.model_users(), settings, keys);
+    let models = models_called_by(world.model_users(), settings, keys);
     !world.has_built_in_dialect() && models.iter().any(|model| !lacks_key(model, keys))
 }
 
@@ -257,6 +257,7 @@ fn has_default(settings: &Settings, keys: &ProviderKeys) -> bool {
     spec(settings, keys).is_ok_and(|spec| !spec.is_none())
 }
 
+/// Whether the model is at a provider's own address that requires a key, and has none.
 fn lacks_key(model: &NamedModel, keys: &ProviderKeys) -> bool {
     let provider = model.provider();
     model.url().is_none() && provider != Provider::Ollama && keys.of(model).is_none()
@@ -264,7 +265,7 @@ fn lacks_key(model: &NamedModel, keys: &ProviderKeys) -> bool {
 
 /// The models that a world's characters use, for the API. `None` if all of them are scripted.
 pub fn of_world(world: &World, settings: &Settings, keys: &ProviderKeys) -> Option<String> {
-    let models = named(world, settings, keys);
+    let models = speech_models(world, settings, keys);
     let names: Vec<String> = models
         .iter()
         .filter(|model| !lacks_key(model, keys))
@@ -285,7 +286,7 @@ pub(crate) fn check_prices(worlds: &[Arc<World>], config: &Config) -> anyhow::Re
     let mut names = worlds
         .iter()
         .filter(|world| has_talks(world))
-        .flat_map(|world| named(world, settings, &keys))
+        .flat_map(|world| speech_models(world, settings, &keys))
         .chain(embedding_model(config)?)
         .map(|model| model.name());
     match names.find(|name| !settings.prices.contains_key(name)) {
@@ -301,7 +302,7 @@ pub(crate) fn check_prices(worlds: &[Arc<World>], config: &Config) -> anyhow::Re
 pub fn in_words(worlds: &[Arc<World>], settings: &Settings, keys: &ProviderKeys) -> String {
     let users = || worlds.iter().flat_map(|world| world.model_users());
     let mut texts: Vec<String> = Vec::new();
-    for model in called_by(users(), settings, keys) {
+    for model in models_called_by(users(), settings, keys) {
         let name = model.name();
         let variable = model.provider().key_variable();
         let text = match keys.origin_of(&model) {

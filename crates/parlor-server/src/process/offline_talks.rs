@@ -16,11 +16,11 @@ use std::sync::Arc;
 use std::time::Duration;
 use uuid::Uuid;
 
-/// Builds a service that can delete this person's data, and answers no lines. `known` are the worlds that a server runs.
+/// Builds a service that can delete this person's data, and answers no lines. `running_worlds` are those that a server runs.
 pub async fn for_deleting(
     settings: &Settings,
     store: Arc<dyn Store>,
-    known: &[Arc<World>],
+    running_worlds: &[Arc<World>],
     person: Uuid,
 ) -> anyhow::Result<Talks> {
     let process = Arc::new(ProcessRuntime::new(
@@ -32,12 +32,13 @@ pub async fn for_deleting(
     let rooms = talks.rooms_ever_joined(person).await?;
     let names: BTreeSet<_> = rooms.into_iter().map(|room| room.world).collect();
 
-    let versions = CastVersions::read(&*store, false).await?;
+    let has_bots = false;
+    let versions = CastVersions::read(&*store, has_bots).await?;
     let mut owned = OwnedCastReader::new(&process.data_cache);
     owned.follow(&*store, &versions.catalogues).await?;
 
     for name in names {
-        let file = match known.iter().find(|world| world.name == name) {
+        let file = match running_worlds.iter().find(|world| world.name == name) {
             Some(running) => Some(running.clone()),
             None => ClosedFile::find(settings, &*store, &name)
                 .await?
@@ -49,11 +50,11 @@ pub async fn for_deleting(
             None if owned.homes().any(|home| *home == name) => {
                 Arc::new(ClosedFile::Gone.placeholder(&name)?)
             }
-            // Answers are withheld without their world, too.
+            // The world is not needed for withholding answers.
             None => continue,
         };
 
-        let grown = CatalogueState::of(file.clone(), &process.data_cache)
+        let grown = CatalogueState::new(file.clone(), &process.data_cache)
             .follow(&*store, &versions, SystemClock.now())
             .await?;
         let world = grown.unwrap_or(file).with_owned(&owned.cast);

@@ -86,13 +86,15 @@ pub async fn start(
     listener: TcpListener,
 ) -> anyhow::Result<()> {
     let deliveries = match role {
-        RoleName::ChatWs => Some(deliveries(&server.parts.settings).await?),
+        RoleName::ChatWs => Some(bind_deliveries(&server.parts.settings).await?),
         RoleName::Gateway if server.parts.settings.rooms_by_mind => {
-            Some(deliveries(&server.parts.settings).await?)
+            Some(bind_deliveries(&server.parts.settings).await?)
         }
         _ => None,
     };
-    let address = deliveries.as_ref().map(|(_, address)| address.clone());
+    let address = deliveries
+        .as_ref()
+        .map(|deliveries| deliveries.address.clone());
     server.start(ProcessAnnouncement {
         role: &role.name(),
         names: &options.names,
@@ -112,10 +114,11 @@ fn start_role(
     role: RoleName,
     options: &RoleOptions,
     listener: TcpListener,
-    deliveries: Option<(TcpListener, String)>,
+    deliveries: Option<DeliveryListener>,
 ) -> anyhow::Result<Vec<WorldRole>> {
     let parts = &server.parts;
     let names = options.names.clone();
+    // What the role's own listener serves, besides what every role has.
     let mut trigger = None;
     let mut sign_in = None;
     let mut chat_endpoint = None;
@@ -123,7 +126,7 @@ fn start_role(
     let roles = match role {
         RoleName::Gateway => {
             let chat = match deliveries {
-                Some((listener, address)) => chat_parts_with_deliveries(server, listener, address),
+                Some(deliveries) => chat_parts_with_deliveries(server, deliveries),
                 None => chat_parts_without_deliveries(server),
             };
             server.start_gateway(listener, chat.clone())?;
@@ -151,8 +154,8 @@ fn start_role(
         RoleName::Directory => vec![WorldRole::Directory],
         RoleName::Jobs => vec![WorldRole::Jobs(options.starts), WorldRole::Schedule],
         RoleName::ChatWs => {
-            let (listener, address) = deliveries.context("a chat-ws listens for updates")?;
-            let chat = chat_parts_with_deliveries(server, listener, address);
+            let deliveries = deliveries.context("a chat-ws listens for updates")?;
+            let chat = chat_parts_with_deliveries(server, deliveries);
             chat_endpoint = Some(start_chat_ws(server, chat.clone())?);
             vec![WorldRole::LocalAnswers(chat)]
         }
@@ -199,15 +202,21 @@ fn character_role(server: &Server, options: &RoleOptions) -> anyhow::Result<Worl
     })
 }
 
-/// The listener at which other processes push updates to this one, and the address that they use for it.
-async fn deliveries(settings: &Settings) -> anyhow::Result<(TcpListener, String)> {
+/// The listener at which other processes push updates to this one.
+struct DeliveryListener {
+    listener: TcpListener,
+    /// The address at which they reach it.
+    address: String,
+}
+
+async fn bind_deliveries(settings: &Settings) -> anyhow::Result<DeliveryListener> {
     let listener = wiring::bind(settings.deliveries).await?;
     let port = listener.local_addr()?.port();
     let address = match &settings.deliveries_at {
         Some(host) => format!("{host}:{port}"),
         None => listener.local_addr()?.to_string(),
     };
-    Ok((listener, address))
+    Ok(DeliveryListener { listener, address })
 }
 
 /// Starts the service of a `chat-ws`.
@@ -223,16 +232,13 @@ fn start_chat_ws(server: &Server, chat: ChatParts) -> anyhow::Result<ChatEndpoin
     })
 }
 
-/// The shared chat parts of a process to which others push updates on `deliveries`, which they reach at `address`.
-fn chat_parts_with_deliveries(
-    server: &Server,
-    deliveries: TcpListener,
-    address: String,
-) -> ChatParts {
+/// The shared chat parts of a process to which others push updates. This also starts serving `deliveries`.
+fn chat_parts_with_deliveries(server: &Server, deliveries: DeliveryListener) -> ChatParts {
+    let DeliveryListener { listener, address } = deliveries;
     let chat = server.chat_parts(address, Some(Arc::new(GrpcCourier::default())));
     let here = chat.here.clone();
     let courier = chat.courier.clone();
-    let serving = serve_deliveries(deliveries, here, courier, server.shutdown());
+    let serving = serve_deliveries(listener, here, courier, server.shutdown());
     server.lifecycle.vital("deliveries", serving);
     chat
 }

@@ -27,11 +27,12 @@ pub(super) fn note_start(dir: &Path, started: &[Slug]) {
 }
 
 pub(super) fn write(dir: &Path, started: &[Slug], opened: Vec<String>) -> anyhow::Result<()> {
-    let mut all = read_all(dir);
-    all.insert(key(started), opened);
-    all.retain(|started, opened| !opened.is_empty() || started.contains(' '));
+    let mut lists = read_all(dir);
+    lists.insert(key(started), opened);
+    // An empty list is kept only under a key that names several worlds: see `note_start`.
+    lists.retain(|started, opened| !opened.is_empty() || started.contains(' '));
     let path = dir.join(OPENED_WORLDS_FILE);
-    replace_file(&path, &serde_json::to_string_pretty(&all)?).with_context(|| {
+    replace_file(&path, &serde_json::to_string_pretty(&lists)?).with_context(|| {
         format!(
             "'{}' can't be written, so this would not last: make it writable, or set --data-dir",
             path.display()
@@ -42,11 +43,11 @@ pub(super) fn write(dir: &Path, started: &[Slug], opened: Vec<String>) -> anyhow
 /// The opened worlds, by the names of the worlds that a server was started with, which are separated by spaces.
 pub fn read_all(dir: &Path) -> BTreeMap<String, Vec<String>> {
     let path = dir.join(OPENED_WORLDS_FILE);
-    let all = match std::fs::read(&path) {
+    let lists = match std::fs::read(&path) {
         Err(error) if error.kind() == io::ErrorKind::NotFound => return BTreeMap::new(),
         bytes => bytes.and_then(|bytes| Ok(serde_json::from_slice(&bytes)?)),
     };
-    all.unwrap_or_else(|error| {
+    lists.unwrap_or_else(|error| {
         tracing::warn!(path = %path.display(), %error, "the list of opened worlds can't be read: open them again");
         BTreeMap::new()
     })

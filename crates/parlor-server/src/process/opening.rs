@@ -26,7 +26,8 @@ pub struct WorldOpener(Arc<OpenerState>);
 struct OpenerState {
     parts: ServerParts,
     keeper: Arc<RoleKeeper>,
-    own: Arc<OwnWorlds>,
+    /// The worlds that were made on the page.
+    own_worlds: Arc<OwnWorlds>,
     /// Loaded on first use, so that they don't delay startup.
     bundled: OnceCell<Vec<Arc<World>>>,
     /// The opened worlds in their order, including those that could not be reopened. Held while one is opened or closed.
@@ -45,14 +46,14 @@ impl WorldOpener {
         Self(Arc::new(OpenerState {
             parts: server.parts.handles(),
             keeper,
-            own: Arc::new(OwnWorlds::in_data_dir(&server.parts.settings.data_dir)),
+            own_worlds: Arc::new(OwnWorlds::in_data_dir(&server.parts.settings.data_dir)),
             bundled: OnceCell::new(),
             opened: Mutex::default(),
         }))
     }
 
     pub(super) fn own_worlds(&self) -> Arc<OwnWorlds> {
-        self.0.own.clone()
+        self.0.own_worlds.clone()
     }
 
     /// Opens the worlds that were open when this server last ran. One that can't be opened doesn't stop the others.
@@ -63,7 +64,7 @@ impl WorldOpener {
         let bundled = parlor_world_files::bundled_names()
             .into_iter()
             .flat_map(Slug::new);
-        for name in bundled.chain(self.0.own.names()) {
+        for name in bundled.chain(self.0.own_worlds.names()) {
             parts.registry.worlds().note_openable(name, true);
         }
         opened_file::note_start(&parts.settings.data_dir, &parts.started);
@@ -82,7 +83,7 @@ impl BundledWorlds for WorldOpener {
         let bundled = self.0.bundled.get_or_init(load_bundled_worlds).await;
 
         let state = self.0.clone();
-        let own = spawn_blocking(move || state.own_worlds())
+        let own = spawn_blocking(move || state.load_own_worlds())
             .await
             .unwrap_or_default();
 
@@ -126,12 +127,16 @@ async fn load_bundled_worlds() -> Vec<Arc<World>> {
 
 impl OpenerState {
     /// The worlds that were made on the page, except for closed ones whose files have mistakes.
-    fn own_worlds(&self) -> Vec<Arc<World>> {
+    fn load_own_worlds(&self) -> Vec<Arc<World>> {
         let running = self.parts.registry.worlds();
-        self.own
+        self.own_worlds
             .names()
             .into_iter()
-            .filter_map(|name| running.open(&name).or_else(|| self.own.load(&name).ok()))
+            .filter_map(|name| {
+                running
+                    .open(&name)
+                    .or_else(|| self.own_worlds.load(&name).ok())
+            })
             .collect()
     }
 
@@ -145,7 +150,8 @@ impl OpenerState {
         if opened.contains(&name) {
             return Ok(());
         }
-        if let Err(error) = self.remember(opened.iter().chain([&name])) {
+        if let Err(error) = self.save_opened(opened.iter().chain([&name])) {
+            // The world would be closed after a restart, so opening it is undone.
             self.keeper.close(&slug).await;
             return Err(error);
         }
@@ -161,11 +167,12 @@ impl OpenerState {
         }
         let mut opened = self.opened.lock().await;
         if !opened.contains(&name) {
+            // It is closed already, so only an unknown name is an error.
             return self.locate(&name).map(drop);
         }
 
         self.parts.models.switches.forget(&name).map_err(refused)?;
-        self.remember(opened.iter().filter(|other| **other != name))?;
+        self.save_opened(opened.iter().filter(|other| **other != name))?;
         opened.retain(|other| *other != name);
 
         if let Ok(slug) = Slug::new(&name) {
@@ -175,6 +182,7 @@ impl OpenerState {
         Ok(())
     }
 
+    /// Whether the server was started with this world, which therefore can't be closed.
     fn is_fixed(&self, name: &str) -> bool {
         self.parts
             .started
@@ -184,9 +192,9 @@ impl OpenerState {
 
     fn locate(&self, name: &str) -> Result<(Slug, WorldLocation), BundledWorldError> {
         let slug = Slug::new(name).map_err(|_| BundledWorldError::Unknown)?;
-        // A later release may bring a world with the name of one that was made here, which then keeps it.
-        let location = if self.own.has(&slug) {
-            WorldLocation::File(self.own.file_of(&slug))
+        // If a later release bundles a world with the name of one that was made here, the one made here wins.
+        let location = if self.own_worlds.has(&slug) {
+            WorldLocation::File(self.own_worlds.file_of(&slug))
         } else if parlor_world_files::bundled_names().contains(&name) {
             WorldLocation::Bundled(name.to_owned())
         } else {
@@ -196,7 +204,7 @@ impl OpenerState {
     }
 
     /// Adds a world to the process and starts its roles, unless it runs already.
-    async fn start(&self, name: &str, by: OpenedBy) -> Result<Slug, BundledWorldError> {
+    async fn start(&self, name: &str, opened_by: OpenedBy) -> Result<Slug, BundledWorldError> {
         let (slug, location) = self.locate(name)?;
         if self.parts.registry.worlds().open(&slug).is_some() {
             return Ok(slug);
@@ -209,16 +217,16 @@ impl OpenerState {
         own::check_name(&reading.world, &slug).map_err(BundledWorldError::Refused)?;
 
         let worlds = self.parts.runner.worlds();
-        if !self
+        let keeps_going = self
             .parts
             .models
             .switches
             .keeps_going
-            .load(Ordering::Relaxed)
-        {
+            .load(Ordering::Relaxed);
+        if !keeps_going {
             worlds.watchers().let_rest(&slug);
         }
-        if by == OpenedBy::Request {
+        if opened_by == OpenedBy::Request {
             worlds.watchers().note_look(Some(&slug));
         }
 
@@ -230,7 +238,7 @@ impl OpenerState {
         Ok(slug)
     }
 
-    fn remember<'a>(
+    fn save_opened<'a>(
         &self,
         names: impl Iterator<Item = &'a String>,
     ) -> Result<(), BundledWorldError> {

@@ -8,6 +8,8 @@ use std::path::Path;
 /// Makes the store forget all signing keys but the one in the data directory. Tokens that were signed with another have
 /// to be renewed.
 pub async fn trust_only_own_key(store: &dyn Store, data_dir: &Path) -> PortResult<()> {
-    let own = SigningKey::load(data_dir).ok();
-    store.forget_keys_except(own.map(|key| key.public())).await
+    let own_key = SigningKey::load(data_dir).ok();
+    store
+        .forget_keys_except(own_key.map(|key| key.public()))
+        .await
 }

@@ -18,7 +18,7 @@ const QUICK_CALL: Duration = Duration::from_millis(500);
 const HOUR: Duration = Duration::from_secs(3_600);
 
 /// Describes a world's own life. `None` if the world has none, or no model for it.
-pub(super) fn of(
+pub(super) fn describe(
     engine: &Engine,
     slot: &ModelSlot,
     pace: Duration,
@@ -31,7 +31,7 @@ pub(super) fn of(
         return None;
     }
 
-    // Where one conversation follows the other, none is left for a visitor to begin without the model.
+    // If conversations follow each other without a break, a visitor never begins one, so the model speaks in all of them.
     let keeps_going = slot.switches.keeps_going.load(Ordering::Relaxed)
         || world.trigger.start == TriggerStart::Always;
     let mode = match slot.switches.mode(&world.name, &current.config) {
@@ -64,8 +64,8 @@ pub(super) fn of(
 
 /// The most that a world's own life can spend, by the world's limits and the server's.
 fn daily_limits(world: &World, slot: &ModelSlot) -> DailyLimits {
-    let of_server = slot.current().config.settings.daily_limits();
-    let shared = limits_of(world).within(of_server).for_own_life();
+    let server_limits = slot.current().config.settings.daily_limits();
+    let shared = limits_of(world).within(server_limits).for_own_life();
     shared.within(own_life_limits_of(world))
 }
 
@@ -73,7 +73,7 @@ fn daily_limits(world: &World, slot: &ModelSlot) -> DailyLimits {
 pub fn in_words(parts: &ServerParts, world: &World, starts: Starts) -> Option<String> {
     let runtime = parts.runner.runtime(&world.name)?;
     let pace = wiring::pace_of(&parts.settings, world);
-    let life = of(
+    let own_life = describe(
         &runtime.engine,
         &parts.models,
         pace,
@@ -81,14 +81,14 @@ pub fn in_words(parts: &ServerParts, world: &World, starts: Starts) -> Option<St
     )?;
     let name = &world.name;
 
-    if life.mode == OwnLifeMode::Scripted {
-        let how = if life.can_switch {
+    if own_life.mode == OwnLifeMode::Scripted {
+        let means = if own_life.can_switch {
             "on the page"
         } else {
             "by --llm"
         };
         return Some(format!(
-            "{name}: only for people; its own life is scripted until it is switched on {how}"
+            "{name}: only for people; its own life is scripted until it is switched on {means}"
         ));
     }
 
@@ -97,11 +97,11 @@ pub fn in_words(parts: &ServerParts, world: &World, starts: Starts) -> Option<St
         || world.has_bots()
         || starts == Starts::Endless
         || world.trigger.start == TriggerStart::Always;
-    let rate = match life.calls_per_hour.map(grouped) {
+    let rate = match own_life.calls_per_hour.map(grouped) {
         Some(calls) if is_endless && !may_rest => {
             format!("up to {calls} calls an hour, watched or not")
         }
-        Some(calls) if life.mode == OwnLifeMode::Model => {
+        Some(calls) if own_life.mode == OwnLifeMode::Model => {
             format!("up to {calls} calls an hour while watched")
         }
         Some(_) => "a call for each line of a conversation that is started".to_owned(),
@@ -109,7 +109,10 @@ pub fn in_words(parts: &ServerParts, world: &World, starts: Starts) -> Option<St
     };
 
     let tokens_max = daily_limits(world, &parts.models).tokens_max;
-    let limit = match (life.calls_per_day_max.map(grouped), tokens_max.map(grouped)) {
+    let limit = match (
+        own_life.calls_per_day_max.map(grouped),
+        tokens_max.map(grouped),
+    ) {
         (Some(calls), _) => format!("at most {calls} a day, and scripted after that"),
         (None, Some(tokens)) => format!("at most {tokens} tokens a day"),
         (None, None) => {

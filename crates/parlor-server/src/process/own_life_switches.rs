@@ -15,7 +15,8 @@ use std::{fs, io};
 
 pub(crate) struct OwnLifeSwitches {
     path: PathBuf,
-    chosen: RwLock<BTreeMap<String, OwnLifeChoice>>,
+    /// The operator's choices, by the name of the world.
+    choices: RwLock<BTreeMap<String, OwnLifeChoice>>,
     /// The worlds that were opened on the page.
     opened: RwLock<BTreeSet<Slug>>,
     /// True if the server was told to begin one conversation after the other.
@@ -32,17 +33,17 @@ struct OwnLifeChoice {
 impl OwnLifeSwitches {
     pub(super) fn load(config: &Config) -> Self {
         let path = config.settings.data_dir.join(OWN_LIFE_FILE);
-        let chosen = match fs::read(&path) {
+        let choices = match fs::read(&path) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(BTreeMap::new()),
             bytes => bytes.and_then(|bytes| Ok(serde_json::from_slice(&bytes)?)),
         };
-        let chosen = chosen.unwrap_or_else(|error| {
+        let choices = choices.unwrap_or_else(|error| {
             tracing::warn!(path = %path.display(), %error, "which worlds use the model can't be read: switch them again");
             BTreeMap::new()
         });
         Self {
             path,
-            chosen: RwLock::new(chosen),
+            choices: RwLock::new(choices),
             opened: RwLock::default(),
             keeps_going: AtomicBool::new(false),
         }
@@ -51,8 +52,8 @@ impl OwnLifeSwitches {
     /// The operator's choice. Without one, a world makes no model calls by itself if it was opened, or the model was
     /// connected, on the page.
     pub(super) fn mode(&self, world: &Slug, config: &Config) -> OwnLifeMode {
-        let chosen = self.chosen.read();
-        let choice = chosen
+        let choices = self.choices.read();
+        let choice = choices
             .get(world.as_str())
             .filter(|choice| choice.model == model_of(config));
         let was_set_up_on_page =
@@ -79,11 +80,11 @@ impl OwnLifeSwitches {
             model: model_of(config),
             uses_model,
         };
-        self.change(|chosen| drop(chosen.insert(world.to_string(), choice)))
+        self.change(|choices| drop(choices.insert(world.to_string(), choice)))
     }
 
     pub(super) fn forget(&self, world: &str) -> anyhow::Result<()> {
-        self.change(|chosen| drop(chosen.remove(world)))
+        self.change(|choices| drop(choices.remove(world)))
     }
 
     pub(super) fn forget_all(&self) -> anyhow::Result<()> {
@@ -95,16 +96,16 @@ impl OwnLifeSwitches {
         &self,
         change: impl FnOnce(&mut BTreeMap<String, OwnLifeChoice>),
     ) -> anyhow::Result<()> {
-        let mut chosen = self.chosen.write();
-        let mut next = chosen.clone();
+        let mut choices = self.choices.write();
+        let mut next = choices.clone();
         change(&mut next);
-        if next != *chosen {
+        if next != *choices {
             let saved = replace_file(&self.path, &serde_json::to_string_pretty(&next)?);
             let path = self.path.display();
             saved.with_context(|| {
                 format!("'{path}' can't be written: make it writable, or set --data-dir")
             })?;
-            *chosen = next;
+            *choices = next;
         }
         Ok(())
     }

@@ -23,11 +23,11 @@ pub async fn claim(bus: &dyn Bus, store: &dyn Store, worlds: &[Arc<World>]) -> a
     }
 
     let identity = store.identity().await?;
-    let until = Instant::now() + GONE_WITHIN;
+    let deadline = Instant::now() + GONE_WITHIN;
     for world in worlds {
         while is_taken(bus, world, &identity).await? {
-            // The owner may be this process's predecessor, whose in-memory store ended with it.
-            if !identity.passing || Instant::now() >= until {
+            // Only a store that ends with its process waits: the owner may be this process's predecessor, which has just ended.
+            if !identity.passing || Instant::now() >= deadline {
                 bail!(refusal(world));
             }
             tokio::time::sleep(CHECK_EVERY).await;
@@ -65,10 +65,10 @@ fn refusal(world: &World) -> String {
 /// # Errors
 /// Fails if a server is still consuming their inboxes.
 pub async fn take_over(bus: &dyn Bus, worlds: &[Arc<World>]) -> anyhow::Result<()> {
-    let until = Instant::now() + GONE_WITHIN;
+    let deadline = Instant::now() + GONE_WITHIN;
     for world in worlds {
         while has_consumers(bus, world).await? {
-            if Instant::now() >= until {
+            if Instant::now() >= deadline {
                 bail!(
                     "a server still reads what '{}' has on this broker: stop it first, or give this one names \
                      of its own with --bus-prefix",

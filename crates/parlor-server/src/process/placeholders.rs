@@ -28,15 +28,20 @@ impl ClosedFile {
     ) -> PortResult<Self> {
         let outline = store.world_outline(name).await?;
         let path = outline.and_then(|outline| outline.file);
-        let own = OwnWorlds::in_data_dir(&settings.data_dir);
+        let own_worlds = OwnWorlds::in_data_dir(&settings.data_dir);
         let name = name.clone();
 
         let reading = tokio::task::spawn_blocking(move || {
             let written = path
                 .filter(|path| Path::new(path).is_file())
-                .map(|path| parlor_world_files::load(&path).map_err(|error| format!("{error:#}")))
-                .filter(|read| !read.as_ref().is_ok_and(|world| world.name != name))
-                .or_else(|| own.has(&name).then(|| own.load(&name)));
+                .map(|path| parlor_world_files::load(&path).map_err(|error| format!("{error:#}")));
+            // The file may hold a world of another name by now, and is then ignored.
+            let mut written =
+                written.filter(|read| !read.as_ref().is_ok_and(|world| world.name != name));
+            if written.is_none() && own_worlds.has(&name) {
+                written = Some(own_worlds.load(&name));
+            }
+
             match written {
                 Some(read) => read.map_or_else(Self::Unreadable, Self::Written),
                 None => load_bundled(name.as_str()).map_or(Self::Gone, Self::Bundled),
@@ -65,7 +70,7 @@ impl ClosedFile {
             name: name.clone(),
             ..load_built_in_home()?
         };
-        // The file may name a model of its own so that its talks don't go to the server's provider.
+        // The unreadable file may name a model of its own to keep its talks from the server's provider, so a script speaks.
         if let Self::Unreadable(error) = self {
             tracing::warn!(world.name = %name, %error,
                 "people's characters in this closed world have no language model until its file is corrected and the server is restarted");

@@ -19,14 +19,18 @@ pub struct RoleScope<'a> {
 }
 
 /// The parts of a role's report that are known before it has a process.
-pub fn report(role: &str, cast: &RoleScope<'_>, now: DateTime<Utc>) -> RoleReport {
+pub fn report(role: &str, scope: &RoleScope<'_>, now: DateTime<Utc>) -> RoleReport {
     RoleReport {
         role: role.to_owned(),
-        worlds: cast.worlds.iter().map(|world| world.name.clone()).collect(),
-        names: cast
+        worlds: scope
+            .worlds
+            .iter()
+            .map(|world| world.name.clone())
+            .collect(),
+        names: scope
             .names
             .iter()
-            .filter_map(|name| find_slug(role, cast, name))
+            .filter_map(|name| find_slug(role, scope, name))
             .collect(),
         host: host_name(),
         started_at: now,
@@ -35,8 +39,8 @@ pub fn report(role: &str, cast: &RoleScope<'_>, now: DateTime<Utc>) -> RoleRepor
 }
 
 /// The slug of the place or the character that a role was started for.
-fn find_slug(role: &str, cast: &RoleScope<'_>, name: &str) -> Option<Slug> {
-    cast.worlds.iter().find_map(|world| {
+fn find_slug(role: &str, scope: &RoleScope<'_>, name: &str) -> Option<Slug> {
+    scope.worlds.iter().find_map(|world| {
         if role == PLACE {
             world.find_place(name).map(|place| place.slug.clone())
         } else {

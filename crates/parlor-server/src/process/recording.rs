@@ -22,7 +22,7 @@ pub fn read(path: &Path) -> anyhow::Result<Recording> {
 
 fn read_file(path: &Path) -> anyhow::Result<Recording> {
     let mut file = BufReader::new(File::open(path)?);
-    // Without a mark the encoding is not guessed, because a killed process may have left half a character.
+    // Without a byte order mark the encoding is not guessed, because a killed process may have left half a character.
     if has_bom(file.fill_buf()?) {
         return Ok(Recording::read(Utf8Reader::new(file))?);
     }
@@ -31,7 +31,7 @@ fn read_file(path: &Path) -> anyhow::Result<Recording> {
 
 /// The header of the recording in `path`, if there is one: a continued run keeps its dice and its rules.
 pub(crate) fn header_in(path: &Path) -> anyhow::Result<Option<RecordingHeader>> {
-    let is_empty = std::fs::metadata(path).map_or(true, |file| file.len() == 0);
+    let is_empty = std::fs::metadata(path).map_or(true, |metadata| metadata.len() == 0);
     if is_empty {
         return Ok(None);
     }

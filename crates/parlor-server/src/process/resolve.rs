@@ -49,12 +49,12 @@ pub(crate) async fn store_of_server(
     servers::postgres(settings, clock, faults).await
 }
 
-/// Retries a step of the start for at most `time` while a server is unavailable. The step must be safe to repeat.
+/// Retries a step of the start for at most `wait_max` while a server is unavailable. The step must be safe to repeat.
 ///
 /// # Errors
 /// Returns the error of the last attempt.
 pub async fn waiting<T, E: Into<anyhow::Error>, F: Future<Output = Result<T, E>>>(
-    time: Duration,
+    wait_max: Duration,
     step: impl Fn() -> F,
 ) -> anyhow::Result<T> {
     let began = Instant::now();
@@ -63,11 +63,12 @@ pub async fn waiting<T, E: Into<anyhow::Error>, F: Future<Output = Result<T, E>>
         let result: anyhow::Result<T> = step().await.map_err(Into::into);
         match result {
             Err(error)
-                if began.elapsed() < time
+                if began.elapsed() < wait_max
                     && error.downcast_ref().is_some_and(PortError::is_retryable) =>
             {
-                if !std::mem::replace(&mut has_warned, true) {
-                    tracing::warn!(%error, seconds = time.as_secs(), "waits for a server");
+                if !has_warned {
+                    has_warned = true;
+                    tracing::warn!(%error, seconds = wait_max.as_secs(), "waits for a server");
                 }
                 tokio::time::sleep(TRY_EVERY).await;
             }

@@ -70,7 +70,7 @@ impl RoleKeeper {
     pub(super) async fn serve(&self, name: &Slug) -> anyhow::Result<()> {
         let mut state = self.state.lock().await;
         state.worlds.entry(name.clone()).or_default();
-        self.adjust(&mut state, name).await
+        self.adjust_tasks(&mut state, name).await
     }
 
     /// Ends a world's tasks, and then removes it from the registry.
@@ -81,6 +81,7 @@ impl RoleKeeper {
         self.server.parts.registry.close(name).await;
     }
 
+    /// Adjusts the tasks of all worlds after a change, and begins to serve new placeholders.
     async fn follow(&self) {
         let mut state = self.state.lock().await;
         let worlds = self.server.parts.registry.worlds().with_placeholders();
@@ -89,19 +90,21 @@ impl RoleKeeper {
         }
 
         for name in Vec::from_iter(state.worlds.keys().cloned()) {
-            if let Err(error) = self.adjust(&mut state, &name).await {
+            if let Err(error) = self.adjust_tasks(&mut state, &name).await {
                 tracing::warn!(world.name = %name, error = format!("{error:#}"),
                     "this process can't take all of its roles in the world's new version");
             }
         }
     }
 
-    async fn adjust(&self, state: &mut KeeperState, name: &Slug) -> anyhow::Result<()> {
+    /// Ends the tasks that a world's current edition no longer needs, and starts the missing ones.
+    async fn adjust_tasks(&self, state: &mut KeeperState, name: &Slug) -> anyhow::Result<()> {
         let world = self.server.parts.registry.worlds().get(name);
         let (Some(world), Some(served)) = (world, state.worlds.get_mut(name)) else {
             return Ok(());
         };
-        if served.edition.replace(world.edition.number) == Some(world.edition.number) {
+        let previous_edition = served.edition.replace(world.edition.number);
+        if previous_edition == Some(world.edition.number) {
             return Ok(());
         }
 
@@ -129,7 +132,8 @@ impl RoleKeeper {
                     continue;
                 }
                 let server = self.server.with_lifecycle(self.server.lifecycle.part());
-                role.start(&server, &world, &key, !outdated.is_empty())?;
+                let replaces = !outdated.is_empty();
+                role.start(&server, &world, &key, replaces)?;
                 served.tasks.push(RoleTasks {
                     role: index,
                     key,

@@ -44,7 +44,9 @@ pub(crate) fn decision_models(
         };
         let mind = registry::mind(world, name, models.as_deref())
             .with_context(|| format!("world '{}'", world.name))?;
-        decision_models.extend(mind.map(|mind| (world.name.clone(), mind)));
+        if let Some(mind) = mind {
+            decision_models.insert(world.name.clone(), mind);
+        }
     }
     Ok(decision_models)
 }

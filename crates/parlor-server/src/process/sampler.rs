@@ -25,8 +25,8 @@ impl CompanionSampler for TemplateSampler {
         now: DateTime<Utc>,
     ) -> Option<BulkConversation> {
         let mut producers = self.0.lock();
-        let known = producers.get(&world.name);
-        if known.is_none_or(|producer| !Arc::ptr_eq(producer.world(), world)) {
+        let cached = producers.get(&world.name);
+        if cached.is_none_or(|producer| !Arc::ptr_eq(producer.world(), world)) {
             producers.insert(world.name.clone(), admission::producer(world).ok()?);
         }
         producers.get(&world.name)?.sample(pooled, round, now)

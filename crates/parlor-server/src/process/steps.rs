@@ -50,6 +50,7 @@ impl StepParts {
 pub async fn simulated_store(
     options: SqliteOptions,
 ) -> anyhow::Result<(Arc<dyn Store>, Arc<ManualClock>)> {
+    // 2000-01-01T00:00:00Z.
     let start = DateTime::from_timestamp(946_684_800, 0).unwrap_or_default();
     let clock = Arc::new(ManualClock::new(start));
     let store = SqliteStore::open(options, clock.clone()).await?;

@@ -55,9 +55,9 @@ fn address_of(settings: &Settings) -> String {
     let Some(file) = resolve::store_file(settings) else {
         return redact(&settings.store);
     };
-    let own = settings.data_dir.join(DATABASE_FILE).canonicalize();
-    match (own, file.canonicalize()) {
-        (Ok(own), Ok(file)) if own == file => USUAL_STORE.to_owned(),
+    let default_file = settings.data_dir.join(DATABASE_FILE).canonicalize();
+    match (default_file, file.canonicalize()) {
+        (Ok(default_file), Ok(file)) if default_file == file => USUAL_STORE.to_owned(),
         _ => format!("sqlite:{}", file.display()),
     }
 }

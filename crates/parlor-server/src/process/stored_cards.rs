@@ -18,10 +18,11 @@ pub(super) struct CatalogueReader {
     cache: DataCache,
     /// The version that has been read; 0 if there is none yet.
     version: u64,
-    known: HashMap<Slug, CardStamp>,
+    /// The stamp of each card as it was last read.
+    stamps: HashMap<Slug, CardStamp>,
 }
 
-/// All that makes it necessary to read a card again.
+/// The properties of a listing whose change makes it necessary to read its card again.
 #[derive(PartialEq, Eq)]
 struct CardStamp {
     version: u64,
@@ -47,7 +48,7 @@ impl CatalogueReader {
         Self {
             cache: cache.clone(),
             version: 0,
-            known: HashMap::new(),
+            stamps: HashMap::new(),
         }
     }
 
@@ -67,27 +68,28 @@ impl CatalogueReader {
         let (mut listed, mut gone) = self.listings(store, world, version).await?;
         let unwanted = listed.extract_if(.., |listed| !is_wanted(listed));
         gone.extend(unwanted.map(|listed| listed.slug));
-        listed.retain(|listed| self.known.get(&listed.slug) != Some(&CardStamp::of(listed)));
+        listed.retain(|listed| self.stamps.get(&listed.slug) != Some(&CardStamp::of(listed)));
 
         let mut changes = Vec::new();
         for batch in listed.chunks(CARDS_READ_AT_ONCE) {
             let readings = batch
                 .iter()
                 .map(|listed| store.kept_card(world, &listed.slug));
-            for (listed, kept) in batch.iter().zip(try_join_all(readings).await?) {
-                let character =
-                    kept.and_then(|kept| character_of(world, listed, kept, &self.cache));
+            for (listed, stored_card) in batch.iter().zip(try_join_all(readings).await?) {
+                let character = stored_card
+                    .and_then(|stored_card| character_of(world, listed, stored_card, &self.cache));
                 changes.push((listed.slug.clone(), character));
             }
         }
 
         self.version = version;
-        self.known.extend(
+        self.stamps.extend(
             listed
                 .iter()
                 .map(|listed| (listed.slug.clone(), CardStamp::of(listed))),
         );
-        gone.retain(|slug| self.known.remove(slug).is_some());
+        // Only the removal of a character that had been read is a change.
+        gone.retain(|slug| self.stamps.remove(slug).is_some());
         changes.extend(gone.into_iter().map(|slug| (slug, None)));
         Ok(changes)
     }
@@ -103,6 +105,7 @@ impl CatalogueReader {
             let changed = store
                 .catalogue_changes(world, self.version, version)
                 .await?;
+            // With fewer listings than versions, something else has happened too, such as a removal, so all is read.
             if changed.len() as u64 == version - self.version {
                 return Ok((changed, Vec::new()));
             }
@@ -111,7 +114,7 @@ impl CatalogueReader {
         let listed = store.catalogue(world).await?;
         let slugs: HashSet<_> = listed.iter().map(|listed| &listed.slug).collect();
         let gone = self
-            .known
+            .stamps
             .keys()
             .filter(|slug| !slugs.contains(slug))
             .cloned()
@@ -123,18 +126,18 @@ impl CatalogueReader {
 fn character_of(
     world: &Slug,
     listed: &CatalogueListing,
-    kept: KeptCard,
+    stored_card: KeptCard,
     cache: &DataCache,
 ) -> Option<Character> {
-    let card = Card::from_stored(&kept.card).inspect_err(|error| {
+    let card = Card::from_stored(&stored_card.card).inspect_err(|error| {
         tracing::warn!(world.name = %world, character.slug = %listed.slug, %error,
             "a card of the catalogue can't be read");
     });
     let card = Arc::new(card.ok()?);
 
-    let mut character = Character::of_catalogue(listed.slug.clone(), kept.address, &card);
-    character.picture = kept.picture;
-    character.card_version = kept.version;
+    let mut character = Character::of_catalogue(listed.slug.clone(), stored_card.address, &card);
+    character.picture = stored_card.picture;
+    character.card_version = stored_card.version;
     character.since = Some(listed.added_at);
     character.is_featured |= listed.is_from_operator;
     if listed.is_owner_suspended && character.is_public() {
@@ -168,6 +171,7 @@ impl OwnedCastReader {
         }
     }
 
+    /// Reads the changes in the catalogues that have these `versions`, and applies them to the cast.
     pub(super) async fn follow(
         &mut self,
         store: &dyn Store,
@@ -196,6 +200,7 @@ impl OwnedCastReader {
     pub(super) fn homes(&self) -> impl Iterator<Item = &Slug> {
         self.catalogues
             .iter()
-            .filter_map(|(home, catalogue)| (!catalogue.known.is_empty()).then_some(home))
+            .filter(|(_, catalogue)| !catalogue.stamps.is_empty())
+            .map(|(home, _)| home)
     }
 }

@@ -24,12 +24,13 @@ pub fn risk(worlds: &[Arc<World>], config: &Config) -> Option<String> {
         })
         .map(|world| world.name.as_str())
         .collect();
-    (!names.is_empty()).then(|| {
-        format!(
-            "sign-up is restricted, but anybody who reaches this server can use its language model without signing in, in {}",
-            names.join(", ")
-        )
-    })
+    if names.is_empty() {
+        return None;
+    }
+    Some(format!(
+        "sign-up is restricted, but anybody who reaches this server can use its language model without signing in, in {}",
+        names.join(", ")
+    ))
 }
 
 /// The risk, followed by its remedy.

@@ -140,41 +140,41 @@ pub struct ProcessKind<'a> {
 }
 
 /// Assembles a process: everything is reachable, migrated and declared when it returns.
-pub async fn assemble(config: &Config, purpose: ProcessKind<'_>) -> anyhow::Result<ServerParts> {
+pub async fn assemble(config: &Config, kind: ProcessKind<'_>) -> anyhow::Result<ServerParts> {
     let mut settings = config.settings.clone();
-    if purpose.tries_usual_broker && !config.is_set("bus") {
+    if kind.tries_usual_broker && !config.is_set("bus") {
         USUAL_BROKER.clone_into(&mut settings.bus);
     }
 
     let data_cache = DataCache::new(settings.tuning.data_cache_mib);
     let cache = resolve::cache(&settings, &data_cache)?;
-    let readings = watched::read_all(purpose.worlds)?;
-    let files: Vec<_> = readings
+    let readings = watched::read_all(kind.worlds)?;
+    let worlds: Vec<_> = readings
         .iter()
         .map(|reading| reading.world.clone())
         .collect();
-    check_own_dialects(&purpose.own_dialects, &files)?;
-    if purpose.record.is_some() {
-        check_recordable(&files)?;
+    check_own_dialects(&kind.own_dialects, &worlds)?;
+    if kind.record.is_some() {
+        check_recordable(&worlds)?;
     }
 
     let metrics = telemetry::metrics();
     let clock: Arc<dyn Clock> = Arc::new(SystemClock);
     let lock = lock(&settings)?;
-    let faults = purpose
+    let faults = kind
         .has_faults
         .then(|| Arc::new(FaultSwitches::new(clock.clone())));
     let store = open_store(&settings, &clock, faults.as_ref()).await?;
     let bus = connect_bus(&settings, &store, &clock, faults).await?;
-    if purpose.has_faults {
+    if kind.has_faults {
         // A fault can only affect a line that is sent over the bus.
         settings.tuning.chain.get_or_insert(1);
     }
-    check_backends(purpose.apart, &settings, &files, &*bus, &*store, &*cache)?;
+    check_backends(kind.apart, &settings, &worlds, &*bus, &*store, &*cache)?;
 
-    // A store that is refused must not have been upgraded.
+    // Migrations come after the checks, so that a store that is refused has not been upgraded.
     let wait = settings.wait.duration();
-    resolve::waiting(wait, || migrate(&*store, purpose.no_migrate)).await?;
+    resolve::waiting(wait, || migrate(&*store, kind.no_migrate)).await?;
     store_note::write(config);
     if !settings.has_broker() {
         // Without a broker, no other server works on this store.
@@ -187,12 +187,12 @@ pub async fn assemble(config: &Config, purpose: ProcessKind<'_>) -> anyhow::Resu
     let models = ModelSlot::new(config, meter.clone(), clock.clone())?;
     let mut process = ProcessRuntime::new(Vec::new(), store.clone(), clock.clone());
     process.data_cache = data_cache;
-    let steps = StepParts::of_process(process, bus.clone(), purpose.sweeps);
+    let steps = StepParts::of_process(process, bus.clone(), kind.sweeps);
 
-    let follows = match purpose.record {
+    let follows = match kind.record {
         None => FollowedChanges::All,
         // A recording holds its world's files, but neither the catalogue nor what people say to characters.
-        Some(_) if files.iter().all(|world| world.has_chat()) => FollowedChanges::Casts,
+        Some(_) if worlds.iter().all(|world| world.has_chat()) => FollowedChanges::Casts,
         Some(_) => FollowedChanges::None,
     };
     let registry = WorldRegistry::new(RegistryOptions {
@@ -201,21 +201,21 @@ pub async fn assemble(config: &Config, purpose: ProcessKind<'_>) -> anyhow::Resu
         bus: bus.clone(),
         runner: steps.runner.clone(),
         models: models.clone(),
-        own_dialects: purpose.own_dialects,
-        first_lines: purpose.has_opening.then(FirstLines::default),
+        own_dialects: kind.own_dialects,
+        first_lines: kind.has_opening.then(FirstLines::default),
         retention: retention.clone(),
-        closes: purpose.sweeps,
+        closes: kind.sweeps,
         follows,
-        serves_people: !purpose.ignores_people
+        serves_people: !kind.ignores_people
             && store.keeps_lines()
             && follows != FollowedChanges::None,
     });
     registry.start_with(readings).await?;
 
     let mut recorder = None;
-    let mut model_obstacle = purpose.apart.then_some(ConnectObstacle::RolesApart);
-    if let Some(path) = purpose.record {
-        recorder = Some(begin_recording(path, purpose.worlds, &registry, &settings).await?);
+    let mut model_obstacle = kind.apart.then_some(ConnectObstacle::RolesApart);
+    if let Some(path) = kind.record {
+        recorder = Some(begin_recording(path, kind.worlds, &registry, &settings).await?);
         model_obstacle = Some(ConnectObstacle::Recording);
     }
 
@@ -297,8 +297,8 @@ fn check_backends(
         );
     }
 
-    let for_people = worlds.iter().find(|world| world.has_chat());
-    if let Some(world) = for_people
+    let chat_world = worlds.iter().find(|world| world.has_chat());
+    if let Some(world) = chat_world
         && apart
         && !cache.capabilities().shared
     {
@@ -378,16 +378,16 @@ async fn check_same_store(
 
 async fn warn_of_changed_issuer(settings: &Settings, store: &dyn Store) -> anyhow::Result<()> {
     if let Some(url) = settings.issuer_url()
-        && let Some((what, remedy)) = describe_change(&store.issuers().await?, Some(url))
+        && let Some((change, remedy)) = describe_change(&store.issuers().await?, Some(url))
     {
-        tracing::warn!("{what}: {remedy}");
+        tracing::warn!("{change}: {remedy}");
     }
     Ok(())
 }
 
 /// Rejects a custom dialect that no world declares.
-fn check_own_dialects(own: &BuiltDialects, worlds: &[Arc<World>]) -> anyhow::Result<()> {
-    for name in own.keys() {
+fn check_own_dialects(own_dialects: &BuiltDialects, worlds: &[Arc<World>]) -> anyhow::Result<()> {
+    for name in own_dialects.keys() {
         if !worlds.iter().any(|world| world.dialects.contains_key(name)) {
             bail!(
                 "no world has the dialect '{name}': add [dialects.{name}] with kind = \"gibberish\" to its file"
@@ -397,9 +397,9 @@ fn check_own_dialects(own: &BuiltDialects, worlds: &[Arc<World>]) -> anyhow::Res
     Ok(())
 }
 
-/// Applies pending migrations or, with `refuse`, only checks that there are none.
-pub async fn migrate(store: &dyn Store, refuse: bool) -> anyhow::Result<()> {
-    if !refuse {
+/// Applies pending migrations or, with `only_check`, fails if there are any.
+pub async fn migrate(store: &dyn Store, only_check: bool) -> anyhow::Result<()> {
+    if !only_check {
         return Ok(store.migrate().await?);
     }
     let pending = store.pending_migrations().await?;
@@ -445,11 +445,12 @@ fn bind_nonblocking(address: SocketAddr) -> std::io::Result<TcpListener> {
 #[error("another server uses the data directory '{}': stop it, or set --data-dir", .0.display())]
 pub struct DataDirInUse(pub std::path::PathBuf);
 
-/// Locks the embedded default's directory, which one server at a time may use. Commands may use it alongside.
+/// Locks the data directory, which only one server without a broker may use at a time. Commands may use it alongside.
+/// With a broker there is no lock, and the result is `None`.
 pub fn lock(settings: &Settings) -> anyhow::Result<Option<File>> {
     let dir = &settings.data_dir;
     if settings.has_broker() {
-        data_dir::mend(dir);
+        data_dir::make_private_if_old(dir);
         return Ok(None);
     }
 

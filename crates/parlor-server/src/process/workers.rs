@@ -125,14 +125,11 @@ impl Server {
 
         let begin = async move {
             tokio::time::sleep(delay).await;
-            let mut begun = store
-                .run(&name)
-                .await
-                .map(|run| run.is_some())
-                .map_err(DirectorError::from);
-            if matches!(begun, Ok(true)) {
-                begun = director.begin_run(&name, random_id()).await.map(|_| true);
-            }
+            let begun = match store.run(&name).await {
+                Ok(Some(_)) => director.begin_run(&name, random_id()).await.map(drop),
+                Ok(None) => Ok(()),
+                Err(error) => Err(DirectorError::from(error)),
+            };
             if let Err(error) = begun {
                 tracing::warn!(world.name = %name, %error, "the cast or the places have changed: begin a new run");
             }
@@ -150,20 +147,20 @@ impl Server {
         dialect: Option<String>,
     ) -> anyhow::Result<()> {
         let names: Vec<Slug> = names.iter().map(Slug::new).collect::<Result<_, _>>()?;
-        let named = u32::try_from(names.len()).unwrap_or(u32::MAX);
-        let count = count.unwrap_or_else(|| named.max(1));
-        if count < named {
-            bail!("there are {named} names for {count} bots: leave --count out, or raise it");
+        let name_count = u32::try_from(names.len()).unwrap_or(u32::MAX);
+        let count = count.unwrap_or_else(|| name_count.max(1));
+        if count < name_count {
+            bail!("there are {name_count} names for {count} bots: leave --count out, or raise it");
         }
 
         if let Some(dialect) = &dialect
             && !world.dialects.contains_key(dialect)
         {
-            let known: Vec<_> = world.dialects.keys().map(String::as_str).collect();
+            let dialect_names: Vec<_> = world.dialects.keys().map(String::as_str).collect();
             bail!(
                 "there is no dialect '{dialect}' in '{}'; it has: {}",
                 world.name,
-                known.join(", ")
+                dialect_names.join(", ")
             );
         }
 
@@ -198,13 +195,13 @@ impl Server {
 
     /// Starts the role that maintains a world's directory, and serves the API for bots on the bus.
     pub(crate) fn start_directory(&self, world: &World) {
-        let served = BotApiRole {
+        let bot_api = BotApiRole {
             world: world.name.clone(),
             api: self.bot_service(),
             subscribe_wait: self.parts.settings.wait.duration(),
         };
 
-        self.lifecycle.vital("desk", served.run(self.shutdown()));
+        self.lifecycle.vital("desk", bot_api.run(self.shutdown()));
         let (runner, bus, _) = self.step_handles();
         let role = DirectoryRole::new(world.name.clone(), runner, bus);
         self.lifecycle.helper(role.run(self.shutdown()));
@@ -299,10 +296,12 @@ pub enum Starts {
 
 impl Starts {
     pub fn of(once: bool, keep_going: bool) -> Self {
-        match (once, keep_going) {
-            (_, true) => Self::Endless,
-            (true, false) => Self::One,
-            (false, false) => Self::None,
+        if keep_going {
+            Self::Endless
+        } else if once {
+            Self::One
+        } else {
+            Self::None
         }
     }
 
@@ -348,10 +347,10 @@ fn as_argument(world: &World) -> String {
         return world.name.to_string();
     };
 
-    let here = std::env::current_dir().unwrap_or_default();
+    let working_dir = std::env::current_dir().unwrap_or_default();
     let path = Path::new(file);
     let path = path
-        .strip_prefix(here)
+        .strip_prefix(working_dir)
         .unwrap_or(path)
         .display()
         .to_string();

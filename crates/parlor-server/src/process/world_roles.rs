@@ -71,10 +71,15 @@ impl WorldRole {
     pub(super) fn tasks(&self, server: &Server, world: &World) -> anyhow::Result<Vec<TaskKey>> {
         if world.is_placeholder() {
             let is_needed = matches!(self, Self::LocalAnswers(_));
-            return Ok(Vec::from_iter(is_needed.then(TaskKey::new)));
+            return Ok(if is_needed {
+                vec![TaskKey::new()]
+            } else {
+                Vec::new()
+            });
         }
 
         let has_chat = world.has_chat();
+        // The key is empty for tasks that never have to be replaced.
         let (is_needed, key) = match self {
             Self::LocalAnswers(_) => (
                 has_talks(world) && !has_chat && server.parts.store.keeps_lines(),
@@ -109,10 +114,10 @@ impl WorldRole {
                 )
             }
             Self::Schedule => (!has_chat, world.edition.number.to_string()),
-            Self::Journeys if world.travels() => (true, roster(world)),
+            Self::Journeys if world.travels() => (true, roster_key(world)),
             Self::Journeys => (false, TaskKey::new()),
         };
-        Ok(Vec::from_iter(is_needed.then_some(key)))
+        Ok(if is_needed { vec![key] } else { Vec::new() })
     }
 
     /// Starts the tasks that `key` stands for. `replaces` is true if they take the place of earlier ones.
@@ -166,8 +171,8 @@ fn bots_key(world: &World) -> TaskKey {
     format!("{settings:?}")
 }
 
-/// The characters and places of a world's file, regardless of their order.
-fn roster(world: &World) -> TaskKey {
+/// A key that changes with the characters and places of a world's file, but not with their order.
+fn roster_key(world: &World) -> TaskKey {
     let cast = world.cast.iter().filter(|who| who.origin == Origin::World);
     let places = world.places.iter().map(|place| world.inbox_of_place(place));
     let mut names: Vec<_> = cast.map(|who| who.slug.to_string()).chain(places).collect();

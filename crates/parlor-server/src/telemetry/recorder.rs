@@ -52,22 +52,22 @@ impl MetricsRecorder {
     }
 
     /// All metrics, sorted by name and labels.
-    fn all(&self) -> Vec<(Key, MetricSample)> {
-        let mut all = Vec::new();
+    fn sorted_samples(&self) -> Vec<(Key, MetricSample)> {
+        let mut samples = Vec::new();
         let values = &self.0.values;
         values.visit_counters(|key, counter| {
             let value = counter.load(Ordering::Relaxed);
-            all.push((key.clone(), MetricSample::Counter(value)));
+            samples.push((key.clone(), MetricSample::Counter(value)));
         });
         values.visit_gauges(|key, gauge| {
             let value = f64::from_bits(gauge.load(Ordering::Relaxed));
-            all.push((key.clone(), MetricSample::Gauge(value)));
+            samples.push((key.clone(), MetricSample::Gauge(value)));
         });
-        values.visit_histograms(|key, measured| {
-            all.push((key.clone(), MetricSample::Histogram(measured.clone())));
+        values.visit_histograms(|key, histogram| {
+            samples.push((key.clone(), MetricSample::Histogram(histogram.clone())));
         });
-        all.sort_by(|(one, _), (other, _)| one.cmp(other));
-        all
+        samples.sort_by(|(one, _), (other, _)| one.cmp(other));
+        samples
     }
 }
 
@@ -99,14 +99,14 @@ impl metrics::Recorder for MetricsRecorder {
     fn register_histogram(&self, key: &Key, _: &Metadata<'_>) -> Histogram {
         self.0
             .values
-            .get_or_create_histogram(key, |measured| Histogram::from_arc(measured.clone()))
+            .get_or_create_histogram(key, |histogram| Histogram::from_arc(histogram.clone()))
     }
 }
 
 impl Collector for MetricsRecorder {
     fn encode(&self, mut encoder: DescriptorEncoder<'_>) -> fmt::Result {
-        let all = self.all();
-        for family in all.chunk_by(|(one, _), (other, _)| one.name() == other.name()) {
+        let samples = self.sorted_samples();
+        for family in samples.chunk_by(|(one, _), (other, _)| one.name() == other.name()) {
             let Some((key, first)) = family.first() else {
                 continue;
             };
@@ -139,7 +139,7 @@ impl EncodeMetric for MetricSample {
         match self {
             Self::Counter(value) => encoder.encode_counter::<NoLabelSet, _, f64>(value, None),
             Self::Gauge(value) => encoder.encode_gauge(value),
-            Self::Histogram(measured) => measured.values.encode(encoder),
+            Self::Histogram(histogram) => histogram.values.encode(encoder),
         }
     }
 
@@ -200,19 +200,25 @@ impl ExemplarHistogram {
     /// True once a second for each bucket.
     fn wants_exemplar(&self, value: f64, second: i64) -> bool {
         let bucket = self.bounds.partition_point(|bound| *bound < value);
-        self.exemplar_at.get(bucket).is_some_and(|at| {
-            at.load(Ordering::Relaxed) != second && at.swap(second, Ordering::Relaxed) != second
+        self.exemplar_at.get(bucket).is_some_and(|last_second| {
+            // The load comes first, so that most calls don't write to the shared value.
+            last_second.load(Ordering::Relaxed) != second
+                && last_second.swap(second, Ordering::Relaxed) != second
         })
     }
 }
 
 impl HistogramFn for ExemplarHistogram {
     fn record(&self, value: f64) {
-        let seen = exemplar::trace().map(|trace| (Trace(trace), SystemClock.now()));
-        match seen.filter(|(_, now)| self.wants_exemplar(value, now.timestamp())) {
-            Some((trace, now)) => self.values.observe(value, Some(trace), Some(now.into())),
-            None => self.values.observe(value, None, None),
+        if let Some(trace) = exemplar::trace() {
+            let now = SystemClock.now();
+            if self.wants_exemplar(value, now.timestamp()) {
+                self.values
+                    .observe(value, Some(Trace(trace)), Some(now.into()));
+                return;
+            }
         }
+        self.values.observe(value, None, None);
     }
 }
 

@@ -27,6 +27,7 @@ fn pairs(table: &str) -> impl Iterator<Item = (&str, &str)> {
     table.lines().filter_map(|line| line.split_once(' '))
 }
 
+/// Replaces the longest alias of `table` with which a directive begins. Only whole segments of a path match.
 fn resolve(directive: &str, table: &str) -> String {
     pairs(table)
         .filter_map(|(alias, module)| Some((module, directive.strip_prefix(alias)?)))

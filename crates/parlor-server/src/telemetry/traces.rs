@@ -156,7 +156,7 @@ impl Tracer for Otlp {
     }
 
     fn record(&self, span: Span) {
-        self.processor.on_end(self.data(span));
+        self.processor.on_end(self.span_data(span));
     }
 
     fn fresh(&self) -> Uuid {
@@ -175,11 +175,11 @@ impl Tracer for Otlp {
 }
 
 impl Otlp {
-    fn data(&self, span: Span) -> SpanData {
+    fn span_data(&self, span: Span) -> SpanData {
         let mut links = SpanLinks::default();
         links.links.extend(
             span.link
-                .map(|(trace, id)| Link::with_context(context(trace, id))),
+                .map(|(trace, id)| Link::with_context(span_context(trace, id))),
         );
 
         let mut attributes = span.attributes;
@@ -191,7 +191,7 @@ impl Otlp {
         }
 
         SpanData {
-            span_context: context(span.trace, span.id),
+            span_context: span_context(span.trace, span.id),
             parent_span_id: SpanId::from_bytes(span.parent.to_be_bytes()),
             parent_span_is_remote: matches!(
                 span.kind,
@@ -228,12 +228,13 @@ fn value_of(value: trace::Value) -> Value {
     }
 }
 
-fn context(trace: Uuid, span: u64) -> SpanContext {
+fn span_context(trace: Uuid, span: u64) -> SpanContext {
+    let is_remote = false;
     SpanContext::new(
         TraceId::from_bytes(trace.into_bytes()),
         SpanId::from_bytes(span.to_be_bytes()),
         TraceFlags::SAMPLED,
-        false,
+        is_remote,
         TraceState::NONE,
     )
 }

@@ -27,6 +27,7 @@ impl ParlorPerson {
         let file = file.to_vec();
         let card = tokio::task::spawn_blocking(move || read_uploaded_card(&file))
             .await
+            // The task is cancelled if the runtime shuts down.
             .map_err(|_| ParlorError::Stopped)?
             .map_err(|error| ParlorError::Invalid(error.to_string()))?;
 
@@ -38,7 +39,7 @@ impl ParlorPerson {
             .characters
             .add_card(owner, Some(world), card)
             .await
-            .map_err(ParlorError::of_character)?;
+            .map_err(ParlorError::from_character_error)?;
 
         let character = &added.saved.character;
         Ok(OwnCharacter {

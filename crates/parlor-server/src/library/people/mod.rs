@@ -71,7 +71,7 @@ impl ParlorTalks {
             .auth
             .backend_account(user, Some(name))
             .await
-            .map_err(ParlorError::of_account)?;
+            .map_err(ParlorError::from_account_error)?;
 
         Ok(ParlorPerson {
             talks: self.clone(),
@@ -88,25 +88,31 @@ impl ParlorTalks {
         known_by: &[&str],
     ) -> Result<Uuid, ParlorError> {
         let parts = self.parts()?;
-        let world = parts.talks.world(world).map_err(ParlorError::of)?;
+        let world = parts
+            .talks
+            .world(world)
+            .map_err(ParlorError::from_talk_error)?;
         let fact = new_fact(&parts, CastView::default(), &world, text, known_by).await?;
         parts
             .talks
             .post_fact(&world, &fact)
             .await
             .map(|()| fact.id.0)
-            .map_err(ParlorError::of)
+            .map_err(ParlorError::from_talk_error)
     }
 
     /// Withdraws a posted fact, so that characters no longer know it. Returns false if it was never posted.
     pub async fn withdraw_fact(&self, world: &str, fact: Uuid) -> Result<bool, ParlorError> {
         let parts = self.parts()?;
-        let world = parts.talks.world(world).map_err(ParlorError::of)?;
+        let world = parts
+            .talks
+            .world(world)
+            .map_err(ParlorError::from_talk_error)?;
         parts
             .talks
             .withdraw_fact(&world, FactId(fact), FactPoster::Game)
             .await
-            .map_err(ParlorError::of)
+            .map_err(ParlorError::from_talk_error)
     }
 }
 
@@ -118,12 +124,13 @@ pub(super) async fn new_fact(
     known_by: &[&str],
 ) -> Result<PostedFact, ParlorError> {
     let names: Vec<_> = known_by.iter().map(|name| (*name).to_owned()).collect();
+    // Without names, everybody witnesses the fact.
     let names = Some(&names[..]).filter(|names| !names.is_empty());
     let known_by = parts.talks.witnesses(view, world, names).await;
     Ok(PostedFact {
         id: FactId((parts.talks.ids)()),
-        text: Talks::fact_text(text).map_err(ParlorError::of)?,
-        known_by: known_by.map_err(ParlorError::of)?,
+        text: Talks::fact_text(text).map_err(ParlorError::from_talk_error)?,
+        known_by: known_by.map_err(ParlorError::from_talk_error)?,
         secret: false,
         at: parts.clock.now(),
         poster: FactPoster::Game,
@@ -188,7 +195,7 @@ impl ParlorPerson {
     pub(super) async fn visitor(&self) -> Result<(Arc<LibraryParts>, Visitor), ParlorError> {
         let parts = self.talks.parts()?;
         let visitor = parts.talks.visitor(self.account).await;
-        Ok((parts, visitor.map_err(ParlorError::of)?))
+        Ok((parts, visitor.map_err(ParlorError::from_talk_error)?))
     }
 
     fn handle(&self, id: ConversationId) -> TalkHandle {
@@ -208,7 +215,7 @@ impl ParlorPerson {
         let partner = ChatPartner { world, character };
 
         let begun = parts.talks.begin_chat(visitor, partner, choices.0).await;
-        Ok(self.handle(begun.map_err(ParlorError::of)?.id))
+        Ok(self.handle(begun.map_err(ParlorError::from_talk_error)?.id))
     }
 
     /// Creates a room with these characters, who are named by slug or name.
@@ -224,7 +231,7 @@ impl ParlorPerson {
             .talks
             .begin_room(&visitor, Some(world), cast, choices.0)
             .await
-            .map_err(ParlorError::of)?;
+            .map_err(ParlorError::from_talk_error)?;
         Ok(self.handle(room.id))
     }
 
@@ -232,7 +239,7 @@ impl ParlorPerson {
     pub async fn accept(&self, invitation: &str) -> Result<TalkHandle, ParlorError> {
         let (parts, visitor) = self.visitor().await?;
         let room = parts.talks.accept(&visitor, invitation).await;
-        Ok(self.handle(room.map_err(ParlorError::of)?.id))
+        Ok(self.handle(room.map_err(ParlorError::from_talk_error)?.id))
     }
 
     /// One of their talks, by its [id](TalkHandle::id).
@@ -244,7 +251,7 @@ impl ParlorPerson {
             .find(self.account, id.into())
             .await
             .map(|_| self.handle(id))
-            .map_err(ParlorError::of)
+            .map_err(ParlorError::from_talk_error)
     }
 
     /// Their latest 10,000 chats and as many rooms, most recently active first.
@@ -254,7 +261,7 @@ impl ParlorPerson {
             .talks
             .list(self.account, ROOMS_LISTED_MAX)
             .await
-            .map_err(ParlorError::of)?;
+            .map_err(ParlorError::from_talk_error)?;
         Ok(latest
             .talks
             .iter()
@@ -272,12 +279,15 @@ impl ParlorPerson {
     ) -> Result<Vec<String>, ParlorError> {
         let (parts, visitor) = self.visitor().await?;
         let (world, character) = find_character(&parts, &visitor, world, character)?;
-        let of = Acquaintance {
+        let acquaintance = Acquaintance {
             owner: self.account,
             world: world.name.clone(),
             character: character.slug.clone(),
         };
-        parts.record_use(self.account, UsedThing::Notebook(of.world.clone()));
+        parts.record_use(
+            self.account,
+            UsedThing::Notebook(acquaintance.world.clone()),
+        );
 
         let query = match words.trim() {
             "" => NotebookQuery::Overview,
@@ -285,9 +295,9 @@ impl ParlorPerson {
         };
         let entries = parts
             .talks
-            .notebook(&of, query)
+            .notebook(&acquaintance, query)
             .await
-            .map_err(ParlorError::of)?;
+            .map_err(ParlorError::from_talk_error)?;
         Ok(entries.into_iter().map(|entry| entry.text).collect())
     }
 
@@ -299,7 +309,7 @@ impl ParlorPerson {
             .delete_person(self.account)
             .await
             .map(drop)
-            .map_err(ParlorError::of)
+            .map_err(ParlorError::from_talk_error)
     }
 }
 
@@ -309,7 +319,10 @@ fn find_character(
     world: &str,
     name: &str,
 ) -> Result<(Arc<World>, Arc<Character>), ParlorError> {
-    let world = parts.talks.world_of_talks(world).map_err(ParlorError::of)?;
+    let world = parts
+        .talks
+        .world_of_talks(world)
+        .map_err(ParlorError::from_talk_error)?;
     let view = CastView::of(visitor);
     if !view.may_talk_in(&world) {
         return Err(ParlorError::Invalid(format!(
@@ -318,9 +331,8 @@ fn find_character(
         )));
     }
 
-    let found = view
-        .find_named(&world, name)
-        .cloned()
-        .ok_or_else(|| ParlorError::of(TalkError::UnknownCharacter(name.to_owned())))?;
-    Ok((world, found))
+    let character = view.find_named(&world, name).cloned().ok_or_else(|| {
+        ParlorError::from_talk_error(TalkError::UnknownCharacter(name.to_owned()))
+    })?;
+    Ok((world, character))
 }

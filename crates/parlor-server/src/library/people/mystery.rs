@@ -31,12 +31,15 @@ impl ParlorPerson {
         evidence: &[&str],
     ) -> Result<MysteryVerdict, ParlorError> {
         let (parts, visitor) = self.visitor().await?;
-        let world = parts.talks.world(world).map_err(ParlorError::of)?;
+        let world = parts
+            .talks
+            .world(world)
+            .map_err(ParlorError::from_talk_error)?;
         let mystery = world
             .plot
             .mystery
             .as_ref()
-            .ok_or_else(|| ParlorError::of(AccusationRefusal::NoMystery))?;
+            .ok_or_else(|| ParlorError::from_talk_error(AccusationRefusal::NoMystery))?;
 
         let player = WorldPlayer {
             owner: visitor.account,
@@ -52,9 +55,13 @@ impl ParlorPerson {
             .talks
             .accuse(&world, &player, CastView::of(&visitor), accusation)
             .await
-            .map_err(ParlorError::of)?;
+            .map_err(ParlorError::from_talk_error)?;
 
-        let (case, _) = parts.talks.case(&player).await.map_err(ParlorError::of)?;
+        let (case, _) = parts
+            .talks
+            .case(&player)
+            .await
+            .map_err(ParlorError::from_talk_error)?;
         let culprit = world.character(&mystery.culprit);
         Ok(MysteryVerdict {
             is_solved: case.is_solved(mystery),

@@ -1,7 +1,7 @@
 //! One chat or room, for one person.
 
 use super::{LibraryParts, ParlorPerson, new_fact};
-use crate::library::events::{EventBacklog, READ_AT_ONCE};
+use crate::library::events::{EventBacklog, LINES_PER_PAGE};
 use crate::library::lines::SeatView;
 use crate::library::{ParlorError, ParlorLine, TalkEvents};
 use parlor_model::talks::talk::{Talk, TalkChange, TalkLine};
@@ -41,18 +41,18 @@ impl TalkHandle {
         Ok((parts, visitor))
     }
 
-    async fn stored(&self, parts: &LibraryParts) -> Result<Talk, ParlorError> {
+    async fn stored_talk(&self, parts: &LibraryParts) -> Result<Talk, ParlorError> {
         parts
             .talks
             .find(self.person.account, self.id.into())
             .await
-            .map_err(ParlorError::of)
+            .map_err(ParlorError::from_talk_error)
     }
 
     /// Its title, which is empty for a chat in which nothing has been said.
     pub async fn title(&self) -> Result<String, ParlorError> {
         let parts = self.person.talks.parts()?;
-        Ok(self.stored(&parts).await?.state.title)
+        Ok(self.stored_talk(&parts).await?.state.title)
     }
 
     /// Says a line, and waits for all the answers that follow from it. A room has none if no character felt addressed.
@@ -93,7 +93,8 @@ impl TalkHandle {
             .await
     }
 
-    /// Runs on a task of its own, so that a cancelled call still leaves the talk.
+    /// Sends a request to the talk, and waits for its answers. This runs on a task of its own, so that a cancelled call
+    /// still leaves the talk.
     async fn ask(
         &self,
         parts: Arc<LibraryParts>,
@@ -102,10 +103,12 @@ impl TalkHandle {
     ) -> Result<Vec<ParlorLine>, ParlorError> {
         let id = self.id;
         let asking = tokio::spawn(async move {
+            let wants_pieces = false;
             let subscribed = parts
                 .talks
-                .subscribe(visitor.clone(), id.into(), None, false);
-            let (talk, mut subscription) = subscribed.await.map_err(ParlorError::of)?;
+                .subscribe(visitor.clone(), id.into(), None, wants_pieces);
+            let (talk, mut subscription) =
+                subscribed.await.map_err(ParlorError::from_talk_error)?;
 
             let answered = parts
                 .shutdown
@@ -117,7 +120,11 @@ impl TalkHandle {
                         ));
                     }
                     let awaited = subscription.seat.ask(&talk, request).await;
-                    wait_for(awaited.map_err(ParlorError::of)?, &mut subscription).await
+                    wait_for_answers(
+                        awaited.map_err(ParlorError::from_talk_error)?,
+                        &mut subscription,
+                    )
+                    .await
                 })
                 .await;
             subscription.seat.step_out().await;
@@ -132,7 +139,7 @@ impl TalkHandle {
     /// Everything that the person has said and heard here, oldest first.
     pub async fn lines(&self) -> Result<Vec<ParlorLine>, ParlorError> {
         let (parts, visitor) = self.begin_call().await?;
-        let talk = self.stored(&parts).await?;
+        let talk = self.stored_talk(&parts).await?;
         let reader = SeatView::new(&parts.talks.worlds, &talk, &visitor);
 
         let mut all: Vec<ParlorLine> = Vec::new();
@@ -140,13 +147,13 @@ impl TalkHandle {
             let page = LinePage {
                 after: all.last().map(|line| line.order),
                 before: None,
-                limit: READ_AT_ONCE,
+                limit: LINES_PER_PAGE,
             };
             let lines = parts
                 .talks
                 .lines(&talk, visitor.account, page)
                 .await
-                .map_err(ParlorError::of)?;
+                .map_err(ParlorError::from_talk_error)?;
             if lines.is_empty() {
                 return Ok(all);
             }
@@ -155,10 +162,10 @@ impl TalkHandle {
                 .talks
                 .withheld_reasons(&talk, visitor.account, &lines)
                 .await
-                .map_err(ParlorError::of)?;
+                .map_err(ParlorError::from_talk_error)?;
             all.extend(lines.iter().zip(reasons).map(|(line, reason)| ParlorLine {
                 is_withheld: reason.is_some(),
-                ..reader.show(line)
+                ..reader.convert_line(line)
             }));
         }
     }
@@ -176,10 +183,11 @@ impl TalkHandle {
 
         // On a task of its own, so that a cancelled call doesn't leak a subscription.
         let subscribing = tokio::spawn(async move {
+            let wants_pieces = true;
             let subscribed = parts
                 .talks
-                .subscribe(visitor.clone(), id.into(), after, true);
-            let (talk, subscription) = subscribed.await.map_err(ParlorError::of)?;
+                .subscribe(visitor.clone(), id.into(), after, wants_pieces);
+            let (talk, subscription) = subscribed.await.map_err(ParlorError::from_talk_error)?;
             let reader = SeatView::new(&parts.talks.worlds, &talk, &visitor);
             Ok(TalkEvents::spawn(
                 subscription,
@@ -196,13 +204,13 @@ impl TalkHandle {
         parts: &LibraryParts,
         id: MessageId,
     ) -> Result<EventBacklog, ParlorError> {
-        let talk = self.stored(parts).await?;
+        let talk = self.stored_talk(parts).await?;
         let line = parts
             .talks
             .line(&talk, id)
             .await
-            .map_err(ParlorError::of)?
-            .ok_or_else(|| ParlorError::of(TalkError::UnknownLine(id)))?;
+            .map_err(ParlorError::from_talk_error)?
+            .ok_or_else(|| ParlorError::from_talk_error(TalkError::UnknownLine(id)))?;
         Ok(EventBacklog {
             talks: parts.talks.clone(),
             talk,
@@ -215,17 +223,18 @@ impl TalkHandle {
     /// the id of its line.
     pub async fn narrate(&self, text: &str) -> Result<Uuid, ParlorError> {
         let (parts, visitor) = self.begin_call().await?;
-        let talk = self.stored(&parts).await?;
+        let talk = self.stored_talk(&parts).await?;
         if talk.owner != visitor.account {
-            return Err(ParlorError::of(TalkError::NotOwner));
+            return Err(ParlorError::from_talk_error(TalkError::NotOwner));
         }
 
         let world = parts
             .talks
             .world_of_talks(talk.world.as_str())
-            .map_err(ParlorError::of)?;
+            .map_err(ParlorError::from_talk_error)?;
         let fact = new_fact(&parts, CastView::of(&visitor), &world, text, &[]).await?;
-        Talks::check_witnesses(&talk, &world, &fact.known_by).map_err(ParlorError::of)?;
+        Talks::check_witnesses(&talk, &world, &fact.known_by)
+            .map_err(ParlorError::from_talk_error)?;
 
         let line = TalkLine::narration(MessageId(fact.id.0), fact.text, fact.at);
         parts
@@ -233,7 +242,7 @@ impl TalkHandle {
             .narrate(&talk, line, &fact.known_by)
             .await
             .map(|()| fact.id.0)
-            .map_err(ParlorError::of)
+            .map_err(ParlorError::from_talk_error)
     }
 
     /// Replaces the text of one of the person's lines, or of an answer to them.
@@ -272,7 +281,7 @@ impl TalkHandle {
             .command(&visitor, self.id.into(), command)
             .await
             .map(drop)
-            .map_err(ParlorError::of)
+            .map_err(ParlorError::from_talk_error)
     }
 
     pub async fn set_title(&self, title: &str) -> Result<(), ParlorError> {
@@ -345,7 +354,7 @@ impl TalkHandle {
             .change(visitor.account, self.id.into(), change)
             .await
             .map(drop)
-            .map_err(ParlorError::of)
+            .map_err(ParlorError::from_talk_error)
     }
 
     /// Returns a new code for [`ParlorPerson::accept`], and ends the previous one. A chat becomes a room.
@@ -356,7 +365,7 @@ impl TalkHandle {
             .invite(visitor.account, self.id.into())
             .await
             .map(|(_, code)| code)
-            .map_err(ParlorError::of)
+            .map_err(ParlorError::from_talk_error)
     }
 
     /// Brings in another character, who knows nothing of what was said before. A chat becomes a room.
@@ -367,13 +376,14 @@ impl TalkHandle {
             .bring(visitor.account, self.id.into(), character)
             .await
             .map(drop)
-            .map_err(ParlorError::of)
+            .map_err(ParlorError::from_talk_error)
     }
 
     /// The names of the people and characters who have a seat in it, whether or not they are present.
     pub async fn members(&self) -> Result<Vec<String>, ParlorError> {
         let (parts, visitor) = self.begin_call().await?;
-        let room = self.stored(&parts).await?;
+        let room = self.stored_talk(&parts).await?;
+        // A chat doesn't store its person's name.
         let own_name = visitor.name.filter(|_| room.is_chat());
 
         Ok(room
@@ -390,7 +400,7 @@ impl TalkHandle {
     /// Gives up the person's seat in a room.
     pub async fn leave(self) -> Result<(), ParlorError> {
         let (parts, visitor) = self.begin_call().await?;
-        let room = self.stored(&parts).await?;
+        let room = self.stored_talk(&parts).await?;
         let Some(seat) = room.seat_of(visitor.account).filter(|_| !room.is_chat()) else {
             return Err(ParlorError::Invalid(
                 "a chat can't be left: delete it".to_owned(),
@@ -403,7 +413,7 @@ impl TalkHandle {
             .rearrange(visitor.account, self.id, command)
             .await
             .map(drop)
-            .map_err(ParlorError::of)
+            .map_err(ParlorError::from_talk_error)
     }
 
     /// Permanently deletes the talk, which the person must own.
@@ -413,16 +423,17 @@ impl TalkHandle {
             .talks
             .delete(visitor.account, self.id.into())
             .await
-            .map_err(ParlorError::of)
+            .map_err(ParlorError::from_talk_error)
     }
 }
 
 fn checked_text(parts: &LibraryParts, text: &str) -> Result<String, ParlorError> {
-    Talks::check_line(text, parts.text_bytes_max).map_err(ParlorError::of)?;
+    Talks::check_line(text, parts.text_bytes_max).map_err(ParlorError::from_talk_error)?;
     Ok(text.to_owned())
 }
 
-async fn wait_for(
+/// Follows the subscription until all answers have come. Fails if there is none because the character's dialect failed.
+async fn wait_for_answers(
     mut awaited: AwaitedAnswer,
     subscription: &mut TalkSubscription,
 ) -> Result<AwaitedAnswer, ParlorError> {
@@ -435,6 +446,7 @@ async fn wait_for(
                 subscription.track(&mut awaited, Some(&update)).await;
             }
             Ok(SubscriptionEvent::ConfirmDue) => subscription.confirm().await,
+            // No update has come in time.
             Err(_) => subscription.track(&mut awaited, None).await,
         }
     }
@@ -458,15 +470,15 @@ async fn wait_for(
     Ok(awaited)
 }
 
-/// The help that belongs to the person's own line goes with the first answer, because the caller gets only those.
+/// Converts the answers. The caller doesn't get the person's own line, so its crisis help goes with the first answer.
 fn answers_with_help(awaited: &AwaitedAnswer, reader: &SeatView) -> Vec<ParlorLine> {
     let mut answers: Vec<_> = awaited
         .answers
         .iter()
-        .map(|line| reader.show(line))
+        .map(|line| reader.convert_line(line))
         .collect();
     if let Some(first) = answers.first_mut().filter(|first| first.help.is_none()) {
-        first.help = reader.show(&awaited.line).help;
+        first.help = reader.convert_line(&awaited.line).help;
     }
     answers
 }

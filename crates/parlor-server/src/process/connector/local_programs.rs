@@ -30,11 +30,12 @@ pub(super) fn endpoints(
     Ok(endpoints)
 }
 
+/// The addresses in one setting of `llm_local`. In a container, a loopback address is also tried on the host.
 fn addresses_in(setting: &str) -> impl Iterator<Item = String> {
     setting
         .split(',')
         .map(str::trim)
-        .filter(|at| *at != "none")
+        .filter(|address| *address != "none")
         .flat_map(|address| {
             // Loopback is tried in a container too, because the container may share the host's network.
             let on_host = container::on_the_host(address).filter(|_| container::is_inside());

@@ -39,11 +39,13 @@ impl LiveConnector {
         self.preselect_recall(&model, cost).await
     }
 
+    /// Switches the check of every line on for a paid model, and off for any other, unless the operator has set it.
     async fn preselect_check(&self, cost: CallCost) -> Result<(), ConnectError> {
         let config = &self.slot.current().config;
         let current = config.settings.llm_check_every_line;
         let wanted = (cost == CallCost::Money).then_some(true);
-        if current == wanted || current.is_some() && !config.preselected.check_every_line {
+        let is_operators_choice = current.is_some() && !config.preselected.check_every_line;
+        if current == wanted || is_operators_choice {
             return Ok(());
         }
 
@@ -60,22 +62,21 @@ impl LiveConnector {
 
     async fn preselect_recall(
         &self,
-        chat: &NamedModel,
+        chat_model: &NamedModel,
         cost: CallCost,
     ) -> Result<(), ConnectError> {
         let config = &self.slot.current().config;
         let current = &config.page_embeddings;
-        if config.source_of_embeddings().is_some()
-            || current.is_some() && !config.preselected.embeddings
-        {
+        let is_operators_choice = current.is_some() && !config.preselected.embeddings;
+        if config.source_of_embeddings().is_some() || is_operators_choice {
             return Ok(());
         }
 
         let wanted = match cost {
-            CallCost::Time => self.embeddings_that_fit_beside(chat).await,
+            CallCost::Time => self.embeddings_that_fit_beside(chat_model).await,
             CallCost::Quota => None,
             CallCost::Money if current.is_some() => return Ok(()),
-            // Earlier talks were not meant for this provider.
+            // Recall would send earlier talks to this provider, for which they were not meant.
             CallCost::Money if self.has_talks().await != Ok(false) => None,
             CallCost::Money => self.working_embeddings().await,
         };
@@ -86,6 +87,7 @@ impl LiveConnector {
         self.store_embeddings(wanted, Chooser::Preselection).await
     }
 
+    /// The provider's embedding model, if it has one and a trial call succeeds.
     async fn working_embeddings(&self) -> Option<NamedModel> {
         let model = self.offered_embeddings().await?;
         if let Err(error) = self.try_embeddings(&model).await {
@@ -95,11 +97,15 @@ impl LiveConnector {
         Some(model)
     }
 
-    /// A server that holds only one model at a time would load both again for every line. Connecting has just loaded `chat`.
-    async fn embeddings_that_fit_beside(&self, chat: &NamedModel) -> Option<NamedModel> {
+    /// The provider's embedding model, if the local server keeps it loaded together with `chat_model`, which connecting has
+    /// just loaded. A server that holds only one model at a time would load both again for every line.
+    async fn embeddings_that_fit_beside(&self, chat_model: &NamedModel) -> Option<NamedModel> {
         let model = self.working_embeddings().await?;
         let clients = self.clients(self.slot.current().keys.clone(), DISCOVERY_TIME_MAX);
-        clients.are_loaded(chat, &model).await.then_some(model)
+        clients
+            .are_loaded(chat_model, &model)
+            .await
+            .then_some(model)
     }
 
     /// True if any chat or room has a line, also in a world that is closed.
@@ -116,7 +122,7 @@ impl LiveConnector {
 
         for world in &worlds {
             for kind in TalkKind::ALL {
-                // No model has an empty name, so every line counts.
+                // This lists the lines that the named model hasn't embedded. No model has an empty name, so every line counts.
                 let talks = store
                     .talks_to_embed(kind, world, "", ConversationId(Uuid::nil()), TALKS_READ)
                     .await?;

@@ -18,12 +18,13 @@ impl LiveConnector {
         spec.named().cloned()
     }
 
+    /// The embedding model that the default model's provider lists, if any.
     pub(super) async fn offered_embeddings(&self) -> Option<NamedModel> {
         let clients = self.clients(self.slot.current().keys.clone(), LIST_TIME_MAX);
         clients.embedding_model(&self.default_model()?).await
     }
 
-    pub(super) async fn recall(&self) -> MeaningRecall {
+    pub(super) async fn recall_status(&self) -> MeaningRecall {
         let config = &self.slot.current().config;
         let set_by = config.source_of_embeddings();
         let mut model = models::embedding_model(config).unwrap_or_default();

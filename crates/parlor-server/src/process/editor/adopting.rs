@@ -11,10 +11,11 @@ use parlor_world_files::confinement::Confinement;
 use parlor_world_files::located;
 use parlor_world_files::starters::{self, StartedWorld};
 
-/// Fits an upload for a directory of its own. It comes from elsewhere, so it is checked for what it names.
-pub(super) fn adopted(bundle: WorldBundle, name: &Slug) -> EditorResult<StartedWorld> {
+/// Prepares an uploaded world for a directory of its own. It comes from elsewhere, so it may name only its own files.
+pub(super) fn adopt_upload(bundle: WorldBundle, name: &Slug) -> EditorResult<StartedWorld> {
     let started = starters::adopt(bundle, name, None).map_err(unusable)?;
-    check_confined(&started.bundle, name, true, None)?;
+    let owns_directory = true;
+    check_confined(&started.bundle, name, owns_directory, None)?;
     within_memory(started).map_err(unusable)
 }
 
@@ -42,14 +43,21 @@ pub(super) fn check_confined(
 
 /// Says why a server would refuse this world as an upload, if it would. Only a world whose file was written on the
 /// server's machine can name an address, or be too large.
-pub(super) fn obstacle(bundle: WorldBundle, name: &Slug, packed_bytes: usize) -> Option<String> {
+pub(super) fn upload_obstacle(
+    bundle: WorldBundle,
+    name: &Slug,
+    packed_bytes: usize,
+) -> Option<String> {
     if packed_bytes > PACKED_WORLD_BYTES_MAX {
         return Some(format!(
             "it is larger than {}, which no server accepts: move it with 'parlor backup'",
             byte_size(PACKED_WORLD_BYTES_MAX)
         ));
     }
-    check_size(&bundle.text).and_then(|()| adopted(bundle, name)).err().map(|error| {
-        format!("the page of another server would refuse it, but 'parlor world import' takes it there: {error}")
-    })
+    let error = check_size(&bundle.text)
+        .and_then(|()| adopt_upload(bundle, name))
+        .err()?;
+    Some(format!(
+        "the page of another server would refuse it, but 'parlor world import' takes it there: {error}"
+    ))
 }

@@ -34,7 +34,7 @@ pub(super) fn store(
     };
 
     let path = attachment_path(&file.name, &stem, &bytes);
-    write(file, &path, &bytes)?;
+    write_within_quota(file, &path, &bytes)?;
     Ok(AttachedFile { path, name })
 }
 
@@ -60,39 +60,39 @@ fn store_picture(file: &EditedFile, slug: &Slug, bytes: Vec<u8>) -> EditorResult
     };
 
     let saved = located::readable_part(&file.text()?);
-    let faces = saved["world"]["faces"]
+    let faces_setting = saved["world"]["faces"]
         .as_str()
         .map(parlor_check::with_slashes);
-    let faces = faces.map_or_else(
-        || format!("{}/faces", attachments_dir(&file.name)),
-        |faces| faces.trim_end_matches('/').to_owned(),
-    );
+    let faces = match faces_setting {
+        Some(faces) => faces.trim_end_matches('/').to_owned(),
+        None => format!("{}/faces", attachments_dir(&file.name)),
+    };
     if !is_plain(&faces) {
         let why = "pictures are only added to a directory below the world file: name one with 'faces' under [world]";
         return Err(EditorError::Refused(why.to_owned()));
     }
 
-    let new = format!("{slug}.{extension}");
-    if parlor_os::files::check_name(new.as_ref()).is_err() {
+    let new_name = format!("{slug}.{extension}");
+    if parlor_os::files::check_name(new_name.as_ref()).is_err() {
         return Err(EditorError::Refused(format!(
-            "a picture is named after its character, and Windows doesn't allow '{new}': give the character another slug"
+            "a picture is named after its character, and Windows doesn't allow '{new_name}': give the character another slug"
         )));
     }
 
     let dir = directory_of(&file.path).join(&faces);
     let names = Face::EXTENSIONS.map(|extension| format!("{slug}.{extension}"));
-    let old: Vec<_> = names
+    let old_names: Vec<_> = names
         .iter()
         .filter(|name| dir.join(name).is_file())
         .collect();
-    for name in &old {
-        let kept = private::create_dir(&file.history)
+    for name in &old_names {
+        let copied = private::create_dir(&file.history)
             .and_then(|()| fs::copy(dir.join(name), file.history.join(name)));
-        kept.map_err(|error| unwritable(&file.history, &error))?;
+        copied.map_err(|error| unwritable(&file.history, &error))?;
     }
 
-    write(file, &format!("{faces}/{new}"), &face.bytes)?;
-    for name in old.into_iter().filter(|name| **name != new) {
+    write_within_quota(file, &format!("{faces}/{new_name}"), &face.bytes)?;
+    for name in old_names.into_iter().filter(|name| **name != new_name) {
         fs::remove_file(dir.join(name)).map_err(|error| unwritable(&dir, &error))?;
     }
     Ok(AttachedFile {
@@ -101,10 +101,10 @@ fn store_picture(file: &EditedFile, slug: &Slug, bytes: Vec<u8>) -> EditorResult
     })
 }
 
-fn write(file: &EditedFile, path: &str, bytes: &[u8]) -> EditorResult<()> {
+fn write_within_quota(file: &EditedFile, path: &str, bytes: &[u8]) -> EditorResult<()> {
     let dir = directory_of(&file.path);
     let attachments = dir.join(attachments_dir(&file.name));
-    if size_of(&attachments) + bytes.len() as u64 > WORLD_UPLOAD_BYTES_MAX as u64 {
+    if directory_bytes(&attachments) + bytes.len() as u64 > WORLD_UPLOAD_BYTES_MAX as u64 {
         return Err(EditorError::Refused(format!(
             "the files that are added to a world may take {} MiB together: delete those that it no longer uses from '{}'",
             WORLD_UPLOAD_BYTES_MAX >> 20,
@@ -119,7 +119,7 @@ fn write(file: &EditedFile, path: &str, bytes: &[u8]) -> EditorResult<()> {
 }
 
 /// The total size of the files below a directory. Links are not followed.
-fn size_of(dir: &Path) -> u64 {
+fn directory_bytes(dir: &Path) -> u64 {
     fs::read_dir(dir)
         .into_iter()
         .flatten()
@@ -127,7 +127,7 @@ fn size_of(dir: &Path) -> u64 {
         .filter_map(|entry| {
             let metadata = entry.metadata().ok()?;
             Some(if metadata.is_dir() {
-                size_of(&entry.path())
+                directory_bytes(&entry.path())
             } else {
                 metadata.len()
             })

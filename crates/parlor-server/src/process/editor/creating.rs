@@ -30,8 +30,9 @@ impl EditorState {
         let _writing = self.writing.lock().await;
         self.check_can_create()?;
         self.remove_unfinished().await?;
-        let (name, started) = self.start(new).await?;
-        self.install(name, started, false).await
+        let (name, started) = self.build_from_starter(new).await?;
+        let replaces = false;
+        self.install(name, started, replaces).await
     }
 
     pub(super) fn opener(&self) -> EditorResult<&WorldOpener> {
@@ -45,7 +46,7 @@ impl EditorState {
     /// Returns what opens a new world, if one more can be made.
     pub(super) fn check_can_create(&self) -> EditorResult<&WorldOpener> {
         let opener = self.opener()?;
-        if self.own.names().len() >= OWN_WORLDS_MAX {
+        if self.own_worlds.names().len() >= OWN_WORLDS_MAX {
             let why = format!(
                 "this server has {OWN_WORLDS_MAX} worlds that were made on the page: remove one first"
             );
@@ -66,6 +67,7 @@ impl EditorState {
         let StartedWorld { bundle, mut notes } = started;
         self.remove_unfinished().await?;
         let written = self.write_whole_world(&name, bundle, replaces).await;
+        // If the writing has failed, this removes what it has left behind.
         if let Err(error) = self.remove_unfinished().await {
             tracing::warn!(%error, "the rest of an unfinished world stays until the next one is made");
         }
@@ -82,7 +84,7 @@ impl EditorState {
     }
 
     pub(super) async fn remove_unfinished(&self) -> EditorResult<()> {
-        leftovers::remove_unfinished_world(&self.own, &self.parts)
+        leftovers::remove_unfinished_world(&self.own_worlds, &self.parts)
             .await
             .map_err(refused)
     }
@@ -94,14 +96,14 @@ impl EditorState {
         mut bundle: WorldBundle,
         replaces: bool,
     ) -> EditorResult<Vec<String>> {
-        let listed = self
+        let existing_catalogue = self
             .parts
             .store
             .catalogue(name)
             .await
             .map_err(store_failed)?;
 
-        let own = self.own.clone();
+        let own_worlds = self.own_worlds.clone();
         let slug = name.clone();
         let (world, cards) = blocking(move || {
             let (world, cards) = check_whole(&slug, &bundle)?;
@@ -109,9 +111,10 @@ impl EditorState {
 
             // After a failure the characters are removed by name, so those that were there before must not be named.
             let mut characters: Vec<_> = cards.iter().map(|(_, card)| card.name()).collect();
-            characters.retain(|name| listed.iter().all(|listed| listed.name != *name));
-            own.write_unfinished(&slug, &bundle, &characters)
-                .map_err(|error| unwritable(&own.file_of(&slug), &error))?;
+            characters.retain(|name| existing_catalogue.iter().all(|listed| listed.name != *name));
+            own_worlds
+                .write_unfinished(&slug, &bundle, &characters)
+                .map_err(|error| unwritable(&own_worlds.file_of(&slug), &error))?;
             Ok((world, cards))
         })
         .await?;
@@ -121,14 +124,17 @@ impl EditorState {
             .await
             .context("the world was not made, because its characters can't be stored")
             .map_err(refused)?;
-        self.own
+        self.own_worlds
             .publish(name, self.parts.clock.now())
-            .map_err(|error| unwritable(&self.own.file_of(name), &error))?;
+            .map_err(|error| unwritable(&self.own_worlds.file_of(name), &error))?;
         Ok(notes)
     }
 
     /// Chooses the new world's name, and returns it with its text and files.
-    async fn start(self: &Arc<Self>, new: NewWorld) -> EditorResult<(Slug, StartedWorld)> {
+    async fn build_from_starter(
+        self: &Arc<Self>,
+        new: NewWorld,
+    ) -> EditorResult<(Slug, StartedWorld)> {
         let original = match &new.starter {
             WorldStarter::Copy(original) => Some(self.bundle_of(original).await?),
             _ => None,
@@ -146,9 +152,8 @@ impl EditorState {
 
             let name = state.free_name(new.name.as_deref(), title)?;
             let started = match (new.starter, original) {
-                (_, Some((_, bundle, left_out))) => {
-                    starters::copy_of(bundle, &name, title).map(|copy| noting(copy, left_out))
-                }
+                (_, Some((_, bundle, left_out))) => starters::copy_of(bundle, &name, title)
+                    .map(|copy| with_left_out_note(copy, left_out)),
                 (WorldStarter::Cards(cards), _) => {
                     starters::from_cards(&name, title, cards).and_then(within_memory)
                 }
@@ -165,27 +170,28 @@ impl EditorState {
     pub(super) fn free_name(&self, given: Option<&str>, title: &str) -> EditorResult<Slug> {
         if let Some(given) = given {
             let name = valid_name(given)?;
-            let free = Handle::current().block_on(self.first_free(vec![name.clone()]))?;
-            return free.ok_or_else(|| taken(&name));
+            let free = Handle::current().block_on(self.first_free_name(vec![name.clone()]))?;
+            return free.ok_or_else(|| name_taken_error(&name));
         }
 
         let first = Slug::candidates(title).next().expect("every name has some");
+        // Four bytes are left for a suffix up to `-999`.
         let stem =
             first.as_str()[..first.as_str().len().min(SLUG_BYTES_MAX - 4)].trim_end_matches('-');
         let numbered = (2..1_000).filter_map(|number| Slug::new(format!("{stem}-{number}")).ok());
         let names = std::iter::once(first.clone())
             .filter(|name| !parlor_os::is_forbidden_on_windows(name.as_str()))
             .chain(numbered);
-        let free = Handle::current().block_on(self.first_free(names.collect()))?;
-        free.ok_or_else(|| taken(&first))
+        let free = Handle::current().block_on(self.first_free_name(names.collect()))?;
+        free.ok_or_else(|| name_taken_error(&first))
     }
 
     /// The first of these names that no world has, and under which the store has nothing that a new world would inherit.
-    pub(super) async fn first_free(&self, names: Vec<Slug>) -> EditorResult<Option<Slug>> {
+    pub(super) async fn first_free_name(&self, names: Vec<Slug>) -> EditorResult<Option<Slug>> {
         let store = &*self.parts.store;
         let stakes = store.world_stakes().await.map_err(store_failed)?;
         for name in names {
-            let is_taken = self.own.is_taken(&name)
+            let is_taken = self.own_worlds.is_taken(&name)
                 || parlor_world_files::bundled_names().contains(&name.as_str())
                 || self.parts.registry.worlds().get(&name).is_some()
                 || stakes.contains_key(&name);
@@ -238,7 +244,7 @@ fn pin_everything(world: &World, text: &mut String) {
 }
 
 /// Says how many of the original's characters a copy lacks, if any.
-fn noting(mut copy: StartedWorld, left_out: usize) -> StartedWorld {
+fn with_left_out_note(mut copy: StartedWorld, left_out: usize) -> StartedWorld {
     if left_out > 0 {
         copy.notes.push(format!(
             "the characters that people have made for themselves ({left_out}) stay with the original"
@@ -247,12 +253,13 @@ fn noting(mut copy: StartedWorld, left_out: usize) -> StartedWorld {
     copy
 }
 
-fn taken(name: &Slug) -> EditorError {
+fn name_taken_error(name: &Slug) -> EditorError {
     EditorError::Refused(format!(
         "this server has or had a world '{name}': choose another name, or open that world if it is only closed"
     ))
 }
 
+/// Returns the world, unless its text is too long or it would take too much memory.
 pub(super) fn within_memory(world: StartedWorld) -> anyhow::Result<StartedWorld> {
     check_size(&world.bundle.text)?;
     footprint::check_bundle(&world.bundle)?;
@@ -266,7 +273,7 @@ pub(super) type CheckedBundle = (Arc<World>, Vec<(Slug, Card)>);
 pub(super) fn check_whole(name: &Slug, bundle: &WorldBundle) -> EditorResult<CheckedBundle> {
     check_size(&bundle.text)?;
     let file = format!("{name}.toml");
-    let (world, named) = parlor_world_files::load_from(&file, &bundle.text, &bundle.files)
+    let (world, named_files) = parlor_world_files::load_from(&file, &bundle.text, &bundle.files)
         .map_err(|error| {
             error
                 .downcast::<FileProblems>()
@@ -278,7 +285,7 @@ pub(super) fn check_whole(name: &Slug, bundle: &WorldBundle) -> EditorResult<Che
         )));
     }
 
-    packing::check_all_named(bundle, &named).map_err(unusable)?;
+    packing::check_all_named(bundle, &named_files).map_err(unusable)?;
     Ok((world, packing::cards_of(bundle).map_err(unusable)?))
 }
 

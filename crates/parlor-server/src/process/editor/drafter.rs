@@ -69,14 +69,15 @@ impl RunningDrafts {
 impl WorldDrafter for LiveEditor {
     async fn estimate(&self, options: DraftOptions) -> EditorResult<DraftStatus> {
         let draft = self.0.new_draft(options).await?;
-        self.0.status_of(draft, false).await
+        let is_running = false;
+        self.0.status_of(draft, is_running).await
     }
 
     async fn begin(&self, options: DraftOptions) -> EditorResult<DraftStatus> {
         let state = self.0.clone();
         run_to_completion(async move {
             let _writing = state.writing.lock().await;
-            if state.own.draft_names().len() >= DRAFTS_MAX {
+            if state.own_worlds.draft_names().len() >= DRAFTS_MAX {
                 let why = format!("this server has {DRAFTS_MAX} drafts: discard one first");
                 return Err(EditorError::Refused(why));
             }
@@ -88,7 +89,8 @@ impl WorldDrafter for LiveEditor {
 
     async fn list(&self) -> Vec<DraftStatus> {
         let mut drafts = Vec::new();
-        for name in self.0.own.draft_names() {
+        for name in self.0.own_worlds.draft_names() {
+            // A draft that can't be read is left out.
             drafts.extend(self.status(name.as_str()).await);
         }
         drafts
@@ -113,11 +115,12 @@ impl WorldDrafter for LiveEditor {
             let mut draft = state.idle_draft(&name).await?;
             draft.redo(&redo).map_err(EditorError::Unusable)?;
             if draft.is_done() {
-                return state.status_of(draft, false).await;
+                let is_running = false;
+                return state.status_of(draft, is_running).await;
             }
 
             let mut version = None;
-            if state.own.has(&draft.brief.name) {
+            if state.own_worlds.has(&draft.brief.name) {
                 let text = state.read(&name).await?.text;
                 if !replaces_edits && !draft.has_produced(&text) {
                     return Err(EditorError::EditedSinceDraft);
@@ -139,10 +142,11 @@ impl WorldDrafter for LiveEditor {
         let _writing = self.0.writing.lock().await;
         let mut draft = self.0.idle_draft(name).await?;
         draft.lock(part, is_locked).map_err(EditorError::Unusable)?;
-        DraftFile(self.0.own.draft_of(&draft.brief.name))
+        DraftFile(self.0.own_worlds.draft_of(&draft.brief.name))
             .save(&draft)
             .map_err(refused)?;
-        self.0.status_of(draft, false).await
+        let is_running = false;
+        self.0.status_of(draft, is_running).await
     }
 
     async fn discard(&self, name: &str) -> EditorResult<()> {
@@ -150,7 +154,7 @@ impl WorldDrafter for LiveEditor {
         self.0.drafting.stop(&name).await;
         let _writing = self.0.writing.lock().await;
         self.0
-            .own
+            .own_worlds
             .remove_draft(&name)
             .map_err(|error| refused(error.into()))
     }
@@ -164,15 +168,17 @@ impl EditorState {
             let mut brief =
                 DraftBrief::new(&options, random_seed()).map_err(EditorError::Unusable)?;
             brief.name = state.free_name(None, brief.name.as_str())?;
+            // This only checks that there is a model.
             state.filler(&brief.name)?;
             if options.seed.is_some() || !options.is_mystery {
                 return Ok(DraftedWorld::new(brief));
             }
 
-            let names = state.own.draft_names();
+            // A mystery without a given seed is made to differ from the earlier drafts.
+            let names = state.own_worlds.draft_names();
             let earlier: Vec<_> = names
                 .iter()
-                .filter_map(|name| DraftFile(state.own.draft_of(name)).read().ok())
+                .filter_map(|name| DraftFile(state.own_worlds.draft_of(name)).read().ok())
                 .collect();
             Ok(DraftedWorld::unlike(&brief, &earlier))
         })
@@ -180,14 +186,16 @@ impl EditorState {
     }
 
     fn draft_file(&self, name: &str) -> EditorResult<(Slug, DraftFile)> {
-        let (file, name) = Slug::new(name)
-            .ok()
-            .map(|name| (DraftFile(self.own.draft_of(&name)), name))
-            .filter(|(file, _)| file.exists())
-            .ok_or_else(|| {
-                EditorError::Unknown(format!("this server has no draft '{}'", shorten(name)))
-            })?;
-        Ok((name, file))
+        if let Ok(slug) = Slug::new(name) {
+            let file = DraftFile(self.own_worlds.draft_of(&slug));
+            if file.exists() {
+                return Ok((slug, file));
+            }
+        }
+        Err(EditorError::Unknown(format!(
+            "this server has no draft '{}'",
+            shorten(name)
+        )))
     }
 
     async fn saved_draft(&self, name: &str) -> EditorResult<DraftedWorld> {
@@ -197,7 +205,8 @@ impl EditorState {
 
     /// A draft that may be changed, because no task holds it. The caller holds the lock for writing.
     async fn idle_draft(&self, name: &str) -> EditorResult<DraftedWorld> {
-        if self.drafting.has(&self.draft_file(name)?.0) {
+        let (slug, _) = self.draft_file(name)?;
+        if self.drafting.has(&slug) {
             let why = "the draft is running: wait for it, or stop it";
             return Err(EditorError::Refused(why.to_owned()));
         }
@@ -224,7 +233,7 @@ impl EditorState {
     ) -> EditorResult<DraftStatus> {
         let state = self.clone();
         blocking(move || {
-            let expected = match draft.due_parts().is_empty() {
+            let estimate = match draft.due_parts().is_empty() {
                 true => None,
                 false => state
                     .filler(&draft.brief.name)
@@ -236,7 +245,7 @@ impl EditorState {
                     .drafting
                     .waiting(&draft.brief.name)
                     .filter(|_| is_running),
-                ..draft.status(is_running, expected)
+                ..draft.status(is_running, estimate)
             })
         })
         .await
@@ -252,14 +261,16 @@ impl EditorState {
         let name = draft.brief.name.clone();
         let filler = self.filler(&name)?;
         let task = self.drafting.add(&name)?;
-        let ended = task.ended.drop_guard();
-        let file = DraftFile(self.own.draft_of(&name));
+        let ended_guard = task.ended.drop_guard();
+        let file = DraftFile(self.own_worlds.draft_of(&name));
         file.save(&draft).map_err(refused)?;
-        let status = self.status_of(draft.clone(), true).await;
+        let is_running = true;
+        let status = self.status_of(draft.clone(), is_running).await;
 
         let state = self.clone();
         tokio::spawn(async move {
-            let _ended = ended;
+            // The task counts as ended when this guard is dropped, however it ends.
+            let _ended = ended_guard;
             let drafted = async {
                 let patience = Patience {
                     stop: &task.stop,
@@ -281,6 +292,7 @@ impl EditorState {
         status
     }
 
+    /// Writes a finished draft: over the world's file if that still has `version`, or without a version as a new world.
     async fn write_drafted(
         self: &Arc<Self>,
         name: &Slug,
@@ -299,7 +311,8 @@ impl EditorState {
                 });
         }
         let _writing = self.writing.lock().await;
-        self.install(name.clone(), StartedWorld::of_text(text), false)
+        let replaces = false;
+        self.install(name.clone(), StartedWorld::of_text(text), replaces)
             .await
             .map(drop)
     }

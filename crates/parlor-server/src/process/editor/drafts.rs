@@ -33,6 +33,7 @@ impl CheckedText {
 }
 
 impl EditorState {
+    /// Applies the form's `changes` to a text, and checks the result. Mistakes in the world are findings, not errors.
     pub(super) async fn check_draft(
         self: &Arc<Self>,
         file: Arc<EditedFile>,
@@ -46,19 +47,23 @@ impl EditorState {
             )));
         }
 
-        let checking = self.checking.clone().acquire_owned().await;
-        let former = self.outlined_slugs(&file.name).await;
-        let running = self.parts.registry.worlds().open(&file.name);
-        let (state, edited, before) = (self.clone(), file.clone(), running);
+        let permit = self.check_permits.clone().acquire_owned().await;
+        let former_slugs = self.outlined_slugs(&file.name).await;
+        let before = self.parts.registry.worlds().open(&file.name);
+        let (state, edited) = (self.clone(), file.clone());
         let (text, document, mut loaded, review) = blocking(move || {
-            // The check goes on if its request is cancelled.
-            let _checking = checking;
-            let saved = || before.clone().or_else(|| state.own.load(&edited.name).ok());
+            // The check goes on if its request is cancelled, so the permit moves here.
+            let _permit = permit;
+            let saved_world = || {
+                before
+                    .clone()
+                    .or_else(|| state.own_worlds.load(&edited.name).ok())
+            };
             let mut text = references::apply_with_consequences(
                 with_plain_line_ends(&text),
                 changes,
-                &saved,
-                &former,
+                &saved_world,
+                &former_slugs,
             )
             .map_err(EditorError::Unusable)?;
             check_size(&text)?;
@@ -125,13 +130,15 @@ impl EditorState {
             });
         }
 
+        let is_bundled = false;
         let admitted = self
             .parts
             .registry
             .admission()
-            .admit(Arc::new(world), false);
+            .admit(Arc::new(world), is_bundled);
         let world = Arc::new(admitted.map_err(|error| problem_at("/world", &error))?);
-        if let Some(Err(fixed)) = running.map(|running| admission::check_replaces(&world, running))
+        if let Some(running) = running
+            && let Err(fixed) = admission::check_replaces(&world, running)
         {
             let help = if self.parts.started.contains(&file.name) {
                 "change it in the file on the server's machine, and restart the server"
@@ -167,9 +174,10 @@ fn load_confined(
 /// Reads a card's file, if a text that was typed on the page could name it.
 pub(super) fn read_confined_card(file: &EditedFile, path: &str) -> EditorResult<Vec<u8>> {
     let document = serde_json::json!({ "characters": [{ "card": path }] });
-    if !with_confinement(file, Some(&document), |confinement| {
+    let is_allowed = with_confinement(file, Some(&document), |confinement| {
         confinement.violations(&document).is_empty()
-    }) {
+    });
+    if !is_allowed {
         return Err(EditorError::Unusable(
             "the card is not one of this world's files: choose it again".to_owned(),
         ));
@@ -178,8 +186,8 @@ pub(super) fn read_confined_card(file: &EditedFile, path: &str) -> EditorResult<
         .map_err(|why| EditorError::Unusable(format!("the card can't be read: {why}")))
 }
 
-/// Calls `work` with what `document` may name. The earlier versions are only read if the saved one doesn't explain
-/// everything that it names.
+/// Calls `work` with the limits on which files `document` may name. Whatever the saved text or an earlier version has named
+/// is allowed. Those texts are read one by one, and only while `document` still names something that isn't allowed.
 fn with_confinement<T>(
     file: &EditedFile,
     document: Option<&Value>,
@@ -199,7 +207,7 @@ fn with_confinement<T>(
     work(&confinement)
 }
 
-/// A mystery that can't be solved yet may be saved, so that it can be written step by step.
+/// Reviews a world's plot. Flaws are only warnings, so that a mystery that can't be solved yet can be written step by step.
 fn review_of(world: &World, text: &str) -> PlotReview {
     let mut review = PlotReview::of(world, text, "");
     review.treat_flaws_as_warnings();

@@ -27,6 +27,7 @@ pub(super) struct EditedFile {
     pub(super) history: PathBuf,
 }
 
+/// A short hash of a text, by which a save notices that the file has changed meanwhile.
 pub(super) fn version_of(text: &str) -> String {
     hex::encode(&Sha256::digest(text)[..12])
 }
@@ -145,22 +146,22 @@ impl EditedFile {
 
     /// Replaces the file if it still has this version, and keeps the old text. A crash leaves the old file or the new one.
     pub(super) fn replace(&self, text: &str, version: &str) -> EditorResult<()> {
-        let old = self.check_version(version)?;
-        let plain_old = with_plain_line_ends(&old);
-        if plain_old == text {
+        let old_text = self.check_version(version)?;
+        let plain_old_text = with_plain_line_ends(&old_text);
+        if plain_old_text == text {
             return Ok(());
         }
 
         // If the file was broken by hand, the version that still runs exists nowhere else.
         let running = self
             .running_text()
-            .filter(|running| *running != plain_old && running != text);
-        for earlier in running.iter().chain([&plain_old]) {
-            self.keep(earlier)
+            .filter(|running| *running != plain_old_text && running != text);
+        for earlier in running.iter().chain([&plain_old_text]) {
+            self.add_to_history(earlier)
                 .map_err(|error| unwritable(&self.history, &error))?;
         }
 
-        let text = if old.contains("\r\n") {
+        let text = if old_text.contains("\r\n") {
             text.replace('\n', "\r\n")
         } else {
             text.to_owned()
@@ -172,18 +173,21 @@ impl EditedFile {
         unwritable(&self.path, error)
     }
 
-    pub(super) fn keep(&self, text: &str) -> io::Result<()> {
+    /// Stores a text as the latest earlier version, unless it is that already, and removes those beyond [`EARLIER_MAX`].
+    pub(super) fn add_to_history(&self, text: &str) -> io::Result<()> {
         private::create_dir(&self.history)?;
         let numbers = self.stored_numbers();
-        if numbers
-            .first()
-            .is_some_and(|latest| self.earlier_text(*latest).is_ok_and(|kept| kept == text))
-        {
+        let is_latest = numbers.first().is_some_and(|latest| {
+            self.earlier_text(*latest)
+                .is_ok_and(|stored| stored == text)
+        });
+        if is_latest {
             return Ok(());
         }
 
         let next = numbers.first().map_or(1, |latest| latest.saturating_add(1));
         write_whole(&self.stored_path(next), text.as_bytes())?;
+        // `numbers` lacks the new version, so one fewer of them stays.
         numbers
             .iter()
             .skip(EARLIER_MAX - 1)
@@ -244,16 +248,18 @@ pub(super) fn write_whole(path: &Path, bytes: &[u8]) -> io::Result<()> {
         ));
     }
 
-    let part = path.with_added_extension("part");
-    let written = private::create(&part).and_then(|mut file| {
+    let temporary = path.with_added_extension("part");
+    let written = private::create(&temporary).and_then(|mut file| {
         file.write_all(bytes)?;
-        permissions.map_or(Ok(()), |permissions| file.set_permissions(permissions))?;
+        if let Some(permissions) = permissions {
+            file.set_permissions(permissions)?;
+        }
         file.sync_all()?;
-        parlor_os::files::rename(&part, &path)
+        parlor_os::files::rename(&temporary, &path)
     });
     if written.is_err() {
         // The temporary file may not have been created.
-        let _ = fs::remove_file(&part);
+        let _ = fs::remove_file(&temporary);
     }
     written
 }

@@ -40,15 +40,15 @@ impl EditorState {
 
         let identified = self.identify(&world, document).await;
         // The forms refer to a character by its slug, and name its picture after it, so they need the final one.
-        let slugs = match &identified {
+        let slug_changes = match &identified {
             Ok(version) if is_from_form => {
                 pins::for_other_slugs(&world, document, &version.identities)
             }
             _ => Vec::new(),
         };
         let mut checked = draft.checked;
-        if !slugs.is_empty() {
-            let text = with_changes(checked.text, slugs).await?;
+        if !slug_changes.is_empty() {
+            let text = with_changes(checked.text, slug_changes).await?;
             checked = self.check_draft(file, text, Vec::new()).await?.checked;
         }
 
@@ -77,6 +77,7 @@ impl EditorState {
         let mut text = draft.checked.text;
         if !version.pins.is_empty() {
             text = with_changes(text, version.pins).await?;
+            // The text must still be valid with the pins.
             self.check_draft(file.clone(), text.clone(), Vec::new())
                 .await?
                 .valid_world()?;
@@ -93,8 +94,8 @@ impl EditorState {
         let mut identities = WorldIdentities::as_written(world);
         let before = match self.earlier_outline(&world.name).await? {
             Some(before) => {
-                let used = self.used_slugs(world, &before).await?;
-                identities = WorldIdentities::matched(world, document, &before, &used);
+                let used_slugs = self.used_slugs(world, &before).await?;
+                identities = WorldIdentities::matched(world, document, &before, &used_slugs);
                 before
             }
             // Nothing tells an old character or fact from a new one, so each keeps the identity that its file gives it.
@@ -125,9 +126,14 @@ impl EditorState {
             .await
             .map_err(store_failed)?;
         let running = self.parts.registry.worlds().open(name);
-        let (own, name, now) = (self.own.clone(), name.clone(), self.parts.clock.now());
+        let own_worlds = self.own_worlds.clone();
+        let name = name.clone();
+        let now = self.parts.clock.now();
         blocking(move || {
-            let saved = running.or_else(|| own.has(&name).then(|| own.load(&name).ok())?);
+            let saved = match running {
+                None if own_worlds.has(&name) => own_worlds.load(&name).ok(),
+                running => running,
+            };
             Ok(match saved {
                 Some(saved) => Some(identity::outline_of(
                     &saved,
@@ -160,13 +166,17 @@ impl EditorState {
         world: &World,
         before: &WorldOutline,
     ) -> EditorResult<BTreeSet<Slug>> {
-        let current: BTreeSet<_> = before
+        let current_slugs: BTreeSet<_> = before
             .cast
             .iter()
             .filter(|who| !who.has_left)
             .map(|who| &who.slug)
             .collect();
-        if world.cast.iter().all(|who| current.contains(&who.slug)) {
+        if world
+            .cast
+            .iter()
+            .all(|who| current_slugs.contains(&who.slug))
+        {
             return Ok(BTreeSet::new());
         }
 

@@ -46,24 +46,28 @@ struct EditorState {
     parts: ServerParts,
     /// `None` where roles run apart.
     opener: Option<WorldOpener>,
-    own: Arc<OwnWorlds>,
+    /// The worlds that were made on the page.
+    own_worlds: Arc<OwnWorlds>,
     /// Held while a file is written.
     writing: Mutex<()>,
-    checking: Arc<Semaphore>,
-    playing: Semaphore,
+    check_permits: Arc<Semaphore>,
+    trial_permits: Semaphore,
     drafting: RunningDrafts,
 }
 
 impl LiveEditor {
     pub(super) fn new(parts: &ServerParts, opener: Option<WorldOpener>) -> Self {
-        let own = opener.as_ref().map(WorldOpener::own_worlds);
+        let own_worlds = match &opener {
+            Some(opener) => opener.own_worlds(),
+            None => Arc::new(OwnWorlds::in_data_dir(&parts.settings.data_dir)),
+        };
         Self(Arc::new(EditorState {
             parts: parts.handles(),
-            own: own.unwrap_or_else(|| Arc::new(OwnWorlds::in_data_dir(&parts.settings.data_dir))),
+            own_worlds,
             opener,
             writing: Mutex::default(),
-            checking: Arc::new(Semaphore::new(CHECKS_AT_ONCE_MAX)),
-            playing: Semaphore::new(TRIALS_AT_ONCE_MAX),
+            check_permits: Arc::new(Semaphore::new(CHECKS_AT_ONCE_MAX)),
+            trial_permits: Semaphore::new(TRIALS_AT_ONCE_MAX),
             drafting: RunningDrafts::default(),
         }))
     }
@@ -84,7 +88,7 @@ impl WorldEditor for LiveEditor {
         let mut names = self.0.parts.started.clone();
         names.extend(
             self.0
-                .own
+                .own_worlds
                 .names()
                 .into_iter()
                 .filter(|name| !self.0.parts.started.contains(name)),
@@ -92,6 +96,7 @@ impl WorldEditor for LiveEditor {
 
         let mut worlds = Vec::new();
         for name in names {
+            // A world that has no file, or can't be described, is left out.
             if let Ok(file) = self.0.find(name.as_str()).await {
                 worlds.extend(self.0.describe(&file).await);
             }
@@ -156,7 +161,7 @@ impl WorldEditor for LiveEditor {
             .0
             .check_draft(file, std::mem::take(&mut trial.text), Vec::new())
             .await?;
-        let _playing = self.0.playing.acquire().await;
+        let _permit = self.0.trial_permits.acquire().await;
         trial::run(&self.0.parts, draft.valid_world()?, trial).await
     }
 
@@ -167,7 +172,7 @@ impl WorldEditor for LiveEditor {
             bundle.write(&mut zip).map_err(refused)?;
             let zip = zip.into_inner();
             Ok(PackedWorld {
-                upload_obstacle: adopting::obstacle(bundle, &world.name, zip.len()),
+                upload_obstacle: adopting::upload_obstacle(bundle, &world.name, zip.len()),
                 zip,
             })
         })
@@ -212,14 +217,14 @@ impl EditorState {
         let slug = Slug::new(name).map_err(|_| no_file_to_edit(name))?;
 
         let running = self.parts.registry.file_of(&slug).await;
-        let own_path = self.own.file_of(&slug);
+        let own_path = self.own_worlds.file_of(&slug);
         let path = match &running {
             Some(running) => running
                 .location
                 .path()
                 .ok_or_else(|| no_file_to_edit(name))?
                 .to_owned(),
-            None if self.own.has(&slug) => own_path.clone(),
+            None if self.own_worlds.has(&slug) => own_path.clone(),
             None => return Err(no_file_to_edit(name)),
         };
         let is_own = path == own_path;
@@ -233,26 +238,26 @@ impl EditorState {
     }
 
     async fn describe(&self, file: &Arc<EditedFile>) -> EditorResult<EditableWorld> {
-        let (title, hides_solution, problem) =
-            match (self.parts.registry.worlds().open(&file.name), &file.running) {
-                (Some(world), Some(running)) => (
-                    world.title.clone(),
-                    world.plot.hides_solution(),
-                    running.problem.clone(),
-                ),
-                _ => {
-                    let own = self.own.clone();
-                    let file = file.clone();
-                    blocking(move || Ok(describe_closed(&own, &file))).await?
-                }
-            };
+        let open_world = self.parts.registry.worlds().open(&file.name);
+        let summary = match (open_world, &file.running) {
+            (Some(world), Some(running)) => EditedWorldSummary {
+                title: world.title.clone(),
+                hides_solution: world.plot.hides_solution(),
+                problem: running.problem.clone(),
+            },
+            _ => {
+                let own_worlds = self.own_worlds.clone();
+                let file = file.clone();
+                blocking(move || Ok(describe_closed(&own_worlds, &file))).await?
+            }
+        };
         Ok(EditableWorld {
             name: file.name.clone(),
-            title,
+            title: summary.title,
             is_own: file.is_own,
             is_running: file.running.is_some(),
-            problem,
-            hides_solution,
+            problem: summary.problem,
+            hides_solution: summary.hides_solution,
         })
     }
 
@@ -282,8 +287,8 @@ impl EditorState {
         let file = self.find(&name).await?;
 
         // A conflict is reported before any mistakes, because it may be their cause.
-        let (current, expected) = (file.clone(), version.clone());
-        blocking(move || current.check_version(&expected).map(drop)).await?;
+        let (file_to_check, expected_version) = (file.clone(), version.clone());
+        blocking(move || file_to_check.check_version(&expected_version).map(drop)).await?;
         let (text, consequences) = self.pinned_text(&file, text).await?;
 
         let name = file.name.clone();
@@ -318,11 +323,12 @@ impl EditorState {
             .worlds()
             .note_openable(file.name.clone(), false);
 
-        let own = self.own.clone();
+        let own_worlds = self.own_worlds.clone();
         let now = self.parts.clock.now();
         blocking(move || {
-            own.remove(&file.name, now)
-                .and_then(|()| own.remove_draft(&file.name))
+            own_worlds
+                .remove(&file.name, now)
+                .and_then(|()| own_worlds.remove_draft(&file.name))
                 .map_err(|error| file.unwritable(&error))
         })
         .await?;
@@ -339,20 +345,31 @@ fn no_file_to_edit(name: &str) -> EditorError {
     })
 }
 
-/// The title of a closed world, whether it hides a solution, and why it can't be opened if it can't.
-fn describe_closed(own: &OwnWorlds, file: &EditedFile) -> (String, bool, Option<String>) {
-    match own.load(&file.name) {
-        Ok(world) => (world.title.clone(), world.plot.hides_solution(), None),
+struct EditedWorldSummary {
+    title: String,
+    hides_solution: bool,
+    /// What is wrong with the world's file, if anything.
+    problem: Option<String>,
+}
+
+/// Describes a closed world from its file. If that has a mistake, the part that can still be read is used.
+fn describe_closed(own_worlds: &OwnWorlds, file: &EditedFile) -> EditedWorldSummary {
+    match own_worlds.load(&file.name) {
+        Ok(world) => EditedWorldSummary {
+            title: world.title.clone(),
+            hides_solution: world.plot.hides_solution(),
+            problem: None,
+        },
         Err(problem) => {
             let document = located::readable_part(&file.text().unwrap_or_default());
             let title = document["world"]["title"]
                 .as_str()
                 .unwrap_or(file.name.as_str());
-            (
-                title.to_owned(),
-                document["mystery"]["hide_solution"] == true,
-                Some(problem),
-            )
+            EditedWorldSummary {
+                title: title.to_owned(),
+                hides_solution: document["mystery"]["hide_solution"] == true,
+                problem: Some(problem),
+            }
         }
     }
 }

@@ -1,6 +1,6 @@
 //! Makes an upload the next version of a world that the server has or had.
 
-use super::adopting::{adopted, check_confined};
+use super::adopting::{adopt_upload, check_confined};
 use super::creating::{check_whole, invalid, within_memory};
 use super::edited_file::{EditedFile, unwritable, version_of, with_plain_line_ends, write_whole};
 use super::identities::with_changes;
@@ -59,8 +59,8 @@ impl EditorState {
         let (state, slug, edited) = (self.clone(), name.clone(), file.clone());
         let (mut started, world, document) = blocking(move || {
             let mut started = match &edited {
-                Some(file) => fitted(bundle, file)?,
-                None => adopted(bundle, &slug)?,
+                Some(file) => fit_to_file(bundle, file)?,
+                None => adopt_upload(bundle, &slug)?,
             };
             started.bundle.text = with_plain_line_ends(&started.bundle.text);
             let (world, _) = check_whole(&slug, &started.bundle)?;
@@ -78,9 +78,10 @@ impl EditorState {
             .map_err(refused)?;
 
         let mut version = self.identify(&world, &document).await?;
+        // A picture is named after its character's slug, so it is renamed if the character gets another one.
         if let Some(faces) = faces_dir(&document) {
-            for (_, written, slug) in pins::other_slugs(&world, &version.identities) {
-                rename_picture(&mut started.bundle, &faces, written, slug);
+            for (_, written_slug, final_slug) in pins::other_slugs(&world, &version.identities) {
+                rename_picture(&mut started.bundle, &faces, written_slug, final_slug);
             }
         }
         started.bundle.text = with_changes(started.bundle.text, version.pins).await?;
@@ -100,15 +101,16 @@ impl EditorState {
         })
     }
 
-    /// A world that was made on the page can be closed for a change that a running one can't take.
+    /// Checks that this server can run `world`. It must fit in place of the running version only if the server was started
+    /// with it: a world that was made on the page can be closed for the change.
     fn check_can_run(&self, file: &EditedFile, world: &World, text: &str) -> EditorResult<()> {
-        let fixed = self
+        let unclosable_world = self
             .parts
             .registry
             .worlds()
             .open(&file.name)
             .filter(|_| self.parts.started.contains(&file.name));
-        self.admit(file, world.clone(), fixed.as_deref())
+        self.admit(file, world.clone(), unclosable_world.as_deref())
             .map(drop)
             .map_err(|problem| {
                 let name = format!("{}.toml", file.name);
@@ -116,11 +118,12 @@ impl EditorState {
             })
     }
 
-    /// Writes a replacement, and runs it. `waiting` says what the store has for it. The caller holds the lock for writing.
+    /// Writes a replacement, and runs it. `stored_data` describes what the store has for it. The caller holds the lock for
+    /// writing.
     pub(super) async fn replace(
         &self,
         replacement: WorldReplacement,
-        waiting: &str,
+        stored_data: &str,
     ) -> EditorResult<SavedWorld> {
         let WorldReplacement {
             name,
@@ -128,9 +131,9 @@ impl EditorState {
             mut started,
             consequences,
         } = replacement;
-        let place =
-            format!("it has taken the place of '{name}', for which the store has {waiting}");
-        started.notes.insert(0, place);
+        let note =
+            format!("it has taken the place of '{name}', for which the store has {stored_data}");
+        started.notes.insert(0, note);
         started
             .notes
             .extend(consequences.iter().map(ToString::to_string));
@@ -143,13 +146,17 @@ impl EditorState {
 
     /// Puts an upload in the place of a world that was removed or lost, and gives it that world's earlier versions.
     async fn reinstall(&self, name: Slug, started: StartedWorld) -> EditorResult<SavedWorld> {
-        let mut notes = self.install(name.clone(), started, true).await?.notes;
+        let replaces = true;
+        let mut notes = self.install(name.clone(), started, replaces).await?.notes;
 
-        let (own, file) = (self.own.clone(), self.find(name.as_str()).await?);
+        let (own_worlds, file) = (self.own_worlds.clone(), self.find(name.as_str()).await?);
         let taken_back = blocking(move || {
-            own.take_back_removed(&file.name, &file.history)
+            own_worlds
+                .take_back_removed(&file.name, &file.history)
                 .and_then(|text| {
-                    text.map_or(Ok(()), |text| file.keep(&with_plain_line_ends(&text)))
+                    text.map_or(Ok(()), |text| {
+                        file.add_to_history(&with_plain_line_ends(&text))
+                    })
                 })
                 .map_err(|error| unwritable(&file.history, &error))
         })
@@ -176,7 +183,7 @@ impl EditorState {
         let StartedWorld { bundle, mut notes } = started;
 
         // The running world must not read some of the new files with the old text.
-        let held = self.parts.registry.hold().await;
+        let registry_lock = self.parts.registry.hold().await;
         let (world, cards) = blocking(move || {
             let checked = check_whole(&file.name, &bundle)?;
             let version = version_of(&file.text()?);
@@ -185,10 +192,16 @@ impl EditorState {
             Ok(checked)
         })
         .await?;
-        drop(held);
+        drop(registry_lock);
         tracing::info!(world.name = %name, "the operator replaced a world with an upload");
 
-        let admitted = self.parts.registry.admission().admit(world.clone(), false);
+        // If the new version can't replace the running one, the world is closed here and opened again below.
+        let is_bundled = false;
+        let admitted = self
+            .parts
+            .registry
+            .admission()
+            .admit(world.clone(), is_bundled);
         let running = self.parts.registry.worlds().open(&name);
         if let (Ok(next), Some(running)) = (admitted, running)
             && admission::check_replaces(&next, &running).is_err()
@@ -199,7 +212,8 @@ impl EditorState {
                 .map_err(|error| refused(error.into()))?;
         }
 
-        let filled = self.fill_catalogue(&world, cards, true).await;
+        let replaces = true;
+        let filled = self.fill_catalogue(&world, cards, replaces).await;
         self.parts.registry.reload(&name).await;
         if let Err(error) = opener.open(name.as_str()).await {
             notes.push(format!("it stays closed: {error}"));
@@ -214,23 +228,23 @@ impl EditorState {
     }
 }
 
-/// Fits an upload for the place of an existing file. It may name what that file names.
-fn fitted(bundle: WorldBundle, file: &EditedFile) -> EditorResult<StartedWorld> {
+/// Prepares an upload to replace an existing file. The upload may name whatever that file names.
+fn fit_to_file(bundle: WorldBundle, file: &EditedFile) -> EditorResult<StartedWorld> {
     let saved = file.text()?;
-    let is_confined =
+    let check_names =
         |bundle: &WorldBundle| check_confined(bundle, &file.name, file.is_own, Some(&saved));
-    let is_named = located::readable_part(&bundle.text)["world"].is_object();
+    let has_world_table = located::readable_part(&bundle.text)["world"].is_object();
     let mut started = StartedWorld {
         bundle,
         notes: Vec::new(),
     };
-    if is_named && is_confined(&started.bundle).is_ok() {
+    if has_world_table && check_names(&started.bundle).is_ok() {
         let name = FormChange::Set("/world/name".to_owned(), json!(file.name));
         started.change(&[name]).map_err(unusable)?;
         started = within_memory(started).map_err(unusable)?;
     } else {
-        started = adopted(started.bundle, &file.name)?;
-        is_confined(&started.bundle)?;
+        started = adopt_upload(started.bundle, &file.name)?;
+        check_names(&started.bundle)?;
     }
 
     if !file.is_own {
@@ -297,7 +311,7 @@ fn has_contents(path: &Path, bytes: &[u8]) -> bool {
     let has_size = path
         .metadata()
         .is_ok_and(|file| file.len() == bytes.len() as u64);
-    has_size && fs::read(path).is_ok_and(|found| found == bytes)
+    has_size && fs::read(path).is_ok_and(|contents| contents == bytes)
 }
 
 /// Writes the files that a bundle brings, and keeps those that they replace.
@@ -343,12 +357,13 @@ fn replace_named(
         .try_for_each(|old| fs::remove_file(dir.join(old)))
 }
 
+/// Copies the file with this name to the earlier versions, if it exists.
 fn keep_replaced(file: &EditedFile, name: &Path) -> io::Result<()> {
     let old = directory_of(&file.path).join(name);
     if !old.is_file() {
         return Ok(());
     }
-    let kept = file.history.join(REPLACED).join(name);
-    private::create_dir(&directory_of(&kept))?;
-    write_whole(&kept, &fs::read(old)?)
+    let backup_path = file.history.join(REPLACED).join(name);
+    private::create_dir(&directory_of(&backup_path))?;
+    write_whole(&backup_path, &fs::read(old)?)
 }

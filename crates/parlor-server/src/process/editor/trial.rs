@@ -36,8 +36,8 @@ pub(super) async fn run(
     world: Arc<World>,
     trial: DraftTrial,
 ) -> EditorResult<Vec<TrialLine>> {
-    let names = Vec::from_iter(trial.character);
-    let character = named_characters(&world, &names)
+    let character_names = Vec::from_iter(trial.character);
+    let character = named_characters(&world, &character_names)
         .map_err(unusable)?
         .pop()
         .cloned();
@@ -52,17 +52,18 @@ pub(super) async fn run(
     let (store, clock) = simulated_store(SqliteOptions::memory())
         .await
         .map_err(refused)?;
+    let is_bus_durable = false;
     let runner = Arc::new(StepRunner::new(
         vec![runtime],
         store.clone(),
         clock.clone(),
-        false,
+        is_bus_durable,
     ));
 
     let mut lines = Vec::new();
     let played = async {
         if trial.lines.is_empty() {
-            return converse(&runner, &clock, &world, (character, seed), &mut lines).await;
+            return converse(&runner, &clock, &world, character, seed, &mut lines).await;
         }
         lines.push(answer(&runner, &world, character, trial.lines, seed).await?);
         Ok(())
@@ -75,6 +76,7 @@ pub(super) async fn run(
         Err(_) if lines.is_empty() => Err(EditorError::Refused(
             "the language model did not answer in five minutes: try without it".to_owned(),
         )),
+        // The time is up, and the lines so far are the result.
         Err(_) => Ok(lines),
     }
 }
@@ -110,7 +112,8 @@ async fn converse(
     runner: &StepRunner,
     clock: &ManualClock,
     world: &World,
-    (from, seed): (Option<Arc<Character>>, u64),
+    from: Option<Arc<Character>>,
+    seed: u64,
     lines: &mut Vec<TrialLine>,
 ) -> EditorResult<()> {
     let refusal = match world.public_cast().count() {
@@ -144,6 +147,7 @@ async fn converse(
         from,
         ..OpeningRequest::default()
     };
+    // The conversation's key comes from the seed, so that the same seed plays the same conversation.
     let key = Uuid::new_v5(&Uuid::NAMESPACE_OID, &seed.to_le_bytes());
     enough
         .run_until_cancelled(play(runner, clock, &world.name, opening, key, collect_line))
@@ -178,7 +182,8 @@ async fn answer(
         client: None,
     };
 
-    let service = CompletionService::new(TalkParts::new(runner.process.clone()), 1);
+    let concurrency_max = 1;
+    let service = CompletionService::new(TalkParts::new(runner.process.clone()), concurrency_max);
     let answer = service
         .answer(request, CompletionListener::default())
         .await

@@ -1,6 +1,6 @@
 //! Decides whether an uploaded world becomes a new one, or takes the place of one that the server has or had.
 
-use super::adopting::adopted;
+use super::adopting::adopt_upload;
 use super::creating::{DEFAULT_TITLE, valid_name};
 use super::edited_file::{check_length, check_size};
 use super::replacing::WorldReplacement;
@@ -32,24 +32,30 @@ impl EditorState {
             if_taken,
         } = upload;
         let _writing = self.writing.lock().await;
+        // This only checks that worlds can be opened here.
         self.opener()?;
         self.remove_unfinished().await?;
         let upload = blocking(move || UnpackedUpload::read(&bytes)).await?;
 
+        // A twin is the world on this server that has or had the upload's uid.
         let twin = self.world_with_uid(upload.uid).await?;
-        let wanted = match (&given, &twin) {
+        let wanted_name = match (&given, &twin) {
             (Some(given), _) => valid_name(given)?,
             (None, Some(twin)) => twin.clone(),
             (None, None) => Slug::candidates(&upload.name)
                 .next()
                 .expect("every name has some"),
         };
-        let is_bundled = parlor_world_files::bundled_names().contains(&wanted.as_str());
-        let is_present = self.find(wanted.as_str()).await.is_ok();
-        let is_free = self.first_free(vec![wanted.clone()]).await?.is_some();
+        let is_bundled = parlor_world_files::bundled_names().contains(&wanted_name.as_str());
+        // A name can be neither present nor free: the world's file is gone, but the store still has its data.
+        let is_present = self.find(wanted_name.as_str()).await.is_ok();
+        let is_free = self
+            .first_free_name(vec![wanted_name.clone()])
+            .await?
+            .is_some();
         if is_bundled && !is_present && if_taken == Some(IfNameTaken::Replace) {
             return Err(EditorError::Refused(format!(
-                "'{wanted}' comes with Parlor and can't be replaced: put the upload beside it"
+                "'{wanted_name}' comes with Parlor and can't be replaced: put the upload beside it"
             )));
         }
         if is_free || (is_bundled && !is_present) {
@@ -58,27 +64,28 @@ impl EditorState {
                 .await;
         }
 
-        let is_same = twin.as_ref() == Some(&wanted);
-        let waiting = WorldPast::of(&*self.parts.store, &wanted)
+        let is_same = twin.as_ref() == Some(&wanted_name);
+        let waiting = WorldPast::of(&*self.parts.store, &wanted_name)
             .await
             .map_err(store_failed)?
             .to_string();
-        let usual = if is_same && !is_present {
+        let default_choice = if is_same && !is_present {
             IfNameTaken::Replace
         } else {
             IfNameTaken::Beside
         };
 
-        match if_taken.unwrap_or(usual) {
+        match if_taken.unwrap_or(default_choice) {
             IfNameTaken::Replace => {
-                let replacement = self.prepare_replacement(wanted, upload.bundle).await?;
+                let replacement = self.prepare_replacement(wanted_name, upload.bundle).await?;
                 self.replace(replacement, &waiting).await
             }
             IfNameTaken::Beside if given.is_none() => {
                 let hint = format!(
-                    "the store has {waiting} for '{wanted}': to give this world that place instead, upload it again \
-                     and replace '{wanted}'"
+                    "the store has {waiting} for '{wanted_name}': to give this world that place instead, upload it again \
+                     and replace '{wanted_name}'"
                 );
+                // The hint is only for an operator who hasn't chosen this.
                 let hint = if_taken.is_none().then_some(hint);
                 self.install_beside(upload, None, twin.is_some(), hint)
                     .await
@@ -89,10 +96,10 @@ impl EditorState {
             }
             IfNameTaken::Ask => {
                 let replacement = self
-                    .prepare_replacement(wanted.clone(), upload.bundle)
+                    .prepare_replacement(wanted_name.clone(), upload.bundle)
                     .await;
                 Err(EditorError::Taken(Box::new(TakenWorldName {
-                    name: wanted,
+                    name: wanted_name,
                     is_present,
                     is_same,
                     waiting,
@@ -130,7 +137,7 @@ impl EditorState {
         let state = self.clone();
         let (name, started) = blocking(move || {
             let name = state.free_name(given.as_deref(), &upload.name)?;
-            let mut started = adopted(upload.bundle, &name)?;
+            let mut started = adopt_upload(upload.bundle, &name)?;
             if has_twin {
                 started.remove_uid().map_err(unusable)?;
             }
@@ -143,7 +150,8 @@ impl EditorState {
             Ok((name, started))
         })
         .await?;
-        self.install(name, started, false).await
+        let replaces = false;
+        self.install(name, started, replaces).await
     }
 }
 
@@ -163,6 +171,7 @@ impl UnpackedUpload {
 /// Reads a packed world, or a world file on its own.
 fn unpack(bytes: &[u8]) -> EditorResult<WorldBundle> {
     const UNUSABLE: &str = "the file can't be used as a world";
+    // Every zip begins with these letters.
     if bytes.starts_with(b"PK") {
         let bundle = WorldBundle::read_upload(bytes)
             .context(UNUSABLE)

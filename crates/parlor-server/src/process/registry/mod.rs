@@ -80,7 +80,7 @@ pub struct WorldRegistry {
     drawn_seeds: parking_lot::Mutex<HashMap<Slug, u64>>,
     /// The seed of a recorded run that is continued, which overrides all others.
     kept_seed: parking_lot::Mutex<Option<(Slug, u64)>>,
-    editions: AtomicU64,
+    next_edition_number: AtomicU64,
 }
 
 struct RegistryEntry {
@@ -120,7 +120,7 @@ impl WorldRegistry {
             started: OnceLock::new(),
             drawn_seeds: parking_lot::Mutex::default(),
             kept_seed: parking_lot::Mutex::default(),
-            editions: AtomicU64::new(1),
+            next_edition_number: AtomicU64::new(1),
         });
         if registry.options.follows != FollowedChanges::None {
             registry.runner().ask_for_newcomers(registry.clone());
@@ -180,7 +180,8 @@ impl WorldRegistry {
 
         if self.options.serves_people {
             resolve::waiting(wait, || async {
-                self.follow_people(&CastVersions::read(self.store(), false).await?)
+                let has_bots = false;
+                self.follow_people(&CastVersions::read(self.store(), has_bots).await?)
                     .await
             })
             .await?;
@@ -250,9 +251,9 @@ impl WorldRegistry {
         }
 
         let pace = runtime::pace_of(&self.options.admission.settings, &world);
-        let opens = !(world.has_chat() || world.has_bots() || world.travels());
+        let has_opening_conversation = !(world.has_chat() || world.has_bots() || world.travels());
         let mut runtime = runtime::runtime(world, seed, pace, self.options.models.models())?;
-        if opens && let Some(first_lines) = &self.options.first_lines {
+        if has_opening_conversation && let Some(first_lines) = &self.options.first_lines {
             runtime = first_lines.avoid_in(runtime);
         }
         runtime.dialects.extend(self.options.own_dialects.clone());
@@ -272,14 +273,16 @@ impl WorldRegistry {
         *self.kept_seed.lock() = Some((world.clone(), seed));
     }
 
+    /// The seed of a continued recording, or else the setting, or else the world's, or else one that is drawn once.
     fn seed_of(&self, world: &World) -> u64 {
         let settings = &self.options.admission.settings;
-        let kept = self
+        let recorded_seed = self
             .kept_seed
             .lock()
             .clone()
             .filter(|(name, _)| *name == world.name);
-        kept.map(|(_, seed)| seed)
+        recorded_seed
+            .map(|(_, seed)| seed)
             .or(settings.seed)
             .or(world.seed)
             .unwrap_or_else(|| {
@@ -293,9 +296,8 @@ impl WorldRegistry {
     /// The world as this process would run it, before anybody joins its cast.
     fn admit(&self, reading: &WorldReading) -> anyhow::Result<Arc<World>> {
         let path = reading.location.path();
-        let mut world = self
-            .admission()
-            .admit(reading.world.clone(), path.is_none())?;
+        let is_bundled = path.is_none();
+        let mut world = self.admission().admit(reading.world.clone(), is_bundled)?;
         world.edition = WorldEdition {
             number: self.next_edition(),
             file: path.map(|path| path.display().to_string()),
@@ -308,7 +310,7 @@ impl WorldRegistry {
     }
 
     fn next_edition(&self) -> u64 {
-        self.editions.fetch_add(1, Ordering::Relaxed)
+        self.next_edition_number.fetch_add(1, Ordering::Relaxed)
     }
 
     /// Starts running an admitted world.
@@ -330,7 +332,7 @@ impl WorldRegistry {
         file: Arc<World>,
     ) -> anyhow::Result<(RegistryEntry, Arc<World>)> {
         let (file, unrecorded_outline) = self.recognise(file, &reading.text).await?;
-        let mut catalogue = CatalogueState::of(file.clone(), &self.runner().process.data_cache);
+        let mut catalogue = CatalogueState::new(file.clone(), &self.runner().process.data_cache);
         let mut world = file.clone();
         if self.options.follows != FollowedChanges::None {
             let versions = CastVersions::read(self.store(), file.has_bots()).await?;
@@ -381,7 +383,8 @@ impl WorldRegistry {
         Ok(())
     }
 
-    /// Passes any changes to the runner. Returns false if that fails for `wanted`. Failures are logged and retried.
+    /// Passes any changes to the runner. Returns false if the casts can't be checked, or if that of the world `wanted` can't be
+    /// changed. Failures are logged and retried.
     async fn follow_changes(&self, wanted: Option<&Slug>) -> bool {
         let mut entries = self.entries.lock().await;
         if self.follows_files() {
@@ -401,7 +404,7 @@ impl WorldRegistry {
         }
 
         let expired_before = bots::expired_before(self.runner(), self.runner().clock().now());
-        let mut is_known = true;
+        let mut is_up_to_date = true;
         for entry in entries.iter_mut() {
             let world = match entry
                 .catalogue
@@ -415,11 +418,13 @@ impl WorldRegistry {
             if let Err(error) = self.change_cast(world).await {
                 tracing::warn!(world.name = %entry.name(), error = format!("{error:#}"),
                     "the cast can't be changed, will try again");
-                is_known &= wanted != Some(entry.name());
-                entry.catalogue.forget_versions();
+                if wanted == Some(entry.name()) {
+                    is_up_to_date = false;
+                }
+                entry.catalogue.mark_changed();
             }
         }
-        is_known
+        is_up_to_date
     }
 
     async fn change_cast(&self, world: Arc<World>) -> anyhow::Result<()> {
@@ -438,11 +443,11 @@ impl WorldRegistry {
 
     /// Closes the conversations of the characters that have left, and forgets the inboxes of such bots.
     async fn clean_up_after(&self, before: &World, world: &World) -> anyhow::Result<()> {
-        let (bots, left): (Vec<_>, Vec<_>) =
+        let (departed_bots, departed_characters): (Vec<_>, Vec<_>) =
             departed(before, world).partition(|who| who.origin == Origin::Registered);
         let now = self.runner().clock().now();
-        if !bots.is_empty() {
-            let slugs = bots.iter().map(|bot| bot.slug.clone());
+        if !departed_bots.is_empty() {
+            let slugs = departed_bots.iter().map(|bot| bot.slug.clone());
             self.runner().bot_departures.record(&world.name, slugs, now);
             // Their inboxes are deleted by the process that hosted them or swept them out.
             self.options
@@ -453,8 +458,8 @@ impl WorldRegistry {
             return Ok(());
         }
 
-        for character in left {
-            // Another character may have taken the name by now.
+        for character in departed_characters {
+            // Another character may have taken the name by now. Conversations that began after that stay open.
             let until = world
                 .named(&character.name)
                 .and_then(|next| next.since.max(next.named_at))
@@ -470,8 +475,8 @@ impl WorldRegistry {
 /// that was renamed counts too.
 fn departed<'a>(before: &'a World, world: &World) -> impl Iterator<Item = &'a Arc<Character>> {
     before.cast.iter().filter(|who| {
-        let now = world.character(&who.slug);
-        !now.is_some_and(|now| now.since == who.since && now.name == who.name)
+        let current = world.character(&who.slug);
+        !current.is_some_and(|current| current.since == who.since && current.name == who.name)
     })
 }
 

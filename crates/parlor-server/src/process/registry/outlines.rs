@@ -27,23 +27,23 @@ impl WorldRegistry {
             bail!(why);
         }
 
-        let is_other =
+        let is_of_other_world =
             |outline: &WorldOutline| outline.uid.zip(file.uid).is_some_and(|(a, b)| a != b);
         let earlier = stored
-            .filter(|outline| !is_other(outline))
+            .filter(|outline| !is_of_other_world(outline))
             .unwrap_or_default();
         if let Some(why) = identity::revealed_secret(self.store(), &file, text, &earlier).await? {
             bail!(why);
         }
-        self.bring_history_along(&file, &earlier);
+        self.move_history(&file, &earlier);
 
         let outline = identity::outline_of(&file, &earlier, self.runner().clock().now());
         let file = identity::with_arrivals(file, &outline);
         Ok((file, (outline != earlier).then_some(outline)))
     }
 
-    /// The editor finds the earlier versions of a file by its path, which changes when the file or the server moves.
-    fn bring_history_along(&self, world: &World, earlier: &WorldOutline) {
+    /// Moves the earlier versions of a world's file if its path has changed, because the editor finds them by that path.
+    fn move_history(&self, world: &World, earlier: &WorldOutline) {
         let (Some(old), Some(new)) = (&earlier.file, &world.edition.file) else {
             return;
         };
@@ -59,7 +59,8 @@ impl WorldRegistry {
         }
     }
 
-    /// Stores the outline of a version that has begun to run. A full disk must not keep a world from running.
+    /// Stores the outline of a version that has begun to run. A failure is only logged, so that a full disk doesn't keep a
+    /// world from running.
     pub(super) async fn record_outline(&self, entry: &mut RegistryEntry) {
         if let Some(outline) = entry.unrecorded_outline.take()
             && let Err(error) = self.store().put_world_outline(entry.name(), &outline).await

@@ -87,6 +87,7 @@ impl WorldRegistry {
         Ok(())
     }
 
+    /// Starts the built-in home if it doesn't run yet, and applies the changes to its cast.
     async fn follow_built_in(
         &self,
         built_in: &mut Option<CatalogueState>,
@@ -96,7 +97,8 @@ impl WorldRegistry {
             Some(catalogue) => catalogue,
             None => {
                 let file = parlor_world_files::load_built_in_home()?;
-                let file = self.admit_placeholder(file, true, WorldStanding::BuiltIn)?;
+                let is_bundled = true;
+                let file = self.admit_placeholder(file, is_bundled, WorldStanding::BuiltIn)?;
                 if self.worlds().open(&file.name).is_some() {
                     // An operator's world of the same name serves in its place.
                     return Ok(());
@@ -104,7 +106,7 @@ impl WorldRegistry {
                 self.runner()
                     .process
                     .add_world(self.runtime_of(file.clone())?);
-                built_in.insert(CatalogueState::of(file, &self.runner().process.data_cache))
+                built_in.insert(CatalogueState::new(file, &self.runner().process.data_cache))
             }
         };
 
@@ -142,7 +144,8 @@ impl WorldRegistry {
         Ok(Arc::new(world))
     }
 
-    /// Nobody has asked for a placeholder, so a model that it can't use must not stop the server. It is then scripted.
+    /// Builds a placeholder's runtime. If its model can't be used, it is scripted: nobody has asked for the placeholder, so it
+    /// must not stop the server.
     pub(super) fn placeholder_runtime(
         &self,
         world: Arc<World>,

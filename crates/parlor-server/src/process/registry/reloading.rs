@@ -31,17 +31,17 @@ impl WorldRegistry {
     /// Reloads the worlds whose files have changed, and have been written completely.
     pub(super) async fn reload_changed(&self, entries: &mut [RegistryEntry]) {
         for index in 0..entries.len() {
-            let seen = &entries[index].seen_stamps;
-            if seen.is_empty() {
+            let seen_stamps = &entries[index].seen_stamps;
+            if seen_stamps.is_empty() {
                 continue;
             }
-            let changed = current(seen).await;
-            if changed == *seen {
+            let new_stamps = current_stamps(seen_stamps).await;
+            if new_stamps == *seen_stamps {
                 continue;
             }
 
             tokio::time::sleep(SETTLED_AFTER).await;
-            if current(seen).await == changed {
+            if current_stamps(seen_stamps).await == new_stamps {
                 self.reload_entry(entries, index).await;
             }
         }
@@ -102,6 +102,7 @@ impl WorldRegistry {
 
         let files = std::slice::from_ref(&file);
         let (entry, world) = self.prepare(reading, file.clone()).await?;
+        // This only checks that the models can be built.
         runtime::decision_models(files, self.options.models.models())?;
         let next = self.runtime_of(world.clone())?;
         let before = self
@@ -131,7 +132,8 @@ impl WorldRegistry {
     }
 }
 
-async fn current(stamps: &FileStamps) -> FileStamps {
+/// The present stamps of the same files.
+async fn current_stamps(stamps: &FileStamps) -> FileStamps {
     let copy = stamps.clone();
     spawn_blocking(move || copy.now())
         .await
@@ -157,7 +159,7 @@ fn former_recipients(before: &World, world: &World) -> Vec<Slug> {
         who.origin == Origin::World
             && world
                 .character(&who.slug)
-                .is_some_and(|now| world.inbox_of(now) != before.inbox_of(who))
+                .is_some_and(|current| world.inbox_of(current) != before.inbox_of(who))
     });
     let characters = departed(before, world)
         .filter(|who| who.origin != Origin::Registered)
@@ -166,7 +168,7 @@ fn former_recipients(before: &World, world: &World) -> Vec<Slug> {
     let places = before.places.iter().filter(|place| {
         world
             .place(&place.slug)
-            .is_none_or(|now| world.inbox_of_place(now) != before.inbox_of_place(place))
+            .is_none_or(|current| world.inbox_of_place(current) != before.inbox_of_place(place))
     });
     characters
         .map(|who| who.slug.clone())
