@@ -152,9 +152,9 @@ pub enum BotRequest {
 }
 
 impl BotRequest {
-    /// This request with its key set to `own`.
+    /// This request with its key set to `bot_key`, if it is a kind of request that has a key.
     #[must_use]
-    pub fn with_key(mut self, own: &str) -> Self {
+    pub fn with_key(mut self, bot_key: &str) -> Self {
         match &mut self {
             Self::Renew { key }
             | Self::Leave { key }
@@ -165,7 +165,7 @@ impl BotRequest {
             | Self::Repost { key, .. }
             | Self::Like { key, .. }
             | Self::Follow { key, .. }
-            | Self::Unfollow { key, .. } => own.clone_into(key),
+            | Self::Unfollow { key, .. } => bot_key.clone_into(key),
             Self::Register { .. }
             | Self::List { .. }
             | Self::Inboxes { .. }
@@ -232,19 +232,19 @@ pub struct ListedPost {
 
 impl From<Post> for ListedPost {
     fn from(post: Post) -> Self {
-        let said = std::sync::Arc::unwrap_or_clone(post.message);
+        let message = std::sync::Arc::unwrap_or_clone(post.message);
         Self {
-            id: said.id.0,
+            id: message.id.0,
             author: post.author.to_string(),
             kind: post.kind,
-            text: said.text,
+            text: message.text,
             about: post.about.map(|about| about.0),
-            heard_from: said.heard_from.into_iter().next_back().map(Into::into),
-            sentiment: said.sentiment,
+            heard_from: message.heard_from.into_iter().next_back().map(Into::into),
+            sentiment: message.sentiment,
             likes: post.likes,
             replies: post.replies,
             reposts: post.reposts,
-            created_at: said.created_at,
+            created_at: message.created_at,
         }
     }
 }

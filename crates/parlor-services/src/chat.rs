@@ -20,7 +20,7 @@ use uuid::Uuid;
 pub enum SessionChoice {
     /// A new session with this id.
     New(ConversationId, Box<TalkSetup>),
-    /// One of theirs.
+    /// A session that the person already has.
     Resume {
         session: ConversationId,
         /// The last line that they have seen; `None`: they will fetch the lines some other way.
@@ -70,13 +70,14 @@ pub struct JoinResult {
 /// What the summaries of an imported chat will take.
 #[derive(Debug, Clone, Copy, Default, PartialEq)]
 pub struct ImportCost {
-    /// For what its characters know of the person, which is brought up to date in any talk with them.
+    /// The cost of summarizing what its characters know of the person, which is brought up to date in any talk with them.
     pub memory: SummaryCost,
-    /// For its story so far, which is summarized only if the imported talk is continued.
+    /// The cost of summarizing its story so far, which happens only if the imported talk is continued.
     pub story: SummaryCost,
 }
 
-/// What chats need beyond [`TalkPort`]. Every process that takes lines has it, so it also counts them.
+/// What chats need beyond [`TalkPort`]. Every process that accepts lines has this port, so it also counts lines for the rate
+/// limit.
 #[async_trait]
 pub trait Chat: TalkPort {
     /// Joins a session, which is active from then on.

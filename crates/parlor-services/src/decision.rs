@@ -40,6 +40,7 @@ impl DecisionRequest {
         }
     }
 
+    /// Adds a check that the decision must pass.
     #[must_use]
     pub fn checked(
         mut self,

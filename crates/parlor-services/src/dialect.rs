@@ -66,7 +66,7 @@ pub trait Dialect: Send + Sync {
     }
 
     /// True if a scripted dialect has a line on the subject of the one that `prompt` answers, and not just one that would
-    /// fit anywhere. At a table, it makes a side remark only then.
+    /// fit anywhere. In a room, it makes a side remark only then.
     fn matches_subject(&self, _prompt: &Prompt) -> bool {
         false
     }
@@ -89,10 +89,10 @@ pub trait Dialect: Send + Sync {
         prompt: &Prompt,
         pieces: &mpsc::Sender<String>,
     ) -> PortResult<Utterance> {
-        let said = self.speak(prompt).await?;
+        let utterance = self.speak(prompt).await?;
         // The caller may have dropped the receiver, and still gets the whole line.
-        let _ = pieces.send(said.text.clone()).await;
-        Ok(said)
+        let _ = pieces.send(utterance.text.clone()).await;
+        Ok(utterance)
     }
 }
 
@@ -116,8 +116,9 @@ pub struct MemoryBudget {
     pub are_leaving_next: bool,
     /// The most tokens that the prompt may have.
     pub context_tokens: u32,
-    /// The tokens that are left for memories. `relevant_tokens` is the share for those that change from line to line.
+    /// The tokens that are left for memories.
     pub tokens: usize,
+    /// The share of `tokens` for the memories that change from line to line.
     pub relevant_tokens: usize,
 }
 
@@ -138,6 +139,7 @@ impl std::ops::Add for SummaryCost {
     fn add(mut self, other: Self) -> Self {
         self.calls += other.calls;
         self.tokens += other.tokens;
+        // The sum of the prices that are known, or `None` if neither is.
         self.money = self.money.into_iter().chain(other.money).reduce(f64::add);
         self.is_price_published |= other.is_price_published;
         self
@@ -195,7 +197,7 @@ pub trait ChatModel: Send + Sync {
         None
     }
 
-    /// How its context is shared between the talk and memories. The memories in the prompt don't affect that.
+    /// How the model's context is shared between the talk and memories. The memories in the prompt don't affect that.
     async fn memory_budget(&self, prompt: &Prompt) -> MemoryBudget;
 
     /// The entries of [`parlor_world::prompt::PromptMemories::relevant`] that the model will be shown, best first.
@@ -247,7 +249,8 @@ pub trait ChatModel: Send + Sync {
         false
     }
 
-    /// How much longer a call that can wait would push somebody's talk out of the cache of the speaker's model.
+    /// For how much longer the speaker's model needs its cache for somebody's talk. A call that can wait would push that talk
+    /// out of the cache during this time.
     fn cache_needed_for(&self, _speaker: &Character) -> Option<Duration> {
         None
     }
@@ -284,7 +287,9 @@ pub struct PhraseRequest<'a> {
     /// The slug of the speaker's character.
     pub character: &'a str,
     pub topic: &'a str,
+    /// The speaker's name.
     pub me: &'a str,
+    /// The name of the character who is spoken to.
     pub other: &'a str,
     /// Something that the speaker likes.
     pub like: Option<&'a str>,

@@ -17,12 +17,14 @@ impl Watchers {
         self.0.write().entry(world.clone()).or_default();
     }
 
+    /// True if this world rests while nobody watches it.
     pub fn may_rest(&self, world: &Slug) -> bool {
         self.0.read().contains_key(world)
     }
 
     /// Notes that somebody is looking at a world, or at all of them.
     pub fn note_look(&self, world: Option<&Slug>) {
+        // A look at a world that never rests needs no write lock.
         if world.is_some_and(|world| !self.may_rest(world)) {
             return;
         }
@@ -35,7 +37,13 @@ impl Watchers {
 
     /// True if the world should begin nothing by itself.
     pub fn is_resting(&self, world: &Slug) -> bool {
-        let looked_at = self.0.read().get(world).copied();
-        looked_at.is_some_and(|at| at.is_none_or(|at| at.elapsed() > Self::WATCHED_FOR))
+        let last_look = self.0.read().get(world).copied();
+        match last_look {
+            // The world never rests.
+            None => false,
+            // Nobody has looked at it yet.
+            Some(None) => true,
+            Some(Some(looked_at)) => looked_at.elapsed() > Self::WATCHED_FOR,
+        }
     }
 }

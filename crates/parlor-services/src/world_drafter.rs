@@ -19,7 +19,7 @@ pub struct DraftOptions {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
 pub struct DraftCost {
     pub calls: u64,
-    /// Those that were read and those that were written.
+    /// The tokens that were read and written, together.
     pub tokens: u64,
     /// In the currency of the server's prices; `None` if the model has no price.
     pub money: Option<f64>,

@@ -69,7 +69,7 @@ pub struct WorldUpload {
     pub bytes: Vec<u8>,
     /// If it is not given, the name is that of the world with the same uid, or else the one in the file.
     pub name: Option<String>,
-    /// If this is `None`, a world that the server has lost takes its own place again, and any other is put beside.
+    /// If this is `None`, a world that the server has lost replaces its earlier self, and any other becomes a separate world.
     pub if_taken: Option<IfNameTaken>,
 }
 
@@ -141,7 +141,7 @@ pub struct NewWorld {
     pub title: Option<String>,
 }
 
-/// A change to a world file's text. Each names its place with a JSON pointer.
+/// A change to a world file's text. The string in each variant is the JSON pointer of what is changed.
 #[derive(Debug, Clone, PartialEq)]
 pub enum FormChange {
     Set(String, Value),
@@ -164,7 +164,7 @@ pub struct CheckedDraft {
     /// The text's tables as JSON; `None` if it is not valid TOML.
     pub document: Option<Value>,
     pub findings: Vec<WorldFinding>,
-    /// They include the consequences.
+    /// The warnings, which include the consequences as text.
     pub warnings: Vec<String>,
     pub consequences: Vec<EditConsequence>,
     /// The moves that solve its mystery, if that is proved to be solvable.
@@ -325,6 +325,7 @@ pub trait WorldDrafter: Send + Sync {
     /// Returns when the draft has stopped.
     async fn stop(&self, name: &str) -> EditorResult<DraftStatus>;
 
+    /// Locks or unlocks a part of a draft. A locked part can't be redone.
     async fn lock(&self, name: &str, part: &str, is_locked: bool) -> EditorResult<DraftStatus>;
 
     /// Stops and deletes a draft. Its world stays.

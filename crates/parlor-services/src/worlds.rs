@@ -68,6 +68,7 @@ impl Worlds {
             .cloned()
     }
 
+    /// The world with this name if it is open, and not just a placeholder. This opens nothing.
     pub fn open(&self, name: &Slug) -> Option<Arc<World>> {
         self.get(name).filter(|world| !world.is_placeholder())
     }
@@ -91,6 +92,7 @@ impl Worlds {
         self.list.send_if_modified(|worlds| {
             if world.is_placeholder() {
                 replace_in(&mut self.placeholders.write(), world);
+                // Receivers are not notified when a placeholder is replaced.
                 return false;
             }
             let mut next = worlds.to_vec();
@@ -109,18 +111,19 @@ impl Worlds {
         self.change(name, None);
     }
 
+    /// Removes the world or placeholder with this name, and adds `next`, if there is one, at the end.
     fn change(&self, name: &Slug, next: Option<Arc<World>>) {
         self.list.send_modify(|open| {
             let mut placeholders = self.placeholders.write();
-            let (hidden, shown): (Vec<_>, Vec<_>) = open
+            let (new_placeholders, new_open): (Vec<_>, Vec<_>) = open
                 .iter()
                 .chain(&*placeholders)
                 .filter(|known| known.name != *name)
                 .cloned()
                 .chain(next)
                 .partition(|world| world.is_placeholder());
-            *placeholders = hidden;
-            *open = shown.into();
+            *placeholders = new_placeholders;
+            *open = new_open.into();
         });
     }
 
@@ -150,13 +153,13 @@ impl Worlds {
     }
 }
 
-/// Returns false if there is no world with this one's name.
+/// Replaces the entry that has the name of `world`. Returns false if there is none.
 fn replace_in(worlds: &mut [Arc<World>], world: Arc<World>) -> bool {
-    worlds
-        .iter_mut()
-        .find(|known| known.name == world.name)
-        .map(|place| *place = world)
-        .is_some()
+    let Some(entry) = worlds.iter_mut().find(|known| known.name == world.name) else {
+        return false;
+    };
+    *entry = world;
+    true
 }
 
 impl From<Vec<Arc<World>>> for Worlds {

@@ -36,8 +36,8 @@ pub enum TalkCommand {
 }
 
 impl TalkCommand {
-    pub fn edit(line: MessageId, edit: LineEdit, wanted: EditScope) -> Self {
-        match wanted {
+    pub fn edit(line: MessageId, edit: LineEdit, scope: EditScope) -> Self {
+        match scope {
             EditScope::WithBranches => Self::Edit(line, edit),
             EditScope::ThisTalk => Self::EditKeepingBranches(line, edit),
         }

@@ -12,7 +12,7 @@ pub struct PromptRequest {
     pub is_operator: bool,
 }
 
-/// Prompts are not stored, so this is one that was built anew.
+/// The prompt behind an answer. Prompts are not stored, so it has been built anew.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PromptView {
     /// What this prompt is, and how it relates to the answer.
