@@ -18,13 +18,12 @@ thread_local! {
 /// Attributes the values that `measure` records to this trace, if there is one. With sampling, a dropped trace
 /// produces no exemplar, because it would lead nowhere.
 pub fn of<T>(trace: impl Into<Option<Uuid>>, measure: impl FnOnce() -> T) -> T {
-    let before = TRACE.replace(
-        trace
-            .into()
-            .filter(|trace| trace::tracer().is_none_or(|tracer| tracer.wants(*trace))),
-    );
+    let sampled_trace = trace
+        .into()
+        .filter(|trace| trace::tracer().is_none_or(|tracer| tracer.wants(*trace)));
+    let outer_trace = TRACE.replace(sampled_trace);
     let measured = measure();
-    TRACE.set(before);
+    TRACE.set(outer_trace);
     measured
 }
 

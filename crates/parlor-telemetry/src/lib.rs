@@ -1,4 +1,4 @@
-//! What every part of Parlor reports with. The server installs what records and exports it.
+//! The metrics and log helpers with which every part of Parlor reports. The server installs what records and exports them.
 
 mod crisis_help;
 pub mod exemplar;

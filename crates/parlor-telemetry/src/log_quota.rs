@@ -9,15 +9,14 @@ const BURST: u32 = 2_000;
 /// How many lines the quota regains each second.
 const PER_SECOND: u32 = 20;
 
-/// How many more lines of one kind a process may log.
+/// How many more lines of one kind a process may log. The state is `None` until the first line.
 #[derive(Debug, Default)]
-pub struct LogQuota(Mutex<Option<Left>>);
+pub struct LogQuota(Mutex<Option<LogAllowance>>);
 
 #[derive(Debug, Clone, Copy)]
-struct Left {
+struct LogAllowance {
     lines: u32,
-    /// When the quota was last refilled.
-    at: Instant,
+    refilled_at: Instant,
 }
 
 /// Whether a line may be logged.
@@ -42,24 +41,26 @@ impl LogQuota {
 
     fn take_at(&self, now: Instant) -> Permit {
         let mut state = self.0.lock();
-        let left = state.get_or_insert(Left {
+        let allowance = state.get_or_insert(LogAllowance {
             lines: BURST,
-            at: now,
+            refilled_at: now,
         });
-        let seconds = (now - left.at).as_secs();
+
+        let seconds = (now - allowance.refilled_at).as_secs();
         if seconds > 0 {
-            let more = u32::try_from(seconds)
+            let regained = u32::try_from(seconds)
                 .unwrap_or(BURST)
                 .saturating_mul(PER_SECOND);
-            left.lines = left.lines.saturating_add(more).min(BURST);
-            left.at = now;
+            allowance.lines = allowance.lines.saturating_add(regained).min(BURST);
+            allowance.refilled_at = now;
         }
-        let permit = match left.lines {
+
+        let permit = match allowance.lines {
             0 => return Permit::Refused,
             1 => Permit::Last,
             _ => Permit::Granted,
         };
-        left.lines -= 1;
+        allowance.lines -= 1;
         permit
     }
 }
