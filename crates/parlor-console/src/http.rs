@@ -14,7 +14,7 @@ pub fn client_for(url: &str) -> ClientBuilder {
     }
 }
 
-/// Accepts only hosts that are certain to be this machine.
+/// True only if the URL's host is certain to be this machine.
 pub fn is_this_machine(url: &Url) -> bool {
     let host = url.host_str().unwrap_or_default();
     let bare = host.trim_start_matches('[').trim_end_matches(']');

@@ -32,6 +32,7 @@ fn open(path: &Path, force: bool, options: &mut OpenOptions) -> anyhow::Result<F
             "'{}' is there already: choose another name, or replace it with --force",
             path.display()
         ),
+        // If another program has the file in use, that is reported instead, because it explains the failure.
         Err(error) => files::check_unused(path)
             .and(Err(error))
             .with_context(|| unwritable(path)),

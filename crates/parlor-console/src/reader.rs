@@ -13,12 +13,12 @@ pub async fn while_read<T>(work: impl Future<Output = anyhow::Result<T>>) -> any
     tokio::select! {
         biased;
         done = work => done,
-        () = gone() => Err(io::Error::from(io::ErrorKind::BrokenPipe).into()),
+        () = output_closed() => Err(io::Error::from(io::ErrorKind::BrokenPipe).into()),
     }
 }
 
 /// Resolves once the pipe, connection or terminal behind standard output is closed. Never resolves for a file.
-async fn gone() {
+async fn output_closed() {
     let (sender, closed) = oneshot::channel();
     // The thread blocks in the kernel, and ends with the process at the latest.
     std::thread::spawn(move || {
@@ -27,6 +27,7 @@ async fn gone() {
             let _ = sender.send(());
         }
     });
+    // The sender is dropped without a message if a closed output can't be detected.
     if closed.await.is_err() {
         std::future::pending().await
     }

@@ -8,7 +8,7 @@ use parlor_model::{
 use parlor_ports::store::Happening;
 use std::io::IsTerminal;
 
-/// Length of the rule in the owl post.
+/// The length of the horizontal rule in a rendered move: see [`Terminal::owl_post`].
 const RULE_CHARS: usize = 48;
 
 /// True if a stream is a terminal on which the cursor can be moved and text can be coloured.
@@ -35,13 +35,13 @@ impl Terminal {
     }
 
     /// Prints what happened, unless a transcript leaves it out.
-    pub fn print(self, what: &Happening) -> anyhow::Result<()> {
-        self.happening(what).map_or(Ok(()), |line| say(&line))
+    pub fn print(self, happening: &Happening) -> anyhow::Result<()> {
+        self.happening(happening).map_or(Ok(()), |line| say(&line))
     }
 
     /// What happened, as one or more lines; `None` for what a transcript leaves out.
-    pub fn happening(self, what: &Happening) -> Option<String> {
-        match what {
+    pub fn happening(self, happening: &Happening) -> Option<String> {
+        match happening {
             Happening::Message(message) => Some(self.message(message)),
             // A feed is not a conversation that begins and ends.
             Happening::Opened(feed) | Happening::Closed(feed)
@@ -53,16 +53,29 @@ impl Terminal {
             Happening::Closed(conversation) => Some(self.closed(conversation)),
             Happening::Paused(true) => Some(self.dim("── paused")),
             Happening::Paused(false) => Some(self.dim("── goes on")),
-            Happening::Moved(made) => {
-                let names: Vec<_> = made.characters.iter().map(|c| c.name.as_str()).collect();
-                let from = made.from.as_ref().map(|from| from.name.as_str());
-                let scene = &made.incident.text;
-                let heading = made.incident.part_of().map_or_else(String::new, |told| {
-                    self.storyline_heading(&told.title, told.part, told.parts)
-                });
-                from.filter(|_| made.state == MoveState::Sent).map(|from| {
-                    heading + &self.owl_post(from, &names, scene, made.outcome(), &made.inbox)
-                })
+            Happening::Moved(movement) => {
+                // A move is shown once, when it is sent from a place.
+                if movement.state != MoveState::Sent {
+                    return None;
+                }
+                let from = movement.from.as_ref()?.name.as_str();
+
+                let names: Vec<_> = movement
+                    .characters
+                    .iter()
+                    .map(|c| c.name.as_str())
+                    .collect();
+                let scene = &movement.incident.text;
+                let heading = movement
+                    .incident
+                    .part_of()
+                    .map_or_else(String::new, |story| {
+                        self.storyline_heading(&story.title, story.part, story.parts)
+                    });
+                Some(
+                    heading
+                        + &self.owl_post(from, &names, scene, movement.outcome(), &movement.inbox),
+                )
             }
             Happening::Paced(pace) => Some(self.dim(&format!("── a line every {pace}"))),
         }
@@ -104,12 +117,15 @@ impl Terminal {
             .topic
             .as_ref()
             .map_or(String::new(), |t| format!(", about {}", plain(t)));
-        let what = if conversation.parent_id.is_some() {
+        let gossip_prefix = if conversation.parent_id.is_some() {
             "behind a back: "
         } else {
             ""
         };
-        self.dim(&format!("{} ── {what}{who}{topic}", tag(conversation.id)))
+        self.dim(&format!(
+            "{} ── {gossip_prefix}{who}{topic}",
+            tag(conversation.id)
+        ))
     }
 
     fn closed(self, conversation: &Conversation) -> String {
@@ -157,7 +173,7 @@ impl Terminal {
         if !self.colours {
             return clean;
         }
-        // One of six colours, always the same for the same name.
+        // The name's hash (djb2) picks one of the six ANSI colours 31 to 36, so a name always has the same one.
         let hash = name
             .bytes()
             .fold(5381u32, |h, b| h.wrapping_mul(33) ^ u32::from(b));
@@ -213,6 +229,7 @@ fn tag(id: ConversationId) -> String {
     id.to_string().chars().take(4).collect()
 }
 
+/// A conversation as Markdown, for an export.
 pub fn markdown(conversation: &Conversation, messages: &[Message]) -> String {
     let names: Vec<_> = conversation
         .participants
@@ -220,16 +237,16 @@ pub fn markdown(conversation: &Conversation, messages: &[Message]) -> String {
         .map(|n| escape(n))
         .collect();
     let mut text = format!("## {}\n\n", names.join(" and "));
-    let mut facts = vec![format!("conversation `{}`", conversation.id)];
+    let mut details = vec![format!("conversation `{}`", conversation.id)];
     if let Some(parent) = conversation.parent_id {
-        facts.push(format!("behind the back of `{parent}`"));
+        details.push(format!("behind the back of `{parent}`"));
     }
     if let Some(topic) = &conversation.topic {
-        facts.push(format!("about {}", escape(topic)));
+        details.push(format!("about {}", escape(topic)));
     }
     let began = conversation.created_at.format("%Y-%m-%d %H:%M:%S UTC");
-    facts.push(began.to_string());
-    text.push_str(&format!("*{}*\n\n", facts.join(" · ")));
+    details.push(began.to_string());
+    text.push_str(&format!("*{}*\n\n", details.join(" · ")));
     for message in messages {
         let from = escape(&message.from);
         let words = escape(&message.text);

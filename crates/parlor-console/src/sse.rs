@@ -21,6 +21,7 @@ pub struct SseParser {
 }
 
 impl SseParser {
+    /// Takes the next bytes of the stream, and returns the events that they complete.
     pub fn feed(&mut self, chunk: &[u8]) -> anyhow::Result<Vec<SseEvent>> {
         let mut events = Vec::new();
         for part in chunk.split_inclusive(|byte| *byte == b'\n') {
@@ -33,13 +34,14 @@ impl SseParser {
             let line = String::from_utf8(std::mem::take(&mut self.buffer))
                 .unwrap_or_else(|error| error.into_utf8_lossy());
             let line = line.trim_end_matches(['\r', '\n']);
+            // An empty line ends an event.
             if line.is_empty() {
                 let event = std::mem::take(&mut self.event);
                 if !event.data.is_empty() {
                     events.push(event);
                 }
             } else {
-                self.field(line);
+                self.read_field(line);
             }
         }
         if self.buffer.len() > LINE_BYTES_MAX {
@@ -48,7 +50,7 @@ impl SseParser {
         Ok(events)
     }
 
-    fn field(&mut self, line: &str) {
+    fn read_field(&mut self, line: &str) {
         let (name, value) = line.split_once(':').unwrap_or((line, ""));
         let value = value.strip_prefix(' ').unwrap_or(value);
         match name {

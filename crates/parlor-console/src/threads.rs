@@ -22,35 +22,37 @@ struct HeldThread {
     happenings: Vec<Happening>,
 }
 
+impl HeldThread {
+    fn is_closed(&self) -> bool {
+        self.happenings
+            .iter()
+            .any(|happening| matches!(happening, Happening::Closed(_)))
+    }
+}
+
 impl Followed {
     fn has(&self, id: ConversationId) -> bool {
         self.id == id || self.threads.iter().any(|thread| thread.id == id)
     }
 
-    fn hold(&mut self, id: ConversationId, what: Happening) {
+    fn hold(&mut self, id: ConversationId, happening: Happening) {
         match self.threads.iter_mut().find(|thread| thread.id == id) {
-            Some(thread) => thread.happenings.push(what),
+            Some(thread) => thread.happenings.push(happening),
             None => self.threads.push(HeldThread {
                 id,
-                happenings: vec![what],
+                happenings: vec![happening],
             }),
         }
     }
 
+    /// Whether the held threads are to be printed now: everything has ended, or too much is held.
     fn is_due(&self) -> bool {
         let held: usize = self
             .threads
             .iter()
             .map(|thread| thread.happenings.len())
             .sum();
-        held > HELD_MAX
-            || (self.is_closed
-                && self.threads.iter().all(|thread| {
-                    thread
-                        .happenings
-                        .iter()
-                        .any(|what| matches!(what, Happening::Closed(_)))
-                }))
+        held > HELD_MAX || (self.is_closed && self.threads.iter().all(HeldThread::is_closed))
     }
 
     fn into_happenings(self) -> impl Iterator<Item = Happening> {
@@ -66,36 +68,44 @@ pub struct ThreadOrder(Vec<Followed>);
 
 impl ThreadOrder {
     /// Takes the next happening, and returns those that are to be printed now.
-    pub fn add(&mut self, what: Happening) -> Vec<Happening> {
-        let (id, parent) = match &what {
-            Happening::Opened(it) | Happening::Closed(it) => (it.id, it.parent_id),
+    pub fn add(&mut self, happening: Happening) -> Vec<Happening> {
+        let (id, parent) = match &happening {
+            Happening::Opened(conversation) | Happening::Closed(conversation) => {
+                (conversation.id, conversation.parent_id)
+            }
             Happening::Message(message) => (message.conversation_id, message.parent_id),
-            _ => return vec![what],
+            _ => return vec![happening],
         };
 
-        let followed = self.0.iter().position(|it| it.has(parent.unwrap_or(id)));
-        let Some(at) = followed else {
-            let begins =
-                matches!(&what, Happening::Opened(it) if it.kind == ConversationKind::Duet);
-            if begins && self.0.len() < FOLLOWED_MAX {
+        let position = self
+            .0
+            .iter()
+            .position(|followed| followed.has(parent.unwrap_or(id)));
+        let Some(index) = position else {
+            let opens_duet = matches!(
+                &happening,
+                Happening::Opened(conversation) if conversation.kind == ConversationKind::Duet
+            );
+            if opens_duet && self.0.len() < FOLLOWED_MAX {
                 self.0.push(Followed {
                     id,
                     is_closed: false,
                     threads: Vec::new(),
                 });
             }
-            return vec![what];
+            return vec![happening];
         };
 
         let mut due = Vec::new();
+        let followed = &mut self.0[index];
         if parent.is_some() {
-            self.0[at].hold(id, what);
+            followed.hold(id, happening);
         } else {
-            self.0[at].is_closed |= matches!(what, Happening::Closed(_));
-            due.push(what);
+            followed.is_closed |= matches!(happening, Happening::Closed(_));
+            due.push(happening);
         }
-        if self.0[at].is_due() {
-            due.extend(self.0.remove(at).into_happenings());
+        if followed.is_due() {
+            due.extend(self.0.remove(index).into_happenings());
         }
         due
     }
