@@ -1,6 +1,6 @@
 //! Language models: how Parlor talks to them.
 //!
-//! - [`tool_call`]: the one way to ask a model, for lines, summaries, decisions and experiments;
+//! - [`call`]: the one way to ask a model, for lines, summaries, decisions and experiments;
 //! - [`model`]: the interface of a model: request, completion, error;
 //! - [`ModelSpec`]: a model as people name it; [`ProviderKeys`]: the API keys;
 //! - [`Clients`]: one client for each model of a process, with deadline, retries, breaker, queue and what it has

@@ -41,7 +41,7 @@ impl<'a> WorldEmbedding<'a> {
     pub(super) fn of(parts: &'a MemoryParts, world: &Slug) -> Option<Self> {
         let runtime = parts.process.runtime(world)?;
         let world = runtime.engine.world();
-        // A stand-in for the characters that people create, which speak the world's default dialect.
+        // A placeholder for the characters that people create, which speak the world's default dialect.
         let own_character = world.has_chat().then(|| Character {
             dialect: world.default_dialect().to_owned(),
             ..Character::new(world.name.clone(), "")

@@ -1,5 +1,5 @@
 //! The place role: receives arrivals at a place, lets something happen there, and sends travellers on. It is the
-//! [`crate::worker::find_public_character`] role on a place's inbox; events for the characters who live there come to the same
+//! [`crate::worker::character`] role on a place's inbox; events for the characters who live there come to the same
 //! inbox.
 
 use crate::worker::character::{CharacterRole, RoleFactory};

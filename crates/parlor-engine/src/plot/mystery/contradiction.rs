@@ -137,10 +137,10 @@ impl<'a> Interview<'a, '_> {
         let Some([first, second]) = secret.contradiction() else {
             return false;
         };
-        // One note must be exactly a half of the contradiction. The other may be a stand-in for the other half.
-        let is_contradiction = |exact: &Fact, stand_in: &Fact| {
-            (exact.id == first && self.stands_for(stand_in, second, secret))
-                || (exact.id == second && self.stands_for(stand_in, first, secret))
+        // One note must be exactly a half of the contradiction. The other may be a substitute for the other half.
+        let is_contradiction = |exact: &Fact, substitute: &Fact| {
+            (exact.id == first && self.stands_for(substitute, second, secret))
+                || (exact.id == second && self.stands_for(substitute, first, secret))
         };
         (is_contradiction(one, other) || is_contradiction(other, one)) && one.id != other.id
     }

@@ -85,7 +85,7 @@ impl TurnWriter<'_> {
             }
         };
 
-        // A script's stand-in line passes nothing on.
+        // A script's fallback line passes nothing on.
         let is_empty_gossip = turn.kind == RoomTurnKind::Gossip && said.marks.fallback;
         // A model takes its time, and the person may have refused gossip meanwhile.
         if is_empty_gossip || self.is_withheld(room, turn).await? {
