@@ -33,7 +33,7 @@ const GROUPS: [(&str, &str); 7] = [
 /// The same command line, with a help that has only the commands that most people need.
 pub(crate) fn short(parlor: Command) -> Command {
     let header = *parlor.get_styles().get_header();
-    let commands = list(&parlor, FIRST_COMMANDS);
+    let commands = render_commands(&parlor, FIRST_COMMANDS);
     parlor.help_template(format!(
         "{{about}}\n\n{{usage-heading}} {{usage}}\n\n{header}Commands:{header:#}\n{commands}\n\
          {header}Start here:{header:#}\n{EXAMPLES}\n\n\
@@ -47,7 +47,10 @@ pub(crate) fn grouped(parlor: Command) -> Command {
     let header = *parlor.get_styles().get_header();
     let mut template = "{about}\n\n{usage-heading} {usage}\n\n".to_owned();
     for (heading, names) in GROUPS {
-        template += &format!("{header}{heading}:{header:#}\n{}\n", list(&parlor, names));
+        template += &format!(
+            "{header}{heading}:{header:#}\n{}\n",
+            render_commands(&parlor, names)
+        );
     }
     let settings = parlor
         .get_arguments()
@@ -58,7 +61,7 @@ pub(crate) fn grouped(parlor: Command) -> Command {
 }
 
 /// Renders a list of the named commands, laid out and wrapped by clap.
-fn list(parlor: &Command, names: &'static str) -> String {
+fn render_commands(parlor: &Command, names: &'static str) -> String {
     let mut group = Command::new("parlor")
         .disable_help_subcommand(true)
         .help_template("{subcommands}")

@@ -30,48 +30,53 @@ pub(crate) async fn find<S: Inspection + Presence + ?Sized>(
     name: &str,
 ) -> anyhow::Result<KnownWorld> {
     // The title of a bundled world counts only if no world has that name.
-    let loaded = match parlor_world_files::load(name) {
+    let load_result = match parlor_world_files::load(name) {
         Ok(world) if world.name.as_str() == name || Path::new(name).is_file() => {
-            return Ok(of_file(world));
+            return Ok(from_loaded(world));
         }
         loaded => loaded,
     };
 
-    // The file may be gone, or be of an older version.
+    // The file may be gone, or be of an older version, so the name is looked up in the store too.
     let stem = name
         .strip_suffix(".toml")
         .map(Path::new)
         .and_then(|path| path.file_name()?.to_str());
     let slug = Slug::new(stem.unwrap_or(name));
-    let mut known: BTreeSet<Slug> = store.worlds().await?.into_iter().collect();
+    let mut stored_names: BTreeSet<Slug> = store.worlds().await?.into_iter().collect();
     for role in store.roles(ROLES_MAX).await? {
-        known.extend(role.report.worlds);
+        stored_names.extend(role.report.worlds);
     }
 
     if let Ok(slug) = &slug {
         if let Ok(world) = parlor_world_files::load(&format!("{slug}.toml"))
             && world.name == *slug
         {
-            return Ok(of_file(world));
+            return Ok(from_loaded(world));
         }
-        if known.contains(slug) {
+        if stored_names.contains(slug) {
             let name = slug.clone();
             let file = None;
             return Ok(KnownWorld { name, file });
         }
     }
 
-    if loaded.is_ok() || Path::new(name).is_file() {
-        return loaded.map(of_file);
+    // What remains is the title of a bundled world, or a file whose load error should be reported.
+    if load_result.is_ok() || Path::new(name).is_file() {
+        return load_result.map(from_loaded);
     }
     let bundled = parlor_world_files::bundled_names().into_iter();
-    let names: BTreeSet<_> = known.iter().map(Slug::as_str).chain(bundled).collect();
+    let names: BTreeSet<_> = stored_names
+        .iter()
+        .map(Slug::as_str)
+        .chain(bundled)
+        .collect();
     let word = slug.as_ref().map_or(name, Slug::as_str);
     let help = suggest(word, "there are", names.iter().copied()).unwrap_or_default();
     bail!("there is no world '{name}' ({help}): if it has never run, give its file")
 }
 
-fn of_file(world: Arc<World>) -> KnownWorld {
+fn from_loaded(world: Arc<World>) -> KnownWorld {
     KnownWorld {
         name: world.name.clone(),
         file: Some(world),

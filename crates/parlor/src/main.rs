@@ -39,11 +39,16 @@ fn main() -> ExitCode {
 
         let words = own_window::command_line(words);
         let is_server = words.iter().any(|word| word == "up");
-        let ended = std::panic::catch_unwind(|| run_command_line(words));
-        if is_server && !ended.as_ref().is_ok_and(|code| *code == ExitCode::SUCCESS) {
+        // The window closes with the process, so it is kept open after a server's error or panic.
+        let outcome = std::panic::catch_unwind(|| run_command_line(words));
+        if is_server
+            && !outcome
+                .as_ref()
+                .is_ok_and(|code| *code == ExitCode::SUCCESS)
+        {
             own_window::wait_for_reader();
         }
-        ended.unwrap_or_else(|panic| std::panic::resume_unwind(panic))
+        outcome.unwrap_or_else(|panic| std::panic::resume_unwind(panic))
     })
 }
 
@@ -54,6 +59,7 @@ fn run_command_line(words: Vec<OsString>) -> ExitCode {
         Err(error) => {
             // The reader of the output may be gone.
             let _ = error.print();
+            // Only real errors go to standard error. They are usage errors, whose exit status is 2.
             return ExitCode::from(if error.use_stderr() { 2 } else { 0 });
         }
     };
@@ -111,6 +117,7 @@ async fn run(cli: Cli) -> anyhow::Result<ExitStatus> {
             result.inspect_err(|error| log_failure(&config, error))
         }
         Command::Run(args) => {
+            // A role logs verbosely unless it is told to be quiet.
             let config = server_config(flags, !args.quiet)?;
             parlor_lesson::attend(None);
             commands::run::run(&config, args)
@@ -131,7 +138,7 @@ async fn run(cli: Cli) -> anyhow::Result<ExitStatus> {
         } => commands::check::run(&worlds, json, solution, flags, against_store).await,
         Command::Completions { shell } => commands::plain::completions(shell, Cli::command()),
         Command::Config { json } => commands::config::run(&config()?, json),
-        Command::DeadLetters(which) => commands::dead_letters::run(&config()?, which).await,
+        Command::DeadLetters(command) => commands::dead_letters::run(&config()?, command).await,
         Command::Dialect(command) => commands::dialect::run(command, flags.seed),
         Command::Doctor(args) => {
             commands::doctor::run(&config()?, &args, &url_of(&args.server)).await
@@ -212,9 +219,9 @@ fn log_failure(config: &Config, error: &anyhow::Error) {
 }
 
 /// The URL of the server that a command talks to: the one given, or else the one that these settings would start.
-fn server_url(named: Option<&str>, flags: &SettingsArgs) -> String {
-    if let Some(named) = named {
-        return addresses::url(named);
+fn server_url(given_url: Option<&str>, flags: &SettingsArgs) -> String {
+    if let Some(given_url) = given_url {
+        return addresses::url(given_url);
     }
     let listen = Config::load(flags).map_or(addresses::USUAL, |config| config.settings.listen);
     addresses::url_of(listen)

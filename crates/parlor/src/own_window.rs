@@ -31,10 +31,10 @@ pub(crate) fn wait_for_reader() {
 
     // The window may have been closed already.
     let _ = writeln!(std::io::stderr(), "\nPress Enter to close this window.");
-    let (pressed, waiting) = mpsc::sync_channel(1);
-    std::thread::spawn(move || pressed.send(std::io::stdin().read_line(&mut String::new())));
+    let (enter_sender, enter_receiver) = mpsc::sync_channel(1);
+    std::thread::spawn(move || enter_sender.send(std::io::stdin().read_line(&mut String::new())));
     // The window closes in either case: when Enter is pressed, and when the time is up.
-    let _ = waiting.recv_timeout(ERROR_SHOWN_FOR);
+    let _ = enter_receiver.recv_timeout(ERROR_SHOWN_FOR);
 }
 
 #[cfg(test)]

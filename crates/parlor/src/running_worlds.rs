@@ -38,10 +38,10 @@ impl RunningWorlds {
     ) -> Self {
         let mut files = WorldFiles::new();
         if let Some(store) = store {
-            files = reported(store.roles(ROLES_MAX).await.unwrap_or_default(), now);
+            files = reported_worlds(store.roles(ROLES_MAX).await.unwrap_or_default(), now);
         }
         if let Some(url) = gateway {
-            for name in served_at(url).await.unwrap_or_default() {
+            for name in fetch_served_worlds(url).await.unwrap_or_default() {
                 files.entry(name).or_default();
             }
         }
@@ -59,7 +59,7 @@ impl RunningWorlds {
     }
 
     fn load(files: WorldFiles) -> Self {
-        let mut found = Self::default();
+        let mut worlds = Self::default();
         for (name, file) in files {
             // A file may have the name of a bundled world, so a reported file never falls back to that world.
             let world = match file {
@@ -68,16 +68,16 @@ impl RunningWorlds {
                     .or_else(|_| parlor_world_files::load(&format!("{name}.toml"))),
             };
             match world {
-                Ok(world) if world.name == name => found.loaded.push(world),
-                _ => found.unreadable.push(name),
+                Ok(world) if world.name == name => worlds.loaded.push(world),
+                _ => worlds.unreadable.push(name),
             }
         }
-        found
+        worlds
     }
 }
 
 /// The worlds of the roles that are alive. If none is, those of the roles that stopped reporting a short while ago.
-fn reported(mut records: Vec<RoleRecord>, now: DateTime<Utc>) -> WorldFiles {
+fn reported_worlds(mut records: Vec<RoleRecord>, now: DateTime<Utc>) -> WorldFiles {
     let is_alive = |record: &RoleRecord| record.status(now) == RoleStatus::Up;
     if records.iter().any(is_alive) {
         records.retain(is_alive);
@@ -87,14 +87,15 @@ fn reported(mut records: Vec<RoleRecord>, now: DateTime<Utc>) -> WorldFiles {
     for mut report in records.into_iter().map(|record| record.report) {
         for name in report.worlds {
             let file = report.world_files.remove(&name);
-            let known = files.entry(name).or_default();
-            *known = file.or(known.take());
+            let known_file = files.entry(name).or_default();
+            // A role that reports no file doesn't erase the file that another role has reported.
+            *known_file = file.or(known_file.take());
         }
     }
     files
 }
 
-async fn served_at(url: &str) -> anyhow::Result<Vec<Slug>> {
+async fn fetch_served_worlds(url: &str) -> anyhow::Result<Vec<Slug>> {
     #[derive(Deserialize)]
     struct Listing {
         items: Vec<ListedWorld>,

@@ -21,15 +21,15 @@ pub(crate) fn could_be_id(text: &str) -> bool {
 
 /// The conversation with this id, or the only one whose id has this prefix.
 pub(crate) async fn conversation(store: &dyn Store, text: &str) -> anyhow::Result<Conversation> {
-    let mut found = Vec::new();
+    let mut candidates = Vec::new();
     if let Ok(id) = text.parse::<ConversationId>() {
-        found.extend(store.conversation(id).await?);
-        if found.is_empty()
+        candidates.extend(store.conversation(id).await?);
+        if candidates.is_empty()
             && let Some((_, month)) = store.archived_in(id.0).await?
         {
             bail!(month.archive_notice(format_args!("conversation {id}")));
         }
-        if found.is_empty() {
+        if candidates.is_empty() {
             refuse_talk(store, id).await?;
         }
     } else if could_be_id(text) {
@@ -38,7 +38,7 @@ pub(crate) async fn conversation(store: &dyn Store, text: &str) -> anyhow::Resul
             let page = store
                 .conversations(&ConversationFilter::default(), after, READ_AT_ONCE)
                 .await?;
-            found.extend(
+            candidates.extend(
                 page.items
                     .into_iter()
                     .filter(|conversation| has_prefix(conversation.id, text)),
@@ -49,7 +49,7 @@ pub(crate) async fn conversation(store: &dyn Store, text: &str) -> anyhow::Resul
             }
         }
     }
-    single_match(text, found)
+    single_match(text, candidates)
 }
 
 /// Fails if the id is that of a person's chat or room, and says where to find what the commands show of conversations.
@@ -68,31 +68,31 @@ pub(crate) fn has_prefix(id: ConversationId, text: &str) -> bool {
     id.to_string().starts_with(&text.to_lowercase())
 }
 
-/// The only conversation in `found`, which holds the matches for `text`, newest first.
+/// The only conversation in `candidates`, which holds the matches for `text`, newest first.
 pub(crate) fn single_match(
     text: &str,
-    mut found: Vec<Conversation>,
+    mut candidates: Vec<Conversation>,
 ) -> anyhow::Result<Conversation> {
-    if found.len() > 1 {
-        let latest: String = found
+    if candidates.len() > 1 {
+        let latest: String = candidates
             .iter()
             .take(NAMED_MAX)
             .map(|conversation| {
-                let at = minute(conversation.created_at);
-                let who = conversation.participants.join(", ");
+                let created_at = minute(conversation.created_at);
+                let participants = conversation.participants.join(", ");
                 format!(
-                    "\n  {}  {at}  {}: {who}",
+                    "\n  {}  {created_at}  {}: {participants}",
                     conversation.id, conversation.world
                 )
             })
             .collect();
         bail!(
             "the ids of {} conversations begin with '{text}': give more characters{latest}",
-            found.len()
+            candidates.len()
         );
     }
-    match found.pop() {
-        Some(one) => Ok(one),
+    match candidates.pop() {
+        Some(conversation) => Ok(conversation),
         None if could_be_id(text) => bail!("the store has no conversation {text}"),
         None => bail!(
             "'{text}' is not a conversation's id, nor its first {CHARS_MIN} characters or more"

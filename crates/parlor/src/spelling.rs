@@ -42,7 +42,8 @@ fn asks_for_all_help(words: &[OsString]) -> bool {
     )
 }
 
-/// Rewrites the rejected word, if it is another command's way of saying the same thing.
+/// Rewrites the rejected word, if it is another command's way of saying the same thing. Returns `None` if nothing was
+/// rewritten.
 fn respell(words: &mut Vec<OsString>, error: &clap::Error) -> Option<()> {
     let (ErrorKind::UnknownArgument, Some(ContextValue::String(refused))) =
         (error.kind(), error.get(ContextKind::InvalidArg))
@@ -51,11 +52,12 @@ fn respell(words: &mut Vec<OsString>, error: &clap::Error) -> Option<()> {
     };
 
     let command = command_of(words);
-    let at = words.iter().rposition(|word| {
+    let index = words.iter().rposition(|word| {
         word.to_str()
             .is_some_and(|word| word == refused || word.starts_with(&format!("{refused}=")))
     })?;
-    let value = words[at]
+    // The value in `--flag=value`. A value that is a separate word stays where it is.
+    let inline_value = words[index]
         .to_str()?
         .split_once('=')
         .map(|(_, value)| OsString::from(value));
@@ -66,9 +68,13 @@ fn respell(words: &mut Vec<OsString>, error: &clap::Error) -> Option<()> {
     let looks_like_server = refused.contains(':') || refused.parse::<u16>().is_ok();
 
     let replacement: Vec<OsString> = match refused.as_str() {
-        "--world" if takes_world => value.into_iter().collect(),
-        "--port" => std::iter::once("--listen".into()).chain(value).collect(),
-        "--model" => std::iter::once("--llm".into()).chain(value).collect(),
+        "--world" if takes_world => inline_value.into_iter().collect(),
+        "--port" => std::iter::once("--listen".into())
+            .chain(inline_value)
+            .collect(),
+        "--model" => std::iter::once("--llm".into())
+            .chain(inline_value)
+            .collect(),
         flag if flag.starts_with('-') => return None,
         server if has_flag(&command, "url") && looks_like_server => {
             vec!["--url".into(), server.into()]
@@ -76,7 +82,7 @@ fn respell(words: &mut Vec<OsString>, error: &clap::Error) -> Option<()> {
         world if has_flag(&command, "world") => vec!["--world".into(), world.into()],
         _ => return None,
     };
-    words.splice(at..=at, replacement);
+    words.splice(index..=index, replacement);
     Some(())
 }
 
@@ -98,15 +104,15 @@ fn with_hint(mut error: clap::Error, words: &[OsString]) -> clap::Error {
     if let Some(ContextValue::String(typed)) = error.get(ContextKind::InvalidSubcommand) {
         // "parlor import" is a part of "parlor card import", and not a slip for "parlor export".
         let command = command_of(words);
-        let whole: Vec<_> = command
+        let nested_commands: Vec<_> = command
             .get_subcommands()
             .filter(|outer| outer.find_subcommand(typed).is_some())
             .map(|outer| format!("{} {typed}", outer.get_name()))
             .collect();
-        if !whole.is_empty() {
+        if !nested_commands.is_empty() {
             error.insert(
                 ContextKind::SuggestedSubcommand,
-                ContextValue::Strings(whole),
+                ContextValue::Strings(nested_commands),
             );
         }
     }
@@ -114,21 +120,23 @@ fn with_hint(mut error: clap::Error, words: &[OsString]) -> clap::Error {
     if let Some(ContextValue::String(typed)) = error.get(ContextKind::InvalidSubcommand)
         && error.get(ContextKind::SuggestedSubcommand).is_none()
     {
-        let before = words
+        let typed_index = words
             .iter()
             .position(|word| word == typed.as_str())
             .unwrap_or(words.len());
-        let command = command_of(&words[..before]);
+        let command = command_of(&words[..typed_index]);
         let names: Vec<_> = command.get_subcommands().map(Command::get_name).collect();
 
-        let near = names
+        let one_letter_hint = names
             .iter()
             .find(|name| {
                 let letters = name.bytes().zip(typed.bytes());
                 name.len() == typed.len() && letters.filter(|(a, b)| a != b).count() == 1
             })
             .map(|name| format!("did you mean '{name}'?"));
-        if let Some(hint) = near.or_else(|| suggest(typed, "the commands", names.iter().copied())) {
+        if let Some(hint) =
+            one_letter_hint.or_else(|| suggest(typed, "the commands", names.iter().copied()))
+        {
             error.insert(
                 ContextKind::Suggested,
                 ContextValue::StyledStrs(vec![hint.into()]),

@@ -29,7 +29,7 @@ use std::io::{BufRead, IsTerminal, Read};
 use std::sync::Arc;
 use uuid::Uuid;
 
-/// The maximum number of bytes that are read from standard input for a password.
+/// The maximum number of bytes that are read from standard input for a password: 4 for each character, and a CRLF.
 const PASSWORD_READ_MAX: u64 = 4 * PASSWORD_CHARS_MAX as u64 + 2;
 
 #[derive(Debug, Subcommand)]
@@ -127,7 +127,7 @@ pub(crate) async fn run(config: &Config, command: AccountCommand) -> anyhow::Res
         AccountCommand::Create(args) => create(&*store, args).await,
         AccountCommand::Invite { count, expires } => invite(&*store, count, expires).await,
         AccountCommand::Promote { username, undo } => promote(&*store, &username, undo).await,
-        AccountCommand::Password { username } => password(&*store, &username).await,
+        AccountCommand::Password { username } => change_password(&*store, &username).await,
         AccountCommand::Suspend { username, undo } => suspend(&*store, &username, undo).await,
         AccountCommand::Relink(args) => relink::run(config, &*store, args).await,
         AccountCommand::Remove { username, .. } => {
@@ -165,7 +165,7 @@ async fn create(store: &dyn Store, args: AccountCreateArgs) -> anyhow::Result<()
 
     match store.create_account(&account, &hash).await? {
         CreateResult::Created if args.json => say(&json_line(&to_json(&account))),
-        CreateResult::Created => say(&line(&account, None, Terminal::stdout())),
+        CreateResult::Created => say(&account_line(&account, None, Terminal::stdout())),
         CreateResult::Taken => bail!(
             "somebody took the username '{}' just now: choose another one",
             account.username
@@ -206,26 +206,27 @@ fn read_password(username: &Username) -> anyhow::Result<String> {
     if is_interactive {
         eprint!("password of {username}: ");
     }
-    let echo = is_interactive
+    let hidden_input = is_interactive
         .then(HiddenInput::new)
         .transpose()
         .context("the terminal shows what is typed: pass the password through a pipe")?;
 
     let mut line = String::new();
     let mut input = stdin.lock().take(PASSWORD_READ_MAX);
-    let read = input.read_line(&mut line);
-    drop(echo);
+    let read_result = input.read_line(&mut line);
+    // The terminal is restored before a read error is reported.
+    drop(hidden_input);
     if is_interactive {
         eprintln!();
     }
-    read.context("the password can't be read from standard input, which must be UTF-8")?;
+    read_result.context("the password can't be read from standard input, which must be UTF-8")?;
 
     // Editors and shells on Windows may write a byte order mark first.
     let password = line
         .trim_start_matches('\u{feff}')
         .trim_end_matches(['\n', '\r']);
     match objection(password, username.as_str()) {
-        Some(why) => bail!("{why} (it is read from standard input)"),
+        Some(reason) => bail!("{reason} (it is read from standard input)"),
         None => Ok(password.to_owned()),
     }
 }
@@ -246,31 +247,33 @@ async fn list(store: &dyn Store, as_json: bool) -> anyhow::Result<()> {
                 json["storedBytes"] = stored_bytes.into();
                 say(&json_line(&json))?;
             } else {
-                say(&line(account, Some(stored_bytes), terminal))?;
+                say(&account_line(account, Some(stored_bytes), terminal))?;
             }
         }
         after = page.last().map(|account| account.username.clone());
     }
 
+    // `after` is still `None` only if the first page was empty.
     if after.is_none() && !as_json {
         say("there are no accounts: 'parlor account create' makes one")?;
     }
     Ok(())
 }
 
-/// Names are not unique, and a persona can have any name, so only a seat tells who somebody is.
+/// Lists the account behind each name in a room. Names are not unique and a persona can have any name, so a name
+/// alone doesn't identify an account.
 async fn list_room(store: &dyn Store, id: ConversationId) -> anyhow::Result<()> {
     let room = store.room(id).await?.with_context(|| {
         format!("there is no room {id}: open it on the page, and copy the id from its address")
     })?;
     for member in &room.members {
-        if let Some(id) = member.account
-            && let Some(account) = store.account(AccountId(id)).await?
+        if let Some(account_id) = member.account
+            && let Some(account) = store.account(AccountId(account_id)).await?
         {
             say(&format!(
                 "{} is called {} in this room",
                 account.username,
-                shown(&room.name_of(member.seat))
+                printable_name(&room.name_of(member.seat))
             ))?;
         }
     }
@@ -278,18 +281,18 @@ async fn list_room(store: &dyn Store, id: ConversationId) -> anyhow::Result<()> 
 }
 
 async fn promote(store: &dyn Store, username: &str, undo: bool) -> anyhow::Result<()> {
-    let account = find(store, username).await?;
+    let account = find_account(store, username).await?;
     let role = role_of(!undo);
     store.set_role(account.id, role).await?;
-    say(&line(
+    say(&account_line(
         &Account { role, ..account },
         None,
         Terminal::stdout(),
     ))
 }
 
-async fn password(store: &dyn Store, username: &str) -> anyhow::Result<()> {
-    let account = find(store, username).await?;
+async fn change_password(store: &dyn Store, username: &str) -> anyhow::Result<()> {
+    let account = find_account(store, username).await?;
     let hash = hash(read_password(&account.username)?).await?;
     store.set_password(account.id, &hash, None).await?;
     say(&format!(
@@ -304,8 +307,13 @@ async fn suspend(store: &dyn Store, username: &str, undo: bool) -> anyhow::Resul
         username,
         suspended_at,
         ..
-    } = find(store, username).await?;
-    let since = (!undo).then(|| suspended_at.unwrap_or_else(|| SystemClock.now()));
+    } = find_account(store, username).await?;
+    // Suspending an account again keeps the time of the first suspension.
+    let since = if undo {
+        None
+    } else {
+        Some(suspended_at.unwrap_or_else(|| SystemClock.now()))
+    };
     store.set_suspended(id, since).await?;
 
     say(&match (undo, suspended_at) {
@@ -327,7 +335,7 @@ async fn remove(
     cache: &dyn Cache,
     username: &str,
 ) -> anyhow::Result<()> {
-    let account = find(&**store, username).await?;
+    let account = find_account(&**store, username).await?;
     let running = RunningWorlds::find(Some(&**store), None, SystemClock.now()).await;
     let talks = offline_talks::for_deleting(
         &config.settings,
@@ -345,7 +353,7 @@ async fn remove(
 }
 
 /// Finds an account. Input that is not a valid username is not echoed, because it may be a password.
-async fn find(store: &dyn Store, username: &str) -> anyhow::Result<Account> {
+async fn find_account(store: &dyn Store, username: &str) -> anyhow::Result<Account> {
     let username = Username::new(username)
         .context("this is not a username ('parlor account list' lists them)")?;
     let Some((account, _)) = store.account_named(&username).await? else {
@@ -354,7 +362,7 @@ async fn find(store: &dyn Store, username: &str) -> anyhow::Result<Account> {
     Ok(account)
 }
 
-fn line(account: &Account, stored_bytes: Option<u64>, terminal: Terminal) -> String {
+fn account_line(account: &Account, stored_bytes: Option<u64>, terminal: Terminal) -> String {
     let last_login = account.last_login_at.map_or_else(
         || "never came".to_owned(),
         |at| format!("came {}", minute(at)),
@@ -378,13 +386,13 @@ fn line(account: &Account, stored_bytes: Option<u64>, terminal: Terminal) -> Str
         account.role.as_str(),
         account.coins,
         minute(account.created_at),
-        shown(&account.name)
+        printable_name(&account.name)
     )
 }
 
 /// Makes a name safe to print. Names from earlier versions may contain characters that reverse the
 /// rest of the line.
-fn shown(name: &str) -> String {
+fn printable_name(name: &str) -> String {
     let visible: String = name.chars().filter(|c| !is_hidden(*c)).collect();
     plain(&visible)
 }
@@ -436,7 +444,7 @@ mod tests {
             suspended_at: None,
             gossip: true,
         };
-        let shown = line(&account, None, Terminal { colours: false });
+        let shown = account_line(&account, None, Terminal { colours: false });
         let facts = "marla  admin  3 coins  made 1970-01-01 00:00  never came  Marla Quince";
         assert_eq!(shown, facts);
         assert_eq!(to_json(&account)["lastLoginAt"], Value::Null);
@@ -455,7 +463,7 @@ mod tests {
             suspended_at: None,
             gossip: true,
         };
-        let shown = line(&account, None, Terminal { colours: false });
+        let shown = account_line(&account, None, Terminal { colours: false });
         assert!(shown.ends_with("  Marla nimda"), "{shown:?}");
         let json = json_line(&to_json(&account));
         assert!(json.contains(r"Marla\u202e nimda\udb40\udc41"), "{json}");

@@ -73,6 +73,7 @@ impl HistoryQueue {
                     kind,
                     before,
                 };
+                // One item is enough to tell which month the queue begins with.
                 let page = store.history(&filter, None, 1).await?.into();
                 queues.push(Self { filter, page });
             }
@@ -80,11 +81,13 @@ impl HistoryQueue {
         Ok(queues)
     }
 
+    /// The month of the oldest item, or `None` if the queue is exhausted.
     fn month(&self) -> Option<Month> {
         self.page.front().map(|item| Month::of(item.at))
     }
 
-    async fn next_of(
+    /// Takes the oldest item if it belongs to `month`, and reads the next page when this one is used up.
+    async fn next_in_month(
         &mut self,
         store: &dyn Store,
         month: Month,
@@ -111,6 +114,7 @@ async fn archive(store: &dyn Store, day: NaiveDate, dir: &Path) -> anyhow::Resul
     );
 
     let mut before = Month::of(day.and_time(NaiveTime::MIN).and_utc()).begins();
+    // Items whose idempotency keys are still valid stay in the store.
     if before > now - KEY_LIFE {
         before = now - KEY_LIFE;
         say(
@@ -128,11 +132,11 @@ async fn archive(store: &dyn Store, day: NaiveDate, dir: &Path) -> anyhow::Resul
     while let Some(month) = queues.iter().filter_map(HistoryQueue::month).min() {
         let mut file = ArchiveWriter::create(store, month, dir).await?;
         for queue in &mut queues {
-            while let Some(item) = queue.next_of(store, month).await? {
+            while let Some(item) = queue.next_in_month(store, month).await? {
                 file.add(&queue.filter, item)?;
             }
         }
-        remove(store, &file.finish()?).await?;
+        remove_archived_items(store, &file.finish()?).await?;
     }
 
     store.reclaim_space(HistoryChange::Archived).await?;
@@ -143,18 +147,16 @@ async fn archive(store: &dyn Store, day: NaiveDate, dir: &Path) -> anyhow::Resul
 }
 
 /// Removes the items of this archive from the store.
-async fn remove(store: &dyn Store, path: &Path) -> anyhow::Result<()> {
+async fn remove_archived_items(store: &dyn Store, path: &Path) -> anyhow::Result<()> {
     let mut file = ArchiveReader::open(path)?;
     let mut removed = ItemCounts::default();
     while let Some(batch) = file.next_batch()? {
         let began = Instant::now();
-        removed.add(
-            &batch,
-            store
-                .remove_archived(&batch.world, batch.kind, &batch.items)
-                .await?,
-        );
-        // Pause, so that a running server can use the store too.
+        let removal = store
+            .remove_archived(&batch.world, batch.kind, &batch.items)
+            .await?;
+        removed.add(&batch, removal);
+        // Pause for as long as the batch took, so that a running server can use the store too.
         tokio::time::sleep(began.elapsed()).await;
     }
 

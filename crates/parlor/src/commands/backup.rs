@@ -62,18 +62,19 @@ pub(crate) async fn backup(config: &Config, file: &Path) -> anyhow::Result<ExitS
     store_reader::check(config, StoreAccess::Read)?;
 
     let settings = &config.settings;
-    let part = ScratchFile::create(with_suffix(file, ".part"))?;
+    let partial_file = ScratchFile::create(with_suffix(file, ".part"))?;
     match resolve::sqlite(settings)? {
-        Some(options) => from_sqlite(options, &part.0).await?,
-        None => postgres::dump(&settings.store, &part.0).await?,
+        Some(options) => back_up_sqlite(options, &partial_file.path).await?,
+        None => postgres::dump(&settings.store, &partial_file.path).await?,
     }
 
     // The files come second, so that they have every world that the store refers to.
-    let survey = StoreSurvey::of(settings).await;
-    let packed =
-        block_in_place(|| backup_files::append(&part.0, &settings.data_dir, &survey.outlines))
-            .context("no backup was written")?;
-    part.rename_to(file)?;
+    let survey = StoreSurvey::read(settings).await;
+    let packed = block_in_place(|| {
+        backup_files::append(&partial_file.path, &settings.data_dir, &survey.outlines)
+    })
+    .context("no backup was written")?;
+    partial_file.rename_to(file)?;
 
     say(&format!(
         "{}: {} bytes of {}",
@@ -96,7 +97,7 @@ struct StoreSurvey {
 }
 
 impl StoreSurvey {
-    async fn of(settings: &Settings) -> Self {
+    async fn read(settings: &Settings) -> Self {
         let Ok(store) = resolve::store(settings, Arc::new(SystemClock)).await else {
             return Self::default();
         };
@@ -112,11 +113,11 @@ impl StoreSurvey {
     }
 }
 
-async fn from_sqlite(options: SqliteOptions, part: &Path) -> anyhow::Result<()> {
+async fn back_up_sqlite(options: SqliteOptions, destination: &Path) -> anyhow::Result<()> {
     let Location::File(path) = options.location else {
         bail!("a store in memory is gone with its process: there is nothing to back up");
     };
-    Ok(parlor_store_sqlite::backup(path, part.to_owned()).await?)
+    Ok(parlor_store_sqlite::backup(path, destination.to_owned()).await?)
 }
 
 /// Replaces the store's contents with a backup, and resumes the conversations that were active. Without a file it
@@ -125,11 +126,11 @@ pub(crate) async fn restore(config: &Config, args: RestoreArgs) -> anyhow::Resul
     store_note::check(config)?;
     let file = args.file.as_deref();
     let replace = args.replace;
-    let named = args
+    let named_worlds = args
         .worlds
         .iter()
         .map(|name| parlor_world_files::load(name));
-    let mut worlds = named.collect::<anyhow::Result<Vec<_>>>()?;
+    let mut worlds = named_worlds.collect::<anyhow::Result<Vec<_>>>()?;
     if let Some(file) = file.filter(|file| !file.is_file()) {
         bail!("there is no file '{}'", file.display());
     }
@@ -154,25 +155,25 @@ pub(crate) async fn restore(config: &Config, args: RestoreArgs) -> anyhow::Resul
     };
 
     let data_dir = &config.settings.data_dir;
-    let mut staged = None;
+    let mut staged_files = None;
     if let Some(file) = file {
-        staged = restore::run(&config.settings, file, &args).await?;
+        staged_files = restore::run(&config.settings, file, &args).await?;
     }
 
     let store = open_store(config).await?;
     // The backup may come from before a key was revoked.
     trust_only_own_key(&*store, data_dir).await?;
     let outlines = store.world_outlines().await?;
-    let mut files: BTreeMap<_, _> = args
+    let mut world_files: BTreeMap<_, _> = args
         .worlds
         .iter()
         .zip(&worlds)
         .map(|(file, world)| (world.name.clone(), PathBuf::from(file)))
         .filter(|(_, file)| file.is_file())
         .collect();
-    if let Some(staged) = staged {
+    if let Some(staged_files) = staged_files {
         report::notes(&block_in_place(|| {
-            staged.place_started(&outlines, &mut files)
+            staged_files.place_started(&outlines, &mut world_files)
         })?);
     }
 
@@ -182,13 +183,14 @@ pub(crate) async fn restore(config: &Config, args: RestoreArgs) -> anyhow::Resul
                 Some(file) => parlor_world_files::load(&file.to_string_lossy()),
                 None => parlor_world_files::load_bundled(name.as_str()),
             };
+            // A world that can't be loaded is skipped here; `report_other_worlds` mentions its active conversations.
             worlds.extend(loaded.ok());
         }
     }
     let worlds = config.settings.bus_prefix.on(worlds);
 
     for world in &worlds {
-        let requeued = requeue::world(&*store, world, &SystemClock).await?;
+        let requeued = requeue::active_conversations(&*store, world, &SystemClock).await?;
         say(&format!(
             "{requeued} conversations of {} will resume when a server starts",
             world.name
@@ -197,7 +199,7 @@ pub(crate) async fn restore(config: &Config, args: RestoreArgs) -> anyhow::Resul
 
     report_other_worlds(&*store, &worlds).await?;
     if file.is_some() {
-        report::restored_worlds(&*store, &config.settings, &outlines, &files).await?;
+        report::restored_worlds(&*store, &config.settings, &outlines, &world_files).await?;
     }
     store.close().await;
     Ok(ExitStatus::Success)
@@ -219,7 +221,9 @@ async fn report_other_worlds(store: &dyn Store, worlds: &[Arc<World>]) -> anyhow
 }
 
 /// A file that only its owner can read, deleted when this value is dropped.
-pub(super) struct ScratchFile(pub(super) PathBuf);
+pub(super) struct ScratchFile {
+    pub(super) path: PathBuf,
+}
 
 impl ScratchFile {
     /// Creates an empty file, replacing any left by an earlier attempt.
@@ -227,18 +231,19 @@ impl ScratchFile {
         private::create(&path)
             .and_then(|file| file.set_len(0))
             .with_context(|| unwritable(&path))?;
-        Ok(Self(path))
+        Ok(Self { path })
     }
 
     fn copy_of(file: &Path, path: PathBuf) -> anyhow::Result<Self> {
         Self::copy_of_start(file, u64::MAX, path)
     }
 
+    /// Copies the first `bytes` of `file` to a new scratch file at `path`.
     fn copy_of_start(file: &Path, bytes: u64, path: PathBuf) -> anyhow::Result<Self> {
         let copy = Self::create(path)?;
-        let mut to = private::create(&copy.0)?;
-        io::copy(&mut File::open(file)?.take(bytes), &mut to)
-            .with_context(|| unwritable(&copy.0))?;
+        let mut destination = private::create(&copy.path)?;
+        io::copy(&mut File::open(file)?.take(bytes), &mut destination)
+            .with_context(|| unwritable(&copy.path))?;
         Ok(copy)
     }
 
@@ -247,9 +252,9 @@ impl ScratchFile {
         // Windows syncs only a file that is open for writing.
         let renamed = File::options()
             .write(true)
-            .open(&self.0)
+            .open(&self.path)
             .and_then(|file| file.sync_all())
-            .and_then(|()| parlor_os::files::rename(&self.0, path));
+            .and_then(|()| parlor_os::files::rename(&self.path, path));
         renamed.with_context(|| unwritable(path))
     }
 }
@@ -257,7 +262,7 @@ impl ScratchFile {
 impl Drop for ScratchFile {
     fn drop(&mut self) {
         // The file may already have been renamed.
-        let _ = fs::remove_file(&self.0);
+        let _ = fs::remove_file(&self.path);
     }
 }
 

@@ -16,21 +16,21 @@ use parlor_world_files::review::PlotReview;
 pub(crate) async fn run(
     names: &[String],
     json: bool,
-    solution: bool,
+    shows_solution: bool,
     flags: &SettingsArgs,
     against_store: bool,
 ) -> anyhow::Result<ExitStatus> {
     let store = stored::open(flags, against_store).await?;
-    let mut all = Vec::new();
+    let mut all_problems = Vec::new();
     for name in names {
         let mut proof = Vec::new();
-        let mut consequences = 0;
+        let mut consequence_count = 0;
         let problems = if parlor_studies::is_experiment(name) {
             parlor_studies::problems(name)?
         } else {
             match parlor_world_files::reviewed(name)? {
                 Ok((world, mut review)) => {
-                    let hides_solution = world.plot.hides_solution() && !solution;
+                    let hides_solution = world.plot.hides_solution() && !shows_solution;
                     if hides_solution {
                         review.hide_solution("--solution prints the details, which give it away");
                     }
@@ -39,7 +39,7 @@ pub(crate) async fn run(
                         let verdict =
                             stored::compare(name, &world, &**store, !hides_solution).await?;
                         review.flaws.extend(verdict.refusal);
-                        consequences = verdict.consequences;
+                        consequence_count = verdict.consequences;
                     }
                     proof = proof_lines(name, &review);
                     review.flaws
@@ -49,7 +49,7 @@ pub(crate) async fn run(
         };
 
         if problems.is_empty() && !json {
-            say(&match consequences {
+            say(&match consequence_count {
                 0 => format!("{name}: good"),
                 count => format!(
                     "{name}: valid, with {count} warning{} about what people have in it",
@@ -58,7 +58,7 @@ pub(crate) async fn run(
             })?;
             proof.iter().try_for_each(|line| say(line))?;
         }
-        all.extend(problems);
+        all_problems.extend(problems);
     }
 
     if let Some(store) = store {
@@ -66,16 +66,20 @@ pub(crate) async fn run(
     }
 
     if json {
-        say(&serde_json::to_string_pretty(&all)?)?;
+        say(&serde_json::to_string_pretty(&all_problems)?)?;
     } else {
-        for problem in &all {
+        for problem in &all_problems {
             eprintln!("{problem}");
         }
-        if !all.is_empty() {
-            eprintln!("{} problem{}", all.len(), plural(all.len()));
+        if !all_problems.is_empty() {
+            eprintln!(
+                "{} problem{}",
+                all_problems.len(),
+                plural(all_problems.len())
+            );
         }
     }
-    Ok(ExitStatus::success_if(all.is_empty()))
+    Ok(ExitStatus::success_if(all_problems.is_empty()))
 }
 
 fn print_remarks(name: &str, world: &World, review: &PlotReview) {
@@ -101,7 +105,7 @@ fn proof_lines(name: &str, review: &PlotReview) -> Vec<String> {
         lines.extend(
             parts
                 .next()
-                .map(|made| format!("{number:>4}. {}", printable_note(made))),
+                .map(|first_line| format!("{number:>4}. {}", printable_note(first_line))),
         );
         lines.extend(parts.map(|note| format!("        {}", printable_note(note))));
     }

@@ -8,7 +8,7 @@ use parlor_server::config::{Config, connected_model};
 /// Prints the settings, with secrets redacted.
 pub(crate) fn run(config: &Config, json: bool) -> anyhow::Result<ExitStatus> {
     let mut rows = config.origins()?;
-    rows.push(keys(config)?);
+    rows.push(llm_key_row(config)?);
 
     if json {
         let items: Vec<_> = rows
@@ -19,20 +19,22 @@ pub(crate) fn run(config: &Config, json: bool) -> anyhow::Result<ExitStatus> {
         return Ok(ExitStatus::Success);
     }
 
-    let width =
-        |pick: fn(&(String, String, String)) -> usize| rows.iter().map(pick).max().unwrap_or(0);
-    let keys = width(|r| r.0.len());
-    let values = width(|r| r.1.len());
+    let key_width = rows.iter().map(|(key, ..)| key.len()).max().unwrap_or(0);
+    let value_width = rows
+        .iter()
+        .map(|(_, value, _)| value.len())
+        .max()
+        .unwrap_or(0);
     for (key, value, origin) in &rows {
-        say(format!("{key:keys$}  {value:values$}  {origin}").trim_end())?;
+        say(format!("{key:key_width$}  {value:value_width$}  {origin}").trim_end())?;
     }
     Ok(ExitStatus::Success)
 }
 
-/// Which language model keys are set, and where. Never shows their values.
-fn keys(config: &Config) -> anyhow::Result<(String, String, String)> {
+/// The row (setting, value, origin) that says which language model keys are set, and where. It never has their values.
+fn llm_key_row(config: &Config) -> anyhow::Result<(String, String, String)> {
     let keys = config.keys()?;
-    let mut set: Vec<String> = Provider::ALL
+    let mut origins: Vec<String> = Provider::ALL
         .into_iter()
         .filter_map(|provider| keys.origin(provider))
         .map(|variable| format!("{variable} in {}", config.origin_of(variable)))
@@ -41,14 +43,14 @@ fn keys(config: &Config) -> anyhow::Result<(String, String, String)> {
         .connected_model()
         .is_some_and(|model| model.key.is_some())
     {
-        set.push(connected_model::ORIGIN.to_owned());
+        origins.push(connected_model::ORIGIN.to_owned());
     }
 
     let variables = Provider::ALL.map(Provider::key_variable).join(", ");
-    Ok(if set.is_empty() {
+    Ok(if origins.is_empty() {
         let origin = format!("none of {variables}, nor one of them with _FILE");
         ("llm key".into(), "not set".into(), origin)
     } else {
-        ("llm key".into(), "set".into(), set.join(", "))
+        ("llm key".into(), "set".into(), origins.join(", "))
     })
 }

@@ -15,20 +15,23 @@ use parlor_world::World;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-pub(crate) async fn run(config: &Config, which: DeadLetters) -> anyhow::Result<ExitStatus> {
-    let name = match &which {
+pub(crate) async fn run(config: &Config, command: DeadLetters) -> anyhow::Result<ExitStatus> {
+    let world_name = match &command {
         DeadLetters::List { which, .. } => &which.world,
         DeadLetters::Replay(selection) | DeadLetters::Drop(selection) => &selection.which.world,
     };
-    let named = name.as_deref().map(parlor_world_files::load).transpose()?;
+    let named_world = world_name
+        .as_deref()
+        .map(parlor_world_files::load)
+        .transpose()?;
 
-    let access = match which {
+    let access = match command {
         DeadLetters::List { .. } => StoreAccess::Read,
         _ => StoreAccess::Change,
     };
     let store = store_reader::open(config, access).await?;
 
-    let world = match named {
+    let world = match named_world {
         Some(world) => world,
         None => running_world(&*store).await?,
     };
@@ -37,16 +40,16 @@ pub(crate) async fn run(config: &Config, which: DeadLetters) -> anyhow::Result<E
     bus.declare(&world.topology()).await?;
 
     let mut status = ExitStatus::Success;
-    match which {
+    match command {
         DeadLetters::List { json, limit, .. } => list(&*bus, &world, json, limit).await?,
         DeadLetters::Replay(selection) => {
-            let ids = distinct(selection);
+            let ids = distinct_ids(selection);
             let sent = bus.replay_dead_letters(&world.name, &ids).await?;
             say(&format!("sent again: {sent}"))?;
             status = exit_status(&world, sent, &ids);
         }
         DeadLetters::Drop(selection) => {
-            let ids = distinct(selection);
+            let ids = distinct_ids(selection);
             let dropped = bus.drop_dead_letters(&world.name, &ids).await?;
             say(&format!("thrown away: {dropped}"))?;
             status = exit_status(&world, dropped, &ids);
@@ -58,23 +61,23 @@ pub(crate) async fn run(config: &Config, which: DeadLetters) -> anyhow::Result<E
 }
 
 /// The deduplicated ids; empty means all.
-fn distinct(selection: DeadLetterSelection) -> Vec<String> {
+fn distinct_ids(selection: DeadLetterSelection) -> Vec<String> {
     let ids: BTreeSet<_> = selection.ids.into_iter().collect();
     ids.into_iter().collect()
 }
 
 /// Reports a problem if nothing was done for some of these ids.
-fn exit_status(world: &World, done: u64, ids: &[String]) -> ExitStatus {
-    let wanted = u64::try_from(ids.len()).unwrap_or(u64::MAX);
-    if done >= wanted {
+fn exit_status(world: &World, handled_count: u64, ids: &[String]) -> ExitStatus {
+    let requested_count = u64::try_from(ids.len()).unwrap_or(u64::MAX);
+    if handled_count >= requested_count {
         return ExitStatus::Success;
     }
-    let wrong = match ids {
+    let unhandled = match ids {
         [id] => format!("'{id}'"),
-        _ => format!("{} of these ids", wanted - done),
+        _ => format!("{} of these ids", requested_count - handled_count),
     };
     eprintln!(
-        "parlor: nothing was done for {wrong}: 'parlor dead-letters list' shows those of \
+        "parlor: nothing was done for {unhandled}: 'parlor dead-letters list' shows those of \
          '{}'; messages from other programs can't be sent again",
         world.name
     );

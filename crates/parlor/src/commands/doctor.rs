@@ -84,10 +84,10 @@ impl Finding {
     }
 
     /// A check that got no answer. `question` completes "couldn't find out".
-    fn undecided(check: &'static str, question: &str, why: impl std::fmt::Display) -> Self {
+    fn undecided(check: &'static str, question: &str, reason: impl std::fmt::Display) -> Self {
         Self::bad(
             check,
-            format!("couldn't find out {question}: {why}"),
+            format!("couldn't find out {question}: {reason}"),
             "check the store and the bus, and run this again",
         )
     }
@@ -108,8 +108,8 @@ pub(crate) async fn run(
     args: &DoctorArgs,
     url: &str,
 ) -> anyhow::Result<ExitStatus> {
-    let named = parlor_world_files::load_all(&args.worlds)?;
-    let mut findings = cache(config).await;
+    let named_worlds = parlor_world_files::load_all(&args.worlds)?;
+    let mut findings = cache_findings(config).await;
     if let Err(error) = store_note::check(config) {
         findings.push(Finding::bad(
             "store",
@@ -121,9 +121,10 @@ pub(crate) async fn run(
     findings.extend(disk::finding(&config.settings));
     findings.extend(disk::integrity(&config.settings));
 
-    let gateway = gateway(url).await;
+    let gateway = gateway_finding(url).await;
+    // Before a server's first start, only the models can be checked.
     if !gateway.ok && args.server.url.is_none() && disk::is_new(&config.settings) {
-        findings.extend(models::findings(config, &or_default(named)?, None).await);
+        findings.extend(models::findings(config, &or_default_world(named_worlds)?, None).await);
         findings.push(Finding::good(
             "store",
             "no server has run with these settings yet: `parlor up` makes what it needs",
@@ -143,10 +144,10 @@ pub(crate) async fn run(
         Ok(()) => resolve::store(&config.settings, clock.clone()).await,
         Err(error) => Err(error),
     };
-    let worlds = if named.is_empty() {
+    let worlds = if named_worlds.is_empty() {
         worlds_to_examine(store.as_deref().ok(), url, &mut findings).await?
     } else {
-        named
+        named_worlds
     };
     let worlds = config.settings.bus_prefix.on(worlds);
 
@@ -154,12 +155,13 @@ pub(crate) async fn run(
     match store {
         Ok(store) => {
             let store_checks = store_findings(&*store, &worlds).await;
-            let is_ok = store_checks
+            // A failure of one of these three checks doesn't keep the store from being read.
+            let is_store_usable = store_checks
                 .iter()
                 .all(|f| f.ok || ["outbox", "words", SERVER].contains(&f.check));
             findings.extend(store_checks);
             findings.extend(bus_findings(config, &store, clock.clone(), &worlds).await);
-            if is_ok {
+            if is_store_usable {
                 findings.extend(storage::findings(&*store, clock.now()).await);
                 let data_dir = &config.settings.data_dir;
                 findings.extend(
@@ -178,7 +180,7 @@ pub(crate) async fn run(
             "store",
             format!("{error:#}"),
             "start the database, or check --store (the user, the password, the database's name)"));
-            findings.extend(broker_alone(config).await);
+            findings.extend(broker_finding_without_store(config).await);
         }
     }
 
@@ -215,28 +217,28 @@ async fn worlds_to_examine(
     findings: &mut Vec<Finding>,
 ) -> anyhow::Result<Vec<Arc<World>>> {
     let mut source = "running";
-    let mut found = RunningWorlds::find(store, Some(url), SystemClock.now()).await;
-    if found.is_empty()
+    let mut worlds = RunningWorlds::find(store, Some(url), SystemClock.now()).await;
+    if worlds.is_empty()
         && let Some(store) = store
     {
         source = "none runs; in the store";
-        found = RunningWorlds::stored(store).await;
+        worlds = RunningWorlds::stored(store).await;
     }
-    if found.is_empty() {
-        let instead = format!("so {DEFAULT_WORLD} is examined; --world names another");
+    if worlds.is_empty() {
+        let fallback_note = format!("so {DEFAULT_WORLD} is examined; --world names another");
         findings.push(match store {
-            Some(_) => Finding::good("worlds", format!("none runs, {instead}")),
+            Some(_) => Finding::good("worlds", format!("none runs, {fallback_note}")),
             None => Finding::undecided(
                 "worlds",
                 "which run",
-                format!("the store can't be opened, {instead}"),
+                format!("the store can't be opened, {fallback_note}"),
             ),
         });
-        return or_default(Vec::new());
+        return or_default_world(Vec::new());
     }
 
-    if !found.loaded.is_empty() {
-        let names: Vec<_> = found
+    if !worlds.loaded.is_empty() {
+        let names: Vec<_> = worlds
             .loaded
             .iter()
             .map(|world| world.name.as_str())
@@ -246,22 +248,22 @@ async fn worlds_to_examine(
             format!("{source}: {}", names.join(", ")),
         ));
     }
-    for name in &found.unreadable {
+    for name in &worlds.unreadable {
         let detail =
             format!("{source}: {name}, which is not examined without its file: add --world FILE");
         findings.push(Finding::good("worlds", detail));
     }
-    Ok(found.loaded)
+    Ok(worlds.loaded)
 }
 
-fn or_default(worlds: Vec<Arc<World>>) -> anyhow::Result<Vec<Arc<World>>> {
+fn or_default_world(worlds: Vec<Arc<World>>) -> anyhow::Result<Vec<Arc<World>>> {
     if worlds.is_empty() {
         return Ok(vec![parlor_world_files::load(DEFAULT_WORLD)?]);
     }
     Ok(worlds)
 }
 
-async fn cache(config: &Config) -> Vec<Finding> {
+async fn cache_findings(config: &Config) -> Vec<Finding> {
     let cache = match resolve::cache(&config.settings, &DataCache::default()) {
         Ok(cache) => cache,
         Err(error) => return vec![Finding::bad("cache", format!("{error:#}"), "see --cache")],
@@ -327,14 +329,15 @@ async fn store_findings(store: &dyn Store, worlds: &[Arc<World>]) -> Vec<Finding
             "no server can start on this store until that is resolved",
         ),
     });
+    // These checks read tables, so they need the last check, that of the migrations, to have passed.
     if findings.last().is_some_and(|f| f.ok) {
-        findings.push(outbox(store, worlds).await);
-        findings.push(words(store).await);
+        findings.push(outbox_finding(store, worlds).await);
+        findings.push(word_index_finding(store).await);
     }
     findings
 }
 
-async fn outbox(store: &dyn Store, worlds: &[Arc<World>]) -> Finding {
+async fn outbox_finding(store: &dyn Store, worlds: &[Arc<World>]) -> Finding {
     let names: Vec<_> = worlds.iter().map(|w| w.name.clone()).collect();
     match OutboxStore::outbox_depth(store, &names).await {
         Ok(depth) if depth < OUTBOX_MANY => {
@@ -350,24 +353,25 @@ async fn outbox(store: &dyn Store, worlds: &[Arc<World>]) -> Finding {
 }
 
 /// Checks how far the full-text index lags behind the stored lines.
-async fn words(store: &dyn Store) -> Finding {
-    let behind = match Recall::unindexed_since(store).await {
+async fn word_index_finding(store: &dyn Store) -> Finding {
+    let lag_seconds = match Recall::unindexed_since(store).await {
         Ok(since) => since.map_or(0, |since| (SystemClock.now() - since).num_seconds()),
         Err(error) => return Finding::bad("words", error, "check the store"),
     };
-    if behind <= WORDS_BEHIND_SECONDS {
-        let detail = format!("what was said up to {behind} s ago can be searched and recalled");
+    if lag_seconds <= WORDS_BEHIND_SECONDS {
+        let detail =
+            format!("what was said up to {lag_seconds} s ago can be searched and recalled");
         return Finding::good("words", detail);
     }
     Finding::bad(
         "words",
-        format!("what was said in the last {behind} s can't be searched or recalled yet"),
+        format!("what was said in the last {lag_seconds} s can't be searched or recalled yet"),
         "check that a server or a relay is running (`parlor run relay`); under load it catches up later",
     )
 }
 
 /// Checks the broker, if there is one, when the store can't be opened.
-async fn broker_alone(config: &Config) -> Option<Finding> {
+async fn broker_finding_without_store(config: &Config) -> Option<Finding> {
     if !config.settings.has_broker() {
         return None;
     }
@@ -409,11 +413,11 @@ async fn bus_findings(
     if !bus.capabilities().shared {
         let detail = "embedded: it lives in the server's process, see gateway";
         let mut findings = vec![Finding::good("bus", detail)];
-        if !store
+        let is_store_migrated = store
             .pending_migrations()
             .await
-            .is_ok_and(|pending| pending.is_empty())
-        {
+            .is_ok_and(|pending| pending.is_empty());
+        if !is_store_migrated {
             findings.push(Finding::undecided(
                 "letters",
                 "whether there are dead letters",
@@ -422,7 +426,7 @@ async fn bus_findings(
             return findings;
         }
         for world in worlds {
-            findings.push(dead_letters(&*bus, world).await);
+            findings.push(dead_letter_finding(&*bus, world).await);
         }
         return findings;
     }
@@ -442,7 +446,7 @@ async fn bus_findings(
     let identity = store.identity().await;
     for world in worlds {
         match &identity {
-            Ok(identity) => findings.extend(owner(&*bus, identity, world).await),
+            Ok(identity) => findings.extend(owner_finding(&*bus, identity, world).await),
             Err(error) => findings.push(Finding::undecided(
                 "owner",
                 &format!("who owns {}", world.name),
@@ -450,7 +454,7 @@ async fn bus_findings(
             )),
         }
         findings.extend(inbox_findings(&*bus, world).await);
-        findings.push(dead_letters(&*bus, world).await);
+        findings.push(dead_letter_finding(&*bus, world).await);
     }
 
     bus.close().await;
@@ -459,7 +463,7 @@ async fn bus_findings(
 
 /// Checks that the world's queues belong to this store. Returns `None` for an in-memory store,
 /// because this process can't see the server's.
-async fn owner(bus: &dyn Bus, store: &StoreIdentity, world: &World) -> Option<Finding> {
+async fn owner_finding(bus: &dyn Bus, store: &StoreIdentity, world: &World) -> Option<Finding> {
     if store.passing {
         return None;
     }
@@ -485,7 +489,7 @@ async fn owner(bus: &dyn Bus, store: &StoreIdentity, world: &World) -> Option<Fi
     })
 }
 
-async fn dead_letters(bus: &dyn Bus, world: &World) -> Finding {
+async fn dead_letter_finding(bus: &dyn Bus, world: &World) -> Finding {
     // This tells the bus the name of the world's dead-letter queue, without creating anything.
     let mut topology = world.topology();
     topology.inboxes.clear();
@@ -542,7 +546,7 @@ async fn inbox_findings(bus: &dyn Bus, world: &World) -> Vec<Finding> {
     let idle = list_inboxes(&inboxes, |inbox| inbox.exists && inbox.consumers == 0);
     let waiting: u64 = inboxes.iter().map(|inbox| inbox.ready).sum();
 
-    let declared = if missing.is_empty() {
+    let inboxes_finding = if missing.is_empty() {
         let detail = format!("{} declared, {waiting} messages wait", inboxes.len());
         Finding::good("inboxes", detail)
     } else {
@@ -550,18 +554,18 @@ async fn inbox_findings(bus: &dyn Bus, world: &World) -> Vec<Finding> {
         Finding::bad("inboxes", format!("missing: {missing}"), remedy)
     };
 
-    let readers = readers(world);
-    let consumed = if missing.is_empty() && idle.is_empty() {
+    let start_commands = consumer_commands(world);
+    let consumers_finding = if missing.is_empty() && idle.is_empty() {
         Finding::good("consumers", "every inbox has one")
     } else if idle.is_empty() {
-        let remedy = format!("start whoever reads them: `parlor up`, or {readers}");
+        let remedy = format!("start whoever reads them: `parlor up`, or {start_commands}");
         Finding::bad("consumers", "no inboxes", remedy)
     } else {
-        let remedy = format!("start whoever reads them: {readers}");
+        let remedy = format!("start whoever reads them: {start_commands}");
         Finding::bad("consumers", format!("nobody reads {idle}"), remedy)
     };
 
-    vec![declared, consumed]
+    vec![inboxes_finding, consumers_finding]
 }
 
 fn list_inboxes(inboxes: &[InboxStatus], is_listed: fn(&InboxStatus) -> bool) -> String {
@@ -574,7 +578,7 @@ fn list_inboxes(inboxes: &[InboxStatus], is_listed: fn(&InboxStatus) -> bool) ->
 }
 
 /// The commands that start the consumers of a world's inboxes.
-fn readers(world: &World) -> String {
+fn consumer_commands(world: &World) -> String {
     let roles = if world.has_chat() {
         "mind` and `parlor run dispatcher"
     } else if world.routing.inbox == InboxKind::Place {
@@ -585,17 +589,17 @@ fn readers(world: &World) -> String {
     roles::how_to_start(format!("`parlor run {roles}` (--world {})", world.name))
 }
 
-async fn gateway(url: &str) -> Finding {
-    let ready = format!("{}/ready", url.trim_end_matches('/'));
+async fn gateway_finding(url: &str) -> Finding {
+    let ready_url = format!("{}/ready", url.trim_end_matches('/'));
     let client = client_for(url).timeout(ANSWER_WITHIN).build();
-    match async { client?.get(&ready).send().await }.await {
+    match async { client?.get(&ready_url).send().await }.await {
         Ok(response) if response.status().is_success() => {
             Finding::good("gateway", format!("{url} is ready"))
         }
         Ok(response) => Finding::bad(
             "gateway",
             format!("{url} answers {}", response.status()),
-            format!("see what it lacks: curl {ready}"),
+            format!("see what it lacks: curl {ready_url}"),
         ),
         Err(_) => Finding::bad(
             "gateway",

@@ -55,13 +55,14 @@ pub(crate) async fn run(config: &Config, args: ExportArgs) -> anyhow::Result<Exi
     let mut out = BufWriter::new(std::io::stdout().lock());
     match (&args.conversation, &args.world) {
         (Some(id), _) if short_id::could_be_id(id) => {
-            let found = short_id::conversation(&*store, id).await?;
-            write_conversation(&*store, &found, &args, &mut out).await?;
+            let conversation = short_id::conversation(&*store, id).await?;
+            write_conversation(&*store, &conversation, &args, &mut out).await?;
         }
         (Some(world), _) | (None, Some(world)) => {
             let world = known_world::find(&*store, world).await?.name;
             let has_gaps = report_gaps(&*store, &world).await?;
-            if write_world(&*store, &world, &args, &mut out).await? == 0 && !has_gaps {
+            let conversation_count = write_world(&*store, &world, &args, &mut out).await?;
+            if conversation_count == 0 && !has_gaps {
                 eprintln!(
                     "the characters of {world} have said nothing among themselves yet: the export is empty. \
                      People's chats are not part of it: each is downloaded from the talk's menu on the page"

@@ -38,21 +38,23 @@ pub(crate) struct FaultArgs {
 struct FaultLine {
     kind: String,
     about: String,
+    /// For how long the fault stays on, if it is on.
     seconds_left: Option<u64>,
+    /// How long it is until the fault begins, if it is scheduled.
     seconds_ahead: Option<u64>,
 }
 
 pub(crate) async fn run(args: &FaultArgs, url: &str) -> anyhow::Result<ExitStatus> {
     let client = direct_client(ANSWER_WITHIN)?;
-    let all_url = format!("{}/api/faults", url.trim_end_matches('/'));
+    let faults_url = format!("{}/api/faults", url.trim_end_matches('/'));
 
     let words: Vec<_> = args.words.iter().map(String::as_str).collect();
     let request = match words[..] {
-        [] => client.get(&all_url),
-        [OFF] => client.delete(&all_url),
-        [OFF, kind] | [kind, OFF] => client.delete(fault_url(&all_url, kind)?),
+        [] => client.get(&faults_url),
+        [OFF] => client.delete(&faults_url),
+        [OFF, kind] | [kind, OFF] => client.delete(fault_url(&faults_url, kind)?),
         [kind] => client
-            .put(fault_url(&all_url, kind)?)
+            .put(fault_url(&faults_url, kind)?)
             .json(&json!({"for": args.lasts, "by": args.by, "share": args.share})),
         _ => {
             bail!("name one fault at a time, and its time with --for: parlor fault delay --for 20s")
@@ -76,6 +78,7 @@ pub(crate) async fn run(args: &FaultArgs, url: &str) -> anyhow::Result<ExitStatu
     }
 
     let mut lines = Vec::<FaultLine>::deserialize(&answer["items"])?;
+    // After a change, only the faults that are on or scheduled are listed.
     lines.retain(|line| words.is_empty() || line.seconds_left.or(line.seconds_ahead).is_some());
     if lines.is_empty() {
         say("all faults are off")?;
@@ -94,7 +97,7 @@ pub(crate) async fn run(args: &FaultArgs, url: &str) -> anyhow::Result<ExitStatu
     Ok(ExitStatus::Success)
 }
 
-fn fault_url(all_url: &str, name: &str) -> anyhow::Result<String> {
+fn fault_url(faults_url: &str, name: &str) -> anyhow::Result<String> {
     let kind = FaultKind::named(name).map_err(anyhow::Error::msg)?;
-    Ok(format!("{all_url}/{}", kind.name()))
+    Ok(format!("{faults_url}/{}", kind.name()))
 }

@@ -64,12 +64,12 @@ pub(crate) async fn run(config: &Config, args: ForecastArgs) -> anyhow::Result<E
     let seed = config.settings.seed.unwrap_or(SEED_DEFAULT);
 
     let year = SystemClock.now().year();
-    let first = args
+    let first_day = args
         .from
         .or(NaiveDate::from_ymd_opt(year, 1, 1))
         .context("the first day of this year is not a valid date: give --from")?;
-    let begun = first.and_time(chrono::NaiveTime::MIN).and_utc();
-    let clock = Arc::new(ManualClock::new(begun));
+    let start = first_day.and_time(chrono::NaiveTime::MIN).and_utc();
+    let clock = Arc::new(ManualClock::new(start));
 
     if let Some(file) = &args.keep {
         parlor_os::files::check_name(file)?;
@@ -89,9 +89,9 @@ pub(crate) async fn run(config: &Config, args: ForecastArgs) -> anyhow::Result<E
     let store = resolve::store(&settings, clock.clone()).await?;
     wiring::migrate(&*store, false).await?;
 
-    let until = begun + Days::new(u64::from(args.days));
+    let end = start + Days::new(u64::from(args.days));
     let rules = producer.generator().rules();
-    let people = SimulatedPeople::sign_up(&*store, &world, rules, seed, args.people, begun).await?;
+    let people = SimulatedPeople::sign_up(&*store, &world, rules, seed, args.people, start).await?;
     let schedule = schedule_of(&world)?;
     let role = ScheduleRole {
         schedule: Some(schedule.clone()),
@@ -107,9 +107,9 @@ pub(crate) async fn run(config: &Config, args: ForecastArgs) -> anyhow::Result<E
         clock: clock.clone(),
         contact: Arc::default(),
     };
-    simulate(&schedule, &role, &clock, begun..until, &people).await?;
+    simulate(&schedule, &role, &clock, start..end, &people).await?;
 
-    let report = YearReport::of(&*store, &world.name, &people.ids, begun).await?;
+    let report = YearReport::from_store(&*store, &world.name, &people.ids, start).await?;
     store.close().await;
     if args.json {
         say(&serde_json::to_string(&report)?)?;
@@ -147,20 +147,24 @@ async fn simulate(
     period: Range<DateTime<Utc>>,
     people: &SimulatedPeople<'_>,
 ) -> anyhow::Result<()> {
-    let days_until = |at: DateTime<Utc>| (at - period.start).num_days().unsigned_abs();
-    let bar = ProgressBar::new("days", 0..days_until(period.end), true);
-    let mut now = period.start;
-    while let Some(due_at) = schedule.next_after(now).filter(|at| *at < period.end) {
+    let days_since_start = |at: DateTime<Utc>| (at - period.start).num_days().unsigned_abs();
+    let bar = ProgressBar::new("days", 0..days_since_start(period.end), true);
+    let mut previous_run_at = period.start;
+    while let Some(due_at) = schedule
+        .next_after(previous_run_at)
+        .filter(|at| *at < period.end)
+    {
         clock.set(due_at);
-        role.look(now, due_at).await?;
+        role.look(previous_run_at, due_at).await?;
         let next = schedule.next_after(due_at);
-        if next.is_none_or(|next| next.date_naive() != due_at.date_naive()) {
+        let is_last_run_of_day = next.is_none_or(|next| next.date_naive() != due_at.date_naive());
+        if is_last_run_of_day {
             let evening = due_at + TimeDelta::hours(1);
             clock.set(evening);
             people.look_after(evening).await?;
         }
-        now = due_at;
-        bar.draw(days_until(now));
+        previous_run_at = due_at;
+        bar.draw(days_since_start(previous_run_at));
     }
     Ok(())
 }
@@ -175,10 +179,9 @@ fn schedule_of(world: &World) -> anyhow::Result<Schedule> {
 
 /// The source of new topics, unless it is a language model or a URL: a year would query it 52 times.
 fn local_source(world: &World, rules: &CompanionRules) -> Option<Arc<dyn TopicSource>> {
-    rules
-        .pool
-        .source
-        .as_ref()
-        .filter(|source| !source.contains("://") && *source != parlor_world_files::topics::MODEL)?;
+    let source = rules.pool.source.as_ref()?;
+    if source.contains("://") || source == parlor_world_files::topics::MODEL {
+        return None;
+    }
     topics::source(&rules.pool, &world.about, Arc::new(BTreeMap::new))
 }

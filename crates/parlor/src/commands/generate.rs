@@ -77,34 +77,38 @@ fn percent(text: &str) -> Result<f64, String> {
 /// Begins or resumes a run, and works on it until it is done.
 pub(crate) async fn run(config: &Config, args: GenerateArgs) -> anyhow::Result<ExitStatus> {
     let world = parlor_world_files::load(&args.world)?;
-    let scripted = producer(&world)?;
+    let scripted_producer = producer(&world)?;
     let clock: Arc<dyn Clock> = Arc::new(SystemClock);
     let store = open_store(config).await?;
     let meter =
         UsageMeter::with_rules(store.clone(), clock.clone(), config.settings.price_rules()?);
-    let only = SingleAccount::of(&*store, &world, &args).await?;
+    let single_account = SingleAccount::from_args(&*store, &world, &args).await?;
 
     let authors = authors(config, &world, &meter, &clock)?;
     let authors: CurrentAuthors = Arc::new(move || authors.clone());
     let source = topics::source(
-        &scripted.generator().rules().pool,
+        &scripted_producer.generator().rules().pool,
         &world.about,
         authors.clone(),
     );
-    let producer = Arc::new(scripted.with_authors(authors).with_runaway(only.runaway));
+    let producer = Arc::new(
+        scripted_producer
+            .with_authors(authors)
+            .with_runaway(single_account.runaway),
+    );
 
     let seed = wiring::seed_of(&config.settings, &world);
-    let new = NewCompanionRun {
+    let new_run = NewCompanionRun {
         percent: args.percent,
         accounts_max: args.users,
-        only: only.owner,
+        only: single_account.owner,
         ..NewCompanionRun::of(&world.name, world.run_batch(), seed, clock.now())
     };
 
-    let begun = Instant::now();
+    let started_at = Instant::now();
     if args.dry_run {
-        let run = dry_run(&*store, &producer, source.as_deref(), new).await?;
-        print_summary(&run, begun, args.json, "would be written")?;
+        let run = dry_run(&*store, &producer, source.as_deref(), new_run).await?;
+        print_summary(&run, started_at, args.json, "would be written")?;
         store.close().await;
         return Ok(ExitStatus::Success);
     }
@@ -117,18 +121,20 @@ pub(crate) async fn run(config: &Config, args: GenerateArgs) -> anyhow::Result<E
             .with_context(|| format!("world '{}' has no run to resume", world.name))?
     } else {
         if let Some(source) = &source {
-            producer.refresh_pool(&*store, &**source, new.at).await?;
+            producer
+                .refresh_pool(&*store, &**source, new_run.at)
+                .await?;
         }
-        store.begin_run(&new).await?
+        store.begin_run(&new_run).await?
     };
-    let done = if run.status == RunStatus::Done {
+    let finished_run = if run.status == RunStatus::Done {
         run
     } else {
         let options = GenerationOptions::with_lease(config.settings.tuning.run_lease_seconds);
         generate(&producer, &store, &clock, run, options, &args).await?
     };
 
-    print_summary(&done, begun, args.json, "written")?;
+    print_summary(&finished_run, started_at, args.json, "written")?;
     meter.close().await;
     store.close().await;
     Ok(ExitStatus::Success)
@@ -157,7 +163,11 @@ struct SingleAccount {
 }
 
 impl SingleAccount {
-    async fn of(store: &dyn Store, world: &World, args: &GenerateArgs) -> anyhow::Result<Self> {
+    async fn from_args(
+        store: &dyn Store,
+        world: &World,
+        args: &GenerateArgs,
+    ) -> anyhow::Result<Self> {
         let Some(username) = &args.account else {
             return Ok(Self::default());
         };
@@ -173,10 +183,10 @@ impl SingleAccount {
         }
 
         let runaway = match &args.runaway {
-            Some(wanted) => {
+            Some(name_or_id) => {
                 let found = companions.iter().find(|companion| {
-                    companion.id.to_string() == *wanted
-                        || companion.name.to_lowercase() == wanted.to_lowercase()
+                    companion.id.to_string() == *name_or_id
+                        || companion.name.to_lowercase() == name_or_id.to_lowercase()
                 });
                 let Some(companion) = found else {
                     let names: Vec<_> = companions
@@ -184,7 +194,7 @@ impl SingleAccount {
                         .map(|companion| companion.name.as_str())
                         .collect();
                     let names = names.join(", ");
-                    bail!("{username} has no companion '{wanted}': there are {names}");
+                    bail!("{username} has no companion '{name_or_id}': there are {names}");
                 };
                 Some(companion.id)
             }
@@ -213,8 +223,8 @@ async fn generate(
     let (sender, receiver) = mpsc::channel(64);
     let work_store: Arc<dyn CompanionWorkStore> = store.clone();
     let work = work(producer, &work_store, clock, &run, options, sender);
-    let (done, ()) = tokio::join!(work, show_progress(&run, receiver, !args.json));
-    Ok(done?)
+    let (finished_run, ()) = tokio::join!(work, show_progress(&run, receiver, !args.json));
+    Ok(finished_run?)
 }
 
 /// Returns enough workers to keep the store busy, or fewer while a server is running, so that its
@@ -235,33 +245,35 @@ async fn dry_run(
     store: &dyn Store,
     producer: &Producer,
     source: Option<&dyn TopicSource>,
-    new: NewCompanionRun,
+    new_run: NewCompanionRun,
 ) -> anyhow::Result<GenerationRun> {
     let world = producer.world();
-    let last = store.runs(&world.name, 1).await?.pop();
-    let ordinal = last.map_or(0, |run| run.ordinal) + 1;
+    let last_run = store.runs(&world.name, 1).await?.pop();
+    let ordinal = last_run.map_or(0, |run| run.ordinal) + 1;
     let run = GenerationRun {
-        id: new.id(ordinal),
-        world: new.world.clone(),
+        id: new_run.id(ordinal),
+        world: new_run.world.clone(),
         ordinal,
-        seed: new.seed,
-        at: new.at,
+        seed: new_run.seed,
+        at: new_run.at,
         due_at: None,
         ended_at: None,
-        percent: new.percent,
+        percent: new_run.percent,
         status: RunStatus::Running,
         planned: 0,
         tally: RunTotals::default(),
     };
 
-    let pool = producer.pool_after_refresh(store, source, new.at).await?;
-    let agenda = producer.agenda(&pool, new.at);
+    let pool = producer
+        .pool_after_refresh(store, source, new_run.at)
+        .await?;
+    let agenda = producer.agenda(&pool, new_run.at);
     let mut tally = RunTotals::default();
     let mut after = None;
-    let accounts_max = new.accounts_max.unwrap_or(u64::MAX);
+    let accounts_max = new_run.accounts_max.unwrap_or(u64::MAX);
     while tally.accounts < accounts_max {
         let limit = u32::try_from(accounts_max - tally.accounts).unwrap_or(u32::MAX);
-        let households = match (new.only, after) {
+        let households = match (new_run.only, after) {
             (None, _) => {
                 let limit = limit.min(READ_AT_ONCE);
                 store.households_after(&world.name, after, limit).await?
@@ -270,10 +282,13 @@ async fn dry_run(
                 let household = store.household(&world.name, owner).await?;
                 household.into_iter().collect()
             }
+            // The only account's household has been read already.
             (Some(_), Some(_)) => Vec::new(),
         };
-        let Some(last) = households.last() else { break };
-        after = Some(last.owner);
+        let Some(last_household) = households.last() else {
+            break;
+        };
+        after = Some(last_household.owner);
 
         let batch = parlor_ports::companions::ClaimedBatch {
             number: 0,
@@ -291,12 +306,12 @@ async fn dry_run(
 
 fn print_summary(
     run: &GenerationRun,
-    begun: Instant,
+    started_at: Instant,
     json: bool,
     verb: &str,
 ) -> anyhow::Result<()> {
     let tally = &run.tally;
-    let seconds = (begun.elapsed().as_secs_f64() * 1_000.0).round() / 1_000.0;
+    let seconds = (started_at.elapsed().as_secs_f64() * 1_000.0).round() / 1_000.0;
     if json {
         let summary = serde_json::json!({
             "run": run.id,
@@ -318,7 +333,7 @@ fn print_summary(
     let sizes: Vec<_> = tally
         .participants
         .iter()
-        .map(|(size, n)| format!("{size}: {n}"))
+        .map(|(size, count)| format!("{size}: {count}"))
         .collect();
     if !sizes.is_empty() {
         say(&format!("  taking part  {}", sizes.join(", ")))?;
@@ -331,18 +346,22 @@ fn print_summary(
 }
 
 /// Draws a bar while the totals of finished batches arrive.
-async fn show_progress(run: &GenerationRun, mut parts: mpsc::Receiver<RunTotals>, is_wanted: bool) {
-    let mut done = run.tally.accounts;
-    let bar = ProgressBar::new("people", done..run.planned, is_wanted);
-    let mut drawn: Option<Instant> = None;
-    while let Some(part) = parts.recv().await {
-        done += part.accounts;
-        if drawn.is_none_or(|drawn| drawn.elapsed() >= DRAWN_EVERY) {
-            drawn = Some(Instant::now());
-            bar.draw(done);
+async fn show_progress(
+    run: &GenerationRun,
+    mut batch_totals: mpsc::Receiver<RunTotals>,
+    shows_bar: bool,
+) {
+    let mut people_done = run.tally.accounts;
+    let bar = ProgressBar::new("people", people_done..run.planned, shows_bar);
+    let mut drawn_at: Option<Instant> = None;
+    while let Some(totals) = batch_totals.recv().await {
+        people_done += totals.accounts;
+        if drawn_at.is_none_or(|drawn_at| drawn_at.elapsed() >= DRAWN_EVERY) {
+            drawn_at = Some(Instant::now());
+            bar.draw(people_done);
         }
     }
-    bar.finish(done);
+    bar.finish(people_done);
 }
 
 #[cfg(test)]

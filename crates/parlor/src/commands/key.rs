@@ -106,7 +106,7 @@ async fn create(store: &dyn Store, args: KeyCreateArgs) -> anyhow::Result<()> {
         worlds: world_names,
         signs_in: args.people,
         created_at: now,
-        expires_at: args.expires.map(|after| now + after),
+        expires_at: args.expires.map(|lifetime| now + lifetime),
         revoked_at: None,
         last_used_at: None,
     };
@@ -114,6 +114,7 @@ async fn create(store: &dyn Store, args: KeyCreateArgs) -> anyhow::Result<()> {
     for _ in 0..TRIES_MAX {
         let key = random_key()?;
         key.prefix().clone_into(&mut record.prefix);
+        // The store refuses a key whose prefix is taken.
         if store.add_key(&record, &key.digest()).await? {
             return show_once(&key, &record, args.json);
         }
@@ -123,9 +124,9 @@ async fn create(store: &dyn Store, args: KeyCreateArgs) -> anyhow::Result<()> {
 
 fn show_once(key: &ApiKey, record: &KeyRecord, as_json: bool) -> anyhow::Result<()> {
     if as_json {
-        let mut shown = to_json(record);
-        shown["key"] = json!(key.reveal());
-        return say(&shown.to_string());
+        let mut key_json = to_json(record);
+        key_json["key"] = json!(key.reveal());
+        return say(&key_json.to_string());
     }
     say(key.reveal())?;
     eprintln!(
@@ -150,11 +151,11 @@ async fn list(store: &dyn Store, as_json: bool) -> anyhow::Result<()> {
     let now = SystemClock.now();
     records.iter().try_for_each(|record| match as_json {
         true => say(&to_json(record).to_string()),
-        false => say(&line(record, now, terminal)),
+        false => say(&key_line(record, now, terminal)),
     })
 }
 
-fn line(record: &KeyRecord, now: DateTime<Utc>, terminal: Terminal) -> String {
+fn key_line(record: &KeyRecord, now: DateTime<Utc>, terminal: Terminal) -> String {
     let worlds: Vec<_> = record.worlds.iter().map(Slug::as_str).collect();
     let worlds = if record.signs_in {
         "all worlds, signs people in".to_owned()
@@ -169,17 +170,17 @@ fn line(record: &KeyRecord, now: DateTime<Utc>, terminal: Terminal) -> String {
         (None, Some(at)) => format!("until {}", minute(at)),
         (None, None) => "for good".to_owned(),
     };
-    let used = record.last_used_at.map_or_else(
+    let last_use = record.last_used_at.map_or_else(
         || "never used".to_owned(),
         |at| format!("used {}", minute(at)),
     );
 
-    let facts = format!(
-        "{worlds}  {state}  made {}  {used}",
+    let details = format!(
+        "{worlds}  {state}  made {}  {last_use}",
         minute(record.created_at)
     );
     let prefix = terminal.bold(&record.prefix);
-    let line = format!("{prefix}  {facts}  {}", record.name);
+    let line = format!("{prefix}  {details}  {}", record.name);
     line.trim_end().to_owned()
 }
 
@@ -275,7 +276,7 @@ mod tests {
             last_used_at: None,
             signs_in: false,
         };
-        let shown = line(&record, DateTime::UNIX_EPOCH, Terminal { colours: false });
+        let shown = key_line(&record, DateTime::UNIX_EPOCH, Terminal { colours: false });
         let facts = "all worlds  until 1970-01-02 00:00  made 1970-01-01 00:00  never used  web";
         assert_eq!(shown, format!("{}  {facts}", one.prefix()));
     }

@@ -73,6 +73,7 @@ pub(crate) async fn run(config: &Config, args: KnowsArgs) -> anyhow::Result<Exit
         text: &text,
         world: &world.name,
         file: world.file.as_deref(),
+        // Only an administrator's search includes what people said.
         administrator: (!args.public).then(|| SEARCHER.to_owned()),
         now: SystemClock.now(),
     };
@@ -87,7 +88,7 @@ pub(crate) async fn run(config: &Config, args: KnowsArgs) -> anyhow::Result<Exit
             "Nobody in {} has heard a line with all of these words.",
             world.name
         )?,
-        KnowsFormat::Text => show(&knowledge, &mut out)?,
+        KnowsFormat::Text => print_knowledge(&knowledge, &mut out)?,
     }
     out.flush()?;
 
@@ -116,33 +117,36 @@ async fn list_searches(store: &dyn Store, out: &mut impl Write) -> anyhow::Resul
     Ok(())
 }
 
-fn show(knowledge: &Knowledge, out: &mut impl Write) -> anyhow::Result<()> {
+fn print_knowledge(knowledge: &Knowledge, out: &mut impl Write) -> anyhow::Result<()> {
     writeln!(out, "Who knows it, and since when (UTC):")?;
     for witness in &knowledge.witnesses {
-        let from = match witness.heard_from.as_slice() {
+        let source = match witness.heard_from.as_slice() {
             [] if witness.conversation_id.is_nil() => "witnessed it".to_owned(),
             [] => "said it".to_owned(),
             chain => format!("from {}", chain.join(", who has it from ")),
         };
-        let at = match witness.at.timestamp() {
+        // The Unix epoch marks knowledge that the character has had from the start.
+        let since = match witness.at.timestamp() {
             0 => "from the start".to_owned(),
             _ => witness.at.format(TIME).to_string(),
         };
         let name = plain(&witness.name);
-        writeln!(out, "  {at}  {name}: {}", plain(&from))?;
+        writeln!(out, "  {since}  {name}: {}", plain(&source))?;
     }
 
     writeln!(out, "\nHow it got around:")?;
-    let mut passed_on: HashMap<Option<Uuid>, Vec<&WitnessedLineShape>> = HashMap::new();
+    let mut children_by_cause: HashMap<Option<Uuid>, Vec<&WitnessedLineShape>> = HashMap::new();
+    // The lines are reversed because the stack below reverses them again. A line whose cause is not among the results
+    // becomes a root of the tree.
     for line in knowledge.lines.iter().rev() {
         let cause = line
             .passes_on
             .filter(|id| knowledge.lines.iter().any(|line| line.id == *id));
-        passed_on.entry(cause).or_default().push(line);
+        children_by_cause.entry(cause).or_default().push(line);
     }
 
     let mut take_children = |cause, depth: usize| {
-        let lines = passed_on.remove(&cause).unwrap_or_default();
+        let lines = children_by_cause.remove(&cause).unwrap_or_default();
         lines.into_iter().map(move |line| (line, depth))
     };
     let mut stack: Vec<_> = take_children(None, 0).collect();
@@ -164,12 +168,12 @@ fn print_line(line: &WitnessedLineShape, depth: usize, out: &mut impl Write) -> 
     let to = plain(&hearers.join(", "));
     let indent = "   ".repeat(depth.saturating_sub(1));
     let branch = if depth > 0 { "└─ " } else { "" };
-    let place = match line.talk {
+    let location = match line.talk {
         "fact" | "scene" => format!("{} {}", line.talk, line.id),
         "world" => format!("conversation {}, line {}", line.conversation_id, line.order),
         talk => format!("{talk} {}, line {}", line.conversation_id, line.order),
     };
-    writeln!(out, "  {indent}{branch}{from} → {to}  ({place})")?;
+    writeln!(out, "  {indent}{branch}{from} → {to}  ({location})")?;
     let text = plain(&shorten(&line.text, SHOWN_CHARS_MAX));
     writeln!(out, "  {}  {text}", "   ".repeat(depth))
 }

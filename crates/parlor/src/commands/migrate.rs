@@ -39,7 +39,7 @@ pub(crate) async fn run(config: &Config, args: MigrateArgs) -> anyhow::Result<Ex
             say(&format!("pending: all migrations, because {error}"))?;
             return Ok(ExitStatus::FoundProblems);
         }
-        checked => checked?,
+        result => result?,
     }
     let store = resolve::waiting(wait, || resolve::store(&config.settings, clock.clone())).await?;
 

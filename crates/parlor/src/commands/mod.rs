@@ -66,8 +66,10 @@ async fn read_store(config: &Config) -> anyhow::Result<CommandStore> {
 async fn read_store_if_any(config: &Config) -> anyhow::Result<Option<CommandStore>> {
     match read_store(config).await {
         Err(error) if error.is::<MissingStore>() => {
-            let place = resolve::store_name(&config.settings);
-            eprintln!("note: there is no store at {place}, so there are no imported characters");
+            let store_name = resolve::store_name(&config.settings);
+            eprintln!(
+                "note: there is no store at {store_name}, so there are no imported characters"
+            );
             Ok(None)
         }
         opened => opened.map(Some),
@@ -85,6 +87,7 @@ async fn named_account(store: &dyn Store, username: &str) -> anyhow::Result<Acco
 /// The slug of a new world with this name.
 fn slug_of(name: &str) -> anyhow::Result<Slug> {
     Slug::new(name).or_else(|error| {
+        // `candidates` is used only for a name from which a slug can be derived.
         let derived = Slug::of_name(name).and_then(|_| Slug::candidates(name).next());
         Ok(derived.ok_or(error)?)
     })

@@ -42,7 +42,7 @@ pub(crate) fn run(args: &NewArgs) -> anyhow::Result<ExitStatus> {
         name.to_owned()
     };
 
-    let (path, for_chat) = match started_with_files(args, &slug, &title)? {
+    let (path, is_chat_world) = match world_from_copy_or_cards(args, &slug, &title)? {
         Some(StartedWorld { bundle, notes }) => {
             let (world, _) = parlor_world_files::load_from(
                 &format!("{slug}.toml"),
@@ -64,20 +64,20 @@ pub(crate) fn run(args: &NewArgs) -> anyhow::Result<ExitStatus> {
     };
 
     let file = path.display();
-    let next = if for_chat {
+    let next_steps = if is_chat_world {
         format!("  run it:     parlor up {file}, and open the address that it prints")
     } else {
         format!("  listen in:  parlor play {file}\n  run it:     parlor up {file}")
     };
     say(&format!(
-        "wrote {file}\n  check it:   parlor check {file}\n{next}\n  a model:    add --llm ollama:MODEL, \
+        "wrote {file}\n  check it:   parlor check {file}\n{next_steps}\n  a model:    add --llm ollama:MODEL, \
          --llm gemini:MODEL or --llm openai:MODEL@http://HOST/v1"
     ))?;
     Ok(ExitStatus::Success)
 }
 
 /// The world made from cards or from a copy, if the arguments ask for one.
-fn started_with_files(
+fn world_from_copy_or_cards(
     args: &NewArgs,
     slug: &Slug,
     title: &str,
@@ -100,6 +100,7 @@ fn started_with_files(
     starters::from_cards(slug, title, cards).map(Some)
 }
 
+/// Turns a slug such as `old-inn` into the title `Old inn`.
 fn title_of(slug: &str) -> String {
     let words = slug.replace('-', " ");
     let mut chars = words.chars();

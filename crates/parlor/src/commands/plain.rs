@@ -5,8 +5,8 @@ use parlor_console::ExitStatus;
 use parlor_console::output::say;
 use std::io::Write;
 
-pub(crate) fn schema(what: SchemaKind) -> anyhow::Result<ExitStatus> {
-    let schema = match what {
+pub(crate) fn schema(kind: SchemaKind) -> anyhow::Result<ExitStatus> {
+    let schema = match kind {
         SchemaKind::World => parlor_check::schema(&parlor_world_files::vocabulary()),
         SchemaKind::Experiment => parlor_experiments::schema(),
     };

@@ -38,31 +38,32 @@ pub(crate) async fn run(config: &Config, args: PlayArgs) -> anyhow::Result<ExitS
     let files = parlor_world_files::load_with_files(&args.world)?;
     let seed = wiring::seed_of(&config.settings, &files.world);
     let pace = wiring::pace_of(&config.settings, &files.world);
-    let key = Uuid::new_v5(&Uuid::NAMESPACE_OID, &seed.to_le_bytes());
+    let opening_key = Uuid::new_v5(&Uuid::NAMESPACE_OID, &seed.to_le_bytes());
 
     let wants_conversation = asks_for_conversation(&args);
-    // A recording holds the world's file, in which there are no bots.
+    // A world with fewer than two characters gets bots, unless it is recorded: a recording holds only the world's file,
+    // in which there are no bots.
     let needs_bots = files.world.public_cast().count() < 2 && args.record.is_none();
     let world = if needs_bots {
-        time_lapse::with_few_bots(files.world.clone(), seed, key)?
+        time_lapse::with_few_bots(files.world.clone(), seed, opening_key)?
     } else {
         files.world.clone()
     };
     let opening = OpeningRequest {
         scripted: false,
-        from: character(&world, args.from.as_deref())?,
-        to: character(&world, args.to.as_deref())?,
+        from: find_character(&world, args.from.as_deref())?,
+        to: find_character(&world, args.to.as_deref())?,
         topic: args.topic,
         message: args.message,
     };
 
     let (store, clock) = simulated_store(SqliteOptions::memory()).await?;
-    let end = EarlyEnd::new(args.calls);
-    let models = models::for_play(config, store.clone(), &end)?;
-    let said = FirstLines::default();
+    let early_end = EarlyEnd::new(args.calls);
+    let models = models::for_play(config, store.clone(), &early_end)?;
+    let first_lines = FirstLines::default();
     let new_runtime = || {
         let runtime = wiring::runtime(world.clone(), seed, pace, models.clone())?;
-        anyhow::Ok(said.avoid_in(runtime))
+        anyhow::Ok(first_lines.avoid_in(runtime))
     };
     let mut runtime = new_runtime()?;
 
@@ -70,9 +71,9 @@ pub(crate) async fn run(config: &Config, args: PlayArgs) -> anyhow::Result<ExitS
     if let Some(path) = &args.record {
         check_is_unused(path)?;
         let header = recording::header(PLAY, &files, seed, pace);
-        let (begun, listened) = recording::begin(path, &header, runtime)?;
-        runtime = listened;
-        recorder = Some(begun);
+        let (new_recorder, recorded_runtime) = recording::begin(path, &header, runtime)?;
+        runtime = recorded_runtime;
+        recorder = Some(new_recorder);
     }
 
     let runner = StepRunner::new(vec![runtime], store, clock.clone(), false);
@@ -84,20 +85,23 @@ pub(crate) async fn run(config: &Config, args: PlayArgs) -> anyhow::Result<ExitS
         if let Some(recorder) = &mut recorder {
             recorder.write(std::slice::from_ref(change), &world.name);
         }
-        end.printed(printer.print(&change.what));
+        early_end.printed(printer.print(&change.what));
     };
 
     let name = &world.name;
-    end.run(async {
-        if world.travels() && !wants_conversation {
-            return Ok(play_travel(&runner, &clock, name, PLAYED_MOVES, key, print).await?);
-        }
-        if needs_bots && !wants_conversation {
-            time_lapse::first_posts(name, key, &new_runtime, &mut print).await?;
-        }
-        Ok(play(&runner, &clock, name, opening, key, print).await?)
-    })
-    .await
+    early_end
+        .run(async {
+            if world.travels() && !wants_conversation {
+                return Ok(
+                    play_travel(&runner, &clock, name, PLAYED_MOVES, opening_key, print).await?,
+                );
+            }
+            if needs_bots && !wants_conversation {
+                time_lapse::first_posts(name, opening_key, &new_runtime, &mut print).await?;
+            }
+            Ok(play(&runner, &clock, name, opening, opening_key, print).await?)
+        })
+        .await
 }
 
 /// True if any argument applies only to a conversation.
@@ -135,12 +139,14 @@ impl PlayPrinter {
         }
     }
 
-    pub(super) fn print(&mut self, what: &Happening) -> anyhow::Result<()> {
+    pub(super) fn print(&mut self, happening: &Happening) -> anyhow::Result<()> {
         if self.format != TranscriptFormat::Text {
-            return show(what, self.format);
+            return show(happening, self.format);
         }
-        let due = self.order.add(what.clone());
-        due.iter().try_for_each(|what| show(what, self.format))
+        let ready_to_print = self.order.add(happening.clone());
+        ready_to_print
+            .iter()
+            .try_for_each(|happening| show(happening, self.format))
     }
 }
 
@@ -151,31 +157,32 @@ impl Drop for PlayPrinter {
             .order
             .rest()
             .iter()
-            .try_for_each(|what| show(what, self.format));
+            .try_for_each(|happening| show(happening, self.format));
     }
 }
 
-pub(super) fn show(what: &Happening, format: TranscriptFormat) -> anyhow::Result<()> {
-    match (format, what) {
+pub(super) fn show(happening: &Happening, format: TranscriptFormat) -> anyhow::Result<()> {
+    match (format, happening) {
         (TranscriptFormat::Jsonl, Happening::Message(message)) => {
             say(&serde_json::to_string(message)?)
         }
-        (TranscriptFormat::Jsonl, Happening::Moved(made))
-            if made.from.is_some() && made.state == MoveState::Sent =>
+        // JSON Lines have each move once, when it is sent, and only if it starts from a place.
+        (TranscriptFormat::Jsonl, Happening::Moved(character_move))
+            if character_move.from.is_some() && character_move.state == MoveState::Sent =>
         {
-            say(&serde_json::to_string(made)?)
+            say(&serde_json::to_string(character_move)?)
         }
         (TranscriptFormat::Jsonl, _) => Ok(()),
-        (TranscriptFormat::Text, _) => Terminal::stdout().print(what),
+        (TranscriptFormat::Text, _) => Terminal::stdout().print(happening),
     }
 }
 
-fn character(world: &World, name: Option<&str>) -> anyhow::Result<Option<Arc<Character>>> {
+fn find_character(world: &World, name: Option<&str>) -> anyhow::Result<Option<Arc<Character>>> {
     let Some(name) = name else { return Ok(None) };
-    let found = world.find(name).with_context(|| {
+    let character = world.find(name).with_context(|| {
         let cast = parlor_world_files::cast_list(world);
         let world = &world.name;
         format!("there is no character '{name}' in '{world}'; its cast: {cast}")
     })?;
-    Ok(Some(found.clone()))
+    Ok(Some(character.clone()))
 }

@@ -43,23 +43,23 @@ pub(crate) async fn run(config: &Config, args: PromptArgs) -> anyhow::Result<Exi
     let speaker = args
         .speaker
         .as_deref()
-        .map(|name| in_cast(&world, name))
+        .map(|name| find_in_cast(&world, name))
         .transpose()?;
     let seed = wiring::seed_of(&config.settings, &world);
     let pace = wiring::pace_of(&config.settings, &world);
     let engine = Engine::new(world.clone(), seed, pace)?;
-    let wanted = LineChoice {
+    let line_choice = LineChoice {
         conversation: conversation.id,
         line: args.line,
         speaker,
     };
-    let preview = rehearse(&engine, &*store, wanted).await?;
+    let preview = rehearse(&engine, &*store, line_choice).await?;
     store.close().await;
 
-    let built = build(&preview.prompt, &PromptLimits::from(&world.llm));
+    let fitted = build(&preview.prompt, &PromptLimits::from(&world.llm));
     let model = model_of(config, &world, &preview.prompt.speaker)?;
     let print = if args.json { print_json } else { print_text };
-    print(&conversation, &preview, &built, &world, model.as_deref())?;
+    print(&conversation, &preview, &fitted, &world, model.as_deref())?;
     Ok(ExitStatus::Success)
 }
 
@@ -70,7 +70,7 @@ fn world_of(conversation: &Conversation, file: Option<&str>) -> anyhow::Result<A
     })
 }
 
-fn in_cast(world: &World, name: &str) -> anyhow::Result<Arc<Character>> {
+fn find_in_cast(world: &World, name: &str) -> anyhow::Result<Arc<Character>> {
     world.find(name).cloned().with_context(|| {
         let cast = parlor_world_files::cast_list(world);
         format!("there is no character '{name}'; the cast: {cast}")
@@ -87,8 +87,8 @@ fn model_of(config: &Config, world: &World, speaker: &Character) -> anyhow::Resu
     if models::is_off(&config.settings) {
         return Ok(None);
     }
-    let named = [&speaker.model, &dialect.model, &world.llm.model];
-    Ok(named
+    let by_precedence = [&speaker.model, &dialect.model, &world.llm.model];
+    Ok(by_precedence
         .into_iter()
         .flatten()
         .next()
@@ -99,16 +99,16 @@ fn model_of(config: &Config, world: &World, speaker: &Character) -> anyhow::Resu
 fn print_json(
     conversation: &Conversation,
     preview: &PromptPreview,
-    built: &FittedRequest,
+    fitted: &FittedRequest,
     world: &World,
     model: Option<&str>,
 ) -> anyhow::Result<()> {
     let prompt = &preview.prompt;
-    let turns: Vec<_> = built
+    let turns: Vec<_> = fitted
         .request
         .turns
         .iter()
-        .zip(&built.report.turn_tokens)
+        .zip(&fitted.report.turn_tokens)
         .map(|(turn, tokens)| json!({ "role": turn.role, "text": turn.text, "tokens": tokens }))
         .collect();
 
@@ -121,21 +121,21 @@ fn print_json(
         "to": prompt.to,
         "dialect": prompt.speaker.dialect,
         "model": model,
-        "system": built.request.system,
+        "system": fitted.request.system,
         "turns": turns,
         "tokens": {
-            "system": built.report.system_tokens,
-            "total": built.report.tokens,
+            "system": fitted.report.system_tokens,
+            "total": fitted.report.tokens,
             "contextMax": world.llm.context_tokens(),
-            "replyMax": built.request.tokens_out_max,
+            "replyMax": fitted.request.tokens_out_max,
         },
         "dropped": {
-            "lore": built.report.lore_dropped,
-            "examples": built.report.examples_dropped,
-            "recalled": built.report.recalled_dropped,
-            "memory": built.report.memory_dropped,
-            "personaCut": built.report.persona_cut,
-            "heardCut": built.report.heard_cut,
+            "lore": fitted.report.lore_dropped,
+            "examples": fitted.report.examples_dropped,
+            "recalled": fitted.report.recalled_dropped,
+            "memory": fitted.report.memory_dropped,
+            "personaCut": fitted.report.persona_cut,
+            "heardCut": fitted.report.heard_cut,
         },
     }))?)
 }
@@ -143,7 +143,7 @@ fn print_json(
 fn print_text(
     conversation: &Conversation,
     preview: &PromptPreview,
-    built: &FittedRequest,
+    fitted: &FittedRequest,
     world: &World,
     model: Option<&str>,
 ) -> anyhow::Result<()> {
@@ -163,21 +163,24 @@ fn print_text(
 
     say(&format!(
         "  model     {}",
-        model.map_or_else(|| scripted(prompt), str::to_owned)
+        model.map_or_else(|| no_model_note(prompt), str::to_owned)
     ))?;
     say(&format!(
         "  tokens    {} of {} (system {}, turns {}), reply up to {}",
-        built.report.tokens,
+        fitted.report.tokens,
         world.llm.context_tokens(),
-        built.report.system_tokens,
-        built.report.turn_tokens.iter().sum::<usize>(),
-        built.request.tokens_out_max
+        fitted.report.system_tokens,
+        fitted.report.turn_tokens.iter().sum::<usize>(),
+        fitted.request.tokens_out_max
     ))?;
-    say(&format!("  left out  {}", left_out(&built.report)))?;
+    say(&format!(
+        "  left out  {}",
+        describe_left_out(&fitted.report)
+    ))?;
 
     say(&terminal.dim("\n── system"))?;
-    say(built.request.system.trim_end())?;
-    for PromptTurn { role, text, .. } in &built.request.turns {
+    say(fitted.request.system.trim_end())?;
+    for PromptTurn { role, text, .. } in &fitted.request.turns {
         let role = match role {
             TurnRole::User => "user",
             TurnRole::Assistant => "assistant",
@@ -188,14 +191,14 @@ fn print_text(
     Ok(())
 }
 
-fn scripted(prompt: &parlor_world::Prompt) -> String {
+fn no_model_note(prompt: &parlor_world::Prompt) -> String {
     format!(
         "none: the dialect '{}' uses no model; this is the prompt that one would get",
         prompt.speaker.dialect
     )
 }
 
-fn left_out(report: &PromptSize) -> String {
+fn describe_left_out(report: &PromptSize) -> String {
     let dropped = [
         (report.lore_dropped, "lore entries"),
         (report.examples_dropped, "example dialogues"),

@@ -26,7 +26,7 @@ struct ReplayContext<'a> {
     config: &'a Config,
     args: &'a ReplayArgs,
     recording: &'a Recording,
-    end: Arc<EarlyEnd>,
+    early_end: Arc<EarlyEnd>,
     world: Arc<World>,
     pace: Duration,
     clock: Arc<ManualClock>,
@@ -49,13 +49,13 @@ pub(crate) async fn run(config: &Config, args: ReplayArgs) -> anyhow::Result<Exi
         config,
         args: &args,
         recording: &recording,
-        end: EarlyEnd::new(args.calls),
+        early_end: EarlyEnd::new(args.calls),
         world: recording::world(&recording.header)?,
         pace: Duration::from_micros(recording.header.pace_micros),
         clock,
         store,
     };
-    context.end.run(context.replay()).await
+    context.early_end.run(context.replay()).await
 }
 
 impl ReplayContext<'_> {
@@ -73,14 +73,14 @@ impl ReplayContext<'_> {
             play: PlayPrinter::new(args.format),
             // With `--fork`, printing continues after the replay has stopped.
             print_until: args.until.as_ref().and(playback.until),
-            end: &self.end,
+            early_end: &self.early_end,
             is_finished: false,
         };
         if args.resume {
             return self.resume(&mut player, &mut printer).await;
         }
 
-        let runner = self.replaying(player.dialects(self.dialect_names()))?;
+        let runner = self.replay_runner(player.dialects(self.dialect_names()))?;
         // A fork needs the replayed lines, so that its scripts do not repeat them.
         let replayed = FirstLines::default();
         player
@@ -93,7 +93,7 @@ impl ReplayContext<'_> {
         if args.fork.is_some() {
             let seed = self.config.settings.seed;
             let runner =
-                self.speaking(seed.unwrap_or(self.recording.header.seed), &replayed, None)?;
+                self.live_runner(seed.unwrap_or(self.recording.header.seed), &replayed, None)?;
             player
                 .go_on(&runner, clock, |change| printer.print(change))
                 .await?;
@@ -121,7 +121,8 @@ impl ReplayContext<'_> {
             printer.print(change);
         };
 
-        let runner = self.replaying(listener.listen_to(player.dialects(self.dialect_names())))?;
+        let runner =
+            self.replay_runner(listener.listen_to(player.dialects(self.dialect_names())))?;
         let playback = Playback {
             until: None,
             lenient: self.args.lenient,
@@ -135,7 +136,7 @@ impl ReplayContext<'_> {
             .await?;
         parlor_os::files::rename(&new_file, file).with_context(|| unwritable(file))?;
 
-        let runner = self.speaking(header.seed, &replayed, Some(&listener))?;
+        let runner = self.live_runner(header.seed, &replayed, Some(&listener))?;
         Ok(player.go_on(&runner, clock, record_and_print).await?)
     }
 
@@ -144,19 +145,20 @@ impl ReplayContext<'_> {
     }
 
     /// A runner on which everybody speaks from the recording.
-    fn replaying(&self, dialects: Dialects) -> anyhow::Result<StepRunner> {
+    fn replay_runner(&self, dialects: Dialects) -> anyhow::Result<StepRunner> {
         let engine = Engine::new(self.world.clone(), self.recording.header.seed, self.pace)?;
         Ok(self.runner(WorldRuntime { engine, dialects }))
     }
 
-    /// A runner on which the real dialects generate new words.
-    fn speaking(
+    /// A runner on which the real dialects generate new words, avoiding the `replayed` lines. A `listener` notes their
+    /// prompts for the recording.
+    fn live_runner(
         &self,
         seed: u64,
         replayed: &FirstLines,
         listener: Option<&PromptNotes>,
     ) -> anyhow::Result<StepRunner> {
-        let models = models::for_play(self.config, self.store.clone(), &self.end)?;
+        let models = models::for_play(self.config, self.store.clone(), &self.early_end)?;
         let runtime = wiring::runtime(self.world.clone(), seed, self.pace, models)?;
         let mut runtime = replayed.avoid_in(runtime);
         if let Some(listener) = listener {
@@ -174,14 +176,14 @@ impl ReplayContext<'_> {
 struct Printer<'a> {
     play: PlayPrinter,
     print_until: Option<MessageId>,
-    end: &'a EarlyEnd,
+    early_end: &'a EarlyEnd,
     is_finished: bool,
 }
 
 impl Printer<'_> {
     fn print(&mut self, change: &Change) {
         if !self.is_finished {
-            self.end.printed(self.play.print(&change.what));
+            self.early_end.printed(self.play.print(&change.what));
         }
         if let Happening::Message(message) = &change.what {
             self.is_finished |= Some(message.id) == self.print_until;

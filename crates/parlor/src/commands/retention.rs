@@ -55,7 +55,7 @@ pub(crate) async fn run(config: &Config, args: RetentionArgs) -> anyhow::Result<
         if confirms {
             confirm(&*store, &args, now).await?;
         }
-        show(&*store, now).await
+        print_status(&*store, now).await
     };
     let result = result.await;
     store.close().await;
@@ -76,13 +76,13 @@ pub(super) async fn status(
     state.drop_lapsed_notices(now);
 
     let waits = describe_waits(store, &state, now).await?;
-    let kept = describe_in_force(store, &state, |_| true).await?;
-    Ok((format!("keeps {kept}"), waits))
+    let retention = describe_in_force(store, &state, |_| true).await?;
+    Ok((format!("keeps {retention}"), waits))
 }
 
-async fn show(store: &dyn Store, now: DateTime<Utc>) -> anyhow::Result<()> {
-    let (kept, waits) = status(store, now).await?;
-    say(&kept)?;
+async fn print_status(store: &dyn Store, now: DateTime<Utc>) -> anyhow::Result<()> {
+    let (retention, waits) = status(store, now).await?;
+    say(&retention)?;
     for wait in waits {
         say(&format!("{}\n  → {}", wait.what, wait.remedy))?;
     }

@@ -15,6 +15,7 @@ use parlor_server::process::one_role::RoleName;
 /// Fails if the name is not a role and is unknown in all the worlds, or if a world can't be read.
 pub(crate) fn resolve(args: &mut RunArgs) -> anyhow::Result<RoleName> {
     let name = args.role.clone();
+    // The argument `false` makes the match case-sensitive.
     let role = RoleName::from_str(&name, false).ok();
     if let Some(role) = role.filter(|role| *role != RoleName::Characters) {
         return Ok(role);

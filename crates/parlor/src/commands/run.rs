@@ -49,12 +49,13 @@ pub(crate) async fn run(config: &Config, mut args: RunArgs) -> anyhow::Result<Ex
     };
     let parts = wiring::assemble(config, kind).await?;
 
+    // A process that serves a single place listens on that place's port, if it can.
     if role == RoleName::Place
         && !config.is_set("listen")
         && let Some(place) = only_place(&parts.worlds(), &args.names)
-        && let Some(own) = wiring::bind_place(place, listen.ip())
+        && let Some(place_listener) = wiring::bind_place(place, listen.ip())
     {
-        listener = own;
+        listener = place_listener;
     }
 
     let lifecycle = Lifecycle::new()?;
@@ -62,7 +63,7 @@ pub(crate) async fn run(config: &Config, mut args: RunArgs) -> anyhow::Result<Ex
         "{name} ready on http://{}",
         listener.local_addr()?
     ))?;
-    // A supervisor prints these notices in its own banner.
+    // Only a supervised role has `until_stdin_closes`, and its supervisor prints these notices in its own banner.
     if !args.until_stdin_closes {
         let warning = strangers::warning(&parts.worlds(), config);
         for notice in parts.settings.chain_notice().into_iter().chain(warning) {
@@ -75,7 +76,7 @@ pub(crate) async fn run(config: &Config, mut args: RunArgs) -> anyhow::Result<Ex
         end_with_stdin(&lifecycle);
     } else if !args.quiet && config.settings.log_format == LogFormat::Text {
         let happenings = parts.runner.activity.show();
-        lifecycle.helper(show(happenings, lifecycle.shutdown.clone()));
+        lifecycle.helper(print_happenings(happenings, lifecycle.shutdown.clone()));
     }
 
     let mut server = Server { parts, lifecycle };
@@ -102,10 +103,10 @@ fn only_place<'w>(worlds: &'w [Arc<World>], names: &[String]) -> Option<&'w Arc<
 }
 
 /// Prints the results of this process's steps, as `parlor up` does, until the output is closed.
-async fn show(mut happenings: mpsc::Receiver<Happening>, shutdown: CancellationToken) {
+async fn print_happenings(mut happenings: mpsc::Receiver<Happening>, shutdown: CancellationToken) {
     let terminal = Terminal::stdout();
-    while let Some(Some(what)) = shutdown.run_until_cancelled(happenings.recv()).await {
-        if terminal.print(&what).is_err() {
+    while let Some(Some(happening)) = shutdown.run_until_cancelled(happenings.recv()).await {
+        if terminal.print(&happening).is_err() {
             return;
         }
     }
@@ -117,6 +118,7 @@ fn end_with_stdin(lifecycle: &Lifecycle) {
     tokio::spawn(async move {
         let mut stdin = tokio::io::stdin();
         let mut sink = [0u8; 256];
+        // Input is discarded until the end of the file, or an error.
         while matches!(stdin.read(&mut sink).await, Ok(n) if n > 0) {}
         shutdown.cancel();
     });

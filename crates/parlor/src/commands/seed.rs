@@ -53,8 +53,10 @@ pub(crate) async fn run(config: &Config, args: SeedArgs) -> anyhow::Result<ExitS
             .give_companions(&world.name, account.id, &companions, now)
             .await?;
         if args.coins > 0 {
-            let key = format!("seed {}", random_id());
-            store.pay(account.id, args.coins.into(), &key, now).await?;
+            let idempotency_key = format!("seed {}", random_id());
+            store
+                .pay(account.id, args.coins.into(), &idempotency_key, now)
+                .await?;
         }
 
         store.close().await;
@@ -69,19 +71,21 @@ pub(crate) async fn run(config: &Config, args: SeedArgs) -> anyhow::Result<ExitS
 
     // Nobody will come to help these companions, so they are made old enough to run away at once.
     let grace = rules.runaway.as_ref().map(Runaway::grace);
-    let moved_in = SystemClock.now() - grace.unwrap_or_default();
+    let moved_in_at = SystemClock.now() - grace.unwrap_or_default();
     let mut created = 0;
     while created < args.users {
-        let next = args.users.min(created + WRITTEN_AT_ONCE);
-        let new: Vec<_> = (created..next)
+        let batch_end = args.users.min(created + WRITTEN_AT_ONCE);
+        let households: Vec<_> = (created..batch_end)
             .map(|number| {
                 let name = format!("parlor seed {seed} {number}");
                 let id = Uuid::new_v5(&Uuid::NAMESPACE_OID, name.as_bytes());
                 (AccountId(id), companions_of(id))
             })
             .collect();
-        store.seed_households(&world.name, &new, moved_in).await?;
-        created = next;
+        store
+            .seed_households(&world.name, &households, moved_in_at)
+            .await?;
+        created = batch_end;
     }
 
     store.close().await;

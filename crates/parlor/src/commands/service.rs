@@ -34,10 +34,12 @@ enum ServiceManager {
     Launchd,
 }
 
+/// How the service manager starts the server.
 struct ServiceStart {
     user: String,
     directory: String,
     command: Vec<String>,
+    /// The names and values of environment variables.
     variables: Vec<(String, String)>,
 }
 
@@ -47,23 +49,24 @@ pub(crate) fn run(
     args: &ServiceArgs,
 ) -> anyhow::Result<ExitStatus> {
     parlor_os::UnixFeature::Service.require()?;
+    // The worlds are loaded only to report their errors now, and not at boot.
     parlor_world_files::load_all(&args.worlds)?;
-    let start = start_of(config, flags, args)?;
+    let start = service_start(config, flags, args)?;
 
-    let (text, next) = match args.manager {
+    let (text, next_step) = match args.manager {
         ServiceManager::Systemd => (
-            systemd(&start),
+            systemd_unit(&start),
             "put it into /etc/systemd/system/parlor.service, then: sudo systemctl enable --now parlor",
         ),
         ServiceManager::Launchd => (
-            launchd(&start),
+            launchd_plist(&start),
             "put it into /Library/LaunchDaemons/parlor.plist, then: sudo launchctl bootstrap system \
              /Library/LaunchDaemons/parlor.plist (this has not been tried on a Mac)",
         ),
     };
 
     say(&text)?;
-    eprintln!("note: {next}");
+    eprintln!("note: {next_step}");
 
     for (key, _, origin) in config.origins()? {
         let is_set_for_this_run = origin == "flag" || origin.ends_with("the environment");
@@ -76,7 +79,7 @@ pub(crate) fn run(
     Ok(ExitStatus::Success)
 }
 
-fn start_of(
+fn service_start(
     config: &Config,
     flags: &SettingsArgs,
     args: &ServiceArgs,
@@ -88,7 +91,9 @@ fn start_of(
         "up".into(),
         "--quiet".into(),
     ];
-    command.extend(args.keep_going.then(|| "--keep-going".to_owned()));
+    if args.keep_going {
+        command.push("--keep-going".to_owned());
+    }
     command.extend(args.worlds.iter().cloned());
 
     let mut variables = vec![("data_dir", absolute_text(&settings.data_dir)?)];
@@ -130,7 +135,8 @@ fn absolute_text(path: &Path) -> anyhow::Result<String> {
     Ok(path.to_str().context("a path is not UTF-8")?.to_owned())
 }
 
-fn systemd(start: &ServiceStart) -> String {
+fn systemd_unit(start: &ServiceStart) -> String {
+    // systemd expands `$` in a command, and `%` everywhere. Doubling either one escapes it.
     let command: Vec<_> = start
         .command
         .iter()
@@ -163,7 +169,7 @@ NoNewPrivileges=yes
 WantedBy=multi-user.target",
         start.user,
         start.directory.replace('%', "%%"),
-variables.collect::<String>(),
+        variables.collect::<String>(),
         command.join(" "),
     )
 }
@@ -173,7 +179,7 @@ fn quote_for_systemd(word: &str) -> String {
     format!("\"{}\"", escaped.replace('%', "%%"))
 }
 
-fn launchd(start: &ServiceStart) -> String {
+fn launchd_plist(start: &ServiceStart) -> String {
     let arguments = start
         .command
         .iter()

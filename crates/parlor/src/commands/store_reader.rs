@@ -18,6 +18,7 @@ const FIRST_MIGRATION: &str = "0001_";
 /// An open store, which may be a temporary copy of the real one.
 pub(super) struct CommandStore {
     pub(super) store: Arc<dyn Store>,
+    /// The directory of the copy, if this is one. It is deleted on drop.
     _copy: Option<TempDir>,
 }
 
@@ -63,6 +64,7 @@ pub(super) fn check(config: &Config, access: StoreAccess) -> anyhow::Result<()> 
 
 /// True if no migration has been applied yet, in a store that outlives the command.
 pub(super) fn is_empty(settings: &Settings, pending: &[String]) -> bool {
+    // The store is either an SQLite file, or not SQLite at all.
     let is_lasting = resolve::store_file(settings).is_some()
         || resolve::sqlite(settings).is_ok_and(|sqlite| sqlite.is_none());
     is_lasting

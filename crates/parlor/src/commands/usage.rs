@@ -81,30 +81,30 @@ pub(crate) async fn run(config: &Config, args: UsageArgs) -> anyhow::Result<Exit
     }
 
     let store = read_store(config).await?;
-    let only = match &args.world {
+    let single_world = match &args.world {
         Some(name) => {
             let known = known_world::find(&*store, name).await?;
             Some(WorldLimits::of(known.name, known.file.as_deref()))
         }
         None => None,
     };
-    let limits = match &only {
-        Some(only) => vec![only.clone()],
-        None => bundled(),
+    let limits = match &single_world {
+        Some(world) => vec![world.clone()],
+        None => bundled_world_limits(),
     };
 
-    let wanted = UsageFilter {
-        world: only.as_ref().map(|only| &only.name),
+    let filter = UsageFilter {
+        world: single_world.as_ref().map(|world| &world.name),
         days: args.days,
         today: SystemClock.now().date_naive(),
     };
-    let report = usage::report(&*store, &limits, config.settings.daily_limits(), wanted).await?;
+    let report = usage::report(&*store, &limits, config.settings.daily_limits(), filter).await?;
     store.close().await;
 
     if args.json {
         say(&serde_json::to_string_pretty(&report)?)?;
     } else {
-        for line in lines(&report, Terminal::stdout(), only.is_some()) {
+        for line in report_lines(&report, Terminal::stdout(), single_world.is_some()) {
             say(&line)?;
         }
     }
@@ -115,8 +115,8 @@ pub(crate) async fn run(config: &Config, args: UsageArgs) -> anyhow::Result<Exit
 async fn print_per_person(config: &Config, args: &UsageArgs) -> anyhow::Result<ExitStatus> {
     let limits = config.settings.spending_rules()?.limits;
     let store = read_store(config).await?;
-    let from = usage::first_day(SystemClock.now().date_naive(), args.days);
-    let report = person_usage::report(&*store, None, from, limits).await?;
+    let first_day = usage::first_day(SystemClock.now().date_naive(), args.days);
+    let report = person_usage::report(&*store, None, first_day, limits).await?;
     store.close().await;
 
     let rows: Vec<_> = report.items.iter().map(person_cells).collect();
@@ -141,20 +141,21 @@ fn person_cells(item: &PersonDayUsage) -> Vec<String> {
         grouped(item.tokens_cache_written),
         grouped(item.tokens_out),
         grouped(item.tokens_reasoning),
-        cost(item.cost, item.cost == 0.0),
+        // A person's usage has no count of unpriced calls, so a cost of zero is shown as unpriced.
+        cost_cell(item.cost, item.cost == 0.0),
     ]
 }
 
-fn cost(known: f64, has_unpriced: bool) -> String {
+fn cost_cell(known_cost: f64, has_unpriced: bool) -> String {
     match has_unpriced {
-        true if known > 0.0 => format!("{known:.4} + unpriced"),
+        true if known_cost > 0.0 => format!("{known_cost:.4} + unpriced"),
         true => "unpriced".to_owned(),
-        false => format!("{known:.4}"),
+        false => format!("{known_cost:.4}"),
     }
 }
 
 /// The bundled worlds, with their limits.
-fn bundled() -> Vec<WorldLimits> {
+fn bundled_world_limits() -> Vec<WorldLimits> {
     let worlds = parlor_world_files::bundled_names()
         .into_iter()
         .filter_map(|name| parlor_world_files::load(name).ok());
@@ -164,14 +165,18 @@ fn bundled() -> Vec<WorldLimits> {
 }
 
 /// The table, followed by the budgets that have a limit and were used. A single world's budget is always shown.
-fn lines(report: &UsageReport, terminal: Terminal, one_world: bool) -> Vec<String> {
+fn report_lines(report: &UsageReport, terminal: Terminal, is_single_world: bool) -> Vec<String> {
     let mut lines = if report.items.is_empty() {
         vec!["no language model was asked".to_owned()]
     } else {
         // Without prices there is no column for money.
         let has_cost = report.items.iter().any(|item| item.cost > 0.0);
-        let rows: Vec<_> = report.items.iter().map(cells).collect();
-        let headings = &HEADINGS[..HEADINGS.len() - usize::from(!has_cost)];
+        let rows: Vec<_> = report.items.iter().map(usage_cells).collect();
+        let headings = if has_cost {
+            &HEADINGS[..]
+        } else {
+            &HEADINGS[..HEADINGS.len() - 1]
+        };
         table(headings, &rows, terminal)
     };
 
@@ -190,30 +195,30 @@ fn lines(report: &UsageReport, terminal: Terminal, one_world: bool) -> Vec<Strin
     let shown_budgets = report
         .budgets
         .iter()
-        .filter(|budget| one_world || is_limited_and_used(budget));
+        .filter(|budget| is_single_world || is_limited_and_used(budget));
     for budget in shown_budgets {
         lines.push(format!(
             "budget of {} today (UTC): calls {}, tokens {}",
             terminal.bold(&budget.world),
-            share(&budget.calls),
-            share(&budget.tokens),
+            describe_share(&budget.calls),
+            describe_share(&budget.tokens),
         ));
     }
     for budget in &report.budgets {
         let own_life = budget.own_life_calls.as_ref();
-        if let Some(calls) = own_life.filter(|calls| one_world || calls.spent > 0) {
+        if let Some(calls) = own_life.filter(|calls| is_single_world || calls.spent > 0) {
             let world = terminal.bold(&budget.world);
             lines.push(format!(
                 "own life of {world} today (UTC): calls {}",
-                share(calls)
+                describe_share(calls)
             ));
         }
     }
     if let Some(budget) = &report.server_budget {
         lines.push(format!(
             "budget of all worlds together today (UTC): calls {}, tokens {}",
-            share(&budget.calls),
-            share(&budget.tokens),
+            describe_share(&budget.calls),
+            describe_share(&budget.tokens),
         ));
     }
     lines
@@ -228,18 +233,19 @@ fn failure_lines(failure: &LatestFailure) -> Vec<String> {
     let LatestFailure { model, message, .. } = failure;
     let at = failure.at.format("%Y-%m-%d %H:%M:%S UTC");
     let mut lines = vec![format!("latest failure of {model}, {at}: {message}")];
-    let said = failure.provider_said.iter();
-    lines.extend(said.map(|said| format!("  the provider said: {said}")));
+    if let Some(said) = &failure.provider_said {
+        lines.push(format!("  the provider said: {said}"));
+    }
     lines
 }
 
 /// How often help was shown to people who speak of killing or harming themselves, a line for each world.
-fn crisis_help_lines(shown: &[CrisisHelpShown]) -> Vec<String> {
-    let mut worlds: BTreeMap<&str, u64> = BTreeMap::new();
-    for day in shown {
-        *worlds.entry(&day.world).or_default() += day.times;
+fn crisis_help_lines(days: &[CrisisHelpShown]) -> Vec<String> {
+    let mut times_by_world: BTreeMap<&str, u64> = BTreeMap::new();
+    for day in days {
+        *times_by_world.entry(&day.world).or_default() += day.times;
     }
-    worlds
+    times_by_world
         .into_iter()
         .map(|(world, times)| {
             let times = grouped(times);
@@ -248,7 +254,7 @@ fn crisis_help_lines(shown: &[CrisisHelpShown]) -> Vec<String> {
         .collect()
 }
 
-fn share(share: &Share) -> String {
+fn describe_share(share: &Share) -> String {
     let spent = grouped(share.spent);
     match (share.max.map(grouped), share.left.map(grouped)) {
         (Some(max), Some(left)) => format!("{spent} of {max} spent, {left} left"),
@@ -256,14 +262,16 @@ fn share(share: &Share) -> String {
     }
 }
 
+/// Renders the headings and the rows as aligned lines. Optional columns that hold only zeros are left out.
 fn table(headings: &[&str], rows: &[Vec<String>], terminal: Terminal) -> Vec<String> {
     let widths: Vec<(usize, usize)> = (0..headings.len())
-        .filter(|i: &usize| {
-            !OPTIONAL_COLUMNS.contains(&headings[*i]) || rows.iter().any(|row| row[*i] != "0")
+        .filter(|column: &usize| {
+            !OPTIONAL_COLUMNS.contains(&headings[*column])
+                || rows.iter().any(|row| row[*column] != "0")
         })
-        .map(|i| {
-            let cells = rows.iter().map(|row| row[i].chars().count());
-            (i, cells.fold(headings[i].len(), usize::max))
+        .map(|column| {
+            let cells = rows.iter().map(|row| row[column].chars().count());
+            (column, cells.fold(headings[column].len(), usize::max))
         })
         .collect();
 
@@ -287,8 +295,8 @@ fn aligned_row(cells: &[String], widths: &[(usize, usize)]) -> String {
     line.trim_end().to_owned()
 }
 
-fn cells(item: &DayUsage) -> Vec<String> {
-    let ms =
+fn usage_cells(item: &DayUsage) -> Vec<String> {
+    let latency_cell =
         |ms: Option<u64>| ms.map_or_else(|| "-".to_owned(), |ms| format!("{} ms", grouped(ms)));
     vec![
         item.day.to_string(),
@@ -304,10 +312,10 @@ fn cells(item: &DayUsage) -> Vec<String> {
         grouped(item.tokens_cache_written),
         grouped(item.tokens_out),
         grouped(item.tokens_reasoning),
-        ms(item.latency_ms.mean),
-        ms(item.latency_ms.p50),
-        ms(item.latency_ms.p99),
-        cost(item.cost, item.unpriced_calls > 0),
+        latency_cell(item.latency_ms.mean),
+        latency_cell(item.latency_ms.p50),
+        latency_cell(item.latency_ms.p99),
+        cost_cell(item.cost, item.unpriced_calls > 0),
     ]
 }
 
@@ -375,7 +383,7 @@ mod tests {
             latest_failures: Vec::new(),
             hides_worlds: false,
         };
-        let lines = lines(&report, Terminal { colours: false }, false);
+        let lines = report_lines(&report, Terminal { colours: false }, false);
         let expected = [
             "day         world    model                  calls  failed  fallback         in  out    mean     p50  p99",
             "2026-05-01  friends  gemini:gemini-3-flash  1,000       2         0  1,234,567   12  410 ms  380 ms    -",

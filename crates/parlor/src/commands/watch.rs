@@ -37,12 +37,15 @@ pub(crate) struct WatchArgs {
     count: Option<u64>,
 }
 
+/// The event stream that is followed, and how far it has been printed.
 struct WatchTarget {
     url: String,
     query: Vec<(&'static str, String)>,
     format: TranscriptFormat,
+    /// The id of the latest event, from which the stream resumes after a reconnection.
     last_id: Option<String>,
-    left: Option<u64>,
+    /// How many more messages or moves to print, if `--count` limits them.
+    remaining_count: Option<u64>,
 }
 
 /// Follows until stopped, or until `count` messages have been printed. A server that is not up yet is retried for as
@@ -52,7 +55,7 @@ pub(crate) async fn run(args: WatchArgs, url: &str, wait: Duration) -> anyhow::R
         Some(text) if text.parse::<ConversationId>().is_err() => {
             Some(full_id(url, &text).await?.to_string())
         }
-        whole => whole,
+        full_id_or_none => full_id_or_none,
     };
 
     let query = [("world", args.world), ("conversation", conversation)];
@@ -60,18 +63,18 @@ pub(crate) async fn run(args: WatchArgs, url: &str, wait: Duration) -> anyhow::R
         url: format!("{}/api/events", url.trim_end_matches('/')),
         query: query
             .into_iter()
-            .filter_map(|(k, v)| Some((k, v?)))
+            .filter_map(|(name, value)| Some((name, value?)))
             .collect(),
         format: args.format,
         last_id: None,
-        left: args.count,
+        remaining_count: args.count,
     };
 
     // The kernel doesn't end the first process of a container on Ctrl-C, so that process has to end by itself.
     let is_first_process = std::process::id() == 1;
     tokio::select! {
         // The reader of the output may go away during a long gap between two events.
-        ended = reader::while_read(watch.run(wait)) => ended,
+        result = reader::while_read(watch.run(wait)) => result,
         Ok(()) = tokio::signal::ctrl_c(), if is_first_process => Ok(ExitStatus::Success),
     }
 }
@@ -83,18 +86,18 @@ async fn full_id(url: &str, text: &str) -> anyhow::Result<ConversationId> {
         items: Vec<Conversation>,
     }
 
-    let latest = format!("{}/api/conversations?limit=200", url.trim_end_matches('/'));
+    let latest_url = format!("{}/api/conversations?limit=200", url.trim_end_matches('/'));
     let answer = client_for(url)
         .build()?
-        .get(&latest)
+        .get(&latest_url)
         .send()
         .await
         .with_context(|| no_server(url))?;
-    let mut found = answer.error_for_status()?.json::<Latest>().await?.items;
-    found.retain(|conversation| {
+    let mut candidates = answer.error_for_status()?.json::<Latest>().await?.items;
+    candidates.retain(|conversation| {
         short_id::could_be_id(text) && short_id::has_prefix(conversation.id, text)
     });
-    Ok(short_id::single_match(text, found)?.id)
+    Ok(short_id::single_match(text, candidates)?.id)
 }
 
 fn no_server(url: &str) -> String {
@@ -109,8 +112,10 @@ impl WatchTarget {
             match self.follow(&mut connected_before).await {
                 Ok(true) => return Ok(ExitStatus::Success),
                 Ok(false) => eprintln!("the server ended the stream; trying again"),
+                // Only connection errors are retried.
                 Err(error) if !error.is::<reqwest::Error>() => return Err(error),
                 Err(error) if connected_before => eprintln!("not live: {error:#}; trying again"),
+                // The server may still be starting.
                 Err(_) if began.elapsed() < wait => {}
                 Err(error) => return Err(error),
             }
@@ -118,9 +123,10 @@ impl WatchTarget {
         }
     }
 
-    /// Follows one connection. Returns true once enough has been printed.
+    /// Follows one connection, and sets `connected` as soon as the server accepts it. Returns true once enough has been
+    /// printed, and false if the server ends the stream before that.
     async fn follow(&mut self, connected: &mut bool) -> anyhow::Result<bool> {
-        if self.left == Some(0) {
+        if self.remaining_count == Some(0) {
             return Ok(true);
         }
 
@@ -144,7 +150,7 @@ impl WatchTarget {
         let mut parser = SseParser::default();
         while let Some(chunk) = bytes.next().await {
             for event in parser.feed(&chunk?)? {
-                if self.show(event)? {
+                if self.print_event(event)? {
                     return Ok(true);
                 }
             }
@@ -153,16 +159,16 @@ impl WatchTarget {
     }
 
     /// Prints one event; true when it was the last one wanted.
-    fn show(&mut self, event: SseEvent) -> anyhow::Result<bool> {
+    fn print_event(&mut self, event: SseEvent) -> anyhow::Result<bool> {
         if event.id.is_some() {
             self.last_id = event.id;
         }
         if event.kind == "characters.moved" {
-            return self.moved(&event.data);
+            return self.print_move(&event.data);
         }
 
         let kind = &event.kind;
-        let Some(what) = happening(kind, &event.data)
+        let Some(what) = parse_happening(kind, &event.data)
             .with_context(|| format!("the server sent a '{kind}' event that can't be read"))?
         else {
             return Ok(false);
@@ -171,11 +177,14 @@ impl WatchTarget {
             (TranscriptFormat::Jsonl, Happening::Message(_)) => say(&event.data)?,
             _ => super::play::show(&what, self.format)?,
         }
-        Ok(matches!(what, Happening::Message(_)) && self.count_one())
+        if matches!(what, Happening::Message(_)) {
+            return Ok(self.count_one());
+        }
+        Ok(false)
     }
 
     /// Prints a departing move. Returns true if it was the last one wanted.
-    fn moved(&mut self, data: &str) -> anyhow::Result<bool> {
+    fn print_move(&mut self, data: &str) -> anyhow::Result<bool> {
         let moved: MoveEvent =
             serde_json::from_str(data).context("the server sent a move that can't be read")?;
         if moved.state != "sent" {
@@ -184,18 +193,25 @@ impl WatchTarget {
         let Some(from) = moved.from else {
             return Ok(false);
         };
-        let who: Vec<_> = moved.characters.iter().map(String::as_str).collect();
+        let characters: Vec<_> = moved.characters.iter().map(String::as_str).collect();
         match self.format {
             TranscriptFormat::Jsonl => say(data)?,
             TranscriptFormat::Text => {
                 let terminal = Terminal::stdout();
-                let heading = moved.storyline.map_or_else(String::new, |told| {
-                    terminal.storyline_heading(&told.title, told.part, told.parts)
+                let heading = moved.storyline.map_or_else(String::new, |storyline| {
+                    terminal.storyline_heading(&storyline.title, storyline.part, storyline.parts)
                 });
+                // The consequence is shown only if a language model has written it.
                 let outcome = Some(moved.consequence.as_str())
                     .filter(|text| moved.by == "model" && !text.is_empty());
                 say(&(heading
-                    + &terminal.owl_post(&from, &who, &moved.scene, outcome, &moved.queue)))?;
+                    + &terminal.owl_post(
+                        &from,
+                        &characters,
+                        &moved.scene,
+                        outcome,
+                        &moved.queue,
+                    )))?;
             }
         }
         Ok(self.count_one())
@@ -203,8 +219,8 @@ impl WatchTarget {
 
     /// Counts a message or a move towards `--count`. Returns true if it was the last one wanted.
     fn count_one(&mut self) -> bool {
-        self.left = self.left.map(|left| left - 1);
-        self.left == Some(0)
+        self.remaining_count = self.remaining_count.map(|left| left - 1);
+        self.remaining_count == Some(0)
     }
 }
 
@@ -221,19 +237,20 @@ struct MoveEvent {
     state: String,
 }
 
-fn happening(kind: &str, data: &str) -> anyhow::Result<Option<Happening>> {
+/// Parses a live event. Returns `None` for kinds that are not shown.
+fn parse_happening(kind: &str, data: &str) -> anyhow::Result<Option<Happening>> {
     Ok(Some(match kind {
         "message" => Happening::Message(serde_json::from_str(data)?),
         "conversation.opened" => Happening::Opened(serde_json::from_str(data)?),
         "conversation.closed" => Happening::Closed(serde_json::from_str(data)?),
         "world.paused" => Happening::Paused(true),
         "world.resumed" => Happening::Paused(false),
-        "world.changed" => Happening::Paced(pace(data)?),
+        "world.changed" => Happening::Paced(parse_pace(data)?),
         _ => return Ok(None),
     }))
 }
 
-fn pace(data: &str) -> anyhow::Result<Pace> {
+fn parse_pace(data: &str) -> anyhow::Result<Pace> {
     let data: serde_json::Value = serde_json::from_str(data)?;
     Ok(data["pace"].as_str().unwrap_or_default().parse()?)
 }

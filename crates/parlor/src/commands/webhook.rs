@@ -77,15 +77,15 @@ async fn add(
 
     let world = match world {
         Some(name) => {
-            let known = known_world::find(store, &name).await?;
-            if known.file.is_some_and(|world| !has_talks(&world)) {
+            let known_world = known_world::find(store, &name).await?;
+            if known_world.file.is_some_and(|world| !has_talks(&world)) {
                 bail!(
                     "webhooks report on people's talks, and nobody talks with the characters of '{}': \
                      GET /api/events follows what those say to each other",
-                    known.name
+                    known_world.name
                 );
             }
-            Some(known.name)
+            Some(known_world.name)
         }
         None => None,
     };
@@ -101,9 +101,9 @@ async fn add(
     store.add_webhook(&webhook).await?;
 
     if as_json {
-        let mut shown = to_json(&webhook);
-        shown["secret"] = json!(secret_text(&webhook.secret));
-        return say(&shown.to_string());
+        let mut webhook_json = to_json(&webhook);
+        webhook_json["secret"] = json!(secret_text(&webhook.secret));
+        return say(&webhook_json.to_string());
     }
     say(&secret_text(&webhook.secret))?;
     eprintln!(
@@ -126,10 +126,10 @@ async fn list(store: &dyn Store, as_json: bool) -> anyhow::Result<()> {
             .find(|backlog| backlog.webhook == webhook.id)
             .map_or((0, 0), |backlog| (backlog.waiting, backlog.given_up));
         if as_json {
-            let mut shown = to_json(webhook);
-            shown["waiting"] = json!(waiting);
-            shown["givenUp"] = json!(given_up);
-            say(&shown.to_string())?;
+            let mut webhook_json = to_json(webhook);
+            webhook_json["waiting"] = json!(waiting);
+            webhook_json["givenUp"] = json!(given_up);
+            say(&webhook_json.to_string())?;
         } else {
             let world = webhook.world.as_ref().map_or("all worlds", Slug::as_str);
             let url = redact(&webhook.url);

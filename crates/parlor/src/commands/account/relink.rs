@@ -29,18 +29,18 @@ pub(super) async fn run(
     args: RelinkArgs,
 ) -> anyhow::Result<()> {
     let from = args.from.trim_end_matches('/');
-    let known: Vec<_> = store
+    let known_urls: Vec<_> = store
         .issuers()
         .await?
         .into_iter()
         .map(|issuer| issuer.url)
         .collect();
-    let is_known = known.iter().any(|url| url == from);
+    let is_known = known_urls.iter().any(|url| url == from);
     if !is_known && (args.forget || !has_accounts(store, from).await?) {
-        let hint = if known.is_empty() {
+        let hint = if known_urls.is_empty() {
             "start the server with that address once, and sign in".to_owned()
         } else {
-            format!("the known addresses are {}", known.join(", "))
+            format!("the known addresses are {}", known_urls.join(", "))
         };
         bail!("nobody is known to have signed in through '{from}': {hint}");
     }

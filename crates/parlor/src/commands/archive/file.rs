@@ -30,6 +30,7 @@ const FORMAT_VERSION: u32 = 2;
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(super) struct ArchiveHeader {
+    /// The version of the format. The field's name also marks the file as an archive.
     parlor_archive: u32,
     /// The kind of store.
     pub(super) store: String,
@@ -56,11 +57,11 @@ struct ArchiveLine {
 pub(super) struct ArchiveWriter {
     out: BufWriter<GzEncoder<File>>,
     /// The temporary file that is written to until the archive is complete.
-    part: ScratchFile,
+    partial_file: ScratchFile,
     path: PathBuf,
     /// The directory, which is locked so that no other run uses the same file names.
     dir: DirectoryLock,
-    lines: u64,
+    line_count: u64,
 }
 
 impl ArchiveWriter {
@@ -78,7 +79,7 @@ impl ArchiveWriter {
             messages: None,
         };
 
-        let locked = DirectoryLock::take(dir)
+        let dir_lock = DirectoryLock::take(dir)
             .with_context(|| unreadable(dir))?
             .with_context(|| {
                 format!(
@@ -88,17 +89,18 @@ impl ArchiveWriter {
             })?;
 
         let path = free_name(dir, month)?;
-        let part = ScratchFile::create(path.with_extension("gz.part"))?;
-        let file = private::create(&part.0).with_context(|| unwritable(&part.0))?;
+        let partial_file = ScratchFile::create(path.with_extension("gz.part"))?;
+        let file =
+            private::create(&partial_file.path).with_context(|| unwritable(&partial_file.path))?;
         let mut out = BufWriter::new(GzEncoder::new(file, Compression::default()));
         writeln!(out, "{}", serde_json::to_string(&header)?)?;
 
         Ok(Self {
             out,
-            part,
+            partial_file,
             path,
-            dir: locked,
-            lines: 0,
+            dir: dir_lock,
+            line_count: 0,
         })
     }
 
@@ -110,9 +112,9 @@ impl ArchiveWriter {
             key: item.key,
             rows: RawValue::from_string(item.rows)?,
         };
-        self.lines += 1;
+        self.line_count += 1;
         writeln!(self.out, "{}", serde_json::to_string(&line)?)
-            .with_context(|| unwritable(&self.part.0))
+            .with_context(|| unwritable(&self.partial_file.path))
     }
 
     /// Syncs the file to disk, verifies it by reading it back, and gives it its final name.
@@ -121,13 +123,13 @@ impl ArchiveWriter {
             .into_inner()
             .map_err(|error| error.into_error())
             .and_then(|gzip| gzip.finish()?.sync_all())
-            .with_context(|| unwritable(&self.part.0))?;
+            .with_context(|| unwritable(&self.partial_file.path))?;
         ensure!(
-            count_lines(&self.part.0)? == self.lines,
-            damaged(&self.part.0)
+            count_lines(&self.partial_file.path)? == self.line_count,
+            damaged(&self.partial_file.path)
         );
 
-        self.part.rename_to(&self.path)?;
+        self.partial_file.rename_to(&self.path)?;
         self.dir.sync()?;
         Ok(self.path)
     }
@@ -183,6 +185,7 @@ impl ArchiveReader {
 
         let not_an_archive = || format!("'{}' is not a Parlor archive", path.display());
         let first = lines
+            // The first context is for an empty file, and the second for one that can't be read as gzip.
             .next()
             .with_context(not_an_archive)?
             .with_context(not_an_archive)?;
@@ -201,6 +204,7 @@ impl ArchiveReader {
         })
     }
 
+    /// Reads up to `BATCH_MAX` consecutive items of the same world and kind. Returns `None` at the end of the file.
     pub(super) fn next_batch(&mut self) -> anyhow::Result<Option<ArchiveBatch>> {
         let mut batch = None;
         while let Some(line) = self.next_line()? {

@@ -30,9 +30,9 @@ enum StoreChange {
 impl StoreChange {
     /// Fails if the archive can't be restored into this store.
     async fn since(header: &ArchiveHeader, store: &dyn Store) -> anyhow::Result<Self> {
-        let own = store.identity().await?.id;
+        let store_id = store.identity().await?.id;
         ensure!(
-            header.store_id.is_none_or(|id| id == own),
+            header.store_id.is_none_or(|id| id == store_id),
             "it comes from another store: restore it into that one or a backup of it, or read it with zcat"
         );
         let moves = store.store_moves().await?;
@@ -65,6 +65,7 @@ impl StoreChange {
         }
     }
 
+    /// Converts the items from the archive's kind of store to the current one.
     fn convert(self, batch: &mut ArchiveBatch) -> PortResult<()> {
         for item in &mut batch.items {
             match self {
@@ -83,10 +84,11 @@ pub(super) async fn run(store: &dyn Store, path: &Path) -> anyhow::Result<()> {
         .await
         .with_context(|| format!("'{}' can't be restored", path.display()))?;
     let month: Month = file.header.month.parse()?;
-    let lines = count_lines(path)?;
+    let line_count = count_lines(path)?;
 
+    // Only an archive in the first version of the format has a count of messages.
     if let Some(messages) = file.header.messages {
-        ensure!(lines == messages, damaged(path));
+        ensure!(line_count == messages, damaged(path));
         let restored = restore_messages(store, month, file).await?;
         return say(&format!(
             "{restored} of {messages} messages of {month} were put back"
@@ -95,20 +97,22 @@ pub(super) async fn run(store: &dyn Store, path: &Path) -> anyhow::Result<()> {
 
     let mut restored = ItemCounts::default();
     let mut worlds = BTreeSet::new();
-    let mut live_events = 0;
+    let mut skipped_live_events = 0;
     while let Some(mut batch) = file.next_batch()? {
         // Live events refer to other rows by numbers that change when the store is moved.
         if batch.kind == HistoryKind::Happenings && change != StoreChange::None {
-            live_events += batch.items.len();
+            skipped_live_events += batch.items.len();
             continue;
         }
 
         let began = Instant::now();
         change.convert(&mut batch)?;
-        let count = store.restore_history(&batch.world, batch.kind, &batch.items);
-        restored.add(&batch, count.await?);
+        let count = store
+            .restore_history(&batch.world, batch.kind, &batch.items)
+            .await?;
+        restored.add(&batch, count);
         worlds.insert(batch.world);
-        // Pause, so that a running server can use the store too.
+        // Pause for as long as the batch took, so that a running server can use the store too.
         tokio::time::sleep(began.elapsed()).await;
     }
 
@@ -119,9 +123,9 @@ pub(super) async fn run(store: &dyn Store, path: &Path) -> anyhow::Result<()> {
             restored.skipped
         ))?;
     }
-    if live_events > 0 {
+    if skipped_live_events > 0 {
         say(&format!(
-            "{live_events} live events were left out, because the store has moved: they only repeat that these began or ended"
+            "{skipped_live_events} live events were left out, because the store has moved: they only repeat that these began or ended"
         ))?;
     }
     warn_of_retention(store, worlds).await
@@ -142,6 +146,7 @@ async fn warn_of_retention(store: &dyn Store, worlds: BTreeSet<Slug>) -> anyhow:
     Ok(())
 }
 
+/// Restores an archive in the first version of the format, and returns the number of messages that were put back.
 async fn restore_messages(
     store: &dyn Store,
     month: Month,

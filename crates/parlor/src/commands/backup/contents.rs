@@ -6,7 +6,7 @@ use std::collections::HashSet;
 
 /// The kinds of entries that belong to another entry, such as a table. A kind must come before any
 /// shorter kind that is a prefix of it.
-const PARTS: [&str; 13] = [
+const PART_KINDS: [&str; 13] = [
     "COMMENT",
     "TABLE DATA",
     "TABLE ATTACH",
@@ -22,7 +22,7 @@ const PARTS: [&str; 13] = [
     "SEQUENCE",
 ];
 /// The kinds of entries that are recognized by their names.
-const OBJECTS: [&str; 4] = ["TABLE", "VIEW", "FUNCTION", "SCHEMA"];
+const NAMED_KINDS: [&str; 4] = ["TABLE", "VIEW", "FUNCTION", "SCHEMA"];
 
 pub(super) struct DumpContents<'a>(Vec<DumpEntry<'a>>);
 
@@ -71,9 +71,10 @@ impl<'a> DumpContents<'a> {
     pub(super) fn table_without_data(
         &self,
         schema: &str,
-        own: &OwnObjects,
+        parlor_objects: &OwnObjects,
     ) -> Option<&'static str> {
-        own.tables
+        parlor_objects
+            .tables
             .iter()
             .copied()
             .find(|table| !self.has_data(schema, table))
@@ -90,8 +91,8 @@ impl<'a> DumpContents<'a> {
     }
 
     /// A list for `pg_restore --use-list` with Parlor's objects in `schema`, and everything that belongs only to them.
-    pub(super) fn list_of(&self, schema: &str, own: &OwnObjects) -> String {
-        let schemas: HashSet<_> = self
+    pub(super) fn list_of(&self, schema: &str, parlor_objects: &OwnObjects) -> String {
+        let schema_ids: HashSet<_> = self
             .0
             .iter()
             .filter(|entry| entry.kind == "SCHEMA")
@@ -102,36 +103,37 @@ impl<'a> DumpContents<'a> {
             .iter()
             .filter(|entry| entry.schema == schema)
             .collect();
-        let mut chosen: HashSet<_> = candidates
+        let mut chosen_ids: HashSet<_> = candidates
             .iter()
-            .filter(|entry| entry.is_named_in(own))
+            .filter(|entry| entry.is_named_in(parlor_objects))
             .map(|entry| entry.id)
             .collect();
 
         // A part may belong to another part, so the search is repeated until it finds no more.
         loop {
-            let before = chosen.len();
+            let count_before = chosen_ids.len();
             for entry in candidates
                 .iter()
-                .filter(|entry| PARTS.contains(&entry.kind))
+                .filter(|entry| PART_KINDS.contains(&entry.kind))
             {
+                // A part is chosen if it has owners and all of them are chosen. A schema doesn't count as an owner.
                 let mut owners = entry
                     .depends_on
                     .iter()
-                    .filter(|id| !schemas.contains(*id))
+                    .filter(|id| !schema_ids.contains(*id))
                     .peekable();
-                if owners.peek().is_some() && owners.all(|id| chosen.contains(id)) {
-                    chosen.insert(entry.id);
+                if owners.peek().is_some() && owners.all(|id| chosen_ids.contains(id)) {
+                    chosen_ids.insert(entry.id);
                 }
             }
-            if chosen.len() == before {
+            if chosen_ids.len() == count_before {
                 break;
             }
         }
 
         candidates
             .iter()
-            .filter(|entry| chosen.contains(entry.id))
+            .filter(|entry| chosen_ids.contains(entry.id))
             .flat_map(|entry| [entry.line, "\n"])
             .collect()
     }
@@ -141,13 +143,14 @@ impl<'a> DumpEntry<'a> {
     /// Parses a line such as `215; 1259 16390 TABLE public outbox parlor`.
     fn parse(line: &'a str, dependencies: &'a str) -> Option<Self> {
         let (id, rest) = line.split_once("; ").filter(|(id, _)| !id.is_empty())?;
+        // The two numbers before the description are skipped.
         let description = rest.splitn(3, ' ').nth(2)?;
-        let (kind, rest) = PARTS
+        let (kind, schema_and_name) = PART_KINDS
             .into_iter()
-            .chain(OBJECTS)
+            .chain(NAMED_KINDS)
             .find_map(|kind| Some((kind, description.strip_prefix(kind)?.strip_prefix(' ')?)))?;
 
-        let mut words = rest.split([' ', '(']);
+        let mut words = schema_and_name.split([' ', '(']);
         Some(Self {
             line,
             id,
@@ -158,11 +161,11 @@ impl<'a> DumpEntry<'a> {
         })
     }
 
-    fn is_named_in(&self, own: &OwnObjects) -> bool {
+    fn is_named_in(&self, parlor_objects: &OwnObjects) -> bool {
         match self.kind {
-            "TABLE" | "VIEW" => own.has_relation(self.name),
-            "SEQUENCE" => own.sequences.contains(self.name),
-            "FUNCTION" => own.functions.contains(self.name),
+            "TABLE" | "VIEW" => parlor_objects.has_relation(self.name),
+            "SEQUENCE" => parlor_objects.sequences.contains(self.name),
+            "FUNCTION" => parlor_objects.functions.contains(self.name),
             _ => false,
         }
     }

@@ -3,7 +3,7 @@
 
 use super::ScratchFile;
 use super::contents::DumpContents;
-use super::postgres::{command, output_of, reader, run};
+use super::postgres::{command, dump_reader, output_of, run};
 use anyhow::{Context, bail};
 use parlor_store_postgres::{MIGRATIONS_TABLE, OwnObjects};
 use std::collections::HashMap;
@@ -23,7 +23,7 @@ impl CheckedDump {
         let name = file.display();
         let unreadable =
             || format!("'{name}' can't be read, and must be copied again if it is incomplete");
-        let listing = output_of(reader(file, &["--list", "--verbose"]))
+        let listing = output_of(dump_reader(file, &["--list", "--verbose"]))
             .await
             .with_context(unreadable)?;
         let contents = DumpContents::parse(&listing);
@@ -44,27 +44,27 @@ impl CheckedDump {
             "--table",
             MIGRATIONS_TABLE,
         ];
-        let migrations = output_of(reader(file, &only_migrations))
+        let migrations = output_of(dump_reader(file, &only_migrations))
             .await
             .with_context(unreadable)?;
-        let own = OwnObjects::of(&applied_migrations(&migrations))
+        let parlor_objects = OwnObjects::of(&applied_migrations(&migrations))
             .with_context(|| format!("'{name}' can't be restored"))?;
-        if own.is_empty() {
+        if parlor_objects.is_empty() {
             bail!("'{name}' has Parlor's tables, but not their data");
         }
-        if let Some(table) = contents.table_without_data(schema, &own) {
+        if let Some(table) = contents.table_without_data(schema, &parlor_objects) {
             bail!("'{name}' is incomplete: it lacks the data of the table {table}");
         }
 
         let list = ScratchFile::create(scratch.join("restoring.list"))?;
-        std::fs::write(&list.0, contents.list_of(schema, &own))?;
+        std::fs::write(&list.path, contents.list_of(schema, &parlor_objects))?;
         let script = ScratchFile::create(scratch.join("restoring.sql"))?;
-        let mut convert = reader(file, &["--no-owner", "--no-privileges"]);
+        let mut convert = dump_reader(file, &["--no-owner", "--no-privileges"]);
         convert
             .arg("--use-list")
-            .arg(&list.0)
+            .arg(&list.path)
             .arg("--file")
-            .arg(&script.0);
+            .arg(&script.path);
         run(convert).await.with_context(unreadable)?;
 
         let schema = schema.to_owned();
@@ -96,7 +96,7 @@ impl CheckedDump {
 
         let set_path = own_schema.map_or_else(
             || "RESET search_path".to_owned(),
-            |own| format!("SET search_path = \"{own}\""),
+            |name| format!("SET search_path = \"{name}\""),
         );
 
         let mut psql = command("psql", store);
@@ -109,7 +109,7 @@ impl CheckedDump {
         {
             psql.args(["--command", statement]);
         }
-        psql.arg("--file").arg(&self.script.0);
+        psql.arg("--file").arg(&self.script.path);
         run(psql).await.map_err(|error| {
             if error.to_string().contains("other objects depend on") {
                 error.context("drop the views and foreign keys of other programs that refer to Parlor's tables")
@@ -146,10 +146,11 @@ fn applied_migrations(rows: &str) -> HashMap<i64, Vec<u8>> {
 fn parse_migration_row(row: &str) -> Option<(i64, Vec<u8>)> {
     let mut columns = row.split('\t');
     let version = columns.next()?.parse().ok()?;
+    // `COPY` prints the checksum in hexadecimal, after the prefix `\\x`.
     let hex = columns.find_map(|column| column.strip_prefix("\\\\x"))?;
     let checksum = (0..hex.len())
         .step_by(2)
-        .map(|at| u8::from_str_radix(hex.get(at..at + 2)?, 16).ok())
+        .map(|index| u8::from_str_radix(hex.get(index..index + 2)?, 16).ok())
         .collect::<Option<_>>()?;
     Some((version, checksum))
 }

@@ -29,13 +29,14 @@ pub(super) async fn dump(store: &str, file: &Path) -> anyhow::Result<()> {
     run(command).await
 }
 
+/// The relations in the database that belong to other programs.
 async fn foreign_relations(store: &str) -> anyhow::Result<Vec<String>> {
     let store = connect(store).await?;
     let foreign = match store.own_objects().await {
-        Ok(own) if own.is_empty() => {
+        Ok(parlor_objects) if parlor_objects.is_empty() => {
             bail!("the database holds no store of Parlor's: check --store")
         }
-        Ok(own) => store.foreign_relations(&own).await?,
+        Ok(parlor_objects) => store.foreign_relations(&parlor_objects).await?,
         Err(error) if error.is_retryable() => return Err(error.into()),
         // A newer version has added tables that this one doesn't know, so nothing is left out.
         Err(_) => Vec::new(),
@@ -45,7 +46,7 @@ async fn foreign_relations(store: &str) -> anyhow::Result<Vec<String>> {
 }
 
 /// Builds a command that reads a dump without connecting to a server.
-pub(super) fn reader(file: &Path, args: &[&str]) -> Command {
+pub(super) fn dump_reader(file: &Path, args: &[&str]) -> Command {
     let mut command = Command::new("pg_restore");
     command.args(args).arg(file).stdin(Stdio::null());
     command
@@ -79,13 +80,12 @@ pub(super) fn read_data(
         .context("the output of pg_restore can't be read")?;
     let result = read(&mut BufReader::new(output));
 
-    let ended = child.wait_with_output()?;
+    let finished = child.wait_with_output()?;
     // If `read` stopped early, `pg_restore` was killed by a signal, and the error of `read` is the
     // one to report.
-    if ended.status.code().is_some_and(|code| code != 0)
-        || (result.is_ok() && !ended.status.success())
-    {
-        bail!("{}", String::from_utf8_lossy(&ended.stderr).trim());
+    let exited_with_error = finished.status.code().is_some_and(|code| code != 0);
+    if exited_with_error || (result.is_ok() && !finished.status.success()) {
+        bail!("{}", String::from_utf8_lossy(&finished.stderr).trim());
     }
     result
 }
@@ -105,7 +105,8 @@ fn not_installed(program: &str) -> String {
 
 /// Builds the command for a database. The password is passed in the environment, which other users can't see.
 pub(super) fn command(program: &str, store: &str) -> Command {
-    let (address, password) = without_password(&without_schema(store).0);
+    let (store_url, _schema) = without_schema(store);
+    let (address, password) = without_password(&store_url);
     let mut command = Command::new(program);
     command.arg("--dbname").arg(address).stdin(Stdio::null());
     if let Some(password) = password {
@@ -120,21 +121,21 @@ pub(super) async fn run(command: Command) -> anyhow::Result<()> {
 
 pub(super) async fn output_of(mut command: Command) -> anyhow::Result<String> {
     let program = command.as_std().get_program().display().to_string();
-    let ended = command
+    let output = command
         .output()
         .await
         .with_context(|| not_installed(&program))?;
 
-    if !ended.status.success() {
-        let stderr = String::from_utf8_lossy(&ended.stderr);
-        // The rest is the full text of the failed statement.
+    if !output.status.success() {
+        let stderr = String::from_utf8_lossy(&output.stderr);
+        // What follows "Command was:" is the full text of the failed statement, which is left out.
         let reason = stderr.split("Command was:").next().unwrap_or_default();
         let reason = reason
             .strip_prefix(&format!("{program}:"))
             .unwrap_or(reason);
         bail!("{program}: {}", reason.trim());
     }
-    Ok(String::from_utf8_lossy(&ended.stdout).into_owned())
+    Ok(String::from_utf8_lossy(&output.stdout).into_owned())
 }
 
 /// Splits an address into the address without its password, and the password.
@@ -158,6 +159,7 @@ fn without_password(store: &str) -> (String, Option<String>) {
     (address, parameter.map(unescape).or(password))
 }
 
+/// Splits off the password in `user:password@host`. Returns `None` if there is none in that position.
 fn split_password(store: &str) -> Option<(String, String)> {
     let (scheme, rest) = store.split_once("://")?;
     let end = rest.find(['/', '?']).unwrap_or(rest.len());
@@ -173,14 +175,14 @@ fn unescape(text: &str) -> String {
     let mut bytes = Vec::new();
     let mut rest = text.as_bytes();
     while let [first, tail @ ..] = rest {
-        let escaped = match (first, tail) {
+        let decoded = match (first, tail) {
             (b'%', [a, b, ..]) => std::str::from_utf8(&[*a, *b])
                 .ok()
                 .and_then(|hex| u8::from_str_radix(hex, 16).ok()),
             _ => None,
         };
-        bytes.push(escaped.unwrap_or(*first));
-        rest = if escaped.is_some() { &tail[2..] } else { tail };
+        bytes.push(decoded.unwrap_or(*first));
+        rest = if decoded.is_some() { &tail[2..] } else { tail };
     }
     String::from_utf8_lossy(&bytes).into_owned()
 }

@@ -65,12 +65,12 @@ pub(super) fn backed_up(
 }
 
 pub(super) fn keys_left_out(data_dir: &Path) {
-    let tokens = if data_dir.join(SIGNING_KEY).exists() {
+    let token_advice = if data_dir.join(SIGNING_KEY).exists() {
         String::new()
     } else {
         format!(". Without the earlier {SIGNING_KEY}, people's tokens must be renewed")
     };
-    eprintln!("note: a backup has no keys of models, and no parlor.toml or .env{tokens}");
+    eprintln!("note: a backup has no keys of models, and no parlor.toml or .env{token_advice}");
 }
 
 /// Says how to start the server, and names the worlds whose files are missing. `files` holds the world files that it was
@@ -82,18 +82,20 @@ pub(super) async fn restored_worlds(
     files: &BTreeMap<Slug, PathBuf>,
 ) -> anyhow::Result<()> {
     let data_dir = &settings.data_dir;
+    // Each key lists the worlds with which the server was once started, separated by spaces. Its value lists the worlds
+    // that were then opened on the page.
     let mut starts = opened_file::read_all(data_dir);
-    let listed: Vec<_> = starts
+    let started_names: Vec<_> = starts
         .keys()
         .flat_map(|started| started.split(' '))
         .collect();
-    let others: Vec<_> = files
+    let other_names: Vec<_> = files
         .keys()
         .map(Slug::as_str)
-        .filter(|name| !listed.contains(name))
+        .filter(|name| !started_names.contains(name))
         .collect();
-    if !others.is_empty() {
-        starts.insert(others.join(" "), Vec::new());
+    if !other_names.is_empty() {
+        starts.insert(other_names.join(" "), Vec::new());
     }
 
     // The address of a store may hold a password, so it is not repeated.
@@ -108,8 +110,8 @@ pub(super) async fn restored_worlds(
             "the server was started in several ways, each with its own open worlds: choose one, and open others on the page",
         )?;
     }
-    for (started, opened) in starts {
-        let arguments: Vec<_> = started
+    for (started_worlds, opened_worlds) in starts {
+        let arguments: Vec<_> = started_worlds
             .split(' ')
             .map(|name| match world_file(name, data_dir, outlines, files) {
                 Some(file) => as_argument(&file),
@@ -121,12 +123,12 @@ pub(super) async fn restored_worlds(
             arguments.join(" "),
             as_argument(data_dir)
         );
-        say(&if opened.is_empty() {
+        say(&if opened_worlds.is_empty() {
             format!("start the server{store_flag}:  {command}")
         } else {
             format!(
                 "start the server{store_flag}, and {} will be open again:  {command}",
-                opened.join(", ")
+                opened_worlds.join(", ")
             )
         })?;
     }

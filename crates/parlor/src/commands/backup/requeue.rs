@@ -21,11 +21,12 @@ const PAGE: u32 = 500;
 const PARENTS_MAX: usize = 64;
 
 /// Requeues the active conversations of a world and returns how many.
-pub(super) async fn world(
+pub(super) async fn active_conversations(
     store: &dyn Store,
     world: &Arc<World>,
     clock: &dyn Clock,
 ) -> anyhow::Result<u64> {
+    // The engine is needed only to rebuild openings, so it gets no particular seed and no pace.
     let engine = Engine::new(world.clone(), 0, Duration::ZERO)?;
     let filter = ConversationFilter {
         world: Some(world.name.clone()),
@@ -64,32 +65,32 @@ async fn next_event(
     world: &World,
     conversation: Conversation,
 ) -> anyhow::Result<Option<OutboxRow>> {
-    let trace = root_id(store, &conversation).await?;
+    let trace_id = root_id(store, &conversation).await?;
 
-    let mut last = None;
+    let mut last_line = None;
     let mut after = MessageCursor::Start;
     loop {
         let page = store.messages(conversation.id, after, PAGE).await?;
         let mut lines = page.items.into_iter();
-        last = lines
+        last_line = lines
             .rfind(|message| message.kind == MessageKind::Line)
-            .or(last);
+            .or(last_line);
         match page.next {
             Some(cursor) => after = MessageCursor::Cursor(cursor),
             None => break,
         }
     }
 
-    let Some(last) = last else {
+    let Some(last_line) = last_line else {
         let opening = engine.reopen(conversation, None);
         return Ok(opening.and_then(|effects| effects.sends.into_iter().next()));
     };
 
-    let Some(hearer) = last.to.first().and_then(|name| world.named(name)) else {
+    let Some(hearer) = last_line.to.first().and_then(|name| world.named(name)) else {
         return Ok(None);
     };
-    let due_at = last.created_at;
-    let envelope = Envelope::said(&world.name, &Arc::new(last), &hearer.slug, trace);
+    let due_at = last_line.created_at;
+    let envelope = Envelope::said(&world.name, &Arc::new(last_line), &hearer.slug, trace_id);
     Ok(Some(OutboxRow {
         inbox: world.inbox_in(&conversation, hearer),
         due_at,
@@ -103,11 +104,11 @@ async fn root_id(store: &dyn Store, conversation: &Conversation) -> anyhow::Resu
     let mut id = conversation.id;
     let mut parent = conversation.parent_id;
     for _ in 0..PARENTS_MAX {
-        let Some(above) = parent else { break };
-        id = above;
-        parent = ConversationStore::conversation(store, above)
+        let Some(parent_id) = parent else { break };
+        id = parent_id;
+        parent = ConversationStore::conversation(store, parent_id)
             .await?
-            .and_then(|above| above.parent_id);
+            .and_then(|ancestor| ancestor.parent_id);
     }
     Ok(id.0)
 }

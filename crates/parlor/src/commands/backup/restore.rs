@@ -32,6 +32,7 @@ const CANT_SAVE: &str =
 /// A backup that has been checked as far as that is possible without a store.
 struct CheckedBackup<'a> {
     file: &'a Path,
+    /// The length of the store's part, which comes first in the file.
     store_bytes: u64,
 }
 
@@ -90,10 +91,13 @@ async fn restore_store(
         Some(Location::Memory) => bail!("a store in memory can't be restored: set --store"),
         None => None,
     };
-    let staged = layout
-        .has_files
-        .then(|| block_in_place(|| StagedFiles::unpack(file, &settings.data_dir)))
-        .transpose()?;
+    let staged = if layout.has_files {
+        Some(block_in_place(|| {
+            StagedFiles::unpack(file, &settings.data_dir)
+        })?)
+    } else {
+        None
+    };
 
     let backup = CheckedBackup {
         file,
@@ -111,7 +115,7 @@ async fn restore_store(
     Ok((staged, existing))
 }
 
-/// Returns true if there was a store before.
+/// Restores the backup into the SQLite database at `path`. Returns true if there was a store before.
 fn into_sqlite(
     settings: &Settings,
     path: &Path,
@@ -135,14 +139,14 @@ fn into_sqlite(
     }
 
     // The new database is complete, and has this program's schema, before the old one is touched.
-    let part = with_suffix(path, ".restoring");
-    let part = if postgres::is_dump(file) {
-        remove_logs_of(&part)?;
-        block_in_place(|| transfer::into_sqlite(file, part))?
+    let new_path = with_suffix(path, ".restoring");
+    let new_database = if postgres::is_dump(file) {
+        remove_logs_of(&new_path)?;
+        block_in_place(|| transfer::into_sqlite(file, new_path))?
     } else {
-        copy_database(backup, part)?
+        copy_database(backup, new_path)?
     };
-    block_in_place(|| migrate_file(&part.0))
+    block_in_place(|| migrate_file(&new_database.path))
         .with_context(|| format!("'{}' can't be restored", file.display()))?;
 
     let had_store = path.exists();
@@ -156,7 +160,7 @@ fn into_sqlite(
 
     // The log of the old database must not be applied to the new one.
     remove_logs_of(path)?;
-    part.rename_to(path)?;
+    new_database.rename_to(path)?;
     Ok(had_store)
 }
 
@@ -166,36 +170,37 @@ fn copy_database(backup: &CheckedBackup<'_>, path: PathBuf) -> anyhow::Result<Sc
     let copy = ScratchFile::copy_of_start(backup.file, backup.store_bytes, path)?;
     let log = with_suffix(backup.file, "-wal");
     if log.exists() {
-        let _copied_log = ScratchFile::copy_of(&log, with_suffix(&copy.0, "-wal"))?;
-        checkpoint(&copy.0).with_context(|| format!("'{}' can't be read", log.display()))?;
+        let _copied_log = ScratchFile::copy_of(&log, with_suffix(&copy.path, "-wal"))?;
+        checkpoint(&copy.path).with_context(|| format!("'{}' can't be read", log.display()))?;
     }
     Ok(copy)
 }
 
 /// Copies the database byte by byte, because it may be damaged.
 fn save_sqlite(path: &Path, data_dir: &Path) -> anyhow::Result<()> {
-    let saved = name_for_replaced(path.parent().unwrap_or(Path::new("")));
-    for tail in ["-wal", ""] {
-        let source = with_suffix(path, tail);
+    let saved_path = name_for_replaced(path.parent().unwrap_or(Path::new("")));
+    for suffix in ["-wal", ""] {
+        let source = with_suffix(path, suffix);
         if source.exists() {
             let part = ScratchFile::copy_of(&source, with_suffix(path, ".replaced.part"))?;
-            if tail.is_empty() {
+            // The empty suffix is that of the database itself.
+            if suffix.is_empty() {
                 add_page_files(&part, data_dir)?;
             }
-            part.rename_to(&with_suffix(&saved, tail))?;
+            part.rename_to(&with_suffix(&saved_path, suffix))?;
         }
     }
-    report_saved(&saved)
+    report_saved(&saved_path)
 }
 
 /// Adds what a restore replaces in the data directory. It leaves the other world files alone, so they need no saving.
 fn add_page_files(saved: &ScratchFile, data_dir: &Path) -> anyhow::Result<()> {
-    block_in_place(|| backup_files::append(&saved.0, data_dir, &BTreeMap::new())).map(drop)
+    block_in_place(|| backup_files::append(&saved.path, data_dir, &BTreeMap::new())).map(drop)
 }
 
 fn remove_logs_of(database: &Path) -> io::Result<()> {
-    for tail in ["-wal", "-shm", "-journal"] {
-        match fs::remove_file(with_suffix(database, tail)) {
+    for suffix in ["-wal", "-shm", "-journal"] {
+        match fs::remove_file(with_suffix(database, suffix)) {
             Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
             _ => {}
         }
@@ -203,7 +208,7 @@ fn remove_logs_of(database: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// Returns true if there was a store before.
+/// Restores the backup into PostgreSQL. Returns true if there was a store before.
 async fn into_postgres(
     settings: &Settings,
     backup: &CheckedBackup<'_>,
@@ -213,10 +218,10 @@ async fn into_postgres(
     let dir = &settings.data_dir;
     data_dir::make(dir)?;
     let store = postgres::connect(&settings.store).await?;
-    if let (_, Some(named)) = without_schema(&settings.store) {
+    if let (_, Some(named_schema)) = without_schema(&settings.store) {
         ensure!(
             store.schema().is_some(),
-            "the URL names the schema '{named}', but this database's store is in its default schema: to replace that \
+            "the URL names the schema '{named_schema}', but this database's store is in its default schema: to replace that \
              store, remove 'schema' from the URL; for a copy, restore into another database"
         );
     }
@@ -238,7 +243,7 @@ async fn into_postgres(
     if postgres::is_dump(file) {
         let dump = CheckedDump::read(file, dir).await?;
         if !existing.is_empty() && !args.replace {
-            return Err(holds_a_store(settings));
+            return Err(store_exists_error(settings));
         }
         if must_save_existing {
             save_postgres(settings).await.context(CANT_SAVE)?;
@@ -248,10 +253,10 @@ async fn into_postgres(
     } else {
         // An earlier release's backup is migrated first, and the original must not change.
         let copy = copy_database(backup, dir.join("restoring.db"))?;
-        let rows = block_in_place(|| PostgresRows::open(&copy.0))?;
+        let rows = block_in_place(|| PostgresRows::open(&copy.path))?;
         let is_outdated = !existing.is_empty() && !store.pending_migrations().await?.is_empty();
         if is_outdated && !args.replace {
-            return Err(holds_a_store(settings));
+            return Err(store_exists_error(settings));
         }
         if must_save_existing {
             save_postgres(settings).await.context(CANT_SAVE)?;
@@ -281,7 +286,7 @@ async fn heartbeats(store: &impl Presence) -> BTreeSet<DateTime<Utc>> {
     roles.iter().filter_map(|role| role.seen_at).collect()
 }
 
-fn holds_a_store(settings: &Settings) -> anyhow::Error {
+fn store_exists_error(settings: &Settings) -> anyhow::Error {
     anyhow!(
         "{} holds a store: stop the servers and add --replace",
         redact(&settings.store)
@@ -290,7 +295,7 @@ fn holds_a_store(settings: &Settings) -> anyhow::Error {
 
 async fn save_postgres(settings: &Settings) -> anyhow::Result<()> {
     let part = ScratchFile::create(settings.data_dir.join("replaced.part"))?;
-    postgres::dump(&settings.store, &part.0).await?;
+    postgres::dump(&settings.store, &part.path).await?;
     add_page_files(&part, &settings.data_dir)?;
 
     let saved = name_for_replaced(&settings.data_dir);

@@ -53,25 +53,27 @@ pub(super) async fn import(config: &Config, args: &CardImportArgs) -> anyhow::Re
             Vec::new()
         });
         if args.slug.is_some() && cards.len() > 1 {
-            let shown = path.display();
+            let path_text = path.display();
             let count = cards.len();
             report(anyhow!(
-                "'{shown}' has {count} characters, and --as names one"
+                "'{path_text}' has {count} characters, and --as names one"
             ));
             continue;
         }
 
-        for (shown, card) in cards {
-            let joined = card.and_then(|card| {
+        for (label, card) in cards {
+            let with_lorebooks = card.and_then(|card| {
                 books
                     .iter()
                     .try_fold(card, |card, book| card.with_lorebook(book))
             });
-            let imported = match joined {
-                Ok(card) => import_one(&mut importer, args, &world, &shown, &card).await,
-                Err(error) => Err(anyhow!("{shown}: {error}")),
+            let imported = match with_lorebooks {
+                Ok(card) => import_one(&mut importer, args, &world, &label, &card).await,
+                Err(error) => Err(anyhow!("{label}: {error}")),
             };
-            imported.unwrap_or_else(&mut report);
+            if let Err(error) = imported {
+                report(error);
+            }
         }
     }
 
@@ -86,7 +88,7 @@ async fn import_one(
     importer: &mut CardImporter<'_, dyn Store>,
     args: &CardImportArgs,
     world: &World,
-    shown: &str,
+    label: &str,
     card: &Card,
 ) -> anyhow::Result<()> {
     let slug = args.slug.clone();
@@ -99,7 +101,7 @@ async fn import_one(
     let imported = importer
         .import(card, &options, SystemClock.now())
         .await
-        .map_err(|error| anyhow!("{shown} can't be imported: {}", with_remedy(&error)))?;
+        .map_err(|error| anyhow!("{label} can't be imported: {}", with_remedy(&error)))?;
 
     let outcome = if imported.replaced {
         "has been replaced in the catalogue of"
@@ -115,7 +117,7 @@ async fn import_one(
         eprintln!("  note: there is another '{}' already", card.name());
     }
     if imported.was_owned {
-        eprintln!("  {}", for_everybody(&imported.name));
+        eprintln!("  {}", made_public_note(&imported.name));
     }
     for note in card.left_out(world.llm.context_tokens()) {
         eprintln!("  note: {}", printable_note(&note));
@@ -124,7 +126,7 @@ async fn import_one(
 }
 
 /// The note for a character that became public because its owner has no account here.
-pub(crate) fn for_everybody(name: &str) -> String {
+pub(crate) fn made_public_note(name: &str) -> String {
     format!(
         "note: {name} belonged to somebody who has no account here: now everybody can meet them"
     )

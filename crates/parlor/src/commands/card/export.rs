@@ -14,7 +14,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 pub(super) async fn run(config: &Config, args: &CardExportArgs) -> anyhow::Result<ExitStatus> {
-    let card = find(config, &args.who, args.world.as_deref()).await?;
+    let card = find_card(config, &args.who, args.world.as_deref()).await?;
     match &args.form.png {
         Some(picture) => {
             let png = with_picture(&card, picture)?;
@@ -29,25 +29,26 @@ pub(super) async fn run(config: &Config, args: &CardExportArgs) -> anyhow::Resul
 }
 
 /// Finds the card in a file, in the cast, or in the catalogue.
-async fn find(config: &Config, who: &str, world: Option<&str>) -> anyhow::Result<Arc<Card>> {
+async fn find_card(config: &Config, who: &str, world: Option<&str>) -> anyhow::Result<Arc<Card>> {
     let path = Path::new(who);
     if path.extension().is_some() && path.is_file() {
         return read_with(path, parlor_import::card::read_card).map(Arc::new);
     }
     // The file of a world may be gone, and the built-in home has none.
-    let file = parlor_world_files::load(world.unwrap_or(DEFAULT_WORLD));
-    if let Some(character) = file.as_ref().ok().and_then(|file| file.find(who)) {
+    let loaded_world = parlor_world_files::load(world.unwrap_or(DEFAULT_WORLD));
+    if let Some(character) = loaded_world.as_ref().ok().and_then(|world| world.find(who)) {
         return Ok(character.to_card());
     }
     if let Some(card) = from_catalogue(config, who, world).await? {
         return Ok(card);
     }
 
-    let file = file.with_context(|| format!("there is no '{who}' in the catalogue"))?;
-    let cast = parlor_world_files::cast_list(&file);
+    let loaded_world =
+        loaded_world.with_context(|| format!("there is no '{who}' in the catalogue"))?;
+    let cast = parlor_world_files::cast_list(&loaded_world);
     bail!(
         "there is no '{who}' in the world '{}'; its cast: {cast}",
-        file.name
+        loaded_world.name
     )
 }
 
@@ -63,20 +64,22 @@ async fn from_catalogue(
     let stored = StoredCards::read(&*store, world).await?;
     let Some(StoredCard {
         world,
-        listed: found,
+        listed: listing,
     }) = stored.pick(who)?
     else {
         store.close().await;
         return Ok(None);
     };
 
-    let kept = store.kept_card(world, &found.slug).await?;
-    let picture = store.kept_picture(world, &found.slug).await?;
+    let stored_card = store.kept_card(world, &listing.slug).await?;
+    let picture = store.kept_picture(world, &listing.slug).await?;
     store.close().await;
-    let Some(kept) = kept else { return Ok(None) };
+    let Some(stored_card) = stored_card else {
+        return Ok(None);
+    };
 
-    let mut card = Card::from_json(kept.card.as_bytes())?;
-    if found.owner.is_some() {
+    let mut card = Card::from_json(stored_card.card.as_bytes())?;
+    if listing.owner.is_some() {
         // The owner's id has no meaning on another server.
         card = card.for_everybody();
     }
@@ -105,16 +108,16 @@ fn write(path: &Path, bytes: &[u8]) -> anyhow::Result<()> {
         .file_name()
         .with_context(|| unwritable(path))?
         .to_string_lossy();
-    let part = path.with_file_name(format!(".{name}.{}.part", std::process::id()));
-    let written = parlor_os::files::check_name(path)
-        .and_then(|()| std::fs::File::create_new(&part))
+    let temp_path = path.with_file_name(format!(".{name}.{}.part", std::process::id()));
+    let write_result = parlor_os::files::check_name(path)
+        .and_then(|()| std::fs::File::create_new(&temp_path))
         .and_then(|mut file| file.write_all(bytes).and_then(|()| file.sync_all()))
-        .and_then(|()| parlor_os::files::rename(&part, path));
-    if let Err(error) = written {
-        // A part that existed already is not ours to delete.
+        .and_then(|()| parlor_os::files::rename(&temp_path, path));
+    if let Err(error) = write_result {
+        // A temporary file that existed already is not ours to delete.
         if error.kind() != ErrorKind::AlreadyExists {
-            // The part may never have been created, and the first error is the one to report.
-            let _ = std::fs::remove_file(&part);
+            // The temporary file may never have been created, and the first error is the one to report.
+            let _ = std::fs::remove_file(&temp_path);
         }
         return Err(error).with_context(|| unwritable(path));
     }

@@ -14,9 +14,9 @@ pub(super) struct FoundCardFile {
 }
 
 /// The named files, and the files in and below the named folders that may be cards, in the order of their names.
-pub(super) fn card_files(named: &[PathBuf]) -> anyhow::Result<Vec<FoundCardFile>> {
+pub(super) fn card_files(named_paths: &[PathBuf]) -> anyhow::Result<Vec<FoundCardFile>> {
     let mut files = Vec::new();
-    for path in named {
+    for path in named_paths {
         let is_from_folder = path.is_dir();
         let paths = match is_from_folder {
             true => cards_in_folder(path)?,
@@ -34,24 +34,25 @@ pub(super) fn card_files(named: &[PathBuf]) -> anyhow::Result<Vec<FoundCardFile>
     Ok(files)
 }
 
-/// Of SillyTavern's folder, or of one that holds it, these are only the cards: its presets would pass for cards too.
+/// Lists the files in and below a folder that may be cards. If the folder is or contains SillyTavern's data, only the
+/// files in its `characters` folders are listed, because its presets would be mistaken for cards.
 fn cards_in_folder(folder: &Path) -> anyhow::Result<Vec<PathBuf>> {
     let mut files = files_below(folder)?;
-    let users: BTreeSet<_> = files
+    let user_dirs: BTreeSet<_> = files
         .iter()
         .filter_map(|file| Some(file.parent()?.parent()?.to_owned()))
-        .filter(|user| user.starts_with(folder) && is_of_silly_tavern(user))
+        .filter(|dir| dir.starts_with(folder) && is_of_silly_tavern(dir))
         // An update of SillyTavern leaves a copy of the old data there.
-        .filter(|user| !user.starts_with(folder.join("backups")))
+        .filter(|dir| !dir.starts_with(folder.join("backups")))
         .collect();
-    if users.is_empty() {
+    if user_dirs.is_empty() {
         return Ok(files);
     }
 
     files.retain(|file| {
-        users
+        user_dirs
             .iter()
-            .any(|user| file.parent() == Some(&user.join("characters")))
+            .any(|dir| file.parent() == Some(&dir.join("characters")))
     });
     eprintln!(
         "note: '{}' holds SillyTavern's data, of which this command takes only the cards. To bring the chats, lorebooks and \
@@ -67,7 +68,8 @@ fn is_of_silly_tavern(folder: &Path) -> bool {
         && (folder.join("settings.json").is_file() || folder.join("chats").is_dir())
 }
 
-/// Hidden entries are left out, and links to folders are not followed.
+/// Lists the files in and below a folder that have a card's extension. Hidden entries are left out, and links to
+/// folders are not followed.
 fn files_below(folder: &Path) -> anyhow::Result<Vec<PathBuf>> {
     let mut entries = fs::read_dir(folder)
         .and_then(Iterator::collect::<Result<Vec<_>, _>>)

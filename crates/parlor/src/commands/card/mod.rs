@@ -6,7 +6,7 @@ mod folders;
 mod show;
 mod stored;
 
-pub(crate) use catalogue::for_everybody;
+pub(crate) use catalogue::made_public_note;
 pub(crate) use show::printable_note;
 
 use crate::running_worlds::DEFAULT_WORLD;
@@ -141,12 +141,12 @@ fn read_with<T>(path: &Path, reader: fn(&[u8]) -> Result<T, CardError>) -> anyho
 /// The cards in a file (a single card or a list), each with its label for messages.
 fn read_cards(path: &Path) -> anyhow::Result<Vec<(String, Result<Card, CardError>)>> {
     let cards = read_with(path, parlor_import::card::read_cards)?;
-    let shown = path.display();
+    let path_text = path.display();
     let count = cards.len();
     Ok((1..)
-        .map(|nth| match count {
-            1 => format!("'{shown}'"),
-            _ => format!("'{shown}', number {nth}"),
+        .map(|number| match count {
+            1 => format!("'{path_text}'"),
+            _ => format!("'{path_text}', number {number}"),
         })
         .zip(cards)
         .collect())

@@ -32,12 +32,12 @@ pub(super) fn run(files: &[PathBuf], as_json: bool) -> anyhow::Result<ExitStatus
             }
         };
 
-        for (shown, card) in cards {
+        for (label, card) in cards {
             match card {
-                Ok(card) if as_json => say(&summary(file, &card).to_string())?,
-                Ok(card) => say(&text(file, &card))?,
+                Ok(card) if as_json => say(&json_summary(file, &card).to_string())?,
+                Ok(card) => say(&text_summary(file, &card))?,
                 Err(error) => {
-                    eprintln!("parlor: {shown}: {error}");
+                    eprintln!("parlor: {label}: {error}");
                     status = ExitStatus::FoundProblems;
                 }
             }
@@ -70,7 +70,7 @@ fn notes(card: &Card) -> Vec<String> {
     card.left_out(Llm::default().context_tokens())
 }
 
-fn summary(file: &Path, card: &Card) -> Value {
+fn json_summary(file: &Path, card: &Card) -> Value {
     let fields = card.fields();
     let book = card.book();
     json!({
@@ -93,13 +93,13 @@ fn summary(file: &Path, card: &Card) -> Value {
     })
 }
 
-fn text(file: &Path, card: &Card) -> String {
+fn text_summary(file: &Path, card: &Card) -> String {
     let fields = card.fields();
     let picture = card.picture().map_or("none".to_owned(), |picture| {
         let kib = picture.bytes().len().div_ceil(1024);
         format!("{}, {kib} KiB", picture.media().as_str())
     });
-    let lore = card.book().map_or(0, |book| book.entries.len());
+    let lore_count = card.book().map_or(0, |book| book.entries.len());
     let form = card.foreign().map_or_else(
         || format!("a card of version {}", card.version() as u8),
         str::to_owned,
@@ -113,7 +113,7 @@ fn text(file: &Path, card: &Card) -> String {
             card.slug(),
         ),
         format!(
-            "  greetings {} and {} for groups, lore entries {lore}, assets {}, picture {picture}",
+            "  greetings {} and {} for groups, lore entries {lore_count}, assets {}, picture {picture}",
             fields.chat_greetings().count(),
             fields.group_only_greetings.len(),
             fields.assets.len(),
@@ -127,7 +127,7 @@ fn text(file: &Path, card: &Card) -> String {
         ("notes", &fields.creator_notes),
     ];
     let about = about.iter().filter(|(_, value)| !value.trim().is_empty());
-    lines.extend(about.map(|(what, value)| format!("  {what}: {}", printable(value))));
+    lines.extend(about.map(|(label, value)| format!("  {label}: {}", printable(value))));
     for note in notes(card) {
         lines.push(format!("  note: {}", printable_note(&note)));
     }

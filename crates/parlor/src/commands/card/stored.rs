@@ -43,25 +43,25 @@ pub(super) struct StoredCards {
 impl StoredCards {
     /// The catalogue of the named world. Without a name, that of the default world, followed by people's characters in all
     /// others.
-    pub(super) async fn read(store: &dyn Store, named: Option<&str>) -> anyhow::Result<Self> {
-        let world = known_world::find(store, named.unwrap_or(DEFAULT_WORLD))
+    pub(super) async fn read(store: &dyn Store, world_name: Option<&str>) -> anyhow::Result<Self> {
+        let world = known_world::find(store, world_name.unwrap_or(DEFAULT_WORLD))
             .await?
             .name;
-        let mut others = Vec::new();
-        if named.is_none() {
-            others.extend(
+        let mut other_worlds = Vec::new();
+        if world_name.is_none() {
+            other_worlds.extend(
                 store
                     .catalogue_versions()
                     .await?
                     .into_iter()
                     .map(|(name, _)| name),
             );
-            others.retain(|other| *other != world);
-            others.sort();
+            other_worlds.retain(|other| *other != world);
+            other_worlds.sort();
         }
 
         let mut cards = Vec::new();
-        for home in [&world].into_iter().chain(&others) {
+        for home in [&world].into_iter().chain(&other_worlds) {
             for listed in store.catalogue(home).await? {
                 if *home == world || listed.owner.is_some() {
                     let world = home.clone();
@@ -76,25 +76,25 @@ impl StoredCards {
     ///
     /// # Errors
     /// Fails if several characters match equally well.
-    pub(super) fn pick(&self, who: &str) -> anyhow::Result<Option<&StoredCard>> {
-        let name = who.to_lowercase();
+    pub(super) fn pick(&self, wanted_character: &str) -> anyhow::Result<Option<&StoredCard>> {
+        let name = wanted_character.to_lowercase();
         let matchers: [&dyn Fn(&StoredCard) -> bool; 3] = [
-            &|card| card.id().to_string() == who,
-            &|card| card.listed.address.as_str() == who,
+            &|card| card.id().to_string() == wanted_character,
+            &|card| card.listed.address.as_str() == wanted_character,
             &|card| card.listed.name.to_lowercase() == name,
         ];
 
         for is_match in matchers {
             let mut matching: Vec<_> = self.cards.iter().filter(|card| is_match(card)).collect();
-            let best = matching.iter().map(|card| self.rank(card)).min();
-            matching.retain(|card| Some(self.rank(card)) == best);
+            let best_rank = matching.iter().map(|card| self.rank(card)).min();
+            matching.retain(|card| Some(self.rank(card)) == best_rank);
             match matching[..] {
                 [] => {}
                 [card] => return Ok(Some(card)),
                 _ => {
                     let ids: Vec<_> = matching.iter().map(|card| card.id().to_string()).collect();
                     bail!(
-                        "there are several '{who}': choose one by its id ({}); 'parlor card list' shows whose they are",
+                        "there are several '{wanted_character}': choose one by its id ({}); 'parlor card list' shows whose they are",
                         ids.join(", ")
                     );
                 }
@@ -103,7 +103,8 @@ impl StoredCards {
         Ok(None)
     }
 
-    /// The lowest rank is the best: this world's characters come first, and then those that are not apart.
+    /// Ranks a character among its namesakes; the lowest rank is the best. This world's characters come first, and
+    /// listed characters come before unlisted ones.
     fn rank(&self, card: &StoredCard) -> impl Ord {
         (card.world != self.world, card.listed.is_apart)
     }
@@ -146,16 +147,16 @@ pub(super) async fn list(config: &Config, args: &ListArgs) -> anyhow::Result<Exi
             stored.world
         ))?;
     }
-    for one in &stored.cards {
-        let owner = one
+    for card in &stored.cards {
+        let owner = card
             .listed
             .owner
             .and_then(|owner| owners.get(&owner))
             .map(String::as_str);
         say(&if args.json {
-            as_json(one, owner)
+            as_json(card, owner)
         } else {
-            as_text(one, owner, &stored.world)
+            as_text(card, owner, &stored.world)
         })?;
     }
     Ok(ExitStatus::Success)
@@ -165,13 +166,13 @@ fn is_listed(listed: &CatalogueListing) -> bool {
     !listed.is_apart && !listed.is_owner_suspended
 }
 
-fn as_json(one: &StoredCard, owner: Option<&str>) -> String {
-    let listed = &one.listed;
+fn as_json(card: &StoredCard, owner: Option<&str>) -> String {
+    let listed = &card.listed;
     json!({
-        "id": one.id(),
+        "id": card.id(),
         "slug": listed.address,
         "name": listed.name,
-        "world": one.world,
+        "world": card.world,
         "own": listed.owner.is_some(),
         "owner": owner,
         "listed": is_listed(listed),
@@ -182,16 +183,20 @@ fn as_json(one: &StoredCard, owner: Option<&str>) -> String {
     .to_string()
 }
 
-/// A line of the list, which names the character's world unless it is `usual`.
-fn as_text(one: &StoredCard, owner: Option<&str>, usual: &Slug) -> String {
-    let listed = &one.listed;
+/// A line of the list, which names the character's world unless it is `default_world`.
+fn as_text(card: &StoredCard, owner: Option<&str>, default_world: &Slug) -> String {
+    let listed = &card.listed;
     let mut parts = vec![
         listed.address.to_string(),
         listed.name.clone(),
         minute(listed.changed_at),
     ];
-    parts.extend(listed.picture.then(|| "with a picture".to_owned()));
-    parts.extend((one.world != *usual).then(|| format!("in {}", one.world)));
+    if listed.picture {
+        parts.push("with a picture".to_owned());
+    }
+    if card.world != *default_world {
+        parts.push(format!("in {}", card.world));
+    }
 
     if listed.owner.is_some() {
         let state = match (listed.is_apart, listed.is_owner_suspended) {
@@ -203,7 +208,7 @@ fn as_text(one: &StoredCard, owner: Option<&str>, usual: &Slug) -> String {
         parts.push(format!(
             "owned by {}, {state}: {}",
             owner.unwrap_or("somebody"),
-            one.id()
+            card.id()
         ));
     }
     parts.join("  ")
@@ -227,6 +232,7 @@ pub(super) async fn remove(config: &Config, args: &ChosenCardArgs) -> anyhow::Re
     let store = open_store(config).await?;
     let stored = StoredCards::read(&*store, args.world.as_deref()).await?;
     let StoredCard { world, listed } = stored.require(&args.who)?;
+    // A character in another world than the command's is deleted only if it was named by its id.
     if *world != stored.world && args.who != character_id(world, &listed.slug).to_string() {
         bail!(
             "'{}' is somebody's own character in the world '{world}': to delete it, add --world {world}",
@@ -236,8 +242,14 @@ pub(super) async fn remove(config: &Config, args: &ChosenCardArgs) -> anyhow::Re
 
     if store.remove_character(world, &listed.slug, None).await? {
         // Running servers, if there are any, do this too.
-        let who = (world, &*listed.name);
-        close_conversations_of(&*store, who, DateTime::<Utc>::MAX_UTC, SystemClock.now()).await?;
+        let character = (world, &*listed.name);
+        close_conversations_of(
+            &*store,
+            character,
+            DateTime::<Utc>::MAX_UTC,
+            SystemClock.now(),
+        )
+        .await?;
     }
     store.close().await;
 

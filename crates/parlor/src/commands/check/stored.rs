@@ -54,6 +54,7 @@ pub(super) async fn open(
 pub(super) struct StoreVerdict {
     /// Why a server would refuse the file.
     pub(super) refusal: Option<FileProblem>,
+    /// The number of warnings that were printed about what people would lose.
     pub(super) consequences: usize,
 }
 
@@ -65,18 +66,18 @@ pub(super) async fn compare(
     quotes_facts: bool,
 ) -> anyhow::Result<StoreVerdict> {
     let now = SystemClock.now();
-    let stored = store.world_outline(&world.name).await?;
-    let mut refusal = identity::mistaken_identity(store, world, stored.as_ref()).await?;
-    if let (None, Some(stored)) = (&refusal, &stored) {
+    let stored_outline = store.world_outline(&world.name).await?;
+    let mut refusal = identity::mistaken_identity(store, world, stored_outline.as_ref()).await?;
+    if let (None, Some(outline)) = (&refusal, &stored_outline) {
         let text = parlor_world_files::read_text(Path::new(file)).unwrap_or_default();
-        refusal = identity::revealed_secret(store, world, &text, stored).await?;
+        refusal = identity::revealed_secret(store, world, &text, outline).await?;
     }
-    if let Some(why) = refusal {
+    if let Some(reason) = refusal {
         let problem = FileProblem {
             file: file.to_owned(),
             line: 1,
             column: 1,
-            message: format!("a server would refuse it, because {}", printable(why)),
+            message: format!("a server would refuse it, because {}", printable(reason)),
             help: None,
         };
         return Ok(StoreVerdict {
@@ -89,8 +90,8 @@ pub(super) async fn compare(
     if past.is_empty() || !Path::new(file).is_file() {
         return Ok(StoreVerdict::default());
     }
-    let before = match stored {
-        Some(stored) => stored,
+    let previous_outline = match stored_outline {
+        Some(outline) => outline,
         None => {
             eprintln!(
                 "{file}: note: its facts can be compared once a file of this world has run with this release"
@@ -102,7 +103,7 @@ pub(super) async fn compare(
     let compared = ComparedVersions {
         world,
         identities: &WorldIdentities::as_written(world),
-        before: &before,
+        before: &previous_outline,
         scope: ComparisonScope::WholePast,
         quotes_facts,
     };

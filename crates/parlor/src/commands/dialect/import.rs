@@ -30,7 +30,7 @@ pub(super) fn run(args: &DialectImportArgs) -> anyhow::Result<ExitStatus> {
     }
 
     let people = ChatPeople::default();
-    let (mut collection, files) = read(args, &people)?;
+    let (mut collection, files) = read_exports(args, &people)?;
     if collection.is_empty() {
         bail!("there are no messages in it: export a chat in which somebody writes");
     }
@@ -39,37 +39,37 @@ pub(super) fn run(args: &DialectImportArgs) -> anyhow::Result<ExitStatus> {
         .learning
         .who
         .as_deref()
-        .map(|who| find(&collection, who))
+        .map(|who| find_person(&collection, who))
         .transpose()?;
-    let others = people.names();
+    let other_names = people.names();
     let names = collection
         .people()
         .map(|(name, _)| name)
-        .chain(others.iter().map(String::as_str));
+        .chain(other_names.iter().map(String::as_str));
     let pseudonyms = args.pseudonyms.then(|| Pseudonyms::new(names, &args.me));
-    let shown = |name: &str| match &pseudonyms {
+    let shown_name = |name: &str| match &pseudonyms {
         Some(pseudonyms) => pseudonyms.name(name),
         None => name.to_owned(),
     };
 
     if args.json {
-        let report = report(&files, &collection, &shown, args.out.as_deref());
+        let report = json_report(&files, &collection, &shown_name, args.out.as_deref());
         say(&serde_json::to_string_pretty(&report)?)?;
     } else {
-        print(&files, &collection, &shown)?;
+        print_summary(&files, &collection, &shown_name)?;
     }
 
     let Some((kind, out)) = args.kind.zip(args.out.as_ref()) else {
         return Ok(ExitStatus::Success);
     };
-    let who = who.map(|who| shown(&who));
+    let chosen_name = who.map(|name| shown_name(&name));
     if pseudonyms.is_some() || args.redact {
         collection = collection.concealed(pseudonyms.as_ref(), args.redact)?;
     }
 
     match kind {
-        ImportKind::Replay => replay(collection, who.as_deref(), out, args),
-        ImportKind::Markov => markov(collection, who.as_deref(), out, args),
+        ImportKind::Replay => write_replay(collection, chosen_name.as_deref(), out, args),
+        ImportKind::Markov => write_markov(collection, chosen_name.as_deref(), out, args),
     }?;
     Ok(ExitStatus::Success)
 }
@@ -84,13 +84,13 @@ struct ReadFile {
 /// Maps a person's name to the one used in the dialect.
 type ShownName<'a> = dyn Fn(&str) -> String + 'a;
 
-fn read(
+fn read_exports(
     args: &DialectImportArgs,
     people: &ChatPeople,
 ) -> anyhow::Result<(Collection, Vec<ReadFile>)> {
     let mut collection = Collection::default();
     let mut files = Vec::new();
-    let (users, chats): (Vec<&PathBuf>, Vec<&PathBuf>) = args
+    let (user_lists, chats): (Vec<&PathBuf>, Vec<&PathBuf>) = args
         .files
         .iter()
         .partition(|path| path.file_name().is_some_and(|name| name == SLACK_USERS));
@@ -98,7 +98,7 @@ fn read(
     let options = ReadOptions {
         format: args.format.format(),
         me: args.me.clone(),
-        names: names(&users, people)?,
+        names: slack_names(&user_lists, people)?,
         people: people.clone(),
     };
 
@@ -121,9 +121,12 @@ fn read(
 }
 
 /// People's names, keyed by the ids that Slack uses in messages.
-fn names(users: &[&PathBuf], people: &ChatPeople) -> anyhow::Result<HashMap<String, String>> {
+fn slack_names(
+    user_lists: &[&PathBuf],
+    people: &ChatPeople,
+) -> anyhow::Result<HashMap<String, String>> {
     let mut names = HashMap::new();
-    for path in users {
+    for path in user_lists {
         let file = path.display();
         let bytes = fs::read(path).with_context(|| unreadable(path))?;
         names
@@ -135,7 +138,7 @@ fn names(users: &[&PathBuf], people: &ChatPeople) -> anyhow::Result<HashMap<Stri
 }
 
 /// Finds a name case-insensitively, and returns it as the export spells it.
-fn find(collection: &Collection, who: &str) -> anyhow::Result<String> {
+fn find_person(collection: &Collection, who: &str) -> anyhow::Result<String> {
     let lower = who.to_lowercase();
     let found = collection
         .people()
@@ -152,7 +155,7 @@ fn find(collection: &Collection, who: &str) -> anyhow::Result<String> {
     bail!("nobody is called '{who}' (there are {})", names.join(", "))
 }
 
-fn replay(
+fn write_replay(
     mut collection: Collection,
     who: Option<&str>,
     out: &Path,
@@ -164,7 +167,7 @@ fn replay(
     }
 
     let mut file = BufWriter::new(create_private(out, args.learning.force)?);
-    let written = collection
+    let written_count = collection
         .write_plain(&mut file, DIALECT_BYTES_MAX)
         .with_context(|| unwritable(out))?;
     file.flush().with_context(|| unwritable(out))?;
@@ -177,23 +180,23 @@ fn replay(
         return Ok(());
     }
 
-    if written < collection.len() {
+    if written_count < collection.len() {
         say(&format!(
             "left out the {} oldest messages: a dialect's file has at most {}",
-            grouped(collection.len() - written),
+            grouped(collection.len() - written_count),
             size(DIALECT_BYTES_MAX as u64)
         ))?;
     }
     say(&format!(
         "wrote {} ({} messages, {})\n{}",
         out.display(),
-        grouped(written),
+        grouped(written_count),
         size(bytes),
         usage("replay", out, who.map(written_name).as_deref())
     ))
 }
 
-fn markov(
+fn write_markov(
     collection: Collection,
     who: Option<&str>,
     out: &Path,
@@ -205,19 +208,25 @@ fn markov(
             trainer.add(text);
         }
     }
+    // The messages are freed before the model is built.
     drop(collection);
     let (bytes, stats) = trainer.finish()?;
+    // `train::write` prints a summary, which must not follow the JSON.
     if args.json {
         return Ok(create_private(out, args.learning.force)?.write_all(&pack(&bytes))?);
     }
     train::write(out, &bytes, &stats, args.learning.force)
 }
 
-fn print(files: &[ReadFile], collection: &Collection, shown: &ShownName<'_>) -> anyhow::Result<()> {
-    for read in files {
-        say(&format!("{}: {}", read.file, read.format))?;
-        for note in &read.notes {
-            eprintln!("note: {}: {note}", read.file);
+fn print_summary(
+    files: &[ReadFile],
+    collection: &Collection,
+    shown_name: &ShownName<'_>,
+) -> anyhow::Result<()> {
+    for export in files {
+        say(&format!("{}: {}", export.file, export.format))?;
+        for note in &export.notes {
+            eprintln!("note: {}: {note}", export.file);
         }
     }
 
@@ -236,10 +245,10 @@ fn print(files: &[ReadFile], collection: &Collection, shown: &ShownName<'_>) -> 
 
     people.sort_by_key(|(_, messages)| std::cmp::Reverse(*messages));
     for &(name, messages) in people.iter().take(PEOPLE_LISTED) {
-        let shown = shown(name);
+        let dialect_name = shown_name(name);
         let mut line = format!("  {:>10}  {name}", grouped(messages));
-        if shown != name {
-            line += &format!("  (as {shown})");
+        if dialect_name != name {
+            line += &format!("  (as {dialect_name})");
         }
         say(&line)?;
     }
@@ -252,13 +261,13 @@ fn print(files: &[ReadFile], collection: &Collection, shown: &ShownName<'_>) -> 
 }
 
 fn print_skips(skips: Skips) -> anyhow::Result<()> {
-    let first = skips
+    let first_line_note = skips
         .malformed_line
         .map_or_else(String::new, |line| format!(" (the first in line {line})"));
     let parts = [
         (skips.system, "notices and drafts"),
         (skips.media, "without words"),
-        (skips.malformed, &format!("not understood{first}")),
+        (skips.malformed, &format!("not understood{first_line_note}")),
         (skips.cut, "cut, as too long"),
     ];
     let parts: Vec<String> = parts
@@ -272,14 +281,14 @@ fn print_skips(skips: Skips) -> anyhow::Result<()> {
     say(&format!("passed over: {}", parts.join(", ")))
 }
 
-fn report(
+fn json_report(
     files: &[ReadFile],
     collection: &Collection,
-    shown: &ShownName<'_>,
+    shown_name: &ShownName<'_>,
     out: Option<&Path>,
 ) -> Value {
     let person =
-        |(name, messages)| json!({ "name": name, "shown": shown(name), "messages": messages });
+        |(name, messages)| json!({ "name": name, "shown": shown_name(name), "messages": messages });
     let dates = collection.dates();
     let skips = collection.skips();
     json!({

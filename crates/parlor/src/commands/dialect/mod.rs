@@ -158,6 +158,7 @@ pub(crate) enum FormatArg {
 }
 
 impl FormatArg {
+    /// The chat format that was asked for. `None` if it is to be detected, or if the file is plain text.
     fn format(self) -> Option<ChatFormat> {
         match self {
             Self::Auto | Self::Text => None,

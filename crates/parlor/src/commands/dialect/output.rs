@@ -25,6 +25,7 @@ fn toml_string(text: &str) -> String {
 
 /// A human-readable size.
 pub(super) fn size(bytes: u64) -> String {
+    // The units change at 10 KiB and at 10 MiB.
     match bytes {
         0..10_240 => format!("{} bytes", grouped(bytes)),
         10_240..10_485_760 => format!("{} KiB", grouped(bytes >> 10)),

@@ -93,7 +93,7 @@ fn learn(trainer: &mut Trainer, path: &Path, args: &TrainArgs) -> anyhow::Result
     }
 
     let who = args.learning.who.as_deref().map(str::to_lowercase);
-    let mut found = false;
+    let mut has_matching_message = false;
     let options = ReadOptions {
         format: args.format.format(),
         ..ReadOptions::default()
@@ -102,7 +102,7 @@ fn learn(trainer: &mut Trainer, path: &Path, args: &TrainArgs) -> anyhow::Result
     for message in &mut messages {
         let message = message?;
         if who.is_none() || who == Some(message.from.to_lowercase()) {
-            found = true;
+            has_matching_message = true;
             trainer.add(&message.text);
         }
     }
@@ -110,7 +110,7 @@ fn learn(trainer: &mut Trainer, path: &Path, args: &TrainArgs) -> anyhow::Result
     for note in messages.notes() {
         eprintln!("note: {}: {note}", path.display());
     }
-    match (&args.learning.who, found) {
+    match (&args.learning.who, has_matching_message) {
         (Some(who), false) => bail!(
             "nobody in it is called '{who}': 'parlor dialect import {}' lists the people",
             path.display()

@@ -36,17 +36,16 @@ pub(super) fn run(args: &TryArgs, seed: Option<u64>) -> anyhow::Result<ExitStatu
     let seed = seed.unwrap_or_else(|| random_id().as_u64_pair().0);
 
     let mut memory: Vec<PromptLine> = Vec::new();
-    for n in 0..args.lines {
-        let me = (n % 2) as usize;
-        let speaker = &world.cast[me];
-        let other = &world.cast[1 - me];
-        let dice = Dice::new(seed, Uuid::from_u128(n.into()));
+    for line_index in 0..args.lines {
+        let speaker_index = (line_index % 2) as usize;
+        let speaker = &world.cast[speaker_index];
+        let other = &world.cast[1 - speaker_index];
+        let dice = Dice::new(seed, Uuid::from_u128(line_index.into()));
 
-        let memory_now = args
-            .heard
-            .as_ref()
-            .map(|text| line(&other.name, text))
-            .map_or_else(|| memory.clone(), |heard| vec![heard]);
+        let memory_now = match &args.heard {
+            Some(text) => vec![prompt_line(&other.name, text)],
+            None => memory.clone(),
+        };
         let purpose = if memory_now.is_empty() {
             Purpose::Open
         } else {
@@ -56,19 +55,19 @@ pub(super) fn run(args: &TryArgs, seed: Option<u64>) -> anyhow::Result<ExitStatu
             to: vec![other.name.clone()],
             topic: args.topic.clone(),
             memory: memory_now,
-            order: n + 1,
+            order: line_index + 1,
             ..Prompt::new(Arc::clone(speaker), purpose, dice)
         };
 
-        let said = block_on(dialect.speak(&prompt))?.text;
-        say(&said)?;
-        memory.push(line(&speaker.name, &said));
+        let text = block_on(dialect.speak(&prompt))?.text;
+        say(&text)?;
+        memory.push(prompt_line(&speaker.name, &text));
         memory.drain(..memory.len().saturating_sub(WINDOW));
     }
     Ok(ExitStatus::Success)
 }
 
-fn line(from: &str, text: &str) -> PromptLine {
+fn prompt_line(from: &str, text: &str) -> PromptLine {
     PromptLine {
         from: from.into(),
         text: text.to_owned(),

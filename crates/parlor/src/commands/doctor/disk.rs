@@ -19,16 +19,17 @@ pub(super) fn is_new(settings: &Settings) -> bool {
 pub(super) fn foreign_store(settings: &Settings, url: &str) -> Option<Finding> {
     let database = store_file(settings)?;
     let is_unused = !database.exists() || is_in_use(&database) == Some(false);
-    is_unused.then(|| {
-        Finding::bad(
-            "store",
-            format!(
-                "the server at {url} doesn't use {}, so its store is not examined",
-                database.display()
-            ),
-            "run this on the server's machine, with the server's --data-dir or --store",
-        )
-    })
+    if !is_unused {
+        return None;
+    }
+    Some(Finding::bad(
+        "store",
+        format!(
+            "the server at {url} doesn't use {}, so its store is not examined",
+            database.display()
+        ),
+        "run this on the server's machine, with the server's --data-dir or --store",
+    ))
 }
 
 /// Reads the whole database file, and reports damage. `None` if there is no file.
@@ -48,10 +49,11 @@ pub(super) fn integrity(settings: &Settings) -> Option<Finding> {
 /// Checks the disk. `None` if the store is on another machine's disk.
 pub(super) fn finding(settings: &Settings) -> Option<Finding> {
     let database = store_file(settings)?;
+    // The database's directory may not exist yet, so the nearest one above it is checked.
     let dir = database.ancestors().skip(1).find(|dir| dir.exists())?;
     let name = dir.display();
-    let free = files::free_bytes(dir).ok()? / 1_000_000;
-    let detail = format!("{free} MB are free at {name}");
+    let free_mb = files::free_bytes(dir).ok()? / 1_000_000;
+    let detail = format!("{free_mb} MB are free at {name}");
 
     Some(if let Err(error) = files::check_writable(dir) {
         Finding::bad(
@@ -59,7 +61,7 @@ pub(super) fn finding(settings: &Settings) -> Option<Finding> {
             format!("{name} can't be written: {error}"),
             "run this as the user that the server runs as, or set --data-dir",
         )
-    } else if free < FREE_MB_MIN {
+    } else if free_mb < FREE_MB_MIN {
         Finding::bad(
             "disk",
             detail,

@@ -47,24 +47,27 @@ pub(super) async fn findings(
 /// Names the running roles that call other models than this process would. Their keys and addresses are not known here.
 fn called_by_others(config: &Config, worlds: &[Arc<World>], roles: &RunningRoles) -> Vec<Finding> {
     let keys = config.keys().unwrap_or_default();
-    let mut others = BTreeSet::new();
+    let mut differing_roles = BTreeSet::new();
     for world in worlds {
-        let own = models::of_world(world, &config.settings, &keys);
+        let local_models = models::of_world(world, &config.settings, &keys);
         for report in roles.up().map(|record| &record.report) {
-            let other = report
+            let differing_models = report
                 .models
                 .get(&world.name)
-                .filter(|called| Some(*called) != own.as_ref());
-            others.extend(other.map(|models| (&report.role, models)));
+                .filter(|called| Some(*called) != local_models.as_ref());
+            differing_roles.extend(differing_models.map(|models| (&report.role, models)));
         }
     }
 
-    others.into_iter().map(|(role, models)| {
-        let detail = format!(
-            "the role {role} has other settings and calls {models}; to try that, run `parlor doctor` with them"
-        );
-        Finding::good(CHECK, detail)
-    }).collect()
+    differing_roles
+        .into_iter()
+        .map(|(role, models)| {
+            let detail = format!(
+                "the role {role} has other settings and calls {models}; to try that, run `parlor doctor` with them"
+            );
+            Finding::good(CHECK, detail)
+        })
+        .collect()
 }
 
 async fn check_configured_models(config: &Config, worlds: &[Arc<World>]) -> Vec<Finding> {
@@ -79,11 +82,11 @@ async fn check_configured_models(config: &Config, worlds: &[Arc<World>]) -> Vec<
         }
     };
 
-    let (named, mut findings) = named(&models, worlds);
-    for (spec, world) in named.into_iter().take(MODELS_MAX) {
+    let (specs, mut findings) = named_models(&models, worlds);
+    for (spec, world) in specs.into_iter().take(MODELS_MAX) {
         let Some(world) = world else { continue };
         findings.push(match models.get(world, &spec) {
-            Ok(model) => ask(&*model, &spec, world, config).await,
+            Ok(model) => ask_model(&*model, &spec, world, config).await,
             Err(error) => Finding::bad(CHECK, error, "set the key"),
         });
     }
@@ -98,10 +101,10 @@ async fn ask_embedder(embedder: &dyn Embedder) -> Finding {
     let started = Instant::now();
     match embedder.embed(&["Hello.".to_owned()], None).await {
         Ok(_) => {
-            let took = started.elapsed().as_millis();
+            let elapsed_ms = started.elapsed().as_millis();
             Finding::good(
                 CHECK,
-                format!("{} embeds a line in {took} ms", embedder.name()),
+                format!("{} embeds a line in {elapsed_ms} ms", embedder.name()),
             )
         }
         Err(error) => {
@@ -112,7 +115,10 @@ async fn ask_embedder(embedder: &dyn Embedder) -> Finding {
 }
 
 /// The distinct models that may be asked, each with a world that names it, and findings for the invalid ones.
-fn named<'w>(models: &Models, worlds: &'w [Arc<World>]) -> (Vec<ModelOfWorld<'w>>, Vec<Finding>) {
+fn named_models<'w>(
+    models: &Models,
+    worlds: &'w [Arc<World>],
+) -> (Vec<ModelOfWorld<'w>>, Vec<Finding>) {
     let mut specs: BTreeMap<String, ModelOfWorld<'w>> = BTreeMap::new();
     let mut findings = Vec::new();
     let default = models.default_spec();
@@ -140,7 +146,7 @@ fn named<'w>(models: &Models, worlds: &'w [Arc<World>]) -> (Vec<ModelOfWorld<'w>
     (specs.into_values().collect(), findings)
 }
 
-async fn ask(model: &dyn Model, spec: &ModelSpec, world: &World, config: &Config) -> Finding {
+async fn ask_model(model: &dyn Model, spec: &ModelSpec, world: &World, config: &Config) -> Finding {
     let started = Instant::now();
     let answer = try_out(model, world, config.settings.configured_context(world)).await;
     let name = model.name();

@@ -47,15 +47,16 @@ pub(super) async fn findings(
     findings.extend(risk.map(|risk| Finding::bad("strangers", risk, strangers::REMEDY)));
     if config.settings.require_sign_in || worlds.iter().any(|world| world.access == Access::Session)
     {
-        findings.push(auth(config, &client, url).await);
+        findings.push(auth_finding(config, &client, url).await);
     }
     if let (Some(token), Some((store, _))) = (token, store) {
-        findings.push(self::token(store, token, now).await);
+        findings.push(token_finding(store, token, now).await);
     }
     if worlds.iter().any(|world| world.has_chat()) {
-        findings.push(chat_ws(&client, args.chat_url.as_deref().unwrap_or(url), token).await);
-        if let Some((_, known)) = store {
-            findings.extend(deliveries(known).await);
+        findings
+            .push(chat_ws_finding(&client, args.chat_url.as_deref().unwrap_or(url), token).await);
+        if let Some((_, roles)) = store {
+            findings.extend(deliveries_finding(roles).await);
         }
     }
     findings
@@ -64,7 +65,7 @@ pub(super) async fn findings(
 /// Reports a problem if people have signed in through an address of the issuer that no longer leads
 /// to their accounts.
 pub(super) async fn issuer(config: &Config, store: &dyn Store) -> Option<Finding> {
-    let known = match store.issuers().await {
+    let issuers = match store.issuers().await {
         Ok(known) => known,
         Err(error) => {
             return Some(Finding::undecided(
@@ -74,12 +75,12 @@ pub(super) async fn issuer(config: &Config, store: &dyn Store) -> Option<Finding
             ));
         }
     };
-    let (what, remedy) = describe_change(&known, config.settings.issuer_url())?;
-    Some(Finding::bad("issuer", what, remedy))
+    let (problem, remedy) = describe_change(&issuers, config.settings.issuer_url())?;
+    Some(Finding::bad("issuer", problem, remedy))
 }
 
 /// Checks that the auth role responds, and has public keys for verifying tokens.
-async fn auth(config: &Config, client: &Client, gateway: &str) -> Finding {
+async fn auth_finding(config: &Config, client: &Client, gateway: &str) -> Finding {
     let base = match &config.settings.auth_addr {
         Some(address) if address.contains("://") => address.clone(),
         Some(address) => format!("http://{address}"),
@@ -98,33 +99,34 @@ async fn auth(config: &Config, client: &Client, gateway: &str) -> Finding {
         Err(_) => return Finding::bad("auth", format!("nobody answers at {base}"), remedy),
     };
 
-    let keys = answer
+    let key_count = answer
         .ok()
         .and_then(|set| set["keys"].as_array().map(Vec::len));
-    match keys {
-        Some(keys @ 1..) => {
-            Finding::good("auth", format!("{base} answers, with {keys} public key(s)"))
-        }
+    match key_count {
+        Some(key_count @ 1..) => Finding::good(
+            "auth",
+            format!("{base} answers, with {key_count} public key(s)"),
+        ),
         _ => Finding::bad("auth", format!("{url} has no public key"), remedy),
     }
 }
 
 /// Checks that an access token is valid under the keys that the roles use.
-async fn token(store: &dyn Store, token: &str, now: DateTime<Utc>) -> Finding {
+async fn token_finding(store: &dyn Store, token: &str, now: DateTime<Utc>) -> Finding {
     let keys = match AccountStore::public_keys(store).await {
         Ok(keys) => keys,
         Err(error) => return Finding::bad("token", error, "check the store"),
     };
 
-    let read = Verifier::of(&keys).read(token, now);
-    if let Ok(checked) = &read
+    let verification = Verifier::of(&keys).read(token, now);
+    if let Ok(checked) = &verification
         && let Ok(None) = store.granted(checked.person.sign_in, now).await
     {
         let detail = "its sign-in has ended";
         return Finding::bad("token", detail, "sign in again (POST /login)");
     }
 
-    match read {
+    match verification {
         Ok(checked) => Finding::good(
             "token",
             format!(
@@ -150,7 +152,7 @@ async fn token(store: &dyn Store, token: &str, now: DateTime<Utc>) -> Finding {
 
 /// Checks that a WebSocket opens and that the token is accepted. It requests a character that
 /// doesn't exist, so no session begins.
-async fn chat_ws(client: &Client, base: &str, token: Option<&str>) -> Finding {
+async fn chat_ws_finding(client: &Client, base: &str, token: Option<&str>) -> Finding {
     let base = base.trim_end_matches('/');
     let url = format!("{base}/ws/{}", Uuid::nil());
     let mut request = client
@@ -187,6 +189,7 @@ async fn chat_ws(client: &Client, base: &str, token: Option<&str>) -> Finding {
         Ok(stream) => tokio::time::timeout(ANSWER_WITHIN, close_code(stream)).await,
         Err(error) => return Finding::bad("chat-ws", error, start_remedy),
     };
+    // The character doesn't exist, so "not found" means that the token was accepted.
     match (closed.ok().flatten(), token) {
         (Some(UNAUTHORIZED), None) => Finding::good(
             "chat-ws",
@@ -223,28 +226,34 @@ async fn close_code(mut stream: Upgraded) -> Option<u16> {
 }
 
 /// Checks that each chat-ws process can be reached at the address where it receives updates.
-async fn deliveries(known: &RunningRoles) -> Option<Finding> {
+async fn deliveries_finding(roles: &RunningRoles) -> Option<Finding> {
     let courier = GrpcCourier::default();
-    let mut good = Vec::new();
-    let mut bad = Vec::new();
-    for record in known.up() {
+    let mut reachable = Vec::new();
+    let mut unreachable = Vec::new();
+    for record in roles.up() {
         let Some(address) = &record.report.deliveries else {
             continue;
         };
         match courier.reach(address).await {
-            Ok(()) => good.push(address.clone()),
-            Err(error) => bad.push(format!("{address} ({error})")),
+            Ok(()) => reachable.push(address.clone()),
+            Err(error) => unreachable.push(format!("{address} ({error})")),
         }
     }
 
-    if !bad.is_empty() {
+    if !unreachable.is_empty() {
         return Some(Finding::bad(
             "deliveries",
-            format!("can't send updates to chat-ws at {}", bad.join(", ")),
+            format!(
+                "can't send updates to chat-ws at {}",
+                unreachable.join(", ")
+            ),
             "set PARLOR_DELIVERIES and PARLOR_DELIVERIES_AT of chat-ws to an address that the others reach; \
              meanwhile answers come a second or two late",
         ));
     }
-    let detail = format!("chat-ws receives updates at {}", good.join(", "));
-    (!good.is_empty()).then(|| Finding::good("deliveries", detail))
+    if reachable.is_empty() {
+        return None;
+    }
+    let detail = format!("chat-ws receives updates at {}", reachable.join(", "));
+    Some(Finding::good("deliveries", detail))
 }

@@ -40,12 +40,12 @@ impl RunningRoles {
     /// Explains why a role is not up, from its last heartbeat. A role that stops cleanly removes
     /// its record.
     fn why_missing(&self, is_match: impl Fn(&RoleRecord) -> bool) -> String {
-        let silent = self
+        let silences_in_seconds = self
             .records
             .iter()
             .filter(|record| is_match(record))
             .filter_map(|record| Some((self.now - record.seen_at?).num_seconds()));
-        match silent.min() {
+        match silences_in_seconds.min() {
             Some(seconds) => format!("last heard of {seconds} s ago"),
             None => "stopped, or never started".to_owned(),
         }
@@ -53,8 +53,8 @@ impl RunningRoles {
 }
 
 /// Reports a problem if the running roles have another routing than the world's file has now.
-pub(super) fn routing(known: &RunningRoles, world: &World) -> Option<Finding> {
-    let refusal = known
+pub(super) fn routing(running_roles: &RunningRoles, world: &World) -> Option<Finding> {
+    let refusal = running_roles
         .up()
         .find_map(|role| agreement::refusal(role, world))?;
     Some(Finding::bad(
@@ -66,11 +66,11 @@ pub(super) fn routing(known: &RunningRoles, world: &World) -> Option<Finding> {
 
 /// Checks the roles that a world needs in order to answer, and those to which the gateway is configured to forward
 /// requests.
-pub(super) fn finding(known: &RunningRoles, world: &World, settings: &Settings) -> Finding {
+pub(super) fn finding(running_roles: &RunningRoles, world: &World, settings: &Settings) -> Finding {
     let mut missing = Vec::new();
     let mut require = |name: &str, is_match: &dyn Fn(&RoleRecord) -> bool| {
-        if !known.up().any(is_match) {
-            missing.push(format!("{name} ({})", known.why_missing(is_match)));
+        if !running_roles.up().any(is_match) {
+            missing.push(format!("{name} ({})", running_roles.why_missing(is_match)));
         }
     };
 
@@ -79,8 +79,12 @@ pub(super) fn finding(known: &RunningRoles, world: &World, settings: &Settings) 
         require(role, &|record| runs_role(record, role, world));
     }
     if world.has_chat() {
-        let apart = settings.characters_addr.as_ref().map(|_| "characters");
-        for role in ["chat-ws", "mind", "dispatcher"].into_iter().chain(apart) {
+        // The role `characters` is needed only if the gateway is configured to forward requests to it.
+        let characters_role = settings.characters_addr.as_ref().map(|_| "characters");
+        for role in ["chat-ws", "mind", "dispatcher"]
+            .into_iter()
+            .chain(characters_role)
+        {
             require(role, &|record| runs_role(record, role, world));
         }
     } else if world.routing.inbox == InboxKind::Place {
@@ -91,16 +95,16 @@ pub(super) fn finding(known: &RunningRoles, world: &World, settings: &Settings) 
             });
         }
     } else {
-        for own in world.cast.iter().filter(|c| c.origin == Origin::World) {
-            let name = format!("character {}", own.slug);
+        for character in world.cast.iter().filter(|c| c.origin == Origin::World) {
+            let name = format!("character {}", character.slug);
             require(&name, &|record| {
-                record.report.acts_for(&world.name, &own.slug)
+                record.report.acts_for(&world.name, &character.slug)
             });
         }
     }
 
     if missing.is_empty() {
-        let running = known
+        let running = running_roles
             .up()
             .filter(|record| record.report.worlds.contains(&world.name));
         return Finding::good("roles", format!("{}: {} run", world.name, running.count()));

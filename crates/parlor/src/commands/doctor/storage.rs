@@ -17,7 +17,7 @@ pub(super) async fn findings(store: &dyn Store, now: DateTime<Utc>) -> Vec<Findi
     }
     let checks = async {
         let growth = StoreGrowth::of(store.size().await?, &store.size_samples().await?, now);
-        let mut findings = vec![size(&growth)];
+        let mut findings = vec![size_finding(&growth)];
         findings.extend(retention_findings(store, now).await?);
         let delay = store.live_view_delay(LIVE_VIEW_PATIENCE).await?;
         findings.extend(delay.map(|delay| Finding::bad("live", delay.what, delay.remedy)));
@@ -30,8 +30,8 @@ pub(super) async fn findings(store: &dyn Store, now: DateTime<Utc>) -> Vec<Findi
 
 /// Reports what the servers have recorded in the store, whatever this process's own settings are.
 async fn retention_findings(store: &dyn Store, now: DateTime<Utc>) -> PortResult<Vec<Finding>> {
-    let (kept, waits) = retention::status(store, now).await?;
-    let mut findings = vec![Finding::good("retention", kept)];
+    let (retention_text, waits) = retention::status(store, now).await?;
+    let mut findings = vec![Finding::good("retention", retention_text)];
     findings.extend(waits.into_iter().map(|wait| {
         if wait.needs_attention {
             Finding::bad("retention", wait.what, wait.remedy)
@@ -42,7 +42,7 @@ async fn retention_findings(store: &dyn Store, now: DateTime<Utc>) -> PortResult
     Ok(findings)
 }
 
-fn size(growth: &StoreGrowth) -> Finding {
+fn size_finding(growth: &StoreGrowth) -> Finding {
     let rate = match growth.bytes_per_day {
         Some(rate) => format!("{:+.1} MB a day", rate / 1e6),
         None => "its growth is known once a server has run for a minute".to_owned(),

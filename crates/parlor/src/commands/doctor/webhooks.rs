@@ -35,11 +35,10 @@ fn finding(backlog: &WebhookBacklog, now: DateTime<Utc>) -> Finding {
     if is_failing {
         detail += &format!("; one has been tried {} times", backlog.tries_max);
     }
-    if is_failing
-        || backlog
-            .given_up_at
-            .is_some_and(|at| now - at < LOSS_FAILS_FOR)
-    {
+    let has_recent_loss = backlog
+        .given_up_at
+        .is_some_and(|at| now - at < LOSS_FAILS_FOR);
+    if is_failing || has_recent_loss {
         let remedy = "the server's log says what the receiver answers: fix it, or remove the webhook (`parlor webhook list`)";
         return Finding::bad("webhook", detail, remedy);
     }

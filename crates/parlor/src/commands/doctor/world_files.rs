@@ -53,6 +53,7 @@ fn finding(world: &MissingWorld, running: &RunningWorlds, data_dir: &Path) -> Fi
             ),
         )
     } else if world.past.stakes == WorldStakes::default() {
+        // People have nothing in this world, so they lose nothing without its file.
         Finding::good(CHECK, world.problem())
     } else {
         Finding::bad(CHECK, world.problem(), world.remedy())

@@ -17,6 +17,7 @@ pub(super) struct DraftFiles {
     pub(super) world: PathBuf,
 }
 
+/// The lock on a draft. Dropping it releases the lock and deletes its file.
 pub(super) struct DraftHold {
     path: PathBuf,
     _file: File,
@@ -30,7 +31,7 @@ impl Drop for DraftHold {
 }
 
 impl DraftFiles {
-    /// `name` may be the path of either file.
+    /// The files of the draft called `name`, which may also be the path of either file.
     pub(super) fn of(name: &str) -> Self {
         let stem = name
             .strip_suffix(DRAFT_ENDING)
@@ -60,12 +61,14 @@ impl DraftFiles {
 
     /// The text of the world's file, if there is one that the draft has not written.
     pub(super) fn foreign_text(&self, draft: &DraftedWorld) -> anyhow::Result<Option<String>> {
-        let text = self
-            .world
-            .exists()
-            .then(|| parlor_world_files::read_text(&self.world))
-            .transpose()?;
-        Ok(text.filter(|text| !draft.has_produced(text)))
+        if !self.world.exists() {
+            return Ok(None);
+        }
+        let text = parlor_world_files::read_text(&self.world)?;
+        if draft.has_produced(&text) {
+            return Ok(None);
+        }
+        Ok(Some(text))
     }
 
     pub(super) fn refuse_to_replace<T>(&self) -> anyhow::Result<T> {
@@ -78,6 +81,7 @@ impl DraftFiles {
 
 /// The drafts in the current directory that can be read.
 pub(super) fn drafts_here() -> Vec<DraftedWorld> {
+    // The two `flatten` calls skip a directory and entries that can't be read.
     fs::read_dir(".")
         .into_iter()
         .flatten()

@@ -110,18 +110,19 @@ pub(crate) async fn begin(
     };
 
     let _hold = files.hold()?;
-    let begun = files.draft.exists().then(|| files.draft.read());
-    let draft = match begun {
-        Some(Ok(begun))
-            if !begun.is_done() && begun.brief.is_like(&brief, options.seed.is_some()) =>
+    let existing_draft = files.draft.exists().then(|| files.draft.read());
+    let draft = match existing_draft {
+        Some(Ok(existing))
+            if !existing.is_done() && existing.brief.is_like(&brief, options.seed.is_some()) =>
         {
-            begun
+            existing
         }
         Some(_) if !force && !args.estimate => bail!(
             "there is a draft '{0}' already: look at it with `parlor draft show {0}`, choose another name, or replace \
              it with --force",
             brief.name
         ),
+        // Without a seed from the user, the new draft is made to differ from the others in this directory.
         _ if options.seed.is_none() => DraftedWorld::unlike(&brief, &files::drafts_here()),
         _ => DraftedWorld::new(brief),
     };
@@ -132,7 +133,7 @@ pub(crate) async fn run(config: &Config, command: DraftCommand) -> anyhow::Resul
     match command {
         DraftCommand::Show(name) => {
             let files = name.files()?;
-            report::parts(&files.draft.read()?.status(false, None), &files)?;
+            report::print_parts(&files.draft.read()?.status(false, None), &files)?;
             Ok(ExitStatus::Success)
         }
         DraftCommand::Resume { draft, flags } => {

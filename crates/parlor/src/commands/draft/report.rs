@@ -10,13 +10,13 @@ use parlor_services::world_drafter::{DraftCost, DraftPartStatus, DraftState, Dra
 use std::io::{Write, stderr};
 
 /// What is about to be drafted, and what that is expected to cost.
-pub(super) fn plan(status: &DraftStatus, model: &str) -> anyhow::Result<()> {
+pub(super) fn print_plan(status: &DraftStatus, model: &str) -> anyhow::Result<()> {
     say(&format!("{}, drafted by {model}", heading(status)))?;
-    if status
+    let is_language_open = status
         .parts
         .iter()
-        .any(|part| part.name == DraftPart::Language.to_string() && !part.is_done)
-    {
+        .any(|part| part.name == DraftPart::Language.to_string() && !part.is_done);
+    if is_language_open {
         say(
             "the language is a guess, which the first call confirms or corrects; --language chooses one",
         )?;
@@ -37,21 +37,25 @@ pub(super) fn plan(status: &DraftStatus, model: &str) -> anyhow::Result<()> {
     };
     say(&format!(
         "expected: about {}, or twice that if replies can't be used, plus any reasoning{unpriced}",
-        cost(expected)
+        describe_cost(expected)
     ))
 }
 
 pub(super) fn progress(draft: &DraftedWorld, part: DraftPart) {
-    let all = draft.parts().len();
-    let done = all - draft.due_parts().len();
+    let part_count = draft.parts().len();
+    let done = part_count - draft.due_parts().len();
     let status = draft.part_status(part);
     // The draft goes on if the terminal has been closed.
-    let _ = writeln!(stderr(), "{done:>4} of {all}  {}", part_line(&status));
+    let _ = writeln!(
+        stderr(),
+        "{done:>4} of {part_count}  {}",
+        part_line(&status)
+    );
 }
 
 /// What this run has cost, and the whole draft if that is more.
-pub(super) fn spent(before: DraftCost, after: DraftCost) -> anyhow::Result<()> {
-    let now = DraftCost {
+pub(super) fn print_spending(before: DraftCost, after: DraftCost) -> anyhow::Result<()> {
+    let this_run = DraftCost {
         calls: after.calls - before.calls,
         tokens: after.tokens - before.tokens,
         money: after
@@ -59,16 +63,16 @@ pub(super) fn spent(before: DraftCost, after: DraftCost) -> anyhow::Result<()> {
             .map(|money| money - before.money.unwrap_or_default()),
     };
     match before.calls {
-        0 => say(&format!("spent: {}", cost(now))),
+        0 => say(&format!("spent: {}", describe_cost(this_run))),
         _ => say(&format!(
             "spent: {}; the whole draft: {}",
-            cost(now),
-            cost(after)
+            describe_cost(this_run),
+            describe_cost(after)
         )),
     }
 }
 
-pub(super) fn written(status: &DraftStatus, files: &DraftFiles) -> anyhow::Result<()> {
+pub(super) fn print_written(status: &DraftStatus, files: &DraftFiles) -> anyhow::Result<()> {
     let (file, name) = (files.world.display().to_string(), &files.stem);
     say(&format!(
         "wrote {file}: {}",
@@ -84,31 +88,33 @@ pub(super) fn written(status: &DraftStatus, files: &DraftFiles) -> anyhow::Resul
         say(notice)?;
     }
 
-    let plain = status
+    let fallback_count = status
         .parts
         .iter()
         .filter(|part| !part.fallbacks.is_empty())
         .count();
-    if plain > 0 {
+    if fallback_count > 0 {
         say(&format!(
-            "the model left fields open in {plain} of {} parts; they have plain fallbacks, which the file marks\n  \
+            "the model left fields open in {fallback_count} of {} parts; they have plain fallbacks, which the file marks\n  \
              try again:  parlor draft redo {name} fallbacks",
             status.parts.len()
         ))?;
     }
 
-    let first = match (status.is_mystery, status.hides_solution) {
+    let next_steps = match (status.is_mystery, status.hides_solution) {
         (false, _) => format!("  listen in:  parlor play {file}\n  run it:     parlor up {file}"),
         (true, false) => {
             format!("  play it:    parlor up {file}\n  solution:   parlor check {file}")
         }
         (true, true) => format!("  play it:    parlor up {file}, and don't open the file before"),
     };
-    say(&format!("{first}\n  its parts:  parlor draft show {name}"))
+    say(&format!(
+        "{next_steps}\n  its parts:  parlor draft show {name}"
+    ))
 }
 
 /// All parts with their fields.
-pub(super) fn parts(status: &DraftStatus, files: &DraftFiles) -> anyhow::Result<()> {
+pub(super) fn print_parts(status: &DraftStatus, files: &DraftFiles) -> anyhow::Result<()> {
     say(&heading(status))?;
     for part in &status.parts {
         say(&part_line(part))?;
@@ -120,7 +126,7 @@ pub(super) fn parts(status: &DraftStatus, files: &DraftFiles) -> anyhow::Result<
         }
     }
 
-    say(&format!("spent: {}", cost(status.spent)))?;
+    say(&format!("spent: {}", describe_cost(status.spent)))?;
     if status.state == DraftState::Done {
         return Ok(());
     }
@@ -136,13 +142,13 @@ pub(super) fn parts(status: &DraftStatus, files: &DraftFiles) -> anyhow::Result<
 }
 
 fn heading(status: &DraftStatus) -> String {
-    let what = if status.is_mystery {
+    let kind = if status.is_mystery {
         "a mystery"
     } else {
         "a world"
     };
     format!(
-        "{}: {what} with {} characters, in {}, seed {}",
+        "{}: {kind} with {} characters, in {}, seed {}",
         status.name, status.characters, status.language, status.seed
     )
 }
@@ -165,7 +171,7 @@ fn part_line(part: &DraftPartStatus) -> String {
     }
 }
 
-fn cost(cost: DraftCost) -> String {
+fn describe_cost(cost: DraftCost) -> String {
     let calls = format!("{} call{}", cost.calls, plural(cost.calls as usize));
     let money = cost.money.map(|money| format!(", which cost {money:.4}"));
     format!(

@@ -38,17 +38,18 @@ pub(super) async fn run(
     let name = draft.brief.name.clone();
     let clock = Arc::new(SystemClock);
     let settings = &config.settings;
-    let unmetered = models::unmetered(config, clock.clone())?;
-    let unmetered = drafting::filler(Some(&unmetered), settings, &name, None)?
+    // The estimate calls no model, so it needs neither a meter nor the store.
+    let unmetered_models = models::unmetered(config, clock.clone())?;
+    let unmetered_filler = drafting::filler(Some(&unmetered_models), settings, &name, None)?
         .with_context(|| no_model_message(files, &name))?;
 
-    let replaced = files.foreign_text(&draft)?;
-    if replaced.is_some() && !flags.force && !flags.estimate {
+    let foreign_text = files.foreign_text(&draft)?;
+    if foreign_text.is_some() && !flags.force && !flags.estimate {
         return files.refuse_to_replace();
     }
-    report::plan(
-        &draft.status(false, Some(unmetered.estimate(&draft))),
-        unmetered.model.name(),
+    report::print_plan(
+        &draft.status(false, Some(unmetered_filler.estimate(&draft))),
+        unmetered_filler.model.name(),
     )?;
     if flags.estimate {
         return Ok(ExitStatus::Success);
@@ -61,31 +62,31 @@ pub(super) async fn run(
     let filler = drafting::filler(models.as_deref(), settings, &name, None)?
         .with_context(|| no_model_message(files, &name))?;
 
-    let before = draft.spent;
+    let spent_before = draft.spent;
     let text = fill(files, &mut draft, &filler, &meter).await;
     store.close().await;
-    report::spent(before, draft.spent)?;
-    let resume = format!(
+    report::print_spending(spent_before, draft.spent)?;
+    let resume_advice = format!(
         "the parts that are done are saved; run the same command again, or `parlor draft resume {}` with a model",
         files.stem
     );
     let text =
-        text.map_err(|error| anyhow::anyhow!("the draft has stopped: {error:#}\n{resume}"))?;
+        text.map_err(|error| anyhow::anyhow!("the draft has stopped: {error:#}\n{resume_advice}"))?;
 
     // The file may have been edited while the model was at work.
     let was_edited = files
         .foreign_text(&draft)?
-        .is_some_and(|now| Some(now) != replaced);
+        .is_some_and(|current_text| Some(current_text) != foreign_text);
     if was_edited {
         return files.refuse_to_replace();
     }
-    let part = files.world.with_added_extension("part");
-    fs::write(&part, &text)
-        .and_then(|()| parlor_os::files::rename(&part, &files.world))
+    let temp_path = files.world.with_added_extension("part");
+    fs::write(&temp_path, &text)
+        .and_then(|()| parlor_os::files::rename(&temp_path, &files.world))
         .with_context(|| unwritable(&files.world))?;
     files.draft.mark_written(&mut draft)?;
 
-    report::written(&draft.status(false, None), files)?;
+    report::print_written(&draft.status(false, None), files)?;
     Ok(ExitStatus::Success)
 }
 
@@ -116,7 +117,7 @@ async fn fill(
         }
     });
 
-    let ended = CancellationToken::new();
+    let filling_ended = CancellationToken::new();
     let filling = async {
         let patience = Patience {
             stop: &stop,
@@ -126,9 +127,9 @@ async fn fill(
             .draft
             .run(draft, filler, patience, report::progress)
             .await;
-        ended.cancel();
+        filling_ended.cancel();
         text
     };
-    let (text, ()) = tokio::join!(filling, meter.clone().run(ended.clone()));
+    let (text, ()) = tokio::join!(filling, meter.clone().run(filling_ended.clone()));
     text
 }

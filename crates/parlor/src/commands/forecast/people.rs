@@ -83,8 +83,8 @@ impl<'a> SimulatedPeople<'a> {
     /// companion meditate.
     pub(super) async fn look_after(&self, now: DateTime<Utc>) -> anyhow::Result<()> {
         for owner in &self.ids {
-            let day = Uuid::new_v5(&owner.0, now.to_rfc3339().as_bytes());
-            let mut roll = Dice::new(self.seed, day).roll("visit");
+            let visit_key = Uuid::new_v5(&owner.0, now.to_rfc3339().as_bytes());
+            let mut roll = Dice::new(self.seed, visit_key).roll("visit");
             if !roll.chance(VISIT_CHANCE) {
                 continue;
             }

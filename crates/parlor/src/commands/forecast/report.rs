@@ -40,11 +40,11 @@ pub(super) struct YearReport {
 }
 
 impl YearReport {
-    pub(super) async fn of(
+    pub(super) async fn from_store(
         store: &dyn Store,
         world: &Slug,
         people: &[AccountId],
-        begun: DateTime<Utc>,
+        start: DateTime<Utc>,
     ) -> anyhow::Result<Self> {
         let mut report = Self {
             people: people.len(),
@@ -52,14 +52,15 @@ impl YearReport {
         };
         for person in people {
             report.add_conversations(store, world, *person).await?;
-            let first = report
+            let days_to_first_runaway = report
                 .add_notices(store, *person)
                 .await?
-                .map(|first| (first - begun).num_days());
-            report.first_runaway_days.extend(first);
+                .map(|first_runaway_at| (first_runaway_at - start).num_days());
+            report.first_runaway_days.extend(days_to_first_runaway);
 
             for payment in store.payments(*person, PAYMENTS_MAX).await? {
                 let month = report.month(payment.made_at);
+                // A payment is positive if coins were found, and negative if they were spent.
                 month.coins_found += payment.coins.max(0);
                 month.coins_spent -= payment.coins.min(0);
             }
@@ -108,7 +109,7 @@ impl YearReport {
         person: AccountId,
     ) -> anyhow::Result<Option<DateTime<Utc>>> {
         let mut after = None;
-        let mut first = None;
+        let mut first_runaway_at = None;
         loop {
             let page = store.notices(person, after, READ_AT_ONCE).await?;
             for notice in &page.items {
@@ -117,7 +118,7 @@ impl YearReport {
                     "runaway" => {
                         month.runaways += 1;
                         // The notices come newest first, so the earliest is the last to be assigned.
-                        first = Some(notice.created_at);
+                        first_runaway_at = Some(notice.created_at);
                     }
                     "recovered" => month.recovered += 1,
                     _ => {}
@@ -125,7 +126,7 @@ impl YearReport {
             }
             after = page.next;
             if after.is_none() {
-                return Ok(first);
+                return Ok(first_runaway_at);
             }
         }
     }
@@ -137,10 +138,10 @@ impl YearReport {
         say("month    talked  fell out  ran away  came back  coins found  coins spent")?;
 
         for (name, month) in &self.months {
-            let conflicts =
+            let conflict_percent =
                 100.0 * f64::from(month.conflicts) / f64::from(month.conversations.max(1));
             say(&format!(
-                "{name}  {:6.1}  {conflicts:6.0} %  {:8.2}  {:9.2}  {:11.0}  {:11.0}",
+                "{name}  {:6.1}  {conflict_percent:6.0} %  {:8.2}  {:9.2}  {:11.0}  {:11.0}",
                 self.per_person(month.conversations.into()),
                 self.per_person(month.runaways.into()),
                 self.per_person(month.recovered.into()),
@@ -149,14 +150,14 @@ impl YearReport {
             ))?;
         }
 
-        let week = self
+        let within_week_count = self
             .first_runaway_days
             .iter()
             .filter(|days| **days < 7)
             .count();
-        let ever = self.first_runaway_days.len();
+        let overall_count = self.first_runaway_days.len();
         say(&format!(
-            "\n{week} had their first runaway within a week, {ever} within the whole time. At the end {} companions are at \
+            "\n{within_week_count} had their first runaway within a week, {overall_count} within the whole time. At the end {} companions are at \
              home and {} away.",
             self.companions_at_home, self.companions_away
         ))

@@ -93,9 +93,9 @@ pub(crate) async fn run(
     let started = Instant::now();
     let counters = start_all(&client, &base, args).await?;
     let patience = Duration::from_secs(args.patience);
-    let ended = readers.until_over(&counters.started, patience).await;
+    let ended_count = readers.until_over(&counters.started, patience).await;
 
-    let report = counters.report(started.elapsed(), &readers.counters, ended);
+    let report = counters.report(started.elapsed(), &readers.counters, ended_count);
     if args.json {
         say(&serde_json::to_string_pretty(&report)?)?;
     } else {
@@ -106,21 +106,21 @@ pub(crate) async fn run(
 
 async fn start_all(client: &Client, base: &Url, args: &LoadArgs) -> anyhow::Result<LoadCounters> {
     let url = base.join(&format!("/api/worlds/{}/conversations", args.world))?;
-    let at_once = Arc::new(Semaphore::new(args.at_once.into()));
-    let mut pace = args.rate.map(|rate| {
-        let mut pace = tokio::time::interval(Duration::from_secs(1) / rate);
+    let request_permits = Arc::new(Semaphore::new(args.at_once.into()));
+    let mut ticker = args.rate.map(|rate| {
+        let mut ticker = tokio::time::interval(Duration::from_secs(1) / rate);
         // Missed ticks are caught up, so the rate is the requested one, or as much as the server accepts.
-        pace.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Burst);
-        pace
+        ticker.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Burst);
+        ticker
     });
 
     let mut counters = LoadCounters::default();
     let mut requests = JoinSet::new();
     for _ in 0..args.conversations {
-        if let Some(pace) = &mut pace {
-            pace.tick().await;
+        if let Some(ticker) = &mut ticker {
+            ticker.tick().await;
         }
-        let slot = at_once.clone().acquire_owned().await?;
+        let permit = request_permits.clone().acquire_owned().await?;
 
         let mut request = client
             .post(url.clone())
@@ -130,7 +130,7 @@ async fn start_all(client: &Client, base: &Url, args: &LoadArgs) -> anyhow::Resu
             request = request.bearer_auth(key);
         }
         requests.spawn(async move {
-            let _slot = slot;
+            let _permit = permit;
             let sent_at = Instant::now();
             (start_one(request).await, sent_at.elapsed())
         });

@@ -29,6 +29,7 @@ pub(super) struct ReaderCounters {
 /// The readers of a load test, each with its own connection.
 pub(super) struct ReaderPool {
     pub(super) counters: Arc<ReaderCounters>,
+    /// Changes whenever the first reader sees a conversation end.
     changed: watch::Receiver<u64>,
     _readers: JoinSet<()>,
 }
@@ -38,7 +39,7 @@ impl ReaderPool {
     pub(super) async fn connect(base: &Url, args: &LoadArgs) -> anyhow::Result<Self> {
         let client = parlor_console::http::client_for(base.as_str()).build()?;
         let counters = Arc::new(ReaderCounters::default());
-        let (change, changed) = watch::channel(0);
+        let (end_sender, changed) = watch::channel(0);
         let mut readers = JoinSet::new();
 
         for n in 0..args.readers {
@@ -59,8 +60,8 @@ impl ReaderPool {
                 let detail = problem["detail"].as_str().unwrap_or("no reason given");
                 bail!("the live events are refused with {status}: {detail}");
             }
-            let first = (n == 0).then(|| change.clone());
-            readers.spawn(read(answer, counters.clone(), first));
+            let end_notifier = (n == 0).then(|| end_sender.clone());
+            readers.spawn(read(answer, counters.clone(), end_notifier));
         }
 
         Ok(Self {
@@ -90,11 +91,12 @@ impl ReaderPool {
     }
 }
 
-/// Reads one stream to its end. The first reader inspects the events; the others only count them.
+/// Reads one stream to its end. Only the first reader has an `end_notifier`, and inspects the events; the others
+/// only count them.
 async fn read(
     answer: reqwest::Response,
     counters: Arc<ReaderCounters>,
-    first: Option<watch::Sender<u64>>,
+    end_notifier: Option<watch::Sender<u64>>,
 ) {
     let mut bytes = answer.bytes_stream();
     let mut parser = SseParser::default();
@@ -104,7 +106,9 @@ async fn read(
         };
         let count = events.len() as u64;
         counters.events.fetch_add(count, Ordering::Relaxed);
-        let Some(change) = &first else { continue };
+        let Some(end_notifier) = &end_notifier else {
+            continue;
+        };
 
         for event in events {
             if event.kind == "message" {
@@ -113,11 +117,12 @@ async fn read(
                 let data: Value = serde_json::from_str(&event.data).unwrap_or_default();
                 if let Some(id) = data["id"].as_str() {
                     counters.ended.lock().insert(id.to_owned());
-                    change.send_modify(|count| *count += 1);
+                    end_notifier.send_modify(|count| *count += 1);
                 }
             }
         }
     }
 
+    // A reader is aborted when the test is over, so it gets here only if its stream has ended early.
     counters.lost.fetch_add(1, Ordering::Relaxed);
 }

@@ -11,7 +11,7 @@ use std::time::Duration;
 pub(super) struct LoadCounters {
     /// The ids of the conversations that were started.
     pub(super) started: HashSet<String>,
-    answers: Vec<Duration>,
+    response_times: Vec<Duration>,
     failures: BTreeMap<String, u64>,
 }
 
@@ -45,10 +45,11 @@ struct Quantiles {
 }
 
 impl LoadCounters {
-    pub(super) fn count(&mut self, (id, took): (Result<String, String>, Duration)) {
-        match id {
+    /// Records the result of `start_one`, and how long the request took.
+    pub(super) fn count(&mut self, (result, response_time): (Result<String, String>, Duration)) {
+        match result {
             Ok(id) => {
-                self.answers.push(took);
+                self.response_times.push(response_time);
                 self.started.insert(id);
             }
             Err(reason) => *self.failures.entry(reason).or_default() += 1,
@@ -58,25 +59,25 @@ impl LoadCounters {
     pub(super) fn report(
         mut self,
         elapsed: Duration,
-        seen: &ReaderCounters,
+        reader_counters: &ReaderCounters,
         ended: u64,
     ) -> LoadReport {
-        self.answers.sort_unstable();
+        self.response_times.sort_unstable();
         let seconds = elapsed.as_secs_f64().max(0.001);
-        let messages = seen.messages.load(Ordering::Relaxed);
+        let messages = reader_counters.messages.load(Ordering::Relaxed);
         LoadReport {
-            started: self.answers.len() as u64,
+            started: self.response_times.len() as u64,
             ended,
             seconds,
             messages,
             messages_per_second: messages as f64 / seconds,
-            events: seen.events.load(Ordering::Relaxed),
-            readers_lost: seen.lost.load(Ordering::Relaxed),
+            events: reader_counters.events.load(Ordering::Relaxed),
+            readers_lost: reader_counters.lost.load(Ordering::Relaxed),
             answer_ms: Quantiles {
-                p50: quantile(&self.answers, 50),
-                p95: quantile(&self.answers, 95),
-                p99: quantile(&self.answers, 99),
-                max: quantile(&self.answers, 100),
+                p50: quantile(&self.response_times, 50),
+                p95: quantile(&self.response_times, 95),
+                p99: quantile(&self.response_times, 99),
+                max: quantile(&self.response_times, 100),
             },
             failures: self.failures,
         }

@@ -37,9 +37,9 @@ pub(super) async fn run(
     check_supported(&world, args)?;
     let seed = wiring::seed_of(&config.settings, &world);
     let pace = wiring::pace_of(&config.settings, &world);
-    let key = Uuid::new_v5(&Uuid::NAMESPACE_OID, &seed.to_le_bytes());
+    let opening_key = Uuid::new_v5(&Uuid::NAMESPACE_OID, &seed.to_le_bytes());
     let rules = rules_of(&Engine::new(world.clone(), seed, pace)?, args);
-    let world = with_bots(world, &rules, Dice::new(seed, key));
+    let world = with_bots(world, &rules, Dice::new(seed, opening_key));
     let characters = world.public_cast().count();
     ensure!(
         characters > 1,
@@ -49,8 +49,8 @@ pub(super) async fn run(
 
     let (talk_store, talk_clock) = new_store().await?;
     let (feed_store, feed_clock) = new_store().await?;
-    let end = EarlyEnd::new(args.calls);
-    let models = models::for_play(config, talk_store.clone(), &end)?;
+    let early_end = EarlyEnd::new(args.calls);
+    let models = models::for_play(config, talk_store.clone(), &early_end)?;
     let talk_runtime = wiring::runtime(world.clone(), seed, pace, models.clone())?;
     let talks = simulated_server(talk_runtime, talk_store, talk_clock);
     let feed_runtime = wiring::runtime(world.clone(), seed, pace, models.clone())?;
@@ -60,14 +60,14 @@ pub(super) async fn run(
         world: world.name.clone(),
         span: Duration::from_secs_f64(hours * 3_600.0),
         rules,
-        key,
+        key: opening_key,
     };
     let print = |change: &Change| {
         if !args.lapse.quiet {
-            end.printed(show(&change.what, args.format));
+            early_end.printed(show(&change.what, args.format));
         }
     };
-    end.run(async {
+    early_end.run(async {
         let totals = time_lapse(talks, feeds, options, print).await?;
         eprintln!(
             "{} · seed {seed} · {characters} characters in {hours} h: {} conversations, {} lines, {} posts",
@@ -91,12 +91,12 @@ fn simulated_server(
 /// like a repeated line in the transcript.
 pub(super) fn with_few_bots(world: Arc<World>, seed: u64, key: Uuid) -> anyhow::Result<Arc<World>> {
     let engine = Engine::new(world.clone(), seed, Duration::ZERO)?;
-    let Some(own) = engine.bots() else {
+    let Some(world_rules) = engine.bots() else {
         return Ok(world);
     };
     let rules = Bots {
         count: FEW_BOTS,
-        ..own.clone()
+        ..world_rules.clone()
     };
     let mut world = Arc::unwrap_or_clone(world);
     if let Some(feed) = world.mechanics.get_mut("feed") {
@@ -159,19 +159,20 @@ fn check_supported(world: &World, args: &PlayArgs) -> anyhow::Result<()> {
 /// Returns the number of bots and the rate of conversations, taken from the flags or else from the
 /// world.
 fn rules_of(engine: &Engine, args: &PlayArgs) -> Bots {
-    let own = engine.bots().cloned().unwrap_or_else(|| Bots {
+    let world_rules = engine.bots().cloned().unwrap_or_else(|| Bots {
         count: 0,
         opens_per_minute: TALKS_PER_HOUR / 60.0,
         ..Bots::default()
     });
-    let wanted = args.lapse.talks_per_hour.map(|per_hour| per_hour / 60.0);
+    let requested_per_minute = args.lapse.talks_per_hour.map(|per_hour| per_hour / 60.0);
     Bots {
-        count: args.lapse.bots.unwrap_or(own.count),
-        opens_per_minute: wanted.unwrap_or(own.opens_per_minute),
-        ..own
+        count: args.lapse.bots.unwrap_or(world_rules.count),
+        opens_per_minute: requested_per_minute.unwrap_or(world_rules.opens_per_minute),
+        ..world_rules
     }
 }
 
+/// Adds `rules.count` bots with distinct random names to the world's cast.
 fn with_bots(world: Arc<World>, rules: &Bots, dice: Dice) -> Arc<World> {
     if rules.count == 0 {
         return world;

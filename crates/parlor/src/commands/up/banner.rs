@@ -23,6 +23,7 @@ impl Banner {
         Self(Terminal::stdout().bold(&format!("Parlor · {title}")) + "\n")
     }
 
+    /// Adds a row with this label for each text, and so none if there is no text.
     pub(super) fn add(&mut self, label: &str, texts: impl IntoIterator<Item = impl AsRef<str>>) {
         for text in texts {
             let text = text.as_ref().replace('\n', "\n             ");
@@ -87,7 +88,7 @@ pub(super) async fn print(
     let mut banner = Banner::new(&titles.join(", "));
     banner.add_address(address, settings);
     banner.add_model(parts, starts);
-    banner.add("data", [place_of_data(parts)]);
+    banner.add("data", [data_location(parts)]);
     banner.add("stop", [how_to_stop(parts)]);
     banner.add("closed", describe_closed(parts).await);
 
@@ -114,7 +115,7 @@ pub(super) async fn print(
     banner.print()
 }
 
-fn place_of_data(parts: &ServerParts) -> String {
+fn data_location(parts: &ServerParts) -> String {
     let settings = &parts.settings;
     let dir = std::path::absolute(&settings.data_dir).unwrap_or_else(|_| settings.data_dir.clone());
 
@@ -128,13 +129,13 @@ fn place_of_data(parts: &ServerParts) -> String {
 }
 
 fn how_to_stop(parts: &ServerParts) -> String {
-    let how = match parlor_os::terminal::has_own_window() {
+    let action = match parlor_os::terminal::has_own_window() {
         true => "close this window",
         false => "press Ctrl+C",
     };
     match parts.store.keeps_lines() {
-        true => format!("{how}; everything is kept for the next start"),
-        false => how.to_owned(),
+        true => format!("{action}; everything is kept for the next start"),
+        false => action.to_owned(),
     }
 }
 
@@ -178,28 +179,29 @@ async fn describe_retention(parts: &ServerParts) -> Option<String> {
     let (state, _) = store.retention_state().await.ok()?;
     let worlds = parts.runner.worlds().names();
 
-    let deletes = state.rules().any(|(scope, rule)| {
-        let runs = match &scope {
+    let deletes_anything = state.rules().any(|(scope, rule)| {
+        let is_running = match &scope {
             RetentionScope::World(name) => worlds.contains(name),
             RetentionScope::Talks => true,
         };
-        runs && rule.in_force != Retention::Keep
+        is_running && rule.in_force != Retention::Keep
     });
     let is_announced = state.notices().next().is_some();
-    if !deletes && !is_announced && state.setting.is_none() {
+    if !deletes_anything && !is_announced && state.setting.is_none() {
         return None;
     }
 
-    let mut kept = describe_in_force(store, &state, |name| worlds.contains(name))
+    let mut description = describe_in_force(store, &state, |name| worlds.contains(name))
         .await
         .ok()?;
     if is_announced {
-        kept += "\na shorter retention is announced: `parlor retention` says what it will delete";
+        description +=
+            "\na shorter retention is announced: `parlor retention` says what it will delete";
     }
     if state.clock_in_doubt().is_some() {
-        kept += "\nthe clock has jumped, or no server ran: `parlor retention` says when deletion resumes";
+        description += "\nthe clock has jumped, or no server ran: `parlor retention` says when deletion resumes";
     }
-    Some(kept)
+    Some(description)
 }
 
 /// The request that the banner suggests, with its label.

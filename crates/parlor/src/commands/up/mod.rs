@@ -28,7 +28,7 @@ pub(crate) async fn run(config: &Config, args: UpArgs) -> anyhow::Result<ExitSta
         Err(_) if wants_only_the_page(config, &args) => {
             return open_running_page(config.settings.listen);
         }
-        bound => bound?,
+        result => result?,
     };
     let address = listener.local_addr()?;
 
@@ -46,7 +46,7 @@ pub(crate) async fn run(config: &Config, args: UpArgs) -> anyhow::Result<ExitSta
     let mut server = Server { parts, lifecycle };
 
     let starts = Starts::of(!args.no_start, args.keep_going);
-    let from = server.parts.store.latest_change().await?;
+    let transcript_start = server.parts.store.latest_change().await?;
     let roles = server.prepare_all_roles(address, args.bots, starts).await?;
 
     // A recording covers only one world, so no others may be opened while recording.
@@ -60,8 +60,13 @@ pub(crate) async fn run(config: &Config, args: UpArgs) -> anyhow::Result<ExitSta
     server.lifecycle.helper(announcing);
     if !args.quiet {
         // Worlds that are opened on the page are watched there.
-        let named = server.parts.started.to_vec();
-        let printing = transcript(server.parts.store.clone(), named, from, server.shutdown());
+        let named_worlds = server.parts.started.to_vec();
+        let printing = transcript(
+            server.parts.store.clone(),
+            named_worlds,
+            transcript_start,
+            server.shutdown(),
+        );
         server.lifecycle.helper(printing);
     }
 

@@ -19,7 +19,7 @@ pub(super) fn announce(
     let runner = parts.runner.clone();
     let models = parts.models.clone();
     async move {
-        let mut announced = HashMap::new();
+        let mut announced_until = HashMap::new();
         while shutdown
             .run_until_cancelled(sleep(POLL_EVERY))
             .await
@@ -35,9 +35,10 @@ pub(super) fn announce(
                 let now = runner.clock().now();
                 // If the store doesn't answer, the next round asks again.
                 let spent = own_life_spent_until(&**runner.store(), world, limits, now).await;
-                if let Ok(Some(until)) = spent
-                    && announced.insert(world.name.clone(), until) != Some(until)
-                {
+                let Ok(Some(until)) = spent else { continue };
+
+                let previous = announced_until.insert(world.name.clone(), until);
+                if previous != Some(until) {
                     let minutes = (until - now).num_minutes();
                     // The terminal may have been closed.
                     let _ = say(&format!(

@@ -28,14 +28,33 @@ use tokio::net::TcpSocket;
 use tokio::sync::mpsc;
 use uuid::Uuid;
 
-/// The default ports of the gateway and of the roles that it forwards requests to. Each role has its port, its name,
-/// and the variable that tells others its address.
+/// The default port of the gateway.
 const GATEWAY_PORT: u16 = USUAL.port();
-const AUTH: RoleAddress = (3001, "auth", "PARLOR_AUTH_ADDR");
-const CHARACTERS: RoleAddress = (3000, "characters", "PARLOR_CHARACTERS_ADDR");
-const CHAT: RoleAddress = (8004, "chat-ws", "PARLOR_CHAT_ADDR");
+const AUTH: RoleAddress = RoleAddress {
+    port: 3001,
+    role: "auth",
+    variable: "PARLOR_AUTH_ADDR",
+};
+const CHARACTERS: RoleAddress = RoleAddress {
+    port: 3000,
+    role: "characters",
+    variable: "PARLOR_CHARACTERS_ADDR",
+};
+const CHAT: RoleAddress = RoleAddress {
+    port: 8004,
+    role: "chat-ws",
+    variable: "PARLOR_CHAT_ADDR",
+};
 
-type RoleAddress = (u16, &'static str, &'static str);
+/// How to reach a role to which the gateway forwards requests.
+#[derive(Clone, Copy)]
+struct RoleAddress {
+    /// The role's default port.
+    port: u16,
+    role: &'static str,
+    /// The environment variable that tells other processes the role's address.
+    variable: &'static str,
+}
 
 /// The port at which others expect a role, or 0 (any) if nobody connects to it.
 pub(crate) fn usual_port(role: &str) -> u16 {
@@ -44,8 +63,8 @@ pub(crate) fn usual_port(role: &str) -> u16 {
     }
     [AUTH, CHARACTERS, CHAT]
         .into_iter()
-        .find(|(_, name, _)| *name == role)
-        .map_or(0, |(port, ..)| port)
+        .find(|address| address.role == role)
+        .map_or(0, |address| address.port)
 }
 
 /// The largest cast in which everybody gets a process, unless `--workers` says otherwise.
@@ -90,37 +109,47 @@ pub(crate) async fn run(
         planned: Vec::new(),
         requested: settings.listen,
         gateway: listen,
-        started: 0,
-        taken: addresses.here.iter().map(|(_, at)| at.port()).collect(),
+        next_index: 0,
+        taken_ports: addresses
+            .local_roles
+            .iter()
+            .map(|(_, at)| at.port())
+            .collect(),
     };
     let mut plans = RolePlan::all(&args, &worlds);
-    plans.extend(addresses.here.iter().map(|(role, listen)| RolePlan {
+    plans.extend(addresses.local_roles.iter().map(|(role, listen)| RolePlan {
         listen: Some(*listen),
-        ..RolePlan::of_all(role, &args)
+        ..RolePlan::for_all_worlds(role, &args)
     }));
     let roles: Vec<_> = plans
         .into_iter()
-        .map(|plan| spawner.process(plan, &worlds, now))
+        .map(|plan| spawner.plan_process(plan, &worlds, now))
         .collect();
 
     let lifecycle = Lifecycle::new()?;
     print_banner(&parts, &args, roles.len(), listen).await?;
     lifecycle.helper(spent_calls::announce(&parts, lifecycle.shutdown.clone()));
     if !args.quiet {
-        let from = parts.store.latest_change().await?;
+        let transcript_start = parts.store.latest_change().await?;
         lifecycle.helper(transcript(
             parts.store.clone(),
             parts.started.to_vec(),
-            from,
+            transcript_start,
             lifecycle.shutdown.clone(),
         ));
     }
 
-    let (changes, more) = mpsc::channel(1);
-    supervisor::supervise_roles(&lifecycle, roles, more, &parts.store, parts.clock.clone());
+    let (change_sender, change_receiver) = mpsc::channel(1);
+    supervisor::supervise_roles(
+        &lifecycle,
+        roles,
+        change_receiver,
+        &parts.store,
+        parts.clock.clone(),
+    );
     lifecycle.helper(parts.registry.clone().run(lifecycle.shutdown.clone()));
     let runner = parts.runner.clone();
-    lifecycle.helper(async move { spawner.follow_worlds(&runner, &args, changes).await });
+    lifecycle.helper(async move { spawner.follow_worlds(&runner, &args, change_sender).await });
 
     lifecycle.until_stopped().await;
     parts.bus.close().await;
@@ -224,7 +253,7 @@ fn variant_name(variant: &dyn Debug) -> String {
 #[derive(Default)]
 struct RoleAddresses {
     /// The roles that are to be started here.
-    here: Vec<(&'static str, SocketAddr)>,
+    local_roles: Vec<(&'static str, SocketAddr)>,
     env: Vec<(&'static str, String)>,
     /// Sockets that keep their ports reserved.
     reserved: Vec<Option<TcpSocket>>,
@@ -252,7 +281,11 @@ impl RoleAddresses {
     /// Adds a role to start alongside the gateway, unless the settings give its address.
     fn add(
         &mut self,
-        (port, role, variable): RoleAddress,
+        RoleAddress {
+            port,
+            role,
+            variable,
+        }: RoleAddress,
         configured: Option<&String>,
         gateway: SocketAddr,
     ) -> anyhow::Result<()> {
@@ -263,10 +296,10 @@ impl RoleAddresses {
         // Use the role's default port if the gateway uses its own default, and otherwise any port.
         let is_usual = gateway.port() == GATEWAY_PORT && !self.ports_of_places.contains(&port);
         let port = if is_usual { port } else { 0 };
-        let (at, reserved) = reserve(SocketAddr::new(gateway.ip(), port))?;
-        self.here.push((role, at));
+        let (address, reserved) = reserve(SocketAddr::new(gateway.ip(), port))?;
+        self.local_roles.push((role, address));
         self.reserved.push(reserved);
-        self.env.push((variable, reached_at(at).to_string()));
+        self.env.push((variable, reached_at(address).to_string()));
         Ok(())
     }
 }
@@ -278,44 +311,28 @@ struct RoleSpawner {
     restart: bool,
     /// The processes that serve a single world, each with its id.
     planned: Vec<(RolePlan, Uuid)>,
-    /// The gateway's requested address, and its actual one.
+    /// The gateway's requested address, whose port may be 0.
     requested: SocketAddr,
+    /// The gateway's actual address.
     gateway: SocketAddr,
     /// The index of the next process whose port follows the gateway's.
-    started: u16,
+    next_index: u16,
     /// The ports of the roles that others connect to.
-    taken: Vec<u16>,
+    taken_ports: Vec<u16>,
 }
 
 impl RoleSpawner {
-    fn process(
+    /// Chooses the role's address and builds its command line. It doesn't start the process.
+    fn plan_process(
         &mut self,
         plan: RolePlan,
         worlds: &[Arc<World>],
         now: DateTime<Utc>,
     ) -> RoleProcess {
-        let mut n = self.started;
-        let listen = plan.listen.unwrap_or_else(|| {
-            let own = plan
-                .place
-                .as_ref()
-                .filter(|_| self.requested.port() != 0)
-                .and_then(|place| wiring::bind_place(place, self.requested.ip()));
-            if let Some(own) = own.and_then(|listener| listener.local_addr().ok())
-                && !self.taken.contains(&own.port())
-            {
-                self.taken.push(own.port());
-                return own;
-            }
-
-            let mut at = address(self.requested, self.gateway, n);
-            while at.port() != 0 && self.taken.contains(&at.port()) {
-                n = n.saturating_add(1);
-                at = address(self.requested, self.gateway, n);
-            }
-            self.started = n.saturating_add(1);
-            at
-        });
+        let listen = match plan.listen {
+            Some(listen) => listen,
+            None => self.choose_address(&plan),
+        };
 
         let id = random_id();
         let mut args = vec!["run".to_owned()];
@@ -330,7 +347,7 @@ impl RoleSpawner {
             program: self.program.clone(),
             env: self.env.clone(),
             restart: self.restart,
-            report: presence::report(plan.role, &plan.cast(worlds), now),
+            report: presence::report(plan.role, &plan.scope(worlds), now),
             args,
             name: plan.name.clone(),
         };
@@ -339,6 +356,32 @@ impl RoleSpawner {
             self.planned.push((plan, id));
         }
         process
+    }
+
+    /// Chooses where a role listens: at its place's own port if that is free, and otherwise at the next port in the
+    /// sequence that begins with the gateway's.
+    fn choose_address(&mut self, plan: &RolePlan) -> SocketAddr {
+        // Binding only finds out whether the place's port is free. The listener is dropped at once.
+        let place_listener = plan
+            .place
+            .as_ref()
+            .filter(|_| self.requested.port() != 0)
+            .and_then(|place| wiring::bind_place(place, self.requested.ip()));
+        if let Some(place_address) = place_listener.and_then(|listener| listener.local_addr().ok())
+            && !self.taken_ports.contains(&place_address.port())
+        {
+            self.taken_ports.push(place_address.port());
+            return place_address;
+        }
+
+        let mut index = self.next_index;
+        let mut candidate = nth_address(self.requested, self.gateway, index);
+        while candidate.port() != 0 && self.taken_ports.contains(&candidate.port()) {
+            index = index.saturating_add(1);
+            candidate = nth_address(self.requested, self.gateway, index);
+        }
+        self.next_index = index.saturating_add(1);
+        candidate
     }
 
     /// Starts and retires processes as characters and places join or leave the worlds. Ends when the receiver is gone.
@@ -371,8 +414,9 @@ impl RoleSpawner {
         worlds: &[Arc<World>],
         now: DateTime<Utc>,
     ) -> Vec<RoleChange> {
+        // Every process counts as unneeded until a plan for the current worlds matches it.
         let mut unneeded = std::mem::take(&mut self.planned);
-        let mut started = Vec::new();
+        let mut starts = Vec::new();
         for plan in RolePlan::all(args, worlds)
             .into_iter()
             .filter(|plan| plan.world.is_some())
@@ -381,7 +425,9 @@ impl RoleSpawner {
                 |(other, _): &(RolePlan, Uuid)| other.name == plan.name && other.args == plan.args;
             match unneeded.iter().position(is_same) {
                 Some(index) => self.planned.push(unneeded.swap_remove(index)),
-                None => started.push(RoleChange::Start(Box::new(self.process(plan, worlds, now)))),
+                None => starts.push(RoleChange::Start(Box::new(
+                    self.plan_process(plan, worlds, now),
+                ))),
             }
         }
 
@@ -392,7 +438,7 @@ impl RoleSpawner {
         unneeded
             .into_iter()
             .map(|(_, id)| RoleChange::Retire(id))
-            .chain(started)
+            .chain(starts)
             .collect()
     }
 }
@@ -418,9 +464,12 @@ impl RolePlan {
     /// Plans the roles of these worlds. The gateway comes first, so that it gets the configured
     /// port.
     fn all(args: &UpArgs, worlds: &[Arc<World>]) -> Vec<Self> {
-        let mut plans = vec![Self::of_all("gateway", args), Self::of_all("relay", args)];
+        let mut plans = vec![
+            Self::for_all_worlds("gateway", args),
+            Self::for_all_worlds("relay", args),
+        ];
         if !args.no_start {
-            let mut jobs = Self::of_all("jobs", args);
+            let mut jobs = Self::for_all_worlds("jobs", args);
             let starts = if args.keep_going {
                 "--keep-going"
             } else {
@@ -430,36 +479,46 @@ impl RolePlan {
             plans.push(jobs);
         }
         if worlds.iter().any(|world| world.has_chat()) {
-            plans.extend(["mind", "dispatcher"].map(|role| Self::of_all(role, args)));
+            plans.extend(["mind", "dispatcher"].map(|role| Self::for_all_worlds(role, args)));
         }
 
-        for (n, (world, file)) in worlds.iter().zip(&args.worlds).enumerate() {
+        for (world_index, (world, file)) in worlds.iter().zip(&args.worlds).enumerate() {
             if world.has_chat() {
                 continue;
             }
             if world.has_bots() {
-                plans.push(Self::of_world("directory", n, file, &[]));
-                let usual = world.mechanics["bots"]["count"].as_u64().unwrap_or(20);
-                let count = args.bots.map_or(usual, u64::from);
-                plans.extend(Self::bots(n, file, count, args.workers.unwrap_or(1)));
+                plans.push(Self::for_world("directory", world_index, file, &[]));
+                let default_count = world.mechanics["bots"]["count"].as_u64().unwrap_or(20);
+                let count = args.bots.map_or(default_count, u64::from);
+                plans.extend(Self::bots(
+                    world_index,
+                    file,
+                    count,
+                    args.workers.unwrap_or(1),
+                ));
             }
             plans.extend(world.places.iter().map(|place| Self {
                 place: Some(place.clone()),
-                ..Self::of_one("place", n, file, &place.slug)
+                ..Self::for_member("place", world_index, file, &place.slug)
             }));
             if let Some(workers) = workers_of(args, world) {
                 plans.extend((1..=workers).map(|i| Self {
                     name: format!("{}-{i}", world.name),
-                    ..Self::of_world("character", n, file, &[])
+                    ..Self::for_world("character", world_index, file, &[])
                 }));
             } else {
-                let cast = with_inboxes(world);
-                plans.extend(cast.map(|who| Self::of_one("character", n, file, &who.slug)));
+                let cast = characters_with_inboxes(world);
+                plans.extend(cast.map(|character| {
+                    Self::for_member("character", world_index, file, &character.slug)
+                }));
 
                 // Where places have the inboxes, newcomers need no process.
-                let has_newcomers = world.cast.iter().any(|who| who.origin == Origin::Catalogue);
+                let has_newcomers = world
+                    .cast
+                    .iter()
+                    .any(|character| character.origin == Origin::Catalogue);
                 if has_newcomers && world.routing.inbox != InboxKind::Place {
-                    plans.push(Self::newcomers(world, n, file));
+                    plans.push(Self::newcomers(world, world_index, file));
                 }
             }
         }
@@ -467,46 +526,54 @@ impl RolePlan {
     }
 
     /// Processes that share `count` bots; none is started without a bot.
-    fn bots(n: usize, file: &str, count: u64, processes: u32) -> impl Iterator<Item = Self> {
+    fn bots(
+        world_index: usize,
+        file: &str,
+        count: u64,
+        processes: u32,
+    ) -> impl Iterator<Item = Self> {
         let processes = u64::from(processes);
+        // The shares differ by at most one, and add up to `count`.
         (0..processes)
             .map(move |i| (count + i) / processes)
             .filter(|share| *share > 0)
-            .map(move |share| Self::of_world("bot", n, file, &["--count", &share.to_string()]))
+            .map(move |share| {
+                Self::for_world("bot", world_index, file, &["--count", &share.to_string()])
+            })
     }
 
     /// One process for all newcomers of a world, because there may be thousands, and they come and
     /// go.
-    fn newcomers(world: &World, n: usize, file: &str) -> Self {
+    fn newcomers(world: &World, world_index: usize, file: &str) -> Self {
         Self {
             name: format!("{}-catalogue", world.name),
-            ..Self::of_world("character", n, file, &[NEWCOMERS])
+            ..Self::for_world("character", world_index, file, &[NEWCOMERS])
         }
     }
 
     /// A role for one character or place.
-    fn of_one(role: &'static str, n: usize, file: &str, slug: &Slug) -> Self {
+    fn for_member(role: &'static str, world_index: usize, file: &str, slug: &Slug) -> Self {
         Self {
             name: slug.to_string(),
             characters: vec![slug.to_string()],
-            ..Self::of_world(role, n, file, &["--name", slug.as_str()])
+            ..Self::for_world(role, world_index, file, &["--name", slug.as_str()])
         }
     }
 
-    /// A role for the `n`-th world.
-    fn of_world(role: &'static str, n: usize, file: &str, flags: &[&str]) -> Self {
+    /// A role for the world at `world_index`.
+    fn for_world(role: &'static str, world_index: usize, file: &str, flags: &[&str]) -> Self {
         let args = [&[role, "--world", file], flags].concat();
         Self {
             name: role.to_owned(),
             role,
-            world: Some(n),
+            world: Some(world_index),
             args: args.into_iter().map(str::to_owned).collect(),
             ..Self::default()
         }
     }
 
     /// A role for all worlds.
-    fn of_all(role: &'static str, args: &UpArgs) -> Self {
+    fn for_all_worlds(role: &'static str, args: &UpArgs) -> Self {
         let worlds = args
             .worlds
             .iter()
@@ -519,7 +586,8 @@ impl RolePlan {
         }
     }
 
-    fn cast<'a>(&'a self, worlds: &'a [Arc<World>]) -> RoleScope<'a> {
+    /// The worlds and the characters that the role reports as its own.
+    fn scope<'a>(&'a self, worlds: &'a [Arc<World>]) -> RoleScope<'a> {
         RoleScope {
             worlds: self.world.map_or(worlds, |n| &worlds[n..=n]),
             names: &self.characters,
@@ -528,7 +596,7 @@ impl RolePlan {
 }
 
 /// The characters of a world's file who have inboxes.
-fn with_inboxes(world: &World) -> impl Iterator<Item = &Arc<Character>> {
+fn characters_with_inboxes(world: &World) -> impl Iterator<Item = &Arc<Character>> {
     let has_inbox = world.routing.inbox != InboxKind::Place;
     world
         .cast
@@ -542,7 +610,7 @@ fn workers_of(args: &UpArgs, world: &World) -> Option<u32> {
         return None;
     }
     let processors = std::thread::available_parallelism().map_or(1, usize::from);
-    match with_inboxes(world).count() {
+    match characters_with_inboxes(world).count() {
         0 => None,
         1..=SEPARATE_CAST_MAX => args.workers,
         _ => args.workers.or(u32::try_from(processors.min(8)).ok()),
@@ -551,7 +619,7 @@ fn workers_of(args: &UpArgs, world: &World) -> Option<u32> {
 
 /// Where the `n`-th role listens: the first at the gateway's port, and the others at the following ports, or at any
 /// port if the gateway's was 0.
-fn address(requested: SocketAddr, gateway: SocketAddr, n: u16) -> SocketAddr {
+fn nth_address(requested: SocketAddr, gateway: SocketAddr, n: u16) -> SocketAddr {
     let port = match (n, requested.port()) {
         (0, _) => gateway.port(),
         (_, 0) => 0,

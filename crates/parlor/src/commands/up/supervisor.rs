@@ -52,11 +52,11 @@ pub(crate) enum RoleChange {
     Retire(Uuid),
 }
 
-/// Supervises `roles` until shutdown, and applies the changes that arrive through `more`.
+/// Supervises `roles` until shutdown, and applies the changes that arrive through `changes`.
 pub(crate) fn supervise_roles(
     lifecycle: &Lifecycle,
     roles: Vec<RoleProcess>,
-    more: mpsc::Receiver<RoleChange>,
+    changes: mpsc::Receiver<RoleChange>,
     store: &Arc<dyn Store>,
     clock: Arc<dyn Clock>,
 ) {
@@ -71,15 +71,15 @@ pub(crate) fn supervise_roles(
     for role in roles {
         supervisor.add(role);
     }
-    lifecycle.helper(supervisor.run(more));
+    lifecycle.helper(supervisor.run(changes));
 }
 
-/// Tracks the roles and their desired states.
+/// Tracks the roles and their desired states. The three vectors are parallel: they have one entry for each role.
 struct Supervisor {
     lifecycle: Lifecycle,
     roles: Vec<(Uuid, RoleReport)>,
     desired_states: Vec<watch::Sender<DesiredState>>,
-    /// For each role, what ends it for good.
+    /// For each role, the token whose cancellation ends it for good.
     endings: Vec<CancellationToken>,
     store: Arc<dyn Store>,
     clock: Arc<dyn Clock>,
@@ -109,14 +109,14 @@ impl Supervisor {
     }
 
     /// Polls the roles' desired states once a second.
-    async fn run(mut self, mut more: mpsc::Receiver<RoleChange>) {
+    async fn run(mut self, mut changes: mpsc::Receiver<RoleChange>) {
         let shutdown = self.lifecycle.shutdown.clone();
         let mut tick = tokio::time::interval(BEAT_EVERY);
         tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
         loop {
             tokio::select! {
                 () = shutdown.cancelled() => break,
-                Some(change) = more.recv() => match change {
+                Some(change) = changes.recv() => match change {
                     RoleChange::Start(role) => self.add(*role),
                     RoleChange::Retire(id) => self.retire(id).await,
                 },
@@ -136,6 +136,7 @@ impl Supervisor {
         {
             Ok(states) => {
                 for (sender, new) in self.desired_states.iter().zip(states) {
+                    // The role's task is woken only if the state has changed.
                     sender.send_if_modified(|old| std::mem::replace(old, new) != new);
                 }
             }
@@ -155,7 +156,7 @@ async fn supervise(
     let mut pause = RESTART_AFTER;
     while wait_for_state(&mut desired, DesiredState::Running, &shutdown).await {
         let started = std::time::Instant::now();
-        let ended = match role.spawn() {
+        let outcome = match role.spawn() {
             Ok(child) => role.watch(child, &mut desired, &shutdown).await,
             Err(error) => format!("can't be started: {error}"),
         };
@@ -166,12 +167,14 @@ async fn supervise(
             return;
         }
         if *desired.borrow() == DesiredState::Stopped {
-            role.note(&format!("{ended}; it is stopped until somebody starts it"));
+            role.note(&format!(
+                "{outcome}; it is stopped until somebody starts it"
+            ));
             pause = RESTART_AFTER;
             continue;
         }
         if !role.restart {
-            role.note(&format!("{ended}; it stays down (--no-restart)"));
+            role.note(&format!("{outcome}; it stays down (--no-restart)"));
             // Stopping and starting it brings it back.
             if wait_for_state(&mut desired, DesiredState::Stopped, &shutdown).await {
                 continue;
@@ -182,7 +185,7 @@ async fn supervise(
         if started.elapsed() > STABLE_AFTER {
             pause = RESTART_AFTER;
         }
-        role.note(&format!("{ended}; starting it again in {pause:?}"));
+        role.note(&format!("{outcome}; starting it again in {pause:?}"));
         tokio::select! {
             () = shutdown.cancelled() => return,
             () = tokio::time::sleep(pause) => {}
@@ -191,16 +194,16 @@ async fn supervise(
     }
 }
 
-/// Waits until `what` is the desired state. Returns false if shutdown comes first.
+/// Waits until `wanted_state` is the desired state. Returns false if shutdown comes first.
 async fn wait_for_state(
     desired: &mut watch::Receiver<DesiredState>,
-    what: DesiredState,
+    wanted_state: DesiredState,
     shutdown: &CancellationToken,
 ) -> bool {
     tokio::select! {
         biased;
         () = shutdown.cancelled() => false,
-        found = desired.wait_for(|state| *state == what) => found.is_ok(),
+        found = desired.wait_for(|state| *state == wanted_state) => found.is_ok(),
     }
 }
 
@@ -225,7 +228,7 @@ impl RoleProcess {
     }
 
     /// Forwards the role's output until it ends. On shutdown, or when the role is to be stopped, ends it by closing
-    /// its input.
+    /// its input. Returns a description of how it ended.
     async fn watch(
         &self,
         mut child: Child,
@@ -243,14 +246,14 @@ impl RoleProcess {
         self.note(&format!("started as process {pid}"));
 
         tokio::select! {
-            status = child.wait() => return describe(&status),
+            status = child.wait() => return describe_exit(&status),
             // Either this role is to be stopped (true), or everything is shutting down (false).
             _ = wait_for_state(desired, DesiredState::Stopped, shutdown) => {}
         }
 
         drop(stdin);
         match tokio::time::timeout(STOP_WITHIN, child.wait()).await {
-            Ok(status) => describe(&status),
+            Ok(status) => describe_exit(&status),
             Err(_) => "did not end in time and was killed".to_owned(),
         }
     }
@@ -262,7 +265,7 @@ impl RoleProcess {
     }
 }
 
-fn describe(status: &std::io::Result<ExitStatus>) -> String {
+fn describe_exit(status: &std::io::Result<ExitStatus>) -> String {
     match status {
         Ok(status) => format!("ended ({status})"),
         Err(error) => format!("can't be waited for: {error}"),

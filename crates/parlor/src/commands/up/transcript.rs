@@ -19,11 +19,11 @@ const CHANGES_MAX: u32 = 256;
 pub(crate) async fn transcript(
     store: Arc<dyn Store>,
     worlds: Vec<Slug>,
-    from: Cursor,
+    start: Cursor,
     shutdown: CancellationToken,
 ) {
     let mut order = ThreadOrder::default();
-    if follow(&*store, &worlds, from, &mut order, &shutdown)
+    if follow(&*store, &worlds, start, &mut order, &shutdown)
         .await
         .is_ok()
     {
@@ -36,20 +36,21 @@ pub(crate) async fn transcript(
 async fn follow(
     store: &dyn Store,
     worlds: &[Slug],
-    mut from: Cursor,
+    mut cursor: Cursor,
     order: &mut ThreadOrder,
     shutdown: &CancellationToken,
 ) -> anyhow::Result<()> {
     let mut commits = store.commits();
     while !shutdown.is_cancelled() {
-        match store.changes(from, CHANGES_MAX).await {
+        match store.changes(cursor, CHANGES_MAX).await {
             Ok(changes) if !changes.is_empty() => {
                 for change in changes {
-                    from = change.cursor;
+                    cursor = change.cursor;
                     if worlds.contains(&change.world) {
                         print(&order.add(change.what))?;
                     }
                 }
+                // There may be more changes, so the next page is read without waiting.
                 continue;
             }
             Ok(_) => {}
@@ -68,5 +69,5 @@ async fn follow(
 fn print(happenings: &[Happening]) -> anyhow::Result<()> {
     happenings
         .iter()
-        .try_for_each(|what| Terminal::stdout().print(what))
+        .try_for_each(|happening| Terminal::stdout().print(happening))
 }

@@ -18,9 +18,9 @@ pub(super) async fn run(config: &Config, args: &WorldExportArgs) -> anyhow::Resu
         && let Some(store) = read_store_if_any(config).await?
     {
         let with_peoples = args.with_peoples_characters;
-        let filled = add_catalogue(&mut bundle, &*store, &world, with_peoples).await;
+        let result = add_catalogue(&mut bundle, &*store, &world, with_peoples).await;
         store.close().await;
-        packed = filled?;
+        packed = result?;
     }
 
     let path = match &args.out {
@@ -28,8 +28,8 @@ pub(super) async fn run(config: &Config, args: &WorldExportArgs) -> anyhow::Resu
         None => PathBuf::from(format!("{}.world.zip", world.name)),
     };
     let file = create(&path, args.force)?;
-    let written = bundle.write(BufWriter::new(file));
-    written.with_context(|| unwritable(&path))?;
+    let result = bundle.write(BufWriter::new(file));
+    result.with_context(|| unwritable(&path))?;
 
     say(&format!(
         "{} is in {}: the world file, {} files that it names, {} characters of the catalogue{}",

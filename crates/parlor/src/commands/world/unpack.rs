@@ -1,7 +1,7 @@
 //! `parlor world import`.
 
 use super::WorldImportArgs;
-use crate::commands::card::for_everybody;
+use crate::commands::card::made_public_note;
 use crate::commands::open_or_create_store;
 use anyhow::{Context, bail};
 use parlor_characters::importer::CardImportError;
@@ -17,25 +17,26 @@ use std::path::{Path, PathBuf};
 
 /// Unpacks the world. Nothing is written until all of it has been validated.
 pub(super) async fn run(config: &Config, args: &WorldImportArgs) -> anyhow::Result<ExitStatus> {
-    let shown = args.file.display();
+    let file_name = args.file.display();
     let bytes = parlor_world_files::read_at_most(&args.file, BUNDLE_BYTES_MAX)?;
-    let context = || format!("'{shown}' can't be imported");
+    let context = || format!("'{file_name}' can't be imported");
     let bundle = WorldBundle::read(&bytes).with_context(context)?;
     drop(bytes);
 
-    let (world, named) = parlor_world_files::load_from("world.toml", &bundle.text, &bundle.files)?;
-    packing::check_all_named(&bundle, &named).with_context(context)?;
+    let (world, named_files) =
+        parlor_world_files::load_from("world.toml", &bundle.text, &bundle.files)?;
+    packing::check_all_named(&bundle, &named_files).with_context(context)?;
     let cards = packing::cards_of(&bundle).with_context(context)?;
 
     let file = write(&args.dir, &world, &bundle, args.force)?;
 
     let mut status = ExitStatus::Success;
-    let mut imported = 0;
+    let mut imported_count = 0;
     if !args.no_catalogue && !cards.is_empty() {
         let store = open_or_create_store(config).await?;
         for character in packing::import_catalogue(&*store, &world, cards, args.force).await? {
             if report(character) {
-                imported += 1;
+                imported_count += 1;
             } else {
                 status = ExitStatus::FoundProblems;
             }
@@ -44,7 +45,7 @@ pub(super) async fn run(config: &Config, args: &WorldImportArgs) -> anyhow::Resu
     }
 
     say(&format!(
-        "{} is in {}, {imported} characters are in its catalogue: parlor up {}",
+        "{} is in {}, {imported_count} characters are in its catalogue: parlor up {}",
         world.title,
         file.parent().unwrap_or(Path::new(".")).display(),
         as_argument(&file)
@@ -64,7 +65,7 @@ fn report(UnpackedCharacter { slug, outcome }: UnpackedCharacter) -> bool {
                 );
             }
             if imported.was_owned {
-                eprintln!("{}", for_everybody(&imported.name));
+                eprintln!("{}", made_public_note(&imported.name));
             }
         }
         Err(error) => {
@@ -99,7 +100,9 @@ pub(crate) fn write(
         parlor_os::files::check_name(path).with_context(|| unwritable(path))?;
     }
     let existing = files.iter().find(|(path, _)| path.exists());
-    if let (Some((path, _)), false) = (existing, force) {
+    if let Some((path, _)) = existing
+        && !force
+    {
         bail!(
             "'{}' is there already: choose another --dir, or replace it with --force",
             path.display()
