@@ -27,6 +27,7 @@ const SUSPECTS_ANSWERS: [(&str, [&str; 2]); 8] = [
     ("listening", ["I am listening.", "I don't quite follow. What do you want to know?"]),
 ];
 
+/// Checks the questions and every table of answers, and returns the world's scripted answers.
 pub(super) fn check(
     context: &CheckContext<'_>,
     file: &WorldFile,
@@ -37,15 +38,15 @@ pub(super) fn check(
         file,
         cast,
     };
-    check.questions();
-    check.table(&file.answers, "/answers");
+    check.check_questions();
+    check.check_table(&file.answers, "/answers");
 
     let mut by_character = BTreeMap::new();
     for (index, table) in file.characters.iter().enumerate() {
         if table.answers.0.is_empty() {
             continue;
         }
-        check.table(&table.answers, &format!("/characters/{index}/answers"));
+        check.check_table(&table.answers, &format!("/characters/{index}/answers"));
         // An invalid character is left out of the cast, which shifts the indexes. That is harmless,
         // because no world is built then.
         if let Some(character) = cast.characters.get(index) {
@@ -69,7 +70,7 @@ fn common_answers(file: &WorldFile) -> AnswersTable {
     answers
 }
 
-fn shared() -> impl Iterator<Item = &'static str> + Clone {
+fn shared_question_names() -> impl Iterator<Item = &'static str> + Clone {
     SHARED_QUESTIONS.iter().map(|(name, _)| *name)
 }
 
@@ -80,15 +81,17 @@ struct AnswersCheck<'a> {
 }
 
 impl AnswersCheck<'_> {
-    fn questions(&self) {
+    /// Checks that each of the world's own questions has phrases, and that somebody answers it.
+    fn check_questions(&self) {
         for (name, phrases) in &self.file.questions {
             let at = format!("/questions/{}", escape(name));
-            let short = shorten(name);
+            let short_name = shorten(name);
             let have_words = phrases
                 .iter()
                 .all(|phrase| phrase.contains(char::is_alphanumeric));
             if phrases.is_empty() || !have_words {
-                let message = format!("the question '{short}' needs words in each of its phrases");
+                let message =
+                    format!("the question '{short_name}' needs words in each of its phrases");
                 let help = "list what people say when they ask it: [\"bus\", \"how long\"]";
                 self.context.report_with_help(&at, message, help);
             }
@@ -99,61 +102,68 @@ impl AnswersCheck<'_> {
                 .map(|table| &table.answers)
                 .chain([&self.file.answers]);
             if !tables.any(|table| table.0.contains_key(name)) {
-                let message = format!("nobody answers the question '{short}'");
-                let help = format!("add {short} = [\"..\"] to [answers] or [characters.answers]");
+                let message = format!("nobody answers the question '{short_name}'");
+                let help =
+                    format!("add {short_name} = [\"..\"] to [answers] or [characters.answers]");
                 self.context.report_with_help(&at, message, &help);
             }
         }
     }
 
-    fn table(&self, table: &AnswersTable, at: &str) {
+    fn check_table(&self, table: &AnswersTable, at: &str) {
         for (question, answers) in &table.0 {
             let at = format!("{at}/{}", escape(question));
-            self.key(question, &at);
+            self.check_question_key(question, &at);
             for (index, answer) in answers.iter().enumerate() {
-                self.answer(question, answer, &format!("{at}/{index}"));
+                self.check_answer(question, answer, &format!("{at}/{index}"));
             }
         }
     }
 
-    fn key(&self, question: &str, at: &str) {
-        if shared().any(|name| name == question) || self.file.questions.contains_key(question) {
+    /// Checks that a key in a table of answers names a shared question, one of the world's own, or a member of the cast.
+    fn check_question_key(&self, question: &str, at: &str) {
+        if shared_question_names().any(|name| name == question)
+            || self.file.questions.contains_key(question)
+        {
             return;
         }
-        let short = shorten(question);
+        let short_name = shorten(question);
         match question.strip_prefix(ABOUT) {
             Some(slug) if self.cast.has(slug) || !self.cast.complete => {}
             Some(slug) => self.context.report_lazily(at, || {
-                let message = format!("'{short}' is about nobody in the cast");
+                let message = format!("'{short_name}' is about nobody in the cast");
                 (message, suggest(slug, "the cast", self.cast.slugs()))
             }),
             None => self.context.report_lazily(at, || {
-                let mut known: Vec<&str> = shared().collect();
-                known.extend(self.file.questions.keys().map(String::as_str));
-                let add =
-                    format!("list the words that ask it under [questions]: {short} = [\"..\"]");
-                let help = match nearest(question, known) {
-                    Some(near) => format!("did you mean '{near}'? otherwise {add}"),
-                    None => add,
+                let mut known_questions: Vec<&str> = shared_question_names().collect();
+                known_questions.extend(self.file.questions.keys().map(String::as_str));
+                let advice = format!(
+                    "list the words that ask it under [questions]: {short_name} = [\"..\"]"
+                );
+                let help = match nearest(question, known_questions) {
+                    Some(near) => format!("did you mean '{near}'? otherwise {advice}"),
+                    None => advice,
                 };
-                (format!("there is no question '{short}'"), help)
+                (format!("there is no question '{short_name}'"), help)
             }),
         }
     }
 
     /// Checks an answer as a grammar rule, using the check of the `grammar` dialect kind.
-    fn answer(&self, question: &str, answer: &str, at: &str) {
+    fn check_answer(&self, question: &str, answer: &str, at: &str) {
         let mut kinds = self.context.vocabulary.dialects.iter();
         let Some(entry) = kinds.find(|entry| entry.kind == DialectKind::Grammar) else {
             return;
         };
+        // An answer without any of the grammar's special characters can't be wrong.
         if !answer.contains(['#', '[', ']', '\\']) || self.context.is_full() {
             return;
         }
 
         let mut rules = json!({ "origin": answer });
-        let told = WITH_TOLD.contains(&question).then_some(TOLD);
-        for symbol in ANSWER_SYMBOLS.into_iter().chain(told) {
+        let told_symbol = WITH_TOLD.contains(&question).then_some(TOLD);
+        // Each symbol that an answer may use gets a placeholder rule, so that only other symbols are reported.
+        for symbol in ANSWER_SYMBOLS.into_iter().chain(told_symbol) {
             rules[symbol] = json!(symbol);
         }
         let spec = DialectSpec {

@@ -9,7 +9,7 @@ const CARDS_BYTES_MAX: usize = 256 << 20;
 
 impl CheckContext<'_> {
     /// Reads the card or lorebook at `path` with `parse`; a failure is reported at `at`.
-    pub(super) fn card_file<T>(
+    pub(super) fn read_card_file<T>(
         &self,
         at: &str,
         path: &str,
@@ -31,7 +31,9 @@ impl CheckContext<'_> {
             parse(&bytes).map_err(|error| error.to_string())
         });
         parsed
-            .map_err(|why| self.report(at, format!("'{}' can't be read: {why}", shorten(path))))
+            .map_err(|reason| {
+                self.report(at, format!("'{}' can't be read: {reason}", shorten(path)))
+            })
             .ok()
     }
 }

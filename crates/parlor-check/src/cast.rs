@@ -16,6 +16,7 @@ pub(super) struct CheckedCast {
     pub(super) characters: Vec<Character>,
     /// False if a character could not be read, in which case an unknown name may be theirs.
     pub(super) complete: bool,
+    /// Maps each slug to the index of its character's table in the file.
     slugs: HashMap<Slug, usize>,
 }
 
@@ -24,7 +25,7 @@ impl CheckedCast {
         self.slugs.contains_key(slug)
     }
 
-    /// In the file's order.
+    /// The characters' slugs, in the file's order.
     pub(super) fn slugs(&self) -> impl Iterator<Item = &str> + Clone {
         self.characters.iter().map(|who| who.slug.as_str())
     }
@@ -44,19 +45,19 @@ pub(super) fn check(
         slugs: HashMap::with_capacity(tables.len()),
     };
 
-    let named = tables
+    let names_and_slugs = tables
         .iter()
         .map(|table| (table.name.as_str(), table.slug.as_deref()));
-    let derived = slugs::of(named);
-    for ((index, table), derived) in tables.iter().enumerate().zip(derived) {
+    let derived_slugs = slugs::derive(names_and_slugs);
+    for ((index, table), derived_slug) in tables.iter().enumerate().zip(derived_slugs) {
         let entry = CastEntry {
             context,
             index,
             table,
             world_dialect: dialect,
         };
-        let written = (table.name.as_str(), table.slug.as_deref());
-        let Some(slug) = checked_slug(context, "a character", written, derived, |key| {
+        let name_and_slug = (table.name.as_str(), table.slug.as_deref());
+        let Some(slug) = checked_slug(context, "a character", name_and_slug, derived_slug, |key| {
             entry.at(key)
         }) else {
             cast.complete = false;
@@ -68,17 +69,17 @@ pub(super) fn check(
             context.report_with_help(&entry.at("name"), message, "give one of them another name");
             continue;
         }
-        if let Some(taken) = cast.slugs.get(&slug) {
-            let other = tables.get(*taken).map_or("", |table| &table.name);
+        if let Some(other_index) = cast.slugs.get(&slug) {
+            let other_name = tables.get(*other_index).map_or("", |table| &table.name);
             context.report_lazily(&entry.at("slug"), || {
-                entry.same_slug(&slug, other, |slug| !cast.slugs.contains_key(slug))
+                entry.slug_conflict(&slug, other_name, |slug| !cast.slugs.contains_key(slug))
             });
             continue;
         }
 
         cast.slugs.insert(slug.clone(), index);
         let dialect = entry.dialect();
-        context.model(table.model.as_deref(), &entry.at("model"));
+        context.check_model(table.model.as_deref(), &entry.at("model"));
         let card = entry.with_lorebooks(entry.with_greeting(entry.card()));
         cast.characters.push(entry.character(slug, dialect, card));
     }
@@ -97,7 +98,7 @@ pub(super) fn checked_slug(
     if name.is_empty() {
         return None; // the schema has reported it
     }
-    if let Some(problem) = wrong_name(name) {
+    if let Some(problem) = name_problem(name) {
         context.report(&at("name"), format!("{what}'s name {problem}"));
         return None;
     }
@@ -110,12 +111,12 @@ pub(super) fn checked_slug(
 /// A slug as it is written in the file; an invalid one is reported.
 pub(super) fn valid_slug(context: &CheckContext<'_>, text: &str, at: &str) -> Option<Slug> {
     Slug::new(text)
-        .map_err(|invalid| context.report_lazily(at, || (invalid.to_string(), example(text))))
+        .map_err(|invalid| context.report_lazily(at, || (invalid.to_string(), slug_example(text))))
         .ok()
 }
 
 /// What is wrong with a display name, worded as the end of a sentence.
-pub(super) fn wrong_name(name: &str) -> Option<String> {
+pub(super) fn name_problem(name: &str) -> Option<String> {
     if name.contains(['{', '}']) {
         return Some("has a brace, which only templates may have".to_owned());
     }
@@ -130,7 +131,7 @@ pub(super) fn wrong_name(name: &str) -> Option<String> {
 }
 
 /// Suggests a slug to replace an invalid one.
-fn example(text: &str) -> Option<String> {
+fn slug_example(text: &str) -> Option<String> {
     Slug::of_name(text)?;
     let slug = Slug::candidates(text).next()?;
     Some(format!("for example '{slug}'"))
@@ -138,11 +139,11 @@ fn example(text: &str) -> Option<String> {
 
 /// Advice for two characters with the same slug. The file doesn't say which had it first, so neither is given a new
 /// one automatically, which would lose their conversations.
-pub(super) fn another_slug(name: &str, is_free: impl Fn(&Slug) -> bool) -> String {
-    let free = Slug::candidates(name)
+pub(super) fn slug_conflict_advice(name: &str, is_free: impl Fn(&Slug) -> bool) -> String {
+    let free_slug = Slug::candidates(name)
         .find(is_free)
         .map_or_else(|| "..".to_owned(), |slug| slug.to_string());
-    format!("keep it for whoever had it, and give the other one slug = \"{free}\"")
+    format!("keep it for whoever had it, and give the other one slug = \"{free_slug}\"")
 }
 
 /// One entry of the file's list.
@@ -154,6 +155,7 @@ struct CastEntry<'a> {
 }
 
 impl CastEntry<'_> {
+    /// The JSON pointer to a key of this character's table.
     fn at(&self, key: &str) -> String {
         format!("/characters/{}/{key}", self.index)
     }
@@ -161,7 +163,7 @@ impl CastEntry<'_> {
     fn card(&self) -> Option<Arc<Card>> {
         let path = self.table.card.as_deref()?;
         let parse = self.context.vocabulary.cards.card;
-        let card = self.context.card_file(&self.at("card"), path, parse)?;
+        let card = self.context.read_card_file(&self.at("card"), path, parse)?;
         Some(Arc::new(card))
     }
 
@@ -171,27 +173,32 @@ impl CastEntry<'_> {
         let mut books = Vec::new();
         for (nth, path) in self.table.lorebooks.iter().enumerate() {
             let at = self.at(&format!("lorebooks/{nth}"));
-            books.extend(self.context.card_file(&at, path, parse));
+            books.extend(self.context.read_card_file(&at, path, parse));
         }
         if books.is_empty() {
             return card;
         }
         let at = self.at("lorebooks");
-        let mut joined = card.unwrap_or_else(|| self.bare_card());
+        let mut card_with_books = card.unwrap_or_else(|| self.bare_card());
         for book in books {
-            match joined.with_lorebook(&book) {
-                Ok(card) => joined = Arc::new(card),
+            match card_with_books.with_lorebook(&book) {
+                Ok(card) => card_with_books = Arc::new(card),
                 Err(error) => self.context.report(&at, error.to_string()),
             }
         }
-        Some(joined)
+        Some(card_with_books)
     }
 
-    fn same_slug(&self, slug: &Slug, other: &str, is_free: impl Fn(&Slug) -> bool) -> Diagnosis {
+    fn slug_conflict(
+        &self,
+        slug: &Slug,
+        other: &str,
+        is_free: impl Fn(&Slug) -> bool,
+    ) -> Diagnosis {
         let name = shorten(&self.table.name);
         let other = shorten(other);
         let message = format!("'{name}' and '{other}' have the same slug '{slug}'");
-        Diagnosis::new(message, another_slug(&self.table.name, is_free))
+        Diagnosis::new(message, slug_conflict_advice(&self.table.name, is_free))
     }
 
     /// The dialect that the character names, or the world's default, or its only one.
@@ -203,8 +210,9 @@ impl CastEntry<'_> {
         let dialects = &self.context.dialects;
         match (&self.table.dialect, dialects.as_slice()) {
             (Some(name), _) => {
+                // This reports an unknown dialect. The name is kept in either case.
                 self.context
-                    .has_dialect(name, &self.at("dialect"), "'dialect'");
+                    .check_dialect_exists(name, &self.at("dialect"), "'dialect'");
                 name.clone()
             }
             (None, []) => DEFAULT_DIALECT.to_owned(),
@@ -228,6 +236,7 @@ impl CastEntry<'_> {
 
     /// Builds a card from the table, for a character that has none.
     fn bare_card(&self) -> Arc<Card> {
+        // The character exists only to be turned into a card, so its slug and dialect are placeholders.
         let slug = Slug::of_name("name").expect("it is a slug");
         self.character(slug, String::new(), None).to_card()
     }
@@ -246,7 +255,7 @@ impl CastEntry<'_> {
             Some(card) if table.persona.is_empty() => card.persona(),
             _ => table.persona.clone(),
         };
-        let by_card = card.as_ref().map(|card| card.style());
+        let card_style = card.as_ref().map(|card| card.style());
         Character {
             wants: table.wants.clone(),
             life: table.life.clone(),
@@ -264,7 +273,7 @@ impl CastEntry<'_> {
             dialect,
             model: table.model.clone(),
             sampling: table.llm,
-            style: table.style.or(by_card).unwrap_or(Style::Line),
+            style: table.style.or(card_style).unwrap_or(Style::Line),
             picture: card.as_ref().is_some_and(|card| card.picture().is_some()),
             card,
             ..Character::new(slug, table.name.clone())

@@ -11,9 +11,11 @@ use std::cell::{Cell, RefCell};
 pub(super) struct CheckContext<'a> {
     pub(super) document: &'a Document<'a>,
     pub(super) vocabulary: &'a Vocabulary,
+    /// Reads a file that the world file refers to, given its relative path.
     pub(super) read: &'a dyn Fn(&str) -> Result<Vec<u8>, String>,
     /// Names under `[dialects]`, including those of invalid dialects.
     pub(super) dialects: Vec<String>,
+    /// True if the file sets `[world] access` explicitly.
     pub(super) is_access_written: bool,
     /// The total size of the cards and lorebooks read so far.
     pub(super) card_bytes: Cell<usize>,
@@ -40,15 +42,15 @@ impl CheckContext<'_> {
         self.findings.borrow().is_full()
     }
 
-    /// True if the world has this dialect. Otherwise reports it, with the advice to leave `what` out.
-    pub(super) fn has_dialect(&self, name: &str, at: &str, what: &str) -> bool {
+    /// True if the world has this dialect. Otherwise reports it, with the advice to leave `setting` out.
+    pub(super) fn check_dialect_exists(&self, name: &str, at: &str, setting: &str) -> bool {
         let names = self.dialects.iter().map(String::as_str);
         let found = self.dialects.binary_search_by_key(&name, String::as_str);
         if found.is_err() {
             self.report_lazily(at, || {
                 let short = shorten(name);
                 let help = suggest(name, "the dialects", names)
-                    .unwrap_or_else(|| format!("add [dialects.{short}], or leave {what} out"));
+                    .unwrap_or_else(|| format!("add [dialects.{short}], or leave {setting} out"));
                 (format!("there is no dialect '{short}'"), help)
             });
         }
@@ -56,7 +58,7 @@ impl CheckContext<'_> {
     }
 
     /// Validates a model name, using the check of the `llm` dialect kind.
-    pub(super) fn model(&self, model: Option<&str>, at: &str) {
+    pub(super) fn check_model(&self, model: Option<&str>, at: &str) {
         let kinds = &self.vocabulary.dialects;
         let llm = kinds.iter().find(|entry| entry.kind == DialectKind::Llm);
         let (Some(model), Some(entry)) = (model, llm) else {
@@ -73,8 +75,8 @@ impl CheckContext<'_> {
 
     /// Returns a relative path in its plain form if it stays below the directory it starts from, on every system. Any
     /// other is reported.
-    pub(super) fn path_inside(&self, written: &str, at: &str) -> Option<String> {
-        let path = with_slashes(written);
+    pub(super) fn path_inside(&self, written_path: &str, at: &str) -> Option<String> {
+        let path = with_slashes(written_path);
         let is_inside =
             !path.contains(':') && path.split('/').all(|part| !part.is_empty() && part != "..");
         let help = if path.chars().any(char::is_control) {
@@ -87,7 +89,7 @@ impl CheckContext<'_> {
 
         let message = format!(
             "'{}' is not inside the directory of this file",
-            shorten(written)
+            shorten(written_path)
         );
         self.report_with_help(at, message, help);
         None

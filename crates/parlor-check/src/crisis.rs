@@ -26,8 +26,10 @@ pub(super) fn check(context: &CheckContext<'_>, file: &WorldFile) -> Arc<CrisisH
         if context.is_full() {
             break;
         }
-        for sentence in read(context, path, &mut help).err().unwrap_or_default() {
-            context.report(at, format!("'{}': {sentence}", shorten(path)));
+        if let Err(problems) = add_file(context, path, &mut help) {
+            for sentence in problems {
+                context.report(at, format!("'{}': {sentence}", shorten(path)));
+            }
         }
     }
     Arc::new(help.ignoring(quotations(file)))
@@ -38,14 +40,23 @@ fn quotations(file: &WorldFile) -> Quotations {
     let Some(mystery) = &file.mystery else {
         return Quotations::default();
     };
-    let of_facts = file.facts.iter().flat_map(|fact| {
+    let fact_texts = file.facts.iter().flat_map(|fact| {
         let derived = derived_question(&fact.text, &fact.asked_by);
         [Some(fact.text.clone()), fact.question.clone(), derived]
     });
-    Quotations::new(of_facts.flatten().chain(mystery.questions.iter().cloned()))
+    Quotations::new(
+        fact_texts
+            .flatten()
+            .chain(mystery.questions.iter().cloned()),
+    )
 }
 
-fn read(context: &CheckContext<'_>, path: &str, help: &mut CrisisHelp) -> Result<(), Vec<String>> {
+/// Reads a file and adds its contents to `help`. Fails with a sentence for each problem.
+fn add_file(
+    context: &CheckContext<'_>,
+    path: &str,
+    help: &mut CrisisHelp,
+) -> Result<(), Vec<String>> {
     let bytes = (context.read)(path).map_err(|problem| vec![problem])?;
     if bytes.len() > BYTES_MAX {
         return Err(vec!["it is too large: the limit is 1 MiB".to_owned()]);

@@ -1,6 +1,6 @@
 //! Checks the dialects and reads their files.
 
-use super::cast::wrong_name;
+use super::cast::name_problem;
 use super::context::CheckContext;
 use parlor_model::files::json_schema::escape;
 use parlor_model::text::spelling::{list, shorten, suggest};
@@ -37,13 +37,13 @@ pub(super) fn check(
     let mut bytes_left = FILES_BYTES_MAX;
     let mut specs = BTreeMap::new();
     for (name, table) in tables {
-        let one = DialectCheck {
+        let dialect_check = DialectCheck {
             context,
             tables,
             name,
             table,
         };
-        if let Some(spec) = one.check(&mut bytes_left) {
+        if let Some(spec) = dialect_check.check(&mut bytes_left) {
             specs.insert(name.clone(), spec);
         }
     }
@@ -67,12 +67,14 @@ impl DialectCheck<'_> {
         self.context.report(&self.at(key), message);
     }
 
+    /// Checks the dialect and returns it, or `None` if it has no kind. `bytes_left` is what remains of the limit for all
+    /// dialect files together.
     fn check(&self, bytes_left: &mut usize) -> Option<DialectSpec> {
-        if let Some(wrong) = wrong_name(self.name) {
-            self.report("", format!("a dialect's name {wrong}"));
+        if let Some(problem) = name_problem(self.name) {
+            self.report("", format!("a dialect's name {problem}"));
         }
-        self.fallback();
-        let source = self.source(bytes_left);
+        self.check_fallback();
+        let source = self.read_source(bytes_left);
         let spec = DialectSpec {
             kind: self.table.kind?,
             source,
@@ -83,12 +85,13 @@ impl DialectCheck<'_> {
             is_built_in: false,
         };
         let is_readable = self.table.file.is_none() || spec.source.is_some();
-        self.kind(&spec, is_readable);
+        self.check_kind(&spec, is_readable);
         Some(spec)
     }
 
-    /// Checks that the kind exists and that the rules are valid for it.
-    fn kind(&self, spec: &DialectSpec, is_readable: bool) {
+    /// Checks that the kind exists and that the rules are valid for it. `is_readable` is false if the dialect's file
+    /// couldn't be read, in which case the rules are not checked.
+    fn check_kind(&self, spec: &DialectSpec, is_readable: bool) {
         let entries = &self.context.vocabulary.dialects;
         let Some(entry) = entries.iter().find(|entry| entry.kind == spec.kind) else {
             self.context.report_lazily(&self.at("kind"), || {
@@ -104,6 +107,7 @@ impl DialectCheck<'_> {
         if !is_readable || self.context.is_full() {
             return;
         }
+        // Problems are reported at the key that holds the dialect's content.
         let key = if self.table.file.is_some() {
             "file"
         } else if self.table.rules.is_some() || self.table.model.is_none() {
@@ -116,7 +120,7 @@ impl DialectCheck<'_> {
         }
     }
 
-    fn fallback(&self) {
+    fn check_fallback(&self) {
         let Some(fallback) = &self.table.fallback else {
             if self.table.kind == Some(DialectKind::Llm) {
                 let name = shorten(self.name);
@@ -128,7 +132,7 @@ impl DialectCheck<'_> {
             return;
         };
 
-        let wrong = if fallback == self.name {
+        let problem = if fallback == self.name {
             "is the dialect itself"
         } else if self.context.dialects.binary_search(fallback).is_err() {
             "does not exist"
@@ -145,14 +149,14 @@ impl DialectCheck<'_> {
                 .filter(|(_, table)| !is_model(table))
                 .map(|(name, _)| name.as_str())
                 .filter(|name| *name != self.name);
-            let message = format!("the fallback '{}' {wrong}", shorten(fallback));
+            let message = format!("the fallback '{}' {problem}", shorten(fallback));
             let help = suggest(fallback, "possible fallbacks", others);
             (message, help)
         });
     }
 
     /// The contents of the dialect's file.
-    fn source(&self, bytes_left: &mut usize) -> Option<Arc<[u8]>> {
+    fn read_source(&self, bytes_left: &mut usize) -> Option<Arc<[u8]>> {
         let path = self.table.file.as_deref()?;
         if self.table.rules.is_some() {
             let message = format!("dialect '{}' has both a file and rules", shorten(self.name));

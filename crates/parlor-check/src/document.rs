@@ -49,7 +49,9 @@ impl<'s> Document<'s> {
         let (table, errors) = DeTable::parse_recoverable(source);
         for error in errors {
             let span = error.span().unwrap_or(0..0);
-            findings.add(span.start, || syntax(error.message(), source.get(span)));
+            findings.add(span.start, || {
+                describe_syntax_error(error.message(), source.get(span))
+            });
         }
         Some(Self {
             root: Spanned::new(0..0, DeValue::Table(table.into_inner())),
@@ -93,7 +95,7 @@ impl<'s> Document<'s> {
 
     /// Converts the document to JSON. Dates become strings; values that JSON can't hold are reported and left out.
     pub(super) fn to_json(&self, findings: &mut Findings) -> Value {
-        json(&self.root, findings).unwrap_or_default()
+        json_value(&self.root, findings).unwrap_or_default()
     }
 }
 
@@ -101,7 +103,7 @@ pub(super) fn unescape(segment: &str) -> String {
     segment.replace("~1", "/").replace("~0", "~")
 }
 
-fn json(value: &Spanned<DeValue<'_>>, findings: &mut Findings) -> Option<Value> {
+fn json_value(value: &Spanned<DeValue<'_>>, findings: &mut Findings) -> Option<Value> {
     let number = match value.get_ref() {
         DeValue::String(text) => return Some(Value::String(text.as_ref().to_owned())),
         DeValue::Boolean(truth) => return Some(Value::Bool(*truth)),
@@ -110,10 +112,10 @@ fn json(value: &Spanned<DeValue<'_>>, findings: &mut Findings) -> Option<Value> 
             // An entry that JSON can't hold keeps its index.
             let entries = list
                 .iter()
-                .map(|entry| json(entry, findings).unwrap_or_default());
+                .map(|entry| json_value(entry, findings).unwrap_or_default());
             return Some(Value::Array(entries.collect()));
         }
-        DeValue::Table(table) => return Some(Value::Object(object(table, findings))),
+        DeValue::Table(table) => return Some(Value::Object(json_object(table, findings))),
         DeValue::Integer(integer) => parse_integer(integer),
         DeValue::Float(float) => float.as_str().parse().ok().and_then(normalize_float),
     };
@@ -125,11 +127,14 @@ fn json(value: &Spanned<DeValue<'_>>, findings: &mut Findings) -> Option<Value> 
     number.map(Value::Number)
 }
 
-fn object(table: &DeTable<'_>, findings: &mut Findings) -> Map<String, Value> {
+fn json_object(table: &DeTable<'_>, findings: &mut Findings) -> Map<String, Value> {
     table
         .iter()
         .filter_map(|(key, value)| {
-            Some((key.get_ref().as_ref().to_owned(), json(value, findings)?))
+            Some((
+                key.get_ref().as_ref().to_owned(),
+                json_value(value, findings)?,
+            ))
         })
         .collect()
 }
@@ -145,6 +150,7 @@ fn parse_integer(integer: &DeInteger<'_>) -> Option<Number> {
 
 /// `10.0` becomes `10`: JSON Schema treats it as an integer, so the code that reads the setting must too.
 fn normalize_float(float: f64) -> Option<Number> {
+    // Up to 2^53, an `f64` holds every integer exactly.
     const EXACT_MAX: f64 = 9_007_199_254_740_992.0;
     if float.fract() == 0.0 && float.abs() <= EXACT_MAX {
         return Some(Number::from(float as i64));
@@ -152,9 +158,11 @@ fn normalize_float(float: f64) -> Option<Number> {
     Number::from_f64(float)
 }
 
-/// Rewords a syntax error to be helpful.
-fn syntax(message: &str, at: Option<&str>) -> (String, Option<String>) {
-    let text = at.filter(|text| !text.trim().is_empty()).map(shorten);
+/// Rewords a syntax error to be helpful, and returns its message and its help. `source_text` is the text at the error.
+fn describe_syntax_error(message: &str, source_text: Option<&str>) -> (String, Option<String>) {
+    let text = source_text
+        .filter(|text| !text.trim().is_empty())
+        .map(shorten);
     match (message, text) {
         ("duplicate key", Some(key)) => (
             format!("'{key}' is there twice"),
@@ -163,11 +171,11 @@ fn syntax(message: &str, at: Option<&str>) -> (String, Option<String>) {
         (message, Some(text))
             if message.starts_with("invalid boolean") || message.contains("must be quoted") =>
         {
-            let right = match text.to_lowercase().as_str() {
+            let help = match text.to_lowercase().as_str() {
                 truth @ ("true" | "false") => format!("write {truth}, in lower case"),
                 _ => format!("put a text in quotes: \"{text}\""),
             };
-            (format!("'{text}' is not a valid value"), Some(right))
+            (format!("'{text}' is not a valid value"), Some(help))
         }
         (message, _) if message.contains("escaped value") || message.contains("unicode value") => (
             format!("not TOML: {message}"),
@@ -192,14 +200,17 @@ fn is_parseable(source: &str, findings: &mut Findings) -> bool {
     }
 
     check_contents(source, &tokens, &mut errors);
-    if !errors.more {
+    // A few errors are left to the real parser, which reports them and recovers.
+    if !errors.has_more {
         return true;
     }
     for error in errors.list {
         let span = error
             .unexpected()
             .map_or(0..0, |span| span.start()..span.end());
-        findings.add(span.start, || syntax(error.description(), source.get(span)));
+        findings.add(span.start, || {
+            describe_syntax_error(error.description(), source.get(span))
+        });
     }
     false
 }
@@ -222,7 +233,7 @@ fn check_contents(source: &str, tokens: &[Token], errors: &mut FirstErrors) {
 #[derive(Default)]
 struct FirstErrors {
     list: Vec<ParseError>,
-    more: bool,
+    has_more: bool,
 }
 
 impl ErrorSink for FirstErrors {
@@ -230,7 +241,7 @@ impl ErrorSink for FirstErrors {
         if self.list.len() < SYNTAX_ERRORS_MAX {
             self.list.push(error);
         } else {
-            self.more = true;
+            self.has_more = true;
         }
     }
 }
@@ -256,6 +267,7 @@ struct DepthGauge {
     open: Vec<(Bracket, usize)>,
     /// Sum of those levels.
     inside: usize,
+    /// The byte offset at which the nesting first became too deep.
     too_deep: Option<usize>,
 }
 
@@ -268,6 +280,7 @@ impl DepthGauge {
         self.too_deep.is_none()
     }
 
+    /// Records an opening bracket. Returns false if the parser must not descend into it.
     fn open(&mut self, bracket: Bracket, span: Span) -> bool {
         let levels = self.dots + 1;
         self.dots = 0;

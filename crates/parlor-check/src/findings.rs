@@ -36,6 +36,7 @@ impl<Help: Into<Option<String>>> From<(String, Help)> for Diagnosis {
 pub(super) struct Findings {
     /// Each with its byte offset into the source.
     list: Vec<(usize, Diagnosis)>,
+    /// The number of problems that were only counted, because the list was full.
     unlisted: usize,
     /// True if the search for problems has stopped early, so that their number is unknown.
     is_incomplete: bool,
@@ -78,7 +79,7 @@ impl Findings {
     /// further errors are meaningless.
     pub(super) fn drop_echoes(&mut self, source: &str, count: usize) {
         let later = self.list.split_off(count);
-        let broken: Vec<usize> = self
+        let broken_line_starts: Vec<usize> = self
             .list
             .iter()
             .map(|(at, _)| line_start(source, *at))
@@ -86,7 +87,7 @@ impl Findings {
         self.list.extend(
             later
                 .into_iter()
-                .filter(|(at, _)| !broken.contains(&line_start(source, *at))),
+                .filter(|(at, _)| !broken_line_starts.contains(&line_start(source, *at))),
         );
     }
 
@@ -94,14 +95,14 @@ impl Findings {
     pub(super) fn into_problems(mut self, source: &str, file: &str) -> Vec<FileProblem> {
         self.list.sort_by_key(|(at, _)| *at);
         if self.unlisted > 0 {
-            let last = self.list.last().map_or(0, |(at, _)| *at);
+            let last_offset = self.list.last().map_or(0, |(at, _)| *at);
             let message = if self.is_incomplete {
                 "thousands more problems are not listed".to_owned()
             } else {
                 format!("{} more problems are not listed", self.unlisted)
             };
-            let rest = Diagnosis::new(message, "fix these first".to_owned());
-            self.list.push((last, rest));
+            let summary = Diagnosis::new(message, "fix these first".to_owned());
+            self.list.push((last_offset, summary));
         }
 
         // Compute all positions in one pass, which stays fast even if the file is one long line.

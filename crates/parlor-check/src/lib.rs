@@ -73,7 +73,7 @@ pub fn load(
         findings: RefCell::new(findings),
     };
     let world = match serde_json::from_value::<WorldFile>(json) {
-        Ok(tables) => context.world(tables),
+        Ok(tables) => context.build_world(tables),
         Err(error) => {
             context.report("", format!("the file can't be read: {error}"));
             None

@@ -26,23 +26,23 @@ use uuid::Uuid;
 impl CheckContext<'_> {
     /// Checks everything and builds the world; `None` if a part without a default is missing (the findings say
     /// which).
-    pub(super) fn world(&self, file: WorldFile) -> Option<World> {
-        let name = self.name(&file.world.name);
-        let uid = self.uid(file.world.uid.as_deref(), "/world/uid");
-        let pace = self.pace(file.world.pace.as_deref());
-        let retention = self.retention(file.world.retention.as_deref());
+    pub(super) fn build_world(&self, file: WorldFile) -> Option<World> {
+        let name = self.parse_name(&file.world.name);
+        let uid = self.parse_uid(file.world.uid.as_deref(), "/world/uid");
+        let pace = self.parse_pace(file.world.pace.as_deref());
+        let retention = self.parse_retention(file.world.retention.as_deref());
         let dialects = dialects::check(self, &file.dialects);
         if let Some(name) = &file.world.dialect {
-            self.has_dialect(name, "/world/dialect", "'dialect'");
+            self.check_dialect_exists(name, "/world/dialect", "'dialect'");
         }
         let mut cast = cast::check(self, &file.characters, file.world.dialect.as_deref());
 
         let has_people = file.routing.answers.is_some() || file.mechanics.contains_key("rooms");
         if file.characters.len() == 1 && !has_people {
-            let alone = "there is only 1 [[characters]], who has nobody to talk with";
+            let message = "there is only 1 [[characters]], who has nobody to talk with";
             let help =
                 "add another character, or add [mechanics.rooms] to let people talk with this one";
-            self.report_with_help("/characters", alone, help);
+            self.report_with_help("/characters", message, help);
         }
 
         let places = places::check(self, &file.places, &dialects);
@@ -51,17 +51,17 @@ impl CheckContext<'_> {
         let has_bots = file.mechanics.contains_key("bots");
         let routing = routes::routing(self, &file.routing, has_bots, name.as_ref(), &cast);
         if let (Some(routing), Some(name)) = (&routing, &name) {
-            routes::of_places(self, routing, name, &places.list);
+            routes::check_place_inboxes(self, routing, name, &places.list);
         }
-        routes::aliases(self, &file.trigger.aliases);
+        routes::check_aliases(self, &file.trigger.aliases);
 
-        self.mechanics(&file.mechanics, &dialects, &cast);
+        self.check_mechanic_references(&file.mechanics, &dialects, &cast);
         let access = self.access(&file);
-        self.sessions(&file.mechanics, access);
-        let schedule = self.schedule(file.schedule.as_ref(), file.trigger.start);
-        let faults = self.faults(&file.faults);
-        let topics = self.topics(&file.topics);
-        self.model(file.llm.model.as_deref(), "/llm/model");
+        self.check_personal_data(&file.mechanics, access);
+        let schedule = self.parse_schedule(file.schedule.as_ref(), file.trigger.start);
+        let faults = self.parse_faults(&file.faults);
+        let topics = self.parse_topics(&file.topics);
+        self.check_model(file.llm.model.as_deref(), "/llm/model");
         let crisis_phrases = crisis::check(self, &file);
         let answers = answers::check(self, &file, &cast);
         let plot = plot::check(self, &file, &cast, &places.list, &crisis_phrases);
@@ -107,12 +107,12 @@ impl CheckContext<'_> {
             setting: Arc::default(),
         };
         let world = world.indexed();
-        self.settings(&world);
+        self.check_mechanic_settings(&world);
         Some(world)
     }
 
-    /// Lets each mechanic check its settings against the world, unless an earlier problem has left that incomplete.
-    fn settings(&self, world: &World) {
+    /// Lets each mechanic check its settings against the world, unless an earlier problem has left the world incomplete.
+    fn check_mechanic_settings(&self, world: &World) {
         if !self.findings.borrow().is_empty() {
             return;
         }
@@ -124,28 +124,31 @@ impl CheckContext<'_> {
         }
     }
 
-    fn name(&self, name: &str) -> Option<Slug> {
+    fn parse_name(&self, name: &str) -> Option<Slug> {
+        // The schema has already reported an empty name.
         if name.is_empty() {
             return None;
         }
         cast::valid_slug(self, name, "/world/name")
     }
 
-    fn pace(&self, pace: Option<&str>) -> Option<Pace> {
+    fn parse_pace(&self, pace: Option<&str>) -> Option<Pace> {
         pace?
             .parse()
             .map_err(|invalid: InvalidPace| self.report("/world/pace", invalid.to_string()))
             .ok()
     }
 
-    pub(super) fn uid(&self, text: Option<&str>, at: &str) -> Option<Uuid> {
-        text?.parse().map_err(|_| {
+    pub(super) fn parse_uid(&self, text: Option<&str>, at: &str) -> Option<Uuid> {
+        let Ok(uid) = text?.parse() else {
             let help = "write 32 hexadecimal digits, as in 5b0c7f0e-3d0a-4c57-9d55-0a6f4f0c2e11: its earlier ones, or any others to make it a new one";
             self.report_with_help(at, "'uid' is not a UUID", help);
-        }).ok()
+            return None;
+        };
+        Some(uid)
     }
 
-    fn retention(&self, text: Option<&str>) -> Option<Retention> {
+    fn parse_retention(&self, text: Option<&str>) -> Option<Retention> {
         text?
             .parse()
             .map_err(|invalid: InvalidRetention| {
@@ -154,10 +157,11 @@ impl CheckContext<'_> {
             .ok()
     }
 
-    fn mechanics(
+    /// Checks that the dialects and the characters that the mechanics' settings name exist.
+    fn check_mechanic_references(
         &self,
         mechanics: &BTreeMap<String, Value>,
-        kinds: &BTreeMap<String, DialectSpec>,
+        dialects: &BTreeMap<String, DialectSpec>,
         cast: &CheckedCast,
     ) {
         for (name, settings) in mechanics {
@@ -167,7 +171,13 @@ impl CheckContext<'_> {
             };
 
             for (key, dialect, needs) in (entry.dialects)(settings) {
-                places::dialect(self, kinds, &dialect, needs, &pointer_to_setting(name, key));
+                places::check_dialect(
+                    self,
+                    dialects,
+                    &dialect,
+                    needs,
+                    &pointer_to_setting(name, key),
+                );
             }
             for (key, slug) in (entry.characters)(settings) {
                 if cast.complete && !cast.has(&slug) {
@@ -179,7 +189,8 @@ impl CheckContext<'_> {
         }
     }
 
-    /// Who may enter. Anybody who may enter a world can post facts to it, so one whose players only play is not open.
+    /// Decides who may enter. Anybody who may enter an open world can post facts to it, so a world with
+    /// `players_only_play` always needs a session.
     fn access(&self, file: &WorldFile) -> Access {
         if !file.world.players_only_play {
             return file.world.access;
@@ -197,13 +208,13 @@ impl CheckContext<'_> {
     }
 
     /// Mechanics that create personal data must not be used in a world that is open to everybody.
-    fn sessions(&self, mechanics: &BTreeMap<String, Value>, access: Access) {
-        let personal = self
+    fn check_personal_data(&self, mechanics: &BTreeMap<String, Value>, access: Access) {
+        let personal_mechanic = self
             .vocabulary
             .mechanics
             .iter()
             .find(|entry| entry.needs_sessions && mechanics.contains_key(entry.name));
-        let Some(entry) = personal.filter(|_| access == Access::Open) else {
+        let Some(entry) = personal_mechanic.filter(|_| access == Access::Open) else {
             return;
         };
         let name = entry.name;
@@ -214,7 +225,7 @@ impl CheckContext<'_> {
         self.report_with_help(&format!("/mechanics/{name}"), message, help);
     }
 
-    fn topics(&self, topics: &[Value]) -> Vec<Topic> {
+    fn parse_topics(&self, topics: &[Value]) -> Vec<Topic> {
         let mut checked = Vec::with_capacity(topics.len());
         for (index, topic) in topics.iter().enumerate() {
             let Ok(topic) = serde_json::from_value::<Topic>(topic.clone()) else {
@@ -236,20 +247,27 @@ impl CheckContext<'_> {
         checked
     }
 
-    fn faults(&self, tables: &[FaultTable]) -> Vec<InjectedFault> {
+    fn parse_faults(&self, tables: &[FaultTable]) -> Vec<InjectedFault> {
         let mut faults = Vec::new();
         for (index, table) in tables.iter().enumerate() {
             match table.checked() {
                 Ok(fault) => faults.push(fault),
-                Err(wrong) => {
-                    self.report(&format!("/faults/{index}/{}", wrong.key), wrong.to_string());
+                Err(problem) => {
+                    self.report(
+                        &format!("/faults/{index}/{}", problem.key),
+                        problem.to_string(),
+                    );
                 }
             }
         }
         faults
     }
 
-    fn schedule(&self, schedule: Option<&ScheduleTable>, start: TriggerStart) -> Option<Schedule> {
+    fn parse_schedule(
+        &self,
+        schedule: Option<&ScheduleTable>,
+        start: TriggerStart,
+    ) -> Option<Schedule> {
         let Some(schedule) = schedule else {
             if start == TriggerStart::Cron {
                 let message = "start = \"cron\" needs times, but there is no [schedule]";
@@ -273,6 +291,7 @@ impl CheckContext<'_> {
                 self.report_with_help("/schedule/zone", message, help);
                 None
             }
+            // Invalid cron times have been reported above.
             other => other.ok(),
         }
     }

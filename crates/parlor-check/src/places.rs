@@ -34,7 +34,7 @@ impl Places {
 pub(super) fn check(
     context: &CheckContext<'_>,
     tables: &[PlaceTable],
-    kinds: &BTreeMap<String, DialectSpec>,
+    dialects: &BTreeMap<String, DialectSpec>,
 ) -> Places {
     let mut places = Places {
         list: Vec::with_capacity(tables.len()),
@@ -43,15 +43,18 @@ pub(super) fn check(
     };
 
     let mut ports: HashMap<u16, &str> = HashMap::new();
+    // A `via` may name a later place, so each is resolved after the loop. An entry holds the place's index, the name
+    // in its `via`, and the pointer to that key.
     let mut vias = Vec::new();
-    let named = tables
+    let names_and_slugs = tables
         .iter()
         .map(|table| (table.name.as_str(), table.slug.as_deref()));
-    let derived = slugs::of(named);
-    for ((index, table), derived) in tables.iter().enumerate().zip(derived) {
-        let written = (table.name.as_str(), table.slug.as_deref());
+    let derived_slugs = slugs::derive(names_and_slugs);
+    for ((index, table), derived_slug) in tables.iter().enumerate().zip(derived_slugs) {
+        let name_and_slug = (table.name.as_str(), table.slug.as_deref());
         let at = |key: &str| format!("/places/{index}/{key}");
-        let Some(slug) = cast::checked_slug(context, "a place", written, derived, at) else {
+        let Some(slug) = cast::checked_slug(context, "a place", name_and_slug, derived_slug, at)
+        else {
             places.complete = false;
             continue;
         };
@@ -66,19 +69,22 @@ pub(super) fn check(
                 let message = format!("there are two places with the slug '{slug}'");
                 (
                     message,
-                    cast::another_slug(&table.name, |slug| {
+                    cast::slug_conflict_advice(&table.name, |slug| {
                         !places.by_word.contains_key(slug.as_str())
                     }),
                 )
             });
             continue;
         }
-        if let Some(other) = table.port.and_then(|port| ports.insert(port, &table.name)) {
-            let message = format!("'{}' already listens on this port", shorten(other));
-            context.report_with_help(&at("port"), message, "give one of them another port");
+        if let Some(port) = table.port {
+            let previous_owner = ports.insert(port, &table.name);
+            if let Some(other) = previous_owner {
+                let message = format!("'{}' already listens on this port", shorten(other));
+                context.report_with_help(&at("port"), message, "give one of them another port");
+            }
         }
         if let Some(name) = table.dialect.as_deref() {
-            dialect(context, kinds, name, Needs::Script, &at("dialect"));
+            check_dialect(context, dialects, name, Needs::Script, &at("dialect"));
         }
         if let Some(via) = &table.via {
             vias.push((places.list.len(), via.as_str(), at("via")));
@@ -97,52 +103,53 @@ pub(super) fn check(
         });
     }
 
-    for (number, via, at) in vias {
-        route_via(context, &mut places, number, via, &at);
+    for (index, via, at) in vias {
+        route_via(context, &mut places, index, via, &at);
     }
     places
 }
 
-/// Routes the way to place `number` through the place `via`, and reports cycles.
-fn route_via(context: &CheckContext<'_>, places: &mut Places, number: usize, via: &str, at: &str) {
-    let Some(slug) = place(context, via, places, at) else {
+/// Routes the way to the place at `index` through the place `via`, and reports cycles.
+fn route_via(context: &CheckContext<'_>, places: &mut Places, index: usize, via: &str, at: &str) {
+    let Some(via_slug) = resolve_place(context, via, places, at) else {
         return;
     };
 
-    let own = places.list[number].slug.clone();
-    let mut before = Some(&slug);
-    while let Some(passed) = before {
-        if *passed == own {
-            let message = format!("the way to '{own}' passes through '{own}' itself");
+    let destination = places.list[index].slug.clone();
+    let mut previous_place = Some(&via_slug);
+    while let Some(passed) = previous_place {
+        if *passed == destination {
+            let message =
+                format!("the way to '{destination}' passes through '{destination}' itself");
             let help = "remove one 'via': a route must begin somewhere";
             context.report_with_help(at, message, help);
             return;
         }
-        before = places
+        previous_place = places
             .by_word
             .get(passed.as_str())
-            .and_then(|number| places.list[*number].via.as_ref());
+            .and_then(|passed_index| places.list[*passed_index].via.as_ref());
     }
 
-    if let Some(passage) = places.by_word.get(slug.as_str()) {
+    if let Some(passage) = places.by_word.get(via_slug.as_str()) {
         places.list[*passage].is_passage = true;
     }
-    places.list[number].via = Some(slug);
+    places.list[index].via = Some(via_slug);
 }
 
 /// Checks that the dialect exists and is of the required kind.
-pub(super) fn dialect(
+pub(super) fn check_dialect(
     context: &CheckContext<'_>,
-    kinds: &BTreeMap<String, DialectSpec>,
+    dialects: &BTreeMap<String, DialectSpec>,
     name: &str,
     needs: Needs,
     at: &str,
 ) {
-    if !context.has_dialect(name, at, "it") {
+    if !context.check_dialect_exists(name, at, "it") {
         return;
     }
-    let is_model = kinds.get(name).map(|spec| spec.kind == DialectKind::Llm);
-    let (wrong, help) = match (is_model, needs) {
+    let is_model = dialects.get(name).map(|spec| spec.kind == DialectKind::Llm);
+    let (problem, help) = match (is_model, needs) {
         (Some(true), Needs::Script) => (
             "is a language model, which is too slow for this",
             "name a dialect of another kind, for example \"grammar\"",
@@ -152,7 +159,7 @@ pub(super) fn dialect(
         }
         _ => return,
     };
-    context.report_with_help(at, format!("'{}' {wrong}", shorten(name)), help);
+    context.report_with_help(at, format!("'{}' {problem}", shorten(name)), help);
 }
 
 /// Assigns each character its home, haunts and friends. If a mechanic needs places, every character must have a
@@ -163,8 +170,8 @@ pub(super) fn assign(
     places: &Places,
     cast: &mut CheckedCast,
 ) {
-    let needed = mechanic_needing_places(context, file);
-    if let Some(mechanic) = needed
+    let needing_mechanic = mechanic_needing_places(context, file);
+    if let Some(mechanic) = needing_mechanic
         && places.list.is_empty()
         && places.complete
     {
@@ -181,7 +188,7 @@ pub(super) fn assign(
     }
 
     let friends: Vec<Vec<Slug>> = {
-        let known: HashMap<&str, &Slug> = cast
+        let slugs_by_word: HashMap<&str, &Slug> = cast
             .characters
             .iter()
             .flat_map(|c| [(c.name.as_str(), &c.slug), (c.slug.as_str(), &c.slug)])
@@ -189,49 +196,50 @@ pub(super) fn assign(
         file.characters
             .iter()
             .enumerate()
-            .map(|(index, table)| friends(context, index, table, cast, &known))
+            .map(|(index, table)| resolve_friends(context, index, table, cast, &slugs_by_word))
             .collect()
     };
 
-    let by_name: HashMap<Name, usize> = cast
+    let index_by_name: HashMap<Name, usize> = cast
         .characters
         .iter()
         .map(|who| who.name.clone())
         .zip(0..)
         .collect();
     for ((index, table), friends) in file.characters.iter().enumerate().zip(friends) {
-        let home = home(context, index, table, places, needed);
+        let home = resolve_home(context, index, table, places, needing_mechanic);
         let haunts = table
             .haunts
             .iter()
             .enumerate()
             .filter_map(|(n, word)| {
                 let at = &format!("/characters/{index}/haunts/{n}");
-                place(context, word, places, at)
+                resolve_place(context, word, places, at)
             })
             .collect();
-        if let Some(n) = by_name.get(table.name.as_str()) {
-            let character = &mut cast.characters[*n];
+        if let Some(cast_index) = index_by_name.get(table.name.as_str()) {
+            let character = &mut cast.characters[*cast_index];
             character.place = home;
             character.haunts = haunts;
             character.friends = friends;
         }
     }
 
-    if needed.is_some() && places.complete {
+    if needing_mechanic.is_some() && places.complete {
         check_capacity(context, places, cast.characters.len());
     }
 }
 
 /// If every place has a capacity, their total must exceed the size of the cast, or nobody could ever move.
-fn check_capacity(context: &CheckContext<'_>, places: &Places, cast: usize) {
+fn check_capacity(context: &CheckContext<'_>, places: &Places, cast_size: usize) {
     let capacities = places.list.iter().map(|place| place.capacity);
+    // The sum is `None` if any place has no capacity.
     let Some(capacity) = capacities.map(|c| c.map(u64::from)).sum::<Option<u64>>() else {
         return;
     };
-    if usize::try_from(capacity).is_ok_and(|capacity| capacity <= cast) {
+    if usize::try_from(capacity).is_ok_and(|capacity| capacity <= cast_size) {
         let message = format!(
-            "the places hold {capacity} characters, and there are {cast}: nobody could move"
+            "the places hold {capacity} characters, and there are {cast_size}: nobody could move"
         );
         let help = "give the places more capacity, or leave it out for one of them";
         context.report_with_help("/places/0/capacity", message, help);
@@ -248,17 +256,18 @@ fn mechanic_needing_places<'f>(context: &CheckContext<'_>, file: &'f WorldFile) 
     })
 }
 
-fn home(
+/// Resolves a character's home. It is required if there is a `needing_mechanic`, which needs places.
+fn resolve_home(
     context: &CheckContext<'_>,
     index: usize,
     table: &CharacterTable,
     places: &Places,
-    needed: Option<&str>,
+    needing_mechanic: Option<&str>,
 ) -> Option<Slug> {
-    match (&table.place, needed) {
+    match (&table.place, needing_mechanic) {
         (Some(word), _) => {
             let at = &format!("/characters/{index}/place");
-            place(context, word, places, at)
+            resolve_place(context, word, places, at)
         }
         (None, Some(mechanic)) if !table.name.is_empty() => {
             let message = format!(
@@ -275,7 +284,13 @@ fn home(
     }
 }
 
-fn place(context: &CheckContext<'_>, word: &str, places: &Places, at: &str) -> Option<Slug> {
+/// Finds a place by its slug or name, and reports an unknown one.
+fn resolve_place(
+    context: &CheckContext<'_>,
+    word: &str,
+    places: &Places,
+    at: &str,
+) -> Option<Slug> {
     let found = places.find(word).cloned();
     if found.is_none() && places.complete {
         context.report_lazily(at, || {
@@ -287,16 +302,17 @@ fn place(context: &CheckContext<'_>, word: &str, places: &Places, at: &str) -> O
     found
 }
 
-fn friends(
+/// Resolves the slugs or names of a character's friends, and reports unknown ones.
+fn resolve_friends(
     context: &CheckContext<'_>,
     index: usize,
     table: &CharacterTable,
     cast: &CheckedCast,
-    known: &HashMap<&str, &Slug>,
+    slugs_by_word: &HashMap<&str, &Slug>,
 ) -> Vec<Slug> {
     let mut found = Vec::with_capacity(table.friends.len());
     for (n, word) in table.friends.iter().enumerate() {
-        match known.get(word.as_str()) {
+        match slugs_by_word.get(word.as_str()) {
             Some(slug) => found.push((*slug).clone()),
             None if cast.complete => {
                 let at = &format!("/characters/{index}/friends/{n}");

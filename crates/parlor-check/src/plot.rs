@@ -101,25 +101,28 @@ struct PlotCheck<'a> {
     file: &'a WorldFile,
     is_cast_complete: bool,
     names: CircleNames,
+    /// The circle members that match at least one character of the cast.
     in_cast: HashSet<CircleMember>,
     /// Maps the id of each fact that has one to the fact's index in the file.
     named_facts: BTreeMap<&'a str, usize>,
 }
 
 impl PlotCheck<'_> {
-    fn circle(&self, written: Option<&[String]>, at: &str) -> CastCircle {
+    /// Resolves a list of names to a circle of characters. Without a list, the circle is everybody.
+    fn resolve_circle(&self, written: Option<&[String]>, at: &str) -> CastCircle {
         let Some(written) = written else {
             return CastCircle::everybody();
         };
         let numbered = written.iter().enumerate();
         CastCircle(
             numbered
-                .filter_map(|(index, name)| self.member(name, &format!("{at}/{index}")))
+                .filter_map(|(index, name)| self.resolve_member(name, &format!("{at}/{index}")))
                 .collect(),
         )
     }
 
-    fn member(&self, name: &str, at: &str) -> Option<CircleMember> {
+    /// Resolves one name in a circle. It is reported if it is unknown, or if it matches no character.
+    fn resolve_member(&self, name: &str, at: &str) -> Option<CircleMember> {
         let member = self.names.find(name);
         match &member {
             _ if !self.is_cast_complete => {}
@@ -139,7 +142,8 @@ impl PlotCheck<'_> {
         member
     }
 
-    fn id_of(&self, index: usize) -> FactId {
+    /// The id of the fact at `index`: its `uid`, or else one that is derived from its `id` or its text.
+    fn fact_id_at(&self, index: usize) -> FactId {
         let table = &self.file.facts[index];
         let name = table.id.as_ref().unwrap_or(&table.text);
         table
@@ -189,6 +193,7 @@ impl PlotCheck<'_> {
         }
     }
 
+    /// Resolves the two facts that contradict each other. `None` unless exactly two of the names are known.
     fn contradiction(&self, names: &[String], at: &str) -> Option<[FactId; 2]> {
         if self.file.mystery.is_none() || !at.starts_with("/facts/") {
             self.context.report_with_help(
@@ -215,7 +220,7 @@ impl PlotCheck<'_> {
             .iter()
             .enumerate()
             .filter_map(|(index, name)| self.fact_named(name, &format!("{at}/{index}")))
-            .map(|index| self.id_of(index))
+            .map(|index| self.fact_id_at(index))
             .collect()
     }
 

@@ -37,20 +37,20 @@ pub(super) fn routing(
     world: Option<&Slug>,
     cast: &CheckedCast,
 ) -> Option<Routing> {
-    let exchange = exchange(context, table.exchange.name.as_deref());
-    kinds(context, table, has_bots);
+    let exchange = checked_exchange_name(context, table.exchange.name.as_deref());
+    check_combinations(context, table, has_bots);
 
-    let (queue, key) = match table.inbox {
+    let (default_queue, default_key) = match table.inbox {
         InboxKind::Character => ("{world}.{slug}", "{slug}"),
         InboxKind::Conversation => ("{a}-{b}", "{a}-{b}"),
         InboxKind::Place => ("{place}-messages", "{place}"),
         InboxKind::Shared => ("{world}.work", "work"),
     };
-    let queue = table.queue.as_deref().unwrap_or(queue);
-    let queue = template(context, table.inbox, "queue", queue);
-    let key = table.key.as_deref().unwrap_or(key);
-    let key = template(context, table.inbox, "key", key);
-    answers(context, table);
+    let queue = table.queue.as_deref().unwrap_or(default_queue);
+    let queue = checked_template(context, table.inbox, "queue", queue);
+    let key = table.key.as_deref().unwrap_or(default_key);
+    let key = checked_template(context, table.inbox, "key", key);
+    check_answers_inbox(context, table);
 
     let world = world?;
     let routing = Routing {
@@ -65,13 +65,13 @@ pub(super) fn routing(
     };
 
     if routing.inbox == InboxKind::Character && routing.has_distinct_inboxes() {
-        inboxes(context, &routing, world, cast);
+        check_character_inboxes(context, &routing, world, cast);
     }
     Some(routing)
 }
 
 /// Reports combinations that the schema allows but that can't work.
-fn kinds(context: &CheckContext<'_>, table: &RoutingTable, has_bots: bool) {
+fn check_combinations(context: &CheckContext<'_>, table: &RoutingTable, has_bots: bool) {
     if table.inbox == InboxKind::Conversation && !has_bots {
         let message = "only bots listen to the inboxes of conversations, and this world has none";
         let help = "add [mechanics.bots], or use \"character\", \"place\" or \"shared\"";
@@ -94,13 +94,14 @@ fn kinds(context: &CheckContext<'_>, table: &RoutingTable, has_bots: bool) {
     }
 }
 
-fn answers(context: &CheckContext<'_>, table: &RoutingTable) {
+/// Checks the name of the inbox for answers, if the world has one.
+fn check_answers_inbox(context: &CheckContext<'_>, table: &RoutingTable) {
     let Some(name) = &table.answers else {
         return;
     };
     let at = "/routing/answers";
-    if let Some(wrong) = reserved(name) {
-        context.report(at, format!("'answers' {wrong}"));
+    if let Some(problem) = reserved_name_problem(name) {
+        context.report(at, format!("'answers' {problem}"));
     }
     if name.chars().any(char::is_control) {
         context.report(at, "'answers' has a control character");
@@ -115,31 +116,32 @@ fn answers(context: &CheckContext<'_>, table: &RoutingTable) {
     }
 }
 
-fn exchange(context: &CheckContext<'_>, name: Option<&str>) -> Option<String> {
+/// Checks the exchange's name, if the file sets one, and returns it even if it is invalid.
+fn checked_exchange_name(context: &CheckContext<'_>, name: Option<&str>) -> Option<String> {
     let name = name?;
-    let wrong = if name.len() > EXCHANGE_BYTES_MAX {
+    let problem = if name.len() > EXCHANGE_BYTES_MAX {
         Some(format!("has more than {EXCHANGE_BYTES_MAX} bytes"))
     } else if name.chars().any(char::is_control) {
         Some("has a control character".to_owned())
     } else {
-        reserved(name)
+        reserved_name_problem(name)
     };
-    if let Some(wrong) = wrong {
-        let message = format!("the exchange's name {wrong}");
+    if let Some(problem) = problem {
+        let message = format!("the exchange's name {problem}");
         context.report("/routing/exchange/name", message);
     }
     Some(name.to_owned())
 }
 
-/// Rejects names that the broker reserves.
-fn reserved(name: &str) -> Option<String> {
+/// Says what is wrong with a name that the broker reserves, worded as the end of a sentence.
+fn reserved_name_problem(name: &str) -> Option<String> {
     name.starts_with("amq.")
         .then(|| "begins with 'amq.', which RabbitMQ reserves".to_owned())
 }
 
 /// Checks the template under `key`: it must give each inbox a distinct name, and use only the placeholders of that
 /// kind of inbox.
-fn template(
+fn checked_template(
     context: &CheckContext<'_>,
     inbox: InboxKind,
     key: &str,
@@ -149,14 +151,14 @@ fn template(
     let template = Template::new(text)
         .map_err(|error| context.report(at, format!("'{key}': {error}")))
         .ok()?;
-    if let Some(wrong) = reserved(text) {
-        context.report(at, format!("'{key}' {wrong}"));
+    if let Some(problem) = reserved_name_problem(text) {
+        context.report(at, format!("'{key}' {problem}"));
     }
 
     let report_same_for = |whom: &str, help| {
         context.report_with_help(at, format!("'{key}' is the same for {whom}"), help);
     };
-    let (owner, own): (_, &[&str]) = match inbox {
+    let (owner, placeholders): (_, &[&str]) = match inbox {
         InboxKind::Character => {
             if !template.uses("Name") && !template.uses("slug") {
                 let help = "use {Name} or {slug} in it, or set inbox to something other than \"character\"";
@@ -181,11 +183,14 @@ fn template(
     };
 
     for name in PLACEHOLDERS {
-        if template.uses(name) && name != "world" && !own.contains(&name) {
-            let own: Vec<_> = own.iter().map(|own| format!("{{{own}}}")).collect();
+        if template.uses(name) && name != "world" && !placeholders.contains(&name) {
+            let allowed: Vec<_> = placeholders
+                .iter()
+                .map(|allowed| format!("{{{allowed}}}"))
+                .collect();
             let message =
                 format!("'{key}' uses {{{name}}}, which the inbox of {owner} doesn't have");
-            let help = format!("use {} and {{world}}", own.join(", "));
+            let help = format!("use {} and {{world}}", allowed.join(", "));
             context.report_with_help(at, message, &help);
         }
     }
@@ -193,7 +198,12 @@ fn template(
 }
 
 /// Checks that each character's inbox is unique and has a name that a broker accepts.
-fn inboxes(context: &CheckContext<'_>, routing: &Routing, world: &Slug, cast: &CheckedCast) {
+fn check_character_inboxes(
+    context: &CheckContext<'_>,
+    routing: &Routing,
+    world: &Slug,
+    cast: &CheckedCast,
+) {
     let dead_letters = routing.topology(world, &[]).dead_letters;
     let mut owners: HashMap<String, &str> = HashMap::with_capacity(cast.characters.len());
     owners.insert(dead_letters, "the dead letters");
@@ -220,7 +230,7 @@ fn inboxes(context: &CheckContext<'_>, routing: &Routing, world: &Slug, cast: &C
 }
 
 /// Checks that each place's inbox is unique and has a name that a broker accepts.
-pub(super) fn of_places(
+pub(super) fn check_place_inboxes(
     context: &CheckContext<'_>,
     routing: &Routing,
     world: &Slug,
@@ -240,8 +250,8 @@ pub(super) fn of_places(
                 format!("the queue or key of '{name}' has more than {NAME_BYTES_MAX} bytes");
             context.report_with_help(at, message, "use {place} in the templates, and only once");
         }
-        if let Some(wrong) = reserved(&inbox) {
-            context.report(at, format!("the queue of a place {wrong}"));
+        if let Some(problem) = reserved_name_problem(&inbox) {
+            context.report(at, format!("the queue of a place {problem}"));
         }
         if let Some(other) = owners.insert(inbox, &place.name) {
             let name = shorten(&place.name);
@@ -253,33 +263,33 @@ pub(super) fn of_places(
 }
 
 /// Checks the paths that start a conversation.
-pub(super) fn aliases(context: &CheckContext<'_>, aliases: &[String]) {
+pub(super) fn check_aliases(context: &CheckContext<'_>, aliases: &[String]) {
     for (index, alias) in aliases.iter().enumerate() {
-        let wrong = if aliases[..index].contains(alias) {
+        let problem = if aliases[..index].contains(alias) {
             Some("is there twice".to_owned())
         } else {
-            wrong_alias(alias)
+            alias_problem(alias)
         };
-        if let Some(wrong) = wrong {
+        if let Some(problem) = problem {
             let at = &format!("/trigger/aliases/{index}");
-            let message = format!("the alias '{}' {wrong}", shorten(alias));
+            let message = format!("the alias '{}' {problem}", shorten(alias));
             context.report_with_help(at, message, "write a path of your own, like /start-talking");
         }
     }
 }
 
 /// What is wrong with an alias, worded as the end of a sentence. Allows the unreserved characters of RFC 3986.
-fn wrong_alias(alias: &str) -> Option<String> {
+fn alias_problem(alias: &str) -> Option<String> {
     let Some(path) = alias.strip_prefix('/') else {
         return Some("does not begin with a slash".to_owned());
     };
-    let odd = path
+    let invalid_char = path
         .chars()
         .find(|c| !c.is_ascii_alphanumeric() && !"-._~/".contains(*c));
-    if let Some(odd) = odd {
-        let odd = odd.escape_default();
+    if let Some(invalid_char) = invalid_char {
+        let escaped = invalid_char.escape_default();
         return Some(format!(
-            "has '{odd}': only letters, digits and - . _ ~ / are allowed"
+            "has '{escaped}': only letters, digits and - . _ ~ / are allowed"
         ));
     }
     if path.split('/').any(|part| matches!(part, "" | "." | "..")) {

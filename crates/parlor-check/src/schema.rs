@@ -8,22 +8,22 @@ use serde_json::{Map, Value, json};
 
 /// The schema for checking this file: the cast is optional if one of its mechanics brings its own.
 pub(super) fn for_file(vocabulary: &Vocabulary, file: &Value) -> Value {
-    let mut schema = strict(vocabulary);
+    let mut schema = strict_schema(vocabulary);
     let mut with_own_cast = mechanics_with_own_cast(vocabulary);
     if with_own_cast.any(|name| !file["mechanics"][name].is_null()) {
-        relax(&mut schema);
+        make_cast_optional(&mut schema);
     }
     schema
 }
 
 /// The JSON Schema (draft 2020-12) of a world file, for editors. A conditional says when the cast is optional.
 pub fn schema(vocabulary: &Vocabulary) -> Value {
-    let mut schema = strict(vocabulary);
+    let mut schema = strict_schema(vocabulary);
     let with_own_cast: Vec<_> = mechanics_with_own_cast(vocabulary).collect();
     if with_own_cast.is_empty() {
         return schema;
     }
-    let min_items = relax(&mut schema);
+    let min_items = make_cast_optional(&mut schema);
     let any_of: Vec<_> = with_own_cast
         .iter()
         .map(|name| json!({ "required": [name] }))
@@ -43,7 +43,7 @@ fn mechanics_with_own_cast(vocabulary: &Vocabulary) -> impl Iterator<Item = &'st
 }
 
 /// Makes the cast optional; returns its former minimum size.
-fn relax(schema: &mut Value) -> Value {
+fn make_cast_optional(schema: &mut Value) -> Value {
     if let Some(required) = schema["required"].as_array_mut() {
         required.retain(|name| name != "characters");
     }
@@ -54,19 +54,25 @@ fn relax(schema: &mut Value) -> Value {
         .unwrap_or_default()
 }
 
-fn strict(vocabulary: &Vocabulary) -> Value {
+/// The schema with the settings of all mechanics, in which the cast is required.
+fn strict_schema(vocabulary: &Vocabulary) -> Value {
     let mut schema = schema_for!(WorldFile).to_value();
     let mut definitions = Map::new();
     let settings: Map<String, Value> = vocabulary
         .mechanics
         .iter()
-        .map(|entry| (entry.name.to_owned(), adopt(entry, &mut definitions)))
+        .map(|entry| {
+            (
+                entry.name.to_owned(),
+                embed_mechanic_schema(entry, &mut definitions),
+            )
+        })
         .collect();
     let mechanics = &mut schema["properties"]["mechanics"];
     mechanics["properties"] = Value::Object(settings);
     mechanics["additionalProperties"] = json!(false);
-    if let Some(own) = schema.pointer_mut("/$defs").and_then(Value::as_object_mut) {
-        own.extend(definitions);
+    if let Some(root_definitions) = schema.pointer_mut("/$defs").and_then(Value::as_object_mut) {
+        root_definitions.extend(definitions);
     }
     tidy(&mut schema);
     schema
@@ -74,7 +80,7 @@ fn strict(vocabulary: &Vocabulary) -> Value {
 
 /// The schema of a mechanic's settings, prepared for embedding: its definitions move to the root, prefixed with the
 /// mechanic's name.
-fn adopt(entry: &MechanicEntry, definitions: &mut Map<String, Value>) -> Value {
+fn embed_mechanic_schema(entry: &MechanicEntry, definitions: &mut Map<String, Value>) -> Value {
     let mut schema = (entry.schema)();
     let Some(object) = schema.as_object_mut() else {
         return schema;
@@ -84,10 +90,10 @@ fn adopt(entry: &MechanicEntry, definitions: &mut Map<String, Value>) -> Value {
     if object.contains_key("properties") && !object.contains_key("additionalProperties") {
         object.insert("additionalProperties".to_owned(), json!(false));
     }
-    let moved = object.remove("$defs");
+    let local_definitions = object.remove("$defs");
     point_to_root(&mut schema, entry.name);
-    if let Some(Value::Object(moved)) = moved {
-        for (name, mut definition) in moved {
+    if let Some(Value::Object(local_definitions)) = local_definitions {
+        for (name, mut definition) in local_definitions {
             point_to_root(&mut definition, entry.name);
             definitions.insert(format!("{}.{name}", entry.name), definition);
         }
@@ -95,6 +101,7 @@ fn adopt(entry: &MechanicEntry, definitions: &mut Map<String, Value>) -> Value {
     schema
 }
 
+/// Rewrites every `$ref` to the name that its definition has at the root, with the mechanic's prefix.
 fn point_to_root(schema: &mut Value, mechanic: &str) {
     if let Some(Value::String(target)) = schema.get_mut("$ref")
         && let Some(name) = target.strip_prefix("#/$defs/")

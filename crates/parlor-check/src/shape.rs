@@ -2,7 +2,7 @@
 
 use super::document::{Document, unescape};
 use super::findings::{Diagnosis, Findings};
-use super::words::{entries_of, label, no_choice, plain, table, wrong_type};
+use super::words::{entries_of, label, no_choice, plain_number, table_header, wrong_type};
 use parlor_model::files::json_schema::{
     VIOLATIONS_MAX, Validator, Violation, ViolationDetail, escape, items,
 };
@@ -45,7 +45,7 @@ pub(super) fn check(
         }
     };
 
-    let mut invalid = Vec::new();
+    let mut invalid_pointers = Vec::new();
     let violations = validator.violations(json);
     for violation in &violations {
         let difference = Difference {
@@ -53,16 +53,16 @@ pub(super) fn check(
             violation,
         };
         difference.report(extent, findings);
-        invalid.extend(difference.invalid());
+        invalid_pointers.extend(difference.invalid_pointer());
     }
 
-    // The search has stopped early, so no part is known to be valid.
+    // The validator has stopped early, so no part is known to be valid, and the whole content is removed.
     if violations.len() >= VIOLATIONS_MAX {
         findings.note_incomplete();
         return remove_value(json, "");
     }
-    // Removing a key shifts those after it.
-    for pointer in invalid.into_iter().rev() {
+    // Removing a key shifts the keys after it, so the last ones are removed first.
+    for pointer in invalid_pointers.into_iter().rev() {
         remove_value(json, &pointer);
     }
 }
@@ -70,6 +70,7 @@ pub(super) fn check(
 /// Removes the value at `pointer`; for a list entry, the whole list, because indexes must not shift.
 fn remove_value(json: &mut Value, pointer: &str) {
     let Some((parent, last)) = pointer.rsplit_once('/') else {
+        // The empty pointer names the whole file.
         *json = Value::Object(serde_json::Map::new());
         return;
     };
@@ -94,11 +95,12 @@ impl Difference<'_> {
     }
 
     /// The value of another keyword in the rule that failed.
-    fn limit(&self, keyword: &str) -> Option<&Value> {
+    fn rule_keyword(&self, keyword: &str) -> Option<&Value> {
         self.violation.rule.get(keyword)
     }
 
-    fn given(&self) -> &Value {
+    /// What the schema demands: the value of the keyword that failed.
+    fn expected(&self) -> &Value {
         &self.violation.rule[self.violation.keyword]
     }
 
@@ -107,7 +109,7 @@ impl Difference<'_> {
     }
 
     /// A pointer to the value that must be removed for the rest to be read.
-    fn invalid(&self) -> Option<String> {
+    fn invalid_pointer(&self) -> Option<String> {
         match self.violation.detail {
             // Every key has a default when deserialized; see [`parlor_world::file`].
             _ if self.is_about_missing_value() => None,
@@ -131,8 +133,8 @@ impl Difference<'_> {
                 let value_at = self.document.value_at(self.pointer());
                 findings.add(value_at, || self.missing_key(key));
             }
-            ViolationDetail::Alternatives(all) if !closest(all).is_empty() => {
-                for violation in closest(all) {
+            ViolationDetail::Alternatives(branches) if !closest_branch(branches).is_empty() => {
+                for violation in closest_branch(branches) {
                     Difference { violation, ..*self }.report(extent, findings);
                 }
             }
@@ -144,8 +146,8 @@ impl Difference<'_> {
     }
 
     fn unknown_key(&self, key: &str) -> Diagnosis {
-        let known = self.limit("properties").and_then(Value::as_object);
-        let names = known
+        let properties = self.rule_keyword("properties").and_then(Value::as_object);
+        let names = properties
             .into_iter()
             .flat_map(|keys| keys.keys().map(String::as_str));
         let short = shorten(key);
@@ -156,7 +158,7 @@ impl Difference<'_> {
                 "the tables of such a file",
             ),
             pointer => (
-                format!("unknown key '{short}' in {}", table(pointer)),
+                format!("unknown key '{short}' in {}", table_header(pointer)),
                 "its keys",
             ),
         };
@@ -176,7 +178,7 @@ impl Difference<'_> {
             ),
             (pointer, _) => {
                 let kind = self
-                    .limit("properties")
+                    .rule_keyword("properties")
                     .and_then(|keys| keys.get(key)?.get("type")?.as_str())
                     .unwrap_or("string");
                 let sample = match kind {
@@ -186,7 +188,7 @@ impl Difference<'_> {
                     "boolean" => "true",
                     _ => "\"..\"",
                 };
-                let message = format!("{} has no '{key}'", table(pointer));
+                let message = format!("{} has no '{key}'", table_header(pointer));
                 Diagnosis::new(message, format!("add the line {key} = {sample}"))
             }
         }
@@ -197,12 +199,12 @@ impl Difference<'_> {
         let label = label(self.pointer());
         let value = self.violation.value;
         match self.violation.keyword {
-            "type" => wrong_type(&label, self.pointer(), self.given(), value),
+            "type" => wrong_type(&label, self.pointer(), self.expected(), value),
             "enum" => {
-                let options = items(self.given()).iter();
+                let options = items(self.expected()).iter();
                 no_choice(&label, value, options.filter_map(Value::as_str).collect())
             }
-            "oneOf" => no_choice(&label, value, choices(self.given())),
+            "oneOf" => no_choice(&label, value, choices(self.expected())),
             "minimum" | "maximum" | "exclusiveMinimum" | "exclusiveMaximum" => {
                 format!("{label} is {value}, but must be {}", self.range()).into()
             }
@@ -211,7 +213,7 @@ impl Difference<'_> {
                 (format!("{label} can't be '{written}'"), self.description()).into()
             }
             keyword => self.wrong_size().unwrap_or_else(|| {
-                let rule = shorten(&format!("{keyword} {}", self.given()));
+                let rule = shorten(&format!("{keyword} {}", self.expected()));
                 let message = format!("{label} breaks the schema's rule {rule}");
                 (message, self.description()).into()
             }),
@@ -222,7 +224,7 @@ impl Difference<'_> {
     fn wrong_size(&self) -> Option<Diagnosis> {
         let label = label(self.pointer());
         let value = self.violation.value;
-        let limit = self.given();
+        let limit = self.expected();
         let message = match self.violation.keyword {
             "minLength" => format!("{label} is empty"),
             "maxLength" => {
@@ -231,7 +233,10 @@ impl Difference<'_> {
             }
             "minItems" => format!("{}, but at least {limit} are needed", self.entry_count()),
             "maxItems" => format!("{}, but at most {limit} fit", self.entry_count()),
-            "maxProperties" => format!("{} has more than {limit} keys", table(self.pointer())),
+            "maxProperties" => format!(
+                "{} has more than {limit} keys",
+                table_header(self.pointer())
+            ),
             _ => return None,
         };
         Some(message.into())
@@ -246,7 +251,7 @@ impl Difference<'_> {
     }
 
     fn description(&self) -> Option<String> {
-        self.limit("description")
+        self.rule_keyword("description")
             .and_then(Value::as_str)
             .map(|text| text.replace('\n', " "))
     }
@@ -254,7 +259,7 @@ impl Difference<'_> {
     fn range(&self) -> String {
         let [minimum, maximum, above, below] =
             ["minimum", "maximum", "exclusiveMinimum", "exclusiveMaximum"]
-                .map(|keyword| self.limit(keyword).map(plain));
+                .map(|keyword| self.rule_keyword(keyword).map(plain_number));
         match (minimum, maximum, above, below) {
             (Some(min), Some(max), ..) => format!("from {min} to {max}"),
             (Some(min), _, _, Some(max)) => format!("at least {min} and below {max}"),
@@ -270,7 +275,7 @@ impl Difference<'_> {
 }
 
 /// The alternative that the author most likely meant: the non-null one with the fewest errors.
-fn closest<'c, 'a>(branches: &'c [Vec<Violation<'a>>]) -> &'c [Violation<'a>] {
+fn closest_branch<'c, 'a>(branches: &'c [Vec<Violation<'a>>]) -> &'c [Violation<'a>] {
     branches
         .iter()
         .filter(|errors| !expects_null(errors))

@@ -14,21 +14,21 @@ struct Claim<'a> {
 /// Names that would yield the same slug each get their own hash suffix. None of them gets the bare slug, so their
 /// order in the file does not matter and nobody sees what was said to somebody else. Names that differ only in case
 /// are an error, which is reported later.
-pub(super) fn of<'a>(
-    named: impl Iterator<Item = (&'a str, Option<&'a str>)> + Clone,
+pub(super) fn derive<'a>(
+    entries: impl Iterator<Item = (&'a str, Option<&'a str>)> + Clone,
 ) -> Vec<Option<Slug>> {
-    let derived: Vec<Option<Slug>> = named
+    let derived: Vec<Option<Slug>> = entries
         .clone()
-        .map(|(name, written)| written.is_none().then(|| bare(name)))
+        .map(|(name, written)| written.is_none().then(|| bare_slug(name)))
         .collect();
 
     let mut claims: HashMap<Slug, Claim<'_>> = HashMap::with_capacity(derived.len());
-    for ((name, written), derived) in named.clone().zip(&derived) {
+    for ((name, written), derived) in entries.clone().zip(&derived) {
         let slug = match (written, derived) {
             (None, Some(derived)) => derived.clone(),
             // The slug is claimed explicitly, so any other name that yields it gets a different one.
             (Some(written), _) if Slug::of_name(name).is_some_and(|s| s.as_str() == written) => {
-                bare(name)
+                bare_slug(name)
             }
             _ => continue,
         };
@@ -48,13 +48,15 @@ pub(super) fn of<'a>(
         return derived;
     }
 
-    let written = named.clone().filter_map(|(_, slug)| Slug::new(slug?).ok());
+    let written = entries
+        .clone()
+        .filter_map(|(_, slug)| Slug::new(slug?).ok());
     let uncontested = derived
         .iter()
         .flatten()
         .filter(|slug| !contested.contains(slug));
     let mut taken: HashSet<Slug> = written.chain(uncontested.cloned()).collect();
-    named
+    entries
         .map(|(name, _)| name)
         .zip(derived)
         .map(|(name, derived)| {
@@ -62,14 +64,16 @@ pub(super) fn of<'a>(
             if !contested.contains(&derived) {
                 return Some(derived);
             }
-            let own = Slug::of_this_name_alone(name).find(|slug| taken.insert(slug.clone()));
-            Some(own.unwrap_or(derived))
+            // The first candidate that is still free is taken.
+            let distinct_slug =
+                Slug::of_this_name_alone(name).find(|slug| taken.insert(slug.clone()));
+            Some(distinct_slug.unwrap_or(derived))
         })
         .collect()
 }
 
 /// The slug that a name yields when there is no conflict.
-fn bare(name: &str) -> Slug {
+fn bare_slug(name: &str) -> Slug {
     Slug::of_name(name).unwrap_or_else(|| {
         Slug::of_this_name_alone(name)
             .next()
@@ -82,7 +86,7 @@ mod tests {
     use super::*;
 
     fn slugs(named: &[(&str, Option<&str>)]) -> Vec<String> {
-        let derived = of(named.iter().copied());
+        let derived = derive(named.iter().copied());
         let text = |slug: Option<Slug>| slug.map_or_else(String::new, String::from);
         derived.into_iter().map(text).collect()
     }

@@ -6,37 +6,38 @@ use parlor_model::files::json_schema::types;
 use parlor_model::text::spelling::{list, nearest, shorten};
 use serde_json::Value;
 
-/// `1.0` is written `1`.
-pub(super) fn plain(number: &Value) -> String {
+/// Formats a number without a needless fraction, so that `1.0` becomes `1`.
+pub(super) fn plain_number(number: &Value) -> String {
     number
         .as_f64()
         .map_or_else(|| number.to_string(), |float| float.to_string())
 }
 
+/// Describes a value that is not among the allowed `choices`.
 pub(super) fn no_choice(label: &str, value: &Value, choices: Vec<&str>) -> Diagnosis {
     let Some(written) = value.as_str() else {
-        let message = must_be(label, word("string"), value);
+        let message = must_be(label, type_in_words("string"), value);
         return Diagnosis::new(message, format!("one of {}", list(choices)));
     };
     let message = format!("{label} can't be '{}'", shorten(written));
-    let all = format!("it is one of {}", list(choices.iter().copied()));
+    let choices_help = format!("it is one of {}", list(choices.iter().copied()));
     match nearest(written, choices) {
-        Some(near) => (message, format!("did you mean '{near}'? {all}")).into(),
-        None => (message, all).into(),
+        Some(near) => (message, format!("did you mean '{near}'? {choices_help}")).into(),
+        None => (message, choices_help).into(),
     }
 }
 
-/// `kinds` is the value of the schema's keyword `type`.
+/// Describes a value of the wrong type. `kinds` is the value of the schema's keyword `type`.
 pub(super) fn wrong_type(label: &str, pointer: &str, kinds: &Value, value: &Value) -> Diagnosis {
     let wanted: Vec<&str> = types(kinds).filter(|kind| *kind != "null").collect();
-    let words: Vec<_> = wanted.iter().map(|kind| word(kind)).collect();
+    let words: Vec<_> = wanted.iter().map(|kind| type_in_words(kind)).collect();
     let message = must_be(label, &words.join(" or "), value);
     let first = wanted.first().copied().unwrap_or_default();
-    Diagnosis::new(message, rewrite(pointer, first, value))
+    Diagnosis::new(message, suggest_rewrite(pointer, first, value))
 }
 
 /// Suggests the correct way to write the value, if that is obvious.
-fn rewrite(pointer: &str, wanted: &str, value: &Value) -> Option<String> {
+fn suggest_rewrite(pointer: &str, wanted: &str, value: &Value) -> Option<String> {
     let is_top_level = pointer.matches('/').count() == 1;
     let key = unescape(pointer.rsplit('/').next().unwrap_or_default());
     match (wanted, value) {
@@ -63,7 +64,7 @@ fn rewrite(pointer: &str, wanted: &str, value: &Value) -> Option<String> {
 }
 
 /// A type of JSON Schema in plain words.
-fn word(kind: &str) -> &'static str {
+fn type_in_words(kind: &str) -> &'static str {
     match kind {
         "string" => "a text in quotes",
         "integer" => "a whole number",
@@ -93,14 +94,14 @@ fn must_be(label: &str, wanted: &str, value: &Value) -> String {
 pub(super) fn entries_of(pointer: &str) -> String {
     match pointer {
         "/characters" | "/places" | "/topics" | "/facts" | "/actions" => {
-            table(&format!("{pointer}/0"))
+            table_header(&format!("{pointer}/0"))
         }
         _ => format!("entries in {}", label(pointer)),
     }
 }
 
 /// The header of the table that a pointer names: `[mechanics.gossip]`, `[[characters]]`.
-pub(super) fn table(pointer: &str) -> String {
+pub(super) fn table_header(pointer: &str) -> String {
     let segments: Vec<String> = pointer.split('/').skip(1).map(unescape).collect();
     let names: Vec<String> = segments
         .iter()

@@ -17,8 +17,15 @@ impl PlotCheck<'_> {
         let mut actions = Vec::new();
         for (index, table) in self.file.actions.iter().enumerate() {
             let at = format!("/actions/{index}");
-            let is_valid =
-                table.name.is_empty() || (is_tool_name(&table.name) && names.insert(&table.name));
+            // The schema has already reported an empty name.
+            let is_valid = if table.name.is_empty() {
+                true
+            } else if is_tool_name(&table.name) {
+                // The name must also differ from those of the earlier actions.
+                names.insert(&table.name)
+            } else {
+                false
+            };
             if !is_valid {
                 let message = format!("an action can't be called '{}'", table.name.escape_debug());
                 let help = "give each a name of its own, such as open_door: a letter, then letters, digits, _ and -";
@@ -31,8 +38,8 @@ impl PlotCheck<'_> {
     }
 
     fn action(&self, table: &WorldActionTable, at: &str) -> WorldAction {
-        let parameters = parameters(&table.parameters).unwrap_or_else(|why| {
-            let message = format!("'parameters' is no usable JSON Schema: {why}");
+        let parameters = complete_parameters(&table.parameters).unwrap_or_else(|reason| {
+            let message = format!("'parameters' is no usable JSON Schema: {reason}");
             let help =
                 "for example { type = \"object\", properties = { item = { type = \"string\" } } }";
             self.context
@@ -49,7 +56,7 @@ impl PlotCheck<'_> {
             name: table.name.clone(),
             description: table.description.clone(),
             parameters,
-            by: self.circle(table.by.as_deref(), &format!("{at}/by")),
+            by: self.resolve_circle(table.by.as_deref(), &format!("{at}/by")),
             only_if: only_if.unwrap_or_default(),
             change,
             rules: Vec::new(),
@@ -57,9 +64,9 @@ impl PlotCheck<'_> {
 
         for (index, rule) in table.rules.iter().enumerate() {
             let arguments = Value::Object(rule.arguments.clone());
-            if let Err(why) = action.check(&arguments) {
+            if let Err(reason) = action.check(&arguments) {
                 self.context
-                    .report(&format!("{at}/rules/{index}/arguments"), why);
+                    .report(&format!("{at}/rules/{index}/arguments"), reason);
             }
             action.rules.push(ActionRule {
                 when: self.phrases(&rule.when, &format!("{at}/rules/{index}/when")),
@@ -84,7 +91,7 @@ fn is_tool_name(name: &str) -> bool {
 
 /// Completes and validates an action's schema. Unless the author says otherwise, only the listed
 /// arguments are allowed.
-fn parameters(written: &Map<String, Value>) -> Result<Value, String> {
+fn complete_parameters(written: &Map<String, Value>) -> Result<Value, String> {
     let mut schema = written.clone();
     schema.entry("type").or_insert(json!("object"));
     schema.entry("properties").or_insert(json!({}));

@@ -1,7 +1,7 @@
 //! Checks the `change` of an action.
 
 use super::PlotCheck;
-use super::values::{WIDER_BOUNDS, pointer};
+use super::values::{WIDER_BOUNDS_HELP, pointer};
 use parlor_model::talks::plot::StoryValue;
 use parlor_model::text::spelling::shorten;
 use parlor_world::plot::tables::WorldActionTable;
@@ -19,7 +19,7 @@ struct ArgumentAmountTable {
 }
 
 impl PlotCheck<'_> {
-    /// `parameters` is the schema of the action's arguments.
+    /// Checks how an action changes the values. `parameters` is the schema of the action's arguments.
     pub(super) fn action_change(
         &self,
         action: &WorldActionTable,
@@ -34,19 +34,21 @@ impl PlotCheck<'_> {
 
         for (name, smallest) in change.smallest() {
             let bounds = self.bounds_of(&name);
-            if let StoryValue::Number(by) = smallest
-                && by.unsigned_abs() > bounds.end().abs_diff(*bounds.start())
+            // A change that is larger than the value's whole range can never be applied, unless it stops at the bounds.
+            if let StoryValue::Number(step) = smallest
+                && step.unsigned_abs() > bounds.end().abs_diff(*bounds.start())
                 && !action.stop_at_bounds
                 && !self.file.values[&name].stop_at_bounds
             {
                 let message = format!("this change would always break a bound of '{name}'");
                 self.context
-                    .report_with_help(&pointer(at, &name), message, WIDER_BOUNDS);
+                    .report_with_help(&pointer(at, &name), message, WIDER_BOUNDS_HELP);
             }
         }
         change
     }
 
+    /// Reads how an action changes the value `name`: by a fixed amount, or by a multiple of one of its arguments.
     fn amount(
         &self,
         name: &str,
@@ -55,7 +57,9 @@ impl PlotCheck<'_> {
         at: &str,
     ) -> Option<ChangeAmount> {
         let is_flag = self.start_of(name, at)?.is_flag();
-        if let Some(fixed) = StoryValue::from_json(written).filter(|it| it.is_flag() == is_flag) {
+        if let Some(fixed) =
+            StoryValue::from_json(written).filter(|value| value.is_flag() == is_flag)
+        {
             return Some(ChangeAmount::Fixed(fixed));
         }
         if is_flag {
@@ -92,8 +96,8 @@ impl PlotCheck<'_> {
     }
 }
 
-/// The number nearest to zero that a required integer argument can be. `None` if the argument is no such one, or has no lower
-/// limit, in which case a player could talk a character into selling minus ten crates.
+/// The number nearest to zero that a required integer argument can be. `None` if the argument is not a required
+/// integer, or has no lower limit, in which case a player could talk a character into selling minus ten crates.
 fn smallest_number(parameters: &Value, argument: &str) -> Option<i64> {
     if !parameters["required"]
         .as_array()?
@@ -113,5 +117,7 @@ fn smallest_number(parameters: &Value, argument: &str) -> Option<i64> {
     let minimum = schema["minimum"]
         .as_i64()
         .filter(|_| schema["type"] == "integer")?;
-    Some(minimum.max(schema["maximum"].as_i64().unwrap_or(0).min(0)))
+    // This is the maximum if that is negative, and otherwise zero.
+    let nearest_not_above_zero = schema["maximum"].as_i64().unwrap_or(0).min(0);
+    Some(minimum.max(nearest_not_above_zero))
 }

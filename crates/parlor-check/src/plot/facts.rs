@@ -56,7 +56,7 @@ impl PlotCheck<'_> {
 
     fn fact(&self, index: usize, table: &FactTable) -> Fact {
         let at = |key: &str| format!("/facts/{index}/{key}");
-        self.context.uid(table.uid.as_deref(), &at("uid"));
+        self.context.parse_uid(table.uid.as_deref(), &at("uid"));
         let text = table.text.trim();
         if text.is_empty() && !table.text.is_empty() {
             self.context.report(&at("text"), "'text' is empty");
@@ -76,8 +76,12 @@ impl PlotCheck<'_> {
             );
         }
 
-        let nobody = table.found_by_game.then_some(&[][..]);
-        let known_by = self.circle(table.known_by.as_deref().or(nobody), &at("known_by"));
+        // By default, nobody knows a fact that the game finds, and everybody knows any other.
+        let default_knowers = table.found_by_game.then_some(&[][..]);
+        let known_by = self.resolve_circle(
+            table.known_by.as_deref().or(default_knowers),
+            &at("known_by"),
+        );
         Fact {
             name: table.id.clone(),
             clears: self.suspects(&table.clears, &at("clears")),
@@ -94,11 +98,11 @@ impl PlotCheck<'_> {
             covers: table
                 .covers
                 .as_ref()
-                .and_then(|name| self.covered(table, name, &at("covers"))),
+                .and_then(|name| self.covered_secret(table, name, &at("covers"))),
             gossip: table.gossip.clone(),
             replies: self.replies(table, &at("replies")),
             question: self.question(table, &at("question_after")),
-            ..Fact::new(self.id_of(index), text.to_owned(), known_by)
+            ..Fact::new(self.fact_id_at(index), text.to_owned(), known_by)
         }
     }
 
@@ -108,7 +112,7 @@ impl PlotCheck<'_> {
             self.context
                 .report_with_help(at, "only a mystery has suspects", help);
         }
-        self.circle(Some(written), at)
+        self.resolve_circle(Some(written), at)
     }
 
     fn replies(&self, table: &FactTable, at: &str) -> BTreeMap<Slug, String> {
@@ -120,7 +124,7 @@ impl PlotCheck<'_> {
                     .report_with_help(&at, "the reply is empty or too long", &help);
             }
 
-            let CircleMember::Character(slug) = self.member(name, &at)? else {
+            let CircleMember::Character(slug) = self.resolve_member(name, &at)? else {
                 let help = "name one of the cast";
                 self.context
                     .report_with_help(&at, "a reply belongs to one character", help);
@@ -145,40 +149,42 @@ impl PlotCheck<'_> {
         }
     }
 
-    fn covered(&self, lie: &FactTable, name: &str, at: &str) -> Option<FactId> {
+    /// Resolves the secret that a lie covers.
+    fn covered_secret(&self, lie: &FactTable, name: &str, at: &str) -> Option<FactId> {
         let index = self.fact_named(name, at)?;
         if lie.secret || !self.file.facts[index].secret {
             let help = "set secret = true on the fact that it covers, and not on the lie";
             self.context
                 .report_with_help(at, "a lie is told openly, and covers a secret", help);
         }
-        Some(self.id_of(index))
+        Some(self.fact_id_at(index))
     }
 }
 
 /// Returns the indexes of the facts that nobody can be told, in whatever order they ask.
 fn never_told(facts: &[Fact]) -> Vec<usize> {
-    let mut lacking: Vec<_> = facts.iter().map(|fact| fact.needs().len()).collect();
-    let mut waiting: HashMap<FactId, Vec<usize>> = HashMap::new();
+    let mut missing_counts: Vec<_> = facts.iter().map(|fact| fact.needs().len()).collect();
+    let mut dependents: HashMap<FactId, Vec<usize>> = HashMap::new();
     for (index, fact) in facts.iter().enumerate() {
         for needed in fact.needs() {
-            waiting.entry(*needed).or_default().push(index);
+            dependents.entry(*needed).or_default().push(index);
         }
     }
 
-    let mut told: Vec<_> = (0..facts.len())
-        .filter(|index| lacking[*index] == 0)
+    // As in a topological sort, a fact can be told once all the facts that it needs can be told.
+    let mut tellable: Vec<_> = (0..facts.len())
+        .filter(|index| missing_counts[*index] == 0)
         .collect();
-    while let Some(index) = told.pop() {
-        for next in waiting.remove(&facts[index].id).unwrap_or_default() {
-            lacking[next] -= 1;
-            if lacking[next] == 0 {
-                told.push(next);
+    while let Some(index) = tellable.pop() {
+        for next in dependents.remove(&facts[index].id).unwrap_or_default() {
+            missing_counts[next] -= 1;
+            if missing_counts[next] == 0 {
+                tellable.push(next);
             }
         }
     }
 
     (0..facts.len())
-        .filter(|index| lacking[*index] > 0)
+        .filter(|index| missing_counts[*index] > 0)
         .collect()
 }

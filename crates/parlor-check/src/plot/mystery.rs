@@ -8,9 +8,9 @@ use parlor_world::plot::{EvidenceQuestion, Mystery};
 
 impl PlotCheck<'_> {
     pub(super) fn mystery(&self, table: &MysteryTable, cast: &[Character]) -> Option<Mystery> {
-        let facts = self.file.facts.len();
-        if table.facts_min > facts {
-            let message = format!("nobody can ever accuse: the world has only {facts} facts");
+        let fact_count = self.file.facts.len();
+        if table.facts_min > fact_count {
+            let message = format!("nobody can ever accuse: the world has only {fact_count} facts");
             self.context
                 .report_with_help("/mystery/facts_min", message, "ask for fewer");
         }
@@ -18,7 +18,7 @@ impl PlotCheck<'_> {
         let at = "/mystery/culprit";
         // The schema has already reported a missing culprit.
         let name = Some(&table.culprit).filter(|name| !name.is_empty())?;
-        let CircleMember::Character(culprit) = self.member(name, at)? else {
+        let CircleMember::Character(culprit) = self.resolve_member(name, at)? else {
             self.context.report_with_help(
                 at,
                 "the culprit is no character",
@@ -28,10 +28,10 @@ impl PlotCheck<'_> {
         };
 
         let at = "/mystery/not_suspects";
-        let not_suspects = self.circle(Some(&table.not_suspects), at);
+        let not_suspects = self.resolve_circle(Some(&table.not_suspects), at);
         if cast
             .iter()
-            .any(|one| one.slug == culprit && one.is_in(&not_suspects))
+            .any(|character| character.slug == culprit && character.is_in(&not_suspects))
         {
             self.context.report_with_help(
                 at,

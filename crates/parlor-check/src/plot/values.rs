@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
 const NAME_CHARS_MAX: usize = 40;
-pub(super) const WIDER_BOUNDS: &str =
+pub(super) const WIDER_BOUNDS_HELP: &str =
     "change this number, or the value's min or max under [values]";
 
 impl PlotCheck<'_> {
@@ -31,11 +31,11 @@ impl PlotCheck<'_> {
     }
 
     fn value_rule(&self, table: &ValueTable, at: &str) -> Option<ValueRule> {
-        let at_start = format!("{at}/start");
+        let start_pointer = format!("{at}/start");
         let Some(start) = StoryValue::from_json(&table.start) else {
             let message = "'start' must be true, false or a whole number of up to 12 digits";
             let help = "for fractions, count in a smaller unit, such as pennies";
-            self.context.report_with_help(&at_start, message, help);
+            self.context.report_with_help(&start_pointer, message, help);
             return None;
         };
 
@@ -49,7 +49,7 @@ impl PlotCheck<'_> {
             StoryValue::Number(number) if !range.contains(&number) => {
                 let help = "choose a start from min to max";
                 self.context
-                    .report_with_help(&at_start, "'start' is beyond its bounds", help);
+                    .report_with_help(&start_pointer, "'start' is beyond its bounds", help);
                 return None;
             }
             _ => {}
@@ -59,7 +59,7 @@ impl PlotCheck<'_> {
             start,
             range,
             stops_at_bounds: table.stop_at_bounds,
-            known_by: self.circle(table.known_by.as_deref(), &format!("{at}/known_by")),
+            known_by: self.resolve_circle(table.known_by.as_deref(), &format!("{at}/known_by")),
             is_hidden: table.hide_from_player,
         })
     }
@@ -107,7 +107,7 @@ impl PlotCheck<'_> {
                 && (wanted.start() > bounds.end() || wanted.end() < bounds.start())
             {
                 let message = format!("'{name}' can never meet this condition");
-                self.context.report_with_help(&at, message, WIDER_BOUNDS);
+                self.context.report_with_help(&at, message, WIDER_BOUNDS_HELP);
             }
             Some((name.clone(), condition?))
         });
@@ -141,6 +141,7 @@ fn written_range(written: &Value) -> Option<RangeInclusive<i64>> {
     let table = written.as_object()?;
     let min = table.get("min").and_then(Value::as_i64);
     let max = table.get("max").and_then(Value::as_i64);
-    let is_complete = !table.is_empty() && min.iter().chain(&max).count() == table.len();
-    Some(range_of(min, max)).filter(|range| is_complete && !range.is_empty())
+    let has_only_bounds = !table.is_empty() && min.iter().chain(&max).count() == table.len();
+    let range = range_of(min, max);
+    (has_only_bounds && !range.is_empty()).then_some(range)
 }
