@@ -22,9 +22,9 @@ pub(super) struct BoardQuery {
     pub(super) world: Option<String>,
     pub(super) tab: Tab,
     /// Only bots whose names start with this, for when there are too many to list.
-    pub(super) named: String,
+    pub(super) name_prefix: String,
     /// Only conversations with this participant.
-    pub(super) with: Option<String>,
+    pub(super) participant: Option<String>,
     /// The conversation being followed.
     pub(super) followed: Option<String>,
 }
@@ -32,9 +32,10 @@ pub(super) struct BoardQuery {
 #[derive(Debug)]
 pub(super) enum ServerUpdate {
     Figures(Box<WorldSnapshot>),
-    /// Lines of a conversation, in order.
-    Said(String, Vec<MessageRow>),
-    Over(String),
+    /// A conversation's id, and new lines of it in order.
+    Lines(String, Vec<MessageRow>),
+    /// The conversation with this id has ended.
+    Ended(String),
     /// A conversation can't be followed at the moment, for the given reason.
     Interrupted(String, RefusalReason),
     /// The figures could not be fetched, for the given reason.
@@ -46,9 +47,9 @@ pub(super) enum ServerUpdate {
 pub(super) struct PaneView {
     pub(super) filter: String,
     pub(super) sort: Option<ColumnOrder>,
-    /// The selected row's index, and its key.
-    selected: usize,
-    key: Option<String>,
+    /// The selected row's index, which is used if no row has `selected_key`.
+    selected_index: usize,
+    selected_key: Option<String>,
 }
 
 /// The screen.
@@ -56,17 +57,19 @@ pub(super) struct PaneView {
 pub(super) struct Board {
     latest: ScreenData,
     /// The snapshot shown instead while the screen is frozen.
-    held: Option<ScreenData>,
+    frozen: Option<ScreenData>,
     /// The time since which no figures could be fetched, and the reason.
-    pub(super) away: Option<(DateTime<Utc>, RefusalReason)>,
+    pub(super) outage: Option<(DateTime<Utc>, RefusalReason)>,
     pub(super) tab: Tab,
     views: [PaneView; Tab::ALL.len()],
-    pub(super) typing: bool,
-    pub(super) help: bool,
+    /// True while keys are typed into the filter.
+    pub(super) is_typing_filter: bool,
+    pub(super) shows_help: bool,
     pub(super) transcript: Option<LiveTranscript>,
-    pub(super) with: Option<String>,
+    /// The character whose conversations are listed, or `None` for all conversations.
+    pub(super) participant: Option<String>,
     world: Option<String>,
-    pub(super) ended: bool,
+    pub(super) has_quit: bool,
 }
 
 impl Board {
@@ -77,12 +80,13 @@ impl Board {
         }
     }
 
-    pub(super) fn shown(&self) -> &ScreenData {
-        self.held.as_ref().unwrap_or(&self.latest)
+    /// The data on the screen: the frozen snapshot if there is one, and otherwise the latest.
+    pub(super) fn visible_data(&self) -> &ScreenData {
+        self.frozen.as_ref().unwrap_or(&self.latest)
     }
 
-    pub(super) fn is_held(&self) -> bool {
-        self.held.is_some()
+    pub(super) fn is_frozen(&self) -> bool {
+        self.frozen.is_some()
     }
 
     pub(super) fn view(&self) -> &PaneView {
@@ -95,22 +99,22 @@ impl Board {
 
     /// The query for the current state of the screen.
     pub(super) fn query(&self) -> BoardQuery {
-        let people = &self.views[Tab::People as usize].filter;
+        let people_filter = &self.views[Tab::People as usize].filter;
         BoardQuery {
             world: self.world.clone(),
             tab: self.tab,
-            named: people.clone(),
-            with: self.with.clone(),
+            name_prefix: people_filter.clone(),
+            participant: self.participant.clone(),
             followed: self
                 .transcript
                 .as_ref()
-                .map(|open| open.conversation.id.clone()),
+                .map(|transcript| transcript.conversation.id.clone()),
         }
     }
 
     /// The pane's rows, filtered and sorted; `None` if none have been received yet.
     pub(super) fn rows(&self) -> Option<Result<Vec<PaneRow>, &str>> {
-        let rows = self.tab.rows(self.shown())?;
+        let rows = self.tab.rows(self.visible_data())?;
         Some(rows.map(|mut rows| {
             let view = self.view();
             arrange(&mut rows, &view.filter, view.sort);
@@ -121,38 +125,38 @@ impl Board {
     /// The index of the selected row. The selection follows its row when that moves.
     pub(super) fn selected(&self, rows: &[PaneRow]) -> usize {
         let view = self.view();
-        view.key
+        view.selected_key
             .as_ref()
             .and_then(|key| rows.iter().position(|row| row.key == *key))
-            .unwrap_or(view.selected.min(rows.len().saturating_sub(1)))
+            .unwrap_or(view.selected_index.min(rows.len().saturating_sub(1)))
     }
 
     /// Applies an update from the server.
-    pub(super) fn take(&mut self, update: ServerUpdate, now: DateTime<Utc>) {
+    pub(super) fn apply_update(&mut self, update: ServerUpdate, now: DateTime<Utc>) {
         match update {
             ServerUpdate::Figures(figures) => {
-                self.away = None;
-                self.figures(*figures, now);
+                self.outage = None;
+                self.apply_snapshot(*figures, now);
             }
-            ServerUpdate::Said(conversation, lines) => {
-                let held = self.is_held();
+            ServerUpdate::Lines(conversation, lines) => {
+                let is_frozen = self.is_frozen();
                 if let Some(transcript) = self.transcript_of(&conversation) {
-                    transcript.hear(lines, held);
+                    transcript.add_lines(lines, is_frozen);
                 }
             }
-            ServerUpdate::Over(conversation) => {
+            ServerUpdate::Ended(conversation) => {
                 if let Some(transcript) = self.transcript_of(&conversation) {
-                    transcript.over = true;
+                    transcript.is_over = true;
                 }
             }
-            ServerUpdate::Interrupted(conversation, why) => {
+            ServerUpdate::Interrupted(conversation, reason) => {
                 if let Some(transcript) = self.transcript_of(&conversation) {
-                    transcript.interruption = Some(why);
+                    transcript.interruption = Some(reason);
                 }
             }
-            ServerUpdate::Away(why) => {
-                let since = self.away.take().map_or(now, |(since, _)| since);
-                self.away = Some((since, why));
+            ServerUpdate::Away(reason) => {
+                let since = self.outage.take().map_or(now, |(since, _)| since);
+                self.outage = Some((since, reason));
             }
         }
     }
@@ -161,72 +165,78 @@ impl Board {
     fn transcript_of(&mut self, conversation: &str) -> Option<&mut LiveTranscript> {
         self.transcript
             .as_mut()
-            .filter(|open| open.conversation.id == conversation)
+            .filter(|transcript| transcript.conversation.id == conversation)
     }
 
-    fn figures(&mut self, figures: WorldSnapshot, now: DateTime<Utc>) {
+    /// Stores a new snapshot, and adds its figures to the histories. A snapshot of another world starts them anew.
+    fn apply_snapshot(&mut self, figures: WorldSnapshot, now: DateTime<Utc>) {
         let latest = &mut self.latest;
         if latest.figures.world.name != figures.world.name {
             *latest = ScreenData::default();
         }
 
         if let Some(stats) = &figures.stats {
-            remember(&mut latest.rates, stats.messages_per_second.round() as u64);
+            push_sample(&mut latest.rates, stats.messages_per_second.round() as u64);
         }
         if let Some(Ok(list)) = &figures.inboxes {
-            let mut before = std::mem::take(Arc::make_mut(&mut latest.depths));
+            let mut previous_depths = std::mem::take(Arc::make_mut(&mut latest.depths));
             let depths = list.items.iter().map(|inbox| {
-                let mut depths = before.remove(&inbox.name).unwrap_or_default();
-                remember(&mut depths, inbox.ready + inbox.unacked);
+                let mut depths = previous_depths.remove(&inbox.name).unwrap_or_default();
+                push_sample(&mut depths, inbox.ready + inbox.unacked);
                 (inbox.name.clone(), depths)
             });
             latest.depths = Arc::new(depths.collect());
         }
 
-        let before = std::mem::replace(&mut latest.figures, figures);
+        let previous = std::mem::replace(&mut latest.figures, figures);
         // Hidden panes are not requested, so they keep their previous data.
         let figures = &mut latest.figures;
-        figures.inboxes = figures.inboxes.take().or(before.inboxes);
-        figures.people = figures.people.take().or(before.people);
-        figures.conversations = figures.conversations.take().or(before.conversations);
-        figures.roles = figures.roles.take().or(before.roles);
-        latest.at = now;
+        figures.inboxes = figures.inboxes.take().or(previous.inboxes);
+        figures.people = figures.people.take().or(previous.people);
+        figures.conversations = figures.conversations.take().or(previous.conversations);
+        figures.roles = figures.roles.take().or(previous.roles);
+        latest.received_at = now;
     }
 
-    pub(super) fn press(&mut self, key: KeyEvent) {
+    pub(super) fn handle_key(&mut self, key: KeyEvent) {
         let control = key.modifiers.contains(KeyModifiers::CONTROL);
         if control && key.code == KeyCode::Char('c') {
-            self.ended = true;
-        } else if self.typing {
+            self.has_quit = true;
+        } else if self.is_typing_filter {
             self.type_filter(key.code);
-        } else if self.help {
-            self.help = false;
-        } else if !control && !self.press_anywhere(key.code) {
+        } else if self.shows_help {
+            self.shows_help = false;
+        } else if !control {
+            let is_handled = self.handle_global_key(key.code);
+            if is_handled {
+                return;
+            }
             match self.transcript {
-                Some(_) => self.press_listening(key.code),
-                None => self.press_pane(key.code),
+                Some(_) => self.handle_transcript_key(key.code),
+                None => self.handle_pane_key(key.code),
             }
         }
     }
 
     /// Handles the keys that mean the same everywhere. Returns false for any other key.
-    fn press_anywhere(&mut self, code: KeyCode) -> bool {
+    fn handle_global_key(&mut self, code: KeyCode) -> bool {
         match code {
-            KeyCode::Char('q') => self.ended = true,
-            KeyCode::Char('?') | KeyCode::F(1) => self.help = true,
-            KeyCode::Char('p' | ' ') => self.hold(),
+            KeyCode::Char('q') => self.has_quit = true,
+            KeyCode::Char('?') | KeyCode::F(1) => self.shows_help = true,
+            KeyCode::Char('p' | ' ') => self.toggle_freeze(),
             KeyCode::Char(digit @ '1'..='4') => {
-                let at = digit as usize - '1' as usize;
-                self.turn_to(Tab::ALL[at]);
+                let index = digit as usize - '1' as usize;
+                self.switch_tab(Tab::ALL[index]);
             }
-            KeyCode::Tab | KeyCode::Right => self.turn_by(1),
-            KeyCode::BackTab | KeyCode::Left => self.turn_by(Tab::ALL.len() - 1),
+            KeyCode::Tab | KeyCode::Right => self.advance_tab(1),
+            // The tabs wrap around, so this many steps forward are one step back.
+            KeyCode::BackTab | KeyCode::Left => self.advance_tab(Tab::ALL.len() - 1),
             _ => return false,
         }
         true
     }
 
-    fn press_listening(&mut self, code: KeyCode) {
+    fn handle_transcript_key(&mut self, code: KeyCode) {
         let Some(transcript) = &mut self.transcript else {
             return;
         };
@@ -242,15 +252,15 @@ impl Board {
         }
     }
 
-    fn press_pane(&mut self, code: KeyCode) {
+    fn handle_pane_key(&mut self, code: KeyCode) {
         match code {
-            KeyCode::Up | KeyCode::Char('k') => self.move_by(-1),
-            KeyCode::Down | KeyCode::Char('j') => self.move_by(1),
-            KeyCode::PageUp => self.move_by(-PAGE),
-            KeyCode::PageDown => self.move_by(PAGE),
-            KeyCode::Home => self.move_by(isize::MIN),
-            KeyCode::End => self.move_by(isize::MAX),
-            KeyCode::Char('/') => self.typing = true,
+            KeyCode::Up | KeyCode::Char('k') => self.move_selection(-1),
+            KeyCode::Down | KeyCode::Char('j') => self.move_selection(1),
+            KeyCode::PageUp => self.move_selection(-PAGE),
+            KeyCode::PageDown => self.move_selection(PAGE),
+            KeyCode::Home => self.move_selection(isize::MIN),
+            KeyCode::End => self.move_selection(isize::MAX),
+            KeyCode::Char('/') => self.is_typing_filter = true,
             KeyCode::Char('s') => self.sort_by_next(),
             KeyCode::Char('r') => {
                 if let Some(sort) = &mut self.view_mut().sort {
@@ -258,9 +268,9 @@ impl Board {
                 }
             }
             KeyCode::Char('w') => self.next_world(),
-            KeyCode::Enter => self.open(),
+            KeyCode::Enter => self.open_selected_row(),
             KeyCode::Esc if !self.view().filter.is_empty() => self.view_mut().filter.clear(),
-            KeyCode::Esc if self.tab == Tab::Conversations => self.with = None,
+            KeyCode::Esc if self.tab == Tab::Conversations => self.participant = None,
             _ => {}
         }
     }
@@ -268,10 +278,10 @@ impl Board {
     fn type_filter(&mut self, code: KeyCode) {
         let filter = &mut self.views[self.tab as usize].filter;
         match code {
-            KeyCode::Enter => self.typing = false,
+            KeyCode::Enter => self.is_typing_filter = false,
             KeyCode::Esc => {
                 filter.clear();
-                self.typing = false;
+                self.is_typing_filter = false;
             }
             KeyCode::Backspace => {
                 filter.pop();
@@ -281,45 +291,46 @@ impl Board {
         }
     }
 
-    fn hold(&mut self) {
-        if self.held.take().is_none() {
-            self.held = Some(self.latest.clone());
+    fn toggle_freeze(&mut self) {
+        let was_frozen = self.frozen.take().is_some();
+        if !was_frozen {
+            self.frozen = Some(self.latest.clone());
         } else if let Some(transcript) = &mut self.transcript {
             transcript.catch_up();
         }
     }
 
-    fn turn_by(&mut self, steps: usize) {
-        self.turn_to(Tab::ALL[(self.tab as usize + steps) % Tab::ALL.len()]);
+    fn advance_tab(&mut self, steps: usize) {
+        self.switch_tab(Tab::ALL[(self.tab as usize + steps) % Tab::ALL.len()]);
     }
 
-    fn turn_to(&mut self, tab: Tab) {
+    fn switch_tab(&mut self, tab: Tab) {
         self.tab = tab;
         self.transcript = None;
     }
 
-    fn move_by(&mut self, by: isize) {
+    fn move_selection(&mut self, offset: isize) {
         let Some(Ok(rows)) = self.rows() else { return };
         let last = rows.len().saturating_sub(1);
-        let at = self.selected(&rows).saturating_add_signed(by).min(last);
-        let key = rows.get(at).map(|row| row.key.clone());
+        let index = self.selected(&rows).saturating_add_signed(offset).min(last);
+        let key = rows.get(index).map(|row| row.key.clone());
         let view = self.view_mut();
-        (view.selected, view.key) = (at, key);
+        (view.selected_index, view.selected_key) = (index, key);
     }
 
     /// Sorts by the next column; after the last, returns to the server's order. Numbers sort descending first.
     fn sort_by_next(&mut self) {
-        let columns = self.tab.columns().len();
-        let next = self.view().sort.map_or(0, |sort| sort.column + 1);
-        let Some(Ok(rows)) = self.tab.rows(self.shown()) else {
+        let column_count = self.tab.columns().len();
+        let next_column = self.view().sort.map_or(0, |sort| sort.column + 1);
+        let Some(Ok(rows)) = self.tab.rows(self.visible_data()) else {
             return;
         };
         let is_descending = rows
             .first()
-            .and_then(|row| row.cells.get(next))
-            .is_some_and(|(cell, _)| cell.sorts_down());
-        self.view_mut().sort = (next < columns).then_some(ColumnOrder {
-            column: next,
+            .and_then(|row| row.cells.get(next_column))
+            .is_some_and(|(cell, _)| cell.sorts_descending_first());
+        self.view_mut().sort = (next_column < column_count).then_some(ColumnOrder {
+            column: next_column,
             is_descending,
         });
     }
@@ -330,14 +341,14 @@ impl Board {
             .worlds
             .iter()
             .position(|w| *w == figures.world.name)
-            .map_or(0, |at| (at + 1) % figures.worlds.len());
+            .map_or(0, |index| (index + 1) % figures.worlds.len());
         self.world = figures.worlds.get(next).cloned();
-        self.held = None;
-        self.with = None;
+        self.frozen = None;
+        self.participant = None;
     }
 
     /// Follows the selected conversation, or lists the conversations of the selected character.
-    fn open(&mut self) {
+    fn open_selected_row(&mut self) {
         let Some(Ok(rows)) = self.rows() else { return };
         let Some(row) = rows.get(self.selected(&rows)) else {
             return;
@@ -345,7 +356,7 @@ impl Board {
         let key = row.key.clone();
         match self.tab {
             Tab::Conversations => {
-                let Some(Ok(list)) = &self.shown().figures.conversations else {
+                let Some(Ok(list)) = &self.visible_data().figures.conversations else {
                     return;
                 };
                 self.transcript = list
@@ -356,10 +367,11 @@ impl Board {
                     .map(LiveTranscript::new);
             }
             Tab::People => {
-                self.with = Some(key);
+                self.participant = Some(key);
                 self.views[Tab::Conversations as usize] = PaneView::default();
+                // The previous list is for another participant, or for all.
                 self.latest.figures.conversations = None;
-                self.held = None;
+                self.frozen = None;
                 self.tab = Tab::Conversations;
             }
             Tab::Inboxes | Tab::Roles => {}
@@ -367,7 +379,7 @@ impl Board {
     }
 }
 
-fn remember(history: &mut VecDeque<u64>, value: u64) {
+fn push_sample(history: &mut VecDeque<u64>, value: u64) {
     if history.len() == HISTORY {
         history.pop_front();
     }

@@ -3,7 +3,7 @@
 use super::board::{BoardQuery, ServerUpdate};
 use super::data::{
     CharacterRow, ConversationRow, MessageRow, PaneResult, PaneRows, RefusalReason, ResidentRow,
-    RoleRow, RowList, WorldRow, WorldSnapshot, cast,
+    RoleRow, RowList, WorldRow, WorldSnapshot, cast_as_residents,
 };
 use super::panes::Tab;
 use anyhow::{Context, bail};
@@ -17,14 +17,14 @@ use std::time::Duration;
 use tokio::sync::{mpsc, watch};
 
 /// How often the figures are polled.
-const EVERY: Duration = Duration::from_secs(1);
+const POLL_EVERY: Duration = Duration::from_secs(1);
 /// How long an answer may take.
 const ANSWER_TIME_MAX: Duration = Duration::from_secs(10);
 /// How long a live stream may be silent; the server sends something every 15 seconds.
 const SILENCE_MAX: Duration = Duration::from_secs(40);
 /// Items per page of a list.
 const PAGE_SIZE: usize = 200;
-/// Most rows requested for the visible pane.
+/// The maximum number of rows that are requested for the visible pane.
 const ROWS_MAX: usize = 1_000;
 /// How many closed conversations are shown below the active ones.
 const CLOSED_MAX: usize = 50;
@@ -33,7 +33,7 @@ const EARLIER_LINES: u64 = 300;
 
 enum RequestError {
     /// The server is unavailable.
-    Away(String),
+    Unavailable(String),
     Refused(RefusalReason),
 }
 
@@ -59,13 +59,13 @@ impl ApiClient {
     }
 
     /// Checks that the server answers and has this world.
-    pub(super) async fn reach(&self, world: Option<&str>) -> anyhow::Result<()> {
+    pub(super) async fn check_reachable(&self, world: Option<&str>) -> anyhow::Result<()> {
         let path = world.map_or("api/worlds".to_owned(), |name| format!("api/worlds/{name}"));
-        match self.ask::<serde_json::Value>(&path, &[]).await {
+        match self.get_json::<serde_json::Value>(&path, &[]).await {
             Ok(_) => Ok(()),
-            Err(RequestError::Refused(why)) => bail!("{why}"),
-            Err(RequestError::Away(why)) => bail!(
-                "no server answers at {}: start one with `parlor up` ({why})",
+            Err(RequestError::Refused(reason)) => bail!("{reason}"),
+            Err(RequestError::Unavailable(reason)) => bail!(
+                "no server answers at {}: start one with `parlor up` ({reason})",
                 self.base
             ),
         }
@@ -89,10 +89,10 @@ impl ApiClient {
         updates: &mpsc::Sender<ServerUpdate>,
     ) {
         loop {
-            let board = queries.borrow_and_update().clone();
-            let update = match self.figures(&board).await {
+            let query = queries.borrow_and_update().clone();
+            let update = match self.fetch_snapshot(&query).await {
                 Ok(figures) => ServerUpdate::Figures(Box::new(figures)),
-                Err(RequestError::Away(why) | RequestError::Refused(why)) => {
+                Err(RequestError::Unavailable(why) | RequestError::Refused(why)) => {
                     ServerUpdate::Away(why)
                 }
             };
@@ -100,14 +100,15 @@ impl ApiClient {
                 return;
             }
             tokio::select! {
-                () = tokio::time::sleep(EVERY) => {}
+                () = tokio::time::sleep(POLL_EVERY) => {}
                 changed = queries.changed() => if changed.is_err() { return },
             }
         }
     }
 
-    async fn figures(&self, board: &BoardQuery) -> RequestResult<WorldSnapshot> {
-        let worlds: RowList<WorldRow> = self.ask("api/worlds", &[]).await?;
+    /// Fetches everything that the screen shows of the queried world.
+    async fn fetch_snapshot(&self, board: &BoardQuery) -> RequestResult<WorldSnapshot> {
+        let worlds: RowList<WorldRow> = self.get_json("api/worlds", &[]).await?;
         let names = worlds
             .items
             .iter()
@@ -126,26 +127,33 @@ impl ApiClient {
             ..WorldSnapshot::default()
         };
         let roles = self.list::<RoleRow>("api/roles", &[], PAGE_SIZE).await;
-        figures.roles = answer(roles)?;
+        figures.roles = into_pane_result(roles)?;
 
         if !world.is_open() {
-            let why = "people sign in to this world; only its roles are shown here".to_owned();
-            figures.inboxes = Some(Err(why.clone()));
-            figures.people = Some(Err(why.clone()));
-            figures.conversations = Some(Err(why));
+            let reason = "people sign in to this world; only its roles are shown here".to_owned();
+            figures.inboxes = Some(Err(reason.clone()));
+            figures.people = Some(Err(reason.clone()));
+            figures.conversations = Some(Err(reason));
             figures.world = world;
             return Ok(figures);
         }
 
-        let of_world = [("world", world.name.as_str())];
-        figures.stats = Some(self.ask("api/stats", &of_world).await?);
+        let world_query = [("world", world.name.as_str())];
+        figures.stats = Some(self.get_json("api/stats", &world_query).await?);
         // Inbox depths are recorded even while another pane is shown.
         let inboxes = self
-            .list("api/bus/inboxes", &of_world, rows_max(board, Tab::Inboxes))
+            .list(
+                "api/bus/inboxes",
+                &world_query,
+                rows_max(board, Tab::Inboxes),
+            )
             .await;
-        figures.inboxes = answer(inboxes)?;
-        figures.conversations = answer(self.conversations(&world, board.with.as_deref()).await)?;
-        figures.people = answer(self.people(&world, board, &figures).await)?;
+        figures.inboxes = into_pane_result(inboxes)?;
+        figures.conversations = into_pane_result(
+            self.conversations(&world, board.participant.as_deref())
+                .await,
+        )?;
+        figures.people = into_pane_result(self.people(&world, board, &figures).await)?;
         figures.world = world;
         Ok(figures)
     }
@@ -154,21 +162,25 @@ impl ApiClient {
     async fn conversations(
         &self,
         world: &WorldRow,
-        with: Option<&str>,
+        participant: Option<&str>,
     ) -> RequestResult<PaneRows<ConversationRow>> {
         let path = format!("api/worlds/{}/conversations", world.name);
         let mut conversations: PaneRows<ConversationRow> = self
-            .list(&path, &conversation_query("ACTIVE", with), PAGE_SIZE)
+            .list(&path, &conversation_query("ACTIVE", participant), PAGE_SIZE)
             .await?;
         // A feed never ends, and is not a conversation between anyone.
         conversations
             .items
             .retain(|conversation| conversation.kind != "feed");
         conversations.count = conversations.items.len();
-        let over: PaneRows<ConversationRow> = self
-            .list(&path, &conversation_query("CLOSED", with), CLOSED_MAX)
+        let closed: PaneRows<ConversationRow> = self
+            .list(
+                &path,
+                &conversation_query("CLOSED", participant),
+                CLOSED_MAX,
+            )
             .await?;
-        conversations.items.extend(over.items);
+        conversations.items.extend(closed.items);
         Ok(conversations)
     }
 
@@ -181,8 +193,8 @@ impl ApiClient {
     ) -> RequestResult<PaneRows<ResidentRow>> {
         if !world.has_bots() {
             let path = format!("api/worlds/{}/characters", world.name);
-            let characters: RowList<CharacterRow> = self.ask(&path, &[]).await?;
-            let items = cast(
+            let characters: RowList<CharacterRow> = self.get_json(&path, &[]).await?;
+            let items = cast_as_residents(
                 &world.name,
                 characters.items,
                 items(&figures.inboxes),
@@ -191,30 +203,34 @@ impl ApiClient {
             );
             return Ok(PaneRows {
                 count: items.len(),
-                more: false,
+                has_more: false,
                 items,
             });
         }
 
-        let of_world = ("world", world.name.as_str());
-        let most = rows_max(board, Tab::People);
-        let mut bots: PaneRows<ResidentRow> = self.list("api/directory", &[of_world], most).await?;
-        if bots.count > bots.items.len() && !board.named.is_empty() {
+        let world_parameter = ("world", world.name.as_str());
+        let items_max = rows_max(board, Tab::People);
+        let mut bots: PaneRows<ResidentRow> = self
+            .list("api/directory", &[world_parameter], items_max)
+            .await?;
+        if bots.count > bots.items.len() && !board.name_prefix.is_empty() {
             // Bots beyond the first pages are found by the server, by name prefix.
-            let query = [of_world, ("name", board.named.trim())];
-            let named: PaneRows<ResidentRow> =
+            let query = [world_parameter, ("name", board.name_prefix.trim())];
+            let matching: PaneRows<ResidentRow> =
                 self.list("api/directory", &query, PAGE_SIZE).await?;
-            let known = bots.items.last().map(|bot| bot.name.clone());
+            // The directory is sorted by name, so matches up to the last listed name are in the list already.
+            let last_listed_name = bots.items.last().map(|bot| bot.name.clone());
             bots.items.extend(
-                named
+                matching
                     .items
                     .into_iter()
-                    .filter(|bot| Some(&bot.name) > known.as_ref()),
+                    .filter(|bot| Some(&bot.name) > last_listed_name.as_ref()),
             );
         }
         Ok(bots)
     }
 
+    /// Sends the lines of whichever conversation the current query follows.
     async fn follow_lines(
         &self,
         mut queries: watch::Receiver<BoardQuery>,
@@ -228,15 +244,16 @@ impl ApiClient {
                     return std::future::pending().await;
                 };
                 // After a disconnection, the lines said in the meantime are fetched.
-                while let Err(RequestError::Away(why) | RequestError::Refused(why)) =
+                while let Err(RequestError::Unavailable(why) | RequestError::Refused(why)) =
                     self.listen(conversation, updates).await
                 {
                     // If the receiver is gone the user has quit, and this task ends too.
                     let _ = updates
                         .send(ServerUpdate::Interrupted(conversation.clone(), why))
                         .await;
-                    tokio::time::sleep(EVERY).await;
+                    tokio::time::sleep(POLL_EVERY).await;
                 }
+                // The conversation is over, so there is nothing to do until the user follows another one.
                 std::future::pending::<()>().await;
             };
             tokio::select! {
@@ -250,76 +267,94 @@ impl ApiClient {
     async fn listen(&self, id: &str, updates: &mpsc::Sender<ServerUpdate>) -> RequestResult<()> {
         // Subscribe first, then fetch the earlier lines, so that none is missed in between.
         let stream = self.get("api/events", &[("conversation", id)]).await?;
-        let conversation: ConversationRow =
-            self.ask(&format!("api/conversations/{id}"), &[]).await?;
+        let conversation: ConversationRow = self
+            .get_json(&format!("api/conversations/{id}"), &[])
+            .await?;
         let after = conversation
             .exchanges
             .saturating_sub(EARLIER_LINES)
             .to_string();
         let path = format!("api/conversations/{id}/messages");
         let query = [("after", after.as_str())];
-        let before: PaneRows<MessageRow> = self.list(&path, &query, ROWS_MAX).await?;
-        send(updates, ServerUpdate::Said(id.to_owned(), before.items)).await?;
-        if !conversation.goes_on() {
-            return send(updates, ServerUpdate::Over(id.to_owned())).await;
+        let earlier_lines: PaneRows<MessageRow> = self.list(&path, &query, ROWS_MAX).await?;
+        send(
+            updates,
+            ServerUpdate::Lines(id.to_owned(), earlier_lines.items),
+        )
+        .await?;
+        if !conversation.is_active() {
+            return send(updates, ServerUpdate::Ended(id.to_owned())).await;
         }
 
         let mut bytes = stream.bytes_stream();
         let mut parser = SseParser::default();
         while let Some(chunk) = bytes.next().await {
-            let events = parser.feed(&chunk.map_err(away)?);
-            for event in events.map_err(|error| RequestError::Away(error.to_string()))? {
+            let events = parser.feed(&chunk.map_err(unavailable_error)?);
+            for event in events.map_err(|error| RequestError::Unavailable(error.to_string()))? {
                 if let Some(update) = update_of(id, &event) {
-                    let over = matches!(update, ServerUpdate::Over(_));
+                    let is_over = matches!(update, ServerUpdate::Ended(_));
                     send(updates, update).await?;
-                    if over {
+                    if is_over {
                         return Ok(());
                     }
                 }
             }
         }
-        Err(RequestError::Away("the server ended the stream".to_owned()))
+        Err(RequestError::Unavailable(
+            "the server ended the stream".to_owned(),
+        ))
     }
 
-    /// Fetches up to `most` items of a list, page by page.
+    /// Fetches up to `items_max` items of a list, page by page.
     async fn list<T: DeserializeOwned>(
         &self,
         path: &str,
         query: &[(&str, &str)],
-        most: usize,
+        items_max: usize,
     ) -> RequestResult<PaneRows<T>> {
-        let limit = most.min(PAGE_SIZE).to_string();
+        let limit = items_max.min(PAGE_SIZE).to_string();
         let mut items = Vec::new();
         let mut cursor: Option<String> = None;
         loop {
             let mut query = query.to_vec();
             query.push(("limit", limit.as_str()));
             if let Some(cursor) = &cursor {
+                // On later pages, the cursor replaces the starting position.
                 query.retain(|(key, _)| *key != "after");
                 query.push(("cursor", cursor.as_str()));
             }
-            let list: RowList<T> = self.ask(path, &query).await?;
+            let list: RowList<T> = self.get_json(path, &query).await?;
             items.extend(list.items);
             cursor = list.next_cursor;
-            if cursor.is_none() || items.len() >= most {
+            if cursor.is_none() || items.len() >= items_max {
                 return Ok(PaneRows {
                     count: list.count.unwrap_or(items.len()),
-                    more: cursor.is_some() && list.count.is_none(),
+                    has_more: cursor.is_some() && list.count.is_none(),
                     items,
                 });
             }
         }
     }
 
-    async fn ask<T: DeserializeOwned>(
+    async fn get_json<T: DeserializeOwned>(
         &self,
         path: &str,
         query: &[(&str, &str)],
     ) -> RequestResult<T> {
-        let answer = async { self.get(path, query).await?.json().await.map_err(away) };
+        let answer = async {
+            self.get(path, query)
+                .await?
+                .json()
+                .await
+                .map_err(unavailable_error)
+        };
         tokio::time::timeout(ANSWER_TIME_MAX, answer)
             .await
-            .unwrap_or_else(|_| Err(RequestError::Away("the server takes too long".to_owned())))
+            .unwrap_or_else(|_| {
+                Err(RequestError::Unavailable(
+                    "the server takes too long".to_owned(),
+                ))
+            })
     }
 
     async fn get(&self, path: &str, query: &[(&str, &str)]) -> RequestResult<Response> {
@@ -328,20 +363,20 @@ impl ApiClient {
             .join(path)
             .map_err(|error| RequestError::Refused(error.to_string()))?;
         let request = self.client.get(url).query(query);
-        let answer = request.send().await.map_err(away)?;
+        let answer = request.send().await.map_err(unavailable_error)?;
         if answer.status().is_success() {
             return Ok(answer);
         }
 
         let status = answer.status();
         let problem: serde_json::Value = answer.json().await.unwrap_or_default();
-        let why = problem["detail"]
+        let reason = problem["detail"]
             .as_str()
             .map_or_else(|| format!("the server says {status}"), str::to_owned);
         Err(if status.is_server_error() {
-            RequestError::Away(why)
+            RequestError::Unavailable(reason)
         } else {
-            RequestError::Refused(why)
+            RequestError::Refused(reason)
         })
     }
 }
@@ -367,27 +402,27 @@ fn rows_max(board: &BoardQuery, pane: Tab) -> usize {
 fn update_of(id: &str, event: &SseEvent) -> Option<ServerUpdate> {
     match event.kind.as_str() {
         "message" => {
-            let said = serde_json::from_str(&event.data).ok()?;
-            Some(ServerUpdate::Said(id.to_owned(), vec![said]))
+            let message = serde_json::from_str(&event.data).ok()?;
+            Some(ServerUpdate::Lines(id.to_owned(), vec![message]))
         }
-        "conversation.closed" => Some(ServerUpdate::Over(id.to_owned())),
+        "conversation.closed" => Some(ServerUpdate::Ended(id.to_owned())),
         _ => None,
     }
 }
 
-async fn send(updates: &mpsc::Sender<ServerUpdate>, what: ServerUpdate) -> RequestResult<()> {
+async fn send(updates: &mpsc::Sender<ServerUpdate>, update: ServerUpdate) -> RequestResult<()> {
     updates
-        .send(what)
+        .send(update)
         .await
-        .map_err(|_| RequestError::Away("nobody listens any more".to_owned()))
+        .map_err(|_| RequestError::Unavailable("nobody listens any more".to_owned()))
 }
 
 /// Treats a refusal as an answer to show; only an unavailable server is an error.
-fn answer<T>(asked: RequestResult<PaneRows<T>>) -> RequestResult<PaneResult<T>> {
-    match asked {
+fn into_pane_result<T>(result: RequestResult<PaneRows<T>>) -> RequestResult<PaneResult<T>> {
+    match result {
         Ok(list) => Ok(Some(Ok(Arc::new(list)))),
-        Err(RequestError::Refused(why)) => Ok(Some(Err(why))),
-        Err(away) => Err(away),
+        Err(RequestError::Refused(reason)) => Ok(Some(Err(reason))),
+        Err(error) => Err(error),
     }
 }
 
@@ -399,11 +434,11 @@ fn items<T>(answer: &PaneResult<T>) -> &[T] {
 }
 
 /// Reports the root cause: "connection refused" says more than "error sending request".
-fn away(error: reqwest::Error) -> RequestError {
+fn unavailable_error(error: reqwest::Error) -> RequestError {
     let error = error.without_url();
     let mut cause: &dyn Error = &error;
     while let Some(deeper) = cause.source() {
         cause = deeper;
     }
-    RequestError::Away(cause.to_string())
+    RequestError::Unavailable(cause.to_string())
 }

@@ -72,6 +72,7 @@ pub(super) struct ResidentRow {
     pub(super) last_seen: Option<DateTime<Utc>>,
     pub(super) inbox: Option<String>,
     pub(super) dialect: Option<String>,
+    /// The number of active conversations that the resident is in.
     pub(super) busy: usize,
     pub(super) foreign: bool,
 }
@@ -97,7 +98,7 @@ pub(super) struct ConversationRow {
 }
 
 impl ConversationRow {
-    pub(super) fn goes_on(&self) -> bool {
+    pub(super) fn is_active(&self) -> bool {
         self.status == "ACTIVE"
     }
 }
@@ -132,16 +133,17 @@ pub(super) struct MessageRow {
     pub(super) kind: String,
 }
 
-/// Rows of a pane, or why there are none.
+/// The rows of a pane.
 #[derive(Debug, Clone)]
 pub(super) struct PaneRows<T> {
     pub(super) items: Vec<T>,
     /// The total count; more than `items` if only the first ones were requested.
     pub(super) count: usize,
     /// Whether `count` is only a lower bound.
-    pub(super) more: bool,
+    pub(super) has_more: bool,
 }
 
+/// A pane's rows, or why the server refuses them. `None` if they were not requested.
 pub(super) type PaneResult<T> = Option<Result<Arc<PaneRows<T>>, RefusalReason>>;
 
 /// A world as the server reported it at one moment. A `None` field was not requested.
@@ -159,25 +161,25 @@ pub(super) struct WorldSnapshot {
 
 /// Lists the cast of a world without bots as residents: since when a role has acted for each, and how many
 /// conversations each is in.
-pub(super) fn cast(
+pub(super) fn cast_as_residents(
     world: &str,
     characters: Vec<CharacterRow>,
     inboxes: &[InboxRow],
     conversations: &[ConversationRow],
     roles: &[RoleRow],
 ) -> Vec<ResidentRow> {
-    let owned: HashMap<&str, &String> = inboxes
+    let inbox_by_character: HashMap<&str, &String> = inboxes
         .iter()
         .filter_map(|inbox| Some((inbox.character.as_deref()?, &inbox.name)))
         .collect();
 
-    let mut busy: HashMap<&str, usize> = HashMap::new();
+    let mut conversation_counts: HashMap<&str, usize> = HashMap::new();
     for conversation in conversations
         .iter()
-        .filter(|conversation| conversation.goes_on())
+        .filter(|conversation| conversation.is_active())
     {
         for name in &conversation.participants {
-            *busy.entry(name).or_default() += 1;
+            *conversation_counts.entry(name).or_default() += 1;
         }
     }
 
@@ -190,8 +192,14 @@ pub(super) fn cast(
             ResidentRow {
                 since: role.map(|role| role.started_at),
                 last_seen: role.and_then(|role| role.last_seen),
-                inbox: owned.get(character.slug.as_str()).copied().cloned(),
-                busy: busy.get(character.name.as_str()).copied().unwrap_or(0),
+                inbox: inbox_by_character
+                    .get(character.slug.as_str())
+                    .copied()
+                    .cloned(),
+                busy: conversation_counts
+                    .get(character.name.as_str())
+                    .copied()
+                    .unwrap_or(0),
                 dialect: Some(character.dialect),
                 name: character.name,
                 foreign: false,
@@ -208,5 +216,6 @@ pub(super) struct ScreenData {
     pub(super) depths: Arc<HashMap<String, VecDeque<u64>>>,
     /// Lines said per second, oldest first.
     pub(super) rates: VecDeque<u64>,
-    pub(super) at: DateTime<Utc>,
+    /// When the figures arrived.
+    pub(super) received_at: DateTime<Utc>,
 }

@@ -34,7 +34,7 @@ use tokio::sync::{mpsc, watch};
 
 /// How often an idle screen is redrawn, since it shows how long ago things happened.
 const TICK: Duration = Duration::from_secs(1);
-/// Most updates waiting to be shown.
+/// The maximum number of updates that wait to be shown.
 const UPDATES_MAX: usize = 64;
 
 #[derive(Debug, Args)]
@@ -69,19 +69,19 @@ pub async fn run(args: TopArgs, url: &str) -> anyhow::Result<ExitStatus> {
     }
 
     let server = ApiClient::new(url)?;
-    server.reach(args.world.as_deref()).await?;
+    server.check_reachable(args.world.as_deref()).await?;
     let board = Board::new(args.world);
-    let (set_query, query) = watch::channel(board.query());
-    let (send_update, updates) = mpsc::channel(UPDATES_MAX);
+    let (query_sender, query_receiver) = watch::channel(board.query());
+    let (update_sender, updates) = mpsc::channel(UPDATES_MAX);
 
     let lifecycle = Lifecycle::new().context("signal handlers can't be installed")?;
     let mut hang_up =
         StopListener::new(&[StopRequest::HangUp]).context("signal handlers can't be installed")?;
     let mut screen = Screen::open().context("the terminal can't be drawn on")?;
-    // All in one task, so that if one of them panics the others end with it.
+    // All of these run in one task, so that if one of them panics the others end with it.
     tokio::select! {
-        () = show(&mut screen.0, board, &set_query, updates) => {}
-        () = server.follow(query, send_update) => {}
+        () = run_screen(&mut screen.0, board, &query_sender, updates) => {}
+        () = server.follow(query_receiver, update_sender) => {}
         () = lifecycle.until_stopped() => {}
         () = hang_up.next() => {}
     }
@@ -115,44 +115,45 @@ impl Drop for Screen {
 }
 
 /// Draws the screen and handles keys until the user quits.
-async fn show(
+async fn run_screen(
     terminal: &mut DefaultTerminal,
     mut board: Board,
-    set_query: &watch::Sender<board::BoardQuery>,
+    query_sender: &watch::Sender<board::BoardQuery>,
     mut updates: mpsc::Receiver<ServerUpdate>,
 ) {
-    let colours = render::colours(&std::io::stdout());
+    let has_colours = render::colours(&std::io::stdout());
     let mut keys = EventStream::new();
     let mut tick = tokio::time::interval(TICK);
-    while !board.ended {
-        let drawn = terminal.draw(|frame| {
+    while !board.has_quit {
+        let draw_result = terminal.draw(|frame| {
             view::draw(frame, &board, SystemClock.now());
-            if !colours {
+            if !has_colours {
                 view::strip_colours(frame.buffer_mut());
             }
         });
-        if drawn.is_err() {
+        if draw_result.is_err() {
             // The terminal is gone.
             return;
         }
 
         tokio::select! {
             key = keys.next() => match key {
-                Some(Ok(Event::Key(key))) if key.is_press() => board.press(key),
+                Some(Ok(Event::Key(key))) if key.is_press() => board.handle_key(key),
                 Some(Ok(_)) => {}
                 Some(Err(_)) | None => return,
             },
             Some(update) = updates.recv() => {
-                board.take(update, SystemClock.now());
+                board.apply_update(update, SystemClock.now());
+                // All waiting updates are applied before the screen is drawn again.
                 while let Ok(update) = updates.try_recv() {
-                    board.take(update, SystemClock.now());
+                    board.apply_update(update, SystemClock.now());
                 }
             }
             _ = tick.tick() => {}
         }
 
         let query = board.query();
-        set_query.send_if_modified(|current| {
+        query_sender.send_if_modified(|current| {
             let changed = *current != query;
             *current = query;
             changed

@@ -13,9 +13,10 @@ pub(super) enum Tab {
     Roles,
 }
 
-/// Most names of a role's characters that are listed.
+/// The maximum number of a role's characters or worlds that are named.
 const NAMES_MAX: usize = 4;
 
+/// A column that is hidden on terminals narrower than `from_width`.
 const fn column(title: &'static str, width: Constraint, from_width: u16) -> PaneColumn {
     PaneColumn {
         title,
@@ -97,10 +98,10 @@ impl Tab {
     pub(super) fn rows(self, shown: &ScreenData) -> Option<Result<Vec<PaneRow>, &str>> {
         let figures = &shown.figures;
         match self {
-            Self::Inboxes => rows(&figures.inboxes, |inbox| self::inbox(inbox, shown)),
-            Self::People => rows(&figures.people, person),
+            Self::Inboxes => rows(&figures.inboxes, |inbox| inbox_row(inbox, shown)),
+            Self::People => rows(&figures.people, resident_row),
             Self::Conversations => rows(&figures.conversations, conversation_row),
-            Self::Roles => rows(&figures.roles, role),
+            Self::Roles => rows(&figures.roles, role_row),
         }
     }
 
@@ -127,7 +128,7 @@ fn count_rows<T>(answer: &PaneResult<T>) -> Option<PaneCount> {
     let list = answer.as_ref()?.as_ref().ok()?;
     Some(PaneCount {
         rows: list.count as u64,
-        has_more: list.more,
+        has_more: list.has_more,
     })
 }
 
@@ -138,7 +139,7 @@ fn rows<T>(
     let answer = answer.as_ref()?;
     Some(match answer {
         Ok(list) => Ok(list.items.iter().map(row).collect()),
-        Err(why) => Err(why),
+        Err(reason) => Err(reason),
     })
 }
 
@@ -146,13 +147,13 @@ fn text(text: impl Into<String>) -> (PaneCell, Highlight) {
     (PaneCell::Text(text.into()), Highlight::Plain)
 }
 
-fn inbox(inbox: &InboxRow, shown: &ScreenData) -> PaneRow {
-    let waiting = if inbox.ready > 0 {
+fn inbox_row(inbox: &InboxRow, shown: &ScreenData) -> PaneRow {
+    let ready_highlight = if inbox.ready > 0 {
         Highlight::Notable
     } else {
         Highlight::Plain
     };
-    let unread = if inbox.consumers == 0 {
+    let consumers_highlight = if inbox.consumers == 0 {
         Highlight::Bad
     } else {
         Highlight::Plain
@@ -163,9 +164,9 @@ fn inbox(inbox: &InboxRow, shown: &ScreenData) -> PaneRow {
         key: inbox.name.clone(),
         cells: vec![
             text(&inbox.name),
-            (PaneCell::Count(inbox.ready), waiting),
+            (PaneCell::Count(inbox.ready), ready_highlight),
             (PaneCell::Count(inbox.unacked), Highlight::Plain),
-            (PaneCell::Count(inbox.consumers), unread),
+            (PaneCell::Count(inbox.consumers), consumers_highlight),
             (PaneCell::Rate(inbox.published_per_second), Highlight::Plain),
             (PaneCell::Rate(inbox.delivered_per_second), Highlight::Plain),
             (PaneCell::History(history), Highlight::Notable),
@@ -173,14 +174,14 @@ fn inbox(inbox: &InboxRow, shown: &ScreenData) -> PaneRow {
     }
 }
 
-fn person(person: &ResidentRow) -> PaneRow {
+fn resident_row(person: &ResidentRow) -> PaneRow {
     let dialect = match &person.dialect {
         _ if person.foreign => (PaneCell::Text("foreign".to_owned()), Highlight::Notable),
         Some(dialect) => text(dialect),
         None => text("–"),
     };
     let inbox = person.inbox.as_deref().unwrap_or("–");
-    let busy = if person.busy > 0 {
+    let busy_highlight = if person.busy > 0 {
         Highlight::Good
     } else {
         Highlight::Faint
@@ -192,14 +193,14 @@ fn person(person: &ResidentRow) -> PaneRow {
             dialect,
             (PaneCell::Ago(person.since), Highlight::Plain),
             (PaneCell::Ago(person.last_seen), Highlight::Plain),
-            (PaneCell::Count(person.busy as u64), busy),
+            (PaneCell::Count(person.busy as u64), busy_highlight),
             (PaneCell::Text(inbox.to_owned()), Highlight::Faint),
         ],
     }
 }
 
 fn conversation_row(conversation: &ConversationRow) -> PaneRow {
-    let (state, mark) = if conversation.goes_on() {
+    let (state, mark) = if conversation.is_active() {
         ("goes on", Highlight::Good)
     } else {
         ("over", Highlight::Faint)
@@ -224,21 +225,21 @@ fn conversation_row(conversation: &ConversationRow) -> PaneRow {
     }
 }
 
-fn role(role: &RoleRow) -> PaneRow {
+fn role_row(role: &RoleRow) -> PaneRow {
     let mark = match role.status.as_str() {
         "up" => Highlight::Good,
         "late" => Highlight::Notable,
         _ => Highlight::Bad,
     };
-    let whom = if role.names.is_empty() {
+    let names = if role.names.is_empty() {
         &role.worlds
     } else {
         &role.names
     };
 
-    let mut acts_for = whom[..whom.len().min(NAMES_MAX)].join(", ");
-    if whom.len() > NAMES_MAX {
-        acts_for = format!("{acts_for} and {} more", whom.len() - NAMES_MAX);
+    let mut acts_for = names[..names.len().min(NAMES_MAX)].join(", ");
+    if names.len() > NAMES_MAX {
+        acts_for = format!("{acts_for} and {} more", names.len() - NAMES_MAX);
     }
     let pid = role
         .pid

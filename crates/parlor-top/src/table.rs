@@ -58,17 +58,18 @@ pub(super) struct ColumnOrder {
 
 impl PaneCell {
     /// Whether to sort descending first: the largest numbers are the interesting ones.
-    pub(super) fn sorts_down(&self) -> bool {
+    pub(super) fn sorts_descending_first(&self) -> bool {
         matches!(self, Self::Count(_) | Self::Rate(_) | Self::History(_))
     }
 
     pub(super) fn show(&self, now: DateTime<Utc>) -> String {
         match self {
             Self::Text(text) => plain(text),
-            Self::Count(count) => short(*count),
+            Self::Count(count) => short_count(*count),
             Self::Rate(rate) if *rate == 0.0 => "0".to_owned(),
+            // From 9.95 on, one decimal would round to 10.0.
             Self::Rate(rate) if *rate < 9.95 => format!("{rate:.1}"),
-            Self::Rate(rate) => short(rate.round() as u64),
+            Self::Rate(rate) => short_count(rate.round() as u64),
             Self::Ago(None) => "–".to_owned(),
             Self::Ago(Some(at)) => ago(now - *at),
             Self::History(values) => bars(values, values.len()),
@@ -92,7 +93,7 @@ impl PaneCell {
 pub(super) fn arrange(rows: &mut Vec<PaneRow>, filter: &str, sort: Option<ColumnOrder>) {
     let filter = filter.to_lowercase();
     let words: Vec<_> = filter.split_whitespace().collect();
-    rows.retain(|row| words.iter().all(|word| has(row, word)));
+    rows.retain(|row| words.iter().all(|word| row_contains(row, word)));
 
     if let Some(ColumnOrder {
         column,
@@ -113,15 +114,15 @@ pub(super) fn arrange(rows: &mut Vec<PaneRow>, filter: &str, sort: Option<Column
     }
 }
 
-fn has(row: &PaneRow, word: &str) -> bool {
+fn row_contains(row: &PaneRow, word: &str) -> bool {
     row.cells.iter().any(|(cell, _)| match cell {
         PaneCell::Text(text) => text.to_lowercase().contains(word),
         _ => false,
     })
 }
 
-/// `940`, `12.3k`, `4.1M`.
-pub(super) fn short(count: u64) -> String {
+/// Abbreviates a count: `940`, `12.3k`, `4.1M`.
+pub(super) fn short_count(count: u64) -> String {
     match count {
         0..10_000 => count.to_string(),
         10_000..1_000_000 => format!("{:.1}k", count as f64 / 1e3),
@@ -129,7 +130,7 @@ pub(super) fn short(count: u64) -> String {
     }
 }
 
-/// `now`, `42s`, `5m`, `3h`, `2d`.
+/// Abbreviates an age: `now`, `42s`, `5m`, `3h`, `2d`.
 pub(super) fn ago(span: TimeDelta) -> String {
     let seconds = span.num_seconds();
     match seconds {
@@ -144,13 +145,16 @@ pub(super) fn ago(span: TimeDelta) -> String {
 /// The latest values as bars, newest on the right. A full bar is the largest of them, but at least 4.
 pub(super) fn bars(values: &[u64], width: usize) -> String {
     let shown = &values[values.len().saturating_sub(width)..];
-    let top = shown.iter().copied().max().unwrap_or(0).max(4);
+    let full_bar_value = shown.iter().copied().max().unwrap_or(0).max(4);
     let bars: String = shown
         .iter()
         .map(|value| {
-            let level = value.saturating_mul(BARS.len() as u64).div_ceil(top);
+            let level = value
+                .saturating_mul(BARS.len() as u64)
+                .div_ceil(full_bar_value);
             let level = usize::try_from(level).unwrap_or(BARS.len()).min(BARS.len());
-            level.checked_sub(1).map_or(' ', |at| BARS[at])
+            // Level zero is a blank.
+            level.checked_sub(1).map_or(' ', |index| BARS[index])
         })
         .collect();
     format!("{bars:>width$}")

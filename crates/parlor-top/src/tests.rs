@@ -23,7 +23,7 @@ fn pane<T>(items: Vec<T>) -> Option<Result<Arc<PaneRows<T>>, String>> {
     Some(Ok(Arc::new(PaneRows {
         items,
         count,
-        more: false,
+        has_more: false,
     })))
 }
 
@@ -106,7 +106,7 @@ fn figures() -> WorldSnapshot {
                 conversation("two", ["parrot", "abc123"], "CLOSED"),
             ],
             count: 1,
-            more: false,
+            has_more: false,
         }))),
         roles: pane(vec![role]),
         world,
@@ -120,7 +120,7 @@ fn board() -> Board {
         let inboxes = vec![inbox("abc123", 0, 1), inbox("def456", ready, 1)];
         let last = vec![inbox("xyz789", 2, 0)];
         figures.inboxes = pane([inboxes, last].concat());
-        board.take(ServerUpdate::Figures(Box::new(figures)), noon());
+        board.apply_update(ServerUpdate::Figures(Box::new(figures)), noon());
     }
     board
 }
@@ -134,7 +134,7 @@ fn press(board: &mut Board, keys: &str) {
             '↑' => KeyCode::Up,
             key => KeyCode::Char(key),
         };
-        board.press(KeyEvent::new(code, KeyModifiers::NONE));
+        board.handle_key(KeyEvent::new(code, KeyModifiers::NONE));
     }
 }
 
@@ -188,13 +188,13 @@ fn a_conversation_can_be_followed_and_left() {
     assert_eq!(board.query().followed.as_deref(), Some("one"));
     let long = "What a queue! It goes round the house, twice, and nobody at its end remembers what it is for.";
     let lines = vec![said(1, "abc123", "Hello?"), said(2, "def456", long)];
-    board.take(ServerUpdate::Said("one".to_owned(), lines), noon());
-    board.take(
-        ServerUpdate::Said("two".to_owned(), vec![said(9, "x", "elsewhere")]),
+    board.apply_update(ServerUpdate::Lines("one".to_owned(), lines), noon());
+    board.apply_update(
+        ServerUpdate::Lines("two".to_owned(), vec![said(9, "x", "elsewhere")]),
         noon(),
     );
     insta::assert_snapshot!("listening", screen(&board, 80, 14));
-    board.take(ServerUpdate::Over("one".to_owned()), noon());
+    board.apply_update(ServerUpdate::Ended("one".to_owned()), noon());
     assert!(screen(&board, 80, 14).contains("they have finished"));
     press(&mut board, "\u{1b}");
     assert_eq!(board.query().followed, None);
@@ -206,9 +206,9 @@ fn an_interrupted_transcript_shows_the_reason() {
     let mut board = board();
     press(&mut board, "3\n");
     let interruption = ServerUpdate::Interrupted("one".to_owned(), "connection refused".to_owned());
-    board.take(interruption, noon());
+    board.apply_update(interruption, noon());
     assert!(screen(&board, 80, 14).contains("nothing is heard: connection refused"));
-    board.take(ServerUpdate::Said("one".to_owned(), Vec::new()), noon());
+    board.apply_update(ServerUpdate::Lines("one".to_owned(), Vec::new()), noon());
     assert!(screen(&board, 80, 14).contains("listening"));
 }
 
@@ -216,7 +216,7 @@ fn an_interrupted_transcript_shows_the_reason() {
 fn a_filter_is_typed_kept_and_dropped() {
     let mut board = board();
     press(&mut board, "/qdef");
-    assert!(!board.ended, "q is a letter there");
+    assert!(!board.has_quit, "q is a letter there");
     assert!(screen(&board, 80, 14).contains("No row has these words."));
     press(&mut board, "\u{1b}/def\n");
     let filtered = screen(&board, 80, 14);
@@ -255,7 +255,7 @@ fn a_held_screen_does_not_change_until_it_is_released() {
     assert!(before.contains("held"));
     let mut later = figures();
     later.inboxes = pane(vec![inbox("newcomer", 0, 1)]);
-    board.take(ServerUpdate::Figures(Box::new(later)), noon());
+    board.apply_update(ServerUpdate::Figures(Box::new(later)), noon());
     assert_eq!(screen(&board, 80, 14), before);
     press(&mut board, "p");
     assert!(screen(&board, 80, 14).contains("newcomer"));
@@ -265,13 +265,13 @@ fn a_held_screen_does_not_change_until_it_is_released() {
 fn a_lost_connection_is_reported_and_the_last_data_stays_visible() {
     let mut board = board();
     let gone = || ServerUpdate::Away("connection refused".to_owned());
-    board.take(gone(), noon() - TimeDelta::seconds(12));
-    board.take(gone(), noon());
+    board.apply_update(gone(), noon() - TimeDelta::seconds(12));
+    board.apply_update(gone(), noon());
     let away = screen(&board, 80, 14);
     assert!(away.contains("not live for 12s; trying again"), "{away}");
     assert!(away.contains("connection refused"), "{away}");
     assert!(away.contains("chatter.def456"));
-    board.take(ServerUpdate::Figures(Box::new(figures())), noon());
+    board.apply_update(ServerUpdate::Figures(Box::new(figures())), noon());
     assert!(screen(&board, 80, 14).contains("live"));
 }
 
@@ -280,10 +280,10 @@ fn enter_on_a_resident_lists_their_conversations() {
     let mut board = board();
     press(&mut board, "2↓↓\n");
     assert_eq!(board.tab, Tab::Conversations);
-    assert_eq!(board.query().with.as_deref(), Some("parrot"));
+    assert_eq!(board.query().participant.as_deref(), Some("parrot"));
     assert!(screen(&board, 80, 14).contains("Asking"));
     press(&mut board, "\u{1b}");
-    assert_eq!(board.query().with, None);
+    assert_eq!(board.query().participant, None);
 }
 
 #[test]
@@ -299,8 +299,8 @@ fn no_terminal_size_or_text_breaks_the_screen() {
     press(&mut board, "3\n");
     let hostile = "\u{1b}[31m\u{202e}漢字😀\u{0}\t\n ".repeat(40);
     let lines = vec![said(1, "", &hostile), said(2, &hostile, "")];
-    board.take(ServerUpdate::Said("one".to_owned(), lines), noon());
-    board.take(ServerUpdate::Figures(Box::new(called(&hostile))), noon());
+    board.apply_update(ServerUpdate::Lines("one".to_owned(), lines), noon());
+    board.apply_update(ServerUpdate::Figures(Box::new(called(&hostile))), noon());
     for key in ["", "\u{1b}", "2", "1", "4", "?"] {
         press(&mut board, key);
         for (width, height) in [(1, 1), (5, 40), (60, 10), (80, 24), (200, 60), (300, 3)] {

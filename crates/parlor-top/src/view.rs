@@ -3,7 +3,7 @@
 use super::board::Board;
 use super::data::{MessageRow, ScreenData};
 use super::panes::Tab;
-use super::table::{Highlight, PaneCell, PaneColumn, PaneRow, ago, bars, short};
+use super::table::{Highlight, PaneCell, PaneColumn, PaneRow, ago, bars, short_count};
 use super::transcript::LiveTranscript;
 use chrono::{DateTime, Utc};
 use parlor_console::render::{plain, steers};
@@ -15,8 +15,9 @@ use ratatui::text::{Line, Span, Text};
 use ratatui::widgets::{self, Block, Clear, Padding, Paragraph, TableState, Wrap};
 use textwrap::core::display_width;
 
-/// The smallest terminal on which everything can be read.
-const SMALLEST: (u16, u16) = (60, 10);
+/// The size of the smallest terminal on which everything can be read.
+const WIDTH_MIN: u16 = 60;
+const HEIGHT_MIN: u16 = 10;
 /// From this width on, tabs say how many rows they have.
 const COUNTS_FROM: u16 = 76;
 /// The width of the bars that show the message rate.
@@ -40,8 +41,8 @@ const KEYS: [(&str, &str); 10] = [
 
 pub(super) fn draw(frame: &mut Frame<'_>, board: &Board, now: DateTime<Utc>) {
     let area = frame.area();
-    if area.width < SMALLEST.0 || area.height < SMALLEST.1 {
-        let (width, height) = SMALLEST;
+    if area.width < WIDTH_MIN || area.height < HEIGHT_MIN {
+        let (width, height) = (WIDTH_MIN, HEIGHT_MIN);
         let text = format!("parlor top needs {width} columns and {height} rows");
         frame.render_widget(Paragraph::new(text).wrap(Wrap::default()), area);
         return;
@@ -51,26 +52,26 @@ pub(super) fn draw(frame: &mut Frame<'_>, board: &Board, now: DateTime<Utc>) {
     let [title, figures, tabs, _, pane, keys] =
         Layout::vertical([row, row, row, row, Constraint::Min(1), row]).areas(area);
     draw_title(frame, board, now, title);
-    let summary = match &board.away {
-        Some((_, why)) => plain(why).red().into(),
-        None => summary(board.shown()),
+    let summary = match &board.outage {
+        Some((_, reason)) => plain(reason).red().into(),
+        None => summary(board.visible_data()),
     };
     frame.render_widget(summary, figures);
     frame.render_widget(tab_line(board, area.width >= COUNTS_FROM), tabs);
 
     // While the screen is frozen, ages are shown as of that moment.
-    let then = if board.is_held() {
-        board.shown().at
+    let shown_time = if board.is_frozen() {
+        board.visible_data().received_at
     } else {
         now
     };
     match &board.transcript {
         Some(transcript) => draw_transcript(frame, transcript, pane),
-        None => draw_pane(frame, board, then, pane),
+        None => draw_pane(frame, board, shown_time, pane),
     }
-    frame.render_widget(foot(board), keys);
+    frame.render_widget(footer(board), keys);
 
-    if board.help {
+    if board.shows_help {
         draw_help(frame, area);
     }
     strip_controls(frame.buffer_mut());
@@ -80,8 +81,12 @@ pub(super) fn draw(frame: &mut Frame<'_>, board: &Board, now: DateTime<Utc>) {
 fn strip_controls(buffer: &mut Buffer) {
     for cell in &mut buffer.content {
         if cell.symbol().contains(steers) {
-            let seen: String = cell.symbol().chars().filter(|c| !steers(*c)).collect();
-            cell.set_symbol(if seen.is_empty() { " " } else { &seen });
+            let printable: String = cell.symbol().chars().filter(|c| !steers(*c)).collect();
+            cell.set_symbol(if printable.is_empty() {
+                " "
+            } else {
+                &printable
+            });
         }
     }
 }
@@ -94,16 +99,16 @@ pub(super) fn strip_colours(buffer: &mut Buffer) {
 }
 
 fn draw_title(frame: &mut Frame<'_>, board: &Board, now: DateTime<Utc>, area: Rect) {
-    let state = match &board.away {
+    let state = match &board.outage {
         Some((since, _)) => format!("not live for {}; trying again", ago(now - *since))
             .red()
             .bold(),
-        None if board.is_held() => "held: p lets it go".yellow().bold(),
-        None if board.shown().figures.world.name.is_empty() => "asking ..".dim(),
+        None if board.is_frozen() => "held: p lets it go".yellow().bold(),
+        None if board.visible_data().figures.world.name.is_empty() => "asking ..".dim(),
         None => "live".green(),
     };
 
-    let world = &board.shown().figures.world;
+    let world = &board.visible_data().figures.world;
     let mut title = vec![
         Span::from("Parlor ").bold().cyan(),
         plain(&world.title).bold(),
@@ -130,7 +135,7 @@ fn summary(shown: &ScreenData) -> Line<'static> {
         return Line::default();
     };
     let rates: Vec<_> = shown.rates.iter().copied().collect();
-    let rate = PaneCell::Rate(stats.messages_per_second).show(shown.at);
+    let rate = PaneCell::Rate(stats.messages_per_second).show(shown.received_at);
     let mut parts = vec![
         rate.bold(),
         " lines/s ".dim(),
@@ -143,29 +148,29 @@ fn summary(shown: &ScreenData) -> Line<'static> {
         (stats.live_viewers, " watch"),
     ];
     for (value, label) in figures {
-        parts.push(format!("  {}", short(value)).bold());
+        parts.push(format!("  {}", short_count(value)).bold());
         parts.push(label.dim());
     }
     if stats.messages_lost > 0 {
-        let lost = format!("  {} lost", short(stats.messages_lost));
+        let lost = format!("  {} lost", short_count(stats.messages_lost));
         parts.push(lost.red().bold());
     }
     Line::from(parts)
 }
 
-fn tab_line(board: &Board, counts: bool) -> Line<'static> {
-    let tabs = Tab::ALL.into_iter().enumerate().flat_map(|(at, tab)| {
+fn tab_line(board: &Board, shows_counts: bool) -> Line<'static> {
+    let tabs = Tab::ALL.into_iter().enumerate().flat_map(|(index, tab)| {
         let count = tab
-            .count(board.shown())
-            .filter(|_| counts)
+            .count(board.visible_data())
+            .filter(|_| shows_counts)
             .map_or_else(String::new, |count| {
                 format!(
                     " {}{}",
-                    short(count.rows),
+                    short_count(count.rows),
                     if count.has_more { "+" } else { "" }
                 )
             });
-        let text = format!(" {} {}{count} ", at + 1, tab.title());
+        let text = format!(" {} {}{count} ", index + 1, tab.title());
         let title = if tab == board.tab {
             text.reversed()
         } else {
@@ -203,10 +208,10 @@ fn draw_pane(frame: &mut Frame<'_>, board: &Board, now: DateTime<Utc>, area: Rec
         .filter(|(_, column)| column.from_width <= area.width)
         .collect();
     let selected = board.selected(&rows);
-    let drawn = rows.iter().map(|row| table_row(row, &columns, now));
+    let table_rows = rows.iter().map(|row| table_row(row, &columns, now));
     let widths = columns.iter().map(|(_, column)| column.width);
-    let table = widgets::Table::new(drawn, widths)
-        .header(head(board, &columns, &rows[0]))
+    let table = widgets::Table::new(table_rows, widths)
+        .header(header_row(board, &columns, &rows[0]))
         .column_spacing(2)
         .row_highlight_style(Style::new().reversed());
 
@@ -219,15 +224,20 @@ fn draw_pane(frame: &mut Frame<'_>, board: &Board, now: DateTime<Utc>, area: Rec
     frame.render_stateful_widget(table, area, &mut state);
 }
 
-fn head(board: &Board, columns: &[(usize, &PaneColumn)], first: &PaneRow) -> widgets::Row<'static> {
-    let cells = columns.iter().map(|(at, column)| {
-        let arrow = match board.view().sort.filter(|sort| sort.column == *at) {
+/// The table's header. Each title is aligned like its cell in the `first` row.
+fn header_row(
+    board: &Board,
+    columns: &[(usize, &PaneColumn)],
+    first: &PaneRow,
+) -> widgets::Row<'static> {
+    let cells = columns.iter().map(|(index, column)| {
+        let arrow = match board.view().sort.filter(|sort| sort.column == *index) {
             Some(sort) if sort.is_descending => "↓",
             Some(_) => "↑",
             None => "",
         };
         let line = Line::from(format!("{}{arrow}", column.title));
-        widgets::Cell::from(line.alignment(alignment(&first.cells[*at].0)))
+        widgets::Cell::from(line.alignment(alignment(&first.cells[*index].0)))
     });
     widgets::Row::new(cells).style(Style::new().underlined().dim())
 }
@@ -237,8 +247,8 @@ fn table_row(
     columns: &[(usize, &PaneColumn)],
     now: DateTime<Utc>,
 ) -> widgets::Row<'static> {
-    let cells = columns.iter().map(|(at, _)| {
-        let (cell, mark) = &row.cells[*at];
+    let cells = columns.iter().map(|(index, _)| {
+        let (cell, mark) = &row.cells[*index];
         let text = Text::from(cell.show(now));
         widgets::Cell::from(text.alignment(alignment(cell)).style(style(*mark)))
     });
@@ -263,15 +273,16 @@ fn style(mark: Highlight) -> Style {
 }
 
 fn draw_transcript(frame: &mut Frame<'_>, transcript: &LiveTranscript, area: Rect) {
-    let [head, said] = Layout::vertical([Constraint::Length(2), Constraint::Min(1)]).areas(area);
+    let [title_area, lines_area] =
+        Layout::vertical([Constraint::Length(2), Constraint::Min(1)]).areas(area);
     let topic = transcript
         .conversation
         .topic
         .as_deref()
         .unwrap_or("this and that");
     let state = match &transcript.interruption {
-        _ if transcript.over => "they have finished".dim(),
-        Some(why) => format!("nothing is heard: {}", plain(why)).red().bold(),
+        _ if transcript.is_over => "they have finished".dim(),
+        Some(reason) => format!("nothing is heard: {}", plain(reason)).red().bold(),
         None => "listening".green(),
     };
     let title = Line::from(vec![
@@ -280,61 +291,65 @@ fn draw_transcript(frame: &mut Frame<'_>, transcript: &LiveTranscript, area: Rec
         plain(&transcript.conversation.participants.join(", ")).bold(),
         format!(", about {}", plain(topic)).into(),
     ]);
-    frame.render_widget(title, head);
+    frame.render_widget(title, title_area);
 
-    let lines: Vec<_> = transcript.shown().collect();
+    let lines: Vec<_> = transcript.visible_lines().collect();
     if lines.is_empty() {
-        return frame.render_widget("Nobody has said a word yet.".dim(), said);
+        return frame.render_widget("Nobody has said a word yet.".dim(), lines_area);
     }
 
-    let (until, after) = lines.split_at(lines.len() - transcript.back());
-    let width = usize::from(said.width);
-    let mut shown: Vec<_> = until.iter().flat_map(|line| wrapped(line, width)).collect();
-    let height = usize::from(said.height);
-    if shown.len() < height {
+    let (up_to_scroll_position, later) = lines.split_at(lines.len() - transcript.scroll_offset());
+    let width = usize::from(lines_area.width);
+    let mut rows: Vec<_> = up_to_scroll_position
+        .iter()
+        .flat_map(|line| wrapped(line, width))
+        .collect();
+    let height = usize::from(lines_area.height);
+    if rows.len() < height {
         // Fill the screen even when scrolled to the beginning.
-        shown.extend(after.iter().flat_map(|line| wrapped(line, width)));
-        shown.truncate(height);
+        rows.extend(later.iter().flat_map(|line| wrapped(line, width)));
+        rows.truncate(height);
     }
-    let shown = shown.split_off(shown.len().saturating_sub(height));
-    frame.render_widget(Text::from(shown), said);
+    let last_rows = rows.split_off(rows.len().saturating_sub(height));
+    frame.render_widget(Text::from(last_rows), lines_area);
 }
 
 /// A line with its sender, over as many rows as it takes.
-fn wrapped(said: &MessageRow, width: usize) -> Vec<Line<'static>> {
-    let from = right(&plain(&said.from), FROM_WIDTH_MAX);
-    let aside = said.kind == "aside";
+fn wrapped(message: &MessageRow, width: usize) -> Vec<Line<'static>> {
+    let from = right_aligned(&plain(&message.from), FROM_WIDTH_MAX);
+    let is_aside = message.kind == "aside";
     let indent = " ".repeat(FROM_WIDTH_MAX + 2);
-    let mark = if aside { "(aside) " } else { "" };
-    let text = format!("{mark}{}", plain(&said.text));
+    let mark = if is_aside { "(aside) " } else { "" };
+    let text = format!("{mark}{}", plain(&message.text));
     let rows = textwrap::wrap(&text, width.saturating_sub(indent.len()).max(10));
 
     rows.into_iter()
         .enumerate()
-        .map(|(at, row)| {
+        .map(|(row_index, row)| {
             let words = Span::from(row.into_owned());
-            let words = if aside { words.dim() } else { words };
-            if at > 0 {
+            let words = if is_aside { words.dim() } else { words };
+            if row_index > 0 {
                 return Line::from(vec![indent.clone().into(), words]);
             }
-            let name = from.clone().fg(colour(&said.from)).bold();
+            let name = from.clone().fg(colour(&message.from)).bold();
             Line::from(vec![name, "  ".into(), words])
         })
         .collect()
 }
 
 /// Right-aligns a name in this many terminal columns, truncating it if it is longer.
-fn right(name: &str, width: usize) -> String {
-    let mut left = width;
+fn right_aligned(name: &str, width: usize) -> String {
+    let mut free_columns = width;
     let mut shown = String::new();
     for c in name.chars() {
-        let Some(rest) = left.checked_sub(display_width(c.encode_utf8(&mut [0; 4]))) else {
+        let Some(remaining) = free_columns.checked_sub(display_width(c.encode_utf8(&mut [0; 4])))
+        else {
             break;
         };
-        left = rest;
+        free_columns = remaining;
         shown.push(c);
     }
-    " ".repeat(left) + &shown
+    " ".repeat(free_columns) + &shown
 }
 
 /// One of six colours, always the same for the same name.
@@ -353,9 +368,9 @@ fn colour(name: &str) -> Color {
     COLOURS[sum % COLOURS.len()]
 }
 
-fn foot(board: &Board) -> Line<'static> {
+fn footer(board: &Board) -> Line<'static> {
     let filter = &board.view().filter;
-    if board.typing {
+    if board.is_typing_filter {
         return Line::from(vec![
             "/".bold(),
             filter.clone().into(),
@@ -368,16 +383,16 @@ fn foot(board: &Board) -> Line<'static> {
     if !filter.is_empty() && board.transcript.is_none() {
         parts.push(format!("/{filter} ").yellow().bold());
     }
-    if let Some(with) = board
-        .with
+    if let Some(participant) = board
+        .participant
         .as_ref()
         .filter(|_| board.tab == Tab::Conversations)
     {
-        parts.push(format!("with {} ", plain(with)).yellow().bold());
+        parts.push(format!("with {} ", plain(participant)).yellow().bold());
     }
-    for (key, what) in keys(board) {
+    for (key, action) in keys(board) {
         parts.push(key.bold());
-        parts.push(format!(" {what}  ").dim());
+        parts.push(format!(" {action}  ").dim());
     }
     Line::from(parts)
 }
@@ -398,7 +413,9 @@ fn keys(board: &Board) -> Vec<(&'static str, &'static str)> {
     ]);
     if board.transcript.is_none() {
         keys.extend([("/", "filter"), ("s", "sort")]);
-        keys.extend((board.shown().figures.worlds.len() > 1).then_some(("w", "next world")));
+        if board.visible_data().figures.worlds.len() > 1 {
+            keys.push(("w", "next world"));
+        }
     }
     keys
 }
@@ -406,9 +423,10 @@ fn keys(board: &Board) -> Vec<(&'static str, &'static str)> {
 fn draw_help(frame: &mut Frame<'_>, area: Rect) {
     let lines = KEYS
         .iter()
-        .map(|(key, what)| Line::from(vec![format!("{key:<32}").bold(), Span::from(*what)]));
+        .map(|(key, action)| Line::from(vec![format!("{key:<32}").bold(), Span::from(*action)]));
     let text = Text::from(lines.collect::<Vec<_>>());
 
+    // The border and the padding take four columns and two rows.
     let width = text.width() + 4;
     let height = text.height() + 2;
     let fits = usize::from(area.width) >= width && usize::from(area.height) >= height;
