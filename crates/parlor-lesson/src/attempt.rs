@@ -68,33 +68,34 @@ impl LessonAttempt {
     /// Writes the attempt's files, and returns the `owner` file, locked.
     fn write_files(&self, lesson: &Lesson) -> anyhow::Result<File> {
         private::create_dir(&self.progress().0)?;
-        let owner = private::create(&self.own("owner"))?;
+        let owner = private::create(&self.internal_path("owner"))?;
         owner.lock()?;
         for name in &lesson.files {
             fs::write(self.folder.join(name), course::file(name))?;
         }
-        fs::write(self.own("open"), "")?;
+        fs::write(self.internal_path("open"), "")?;
         let record = serde_json::to_vec(&self.record)?;
-        fs::write(self.own("record.json"), record)?;
+        fs::write(self.internal_path("record.json"), record)?;
         Ok(owner)
     }
 
     /// The attempt that this shell is in.
     pub(super) fn current() -> Option<Self> {
-        Self::at(std::env::var_os(VARIABLE)?.into())
+        Self::from_folder(std::env::var_os(VARIABLE)?.into())
     }
 
     /// All attempts that have not been cleaned up, oldest first.
     pub(super) fn all(home: &Path) -> Vec<Self> {
         let mut all: Vec<_> = fs::read_dir(home)
             .into_iter()
+            // The two `flatten` calls skip a directory and entries that can't be read.
             .flatten()
             .flatten()
-            .filter_map(|entry| Self::at(entry.path()))
+            .filter_map(|entry| Self::from_folder(entry.path()))
             .collect();
         all.sort_by_cached_key(|attempt| {
             attempt
-                .own("record.json")
+                .internal_path("record.json")
                 .metadata()
                 .and_then(|file| file.modified())
                 .ok()
@@ -102,14 +103,15 @@ impl LessonAttempt {
         all
     }
 
-    fn at(folder: PathBuf) -> Option<Self> {
+    /// Reads the attempt in this folder. `None` if the folder has no readable record.
+    fn from_folder(folder: PathBuf) -> Option<Self> {
         let record =
             serde_json::from_slice(&fs::read(folder.join(".lesson/record.json")).ok()?).ok()?;
         Some(Self { folder, record })
     }
 
     /// The path of an internal file, as opposed to the student's.
-    pub(super) fn own(&self, name: &str) -> PathBuf {
+    pub(super) fn internal_path(&self, name: &str) -> PathBuf {
         self.folder.join(".lesson").join(name)
     }
 
@@ -118,30 +120,31 @@ impl LessonAttempt {
     }
 
     pub(super) fn progress(&self) -> LessonProgress {
-        LessonProgress(self.own("progress"))
+        LessonProgress(self.internal_path("progress"))
     }
 
     pub(super) fn is_open(&self) -> bool {
-        self.own("open").exists()
+        self.internal_path("open").exists()
     }
 
     /// Whether the process that opened a shell for this attempt is still alive.
     pub(super) fn is_owned(&self) -> bool {
-        File::open(self.own("owner")).is_ok_and(|owner| owner.try_lock_shared().is_err())
+        File::open(self.internal_path("owner")).is_ok_and(|owner| owner.try_lock_shared().is_err())
     }
 
     /// Takes a shared lock; closing the attempt waits until the returned file is released.
     pub(super) fn attend(&self) -> Option<File> {
-        let file = private::create(&self.own("attendance")).ok()?;
+        let file = private::create(&self.internal_path("attendance")).ok()?;
         file.lock_shared().ok().map(|()| file)
     }
 
     /// Tells the attempt's processes to end, and waits for them.
     pub(super) async fn close(&self) {
         // Somebody else may have closed it.
-        let _ = fs::remove_file(self.own("open"));
+        let _ = fs::remove_file(self.internal_path("open"));
         let began = Instant::now();
-        let Ok(attendance) = File::open(self.own("attendance")) else {
+        // Without this file, no process has ever attended.
+        let Ok(attendance) = File::open(self.internal_path("attendance")) else {
             return;
         };
         while attendance.try_lock().is_err() && began.elapsed() < END_WITHIN {
@@ -158,7 +161,10 @@ impl LessonAttempt {
 
         let lesson = self.lesson()?;
         let progress = self.progress();
-        if let Some(home) = self.folder.parent().filter(|_| progress.is_begun()) {
+        // The progress replaces that of the previous attempt at this lesson.
+        if let Some(home) = self.folder.parent()
+            && progress.is_begun()
+        {
             let past = LessonProgress::past(home, lesson);
             if let Some(class) = &self.record.class {
                 class.report(lesson, &progress, false).await;

@@ -33,21 +33,22 @@ pub fn attend(listen: Option<SocketAddr>) {
     });
 }
 
-/// Records each goal reached so far, in order. The lesson's server is at `url`.
+/// Records each goal reached so far, in order. The lesson's server is at `url`. Returns `None` at the first goal that
+/// is not reached, or can't be checked.
 pub(super) async fn look_for_goals(attempt: &LessonAttempt, url: &str) -> Option<()> {
     let lesson = attempt.lesson().ok()?;
     let progress = attempt.progress();
     let goals = lesson.goals.iter().enumerate();
-    for (number, goal) in goals.skip(progress.reached(lesson)) {
-        let seen = if goal.look.starts_with('/') {
+    for (index, goal) in goals.skip(progress.reached_count(lesson)) {
+        let text = if goal.look.starts_with('/') {
             fetch(format!("{url}{}", goal.look)).await.ok()?
         } else {
             std::fs::read_to_string(attempt.folder.join(&goal.look)).ok()?
         };
-        if !goal.is_met_by(&seen) {
+        if !goal.is_met_by(&text) {
             return None;
         }
-        progress.reach(number).ok()?;
+        progress.mark_reached(index).ok()?;
     }
     Some(())
 }

@@ -80,11 +80,11 @@ pub(super) async fn serve(
         SocketAddr::from((Ipv4Addr::UNSPECIFIED, PORT))
     };
     let listener = bind(listen).await?;
-    let at = listener.local_addr()?;
-    let address = if at.ip().is_unspecified() {
-        format!("http://{}:{}{path}", host_name(), at.port())
+    let bound_address = listener.local_addr()?;
+    let address = if bound_address.ip().is_unspecified() {
+        format!("http://{}:{}{path}", host_name(), bound_address.port())
     } else {
-        format!("http://{at}{path}")
+        format!("http://{bound_address}{path}")
     };
 
     let lifecycle = Lifecycle::new()?;
@@ -102,7 +102,7 @@ pub(super) async fn serve(
         roll: Mutex::new(roll),
     });
     let routes = Router::new()
-        .route(&path, get(show).post(receive))
+        .route(&path, get(show_board).post(receive_report))
         .layer(DefaultBodyLimit::max(REPORT_BYTES_MAX))
         .with_state(board);
 
@@ -121,6 +121,7 @@ fn load_or_create(file: &Path) -> ClassRoll {
     let saved = std::fs::read(file)
         .ok()
         .and_then(|bytes| serde_json::from_slice(&bytes).ok());
+    // The code is 40 random bits, as ten hexadecimal digits.
     let code = format!("{:010x}", random_id().as_u64_pair().0 >> 24);
     saved.unwrap_or(ClassRoll {
         code,
@@ -129,12 +130,13 @@ fn load_or_create(file: &Path) -> ClassRoll {
 }
 
 fn save(file: &Path, roll: &ClassRoll) -> anyhow::Result<()> {
-    let part = file.with_extension("part");
-    std::fs::write(&part, serde_json::to_vec(roll)?)?;
-    Ok(std::fs::rename(part, file)?)
+    let temp_path = file.with_extension("part");
+    std::fs::write(&temp_path, serde_json::to_vec(roll)?)?;
+    Ok(std::fs::rename(temp_path, file)?)
 }
 
-async fn receive(
+/// Records a student's report, and answers with the class's servers.
+async fn receive_report(
     State(board): State<Arc<ClassBoard>>,
     Json(report): Json<StudentReport>,
 ) -> Result<Json<ClassServers>, StatusCode> {
@@ -143,15 +145,18 @@ async fn receive(
         roll.students.len() >= STUDENTS_MAX && !roll.students.contains_key(&report.student);
     let names_unknown_lesson = report
         .at
-        .is_some_and(|at| course::numbered(at.lesson).is_none());
+        .is_some_and(|standing| course::numbered(standing.lesson).is_none());
     if is_full || names_unknown_lesson {
         return Err(StatusCode::UNPROCESSABLE_ENTITY);
     }
 
     let student = roll.students.entry(report.student).or_default();
-    if report.at.is_none() || report.at != student.latest {
+    let is_news = report.at.is_none() || report.at != student.latest;
+    if is_news {
         student.name = plain(&report.name).chars().take(NAME_CHARS_MAX).collect();
-        student.lessons.extend(report.at.map(|at| (at.lesson, at)));
+        student
+            .lessons
+            .extend(report.at.map(|standing| (standing.lesson, standing)));
         student.latest = report.at.or(student.latest);
         student.since = Some(Instant::now());
         let line = format!("{:<20} {}", student.name, whereabouts(student));
@@ -164,24 +169,26 @@ async fn receive(
 
 /// Describes a student's progress in words.
 fn whereabouts(student: &Student) -> String {
-    let lesson = student.latest.and_then(|at| course::numbered(at.lesson));
-    let Some((at, lesson)) = student.latest.zip(lesson) else {
+    let lesson = student
+        .latest
+        .and_then(|standing| course::numbered(standing.lesson));
+    let Some((standing, lesson)) = student.latest.zip(lesson) else {
         return "has joined".to_owned();
     };
-    let state = match lesson.goals.get(at.reached) {
+    let state = match lesson.goals.get(standing.reached) {
         Some(goal) => format!("not yet: {}", goal.what),
-        None if at.is_understood => "understood".to_owned(),
+        None if standing.is_understood => "understood".to_owned(),
         None => "at the question".to_owned(),
     };
-    let presence = if at.is_open { "in" } else { "has left" };
-    format!("{presence} lesson {}, {state}", at.lesson)
+    let presence = if standing.is_open { "in" } else { "has left" };
+    format!("{presence} lesson {}, {state}", standing.lesson)
 }
 
-async fn show(State(board): State<Arc<ClassBoard>>) -> impl IntoResponse {
+async fn show_board(State(board): State<Arc<ClassBoard>>) -> impl IntoResponse {
     let roll = board.roll.lock();
     let mut students: Vec<_> = roll.students.values().collect();
     students.sort_by_cached_key(|student| student.name.to_lowercase());
-    let numbers = course::all().iter().map(|lesson| {
+    let lesson_headers = course::all().iter().map(|lesson| {
         let title = escape(lesson.title());
         format!("<th scope=col title=\"{title}\">{}", lesson.number)
     });
@@ -192,19 +199,23 @@ async fn show(State(board): State<Arc<ClassBoard>>) -> impl IntoResponse {
          <p>{} in the class. 1/3: goals reached. ✓: done. ★: done and understood.\
          <table><tr><th scope=col>Name<th scope=col>Now{}{}</table></main>",
         students.len(),
-        numbers.collect::<String>(),
-        students.iter().copied().map(row).collect::<String>(),
+        lesson_headers.collect::<String>(),
+        students
+            .iter()
+            .copied()
+            .map(student_row)
+            .collect::<String>(),
     );
     let policy = "default-src 'none'; style-src 'unsafe-inline'";
     ([(header::CONTENT_SECURITY_POLICY, policy)], Html(page))
 }
 
-fn row(student: &Student) -> String {
+fn student_row(student: &Student) -> String {
     let minutes = student
         .since
         .map_or(0, |since| since.elapsed().as_secs() / 60);
-    let is_in_one = student.latest.is_some_and(|at| at.is_open);
-    let since = if is_in_one && minutes > 0 {
+    let is_in_lesson = student.latest.is_some_and(|standing| standing.is_open);
+    let since = if is_in_lesson && minutes > 0 {
         format!(" (for {minutes} min)")
     } else {
         String::new()
@@ -214,10 +225,10 @@ fn row(student: &Student) -> String {
         .iter()
         .map(|lesson| match student.lessons.get(&lesson.number) {
             None => "<td>".to_owned(),
-            Some(at) if at.reached < lesson.goals.len() => {
-                format!("<td>{}/{}", at.reached, lesson.goals.len())
+            Some(standing) if standing.reached < lesson.goals.len() => {
+                format!("<td>{}/{}", standing.reached, lesson.goals.len())
             }
-            Some(at) => format!("<td>{}", if at.is_understood { '★' } else { '✓' }),
+            Some(standing) => format!("<td>{}", if standing.is_understood { '★' } else { '✓' }),
         });
     format!(
         "<tr><th scope=row>{}<td>{}{since}{}",

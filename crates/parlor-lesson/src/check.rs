@@ -14,8 +14,8 @@ use std::path::Path;
 /// Lists the lessons, each with its requirements and the student's progress.
 pub(super) fn list(home: &Path) -> anyhow::Result<()> {
     for lesson in course::all() {
-        let progress = progress_of(attempt_at(home, lesson).as_ref(), home, lesson);
-        let is_done = progress.reached(lesson) == lesson.goals.len();
+        let progress = progress_of(open_attempt(home, lesson).as_ref(), home, lesson);
+        let is_done = progress.reached_count(lesson) == lesson.goals.len();
         let state = match (progress.is_begun(), is_done) {
             (false, _) => "",
             (_, true) if progress.is_understood() => "understood",
@@ -41,12 +41,16 @@ fn progress_of(attempt: Option<&LessonAttempt>, home: &Path, lesson: &Lesson) ->
 }
 
 /// The attempt that this shell is in, or else the latest one that is open.
-fn attempt_at(home: &Path, lesson: &Lesson) -> Option<LessonAttempt> {
-    let is_it =
+fn open_attempt(home: &Path, lesson: &Lesson) -> Option<LessonAttempt> {
+    let is_open_at_lesson =
         |attempt: &LessonAttempt| attempt.is_open() && attempt.record.lesson == lesson.number;
     LessonAttempt::current()
-        .filter(is_it)
-        .or_else(|| LessonAttempt::all(home).into_iter().rfind(is_it))
+        .filter(is_open_at_lesson)
+        .or_else(|| {
+            LessonAttempt::all(home)
+                .into_iter()
+                .rfind(is_open_at_lesson)
+        })
 }
 
 /// Says which goals are reached, and asks the question or judges its `answer`.
@@ -55,7 +59,8 @@ pub(super) async fn run(
     lesson: &Lesson,
     answer: Option<&str>,
 ) -> anyhow::Result<ExitStatus> {
-    let attempt = attempt_at(home, lesson);
+    let attempt = open_attempt(home, lesson);
+    // A lesson's shell has the address of its server in the variable `server`.
     if let (Some(current), Ok(url)) = (LessonAttempt::current(), std::env::var("server")) {
         look_for_goals(&current, &url).await;
     }
@@ -79,9 +84,9 @@ pub(super) async fn run(
 /// Prints the state of each goal. Returns true if all are reached.
 fn print_goals(lesson: &Lesson, progress: &LessonProgress, is_open: bool) -> anyhow::Result<bool> {
     let number = lesson.number;
-    let reached = progress.reached(lesson);
-    for (at, goal) in lesson.goals.iter().enumerate() {
-        let state = if at < reached { "done" } else { "not yet" };
+    let reached = progress.reached_count(lesson);
+    for (index, goal) in lesson.goals.iter().enumerate() {
+        let state = if index < reached { "done" } else { "not yet" };
         say(&format!("  {state:<8} {}", goal.what))?;
     }
     match lesson.goals.get(reached) {
@@ -113,10 +118,10 @@ fn judge(lesson: &Lesson, progress: &LessonProgress, letter: &str) -> anyhow::Re
     let letter = letter.trim_end_matches(')');
     let (_, answer) = ('a'..)
         .zip(&lesson.answers)
-        .find(|(known, _)| letter.eq_ignore_ascii_case(&known.to_string()))
+        .find(|(answer_letter, _)| letter.eq_ignore_ascii_case(&answer_letter.to_string()))
         .context("answer with a, b or c")?;
     if answer.right {
-        progress.understand()?;
+        progress.mark_understood()?;
         say(&format!("Right. {}", answer.reply))?;
     } else {
         say(&format!("Not quite. Hint: {}", answer.reply))?;

@@ -36,9 +36,11 @@ pub(super) struct StudentReport {
     pub(super) at: Option<LessonStanding>,
 }
 
+/// A student's progress in one lesson.
 #[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct LessonStanding {
     pub(super) lesson: u32,
+    /// How many of the lesson's goals are reached.
     pub(super) reached: usize,
     pub(super) is_understood: bool,
     /// The student is currently in this lesson.
@@ -61,23 +63,23 @@ impl Membership {
 
     /// Reports to the board if it is reachable; a lesson continues without it.
     pub(super) async fn report(&self, lesson: &Lesson, progress: &LessonProgress, is_open: bool) {
-        let at = LessonStanding {
+        let standing = LessonStanding {
             lesson: lesson.number,
-            reached: progress.reached(lesson),
+            reached: progress.reached_count(lesson),
             is_understood: progress.is_understood(),
             is_open,
         };
-        if let Err(error) = self.send(Some(at)).await {
+        if let Err(error) = self.send(Some(standing)).await {
             tracing::debug!(%error, "progress can't be reported to the board");
         }
     }
 
-    async fn send(&self, at: Option<LessonStanding>) -> anyhow::Result<ClassServers> {
+    async fn send(&self, standing: Option<LessonStanding>) -> anyhow::Result<ClassServers> {
         let client = direct_client(ANSWER_WITHIN)?;
         let report = StudentReport {
             student: self.student,
             name: self.name.clone(),
-            at,
+            at: standing,
         };
         let response = client.post(&self.board).json(&report).send().await?;
         Ok(response.error_for_status()?.json().await?)
@@ -92,8 +94,9 @@ pub(super) async fn join(home: &Path, address: &str, name: &str) -> anyhow::Resu
     }
 
     let board = parlor_server::addresses::url(address);
-    let again = Membership::read(home).filter(|class| class.name == name);
-    let student = again.map_or_else(random_id, |class| class.student);
+    // A student who joins again under the same name keeps their row on the board.
+    let previous_membership = Membership::read(home).filter(|class| class.name == name);
+    let student = previous_membership.map_or_else(random_id, |class| class.student);
     let mut class = Membership {
         board,
         student,
@@ -111,7 +114,7 @@ pub(super) async fn join(home: &Path, address: &str, name: &str) -> anyhow::Resu
     let urls = &mut class.servers;
     let urls = [&mut urls.rabbitmq, &mut urls.kafka, &mut urls.postgres];
     for url in urls.into_iter().flatten() {
-        *url = at_host(url, host);
+        *url = replace_localhost(url, host);
     }
 
     private::create_dir(home)?;
@@ -123,12 +126,14 @@ pub(super) async fn join(home: &Path, address: &str, name: &str) -> anyhow::Resu
     )
 }
 
-fn at_host(url: &str, host: &str) -> String {
+/// Replaces the URL's host with `host` if it is `localhost` or `127.0.0.1`.
+fn replace_localhost(url: &str, host: &str) -> String {
     let after_scheme = url.find("://").map_or(0, |at| at + 3);
-    let from = url.rfind('@').map_or(after_scheme, |at| at + 1);
-    let (before, place) = url.split_at(from);
-    let (own, after) = place.split_at(place.find([':', '/', '?']).unwrap_or(place.len()));
-    match own {
+    let host_start = url.rfind('@').map_or(after_scheme, |at| at + 1);
+    let (before, from_host) = url.split_at(host_start);
+    let (url_host, after) =
+        from_host.split_at(from_host.find([':', '/', '?']).unwrap_or(from_host.len()));
+    match url_host {
         "localhost" | "127.0.0.1" => format!("{before}{host}{after}"),
         _ => url.to_owned(),
     }
@@ -148,12 +153,15 @@ mod tests {
     #[test]
     fn localhost_is_replaced_with_the_host_of_the_board() {
         assert_eq!(
-            at_host("amqp://class:localhost@localhost:5672/x", "desk"),
+            replace_localhost("amqp://class:localhost@localhost:5672/x", "desk"),
             "amqp://class:localhost@desk:5672/x"
         );
-        assert_eq!(at_host("kafka://127.0.0.1", "desk"), "kafka://desk");
         assert_eq!(
-            at_host("postgres://a@localhost.school/b", "desk"),
+            replace_localhost("kafka://127.0.0.1", "desk"),
+            "kafka://desk"
+        );
+        assert_eq!(
+            replace_localhost("postgres://a@localhost.school/b", "desk"),
             "postgres://a@localhost.school/b"
         );
     }

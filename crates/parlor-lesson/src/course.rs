@@ -110,21 +110,24 @@ pub(super) fn numbered(number: u32) -> Option<&'static Lesson> {
 
 /// The lesson whose number somebody typed.
 pub(super) fn find(number: &str) -> anyhow::Result<&'static Lesson> {
-    let Ok(wanted) = number.trim_end_matches('.').parse::<u32>() else {
+    let Ok(parsed_number) = number.trim_end_matches('.').parse::<u32>() else {
         let hint = suggest(number, "the commands", ACTIONS).unwrap_or_default();
         bail!("'{number}' is not the number of a lesson (parlor lesson lists them): {hint}");
     };
     let last = all().len();
-    numbered(wanted).with_context(|| {
+    numbered(parsed_number).with_context(|| {
         format!(
-            "there is no lesson {wanted}: they go from 1 to {last}, and parlor lesson lists them"
+            "there is no lesson {parsed_number}: they go from 1 to {last}, and parlor lesson lists them"
         )
     })
 }
 
 /// The contents of a lesson file; empty if it doesn't exist.
 pub(super) fn file(name: &str) -> &'static str {
-    if let Some((_, text)) = EXTRA_FILES.iter().find(|(known, _)| *known == name) {
+    if let Some((_, text)) = EXTRA_FILES
+        .iter()
+        .find(|(extra_name, _)| *extra_name == name)
+    {
         return text;
     }
     TEACHING

@@ -24,8 +24,8 @@ impl Goal {
             return true;
         };
         seen.match_indices(first.as_str())
-            .filter_map(|(at, _)| {
-                let mut rest = &seen[at + first.len()..];
+            .filter_map(|(start, _)| {
+                let mut rest = &seen[start + first.len()..];
                 for text in others {
                     rest = rest.split_once(text.as_str())?.1;
                 }
@@ -34,6 +34,7 @@ impl Goal {
             .any(|rest| self.is_within_bounds(rest))
     }
 
+    /// Whether the number at the start of `rest` is within the bounds. Without bounds, no number is needed.
     fn is_within_bounds(&self, rest: &str) -> bool {
         let number = rest
             .split(|c: char| !c.is_ascii_digit() && c != '.')
@@ -42,8 +43,8 @@ impl Goal {
         let Some(number) = number else {
             return self.at_least.is_none() && self.at_most.is_none();
         };
-        self.at_least.is_none_or(|least| number >= least)
-            && self.at_most.is_none_or(|most| number <= most)
+        self.at_least.is_none_or(|min| number >= min)
+            && self.at_most.is_none_or(|max| number <= max)
     }
 }
 

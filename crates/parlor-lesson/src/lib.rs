@@ -85,14 +85,14 @@ pub async fn run(config: &Config, args: LessonArgs) -> anyhow::Result<ExitStatus
         (None, Some(word)) if word == "list" => check::list(&home)?,
         (None, Some(number)) => shell::begin(config, &home, course::find(&number)?).await?,
         (Some(LessonAction::Check { lesson, answer }), _) => {
-            // `check b`, inside a lesson.
+            // Inside a lesson, `check b` gives only the answer, which clap has taken for the lesson's number.
             let (lesson, answer) = match (lesson, answer) {
                 (Some(letter), None)
                     if letter.len() == 1 && letter.starts_with(char::is_alphabetic) =>
                 {
                     (None, Some(letter))
                 }
-                named => named,
+                unchanged => unchanged,
             };
             return check::run(&home, named_or_current(lesson)?, answer.as_deref()).await;
         }

@@ -19,14 +19,17 @@ pub(super) struct ReservedPorts {
 
 impl ReservedPorts {
     pub(super) fn reserve() -> anyhow::Result<Self> {
+        // The search begins at a random port of the range.
         Self::reserve_from(PORTS.start + random_id().as_fields().1 % (PORTS.end - PORTS.start))
     }
 
+    /// Reserves the first three free ports from `first` on, wrapping around at the end of the range.
     fn reserve_from(first: u16) -> anyhow::Result<Self> {
         let (numbers, marks): (Vec<_>, Vec<_>) = (first..PORTS.end)
             .chain(PORTS)
             .filter_map(|port| {
                 let mark = UdpSocket::bind((Ipv4Addr::LOCALHOST, port)).ok()?;
+                // The listener is dropped at once: it only shows that the TCP port is free.
                 TcpListener::bind((Ipv4Addr::LOCALHOST, port)).ok()?;
                 Some((port, mark))
             })

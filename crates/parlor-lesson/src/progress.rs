@@ -20,13 +20,13 @@ impl LessonProgress {
     }
 
     /// How many goals are reached.
-    pub(super) fn reached(&self, lesson: &Lesson) -> usize {
+    pub(super) fn reached_count(&self, lesson: &Lesson) -> usize {
         (0..lesson.goals.len())
             .take_while(|goal| self.0.join(goal.to_string()).exists())
             .count()
     }
 
-    pub(super) fn reach(&self, goal: usize) -> std::io::Result<()> {
+    pub(super) fn mark_reached(&self, goal: usize) -> std::io::Result<()> {
         fs::write(self.0.join(goal.to_string()), "")
     }
 
@@ -34,7 +34,7 @@ impl LessonProgress {
         self.0.join("understood").exists()
     }
 
-    pub(super) fn understand(&self) -> std::io::Result<()> {
+    pub(super) fn mark_understood(&self) -> std::io::Result<()> {
         private::create_dir(&self.0)?;
         fs::write(self.0.join("understood"), "")
     }

@@ -59,10 +59,10 @@ impl LessonServers {
             ("PARLOR_TUNING__STORE_CONNECTIONS", "2".to_owned()),
         ];
 
-        let kafka = bus
+        let kafka_hosts = bus
             .strip_prefix("kafka://")
             .and_then(|rest| rest.split('?').next()?.rsplit('@').next());
-        variables.extend(kafka.map(|hosts| ("kafka", hosts.to_owned())));
+        variables.extend(kafka_hosts.map(|hosts| ("kafka", hosts.to_owned())));
         variables
     }
 
@@ -74,7 +74,7 @@ impl LessonServers {
     }
 
     /// Checks that the servers answer.
-    pub(super) async fn reach(&self) -> anyhow::Result<()> {
+    pub(super) async fn check_reachable(&self) -> anyhow::Result<()> {
         if let Some(url) = &self.bus {
             resolve::waiting(WAIT, || connect_bus(url))
                 .await
@@ -122,6 +122,7 @@ impl LessonServers {
             bus.close().await;
         }
         if let Some(url) = &self.postgres {
+            // With `false`, the schema is dropped and not created again.
             self.connect_store(url).await?.reset_schema(false).await?;
         }
         Ok(())
@@ -136,21 +137,22 @@ impl LessonServers {
     }
 }
 
-/// `None` if the lesson doesn't need this server.
+/// Chooses a server's URL: from the settings, or else the class's, or else the usual one. `None` if the lesson doesn't
+/// need this server.
 fn choose_url(
     server: NeededServer,
     settings: &Settings,
     class: &ClassServers,
     lesson: &Lesson,
 ) -> Option<String> {
-    let (set, scheme, of_class, usual) = match server {
+    let (configured, scheme, class_url, usual) = match server {
         NeededServer::RabbitMq => (&settings.bus, "amqp", &class.rabbitmq, RABBITMQ),
         NeededServer::Kafka => (&settings.bus, "kafka", &class.kafka, KAFKA),
         NeededServer::Postgres => (&settings.store, "postgres", &class.postgres, POSTGRES),
     };
-    let url = Some(set)
+    let url = Some(configured)
         .filter(|url| url.starts_with(scheme))
-        .or(of_class.as_ref())
+        .or(class_url.as_ref())
         .map_or(usual, String::as_str);
     lesson.servers.contains(&server).then(|| url.to_owned())
 }

@@ -55,8 +55,9 @@ pub(super) async fn begin(
         .map(|class| class.servers)
         .unwrap_or_default();
     let servers = LessonServers::choose(&config.settings, &class, lesson);
-    servers.reach().await?;
+    servers.check_reachable().await?;
 
+    // Attempts whose shells have died are cleaned up first, and so is one that this shell has sourced.
     let abandoned = unowned(home).filter(|attempt| attempt.record.has_shell);
     for attempt in abandoned.chain(LessonAttempt::current()) {
         if let Err(error) = attempt.end().await {
@@ -66,10 +67,11 @@ pub(super) async fn begin(
 
     let has_shell = std::io::stdin().is_terminal();
     let (attempt, _owner) = LessonAttempt::create(home, lesson, servers, has_shell)?;
-    let attended = enter(&attempt, lesson).await;
-    if has_shell || attended.is_err() {
+    let result = enter(&attempt, lesson).await;
+    // An attempt without a shell stays until `parlor lesson end`, unless setting it up has failed.
+    if has_shell || result.is_err() {
         attempt.end().await?;
-        attended?;
+        result?;
         say(&format!(
             "Lesson {} is cleaned up. parlor lesson shows where you stand.",
             lesson.number
@@ -78,11 +80,12 @@ pub(super) async fn begin(
     Ok(())
 }
 
+/// Prepares the attempt's servers and variables, prints the lesson, and runs its shell if it has one.
 async fn enter(attempt: &LessonAttempt, lesson: &Lesson) -> anyhow::Result<()> {
     attempt.record.servers.prepare().await?;
     let ports = ReservedPorts::reserve()?;
     let variables = variables(attempt, &ports)?;
-    let script = attempt.own("enter");
+    let script = attempt.internal_path("enter");
     std::fs::write(&script, script_of(&attempt.folder, &variables))?;
 
     say(&text::for_terminal(lesson.text()))?;
@@ -116,6 +119,7 @@ async fn run_shell(
 ) -> anyhow::Result<()> {
     // Cleanup must also run when the window is closed.
     let mut ending = StopListener::new(&[StopRequest::HangUp, StopRequest::Terminate])?;
+    // Listening for Ctrl-C keeps it from ending this process, since it is meant for the lesson's shell.
     let _ignored = StopListener::new(&[StopRequest::Interrupt])?;
 
     let program = std::env::var("SHELL")
@@ -186,8 +190,8 @@ fn variables(
     attempt: &LessonAttempt,
     ports: &ReservedPorts,
 ) -> anyhow::Result<Vec<(&'static str, String)>> {
-    let [port, spare, other] = ports.numbers;
-    let programs = std::env::current_exe()?
+    let [port, spare_port, other_port] = ports.numbers;
+    let program_dir = std::env::current_exe()?
         .parent()
         .map(path_text)
         .unwrap_or_default();
@@ -197,14 +201,14 @@ fn variables(
     let mut variables = attempt.record.servers.variables();
     variables.extend([
         (attempt::VARIABLE, path_text(&attempt.folder)),
-        ("PARLOR_DATA_DIR", path_text(&attempt.own("data"))),
+        ("PARLOR_DATA_DIR", path_text(&attempt.internal_path("data"))),
         ("PARLOR_LISTEN", format!("127.0.0.1:{port}")),
         ("PARLOR_CACHE", "memory".to_owned()),
         ("PARLOR_LLM", "none".to_owned()),
-        ("PATH", format!("{programs}:{path}")),
+        ("PATH", format!("{program_dir}:{path}")),
         ("server", format!("http://127.0.0.1:{port}")),
-        ("spare_port", spare.to_string()),
-        ("other_port", other.to_string()),
+        ("spare_port", spare_port.to_string()),
+        ("other_port", other_port.to_string()),
         ("came_from", path_text(&came_from)),
     ]);
     Ok(variables)

@@ -6,10 +6,11 @@ pub(super) fn for_terminal(markdown: &str) -> String {
     let terminal = Terminal::stdout();
     let mut text = String::new();
     // Every second part is a fenced code block, which begins with its kind.
-    for (at, part) in markdown.split("\n```").enumerate() {
+    for (index, part) in markdown.split("\n```").enumerate() {
         let (kind, lines) = part.split_once('\n').unwrap_or((part, ""));
-        if at % 2 == 0 {
-            for line in part.lines().skip(usize::from(at > 0)) {
+        if index % 2 == 0 {
+            // After a code block, the first line is the remainder of its closing fence.
+            for line in part.lines().skip(usize::from(index > 0)) {
                 text += &prose(terminal, line);
             }
         } else if kind == "text" {
@@ -38,19 +39,19 @@ fn is_start(commands: &str) -> bool {
 
 /// Renders a line of prose, without the URLs of its links.
 fn prose(terminal: Terminal, line: &str) -> String {
-    let mut plain = String::new();
+    let mut text = String::new();
     let mut rest = line;
     while let Some((before, link)) = rest.split_once("](")
         && let (Some((before, words)), Some((_, after))) =
             (before.rsplit_once('['), link.split_once(')'))
     {
-        plain += &format!("{before}{words}");
+        text += &format!("{before}{words}");
         rest = after;
     }
-    plain += rest;
-    let heading = plain.trim_start_matches('#').strip_prefix(' ');
-    match heading.filter(|_| plain.starts_with('#')) {
+    text += rest;
+    let heading = text.trim_start_matches('#').strip_prefix(' ');
+    match heading.filter(|_| text.starts_with('#')) {
         Some(heading) => terminal.bold(heading) + "\n",
-        None => plain + "\n",
+        None => text + "\n",
     }
 }
