@@ -93,6 +93,7 @@ impl<'a> SqlColumn<'a> {
         day.ok_or_else(|| expected("a day"))
     }
 
+    /// An enum, which SQLite stores as a number and PostgreSQL as a word.
     fn variant<T: StoredEnum>(self) -> SqlResult<T> {
         let variant = match self {
             Self::Integer(code) => T::of_code(code),
@@ -101,7 +102,7 @@ impl<'a> SqlColumn<'a> {
         variant.ok_or_else(|| expected(std::any::type_name::<T>()))
     }
 
-    /// An array, or the text in which SQLite has its items.
+    /// Reads a list: an array in PostgreSQL, and in SQLite a text whose items are joined by `separator`.
     fn list<T: DecodeColumn>(self, separator: char) -> SqlResult<Vec<T>> {
         match self {
             Self::List(items) => items.into_iter().map(T::from_column).collect(),
@@ -142,6 +143,7 @@ impl<T: DecodeColumn> DecodeColumn for Option<T> {
     }
 }
 
+/// Implements [`DecodeColumn`] for each listed type, with the closure's body as the conversion.
 macro_rules! decode_columns {
     ($($($kind:ty),+ => |$column:ident| $read:expr;)+) => {$($(
         impl DecodeColumn for $kind {

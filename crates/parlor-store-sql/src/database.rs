@@ -21,7 +21,7 @@ pub trait Database: Send + Sync + 'static {
 }
 
 impl dyn Database {
-    /// Runs queries that need no transaction. A process that stalls between two of them holds nobody up.
+    /// Runs queries that need no transaction. No lock is held between them, so a process that stalls blocks no other.
     pub(crate) async fn execute_each(&self, doing: &str, queries: Vec<Query>) -> PortResult<()> {
         self.output(doing, queries).await.map(drop)
     }
@@ -36,33 +36,36 @@ impl dyn Database {
     }
 
     /// Runs a query and returns whether it changed a row.
-    pub(crate) async fn changed(&self, doing: &str, query: Query) -> PortResult<bool> {
+    pub(crate) async fn changed_any_row(&self, doing: &str, query: Query) -> PortResult<bool> {
         Ok(self.count_changed(doing, query).await? > 0)
     }
 
     pub(crate) async fn rows<T: DecodeRow>(&self, doing: &str, query: Query) -> PortResult<Vec<T>> {
         let output = self.output(doing, vec![query]).await?;
-        output.decode().map_err(|error| failed(doing, &error))
+        output.decode().map_err(|error| port_error(doing, &error))
     }
 
+    /// Runs a query and decodes its first row, if it has one.
     pub(crate) async fn row<T: DecodeRow>(
         &self,
         doing: &str,
         query: Query,
     ) -> PortResult<Option<T>> {
         let output = self.output(doing, vec![query]).await?;
-        output.decode_first().map_err(|error| failed(doing, &error))
+        output
+            .decode_first()
+            .map_err(|error| port_error(doing, &error))
     }
 
     /// The row of a query that always gives one.
     pub(crate) async fn one_row<T: DecodeRow>(&self, doing: &str, query: Query) -> PortResult<T> {
         self.row(doing, query)
             .await?
-            .ok_or_else(|| failed(doing, &SqlError::NoRow))
+            .ok_or_else(|| port_error(doing, &SqlError::NoRow))
     }
 
-    /// Runs `body` in a transaction, which is committed unless it fails. It may run twice and on another thread, so it
-    /// owns what it uses. It awaits nothing but its queries, one at a time.
+    /// Runs `body` in a transaction, which is committed unless `body` fails. The body may run twice and on another thread,
+    /// so it must own what it uses. It may await nothing but its own queries, one at a time.
     pub(crate) async fn transaction<T, F>(
         &self,
         doing: &str,
@@ -82,15 +85,16 @@ impl dyn Database {
     /// Runs queries in one transaction, and returns whether the last changed a row.
     pub(crate) async fn atomically(&self, doing: &str, queries: Vec<Query>) -> PortResult<bool> {
         self.transaction(doing, move |tx| async move {
-            let mut changed = 0;
+            let mut changed_by_last = 0;
             for query in queries {
-                changed = tx.run(query).await;
+                changed_by_last = tx.run(query).await;
             }
-            Ok(changed > 0)
+            Ok(changed_by_last > 0)
         })
         .await
     }
 
+    /// Runs the queries that have something to do on this database, and returns the output of the last of those.
     async fn output(&self, doing: &str, mut queries: Vec<Query>) -> PortResult<QueryOutput> {
         queries.retain(|query| !query.is_needless(self.kind()));
         if queries.is_empty() {
@@ -100,6 +104,6 @@ impl dyn Database {
     }
 }
 
-fn failed(doing: &str, error: &SqlError) -> PortError {
+fn port_error(doing: &str, error: &SqlError) -> PortError {
     PortError::terminal(&format!("can't {doing}"), error)
 }

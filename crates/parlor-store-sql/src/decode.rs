@@ -50,7 +50,7 @@ macro_rules! decode_fields {
     )+};
 }
 
-// What the stores' own statements read.
+// These types are read by the statements in the stores' own crates.
 decode_fields! {
     AnswerTiming: created_at, latency;
     Conversation: id, world, kind, parent_id, status, participants, topic, exchanges, carried, created_at, ended_at;

@@ -18,8 +18,8 @@ pub(crate) fn time_of(cursor: Cursor) -> DateTime<Utc> {
 }
 
 impl dyn Database {
-    /// The statement gets the owner, the latest time to include, how many rows of that time were already shown, and a
-    /// limit.
+    /// Reads the page that follows the cursor `after`. The statement gets the owner ($1), the latest time to include ($2),
+    /// how many rows of that time were already shown ($3), and a limit ($4).
     pub(crate) async fn newest_first<T: DecodeRow>(
         &self,
         statement: &'static Statement,
@@ -29,6 +29,7 @@ impl dyn Database {
         time: fn(&T) -> DateTime<Utc>,
     ) -> PortResult<Page<T>> {
         let from = after.unwrap_or(Cursor::NEWEST);
+        // One row more than the limit shows whether there is a next page.
         let list = query!(
             *statement,
             owner,
@@ -36,7 +37,7 @@ impl dyn Database {
             from.minor,
             i64::from(limit) + 1
         );
-        let found = self.rows("list somebody's data", list).await?;
-        Ok(Page::of_times(found, limit, from, time))
+        let rows = self.rows("list somebody's data", list).await?;
+        Ok(Page::of_times(rows, limit, from, time))
     }
 }

@@ -31,6 +31,7 @@ pub enum Parameter {
     WorldKey(ParameterValues<String>),
 }
 
+/// The value of a parameter, or one value for each item of the query's lists. `None` is SQL's `NULL`.
 #[derive(Debug, Clone)]
 pub enum ParameterValues<T> {
     One(Option<T>),
@@ -47,10 +48,14 @@ impl<T> ParameterValues<T> {
     }
 }
 
+/// A type that can be bound to a statement.
 pub(crate) trait ToParameter {
+    /// The type to which values are converted for binding.
     type Stored;
+    /// The variant of [`Parameter`] that holds values of this type.
     const VARIANT: fn(ParameterValues<Self::Stored>) -> Parameter;
 
+    /// Converts the value. `None` is bound as `NULL`.
     fn stored(&self) -> Option<Self::Stored>;
 }
 
@@ -71,7 +76,7 @@ impl<T: ToParameter + ?Sized> AddParameter for &T {
 #[derive(Debug, Clone, Default)]
 pub(crate) struct ParameterSet {
     pub(crate) all: Vec<Parameter>,
-    /// The length of the lists among them.
+    /// The length that all lists among the parameters share, or `None` if there is no list.
     pub(crate) items: Option<usize>,
 }
 
@@ -92,9 +97,9 @@ pub(crate) fn each<T: ToParameter>(items: impl IntoIterator<Item = T>) -> ListPa
 
 impl AddParameter for ListParameter {
     fn add_to(self, parameters: &mut ParameterSet) {
-        let before = parameters.items.replace(self.items);
+        let earlier_length = parameters.items.replace(self.items);
         assert!(
-            before.is_none_or(|items| items == self.items),
+            earlier_length.is_none_or(|items| items == self.items),
             "the lists of a query differ in length"
         );
         parameters.all.push(self.parameter);
@@ -107,6 +112,7 @@ pub(crate) struct WorldKey<'a>(pub(crate) &'a Slug);
 /// A value that is stored as JSON.
 pub(crate) struct AsJson<T>(pub(crate) T);
 
+/// Implements [`ToParameter`]. Each line has the variant with its stored type, then the source types and the conversion.
 macro_rules! stored_as {
     ($($variant:ident($stored:ty): |$value:ident: $($kind:ty),+| $convert:expr;)+) => {$($(
         impl ToParameter for $kind {

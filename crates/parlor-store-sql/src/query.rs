@@ -12,9 +12,9 @@ use crate::translate::DatabaseKind;
 pub struct Query {
     statement: &'static Statement,
     parameters: ParameterSet,
-    /// If it changes or finds a row, SQLite erases from its files what the transaction has deleted or overwritten.
+    /// If the query changes or finds a row, SQLite erases from its files what the transaction has deleted or overwritten.
     pub erases: bool,
-    /// It may take longer than PostgreSQL is usually given to answer.
+    /// The query may run longer than PostgreSQL's usual timeout.
     pub is_slow: bool,
     /// Breaking a unique index counts as changing no row. The transaction must end there, and have written nothing.
     pub ignores_duplicate: bool,
@@ -22,7 +22,7 @@ pub struct Query {
     pub bytes_max: Option<u32>,
 }
 
-/// A statement with its parameters, from $1 on. They are borrowed and copied.
+/// Builds a [`Query`] from a statement and its parameters, from $1 on. The parameters are borrowed and copied.
 macro_rules! query {
     ($statement:expr) => {
         $crate::Query::new(&$statement, Default::default())
@@ -87,6 +87,7 @@ impl Query {
         self.parameters.items.unwrap_or(1)
     }
 
+    /// Whether the query can be skipped, because its lists are empty or its statement has no text for this database.
     pub(crate) fn is_needless(&self, kind: DatabaseKind) -> bool {
         self.items() == 0 || self.sql(kind).is_empty()
     }

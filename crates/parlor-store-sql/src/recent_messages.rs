@@ -1,5 +1,5 @@
-//! A cache, for stores, of the messages that this process recently wrote. A scene mostly consists of such messages;
-//! they never change, so a store only has to ask how far the conversation has advanced since.
+//! A store's cache of the messages that this process recently wrote. A scene mostly consists of such messages. They
+//! never change, so a store only has to ask the database how far the conversation has advanced since.
 //!
 //! A cached tail may be used if the database's count of the conversation's messages equals
 //! [`CachedScene::position`]: then nobody else has said anything in between, and the tail is complete.
@@ -21,6 +21,7 @@ const MESSAGES_MAX: usize = 8;
 #[derive(Debug, Default)]
 pub struct RecentMessages(Mutex<RecentState>);
 
+/// A message that has just been stored, with what the cache needs to know about it.
 #[derive(Debug)]
 pub struct CommittedMessage<'a> {
     /// Its conversation, if known here. If a first message comes without it, the conversation must have been passed
@@ -31,7 +32,7 @@ pub struct CommittedMessage<'a> {
     pub audience: Arc<[Name]>,
     /// Its position among the conversation's messages of every kind, from 1.
     pub position: i64,
-    /// Whether it ended its conversation, in which case nobody will ask for it.
+    /// Whether the message ended its conversation, which is then dropped from the cache.
     pub ends: bool,
 }
 
@@ -51,6 +52,7 @@ pub struct CachedScene {
 #[derive(Debug, Default)]
 struct RecentState {
     by_id: HashMap<ConversationId, MessageWindow>,
+    /// The eviction queue. It may still name conversations that have been removed from `by_id`.
     oldest_first: VecDeque<ConversationId>,
 }
 
@@ -58,9 +60,9 @@ struct RecentState {
 #[derive(Debug)]
 struct MessageWindow {
     conversation: Conversation,
-    /// Position of the newest.
+    /// The position of the newest message in the conversation, or 0 if there is none yet.
     position: i64,
-    /// Newest last.
+    /// Each message with its audience, newest last.
     messages: VecDeque<(Arc<Message>, Arc<[Name]>)>,
 }
 
@@ -68,12 +70,13 @@ impl RecentMessages {
     /// Serves a request from the cache, if its message is the newest that this process wrote in the conversation and
     /// the cache reaches back far enough.
     pub fn recall(&self, request: &SceneRequest) -> Option<CachedScene> {
-        let kept = self.0.lock();
-        let tail = kept.by_id.get(&request.conversation)?;
+        let cache = self.0.lock();
+        let tail = cache.by_id.get(&request.conversation)?;
         let (newest, _) = tail.messages.back()?;
         if request.message != Some(newest.id) {
             return None;
         }
+
         let window = request.window as usize;
         let mut memory: Vec<_> = tail
             .messages
@@ -83,10 +86,12 @@ impl RecentMessages {
             .take(window)
             .map(|(message, _)| message.clone())
             .collect();
-        let is_whole = usize::try_from(tail.position) == Ok(tail.messages.len());
-        if memory.len() < window && !is_whole {
+        let has_whole_conversation = usize::try_from(tail.position) == Ok(tail.messages.len());
+        if memory.len() < window && !has_whole_conversation {
+            // The rest of the window may lie in older messages, which only the database has.
             return None;
         }
+
         memory.reverse();
         Some(CachedScene {
             conversation: tail.conversation.clone(),
@@ -98,17 +103,17 @@ impl RecentMessages {
 
     /// Records a conversation in which nothing has been said yet.
     pub fn begin(&self, conversation: &Conversation) {
-        let mut kept = self.0.lock();
-        if !kept.by_id.contains_key(&conversation.id) {
-            kept.begin(conversation.clone());
+        let mut cache = self.0.lock();
+        if !cache.by_id.contains_key(&conversation.id) {
+            cache.begin(conversation.clone());
         }
     }
 
     /// Records committed messages, in commit order.
     pub fn note<'a>(&self, lines: impl IntoIterator<Item = CommittedMessage<'a>>) {
-        let mut kept = self.0.lock();
+        let mut cache = self.0.lock();
         for line in lines {
-            kept.add(line);
+            cache.add(line);
         }
     }
 
@@ -134,7 +139,7 @@ impl RecentState {
             return;
         };
         if tail.position + 1 != line.position {
-            // Somebody else has said something in between.
+            // Another process has stored a message in between, so the cached tail has a gap.
             self.by_id.remove(&id);
             return;
         }

@@ -19,13 +19,16 @@ use std::sync::OnceLock;
 pub struct Statement {
     /// The path of its constant.
     pub name: &'static str,
+    /// The pieces of the text, which are joined by spaces.
     parts: &'static [&'static str],
+    /// Replaces `parts` for SQLite, unless it is empty.
     sqlite_override: &'static [&'static str],
+    /// This and `sqlite` cache the translated texts.
     postgres: OnceLock<String>,
     sqlite: OnceLock<String>,
 }
 
-/// In place of the text for a database that has nothing to do.
+/// Written in place of a statement's text, it makes that database skip the statement.
 pub(crate) const SKIP: &str = "";
 
 /// Declares a module's statements: `NAME = "SELECT", COLUMNS, "FROM ..";`. The parts are joined by spaces. Where the

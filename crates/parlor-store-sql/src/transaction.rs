@@ -40,12 +40,10 @@ impl SqlTransaction {
             return QueryOutput::default();
         }
         self.exchange.lock().query = Some(query);
-        poll_fn(|_| {
-            self.exchange
-                .lock()
-                .output
-                .take()
-                .map_or(Poll::Pending, Poll::Ready)
+        // No waker is needed: the store polls the transaction again when it has put the output in the exchange.
+        poll_fn(|_| match self.exchange.lock().output.take() {
+            Some(output) => Poll::Ready(output),
+            None => Poll::Pending,
         })
         .await
     }
@@ -84,6 +82,7 @@ type TransactionFuture = Pin<Box<dyn Future<Output = SqlResult<AnyResult>> + Sen
 
 /// The code of a transaction, as the store sees it.
 pub struct TransactionBody {
+    /// Makes a fresh future of the transaction's code, once for each attempt.
     begin: Box<dyn Fn(SqlTransaction) -> TransactionFuture + Send>,
     running: Option<TransactionFuture>,
     exchange: Arc<Mutex<QueryExchange>>,
@@ -117,11 +116,13 @@ impl TransactionBody {
         self.advance()
     }
 
+    /// Hands the output of the last query to the code, and runs it on.
     pub fn resume(&mut self, output: QueryOutput) -> TransactionStep {
         self.exchange.lock().output = Some(output);
         self.advance()
     }
 
+    /// Polls the code once, which runs it up to its next query or to its end.
     fn advance(&mut self) -> TransactionStep {
         let running = self
             .running

@@ -46,17 +46,17 @@ pub(crate) fn translate(source: &str, kind: DatabaseKind) -> String {
 /// `status = 'CLOSED'`: SQLite stores a status as a number.
 fn to_sqlite(source: &str) -> String {
     let mut sql = String::with_capacity(source.len());
-    let mut copied = 0;
+    let mut copied_up_to = 0;
     for literal in LITERAL.find_iter(source) {
-        sql.push_str(&respell(&source[copied..literal.start()]));
+        sql.push_str(&respell(&source[copied_up_to..literal.start()]));
         sql.push_str(match literal.as_str() {
             "status = 'ACTIVE'" => "status = 0",
             "status = 'CLOSED'" => "status = 1",
             text => text,
         });
-        copied = literal.end();
+        copied_up_to = literal.end();
     }
-    sql + &respell(&source[copied..])
+    sql + &respell(&source[copied_up_to..])
 }
 
 /// Rewrites a part of a statement that contains no string literal.
@@ -73,11 +73,12 @@ fn respell(part: &str) -> String {
 /// Keeps one side of each `{postgres|sqlite}`. Quoted text and the operator `||` are left alone.
 fn choose_alternatives(source: &str, kind: DatabaseKind) -> String {
     let mut sql = String::with_capacity(source.len());
+    // Inside braces, this is the database to which the current side belongs.
     let mut only_for = None;
     let mut is_quoted = false;
-    for (at, character) in source.char_indices() {
+    for (offset, character) in source.char_indices() {
         is_quoted ^= character == '\'';
-        let is_operator = source[..at].ends_with('|') || source[at..].starts_with("||");
+        let is_operator = source[..offset].ends_with('|') || source[offset..].starts_with("||");
         match character {
             '{' if !is_quoted => only_for = Some(DatabaseKind::Postgres),
             '|' if !is_quoted && !is_operator && only_for.is_some() => {

@@ -22,6 +22,7 @@ decode_fields! {
 }
 
 statements! {
+    /// Creates or renews the lease of the host $1.
     HOLD = "INSERT INTO bot_hosts (id, seen_at, until) VALUES ($1, $2, $3)
         ON CONFLICT (id) DO UPDATE SET seen_at = $2, until = $3";
     RENEW = "UPDATE bot_hosts SET seen_at = $2, until = $3 WHERE id = $1 AND EXISTS (SELECT 1 FROM bots WHERE host = $1)";
@@ -48,9 +49,11 @@ statements! {
     FIND = "SELECT", COLUMNS, ", h.seen_at", LIVING, "AND name = $3";
     COUNT = "SELECT count(*)", LIVING;
 
+    /// `in_hand` has the events that hosts are processing. SQLite needs `WHERE true` to parse the `ON CONFLICT`.
     RECORD_IN_FLIGHT = "INSERT INTO in_hand (event, world, host)
         SELECT event, $1, $2 FROM unnest($3) AS u (event) WHERE true ON CONFLICT DO NOTHING";
     CLEAR_IN_FLIGHT = "DELETE FROM in_hand WHERE event = ANY ($1)";
+    /// Deletes the events in flight whose host has no lease at $1, and returns the world of each.
     TAKE_LOST = "DELETE FROM in_hand
         WHERE NOT EXISTS (SELECT 1 FROM bot_hosts h WHERE h.id = in_hand.host AND h.until >= $1) RETURNING world";
     ADD_LOST = "INSERT INTO losses AS l (world, messages) VALUES ($1, $2)
@@ -77,22 +80,22 @@ impl Directory for dyn Database {
             each(bots.iter().map(|bot| &bot.key_digest)),
             lease.expired_before
         );
-        let registered = self.transaction("register bots", move |tx| async move {
+        let registration = self.transaction("register bots", move |tx| async move {
             tx.run(next_version).await;
             tx.run(query!(HOLD, lease.host, lease.now, lease.until))
                 .await;
             tx.rows::<Slug>(register).await
         });
-        let registered: HashSet<Slug> = registered.await?.into_iter().collect();
+        let registered_names: HashSet<Slug> = registration.await?.into_iter().collect();
         Ok(bots
             .iter()
-            .map(|bot| registered.contains(&bot.name))
+            .map(|bot| registered_names.contains(&bot.name))
             .collect())
     }
 
     async fn renew_lease(&self, lease: Lease) -> PortResult<bool> {
         let renew = query!(RENEW, lease.host, lease.now, lease.until);
-        self.changed("renew a lease of bots", renew).await
+        self.changed_any_row("renew a lease of bots", renew).await
     }
 
     async fn remove_bots(&self, world: &Slug, host: Uuid, names: &[Slug]) -> PortResult<u64> {
@@ -110,14 +113,16 @@ impl Directory for dyn Database {
     async fn sweep_directory(&self, now: DateTime<Utc>) -> PortResult<Vec<(Slug, BotRecord)>> {
         self.transaction("sweep the directory", move |tx| async move {
             let hosts: Vec<Uuid> = tx.rows(query!(LOCK_EXPIRED_HOSTS, now)).await?;
-            let gone: Vec<(Slug, BotRecord)> =
+            let removed_bots: Vec<(Slug, BotRecord)> =
                 tx.rows(query!(REMOVE_OF_HOSTS, each(&hosts))).await?;
             tx.run(query!(FORGET_HOSTS, each(&hosts))).await;
-            let worlds: BTreeSet<&Slug> = gone.iter().map(|(world, _)| world).collect();
+
+            // The set is sorted, so the directories are always locked in the same order.
+            let worlds: BTreeSet<&Slug> = removed_bots.iter().map(|(world, _)| world).collect();
             for world in worlds {
                 tx.run(query!(NEXT_VERSION, world)).await;
             }
-            Ok(gone)
+            Ok(removed_bots)
         })
         .await
     }
@@ -134,6 +139,7 @@ impl Directory for dyn Database {
         after: Option<&Slug>,
         limit: u32,
     ) -> PortResult<Vec<BotRecord>> {
+        // The empty text sorts before every name.
         let list = query!(LIST, world, now, after.map_or("", Slug::as_str), limit);
         self.rows("list bots", list).await
     }

@@ -11,6 +11,7 @@ use parlor_ports::PortResult;
 use parlor_ports::feeds::{FOLLOWING_MAX, FollowStore, Ties};
 
 statements! {
+    /// Changes no row if $2 already follows $3, or already follows the maximum of $5 others.
     FOLLOW = "INSERT INTO follows (world, who, whom, since)
         SELECT $1, $2, $3, $4 WHERE (SELECT count(*) FROM follows WHERE world = $1 AND who = $2) < $5
         ON CONFLICT (world, who, whom) DO NOTHING";
@@ -35,7 +36,8 @@ impl FollowStore for dyn Database {
         } else {
             query!(UNFOLLOW, WorldKey(world), who, whom)
         };
-        self.changed("change who follows whom", change).await
+        self.changed_any_row("change who follows whom", change)
+            .await
     }
 
     async fn follows(&self, world: &Slug, who: &Slug, whom: &[Slug]) -> PortResult<Vec<Slug>> {

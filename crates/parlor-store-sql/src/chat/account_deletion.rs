@@ -10,8 +10,10 @@ use parlor_ports::PortResult;
 use parlor_ports::room_store::RoomStore;
 use uuid::Uuid;
 
+/// The rows of the conversations that the account $1 owns.
 const IN_THEIR_CONVERSATIONS: &str =
     "{conversation_id|conversation} IN (SELECT {id|seq} FROM conversations WHERE owner = $1)";
+/// The owners of households in the world of the batch `b`.
 const OWNERS_OF_RUN: &str = "SELECT owner FROM households WHERE world = (SELECT world FROM generation_runs WHERE id = b.{run_id|run})";
 
 statements! {
@@ -31,8 +33,8 @@ statements! {
     DELETE_CONVERSATIONS = "DELETE FROM conversations WHERE owner = $1";
 }
 
-/// Like [`delete`], but each room has a transaction of its own first, so that a large account can be removed from a
-/// nearly full disk. After a crash the account is still there, and deleting it again finishes the work.
+/// Like [`delete`], but first deletes each room in a transaction of its own, so that a large account can be removed
+/// from a nearly full disk. After a crash the account is still there, and deleting it again finishes the work.
 pub(super) async fn delete_in_steps(
     database: &(dyn Database + 'static),
     account: Uuid,
@@ -56,12 +58,12 @@ async fn delete(tx: &SqlTransaction, account: Uuid) -> SqlResult<bool> {
     session_deletion::delete(tx, account, None).await?;
     tx.run(query!(LEAVE_BATCHES, account, Uuid::nil()).slow())
         .await;
-    for delete in [
+    for statement in [
         &DELETE_MESSAGES,
         &DELETE_PARTICIPANTS,
         &DELETE_CONVERSATIONS,
     ] {
-        tx.run(query!(*delete, account).slow().erasing()).await;
+        tx.run(query!(*statement, account).slow().erasing()).await;
     }
     Ok(existed)
 }

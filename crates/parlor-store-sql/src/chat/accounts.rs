@@ -29,6 +29,7 @@ decode_fields! {
 }
 
 statements! {
+    /// `folded` is the form in which usernames are compared. Changes no row if the username is taken.
     CREATE = "INSERT INTO accounts (id, username, folded, name, admin, coins, password, created_at, last_login_at, gossip,
             suspended_at)
         VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11) ON CONFLICT (folded) DO NOTHING";
@@ -43,9 +44,11 @@ statements! {
     SET_PASSWORD = "UPDATE accounts SET password = $2 WHERE id = $1";
 
     SIGNED_IN = "UPDATE accounts SET last_login_at = greatest(coalesce(last_login_at, $2), $2) WHERE id = $1";
+    /// Records a sign-in from the network $2. The lock keeps the account from being deleted before the row is inserted.
     KNOW_NETWORK = "INSERT INTO known_networks AS k (account, network, last_at)
         SELECT id, $2, $3 FROM accounts WHERE id = $1 FOR KEY SHARE
         ON CONFLICT (account, network) DO UPDATE SET last_at = greatest(k.last_at, $3)";
+    /// Keeps only the account's $2 most recently used networks.
     FORGET_NETWORKS = "DELETE FROM known_networks WHERE account = $1 AND network IN
         (SELECT network FROM known_networks WHERE account = $1 ORDER BY last_at DESC, network LIMIT ALL OFFSET $2)";
     NETWORKS = "SELECT n.network FROM known_networks n JOIN accounts a ON a.id = n.account WHERE a.folded = $1";
@@ -60,6 +63,7 @@ statements! {
     /// The lock keeps the account from being deleted or suspended before the grant is inserted.
     ADD_GRANT = "INSERT INTO grants (id, account, cookie, digest, created_at, expires_at, device)
         SELECT $1, id, $3, $4, $5, $6, $7 FROM accounts WHERE id = $2 AND suspended_at IS NULL FOR KEY SHARE";
+    /// Deletes the account's grants that have expired by $2, and all but its newest $3.
     PRUNE_GRANTS = "DELETE FROM grants WHERE account = $1 AND (expires_at <= $2 OR id IN
         (SELECT id FROM grants WHERE account = $1 ORDER BY created_at DESC, id LIMIT ALL OFFSET $3))";
     /// Uses the same clock as the trigger that writes these rows. Skips rows that others are deleting.
@@ -69,13 +73,14 @@ statements! {
         => sqlite: "DELETE FROM ended_grants WHERE ended_at < (unixepoch() - $1) * 1000000";
     ROTATE = "UPDATE grants SET digest = $3
         WHERE id = $1 AND digest = $2 AND NOT cookie AND expires_at > $4 RETURNING account";
+    /// Ends a refresh grant whose old secret was presented again, which suggests that the secret was stolen.
     END_STOLEN = "DELETE FROM grants WHERE id = $1 AND NOT cookie AND expires_at > $2 RETURNING account";
     EXTEND = "UPDATE grants SET expires_at = greatest(expires_at, $2) WHERE id = $1";
     END = "DELETE FROM grants WHERE id = $1";
     END_OWN = "DELETE FROM grants WHERE account = $1 AND id = $2";
     END_OTHERS = "DELETE FROM grants WHERE account = $1 AND id IS DISTINCT FROM $2";
-    /// The last row says where the next call goes on. In PostgreSQL that is the oldest open transaction, which may yet
-    /// end grants. SQLite has one writer, so its rows become visible in order.
+    /// The first column of the last row is the cursor for the next call. In PostgreSQL that is the oldest open transaction,
+    /// which may yet end grants. SQLite has one writer, so its rows become visible in order.
     ENDED = "SELECT next, id FROM (SELECT pg_snapshot_xmin(pg_current_snapshot())::text::bigint AS next) snapshot
         LEFT JOIN ended_grants ON xact >= $1::text::xid8"
         => sqlite: "SELECT seq, id FROM ended_grants WHERE seq > $1 ORDER BY seq";
@@ -114,7 +119,7 @@ impl AccountStore for dyn Database {
             account.gossip,
             account.suspended_at
         );
-        let is_new = self.changed("create an account", create).await?;
+        let is_new = self.changed_any_row("create an account", create).await?;
         Ok(CreateResult::created_if(is_new))
     }
 
@@ -158,34 +163,37 @@ impl AccountStore for dyn Database {
 
     async fn set_name(&self, id: AccountId, name: &str) -> PortResult<bool> {
         let set = query!(SET_NAME, id, name);
-        self.changed("set the name of an account", set).await
+        self.changed_any_row("set the name of an account", set)
+            .await
     }
 
     async fn suggest_name(&self, id: AccountId, name: &str) -> PortResult<bool> {
         let set = query!(SUGGEST_NAME, id, name);
-        self.changed("set the name of an account", set).await
+        self.changed_any_row("set the name of an account", set)
+            .await
     }
 
     async fn set_gossip(&self, id: AccountId, gossip: bool) -> PortResult<bool> {
         let set = query!(SET_GOSSIP, id, gossip);
-        self.changed("allow or refuse gossip", set).await
+        self.changed_any_row("allow or refuse gossip", set).await
     }
 
     async fn set_role(&self, id: AccountId, role: AccountRole) -> PortResult<bool> {
         let set = query!(SET_ROLE, id, role);
-        self.changed("set the role of an account", set).await
+        self.changed_any_row("set the role of an account", set)
+            .await
     }
 
     async fn set_password(
         &self,
         id: AccountId,
         password: &PasswordHash,
-        keep: Option<Uuid>,
+        kept_grant: Option<Uuid>,
     ) -> PortResult<bool> {
         let set = query!(SET_PASSWORD, id, password);
         self.transaction("set a password", move |tx| async move {
             let exists = tx.run(set).await > 0;
-            tx.run(query!(END_OTHERS, id, keep)).await;
+            tx.run(query!(END_OTHERS, id, kept_grant)).await;
             Ok(exists)
         })
         .await
@@ -193,7 +201,7 @@ impl AccountStore for dyn Database {
 
     async fn set_suspended(&self, id: AccountId, since: Option<DateTime<Utc>>) -> PortResult<bool> {
         self.transaction("suspend an account", move |tx| async move {
-            // The update alone would not wait for a sign-in that is under way.
+            // A sign-in that is under way holds a key-share lock on the account. This lock waits for it; the update would not.
             let exists = tx.run(query!(LOCK_COINS, id)).await > 0;
             tx.run(query!(SET_SUSPENDED, id, since)).await;
             if since.is_some() {
@@ -224,12 +232,13 @@ impl AccountStore for dyn Database {
             if tx.run(query!(IS_PAID, id, key)).await > 0 {
                 return Ok(PaymentResult::Duplicate(balance));
             }
-            let Ok(left) = u64::try_from(balance.cast_signed().saturating_add(coins)) else {
+            // `coins` is negative for a charge. The conversion fails if the balance would fall below zero.
+            let Ok(new_balance) = u64::try_from(balance.cast_signed().saturating_add(coins)) else {
                 return Ok(PaymentResult::TooFewCoins(balance));
             };
             tx.run(query!(ADD_PAYMENT, id, key, coins, now)).await;
-            tx.run(query!(SET_COINS, id, left)).await;
-            Ok(PaymentResult::Paid(left))
+            tx.run(query!(SET_COINS, id, new_balance)).await;
+            Ok(PaymentResult::Paid(new_balance))
         })
         .await
     }
@@ -276,15 +285,16 @@ impl AccountStore for dyn Database {
     ) -> PortResult<RotateResult> {
         const DOING: &str = "change the secret of a grant";
         // Needs no transaction: a second caller with the same old secret finds that the secret has changed.
-        if let Some(account) = self.row(DOING, query!(ROTATE, id, old, new, now)).await? {
-            return Ok(self
-                .account(account)
-                .await?
-                .map(Box::new)
-                .map_or(RotateResult::Unknown, RotateResult::Rotated));
+        if let Some(account_id) = self.row(DOING, query!(ROTATE, id, old, new, now)).await? {
+            return Ok(match self.account(account_id).await? {
+                Some(account) => RotateResult::Rotated(Box::new(account)),
+                None => RotateResult::Unknown,
+            });
         }
-        let stolen = self.row(DOING, query!(END_STOLEN, id, now)).await?;
-        Ok(stolen.map_or(RotateResult::Unknown, RotateResult::Reused))
+
+        // If the grant is still valid, its secret is no longer `old`, so `old` is being reused.
+        let owner_of_stolen_grant = self.row(DOING, query!(END_STOLEN, id, now)).await?;
+        Ok(owner_of_stolen_grant.map_or(RotateResult::Unknown, RotateResult::Reused))
     }
 
     async fn granted(
@@ -302,7 +312,7 @@ impl AccountStore for dyn Database {
     }
 
     async fn extend_grant(&self, id: Uuid, until: DateTime<Utc>) -> PortResult<bool> {
-        self.changed("extend a grant", query!(EXTEND, id, until))
+        self.changed_any_row("extend a grant", query!(EXTEND, id, until))
             .await
     }
 
@@ -320,11 +330,12 @@ impl AccountStore for dyn Database {
     }
 
     async fn ended_grants(&self, after: u64) -> PortResult<EndedGrants> {
-        let found: Vec<(u64, Option<Uuid>)> =
+        // PostgreSQL gives a row without an id if no grant has ended.
+        let rows: Vec<(u64, Option<Uuid>)> =
             self.rows("read ended grants", query!(ENDED, after)).await?;
         Ok(EndedGrants {
-            next: found.last().map_or(after, |(next, _)| *next),
-            ids: found.into_iter().filter_map(|(_, id)| id).collect(),
+            next: rows.last().map_or(after, |(next, _)| *next),
+            ids: rows.into_iter().filter_map(|(_, id)| id).collect(),
         })
     }
 
@@ -345,8 +356,8 @@ impl AccountStore for dyn Database {
         self.rows("read public keys", list).await
     }
 
-    async fn forget_keys_except(&self, kept: Option<PublicKey>) -> PortResult<()> {
-        self.execute("forget public keys", query!(FORGET_OTHER_KEYS, kept))
+    async fn forget_keys_except(&self, kept_key: Option<PublicKey>) -> PortResult<()> {
+        self.execute("forget public keys", query!(FORGET_OTHER_KEYS, kept_key))
             .await
     }
 
@@ -358,6 +369,7 @@ impl AccountStore for dyn Database {
     async fn revoke_signing_keys(&self, now: DateTime<Utc>) -> PortResult<()> {
         // Processes of an earlier version know no generations, so the keys are deleted too.
         let queries = vec![
+            // Generation 0 means that the keys were never revoked.
             query!(NEXT_GENERATION, now.timestamp().max(1)),
             query!(FORGET_OTHER_KEYS, None::<PublicKey>),
         ];

@@ -17,7 +17,7 @@ decode_fields! {
 }
 
 statements! {
-    /// SQLite's index of households starts with the world, so the few worlds come first.
+    /// SQLite's index of households starts with the world, so its query goes through the few worlds and looks in each.
     HOMES = "SELECT world, made_at FROM households WHERE owner = $1 ORDER BY world"
         => sqlite: "SELECT w.name, h.made_at FROM worlds w
         CROSS JOIN households h ON h.world = w.id AND h.owner = $1 ORDER BY w.name";

@@ -13,8 +13,9 @@ use parlor_ports::care::{CareContext, CareStore, SENTENCE_LINES_MAX};
 use uuid::Uuid;
 
 statements! {
-    /// For each item $3: the stretch of the account $2 and whether the chat $1 is a story, beside each of the
-    /// account's lines among the latest $4 of the talk $1, newest first. An item has one row even without lines.
+    /// Reads the care context for each item of the lists: the talk $1, the account $2 and the item's index $3. There is a
+    /// row for each of the account's lines among the talk's latest $4, newest first, and one row if there is no such line.
+    /// Every row repeats the account's stretch, and whether the chat is a story. $5 is the role of a person's lines.
     CONTEXTS = "SELECT {asked.item|$3}, stretch, is_story, text FROM {unnest($1, $2, $3) asked (talk, account, item), LATERAL|}
         (SELECT (SELECT stretch FROM care_stretches c WHERE c.account = {asked.account|$2}) AS stretch,
             (SELECT {(options ->> 'is_story')::boolean|options ->> 'is_story'} FROM sessions s WHERE s.id = {asked.talk|$1}) AS is_story
@@ -37,28 +38,31 @@ statements! {
         ON CONFLICT (account) DO UPDATE SET ends_at = $2, stretch = $3";
 }
 
-/// A row of `CONTEXTS`.
+/// A row of `CONTEXTS`: the item's index, the stretch, whether the chat is a story, and the text of a line.
 type ContextRow = (u32, Option<CareStretch>, Option<bool>, Option<String>);
 
 #[async_trait]
 impl CareStore for dyn Database {
     async fn care_context(&self, account: Uuid, talk: ConversationId) -> PortResult<CareContext> {
-        let mut found = self.care_contexts(&[(account, talk)]).await?;
-        Ok(found.pop().unwrap_or_default())
+        let mut contexts = self.care_contexts(&[(account, talk)]).await?;
+        Ok(contexts.pop().unwrap_or_default())
     }
 
-    async fn care_contexts(&self, of: &[(Uuid, ConversationId)]) -> PortResult<Vec<CareContext>> {
+    async fn care_contexts(
+        &self,
+        accounts_and_talks: &[(Uuid, ConversationId)],
+    ) -> PortResult<Vec<CareContext>> {
         let find = query!(
             CONTEXTS,
-            each(of.iter().map(|(_, talk)| talk)),
-            each(of.iter().map(|(account, _)| account)),
-            each((0_u32..).take(of.len())),
+            each(accounts_and_talks.iter().map(|(_, talk)| talk)),
+            each(accounts_and_talks.iter().map(|(account, _)| account)),
+            each((0_u32..).take(accounts_and_talks.len())),
             SENTENCE_LINES_MAX,
             SpeakerRole::User
         );
         let rows: Vec<ContextRow> = self.rows("read what a line follows", find).await?;
 
-        let mut contexts = vec![CareContext::default(); of.len()];
+        let mut contexts = vec![CareContext::default(); accounts_and_talks.len()];
         for (item, stretch, is_story, text) in rows {
             let context = &mut contexts[item as usize];
             context.stretch = stretch;

@@ -19,7 +19,8 @@ use parlor_ports::catalogue::{
 use std::sync::Arc;
 use uuid::Uuid;
 
-/// Rows of the world $1, in a table in which SQLite has the world's number. Unlike `WorldKey`, it gives no world one.
+/// Rows of the world $1, in a table in which SQLite has the world's number. Unlike `WorldKey`, it never assigns a number
+/// to a world that has none.
 const IN_WORLD: &str = "world = {$1|(SELECT id FROM worlds WHERE name = $1)}";
 
 const LISTINGS: &str = "SELECT slug, c.name, version, picture_bytes IS NOT NULL, added_at, changed_at,
@@ -43,8 +44,9 @@ statements! {
     /// Also serves as the lock for changes to a world's catalogue.
     NEXT_VERSION = "INSERT INTO catalogue_versions AS v (world, version) VALUES ($1, 1)
         ON CONFLICT (world) DO UPDATE SET version = v.version + 1 RETURNING version";
-    /// The public characters whose name, and the public or own ones whose address, this character can't have.
-    /// The concatenation keeps the planners from walking the primary key to find the minimum.
+    /// Finds the slug of another character whose name clashes with $5, and of one whose address clashes with $6. Names clash
+    /// only if both characters are public, and addresses also if both belong to $3. $4 is true if the new character is kept
+    /// apart, so not public. The concatenation keeps the planners from walking the primary key to find the minimum.
     CLASHES = "SELECT
         (SELECT min(slug || '') FROM catalogue {|INDEXED BY catalogue_public_names}
             WHERE world = $1 AND folded = $5 AND slug <> $2 AND NOT apart AND NOT $4),
@@ -52,6 +54,7 @@ statements! {
             WHERE world = $1 AND coalesce(address, slug) = $6 AND slug <> $2 AND (owner = $3 OR NOT (apart OR $4)))";
     OWN_ADDRESSES = "SELECT slug, coalesce(address, slug) FROM catalogue {|INDEXED BY catalogue_addresses}
         WHERE world = $1 AND owner = $2 AND coalesce(address, slug) = ANY ($3)";
+    /// The character that has the slug now. The first three columns are its `CatalogueSize`.
     HOLDER = "SELECT 1, card_bytes, coalesce(picture_bytes, 0), version, owner, name, coalesce(address, slug), apart
         FROM catalogue WHERE world = $1 AND slug = $2";
     PUT = "INSERT INTO catalogue
@@ -69,6 +72,7 @@ statements! {
     REMOVE_PICTURE = SKIP => sqlite: "DELETE FROM catalogue_pictures WHERE world = $1 AND slug = $2";
     REMOVE_MOVES = "DELETE FROM travellers WHERE character = $2 AND run IN (SELECT id FROM journey_runs WHERE", IN_WORLD, ")";
     REMOVE_WHEREABOUTS = "DELETE FROM whereabouts WHERE", IN_WORLD, "AND character = $2";
+    /// Finds a row if the character belongs to a person. It is only run to make SQLite erase what is deleted.
     IS_PERSONAL = SKIP => sqlite: "SELECT 1 FROM catalogue WHERE world = $1 AND slug = $2 AND owner = coalesce($3, owner)";
     FORGET_EVENTS = "DELETE FROM outbox WHERE", IN_WORLD, "AND recipient = $2";
     FORGET_DEAD_LETTERS = "DELETE FROM dead_letters WHERE", IN_WORLD,
@@ -95,6 +99,7 @@ statements! {
         FROM catalogue WHERE world = $1 AND slug = $2";
     PICTURE = "SELECT picture FROM {catalogue|catalogue_pictures} WHERE world = $1 AND slug = $2 AND picture IS NOT NULL";
 
+    /// Copies the current card of a person's character to its earlier versions. Changes no row for any other character.
     KEEP_EARLIER = "INSERT INTO earlier_cards (world, slug, version, saved_at, card, picture)
         SELECT world, slug, version, changed_at, card, picture FROM catalogue {|LEFT JOIN catalogue_pictures USING (world, slug)}
         WHERE world = $1 AND slug = $2 AND owner IS NOT NULL";
@@ -114,7 +119,7 @@ impl Catalogue for dyn Database {
     async fn put_character(
         &self,
         entry: &CatalogueEntry,
-        over: ReplacePolicy,
+        policy: ReplacePolicy,
         quota: Arc<dyn QuotaRule>,
         now: DateTime<Utc>,
     ) -> PortResult<PutResult> {
@@ -125,23 +130,25 @@ impl Catalogue for dyn Database {
             {
                 return Ok(PutResult::NoAccount);
             }
+
+            // The version is raised first because that locks the catalogue. A refusal undoes it through the savepoint.
             tx.savepoint().await;
             let version = tx.one_row(query!(NEXT_VERSION, entry.world)).await?;
             let context = put_context(&tx, &entry, &*quota).await?;
-            let mut result = context.decide(&entry, over, &*quota);
+            let mut result = context.decide(&entry, policy, &*quota);
             let (PutResult::Added { dropped } | PutResult::Replaced { dropped }) = &mut result
             else {
                 tx.roll_back_to_savepoint().await;
                 return Ok(result);
             };
 
-            put(&tx, &entry, quota.is_exempt(), version, now).await;
+            write_character(&tx, &entry, quota.is_exempt(), version, now).await;
             catalogue_quota::keep_totals(&tx, &entry.world, context.others.plus(entry.size()))
                 .await;
             if let Some(owner) = entry.owner
-                && let Some(left) = quota.quota_for_versions(&context, entry.size())
+                && let Some(versions_quota) = quota.quota_for_versions(&context, entry.size())
             {
-                *dropped = catalogue_quota::fit_versions(&tx, owner, left).await?;
+                *dropped = catalogue_quota::fit_versions(&tx, owner, versions_quota).await?;
             }
             Ok(result)
         })
@@ -158,8 +165,8 @@ impl Catalogue for dyn Database {
         let world = world.clone();
         let slug = slug.clone();
         self.transaction("unlist a character", move |tx| async move {
-            let next: u64 = tx.one_row(query!(NEXT_VERSION, world)).await?;
-            let unlist = query!(UNLIST, world, slug, version, next, card, card.len());
+            let next_version: u64 = tx.one_row(query!(NEXT_VERSION, world)).await?;
+            let unlist = query!(UNLIST, world, slug, version, next_version, card, card.len());
             Ok(tx.run(unlist).await > 0)
         })
         .await
@@ -177,6 +184,7 @@ impl Catalogue for dyn Database {
             tx.savepoint().await;
             let is_removed = remove(&tx, &world, &slug, owner).await?;
             if !is_removed {
+                // `remove` has raised the catalogue's version, although nothing has changed.
                 tx.roll_back_to_savepoint().await;
             }
             Ok(is_removed)
@@ -267,7 +275,9 @@ impl Catalogue for dyn Database {
         thumbnail: Vec<u8>,
     ) -> PortResult<()> {
         let keep = query!(KEEP_THUMBNAIL, world, slug, version, thumbnail);
-        self.changed("store a thumbnail", keep).await.map(drop)
+        self.changed_any_row("store a thumbnail", keep)
+            .await
+            .map(drop)
     }
 }
 
@@ -287,12 +297,12 @@ async fn put_context(
         entry.address
     );
     let (namesake, neighbour) = tx.one_row(clashes).await?;
-    let before: Option<SlugHolder> = tx.row(query!(HOLDER, entry.world, entry.slug)).await?;
-    let old_size = before.as_ref().map(|before| before.amount);
+    let slug_holder: Option<SlugHolder> = tx.row(query!(HOLDER, entry.world, entry.slug)).await?;
+    let old_size = slug_holder.as_ref().map(|holder| holder.amount);
     let totals = catalogue_quota::totals(tx, &entry.world).await?;
 
     let mut context = PutContext {
-        before,
+        before: slug_holder,
         namesake,
         neighbour,
         others: totals.minus(old_size.unwrap_or_default()),
@@ -302,13 +312,14 @@ async fn put_context(
     if !quota.is_exempt()
         && let Some(owner) = entry.owner
     {
-        context.counted = catalogue_quota::counted(tx, entry, owner).await?;
-        context.theirs = catalogue_quota::theirs(tx, entry, owner).await?;
+        context.counted = catalogue_quota::counted_size(tx, entry, owner).await?;
+        context.theirs = catalogue_quota::owners_size(tx, entry, owner).await?;
     }
     Ok(context)
 }
 
-async fn put(
+/// Writes a character with its picture. If it replaces a person's character, the old card becomes an earlier version.
+async fn write_character(
     tx: &SqlTransaction,
     entry: &CatalogueEntry,
     is_exempt: bool,
@@ -316,7 +327,8 @@ async fn put(
     now: DateTime<Utc>,
 ) {
     let CatalogueEntry { world, slug, .. } = entry;
-    if tx.run(query!(KEEP_EARLIER, world, slug)).await > 0 {
+    let has_archived_old_card = tx.run(query!(KEEP_EARLIER, world, slug)).await > 0;
+    if has_archived_old_card {
         tx.run(query!(DROP_OLDEST, world, slug, EARLIER_CARDS_MAX))
             .await;
     }
@@ -343,7 +355,8 @@ async fn put(
         .await;
 }
 
-/// Removes a character and, if it belonged to a person, all traces of it.
+/// Removes a character and, if it belonged to a person, all traces of it. Returns false if there is no such character,
+/// or if `owner` is given and doesn't own it.
 async fn remove(
     tx: &SqlTransaction,
     world: &Slug,
@@ -351,17 +364,19 @@ async fn remove(
     owner: Option<Uuid>,
 ) -> SqlResult<bool> {
     tx.run(query!(NEXT_VERSION, world)).await;
+    // If this finds a row, SQLite erases from its files what the transaction deletes.
     tx.run(query!(IS_PERSONAL, world, slug, owner).erasing())
         .await;
     let removed: Option<(String, Option<Uuid>, bool)> =
         tx.row(query!(REMOVE, world, slug, owner)).await?;
-    let Some((name, owner, is_apart)) = removed else {
+    let Some((name, stored_owner, is_apart)) = removed else {
         return Ok(false);
     };
-    for remove in [&REMOVE_PICTURE, &REMOVE_MOVES, &REMOVE_WHEREABOUTS] {
-        tx.run(query!(*remove, world, slug)).await;
+
+    for statement in [&REMOVE_PICTURE, &REMOVE_MOVES, &REMOVE_WHEREABOUTS] {
+        tx.run(query!(*statement, world, slug)).await;
     }
-    if owner.is_some() {
+    if stored_owner.is_some() {
         tx.run(query!(FORGET_EVENTS, world, slug).slow()).await;
         tx.run(query!(FORGET_DEAD_LETTERS, world, slug).slow())
             .await;

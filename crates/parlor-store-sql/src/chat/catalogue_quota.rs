@@ -22,14 +22,17 @@ decode_fields! {
 }
 
 statements! {
+    /// The cached totals, if they were written by the change just before this transaction's.
     KEPT_TOTALS = "SELECT characters, card_bytes, picture_bytes FROM catalogue_versions
         WHERE world = $1 AND totals_version = version - 1";
     TOTALS = SUMS, "FROM catalogue WHERE world = $1";
     KEEP_TOTALS = "UPDATE catalogue_versions SET totals_version = version, characters = $2, card_bytes = $3, picture_bytes = $4
         WHERE world = $1";
 
+    /// This and the next leave out the character $2 of the world $1, which is about to be replaced.
     CARDS_OF_ALL = SUMS, COUNTED, "WHERE", IS_COUNTED, "AND NOT (world = $1 AND slug = $2)";
     CARDS_OF_OWNER = SUMS, COUNTED, "WHERE", IS_COUNTED, "AND NOT (world = $1 AND slug = $2) AND owner = $3";
+    /// Earlier versions don't count as characters, hence the 0 in this and the next.
     VERSIONS_OF_OTHERS = "SELECT 0::bigint, coalesce(sum(octet_length(e.card)), 0)::bigint,
             coalesce(sum(octet_length(e.picture)), 0)::bigint", COUNTED, WITH_VERSIONS, IS_COUNTED, "AND c.owner <> $1";
     VERSIONS_OF_OWNER = "SELECT e.world, e.slug, e.version, 0::bigint, octet_length(e.card)::bigint,
@@ -38,8 +41,8 @@ statements! {
     DROP_VERSION = "DELETE FROM earlier_cards WHERE world = $1 AND slug = $2 AND version = $3";
 }
 
-/// The size of a catalogue whose version this transaction has just raised. It is summed up anew only if the previous
-/// change kept no totals, as a removal doesn't.
+/// The size of a catalogue whose version this transaction has just raised. The size is summed up anew only if the
+/// previous change cached no totals, which is the case after a removal.
 pub(super) async fn totals(tx: &SqlTransaction, world: &Slug) -> SqlResult<CatalogueSize> {
     match tx.row(query!(KEPT_TOTALS, world)).await? {
         Some(totals) => Ok(totals),
@@ -63,8 +66,8 @@ pub(super) async fn keep_totals(tx: &SqlTransaction, world: &Slug, totals: Catal
     .await;
 }
 
-/// See [`parlor_ports::catalogue::PutContext::counted`].
-pub(super) async fn counted(
+/// The size of what counts against a quota on the whole server. See [`parlor_ports::catalogue::PutContext::counted`].
+pub(super) async fn counted_size(
     tx: &SqlTransaction,
     entry: &CatalogueEntry,
     owner: Uuid,
@@ -75,8 +78,8 @@ pub(super) async fn counted(
     Ok(cards.plus(tx.one_row(query!(VERSIONS_OF_OTHERS, owner)).await?))
 }
 
-/// See [`parlor_ports::catalogue::PutContext::theirs`].
-pub(super) async fn theirs(
+/// The size of the owner's other counted characters. See [`parlor_ports::catalogue::PutContext::theirs`].
+pub(super) async fn owners_size(
     tx: &SqlTransaction,
     entry: &CatalogueEntry,
     owner: Uuid,
@@ -101,8 +104,9 @@ pub(super) async fn fit_versions(
 
     let mut dropped = 0;
     for (world, slug, version, size) in versions {
-        // A version without a picture frees no space for pictures.
-        if size.at_most(excess) != CatalogueSize::default() {
+        // Cards and pictures have separate limits. A version without a picture stays if only pictures are in excess.
+        let reduces_excess = size.at_most(excess) != CatalogueSize::default();
+        if reduces_excess {
             tx.run(query!(DROP_VERSION, world, slug, version)).await;
             excess = excess.minus(size);
             dropped += 1;

@@ -16,7 +16,8 @@ statements! {
     LOCK_UNCHANGED = "SELECT 1 FROM sessions WHERE id = $1 AND owner = $2 AND lines = $3 AND changes = $4 FOR UPDATE";
 }
 
-/// See [`parlor_ports::room_store::RoomStore::chat_to_room`].
+/// Returns false if the chat has changed since `seen`, or the room exists. See
+/// [`parlor_ports::room_store::RoomStore::chat_to_room`].
 pub(super) async fn convert(
     tx: &SqlTransaction,
     room: &Talk,
@@ -30,10 +31,16 @@ pub(super) async fn convert(
         seen.lines,
         seen.changes
     );
-    if tx.run(lock).await == 0 || !RoomRevision::new(room, &room.members, &[]).write(tx).await {
+    let is_chat_unchanged = tx.run(lock).await > 0;
+    if !is_chat_unchanged {
         return Ok(false);
     }
-    // The orders of a chat have no gaps.
+    let is_room_created = RoomRevision::new(room, &room.members, &[]).write(tx).await;
+    if !is_room_created {
+        return Ok(false);
+    }
+
+    // A chat's lines are numbered without gaps, so they can be paged by counting.
     for after in (0..seen.lines).step_by(LINES_SINCE_MAX as usize) {
         let lines: Vec<_> = tx
             .rows(query!(LINES, room.id, after, LINES_SINCE_MAX))

@@ -22,6 +22,7 @@ decode_fields! {
 statements! {
     KEEP = "INSERT INTO check_ins (", COLUMNS, ") SELECT id, $2, $3, $4, $5 FROM accounts WHERE id = $1 FOR KEY SHARE
         ON CONFLICT (owner, world, character) DO UPDATE SET allowed = $4, due_at = $5";
+    /// Changes no row unless the check-in is still due at $6.
     ADVANCE = "UPDATE check_ins SET allowed = $4, due_at = $5
         WHERE owner = $1 AND world = $2 AND character = $3 AND due_at = $6";
     END = "DELETE FROM check_ins WHERE owner = $1 AND world = $2 AND character = $3";
@@ -36,7 +37,11 @@ impl CheckIns for dyn Database {
         check_in: &KeptCheckIn,
         due_before: Option<DateTime<Utc>>,
     ) -> PortResult<bool> {
-        let statement = due_before.map_or(&KEEP, |_| &ADVANCE);
+        let statement = if due_before.is_some() {
+            &ADVANCE
+        } else {
+            &KEEP
+        };
         let keep = query!(
             *statement,
             check_in.of.owner,
@@ -46,11 +51,17 @@ impl CheckIns for dyn Database {
             check_in.due_at,
             due_before
         );
-        self.changed("store a check-in", keep).await
+        self.changed_any_row("store a check-in", keep).await
     }
 
-    async fn end_check_in(&self, of: &Acquaintance) -> PortResult<()> {
-        let end = query!(END, of.owner, of.world, of.character).erasing();
+    async fn end_check_in(&self, acquaintance: &Acquaintance) -> PortResult<()> {
+        let end = query!(
+            END,
+            acquaintance.owner,
+            acquaintance.world,
+            acquaintance.character
+        )
+        .erasing();
         self.execute("end a check-in", end).await
     }
 

@@ -1,4 +1,4 @@
-//! Queues what webhooks are to be told. Triggers do so for the new lines and the endings of chats.
+//! Queues events for delivery to webhooks. The new lines and the endings of chats are queued by triggers instead.
 
 use crate::parameter::each;
 use crate::query::{Query, query};
@@ -25,21 +25,23 @@ statements! {
         FROM room_lines l JOIN rooms r ON {r.id = l.room_id|r.seq = l.room}
         WHERE l.account = $1 AND (l.line -> 'changes' ->> 'deleted')::boolean IS NOT TRUE)", QUEUE;
     DROP_PENDING = "DELETE FROM webhook_deliveries WHERE {session_id|session} = ANY ($1)";
+    /// Queues an ending for each of the talks $1 that has lines.
     DELETIONS = EVENTS, "SELECT id, in_room, world, 'ending', 'deleted', NULL::uuid, lines, now() FROM (
             SELECT id, false AS in_room, world, lines FROM sessions WHERE id = ANY ($1)
             UNION ALL SELECT id, true, world, (state ->> 'lines')::bigint FROM rooms WHERE id = ANY ($1)
         ) talks WHERE lines > 0)", QUEUE;
 }
 
-/// For new and changed lines of a room.
+/// Builds the query that queues new and changed lines of a room.
 pub(super) fn of_room_lines(room: &Talk, lines: &[TalkLine]) -> Query {
     query!(
         ROOM_LINES,
         room.id,
         room.world,
-        each(lines.iter().map(|line| change(&line.changes))),
+        each(lines.iter().map(|line| change_word(&line.changes))),
         each(lines.iter().map(|line| line.id)),
         each(lines.iter().map(|line| line.order)),
+        // A new line's event has the line's time. For a change it is null, which the statement replaces with the current time.
         each(
             lines
                 .iter()
@@ -48,17 +50,23 @@ pub(super) fn of_room_lines(room: &Talk, lines: &[TalkLine]) -> Query {
     )
 }
 
-/// For a changed line of a chat.
+/// Builds the query that queues a changed line of a chat.
 pub(super) fn of_chat_line(chat: ConversationId, line: &SessionLine) -> Query {
-    query!(CHAT_LINE, chat, change(&line.changes), line.id, line.order)
+    query!(
+        CHAT_LINE,
+        chat,
+        change_word(&line.changes),
+        line.id,
+        line.order
+    )
 }
 
-/// For the lines of rooms that are about to be deleted with an account.
+/// Builds the query that queues the deletion of an account's lines in rooms. It must run before they are deleted.
 pub(super) fn of_lines_by(account: Uuid) -> Query {
     query!(LINES_OF_PERSON, account).slow()
 }
 
-/// Replaces what is pending of talks that are about to be deleted with the news of that.
+/// Drops the pending deliveries of talks that are about to be deleted, and queues the news of their deletion.
 pub(super) async fn announce_deletion(tx: &SqlTransaction, talks: &[ConversationId]) {
     drop_pending(tx, talks).await;
     tx.run(query!(DELETIONS, each(talks)).slow()).await;
@@ -68,11 +76,13 @@ pub(super) async fn drop_pending(tx: &SqlTransaction, talks: &[ConversationId]) 
     tx.run(query!(DROP_PENDING, each(talks)).slow()).await;
 }
 
-fn change(changes: &LineChanges) -> Option<&'static str> {
-    let word = if changes.deleted {
-        "deleted"
+/// The value of a delivery's column `change`, or `None` for a new line.
+fn change_word(changes: &LineChanges) -> Option<&'static str> {
+    if changes.is_none() {
+        None
+    } else if changes.deleted {
+        Some("deleted")
     } else {
-        "changed"
-    };
-    (!changes.is_none()).then_some(word)
+        Some("changed")
+    }
 }

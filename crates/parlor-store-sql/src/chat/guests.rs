@@ -17,13 +17,15 @@ use parlor_ports::guests::{GUEST_LINES_MAX, GuestSpending, Guests};
 
 statements! {
     PREDATES_GUESTS = "SELECT predates_guests FROM identity";
-    /// No password has the hash `!`. On PostgreSQL, guests who arrive at once may exceed the limit slightly.
+    /// The password hash `!` matches no password. On PostgreSQL, guests who arrive at once may exceed the limit $4 slightly.
     ADD_ACCOUNT = "INSERT INTO accounts (id, username, folded, name, admin, coins, password, created_at)
         SELECT $1, $2, $2, $2, false, 0, '!', $3 WHERE (SELECT count(*) FROM guests) < $4";
     ADD = "INSERT INTO guests (account, seen_at) VALUES ($1, $2)";
     LINES = "SELECT {cardinality|json_array_length}(lines) FROM guests WHERE account = $1";
     LIFT_LIMIT = "UPDATE guests SET unlimited = true WHERE account = $1";
     IS_UNLIMITED = "SELECT unlimited FROM guests WHERE account = $1";
+    /// Adds the key $4 to the guest's list of lines. Changes no row if the key is new and the list already has $3 keys. A
+    /// key that is listed already is not counted again, and the list of an unlimited guest doesn't grow.
     SPEND_LINE = "UPDATE guests SET seen_at = $2,
         lines = CASE WHEN unlimited THEN lines ELSE array_append(array_remove(lines, $4::uuid), $4::uuid) END
         WHERE account = $1 AND ($4::uuid = ANY (lines) OR cardinality(lines) < $3)"
@@ -45,6 +47,7 @@ statements! {
         member = {jsonb_set(member, '{account}', $3)|json_set(member, '$.account', json($3))} WHERE account = $1";
     MOVE_ROOM_LINES = "UPDATE room_lines SET account = $2,
         line = {jsonb_set(line, '{account}', $3)|json_set(line, '$.account', json($3))} WHERE account = $1";
+    /// This and the next three skip the rows for which the account $2 already has one of its own.
     MOVE_MEMORIES = "UPDATE memories AS m SET owner = $2 WHERE owner = $1
         AND NOT EXISTS (SELECT 1 FROM memories WHERE owner = $2 AND world = m.world AND character = m.character)";
     MOVE_MARKS = "UPDATE notebook_marks AS m SET owner = $2 WHERE owner = $1 AND NOT EXISTS (
@@ -72,7 +75,8 @@ statements! {
     CLEAR_MEMORY_USAGE = "DELETE FROM person_memory_usage WHERE account = $1 AND account <> $2";
 }
 
-/// What goes from the guest $1 to the account $2 after their talks; $3 is $2 as JSON.
+/// The statements that move the rest of the guest $1 to the account $2, once the talks have moved. $3 is $2 as JSON.
+/// `MOVE_SAVES` runs a second time for the saves that had to be renamed.
 static HAND_OVER: &[&Statement] = &[
     &MOVE_SEATS,
     &MOVE_ROOM_LINES,
@@ -97,10 +101,10 @@ static HAND_OVER: &[&Statement] = &[
 #[async_trait]
 impl Guests for dyn Database {
     async fn predates_guests(&self) -> PortResult<bool> {
-        let found = self
+        let predates_guests = self
             .row("read how old the store is", query!(PREDATES_GUESTS))
             .await?;
-        Ok(found.unwrap_or(true))
+        Ok(predates_guests.unwrap_or(true))
     }
 
     async fn add_guest(&self, account: &Account, guests_max: u32) -> PortResult<bool> {
@@ -113,21 +117,27 @@ impl Guests for dyn Database {
         );
         let add_guest = query!(ADD, account.id, account.created_at);
         self.transaction("add a guest", move |tx| async move {
-            Ok(tx.run(add_account).await > 0 && tx.run(add_guest).await > 0)
+            if tx.run(add_account).await == 0 {
+                // There are `guests_max` guests already.
+                return Ok(false);
+            }
+            Ok(tx.run(add_guest).await > 0)
         })
         .await
     }
 
     async fn lift_guest_limit(&self, guest: AccountId) -> PortResult<()> {
         let lift = query!(LIFT_LIMIT, guest);
-        self.changed("lift a guest's limit", lift).await.map(drop)
+        self.changed_any_row("lift a guest's limit", lift)
+            .await
+            .map(drop)
     }
 
     async fn is_unlimited_guest(&self, guest: AccountId) -> PortResult<bool> {
-        let found = self
+        let is_unlimited = self
             .row("read a guest's limit", query!(IS_UNLIMITED, guest))
             .await?;
-        Ok(found.unwrap_or(false))
+        Ok(is_unlimited.unwrap_or(false))
     }
 
     async fn guest_lines(&self, guest: AccountId) -> PortResult<Option<u32>> {
@@ -147,7 +157,7 @@ impl Guests for dyn Database {
             }
             GuestSpending::Answer => query!(SPEND_ANSWER, guest, now, GUEST_LINES_MAX),
         };
-        self.changed("count what a guest says", spend).await
+        self.changed_any_row("count what a guest says", spend).await
     }
 
     async fn register_guest(
@@ -164,12 +174,18 @@ impl Guests for dyn Database {
             account.name,
             password
         );
+        // The owner stays the same, so this only changes the username in the sessions.
         let rename_sessions = query!(MOVE_SESSIONS, id, id, account.username);
         self.transaction("give a guest an account", move |tx| async move {
             let is_guest = tx.run(query!(LOCK, id)).await > 0;
-            if !is_guest || tx.run(register.ignoring_duplicate()).await == 0 {
+            if !is_guest {
                 return Ok(CreateResult::Taken);
             }
+            let is_username_taken = tx.run(register.ignoring_duplicate()).await == 0;
+            if is_username_taken {
+                return Ok(CreateResult::Taken);
+            }
+
             tx.run(query!(REMOVE, id)).await;
             tx.run(rename_sessions).await;
             Ok(CreateResult::Created)
@@ -179,16 +195,17 @@ impl Guests for dyn Database {
 
     async fn hand_over_guest(&self, guest: AccountId, to: &Account) -> PortResult<()> {
         let move_sessions = query!(MOVE_SESSIONS, guest, to.id, to.username);
-        let to = to.id.0;
+        let account_id = to.id.0;
         self.transaction("transfer a guest's data", move |tx| async move {
             if tx.run(query!(LOCK, guest)).await == 0 {
                 return Ok(());
             }
-            tx.run(query!(MOVE_ROOMS, guest, to)).await;
-            rooms::merge_seats(&tx, guest.0, to).await?;
+            tx.run(query!(MOVE_ROOMS, guest, account_id)).await;
+            rooms::merge_seats(&tx, guest.0, account_id).await?;
             tx.run(move_sessions).await;
             for &statement in HAND_OVER {
-                tx.run(query!(*statement, guest, to, AsJson(to))).await;
+                tx.run(query!(*statement, guest, account_id, AsJson(account_id)))
+                    .await;
             }
             Ok(())
         })

@@ -15,7 +15,8 @@ decode_fields! {
 statements! {
     LIST = "SELECT url, moved_to FROM issuers ORDER BY url";
     ADD = "INSERT INTO issuers (url) VALUES ($1) ON CONFLICT DO NOTHING";
-    /// The new address may itself have been linked to the old one before.
+    /// Points $1, and the addresses that pointed to it, at $2. The link of $2 itself is cleared, because it may have pointed
+    /// to $1 before.
     RELINK = "UPDATE issuers SET moved_to = nullif($2, url) WHERE url IN ($1, $2) OR moved_to = $1";
     FORGET = "DELETE FROM issuers WHERE url = $1";
 }
@@ -36,6 +37,7 @@ impl IssuerStore for dyn Database {
     }
 
     async fn forget_issuer(&self, url: &str) -> PortResult<bool> {
-        self.changed("forget an issuer", query!(FORGET, url)).await
+        self.changed_any_row("forget an issuer", query!(FORGET, url))
+            .await
     }
 }

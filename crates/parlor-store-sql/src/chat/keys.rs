@@ -42,7 +42,7 @@ impl ApiKeys for dyn Database {
             record.signs_in,
             digest
         );
-        self.changed("store a key", add).await
+        self.changed_any_row("store a key", add).await
     }
 
     async fn key(&self, prefix: &str) -> PortResult<Option<(KeyRecord, KeyDigest)>> {
@@ -55,7 +55,7 @@ impl ApiKeys for dyn Database {
 
     async fn revoke_key(&self, prefix: &str, now: DateTime<Utc>) -> PortResult<bool> {
         let revoke = query!(REVOKE, prefix, now);
-        self.changed("revoke a key", revoke).await
+        self.changed_any_row("revoke a key", revoke).await
     }
 
     async fn use_key(&self, prefix: &str, now: DateTime<Utc>) -> PortResult<()> {

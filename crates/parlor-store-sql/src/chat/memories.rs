@@ -27,6 +27,7 @@ decode_fields! {
 statements! {
     LIST = "SELECT", COLUMNS, "FROM memories
         WHERE owner = $1 AND ($2 IS NULL OR (world = $2 AND character = $3)) ORDER BY world, character";
+    /// $10 is the revision that the caller has read. An existing row is only changed if it still has that revision.
     KEEP = "INSERT INTO memories AS m (", COLUMNS, ")
         SELECT id, $2, $3, $4, $5, $6, $7, $8, $9, $10 + 1 FROM accounts WHERE id = $1 FOR KEY SHARE
         ON CONFLICT (owner, world, character) DO UPDATE
@@ -34,6 +35,7 @@ statements! {
         WHERE m.revision = $10";
     SINCE = "SELECT owner, since FROM memories WHERE owner = ANY ($1) AND world = $2 AND character = $3";
 
+    /// Falls back to the time zone of one of the person's check-ins.
     ZONE = "SELECT coalesce((SELECT zone FROM person_zones WHERE account = $1),
         (SELECT allowed ->> 'zone' FROM check_ins WHERE owner = $1 LIMIT 1))";
     SET_ZONE = "INSERT INTO person_zones (account, zone) SELECT id, $2 FROM accounts WHERE id = $1 FOR KEY SHARE
@@ -45,6 +47,7 @@ statements! {
         ON CONFLICT (account) DO UPDATE SET note = $2";
     CLEAR_DEFAULT_NOTE = "DELETE FROM default_notes WHERE account = $1";
 
+    /// Only the chats that have or had a persona, or that are separate stories.
     CHAT_OPTIONS = "SELECT id, {options - 'kept_greeting'|json_remove(options, '$.kept_greeting')} FROM sessions
         WHERE owner = $1 AND world = $2 AND character = $3
             AND coalesce(options ->> 'persona', options ->> 'earlier_personas', options ->> 'is_separate') IS NOT NULL";
@@ -55,7 +58,9 @@ statements! {
             {(member #>> '{character,companion}')::uuid|unhex(member ->> '$.character.companion', '-')}
         FROM rooms r JOIN room_members ON {room_id = r.id|room = r.seq}
         WHERE", ROOMS_OF_PERSON, "AND member ->> 'character' IS NOT NULL";
-    /// Newest first. $3 is the character's seat, $4 those of the listeners, $5 the people whom gossip may be about.
+    /// The lines of the room $1 before the order $2 that the character in the seat $3 heard, newest first, up to $6 lines
+    /// and $7 bytes. An ordinary line must also have been heard by all seats in $4. A line that passes on gossip must be
+    /// about one of the people in $5.
     HEARD = "WITH latest AS (
             SELECT line_order, line, octet_length(line ->> 'text') AS bytes FROM room_lines
             WHERE room_id = $1 AND line_order < $2 AND line -> 'audience' @> to_jsonb($3)
@@ -75,9 +80,9 @@ impl Memories for dyn Database {
     async fn memories(
         &self,
         owner: Uuid,
-        with: Option<(&Slug, &Slug)>,
+        world_and_character: Option<(&Slug, &Slug)>,
     ) -> PortResult<Vec<(Acquaintance, PersonMemory)>> {
-        let (world, character) = with.unzip();
+        let (world, character) = world_and_character.unzip();
         let list = query!(LIST, owner, world, character);
         self.rows("read characters' memories of a person", list)
             .await
@@ -85,15 +90,15 @@ impl Memories for dyn Database {
 
     async fn keep_memory(
         &self,
-        of: &Acquaintance,
+        acquaintance: &Acquaintance,
         memory: &PersonMemory,
         replaced: ReplacedText,
     ) -> PortResult<bool> {
         let keep = query!(
             KEEP,
-            of.owner,
-            of.world,
-            of.character,
+            acquaintance.owner,
+            acquaintance.world,
+            acquaintance.character,
             memory.notes,
             memory.since,
             memory.summary,
@@ -102,7 +107,7 @@ impl Memories for dyn Database {
             memory.pinned_for,
             memory.revision
         );
-        self.changed(
+        self.changed_any_row(
             "store a character's memory of a person",
             keep.erasing_if(replaced == ReplacedText::Erase),
         )
@@ -119,16 +124,26 @@ impl Memories for dyn Database {
         self.rows("read what a character has forgotten", list).await
     }
 
-    async fn void_summary(&self, of: &Acquaintance) -> PortResult<()> {
-        let void = query!(VOID_OF_ACQUAINTANCE, of.owner, of.world, of.character);
+    async fn void_summary(&self, acquaintance: &Acquaintance) -> PortResult<()> {
+        let void = query!(
+            VOID_OF_ACQUAINTANCE,
+            acquaintance.owner,
+            acquaintance.world,
+            acquaintance.character
+        );
         self.execute("void a summary", void).await
     }
 
     async fn chat_options(
         &self,
-        of: &Acquaintance,
+        acquaintance: &Acquaintance,
     ) -> PortResult<Vec<(ConversationId, TalkOptions)>> {
-        let list = query!(CHAT_OPTIONS, of.owner, of.world, of.character);
+        let list = query!(
+            CHAT_OPTIONS,
+            acquaintance.owner,
+            acquaintance.world,
+            acquaintance.character
+        );
         self.rows("read the options of somebody's chats", list)
             .await
     }
@@ -162,10 +177,16 @@ impl Memories for dyn Database {
 
     async fn shared_rooms(
         &self,
-        of: &Acquaintance,
+        acquaintance: &Acquaintance,
         limit: u32,
     ) -> PortResult<Vec<(ConversationId, u32)>> {
-        let list = query!(SHARED_ROOMS, of.owner, of.world, of.character, limit);
+        let list = query!(
+            SHARED_ROOMS,
+            acquaintance.owner,
+            acquaintance.world,
+            acquaintance.character,
+            limit
+        );
         self.rows("list somebody's rooms with a character", list)
             .await
     }

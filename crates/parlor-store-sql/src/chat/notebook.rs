@@ -1,4 +1,4 @@
-//! What people have made of what is remembered, and what was recalled for answers.
+//! People's notebooks, in which they pin, correct or hide what a character remembers, and what was recalled for answers.
 
 use super::summaries::{VOID_OF_ACQUAINTANCE, VOID_OF_ANSWERS};
 use crate::database::Database;
@@ -53,32 +53,42 @@ impl Notebooks for dyn Database {
 
     async fn change_notebook(
         &self,
-        of: &Acquaintance,
-        keep: &[NotebookMark],
-        remove: &[LineKey],
+        acquaintance: &Acquaintance,
+        marks_to_keep: &[NotebookMark],
+        keys_to_remove: &[LineKey],
     ) -> PortResult<()> {
-        let remove_marks = query!(REMOVE_MARKS, of.owner, of.world, of.character, each(remove));
-        let mut queries = vec![remove_marks.erasing(), keep_marks(of, keep).erasing()];
+        let remove_marks = query!(
+            REMOVE_MARKS,
+            acquaintance.owner,
+            acquaintance.world,
+            acquaintance.character,
+            each(keys_to_remove)
+        );
+        let mut queries = vec![
+            remove_marks.erasing(),
+            keep_marks(acquaintance, marks_to_keep).erasing(),
+        ];
 
-        let withheld = keep.iter().filter(|mark| mark.is_withholding());
+        // Summaries that may contain what is now withheld or hidden are voided.
+        let withheld = marks_to_keep.iter().filter(|mark| mark.is_withholding());
         if let Some(earliest) = withheld.map(|mark| mark.at).min() {
             queries.push(query!(
                 VOID_OF_ANSWERS,
-                of.owner,
+                acquaintance.owner,
                 earliest,
-                of.world,
-                of.character
+                acquaintance.world,
+                acquaintance.character
             ));
         }
-        if keep
+        let hides_a_line = marks_to_keep
             .iter()
-            .any(|mark| mark.hides_line && !mark.is_withholding())
-        {
+            .any(|mark| mark.hides_line && !mark.is_withholding());
+        if hides_a_line {
             queries.push(query!(
                 VOID_OF_ACQUAINTANCE,
-                of.owner,
-                of.world,
-                of.character
+                acquaintance.owner,
+                acquaintance.world,
+                acquaintance.character
             ));
         }
 
@@ -117,17 +127,17 @@ impl Notebooks for dyn Database {
         let find = query!(RECALL, talk, answer);
         let found: Option<(Acquaintance, Vec<u8>)> =
             self.row("read what was recalled", find).await?;
-        Ok(found.map(|(of, keys)| AnswerRecall::unpack(of, &keys)))
+        Ok(found.map(|(acquaintance, keys)| AnswerRecall::unpack(acquaintance, &keys)))
     }
 }
 
 /// The query that inserts or overwrites marks. It voids no summary.
-pub(super) fn keep_marks(of: &Acquaintance, marks: &[NotebookMark]) -> Query {
+pub(super) fn keep_marks(acquaintance: &Acquaintance, marks: &[NotebookMark]) -> Query {
     query!(
         KEEP_MARKS,
-        of.owner,
-        of.world,
-        of.character,
+        acquaintance.owner,
+        acquaintance.world,
+        acquaintance.character,
         each(marks.iter().map(|mark| mark.key)),
         each(marks.iter().map(|mark| mark.talk)),
         each(marks.iter().map(|mark| mark.at)),

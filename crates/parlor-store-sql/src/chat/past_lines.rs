@@ -17,7 +17,7 @@ use parlor_ports::memories::Acquaintance;
 use parlor_ports::past_lines::{ChatProgress, ChatTotals, LineEmbeddings, LineRange, PastLines};
 use uuid::Uuid;
 
-/// PostgreSQL's ranges in $1 to $3, as `r`.
+/// For PostgreSQL: the ranges of lines in the lists $1 to $3, as the table `r`. `number` is a range's index in the lists.
 const RANGES: &str = "unnest($1, $2, $3) WITH ORDINALITY r (talk, after, through, number)";
 const IN_RANGE: &str = "line_order > r.after AND line_order <= r.through OFFSET 0";
 /// Follows the number of lines of the talk `t`.
@@ -27,8 +27,8 @@ const MINUS_EMBEDDED: &str =
 const NOT_EMBEDDED: &str = "AND {line_order|ord} > $2 AND {line_order|ord} <= $3 AND NOT EXISTS (
         SELECT 1 FROM line_embeddings WHERE talk = $1 AND line_order = l.{line_order|ord} AND model = $4 OFFSET 0)
     ORDER BY 1 DESC LIMIT $5";
-/// A query for the line of each embedding `e` follows. Its lock makes whoever changes the line wait, and then delete
-/// what is stored here.
+/// Begins a statement that stores embeddings. It is followed by a subquery that finds and locks the line of each
+/// embedding `e`. The lock makes whoever changes the line wait, so that they then delete the embedding stored here.
 const KEEP_IF_EXISTS: &str = "INSERT INTO line_embeddings (talk, line_order, model, bytes)
     SELECT e.talk, e.number, $1, e.bytes FROM unnest($2, $3, $4, $5) AS e (talk, number, bytes, revision) WHERE EXISTS";
 const OR_REPLACE: &str =
@@ -41,6 +41,7 @@ decode_fields! {
 }
 
 statements! {
+    /// The person's latest $4 chats with a character, plus the chat $5 if it is one of their chats with that character.
     PROGRESS = "SELECT * FROM (SELECT id, {place|seq}, lines, changes, branched_from FROM sessions
             WHERE owner = $1 AND world = $2 AND character = $3 ORDER BY 2 DESC LIMIT $4) latest
         UNION SELECT id, {place|seq}, lines, changes, branched_from FROM (SELECT * FROM sessions WHERE id = $5 OFFSET 0) also
@@ -49,6 +50,7 @@ statements! {
     TOTALS = "SELECT count(*), coalesce(sum({place|seq}), 0)::bigint, coalesce(sum(lines), 0)::bigint,
             coalesce(sum(changes), 0)::bigint
         FROM sessions WHERE owner = $1 AND world = $2 AND character = $3";
+    /// The braces hold the whole rest of the statement: PostgreSQL reads all ranges at once, and SQLite one at a time.
     CHAT_LINES = "SELECT s.id, s.owner, l.id, l.{line_order|ord}, l.role, l.{content|text}, l.fallback, l.{created_at|at},
             {l.changes - 'versions'|json_remove(l.changes, '$.versions')}, l.care
         FROM {", RANGES, ", LATERAL (SELECT id, owner FROM sessions WHERE id = r.talk OFFSET 0) s,
@@ -66,7 +68,7 @@ statements! {
     ROOM_BYTES = "SELECT coalesce(sum(octet_length(l.line ->> 'text')), 0)::bigint FROM", RANGES,
         ", LATERAL (SELECT line FROM room_lines WHERE room_id = r.talk AND", IN_RANGE, ") l"
         => sqlite: "SELECT coalesce(sum(octet_length(line)), 0) FROM room_lines WHERE", IN_ROOM, "AND ord > $2 AND ord <= $3";
-    /// Only the last line of each chat is read.
+    /// Whether a chat other than $5 has a line from $4 on. Only the last line of each chat is read.
     HAS_CHATTED = "SELECT EXISTS (SELECT 1 FROM sessions s
         WHERE owner = $1 AND world = $2 AND character = $3 AND id <> $5 AND EXISTS (
             SELECT 1 FROM session_lines l WHERE {session_id = s.id|session = s.seq} AND {line_order|ord} = s.lines
@@ -95,6 +97,7 @@ statements! {
     KEEP_OF_ROOMS = KEEP_IF_EXISTS, "(SELECT 1 FROM room_lines
         WHERE {room_id = e.talk|room = (SELECT seq FROM rooms WHERE id = e.talk)} AND {line_order|ord} = e.number
             AND coalesce((line -> 'changes' ->> 'revision')::bigint, 0) = e.revision FOR SHARE SKIP LOCKED)", OR_REPLACE;
+    /// Changes no row while another holder's lease lasts until $3 or later.
     LEASE = "INSERT INTO embedding_leases AS l (world, holder, lease_until) VALUES ($1, $2, $4)
         ON CONFLICT (world) DO UPDATE SET holder = $2, lease_until = $4 WHERE l.holder = $2 OR l.lease_until < $3";
 }
@@ -103,17 +106,29 @@ statements! {
 impl PastLines for dyn Database {
     async fn chat_progress(
         &self,
-        of: &Acquaintance,
+        acquaintance: &Acquaintance,
         limit: u32,
-        also: Option<ConversationId>,
+        extra_chat: Option<ConversationId>,
     ) -> PortResult<Vec<ChatProgress>> {
-        let list = query!(PROGRESS, of.owner, of.world, of.character, limit, also);
+        let list = query!(
+            PROGRESS,
+            acquaintance.owner,
+            acquaintance.world,
+            acquaintance.character,
+            limit,
+            extra_chat
+        );
         self.rows("list somebody's chats with a character", list)
             .await
     }
 
-    async fn chat_totals(&self, of: &Acquaintance) -> PortResult<ChatTotals> {
-        let sum = query!(TOTALS, of.owner, of.world, of.character);
+    async fn chat_totals(&self, acquaintance: &Acquaintance) -> PortResult<ChatTotals> {
+        let sum = query!(
+            TOTALS,
+            acquaintance.owner,
+            acquaintance.world,
+            acquaintance.character
+        );
         self.one_row("count somebody's chats with a character", sum)
             .await
     }
@@ -141,18 +156,26 @@ impl PastLines for dyn Database {
             TalkKind::Chat => &CHAT_BYTES,
             TalkKind::Room => &ROOM_BYTES,
         };
-        let sums = in_ranges(statement, ranges, None);
-        let sums: Vec<u64> = self.rows("measure past talks", sums).await?;
+        let measure = in_ranges(statement, ranges, None);
+        // SQLite gives a sum for each range, and PostgreSQL one for all.
+        let sums: Vec<u64> = self.rows("measure past talks", measure).await?;
         Ok(sums.into_iter().sum())
     }
 
     async fn has_chatted_since(
         &self,
-        of: &Acquaintance,
+        acquaintance: &Acquaintance,
         since: DateTime<Utc>,
         except: ConversationId,
     ) -> PortResult<bool> {
-        let find = query!(HAS_CHATTED, of.owner, of.world, of.character, since, except);
+        let find = query!(
+            HAS_CHATTED,
+            acquaintance.owner,
+            acquaintance.world,
+            acquaintance.character,
+            since,
+            except
+        );
         self.one_row("look for later chats with a character", find)
             .await
     }
@@ -222,10 +245,10 @@ impl PastLines for dyn Database {
             each(embeddings.iter().map(|(line, _)| &line.bytes)),
             each(embeddings.iter().map(|(_, revision)| revision))
         );
-        let kept = self
+        let stored_count = self
             .count_changed("store the embeddings of lines", keep)
             .await?;
-        Ok(u32::try_from(kept).unwrap_or(u32::MAX))
+        Ok(u32::try_from(stored_count).unwrap_or(u32::MAX))
     }
 
     async fn lease_embedding(
@@ -236,10 +259,12 @@ impl PastLines for dyn Database {
         until: DateTime<Utc>,
     ) -> PortResult<bool> {
         let lease = query!(LEASE, world, holder, expired_before, until);
-        self.changed("take the lease on embedding", lease).await
+        self.changed_any_row("take the lease on embedding", lease)
+            .await
     }
 }
 
+/// Builds a query over ranges of lines. Only `EMBEDDINGS` reads `model`.
 fn in_ranges(statement: &'static Statement, ranges: &[LineRange], model: Option<&str>) -> Query {
     query!(
         *statement,

@@ -65,7 +65,8 @@ statements! {
     /// Makes one person's reservations run one at a time, without holding up rows that refer to the account.
     LOCK = "SELECT 1 FROM accounts WHERE id = $1 FOR NO KEY UPDATE";
     EXPIRE = "DELETE FROM person_reservations WHERE account = $1 AND expires_at <= $2";
-    /// This and the next are a `Spending` with only what limits count: the total of its tokens, and its cost.
+    /// This and the next are read as a `Spending`. Only what counts against limits is filled in: the total of the tokens,
+    /// and the cost. `SPENT` leaves out what was spent on memory.
     RESERVED = "SELECT 0, coalesce(sum(tokens_in + tokens_out), 0)::bigint, 0, 0, 0, 0, coalesce(sum(cost_micros), 0)::bigint
         FROM person_reservations WHERE account = $1 AND day = $2";
     SPENT = "SELECT 0, coalesce(sum(tokens_in + tokens_out - coalesce(m.tokens, 0)), 0)::bigint, 0, 0, 0, 0,
@@ -85,26 +86,27 @@ statements! {
 impl PersonUsageStore for dyn Database {
     async fn reserve_for_person(
         &self,
-        wanted: PersonReservation,
+        reservation: PersonReservation,
         limits: PersonLimits,
         now: DateTime<Utc>,
     ) -> PortResult<ReserveResult> {
-        let PersonReservation { account, day, .. } = wanted;
+        let PersonReservation { account, day, .. } = reservation;
         let reserve = query!(
             RESERVE,
             account,
             day,
-            wanted.amount.tokens.read,
-            wanted.amount.tokens.written,
-            wanted.amount.cost_micros,
-            wanted.expires_at
+            reservation.amount.tokens.read,
+            reservation.amount.tokens.written,
+            reservation.amount.cost_micros,
+            reservation.expires_at
         );
         self.transaction("reserve a person's budget", move |tx| async move {
             if tx.run(query!(LOCK, account)).await == 0 {
+                // The account is gone.
                 return Ok(ReserveResult::Spent);
             }
             tx.run(query!(EXPIRE, account, now)).await;
-            // In this order a call that ends in between counts twice, and never not at all.
+            // Reservations are read before spending, so a call that ends in between is counted twice rather than missed.
             let reserved = tx.one_row(query!(RESERVED, account, day)).await?;
             let spent = tx.one_row(query!(SPENT, account, day)).await?;
             if let Some(refusal) = limits.refusal(spent, reserved) {

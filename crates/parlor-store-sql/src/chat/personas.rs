@@ -19,12 +19,13 @@ decode_fields! {
 }
 
 statements! {
-    /// Makes those who add a persona to one account count one after the other.
+    /// Makes changes to one account's personas run one at a time, so that two additions can't both pass the limit.
     LOCK_OWNER = "SELECT 1 FROM accounts WHERE id = $1 FOR NO KEY UPDATE";
     ADD = "INSERT INTO personas (owner, id, name, description) SELECT id, $2, $3, $4 FROM accounts
         WHERE id = $1 AND (SELECT count(*) FROM personas WHERE owner = $1) < $5";
     CHANGE = "UPDATE personas SET name = $3, description = $4 WHERE owner = $1 AND id = $2";
     SET_PICTURE = "UPDATE personas SET picture = $3 WHERE owner = $1 AND id = $2";
+    /// Sets the flag of the persona $2 to $3. If $3 is true, the previous default loses its flag.
     SET_DEFAULT = "UPDATE personas SET is_default = (id = $2 AND $3) WHERE owner = $1 AND (id = $2 OR (is_default AND $3))";
     DELETE = "DELETE FROM personas WHERE owner = $1 AND id = $2";
     /// Patches the options of the chats with the persona $2. Locks in id order, like every statement that locks several
@@ -67,6 +68,7 @@ impl PersonaStore for dyn Database {
         } = persona;
         let rename = change_in_chats(*owner, *id, PersonaChoice::As(persona.chosen()));
         let change = query!(CHANGE, owner, id, name, description).erasing();
+        // The result is that of the last query, which tells whether the persona exists.
         self.atomically("change a persona", vec![rename, change])
             .await
     }
@@ -78,7 +80,8 @@ impl PersonaStore for dyn Database {
         picture: Option<Vec<u8>>,
     ) -> PortResult<bool> {
         let set = query!(SET_PICTURE, owner, id, picture).erasing();
-        self.changed("store the picture of a persona", set).await
+        self.changed_any_row("store the picture of a persona", set)
+            .await
     }
 
     async fn set_default_persona(&self, owner: Uuid, id: Uuid, is_default: bool) -> PortResult<()> {
@@ -97,9 +100,9 @@ impl PersonaStore for dyn Database {
     }
 
     async fn delete_persona(&self, owner: Uuid, id: Uuid) -> PortResult<bool> {
-        let take_out = change_in_chats(owner, id, PersonaChoice::Themselves);
+        let remove_from_chats = change_in_chats(owner, id, PersonaChoice::Themselves);
         let delete = query!(DELETE, owner, id).erasing();
-        self.atomically("delete a persona", vec![take_out, delete])
+        self.atomically("delete a persona", vec![remove_from_chats, delete])
             .await
     }
 
@@ -118,6 +121,7 @@ impl PersonaStore for dyn Database {
     }
 }
 
+/// Builds the query that puts `choice` in place of the persona `id` in all chats that use it.
 fn change_in_chats(owner: Uuid, id: Uuid, choice: PersonaChoice) -> Query {
     let change = TalkChange {
         persona: Some(choice),

@@ -10,7 +10,7 @@ use crate::transaction::SqlTransaction;
 use parlor_model::ConversationId;
 use parlor_model::talks::talk::{Talk, TalkLine, TalkMember};
 
-/// What members and lines hold to name the room $1.
+/// The value by which members and lines refer to the room $1: its id in PostgreSQL, and its `seq` in SQLite.
 const ROOM_KEY: &str = "{$1|(SELECT seq FROM rooms WHERE id = $1)}";
 const NEXT_REVISION: &str = "UPDATE rooms SET revision = $2, updated_at = $3, state = $4 WHERE id = $1 AND revision = $2 - 1";
 
@@ -19,8 +19,10 @@ statements! {
         VALUES ($1, $2, $3, $4, $5, $6, $7) ON CONFLICT (id) DO NOTHING";
     CHANGE = NEXT_REVISION;
     KNOWN_LINES = "SELECT 1 FROM room_lines WHERE", IN_ROOM, "AND id = ANY ($2)";
+    /// Finds a row if this revision overwrites the room's note. It is only run to make SQLite erase the old note.
     REPLACES_NOTE = SKIP => sqlite: "SELECT 1 FROM rooms
         WHERE id = $1 AND revision = $2 - 1 AND state ->> '$.options.note' NOT IN ('', $3)";
+    /// In this and the next, SQLite needs `WHERE true` to parse the `ON CONFLICT`.
     WRITE_MEMBERS = "INSERT INTO room_members ({room_id|room}, seat, account, member)
         SELECT", ROOM_KEY, ", m.* FROM unnest($2, $3, $4) AS m (seat, account, member) WHERE true
         ON CONFLICT ({room_id|room}, seat) DO UPDATE SET member = excluded.member";
@@ -64,9 +66,13 @@ pub(super) fn append_at_once(room: &Talk, members: &[&TalkMember], lines: &[Talk
 /// The queries that write a revision of a room.
 #[derive(Clone)]
 pub(super) struct RoomRevision {
+    /// Finds those of the new lines that are already stored.
     known_lines: Query,
+    /// Only for a revision without lines. See `REPLACES_NOTE`.
     replaces_note: Option<Query>,
+    /// Creates the room's row, or moves it to this revision.
     head: Query,
+    /// Write the members, the lines and their webhook deliveries.
     contents: [Query; 3],
 }
 
@@ -78,7 +84,7 @@ impl RoomRevision {
     ) -> Self {
         let members: Vec<_> = members.into_iter().collect();
         let new_lines = lines.iter().filter(|line| line.changes.is_none());
-        let changes_lines = lines.iter().any(|line| !line.changes.is_none());
+        let has_changed_lines = lines.iter().any(|line| !line.changes.is_none());
         let head = if room.revision == 1 { &CREATE } else { &CHANGE };
         let write_members = query!(
             WRITE_MEMBERS,
@@ -109,7 +115,7 @@ impl RoomRevision {
             ),
             contents: [
                 write_members,
-                write_lines(room.id, lines).erasing_if(changes_lines),
+                write_lines(room.id, lines).erasing_if(has_changed_lines),
                 deliveries::of_room_lines(room, lines),
             ],
         }
@@ -121,9 +127,15 @@ impl RoomRevision {
         if let Some(replaces_note) = self.replaces_note {
             tx.run(replaces_note.erasing()).await;
         }
-        if tx.run(self.known_lines).await > 0 || tx.run(self.head).await == 0 {
+        let has_duplicate_line = tx.run(self.known_lines).await > 0;
+        if has_duplicate_line {
             return false;
         }
+        let is_next_revision = tx.run(self.head).await > 0;
+        if !is_next_revision {
+            return false;
+        }
+
         for query in self.contents {
             tx.run(query).await;
         }
@@ -151,7 +163,7 @@ fn audience_text(line: &TalkLine) -> String {
     format!(" {} ", seats.join(" "))
 }
 
-/// Voids the summaries that cover those of the lines that have changed.
+/// Builds the queries that void the summaries which cover a changed line. There are none if all lines are new.
 pub(super) fn void_summaries(room: ConversationId, lines: &[TalkLine]) -> Vec<Query> {
     lines
         .iter()

@@ -79,6 +79,7 @@ statements! {
     RENEW_HOST = "INSERT INTO room_hosts (id, alive_until) VALUES ($1, $2) ON CONFLICT (id) DO UPDATE SET alive_until = $2";
     FORGET_HOSTS = "DELETE FROM room_hosts
         WHERE id IN (SELECT id FROM room_hosts WHERE alive_until < $2 AND id <> $1 FOR UPDATE SKIP LOCKED)";
+    /// The hosts that are alive at $2, always including the host $1.
     HOSTS = "SELECT id FROM room_hosts WHERE alive_until >= $2 UNION SELECT $1";
 }
 
@@ -92,9 +93,10 @@ impl RoomStore for dyn Database {
     ) -> PortResult<bool> {
         const DOING: &str = "store a room";
         let voids = void_summaries(room.id, lines);
-        if self.kind() == DatabaseKind::Postgres && room.revision > 1 && voids.is_empty() {
+        let only_appends = room.revision > 1 && voids.is_empty();
+        if self.kind() == DatabaseKind::Postgres && only_appends {
             return self
-                .changed(DOING, append_at_once(room, members, lines))
+                .changed_any_row(DOING, append_at_once(room, members, lines))
                 .await;
         }
         let revision = RoomRevision::new(room, members.iter().copied(), lines);
@@ -126,21 +128,19 @@ impl RoomStore for dyn Database {
         .await
     }
 
-    async fn import_room(&self, new: RoomCommit) -> PortResult<bool> {
-        let new = Arc::new(new);
+    async fn import_room(&self, import: RoomCommit) -> PortResult<bool> {
+        let import = Arc::new(import);
         self.transaction("import a room", move |tx| async move {
-            if !RoomRevision::new(&new.room, new.new_members(), &[])
-                .write(&tx)
-                .await
-            {
+            let without_lines = RoomRevision::new(&import.room, import.new_members(), &[]);
+            if !without_lines.write(&tx).await {
                 return Ok(false);
             }
-            for piece in new.lines.chunks(PIECE_LINES as usize) {
-                tx.run(write_lines(new.room.id, piece).slow()).await;
+            for piece in import.lines.chunks(PIECE_LINES as usize) {
+                tx.run(write_lines(import.room.id, piece).slow()).await;
             }
             // Retention counts from the import, also if the room keeps its earlier dates.
-            if let Some(last) = new.lines.last() {
-                tx.run(query!(MARK_USED, new.room.id, last.at)).await;
+            if let Some(last) = import.lines.last() {
+                tx.run(query!(MARK_USED, import.room.id, last.at)).await;
             }
             Ok(true)
         })
@@ -223,19 +223,21 @@ impl RoomStore for dyn Database {
     }
 }
 
-/// See [`RoomStore::commit_rooms`]. `members` are those of the first room that have changed.
+/// Writes all rooms, or returns false and writes none. `members` are the changed members of the first room. See
+/// [`RoomStore::commit_rooms`].
 pub(super) async fn commit_all(
     tx: &SqlTransaction,
     commits: &[RoomCommit],
     members: &[TalkMember],
 ) -> bool {
+    // Rooms are locked in id order, so that two such transactions can't deadlock.
     let mut by_id: Vec<_> = commits.iter().enumerate().collect();
     by_id.sort_by_key(|(_, commit)| commit.room.id);
 
     tx.savepoint().await;
-    for &(place, commit) in &by_id {
-        let changed = if place == 0 { members } else { &[] };
-        let members = commit.new_members().iter().chain(changed);
+    for &(index, commit) in &by_id {
+        let changed_members = if index == 0 { members } else { &[] };
+        let members = commit.new_members().iter().chain(changed_members);
         let revision = RoomRevision::new(&commit.room, members, &commit.lines);
         if !revision.write(tx).await {
             tx.roll_back_to_savepoint().await;
@@ -243,7 +245,7 @@ pub(super) async fn commit_all(
         }
     }
 
-    // Only now, so that all rooms are locked before any memory.
+    // Summaries are voided last, so that all rooms are locked before any memory.
     for (_, commit) in by_id {
         for void in void_summaries(commit.room.id, &commit.lines) {
             tx.run(void).await;
@@ -260,8 +262,8 @@ pub(super) async fn delete(tx: &SqlTransaction, room: ConversationId) {
     }
 }
 
-/// Deletes a person's rooms, and takes the titles that they gave from other people's branches. Call it before the
-/// account is deleted, which takes its seats and lines along.
+/// Deletes a person's rooms, and removes the titles that they gave from other people's branches. Call it before the
+/// account is deleted, because that also deletes its seats and lines.
 pub(super) async fn forget_account(tx: &SqlTransaction, account: Uuid) -> SqlResult<()> {
     tx.run(query!(LOCK_OF_PERSON, account)).await;
     for mut room in tx.rows::<Talk>(query!(OF_OTHERS, account)).await? {
@@ -286,16 +288,18 @@ pub(super) async fn merge_seats(tx: &SqlTransaction, guest: Uuid, account: Uuid)
         };
         room.revision += 1;
         RoomRevision::new(&room, &room.members, &[]).write(tx).await;
+
+        // Every line that the dropped seat heard is rewritten for the remaining seat, a piece at a time.
         let mut filter = TalkLineFilter {
             heard_by: Some(merge.from),
             ..TalkLineFilter::first(room.id, PIECE_LINES).in_pieces()
         };
         loop {
             let mut lines: Vec<TalkLine> = tx.rows(room_lines::list(filter)).await?;
-            let Some(last) = lines.iter().map(|line| line.order).max() else {
+            let Some(last_order) = lines.iter().map(|line| line.order).max() else {
                 break;
             };
-            filter.after = last;
+            filter.after = last_order;
             for line in &mut lines {
                 merge.apply(line);
             }

@@ -13,10 +13,11 @@ use parlor_model::ConversationId;
 use parlor_ports::PortResult;
 use uuid::Uuid;
 
-/// A transaction deletes sessions until they have this many bytes.
+/// A batch of sessions is deleted as soon as their lines add up to this many bytes.
 const BATCH_BYTES: u64 = 2 << 20;
 
-/// The ids in the JSON array $1. Events have no index by session, so SQLite must not look for each by itself.
+/// The ids in the JSON array $1. Events have no index by session, so this is used instead of `each`, with which SQLite
+/// would scan them once for every session.
 const IDS: &str =
     "(SELECT {value FROM jsonb_array_elements_text($1)|unhex(value, '-') FROM json_each($1)})";
 
@@ -27,7 +28,7 @@ statements! {
         WHERE l.{session_id = s.id|session = s.seq}) FROM sessions s WHERE s.owner = $1";
     DELETE_EVENTS = "DELETE FROM outbox WHERE {conversation_id::text|conversation} IN", IDS;
     DELETE_DEAD_LETTERS = "DELETE FROM dead_letters WHERE {sendable #>> '{attributes,subject}'|conversation} IN", IDS;
-    /// In PostgreSQL they cascade.
+    /// In PostgreSQL, deleting a session cascades to its lines.
     DELETE_LINES = SKIP => sqlite: "DELETE FROM session_lines WHERE", IN_SESSION;
     DELETE = "DELETE FROM sessions WHERE id = ANY ($1)";
 }
@@ -42,8 +43,8 @@ pub(super) async fn delete(
     Ok(delete_locked(tx, sessions).await)
 }
 
-/// Deletes all of somebody's sessions, and returns their ids. A transaction's log needs as much disk space as it
-/// deletes, and it holds SQLite's only writer, so much data takes several. Each session goes whole or not at all.
+/// Deletes all of somebody's sessions, and returns their ids. Much data is split over several transactions, because each
+/// needs as much disk space for its log as it deletes, and occupies SQLite's only writer. No session is split.
 pub(super) async fn delete_in_batches(
     database: &(dyn Database + 'static),
     owner: Uuid,
@@ -65,13 +66,13 @@ pub(super) async fn delete_in_batches(
     }
 
     // The last transaction also takes the sessions that have been begun meanwhile.
-    let rest = database
+    let last_batch = database
         .transaction(
             DOING,
             move |tx| async move { delete(&tx, owner, None).await },
         )
         .await?;
-    deleted.extend(rest);
+    deleted.extend(last_batch);
     Ok(deleted)
 }
 
@@ -83,11 +84,15 @@ async fn delete_batch(
     database
         .transaction("delete some sessions", move |tx| {
             let lock = query!(LOCK_SOME, owner, each(&batch));
-            async move { Ok(delete_locked(&tx, tx.rows(lock).await?).await) }
+            async move {
+                let sessions = tx.rows(lock).await?;
+                Ok(delete_locked(&tx, sessions).await)
+            }
         })
         .await
 }
 
+/// Deletes sessions that this transaction has locked, voids their summaries and tells webhooks. Returns `sessions`.
 async fn delete_locked(tx: &SqlTransaction, sessions: Vec<ConversationId>) -> Vec<ConversationId> {
     if !sessions.is_empty() {
         tx.run(query!(VOID_OF_CHATS, each(&sessions))).await;
@@ -97,8 +102,8 @@ async fn delete_locked(tx: &SqlTransaction, sessions: Vec<ConversationId>) -> Ve
     sessions
 }
 
-/// Removes sessions without telling anybody. Their events go too, since those contain what was said: even the ones that
-/// wait in a paused world, and dead letters.
+/// Removes sessions without telling webhooks. Their events are deleted too, since they contain what was said. That
+/// includes the events that wait in a paused world, and dead letters.
 pub(super) async fn remove(tx: &SqlTransaction, sessions: &[ConversationId]) {
     tx.run(query!(DELETE_EVENTS, AsJson(sessions)).slow()).await;
     tx.run(query!(DELETE_DEAD_LETTERS, AsJson(sessions)).slow())

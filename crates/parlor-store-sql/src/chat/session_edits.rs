@@ -19,7 +19,7 @@ use parlor_ports::session_edits::{LineReplacement, SessionBranch, SessionEdits, 
 
 /// Of a session's lines, those that a branch at the order $2 copies.
 const COPIED: &str = "AND {line_order|ord} <= $2 AND (changes ->> 'deleted')::boolean IS NOT TRUE";
-/// What a branch has from its source.
+/// The columns that a branch copies from its source session.
 const INHERITED: &str =
     "world, character, {character_id,|} address, owner, username, title, options";
 
@@ -32,8 +32,8 @@ statements! {
     STATE = "SELECT lines, changes, stops, stopped_after FROM sessions WHERE id = $1";
     STOP = "UPDATE sessions SET stops = stops + 1, stopped_after = lines WHERE id = $1";
 
-    /// Branching and taking back wait for each other on the row of the session's owner. So a new branch is either found
-    /// among the holders of a line, or copies the line as it is afterwards.
+    /// Branching a session and taking back a line both lock the row of the session's owner. So a new branch is either found
+    /// by `HOLDERS` and changed along with the others, or it copies the line after the change.
     pub(super) LOCK_OWNER = "SELECT 1 FROM accounts WHERE id = (SELECT owner FROM sessions WHERE id = $1) FOR NO KEY UPDATE";
     /// A session is locked before its line, as it is for deletion.
     LOCK = "SELECT 1 FROM sessions WHERE id = $1 FOR NO KEY UPDATE";
@@ -42,6 +42,7 @@ statements! {
         WHERE {l.session_id = s.id|l.session = s.seq} AND l.id = $2 AND l.{created_at|at} = $3
             AND s.owner = (SELECT owner FROM sessions WHERE id = $1)
         ORDER BY s.{id|seq} FOR NO KEY UPDATE OF s";
+    /// Changes no row unless $3 is the line's next revision.
     REPLACE = "UPDATE session_lines SET {content|text} = $4, fallback = $5, changes = $6, care = $7, revision = $3
         WHERE", IN_SESSION, "AND id = $2 AND revision = $3 - 1";
     /// $2 is the title derived from the retracted text, $3 the title derived from the new text.
@@ -50,6 +51,7 @@ statements! {
 
     /// The lock keeps the lines as they are between counting and copying them.
     LOCK_LINEAGE = "SELECT id, created_at, branched_from FROM sessions WHERE id = $1 FOR SHARE";
+    /// The size of a branch at the order $2. Each line counts as its text, its other versions and $3 more bytes.
     BRANCH_BYTES = "SELECT coalesce(sum(octet_length({content|text})
             + coalesce(octet_length(nullif(changes ->> 'versions', '[]')), 0) + $3), 0)::bigint
         FROM session_lines WHERE", IN_SESSION, COPIED;
@@ -58,6 +60,7 @@ statements! {
         SELECT", INHERITED, ", $3, {'CLOSED'|1}, $4, $4, $4, $4, $5,
             (SELECT count(*) FROM session_lines WHERE", IN_SESSION, COPIED, ")
         FROM sessions WHERE id = $1 ON CONFLICT (id) DO NOTHING";
+    /// Copies the lines into the branch $3. They are renumbered to close the gaps of deleted lines, and start at revision 0.
     COPY_LINES = "INSERT INTO session_lines
             ({session_id, line_order, created_at, content|session, ord, at, text}, id, role, fallback, care, changes)
         SELECT {$3|(SELECT seq FROM sessions WHERE id = $3)}, row_number() OVER (ORDER BY {line_order|ord}),
@@ -103,10 +106,11 @@ impl SessionEdits for dyn Database {
         } = branch.clone();
         self.transaction("branch a session", move |tx| async move {
             tx.run(query!(LOCK_OWNER, source)).await;
-            let Some(lineage) = tx.row::<TalkLineage>(query!(LOCK_LINEAGE, source)).await? else {
+            let Some(source_lineage) = tx.row::<TalkLineage>(query!(LOCK_LINEAGE, source)).await?
+            else {
                 return Ok(());
             };
-            let lineage = lineage.branch(id, last.at, now);
+            let lineage = source_lineage.branch(id, last.at, now);
             let begin = query!(
                 BEGIN_BRANCH,
                 source,
@@ -115,7 +119,8 @@ impl SessionEdits for dyn Database {
                 lineage.created_at,
                 AsJson(&lineage.branched_from)
             );
-            if tx.run(begin).await > 0 {
+            let is_new_branch = tx.run(begin).await > 0;
+            if is_new_branch {
                 tx.run(query!(COPY_LINES, source, last.order, id)).await;
             }
             Ok(())
@@ -135,14 +140,16 @@ impl SessionEdits for dyn Database {
     }
 }
 
-/// See [`SessionEdits::replace_line`].
+/// Returns the replacements that were made in other branches, or `None` if a line was not at the expected revision, in
+/// which case nothing is written. See [`SessionEdits::replace_line`].
 pub(super) async fn replace_with_copies(
     tx: &SqlTransaction,
     replacement: &LineReplacement,
 ) -> SqlResult<Option<Vec<LineReplacement>>> {
     let LineReplacement { session, line, .. } = replacement;
-    let copies = if replacement.taken_back.is_some() && replacement.scope == EditScope::WithBranches
-    {
+    let affects_branches =
+        replacement.taken_back.is_some() && replacement.scope == EditScope::WithBranches;
+    let copies = if affects_branches {
         tx.run(query!(LOCK_OWNER, session)).await;
         let holders = tx.rows(query!(HOLDERS, session, line.id, line.at)).await?;
         replacement.of_copies(&holders)
@@ -151,8 +158,8 @@ pub(super) async fn replace_with_copies(
     };
 
     tx.savepoint().await;
-    for one in std::iter::once(replacement).chain(&copies) {
-        if !replace(tx, one).await {
+    for edit in std::iter::once(replacement).chain(&copies) {
+        if !replace(tx, edit).await {
             tx.roll_back_to_savepoint().await;
             return Ok(None);
         }
@@ -182,6 +189,8 @@ async fn replace(tx: &SqlTransaction, replacement: &LineReplacement) -> bool {
     if tx.run(replace.erasing_if(taken_back.is_some())).await == 0 {
         return false;
     }
+
+    // A title that was derived from the retracted text would still show that text.
     let old_title = taken_back.as_deref().map(title_of);
     tx.run(query!(
         COUNT_CHANGE,

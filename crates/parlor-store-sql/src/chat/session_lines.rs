@@ -13,7 +13,9 @@ decode_fields! {
 const SIZE: &str = "{sum(octet_length(content) + coalesce(octet_length(changes::text), 0))
     OVER (w ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING) AS bytes_before|octet_length(text) + coalesce(octet_length(changes), 0)}";
 const BETWEEN: &str = "AND {line_order|ord} > $2 AND {line_order|ord} < $3";
+/// Keeps the lines that begin within the first $5 bytes. The comparison is null for the first line, or without a limit.
 const WITHIN_SIZE: &str = "{WHERE coalesce(bytes_before < $5, true)|}";
+/// The columns of a line, with only the beginning of its text and without its other versions.
 const BEGINNING_COLUMNS: &str = "l.id, l.{line_order|ord}, l.role, substr(l.{content|text}, 1, 1000), l.fallback, l.{created_at|at},
     {l.changes - 'versions'|json_remove(l.changes, '$.versions')}, l.care";
 
@@ -28,6 +30,7 @@ statements! {
         LATERAL (SELECT * FROM session_lines WHERE session_id = u.id AND line_order > u.seen ORDER BY line_order LIMIT $3) l
         ORDER BY l.session_id, l.line_order"
         => sqlite: "SELECT $1,", LINE_COLUMNS, "FROM session_lines l WHERE", IN_SESSION, "AND ord > $2 ORDER BY ord LIMIT $3";
+    /// Like `LINES_SINCE`, with `BEGINNING_COLUMNS`.
     pub(super) BEGINNINGS_SINCE = "SELECT l.session_id,", BEGINNING_COLUMNS, "FROM unnest($1, $2) AS u (id, seen),
         LATERAL (SELECT * FROM session_lines WHERE session_id = u.id AND line_order > u.seen ORDER BY line_order LIMIT $3) l
         ORDER BY l.session_id, l.line_order"

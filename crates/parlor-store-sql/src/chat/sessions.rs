@@ -41,6 +41,7 @@ statements! {
         {FROM locked WHERE sessions.id = locked.id|WHERE id = $1} RETURNING sessions.id, lines";
     CLOSE = "UPDATE sessions SET status = 'CLOSED', ended_at = $2, updated_at = greatest(updated_at, $2)
         WHERE id = $1 AND status = 'ACTIVE'";
+    /// Closes up to $2 sessions whose lease ended before $1.
     CLOSE_ENDED = "WITH ended AS (SELECT id FROM sessions WHERE status = 'ACTIVE' AND lease_until < $1
             ORDER BY {id|lease_until} LIMIT $2 FOR UPDATE SKIP LOCKED)
         UPDATE sessions SET status = 'CLOSED', ended_at = $1, updated_at = greatest(updated_at, $1)
@@ -49,13 +50,16 @@ statements! {
     LIST = "SELECT", COLUMNS, ", {place|seq} FROM sessions
         WHERE owner = $1 AND {place|seq} < $2 AND ($3 IS NULL OR (world = $3 AND character = $4))
         ORDER BY {place|seq} DESC LIMIT $5";
+    /// Finds a row if the change overwrites the session's note. It is only run to make SQLite erase the old note.
     REPLACES_NOTE = SKIP
         => sqlite: "SELECT 1 FROM sessions WHERE id = $1 AND owner = $2 AND options ->> 'note' NOT IN ('', $3)";
+    /// A null title $3 keeps the old one, and an empty one clears it. $4 is a patch for the options.
     CHANGE = "UPDATE sessions SET title = nullif(coalesce($3, title), ''),
         options = {coalesce(options, '{}') || $4|json_patch(coalesce(options, '{}'), $4)} WHERE id = $1 AND owner = $2";
 }
 
-pub(super) fn since(statement: &'static Statement, seen: &[(ConversationId, u32)]) -> Query {
+/// Builds a query for new lines. `seen` has each session with the order after which to read.
+pub(super) fn lines_after(statement: &'static Statement, seen: &[(ConversationId, u32)]) -> Query {
     query!(
         *statement,
         each(seen.iter().map(|(session, _)| session)),
@@ -72,10 +76,13 @@ impl Sessions for dyn Database {
         lease_until: DateTime<Utc>,
     ) -> PortResult<bool> {
         const DOING: &str = "begin a session";
-        if self.changed(DOING, begin(session, lease_until)).await? {
+        if self
+            .changed_any_row(DOING, begin(session, lease_until))
+            .await?
+        {
             return Ok(true);
         }
-        // Either it was begun before, or its owner is gone.
+        // Nothing was inserted: either the session was begun before, which is a success, or its owner is gone.
         self.one_row(DOING, query!(HAS_ACCOUNT, session.owner))
             .await
     }
@@ -102,7 +109,7 @@ impl Sessions for dyn Database {
 
     async fn close_session(&self, id: ConversationId, now: DateTime<Utc>) -> PortResult<bool> {
         let close = query!(CLOSE, id, now);
-        self.changed("close a session", close).await
+        self.changed_any_row("close a session", close).await
     }
 
     async fn close_ended_sessions(&self, now: DateTime<Utc>, limit: u32) -> PortResult<u32> {
@@ -124,8 +131,8 @@ impl Sessions for dyn Database {
         let (world, character) = filter.with.clone().unzip();
         let before = after.map_or(i64::MAX, |cursor| cursor.minor);
         let list = query!(LIST, filter.owner, before, world, character, limit);
-        let found = self.rows("list sessions", list).await?;
-        Ok(sessions_page(found, limit))
+        let rows = self.rows("list sessions", list).await?;
+        Ok(sessions_page(rows, limit))
     }
 
     async fn session_lines(
@@ -168,7 +175,7 @@ impl Sessions for dyn Database {
         &self,
         seen: &[(ConversationId, u32)],
     ) -> PortResult<Vec<(ConversationId, SessionLine)>> {
-        let list = since(&LINES_SINCE, seen);
+        let list = lines_after(&LINES_SINCE, seen);
         self.rows("read new lines of sessions", list).await
     }
 
@@ -179,8 +186,8 @@ impl Sessions for dyn Database {
         change: &TalkChange,
     ) -> PortResult<bool> {
         let erase_old_note = query!(REPLACES_NOTE, id, owner, change.note).erasing();
-        let change = query!(CHANGE, id, owner, change.title, AsJson(change));
-        self.atomically("change a session", vec![erase_old_note, change])
+        let update = query!(CHANGE, id, owner, change.title, AsJson(change));
+        self.atomically("change a session", vec![erase_old_note, update])
             .await
     }
 

@@ -10,7 +10,7 @@ use parlor_model::ConversationId;
 use parlor_ports::PortResult;
 use parlor_ports::stories::{STORY_SUMMARIES_KEPT, StoredSummary, StoryPoint, StoryStore};
 
-/// More summaries of one talk than this are never under way, so the others have failed.
+/// No talk ever has more summaries under way than this, so any further unfinished ones have failed.
 const UNFINISHED_KEPT: u32 = 16;
 
 decode_fields! {
@@ -23,6 +23,7 @@ statements! {
     TEXT = "SELECT text FROM story_summaries WHERE talk = $1 AND digest = $2 AND text <> ''";
     SUMMARIES = "SELECT through, text, is_corrected FROM story_summaries WHERE talk = $1 AND text <> ''
         ORDER BY through, digest";
+    /// Inserts a placeholder for a summary that is being written. An empty text marks it as unfinished.
     BEGIN = "INSERT INTO story_summaries (talk, digest, through, outline, text) SELECT $1, $2, $3, $4, ''
         WHERE EXISTS (SELECT 1 FROM sessions WHERE id = $1) OR EXISTS (SELECT 1 FROM rooms WHERE id = $1)
         ON CONFLICT (talk, digest) DO NOTHING";
@@ -32,6 +33,7 @@ statements! {
     /// Keeps the goal $2, and the $3 others that reach furthest.
     DROP_OLD = "DELETE FROM story_summaries WHERE talk = $1 AND digest IN
         (SELECT digest FROM story_summaries WHERE talk = $1 AND digest <> $2 ORDER BY through DESC LIMIT ALL OFFSET $3)";
+    /// Stores the summary $3, but only if the placeholder of the goal $2 is still there. Taking back a line deletes it.
     KEEP = "INSERT INTO story_summaries (talk, digest, through, text, outline)
         SELECT talk, $3, $4, $5, $6 FROM story_summaries WHERE talk = $1 AND digest = $2 FOR KEY SHARE
         ON CONFLICT (talk, digest) DO UPDATE SET text = excluded.text";

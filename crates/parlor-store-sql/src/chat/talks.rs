@@ -1,7 +1,7 @@
 //! Reads talks from the tables of chats or from those of rooms.
 
 use super::session_lines::BEGINNINGS_SINCE;
-use super::sessions::since;
+use super::sessions::lines_after;
 use crate::database::Database;
 use async_trait::async_trait;
 use parlor_model::talks::talk::{Talk, TalkLine};
@@ -15,10 +15,11 @@ use std::cmp::Reverse;
 use uuid::Uuid;
 
 /// How many of a talk's latest lines are searched for one that is not deleted.
-const LAST_AMONG: u32 = 3;
+const LAST_LINE_CANDIDATES: u32 = 3;
+/// Each room's last line takes a query of its own, so only rooms among the first this many talks of a list get one.
 const ROOMS_WITH_LAST_LINE: usize = 50;
 const LAST_LINE_CHARS_MAX: usize = 1_000;
-/// A list of talks is in descending order of their positions, and this one lies between all rooms and all chats.
+/// A list of talks has all rooms and then all chats, in descending order of their cursors. This cursor lies between them.
 const BEFORE_CHATS: Cursor = Cursor {
     major: 0,
     minor: i64::MAX,
@@ -46,7 +47,7 @@ impl TalkReader for dyn Database {
         after: Option<Cursor>,
         limit: u32,
     ) -> PortResult<Page<Talk>> {
-        let (mut talks, with) = match selection {
+        let (mut talks, world_and_character) = match selection {
             TalkSelection::All | TalkSelection::Rooms => {
                 (self.rooms_after(person, after).await?, None)
             }
@@ -56,18 +57,26 @@ impl TalkReader for dyn Database {
             }
         };
 
-        let has_chats = *selection != TalkSelection::Rooms;
-        let is_full = talks.len() + usize::from(has_chats) > limit as usize;
+        let includes_chats = *selection != TalkSelection::Rooms;
+        // If the rooms fill the page exactly and chats may follow, there must be a next page too.
+        let needs_next_page = talks.len() + usize::from(includes_chats) > limit as usize;
         talks.truncate(limit as usize);
-        if is_full || !has_chats {
-            let next = talks.last().map(position_of).filter(|_| is_full);
+        if needs_next_page {
+            let next = talks.last().map(position_of);
             return Ok(Page { items: talks, next });
+        }
+        if !includes_chats {
+            return Ok(Page {
+                items: talks,
+                next: None,
+            });
         }
 
         let filter = SessionFilter {
             owner: person,
-            with,
+            with: world_and_character,
         };
+        // A cursor that still points into the rooms starts the chats from their beginning.
         let after = after.map(|after| after.min(BEFORE_CHATS));
         let chats = self
             .sessions(&filter, after, limit - talks.len() as u32)
@@ -82,6 +91,7 @@ impl TalkReader for dyn Database {
     async fn talk_lines(&self, talk: &Talk, filter: TalkLineFilter) -> PortResult<Vec<TalkLine>> {
         match talk.kind {
             TalkKind::Room => self.room_lines(filter).await,
+            // Only rooms have lines that pass on gossip.
             TalkKind::Chat if filter.gossip_about.is_some() => Ok(Vec::new()),
             TalkKind::Chat => Ok(self
                 .matching_session_lines(filter)
@@ -103,34 +113,43 @@ impl TalkReader for dyn Database {
     }
 
     async fn last_lines(&self, talks: &[Talk], person: Uuid) -> PortResult<Vec<Option<TalkLine>>> {
-        let starts: Vec<_> = talks
+        let chat_starts: Vec<_> = talks
             .iter()
             .filter(|talk| talk.is_chat())
-            .map(|chat| (chat.id, chat.state.lines.saturating_sub(LAST_AMONG)))
+            .map(|chat| {
+                (
+                    chat.id,
+                    chat.state.lines.saturating_sub(LAST_LINE_CANDIDATES),
+                )
+            })
             .collect();
-        let mut of_chats: Vec<(ConversationId, SessionLine)> = Vec::new();
-        if !starts.is_empty() {
-            let list = since(&BEGINNINGS_SINCE, &starts);
-            of_chats = self.rows("read the last words of chats", list).await?;
+        let mut chat_lines: Vec<(ConversationId, SessionLine)> = Vec::new();
+        if !chat_starts.is_empty() {
+            let list = lines_after(&BEGINNINGS_SINCE, &chat_starts);
+            chat_lines = self.rows("read the last words of chats", list).await?;
         }
 
-        let mut found = Vec::new();
+        let mut last_lines = Vec::new();
         for (index, talk) in talks.iter().enumerate() {
             let latest = match (talk.kind, talk.seat_of(person)) {
-                (TalkKind::Chat, _) => of_chats
+                (TalkKind::Chat, _) => chat_lines
                     .extract_if(.., |(chat, _)| *chat == talk.id)
                     .map(|(_, line)| TalkLine::of_chat(line, talk.owner))
                     .collect(),
                 (TalkKind::Room, Some(seat)) if index < ROOMS_WITH_LAST_LINE => {
-                    self.room_lines(TalkLineFilter::latest_of(talk.id, seat, LAST_AMONG))
-                        .await?
+                    self.room_lines(TalkLineFilter::latest_of(
+                        talk.id,
+                        seat,
+                        LAST_LINE_CANDIDATES,
+                    ))
+                    .await?
                 }
                 (TalkKind::Room, _) => Vec::new(),
             };
             let last = latest.into_iter().rfind(|line| !line.changes.deleted);
-            found.push(last.map(beginning_of));
+            last_lines.push(last.map(beginning_of));
         }
-        Ok(found)
+        Ok(last_lines)
     }
 }
 
@@ -146,16 +165,19 @@ impl dyn Database {
     }
 }
 
+/// A room's cursor in a list of talks: its last update, and part of its id to break ties. It is above `BEFORE_CHATS`.
 fn position_of(room: &Talk) -> Cursor {
     Cursor {
         major: room
             .updated_at
             .timestamp_micros()
             .max(BEFORE_CHATS.major + 1),
+        // The lower half of the id, shifted so that it fits a non-negative `i64`.
         minor: (room.id.0.as_u64_pair().1 >> 1) as i64,
     }
 }
 
+/// Shortens a line for a preview.
 fn beginning_of(mut line: TalkLine) -> TalkLine {
     line.text = line.text.chars().take(LAST_LINE_CHARS_MAX).collect();
     line.changes.versions = Vec::new();

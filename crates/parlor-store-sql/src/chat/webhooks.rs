@@ -1,4 +1,4 @@
-//! Webhooks and their pending deliveries. Triggers and [`super::deliveries`] add those.
+//! Webhooks and their pending deliveries. Deliveries are added by triggers and by [`super::deliveries`].
 
 use crate::database::Database;
 use crate::decode_fields;
@@ -21,6 +21,7 @@ statements! {
     ADD = "INSERT INTO webhooks (id, url, secret, world) VALUES ($1, $2, $3, $4) ON CONFLICT DO NOTHING";
     LIST = "SELECT id, url, secret, world FROM webhooks ORDER BY url, id";
     REMOVE = "DELETE FROM webhooks WHERE id = $1";
+    /// Claims up to $4 deliveries that are due at $2, by making them due again only at $3.
     TAKE = "WITH due AS (SELECT number FROM webhook_deliveries WHERE webhook = $1 AND due_at <= $2
             ORDER BY due_at, number LIMIT $4 FOR UPDATE SKIP LOCKED)
         UPDATE webhook_deliveries SET due_at = $3, tries = tries + 1 WHERE number IN (SELECT number FROM due)
@@ -49,7 +50,7 @@ impl Webhooks for dyn Database {
 
     async fn remove_webhook(&self, id: Uuid) -> PortResult<bool> {
         let remove = query!(REMOVE, id);
-        self.changed("remove a webhook", remove).await
+        self.changed_any_row("remove a webhook", remove).await
     }
 
     async fn take_deliveries(
@@ -63,13 +64,16 @@ impl Webhooks for dyn Database {
         self.rows("take deliveries of a webhook", take).await
     }
 
-    async fn settle_deliveries(&self, ends: &[(i64, Option<DateTime<Utc>>)]) -> PortResult<()> {
-        let (postponed, finished): (Vec<_>, Vec<_>) =
-            ends.iter().copied().partition(|(_, again)| again.is_some());
+    async fn settle_deliveries(&self, outcomes: &[(i64, Option<DateTime<Utc>>)]) -> PortResult<()> {
+        // Each outcome is a delivery's number, with the time of its next try if it is to be tried again.
+        let (postponed, finished): (Vec<_>, Vec<_>) = outcomes
+            .iter()
+            .copied()
+            .partition(|(_, retry_at)| retry_at.is_some());
         let postpone = query!(
             POSTPONE,
             each(postponed.iter().map(|(number, _)| number)),
-            each(postponed.iter().map(|(_, again)| again))
+            each(postponed.iter().map(|(_, retry_at)| retry_at))
         );
         let finish = query!(FINISH, each(finished.iter().map(|(number, _)| number)));
         self.execute_each("end deliveries of a webhook", vec![finish, postpone])

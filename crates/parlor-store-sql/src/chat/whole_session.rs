@@ -13,7 +13,7 @@ statements! {
             ({session_id, line_order, created_at, content|session, ord, at, text}, id, role, fallback, revision, changes, care)
         SELECT {$1|(SELECT seq FROM sessions WHERE id = $1)}, l.*
         FROM unnest($2, $3, $4, $5, $6, $7, $8, $9, $10) AS l (number, at, text, id, role, fallback, revision, changes, care)";
-    /// Nobody is writing an answer in it, so it counts as stopped.
+    /// Nobody is writing an answer in such a session, so it counts as stopped after its last line.
     SETTLE = "UPDATE sessions SET stopped_after = lines, used_at = $2 WHERE id = $1";
 }
 
@@ -30,12 +30,12 @@ pub(super) async fn add(
     tx.run(query!(SETTLE, session.id, now)).await;
 
     tx.run(add_lines(session.id, lines).slow()).await;
-    // A trigger has queued the lines for webhooks, which would repeat their actions.
+    // A trigger has queued the lines for webhooks. Delivering them would make a game carry out their actions again.
     deliveries::drop_pending(tx, &[session.id]).await;
     true
 }
 
-/// Builds the query that inserts lines. It doesn't count them in their session.
+/// Builds the query that inserts lines. It doesn't update the session's count of lines.
 pub(super) fn add_lines(session: ConversationId, lines: &[SessionLine]) -> Query {
     let changes = lines.iter().map(|line| &line.changes);
     query!(

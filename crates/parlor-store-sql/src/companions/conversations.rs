@@ -23,7 +23,7 @@ decode_fields! {
     ConversationParticipant: companion, character, name, opinion, before, after;
 }
 
-/// Without its participants and lines, which `complete` adds.
+/// Decodes a record without its participants and lines, which `add_participants_and_lines` adds.
 impl DecodeRow for ConversationRecord {
     fn decode(row: &mut dyn ColumnReader) -> SqlResult<Self> {
         let (conversation, details, read_at) = DecodeRow::decode(row)?;
@@ -38,7 +38,7 @@ impl DecodeRow for ConversationRecord {
 }
 
 statements! {
-    /// $3 and $4 are the last row of the previous page.
+    /// $3 and $4 are the time and the `seq` of the last row of the previous page.
     LIST = "SELECT seq,", COLUMNS, "FROM conversations
         WHERE owner = $1 AND world = $2 AND created_at <= $3 AND (created_at < $3 OR seq < $4)
         ORDER BY {owner,|} created_at DESC, seq DESC LIMIT $5";
@@ -63,6 +63,7 @@ pub(super) async fn list(
     limit: u32,
 ) -> PortResult<Page<ConversationRecord>> {
     let from = after.unwrap_or(Cursor::NEWEST);
+    // One row more than the limit shows whether there is a next page.
     let list = query!(
         LIST,
         owner,
@@ -71,18 +72,19 @@ pub(super) async fn list(
         from.minor,
         i64::from(limit) + 1
     );
-    let found = database.rows(DOING, list).await?;
-    let mut page = Page::of_items(
-        found
-            .into_iter()
-            .map(|(minor, record): (i64, ConversationRecord)| {
-                let major = record.conversation.created_at.timestamp_micros();
-                (Cursor { major, minor }, record)
-            })
-            .collect(),
-        limit,
-    );
-    complete(database, &mut page.items).await?;
+    let rows: Vec<(i64, ConversationRecord)> = database.rows(DOING, list).await?;
+    let records_with_cursors = rows
+        .into_iter()
+        .map(|(seq, record)| {
+            let cursor = Cursor {
+                major: record.conversation.created_at.timestamp_micros(),
+                minor: seq,
+            };
+            (cursor, record)
+        })
+        .collect();
+    let mut page = Page::of_items(records_with_cursors, limit);
+    add_participants_and_lines(database, &mut page.items).await?;
     Ok(page)
 }
 
@@ -91,40 +93,47 @@ pub(super) async fn find(
     owner: AccountId,
     id: ConversationId,
 ) -> PortResult<Option<ConversationRecord>> {
-    let mut found = database.row(DOING, query!(FIND, id, owner)).await?;
-    complete(database, found.as_mut_slice()).await?;
-    Ok(found)
+    let mut record = database.row(DOING, query!(FIND, id, owner)).await?;
+    add_participants_and_lines(database, record.as_mut_slice()).await?;
+    Ok(record)
 }
 
-/// Adds the participants and the lines.
-async fn complete(database: &dyn Database, records: &mut [ConversationRecord]) -> PortResult<()> {
+/// Fills in the records, with one query for all their participants and one for all their lines.
+async fn add_participants_and_lines(
+    database: &dyn Database,
+    records: &mut [ConversationRecord],
+) -> PortResult<()> {
     let conversations: Vec<&Conversation> =
         records.iter().map(|record| &record.conversation).collect();
-    let from = conversations
+    let earliest = conversations
         .iter()
         .map(|conversation| conversation.created_at)
         .min();
-    let to = conversations
+    let latest = conversations
         .iter()
         .map(|conversation| conversation.ended_at.unwrap_or(conversation.created_at))
         .max();
-    let indexes: HashMap<ConversationId, usize> = conversations
+    let index_by_id: HashMap<ConversationId, usize> = conversations
         .iter()
         .map(|conversation| conversation.id)
         .zip(0..)
         .collect();
-    let participants = query!(PARTICIPANTS, each(indexes.keys()));
+
+    let participants = query!(PARTICIPANTS, each(index_by_id.keys()));
     for (conversation, participant) in database
         .rows::<(ConversationId, _)>(DOING, participants)
         .await?
     {
-        records[indexes[&conversation]]
+        records[index_by_id[&conversation]]
             .participants
             .push(participant);
     }
-    let lines = query!(LINES, each(indexes.keys()), from, to);
+
+    let lines = query!(LINES, each(index_by_id.keys()), earliest, latest);
     for line in database.rows::<Message>(DOING, lines).await? {
-        records[indexes[&line.conversation_id]].messages.push(line);
+        records[index_by_id[&line.conversation_id]]
+            .messages
+            .push(line);
     }
     Ok(())
 }

@@ -42,7 +42,7 @@ pub(super) async fn find(
     owner: AccountId,
 ) -> PortResult<Option<Household>> {
     let find = query!(ONE, WorldKey(world), owner);
-    Ok(read(database, world, find).await?.pop())
+    Ok(read_households(database, world, find).await?.pop())
 }
 
 pub(super) async fn list(
@@ -54,11 +54,15 @@ pub(super) async fn list(
     // The nil id sorts before all others, and no owner has it.
     let after = after.map_or(Uuid::nil(), |owner| owner.0);
     let list = query!(AFTER, WorldKey(world), after, limit);
-    read(database, world, list).await
+    read_households(database, world, list).await
 }
 
 /// The households that a query gives in the order of their owners, with their companions.
-async fn read(database: &dyn Database, world: &Slug, query: Query) -> PortResult<Vec<Household>> {
+async fn read_households(
+    database: &dyn Database,
+    world: &Slug,
+    query: Query,
+) -> PortResult<Vec<Household>> {
     const DOING: &str = "read people's companions";
     let mut households = Vec::new();
     for (owner, seen_at, ties, past_conversations) in database.rows(DOING, query).await? {
@@ -70,14 +74,15 @@ async fn read(database: &dyn Database, world: &Slug, query: Query) -> PortResult
             companions: Vec::new(),
         });
     }
+
     let list = query!(
         COMPANIONS,
         WorldKey(world),
         each(households.iter().map(|household| household.owner))
     );
     for (owner, companion) in database.rows(DOING, list).await? {
-        if let Ok(at) = households.binary_search_by_key(&owner, |household| household.owner.0) {
-            households[at].companions.push(companion);
+        if let Ok(index) = households.binary_search_by_key(&owner, |household| household.owner.0) {
+            households[index].companions.push(companion);
         }
     }
     Ok(households)
@@ -89,13 +94,13 @@ pub(super) async fn give(
     database: &dyn Database,
     world: &Slug,
     owner: AccountId,
-    given: &[NewCompanion],
+    companions: &[NewCompanion],
     at_home_max: usize,
     now: DateTime<Utc>,
 ) -> PortResult<Option<Household>> {
     let is_given = database.transaction("give companions", {
         let world = world.clone();
-        let given = given.to_vec();
+        let given = companions.to_vec();
         move |tx| async move { add(&tx, &world, owner, &given, at_home_max, now).await }
     });
     if !is_given.await? {
@@ -104,11 +109,12 @@ pub(super) async fn give(
     find(database, world, owner).await
 }
 
+/// Returns false and adds none if more than `at_home_max` companions are at home.
 async fn add(
     tx: &SqlTransaction,
     world: &Slug,
     owner: AccountId,
-    given: &[NewCompanion],
+    companions: &[NewCompanion],
     at_home_max: usize,
     now: DateTime<Utc>,
 ) -> SqlResult<bool> {
@@ -116,18 +122,25 @@ async fn add(
     if tx.run(query!(LOCK, WorldKey(world), owner)).await == 0 {
         return Err(SqlError::Refused("there is no such account".to_owned()));
     }
-    let taken: Vec<(u8, bool)> = tx.rows(query!(NUMBERS, WorldKey(world), owner)).await?;
-    if taken.iter().filter(|(_, is_at_home)| *is_at_home).count() > at_home_max {
+    let used_numbers: Vec<(u8, bool)> = tx.rows(query!(NUMBERS, WorldKey(world), owner)).await?;
+    if used_numbers
+        .iter()
+        .filter(|(_, is_at_home)| *is_at_home)
+        .count()
+        > at_home_max
+    {
         return Ok(false);
     }
-    if taken.len() + given.len() > COMPANIONS_MAX {
+    // Runaways keep their numbers, so they count against the limit too.
+    if used_numbers.len() + companions.len() > COMPANIONS_MAX {
         let refusal = format!("nobody can have more than {COMPANIONS_MAX} companions");
         return Err(SqlError::Refused(refusal));
     }
-    let free: Vec<u8> = (0..u8::MAX)
-        .filter(|number| taken.iter().all(|(other, _)| other != number))
+
+    let free_numbers: Vec<u8> = (0..u8::MAX)
+        .filter(|number| used_numbers.iter().all(|(other, _)| other != number))
         .collect();
-    for (number, companion) in free.into_iter().zip(given) {
+    for (number, companion) in free_numbers.into_iter().zip(companions) {
         let add = query!(
             ADD,
             companion_id(world, owner, number),

@@ -34,6 +34,7 @@ decode_fields! {
 
 statements! {
     SEEN = "UPDATE households SET seen_at = $3 WHERE world = $1 AND owner = $2 AND (seen_at IS NULL OR seen_at < $4)";
+    /// Starts a meditation until $4, or ends it if $4 is null. A meditation that is under way is not extended.
     MEDITATE = "UPDATE companions SET
             busy_until = CASE WHEN", STILL_MEDITATES, "THEN busy_until ELSE $4 END,
             version = version + CASE WHEN", STILL_MEDITATES, "THEN 0 ELSE 1 END,
@@ -47,6 +48,7 @@ statements! {
     SET_SLOT = "UPDATE companions SET team_slot = $4 WHERE world = $1 AND owner = $2 AND id = $3";
 
     MARK_READ = "UPDATE conversations SET read_at = coalesce(read_at, $3) WHERE id = $1 AND owner = $2";
+    /// Counts the unread ones among the latest $3 conversations only.
     UNREAD = "SELECT count(*) FROM (SELECT read_at FROM conversations WHERE owner = $1 AND world = $2
         ORDER BY {owner,|} created_at DESC, seq DESC LIMIT $3) latest WHERE read_at IS NULL";
     RUNAWAYS = "SELECT id, character, name, ran_at, difficulty, attempts FROM runaways
@@ -79,6 +81,7 @@ impl Companions for dyn Database {
         given: &[NewCompanion],
         now: DateTime<Utc>,
     ) -> PortResult<Option<Household>> {
+        // Companions are only given to somebody who has too few at home for a conversation.
         households::give(self, world, owner, given, TALKERS_MIN - 1, now).await
     }
 
@@ -159,7 +162,8 @@ impl Companions for dyn Database {
         now: DateTime<Utc>,
     ) -> PortResult<bool> {
         let mark = query!(MARK_READ, id, owner, now);
-        self.changed("mark a conversation as read", mark).await
+        self.changed_any_row("mark a conversation as read", mark)
+            .await
     }
 
     async fn unread(&self, world: &Slug, owner: AccountId) -> PortResult<u32> {
@@ -210,8 +214,8 @@ async fn set_team(
     owner: AccountId,
     members: &[Uuid],
 ) -> SqlResult<bool> {
-    let theirs: Vec<Uuid> = tx.rows(query!(LOCK_COMPANIONS, world, owner)).await?;
-    if !members.iter().all(|member| theirs.contains(member)) {
+    let owned_ids: Vec<Uuid> = tx.rows(query!(LOCK_COMPANIONS, world, owner)).await?;
+    if !members.iter().all(|member| owned_ids.contains(member)) {
         return Ok(false);
     }
     tx.run(query!(CLEAR_TEAM, world, owner)).await;

@@ -23,24 +23,28 @@ statements! {
     RECORD = "INSERT INTO recovery_attempts (owner, key, made, made_at) VALUES ($1, $2, $3, $4)";
 }
 
+/// Makes an attempt and charges its price. If its key was used before, returns the earlier result and changes nothing.
 pub(super) async fn attempt(tx: &SqlTransaction, attempt: &Attempt) -> SqlResult<AttemptOutcome> {
     let Attempt {
         world, owner, key, ..
     } = attempt;
     let coins = tx.row(query!(LOCK_COINS, owner)).await?;
-    if let Some(made) = tx.row(query!(FIND, owner, key)).await? {
-        return Ok(AttemptOutcome::Made(made));
+    if let Some(earlier_record) = tx.row(query!(FIND, owner, key)).await? {
+        return Ok(AttemptOutcome::Made(earlier_record));
     }
-    let find = query!(LOCK_RUNAWAY, WorldKey(world), owner, attempt.companion);
-    let outcome = attempt.outcome(coins, tx.row(find).await?);
-    if let AttemptOutcome::Made(made) = &outcome {
+
+    let lock_runaway = query!(LOCK_RUNAWAY, WorldKey(world), owner, attempt.companion);
+    let earlier_attempts = tx.row(lock_runaway).await?;
+    let outcome = attempt.outcome(coins, earlier_attempts);
+    if let AttemptOutcome::Made(record) = &outcome {
         apply(tx, attempt).await;
-        tx.run(query!(RECORD, owner, key, AsJson(made), attempt.at))
+        tx.run(query!(RECORD, owner, key, AsJson(record), attempt.at))
             .await;
     }
     Ok(outcome)
 }
 
+/// Charges the price, and then either counts the failure or brings the runaway home.
 async fn apply(tx: &SqlTransaction, attempt: &Attempt) {
     let Attempt {
         owner,
@@ -58,6 +62,7 @@ async fn apply(tx: &SqlTransaction, attempt: &Attempt) {
     ))
     .await;
     tx.run(query!(TAKE_COINS, owner, price)).await;
+
     if !attempt.succeeds {
         tx.run(query!(COUNT_FAILURE, companion, attempt.difficulty))
             .await;

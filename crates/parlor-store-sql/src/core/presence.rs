@@ -18,6 +18,7 @@ decode_fields! {
 statements! {
     REPORT = "INSERT INTO presence (id, report, began_at, seen_at) VALUES ($1, $2, $3, $4)
         ON CONFLICT (id) DO UPDATE SET report = excluded.report, seen_at = excluded.seen_at, ended = false";
+    /// Forgets the roles that have neither reported nor been supervised since $1. A null time counts as never.
     FORGET_SILENT = "DELETE FROM presence WHERE coalesce(seen_at < $1, true) AND coalesce(supervised_at < $1, true)";
     SUPERVISE = "INSERT INTO presence (id, report, began_at, supervised_at)
         SELECT u.*, $4 FROM unnest($1, $2, $3) AS u (id, report, began_at) ORDER BY u.id
@@ -39,6 +40,7 @@ impl Presence for dyn Database {
     }
 
     async fn leave(&self, id: Uuid) -> PortResult<()> {
+        // The row of a supervised role stays, and is only marked as ended.
         let queries = vec![query!(FORGET_UNSUPERVISED, id), query!(END, id)];
         self.execute_each("remove a role", queries).await
     }
@@ -77,6 +79,7 @@ impl Presence for dyn Database {
 
     async fn set_desired_state(&self, id: Uuid, wanted: DesiredState) -> PortResult<bool> {
         let set = query!(SET_STOPPED, id, wanted);
-        self.changed("set a role's desired state", set).await
+        self.changed_any_row("set a role's desired state", set)
+            .await
     }
 }

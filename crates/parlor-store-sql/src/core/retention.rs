@@ -42,6 +42,7 @@ statements! {
     STORE_MOVES = "SELECT store_moves FROM identity";
 
     STATE = "SELECT state, revision FROM retention_state";
+    /// Changes no row if the stored revision is no longer $1.
     REPLACE_STATE = "INSERT INTO retention_state AS s (id, revision, trusted_at, state) VALUES (1, $1 + 1, $2, $3)
         ON CONFLICT (id) DO UPDATE SET revision = $1 + 1, trusted_at = $2, state = $3 WHERE s.revision = $1";
 
@@ -87,17 +88,17 @@ decode_fields! {
 #[async_trait]
 impl RetentionStore for dyn Database {
     async fn predates_retention(&self) -> PortResult<bool> {
-        let found = self
+        let predates_retention = self
             .row("read how old the store is", query!(PREDATES_RETENTION))
             .await?;
-        Ok(found.unwrap_or(true))
+        Ok(predates_retention.unwrap_or(true))
     }
 
     async fn retention_state(&self) -> PortResult<(RetentionState, u64)> {
-        let found = self
+        let state_and_revision = self
             .row("read the retention in force", query!(STATE))
             .await?;
-        Ok(found.unwrap_or_default())
+        Ok(state_and_revision.unwrap_or_default())
     }
 
     async fn replace_retention_state(
@@ -110,7 +111,8 @@ impl RetentionStore for dyn Database {
             .map(|clock| clock.trusted_at)
             .unwrap_or_default();
         let replace = query!(REPLACE_STATE, revision, trusted_at, AsJson(state));
-        self.changed("store the retention in force", replace).await
+        self.changed_any_row("store the retention in force", replace)
+            .await
     }
 
     async fn removed_months(
@@ -128,10 +130,10 @@ impl RetentionStore for dyn Database {
     }
 
     async fn store_moves(&self) -> PortResult<u32> {
-        let found = self
+        let move_count = self
             .row("read how often the store has moved", query!(STORE_MOVES))
             .await?;
-        Ok(found.unwrap_or(0))
+        Ok(move_count.unwrap_or(0))
     }
 
     async fn record_use(
@@ -141,9 +143,12 @@ impl RetentionStore for dyn Database {
         now: DateTime<Utc>,
     ) -> PortResult<()> {
         let queries = match thing {
-            UsedThing::Talk(talk) => [&USE_CHAT, &USE_ROOM, &USE_WORLD_OF_TALK]
-                .map(|statement| query!(*statement, account, talk, now))
-                .into(),
+            // The talk is either a chat or a room, so only one of the first two finds a row.
+            UsedThing::Talk(talk) => vec![
+                query!(USE_CHAT, account, talk, now),
+                query!(USE_ROOM, account, talk, now),
+                query!(USE_WORLD_OF_TALK, account, talk, now),
+            ],
             UsedThing::Notebook(world) => vec![query!(USE_WORLD, account, world, now)],
         };
         self.execute_each("record a use", queries).await
@@ -191,6 +196,7 @@ impl RetentionStore for dyn Database {
     }
 
     async fn expire_notebooks(&self, before: DateTime<Utc>, limit: u32) -> PortResult<u64> {
+        // Marks go before memories, because a memory only expires once it has no marks.
         let statements = [
             &EXPIRE_MARKS,
             &EXPIRE_MEMORIES,

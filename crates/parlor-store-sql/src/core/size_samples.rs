@@ -11,6 +11,7 @@ use parlor_ports::store_size::{SIZE_SAMPLES_FOR, SizeSample, SizeSamples};
 statements! {
     LIST = "SELECT at, bytes, capacity_bytes FROM size_samples ORDER BY at";
     ADD = "INSERT INTO size_samples (at, bytes, capacity_bytes) VALUES ($1, $2, $3) ON CONFLICT DO NOTHING";
+    /// Forgets the samples that are too old, and any that are dated after the new one.
     FORGET = "DELETE FROM size_samples WHERE at < $1 OR at > $2";
 }
 

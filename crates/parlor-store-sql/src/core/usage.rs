@@ -34,7 +34,7 @@ statements! {
         VALUES ($1,", DAY, ", greatest(0, $3), greatest(0, $4))
         ON CONFLICT (world, day) DO UPDATE SET calls = greatest(0, b.calls + $3), tokens = greatest(0, b.tokens + $4)";
     SPENT = "SELECT calls, tokens FROM llm_budgets WHERE world = $1 AND day =", DAY;
-    /// The same three for the other budgets.
+    /// This and the next two do the same for all other budgets, which are kept in `llm_budget_parts`.
     RESERVE_PART = "INSERT INTO llm_budget_parts AS b (world, day, calls, tokens, part)
         SELECT $1, $2, $3, $4, $7 WHERE $3 <= $5 AND $4 <= $6
         ON CONFLICT (world, part, day) DO UPDATE SET calls = b.calls + $3, tokens = b.tokens + $4
@@ -59,38 +59,40 @@ statements! {
 }
 
 /// The world, if this is a world's budget for lines. Those are in `llm_budgets`, which earlier versions share.
-fn lines_of_world(of: &BudgetKey) -> Option<WorldKey<'_>> {
-    match of.part {
-        BudgetPart::Lines => of.world.as_ref().map(WorldKey),
+fn lines_of_world(key: &BudgetKey) -> Option<WorldKey<'_>> {
+    match key.part {
+        BudgetPart::Lines => key.world.as_ref().map(WorldKey),
         _ => None,
     }
 }
 
-/// The columns `world` and `part` of `llm_budget_parts`.
-fn part_key(of: &BudgetKey) -> (String, String) {
-    let world = of.world.as_ref().map(ToString::to_string);
-    (world.unwrap_or_default(), of.part.as_str().to_owned())
+/// The columns `world` and `part` of `llm_budget_parts`. The server's budgets have an empty world.
+fn part_key(key: &BudgetKey) -> (String, String) {
+    let world = key.world.as_ref().map(ToString::to_string);
+    (world.unwrap_or_default(), key.part.as_str().to_owned())
 }
 
 #[async_trait]
 impl UsageStore for dyn Database {
     async fn reserve(
         &self,
-        of: &BudgetKey,
-        want: UsageAmount,
+        key: &BudgetKey,
+        amount: UsageAmount,
         limits: DailyLimits,
     ) -> PortResult<bool> {
-        let UsageAmount { calls, tokens } = want;
+        let UsageAmount { calls, tokens } = amount;
         let calls_max = limits.calls_max.unwrap_or(u64::MAX);
         let tokens_max = limits.tokens_max.unwrap_or(u64::MAX);
-        let reserve = if let Some(world) = lines_of_world(of) {
-            query!(RESERVE, world, of.day, calls, tokens, calls_max, tokens_max)
+        let reserve = if let Some(world) = lines_of_world(key) {
+            query!(
+                RESERVE, world, key.day, calls, tokens, calls_max, tokens_max
+            )
         } else {
-            let (world, part) = part_key(of);
+            let (world, part) = part_key(key);
             query!(
                 RESERVE_PART,
                 world,
-                of.day,
+                key.day,
                 calls,
                 tokens,
                 calls_max,
@@ -98,37 +100,52 @@ impl UsageStore for dyn Database {
                 part
             )
         };
-        self.changed("reserve part of a budget", reserve).await
+        self.changed_any_row("reserve part of a budget", reserve)
+            .await
     }
 
-    async fn correct(&self, of: &BudgetKey, by: UsageCorrection) -> PortResult<()> {
-        let correct = if let Some(world) = lines_of_world(of) {
-            query!(CORRECT, world, of.day, by.calls, by.tokens)
+    async fn correct(&self, key: &BudgetKey, correction: UsageCorrection) -> PortResult<()> {
+        let correct = if let Some(world) = lines_of_world(key) {
+            query!(CORRECT, world, key.day, correction.calls, correction.tokens)
         } else {
-            let (world, part) = part_key(of);
-            query!(CORRECT_PART, world, of.day, by.calls, by.tokens, part)
+            let (world, part) = part_key(key);
+            query!(
+                CORRECT_PART,
+                world,
+                key.day,
+                correction.calls,
+                correction.tokens,
+                part
+            )
         };
         self.execute("correct what is spent of a budget", correct)
             .await
     }
 
-    async fn spent(&self, of: &BudgetKey) -> PortResult<UsageAmount> {
-        let find = if let Some(world) = lines_of_world(of) {
-            query!(SPENT, world, of.day)
+    async fn spent(&self, key: &BudgetKey) -> PortResult<UsageAmount> {
+        let find = if let Some(world) = lines_of_world(key) {
+            query!(SPENT, world, key.day)
         } else {
-            let (world, part) = part_key(of);
-            query!(SPENT_PART, world, of.day, part)
+            let (world, part) = part_key(key);
+            query!(SPENT_PART, world, key.day, part)
         };
         let spent = self.row("read what is spent of a budget", find).await?;
         Ok(spent.unwrap_or_default())
     }
 
     async fn add_usage(&self, entries: &[UsageEntry]) -> PortResult<()> {
-        // One statement can't update a row twice.
+        // Entries with the same key are summed up first, because one statement can't update a row twice.
         let mut sums = BTreeMap::<_, u64>::new();
-        for UsageEntry { of, model, usage } in entries {
+        for UsageEntry {
+            of: budget_day,
+            model,
+            usage,
+        } in entries
+        {
             for (counter, value) in usage.counters() {
-                let sum = sums.entry((&of.world, of.day, model, counter)).or_default();
+                let sum = sums
+                    .entry((&budget_day.world, budget_day.day, model, counter))
+                    .or_default();
                 *sum = sum.saturating_add(value);
             }
         }

@@ -33,8 +33,8 @@ impl Witnesses for dyn Database {
         conversation: ConversationId,
     ) -> PortResult<HashMap<MessageId, Vec<Name>>> {
         let list = query!(AUDIENCES, conversation);
-        let found: Vec<(MessageId, Vec<Name>)> = self.rows("read who heard what", list).await?;
-        Ok(found.into_iter().collect())
+        let audiences: Vec<(MessageId, Vec<Name>)> = self.rows("read who heard what", list).await?;
+        Ok(audiences.into_iter().collect())
     }
 
     async fn private_talks(&self, world: &Slug, limit: u32) -> PortResult<Vec<ConversationId>> {

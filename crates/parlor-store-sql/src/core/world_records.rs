@@ -27,6 +27,7 @@ statements! {
     PUT_OUTLINE = "INSERT INTO world_outlines (world, outline) VALUES ($1, $2)
         ON CONFLICT (world) DO UPDATE SET outline = excluded.outline";
 
+    /// Each branch gives a row for one thing that a person has in a world. A row of zeros only counts the person.
     OF_WORLDS = "SELECT world, count(DISTINCT owner), sum(talks), sum(saves), sum(characters) FROM (
         SELECT world, owner, 1 AS talks, 0 AS saves, 0 AS characters FROM sessions
         UNION ALL SELECT world, owner, 1, 0, 0 FROM rooms
@@ -45,7 +46,8 @@ statements! {
         UNION ALL SELECT character, owner, 0 FROM notebook_marks WHERE world = $1
         UNION ALL SELECT character, owner, 0 FROM companions
             WHERE world = {$1|(SELECT id FROM worlds WHERE name = $1)}) AS things GROUP BY slug";
-    /// $2 is a pattern for the fact's id. The conditions with `telling` are those of the indexes.
+    /// Counts the players who know a fact. $2 is a `LIKE` pattern for the fact's id. The conditions with `telling` repeat
+    /// those of the partial indexes, so that the indexes can be used.
     KNOWING = r#"SELECT count(*) FROM (
         SELECT s.owner FROM session_lines l {|INDEXED BY session_lines_of_cases} CROSS JOIN sessions s
             WHERE {l.session_id = s.id|l.session = s.seq} AND s.world = $1 AND l.changes ->> 'plot' LIKE $2

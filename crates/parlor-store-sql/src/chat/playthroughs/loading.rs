@@ -32,42 +32,45 @@ statements! {
     CLEAR_MARKS = "DELETE FROM notebook_marks WHERE owner = $1 AND world = $2";
 }
 
+/// Replaces the player's own talks, memories and state with those of a save. Without a name, it loads an empty save.
 pub(super) async fn load(
     tx: &SqlTransaction,
-    of: &WorldPlayer,
+    player: &WorldPlayer,
     choice: &SaveChoice,
 ) -> SqlResult<Result<LoadedSave, PlaythroughRefusal>> {
-    let Some(current) = LockedTalks::of(tx, of).await? else {
+    let Some(current_talks) = LockedTalks::lock(tx, player).await? else {
         return Ok(Err(PlaythroughRefusal::NoAccount));
     };
     let content = match &choice.name {
-        Some(name) => read_content(tx, of, name).await?,
+        Some(name) => read_content(tx, player, name).await?,
         None => Some(SaveContent::default()),
     };
     let Some(mut content) = content else {
         return Ok(Err(PlaythroughRefusal::UnknownSave));
     };
 
-    let old_ids = content.renew_ids(of.owner, choice.seed);
+    let old_ids = content.renew_ids(player.owner, choice.seed);
     let talks = restored_talks(&content, old_ids);
-    if !current.shared_rooms.is_empty() {
-        let changed = current.changed_shared_lines(tx).await?;
-        abandon_since_save(&mut content, &changed, choice.now);
+    if !current_talks.shared_rooms.is_empty() {
+        let changed_lines = current_talks.changed_shared_lines(tx).await?;
+        abandon_since_save(&mut content, &changed_lines, choice.now);
 
-        // These may withhold answers that drew on what somebody else has taken back.
-        let marks: Vec<(Slug, NotebookMark)> = tx.rows(query!(MARKS, of.owner, of.world)).await?;
+        // The current withholding marks stay, since they may withhold answers that drew on what somebody else has taken back.
+        let marks: Vec<(Slug, NotebookMark)> =
+            tx.rows(query!(MARKS, player.owner, player.world)).await?;
         let withholding = marks.into_iter().filter(|(_, mark)| mark.is_withholding());
         content.marks.extend(withholding);
     }
 
-    let deleted_chats = delete_talks(tx, &current).await;
-    write_state(tx, of, &content.playthrough, true).await;
-    restore_memories(tx, of, &mut content).await;
+    let deleted_chats = delete_talks(tx, &current_talks).await;
+    let erases_old_state = true;
+    write_state(tx, player, &content.playthrough, erases_old_state).await;
+    restore_memories(tx, player, &mut content).await;
     for chat in content.chats {
-        restore_chat(tx, of, &current.username, chat, choice.now).await;
+        restore_chat(tx, player, &current_talks.username, chat, choice.now).await;
     }
     for room in content.rooms {
-        restore_room(tx, of, room, choice.now).await;
+        restore_room(tx, player, room, choice.now).await;
     }
 
     Ok(Ok(LoadedSave {
@@ -77,24 +80,25 @@ pub(super) async fn load(
     }))
 }
 
-/// Marks what has happened in rooms with other people since the save. An older line that has been `changed` since then
-/// has words from that time, so it is abandoned too.
-fn abandon_since_save(content: &mut SaveContent, changed: &[TalkLine], now: DateTime<Utc>) {
+/// Marks as abandoned what has happened since the save in rooms with other people. An older line that has been changed
+/// since then has words from that time, so it is abandoned too.
+fn abandon_since_save(content: &mut SaveContent, changed_lines: &[TalkLine], now: DateTime<Utc>) {
     let playthrough = &mut content.playthrough;
     playthrough.abandon(AbandonedSpan {
         after: content.through,
         through: now,
     });
 
-    let as_saved: HashSet<_> = content.revisions.iter().collect();
-    for line in changed {
-        let is_as_saved = as_saved.contains(&(line.id, line.changes.revision));
+    let saved_revisions: HashSet<_> = content.revisions.iter().collect();
+    for line in changed_lines {
+        let is_as_saved = saved_revisions.contains(&(line.id, line.changes.revision));
         if !is_as_saved && !line.changes.deleted && !playthrough.has_abandoned(line.at) {
             playthrough.abandon(AbandonedSpan::of_instant(line.at));
         }
     }
 }
 
+/// Pairs each talk of a save with the id under which it was saved. `old_ids` has those of the chats, then of the rooms.
 fn restored_talks(content: &SaveContent, old_ids: Vec<ConversationId>) -> Vec<RestoredTalk> {
     let chats = content
         .chats
@@ -121,7 +125,7 @@ fn restored_talks(content: &SaveContent, old_ids: Vec<ConversationId>) -> Vec<Re
         .collect()
 }
 
-/// Returns the ids of the chats.
+/// Deletes the player's chats, and the rooms that never had another person. Returns the ids of the chats.
 async fn delete_talks(tx: &SqlTransaction, talks: &LockedTalks) -> Vec<ConversationId> {
     for room in &talks.own_rooms {
         rooms::delete(tx, room.id).await;
@@ -135,15 +139,15 @@ async fn delete_talks(tx: &SqlTransaction, talks: &LockedTalks) -> Vec<Conversat
     chats
 }
 
-async fn restore_memories(tx: &SqlTransaction, of: &WorldPlayer, content: &mut SaveContent) {
+async fn restore_memories(tx: &SqlTransaction, player: &WorldPlayer, content: &mut SaveContent) {
     let never = DateTime::<Utc>::default();
-    tx.run(query!(CLEAR_MEMORIES, of.owner, of.world, never).erasing())
+    tx.run(query!(CLEAR_MEMORIES, player.owner, player.world, never).erasing())
         .await;
     for memory in &content.memories {
         let add = query!(
             ADD_MEMORY,
-            of.owner,
-            of.world,
+            player.owner,
+            player.world,
             memory.character,
             memory.notes,
             memory.since,
@@ -153,25 +157,32 @@ async fn restore_memories(tx: &SqlTransaction, of: &WorldPlayer, content: &mut S
         tx.run(add).await;
     }
 
-    tx.run(query!(CLEAR_MARKS, of.owner, of.world).erasing())
+    tx.run(query!(CLEAR_MARKS, player.owner, player.world).erasing())
         .await;
     let marks = &mut content.marks;
+    // `load` may have added marks that the save has too, and one statement can't write a row twice.
     marks.sort_by_key(|(character, mark)| (character.clone(), mark.key.0));
     marks.dedup_by_key(|(character, mark)| (character.clone(), mark.key));
-    for of_one in marks.chunk_by(|one, next| one.0 == next.0) {
+    for character_marks in
+        marks.chunk_by(|(character, _), (next_character, _)| character == next_character)
+    {
+        let (character, _) = &character_marks[0];
         let acquaintance = Acquaintance {
-            owner: of.owner,
-            world: of.world.clone(),
-            character: of_one[0].0.clone(),
+            owner: player.owner,
+            world: player.world.clone(),
+            character: character.clone(),
         };
-        let marks: Vec<_> = of_one.iter().map(|(_, mark)| mark.clone()).collect();
+        let marks: Vec<_> = character_marks
+            .iter()
+            .map(|(_, mark)| mark.clone())
+            .collect();
         tx.run(notebook::keep_marks(&acquaintance, &marks)).await;
     }
 }
 
 async fn restore_chat(
     tx: &SqlTransaction,
-    of: &WorldPlayer,
+    player: &WorldPlayer,
     username: &str,
     chat: SavedChat,
     now: DateTime<Utc>,
@@ -179,10 +190,10 @@ async fn restore_chat(
     let lines = &chat.lines;
     let session = Session {
         id: chat.id,
-        world: of.world.clone(),
+        world: player.world.clone(),
         character: chat.character,
         address: chat.address,
-        owner: of.owner,
+        owner: player.owner,
         username: username.to_owned(),
         title: chat.title,
         status: ConversationStatus::Closed,
@@ -196,13 +207,18 @@ async fn restore_chat(
     whole_session::add(tx, &session, lines, now).await;
 }
 
-async fn restore_room(tx: &SqlTransaction, of: &WorldPlayer, saved: SavedRoom, now: DateTime<Utc>) {
+async fn restore_room(
+    tx: &SqlTransaction,
+    player: &WorldPlayer,
+    saved: SavedRoom,
+    now: DateTime<Utc>,
+) {
     let room = Talk {
         id: saved.id,
         kind: TalkKind::Room,
         chat_details: None,
-        world: of.world.clone(),
-        owner: of.owner,
+        world: player.world.clone(),
+        owner: player.owner,
         revision: 1,
         created_at: saved.created_at,
         updated_at: saved.updated_at,

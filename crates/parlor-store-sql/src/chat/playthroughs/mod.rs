@@ -30,6 +30,7 @@ decode_fields! {
 statements! {
     /// Changes to one player's playthroughs wait for each other on this row, as branching and taking back do.
     LOCK_PLAYER = "SELECT username FROM accounts WHERE id = $1 FOR NO KEY UPDATE";
+    /// A unary `+` keeps SQLite from using an index on that column.
     LOCK_ROOMS = "SELECT", rooms::COLUMNS, "FROM rooms r WHERE", super::fragments::ROOMS_OF_PERSON,
         "AND {|+}r.world = $2 ORDER BY r.id FOR NO KEY UPDATE OF r";
     LOCK_CHATS = "SELECT", super::sessions::COLUMNS, ", {place|seq} FROM sessions WHERE owner = $1 AND world = $2
@@ -59,31 +60,35 @@ impl Playthroughs for dyn Database {
             .await
     }
 
-    async fn playthrough(&self, of: &WorldPlayer) -> PortResult<Playthrough> {
+    async fn playthrough(&self, player: &WorldPlayer) -> PortResult<Playthrough> {
         let found = self
-            .row("read a playthrough", query!(STATE, of.owner, of.world))
+            .row(
+                "read a playthrough",
+                query!(STATE, player.owner, player.world),
+            )
             .await?;
         Ok(found.unwrap_or_default())
     }
 
     async fn change_playthrough(
         &self,
-        of: &WorldPlayer,
+        player: &WorldPlayer,
         change: &PlaythroughChange,
     ) -> PortResult<Result<Playthrough, PlaythroughRefusal>> {
-        let of = of.clone();
+        let player = player.clone();
         let change = change.clone();
         self.transaction("change a playthrough", move |tx| async move {
-            if tx.run(query!(LOCK_PLAYER, of.owner)).await == 0 {
+            if tx.run(query!(LOCK_PLAYER, player.owner)).await == 0 {
                 return Ok(Err(PlaythroughRefusal::NoAccount));
             }
 
+            // The text of a withdrawn fact must not stay in SQLite's files.
             let erases = matches!(change, PlaythroughChange::Withdraw(_));
-            let mut playthrough = read_state(&tx, &of).await?;
+            let mut playthrough = read_state(&tx, &player).await?;
             if playthrough.apply(change).is_err() {
                 return Ok(Err(PlaythroughRefusal::TooManyFacts));
             }
-            write_state(&tx, &of, &playthrough, erases).await;
+            write_state(&tx, &player, &playthrough, erases).await;
             Ok(Ok(playthrough))
         })
         .await
@@ -91,26 +96,26 @@ impl Playthroughs for dyn Database {
 
     async fn save_playthrough(
         &self,
-        of: &WorldPlayer,
+        player: &WorldPlayer,
         save: &NewSave,
     ) -> PortResult<Result<ListedSave, PlaythroughRefusal>> {
-        let of = of.clone();
+        let player = player.clone();
         let save = save.clone();
         self.transaction("save a playthrough", move |tx| async move {
-            saving::save(&tx, &of, save).await
+            saving::save(&tx, &player, save).await
         })
         .await
     }
 
     async fn load_playthrough(
         &self,
-        of: &WorldPlayer,
+        player: &WorldPlayer,
         choice: &SaveChoice,
     ) -> PortResult<Result<LoadedSave, PlaythroughRefusal>> {
-        let of = of.clone();
+        let player = player.clone();
         let choice = choice.clone();
         self.transaction("load a save", move |tx| async move {
-            loading::load(&tx, &of, &choice).await
+            loading::load(&tx, &player, &choice).await
         })
         .await
     }
@@ -119,8 +124,12 @@ impl Playthroughs for dyn Database {
         self.rows("list saves", query!(SAVES, owner, world)).await
     }
 
-    async fn save_content(&self, of: &WorldPlayer, name: &str) -> PortResult<Option<SaveContent>> {
-        let find = query!(CONTENT, of.owner, of.world, name);
+    async fn save_content(
+        &self,
+        player: &WorldPlayer,
+        name: &str,
+    ) -> PortResult<Option<SaveContent>> {
+        let find = query!(CONTENT, player.owner, player.world, name);
         let json: Option<String> = self.row("read a save", find).await?;
         json.as_deref()
             .map(serde_json::from_str)
@@ -128,9 +137,9 @@ impl Playthroughs for dyn Database {
             .map_err(|error| PortError::terminal("can't read a save", error))
     }
 
-    async fn delete_save(&self, of: &WorldPlayer, name: &str) -> PortResult<bool> {
-        let delete = query!(DELETE_SAVE, of.owner, of.world, name).erasing();
-        self.changed("delete a save", delete).await
+    async fn delete_save(&self, player: &WorldPlayer, name: &str) -> PortResult<bool> {
+        let delete = query!(DELETE_SAVE, player.owner, player.world, name).erasing();
+        self.changed_any_row("delete a save", delete).await
     }
 
     async fn playthroughs_in(&self, world: &Slug, limit: u32) -> PortResult<Vec<Playthrough>> {
@@ -147,31 +156,34 @@ impl Playthroughs for dyn Database {
     }
 }
 
-async fn read_state(tx: &SqlTransaction, of: &WorldPlayer) -> SqlResult<Playthrough> {
-    let found = tx.row(query!(STATE, of.owner, of.world)).await?;
+async fn read_state(tx: &SqlTransaction, player: &WorldPlayer) -> SqlResult<Playthrough> {
+    let found = tx.row(query!(STATE, player.owner, player.world)).await?;
     Ok(found.unwrap_or_default())
 }
 
-/// An empty playthrough has no row, so that answers in a world without any don't have to look for one.
+/// Stores a playthrough. With `erases`, SQLite also erases the old state from its files. An empty playthrough gets no
+/// row, so that answers in a world without any playthrough don't have to look for one.
 async fn write_state(
     tx: &SqlTransaction,
-    of: &WorldPlayer,
+    player: &WorldPlayer,
     playthrough: &Playthrough,
     erases: bool,
 ) {
     let write = match *playthrough == Playthrough::default() {
-        true => query!(DELETE_STATE, of.owner, of.world),
-        false => query!(KEEP_STATE, of.owner, of.world, AsJson(playthrough)),
+        true => query!(DELETE_STATE, player.owner, player.world),
+        false => query!(KEEP_STATE, player.owner, player.world, AsJson(playthrough)),
     };
     tx.run(write.erasing_if(erases)).await;
 }
 
 async fn read_content(
     tx: &SqlTransaction,
-    of: &WorldPlayer,
+    player: &WorldPlayer,
     name: &str,
 ) -> SqlResult<Option<SaveContent>> {
-    let json: Option<String> = tx.row(query!(CONTENT, of.owner, of.world, name)).await?;
+    let json: Option<String> = tx
+        .row(query!(CONTENT, player.owner, player.world, name))
+        .await?;
     json.as_deref()
         .map(serde_json::from_str)
         .transpose()
@@ -189,20 +201,24 @@ struct LockedTalks {
 }
 
 impl LockedTalks {
-    /// Returns `None` if the account is gone.
-    async fn of(tx: &SqlTransaction, of: &WorldPlayer) -> SqlResult<Option<Self>> {
-        let Some(username) = tx.row(query!(LOCK_PLAYER, of.owner)).await? else {
+    /// Locks the player and their talks in the world. Returns `None` if the account is gone.
+    async fn lock(tx: &SqlTransaction, player: &WorldPlayer) -> SqlResult<Option<Self>> {
+        let Some(username) = tx.row(query!(LOCK_PLAYER, player.owner)).await? else {
             return Ok(None);
         };
 
-        let mut rooms: Vec<Talk> = tx.rows(query!(LOCK_ROOMS, of.owner, of.world)).await?;
+        let mut rooms: Vec<Talk> = tx
+            .rows(query!(LOCK_ROOMS, player.owner, player.world))
+            .await?;
         rooms.sort_by_key(|room| room.created_at);
         let (own_rooms, shared_rooms) = rooms
             .into_iter()
-            .partition(|room| room.has_had_only(of.owner));
+            .partition(|room| room.has_had_only(player.owner));
 
-        let mut chats: Vec<(Session, u64)> =
-            tx.rows(query!(LOCK_CHATS, of.owner, of.world)).await?;
+        // The chats are locked in id order, so they are sorted by their position afterwards.
+        let mut chats: Vec<(Session, u64)> = tx
+            .rows(query!(LOCK_CHATS, player.owner, player.world))
+            .await?;
         chats.sort_by_key(|(_, position)| *position);
 
         Ok(Some(Self {

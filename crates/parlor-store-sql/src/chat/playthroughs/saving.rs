@@ -33,44 +33,46 @@ statements! {
 
 pub(super) async fn save(
     tx: &SqlTransaction,
-    of: &WorldPlayer,
+    player: &WorldPlayer,
     save: NewSave,
 ) -> SqlResult<Result<ListedSave, PlaythroughRefusal>> {
-    let Some(talks) = LockedTalks::of(tx, of).await? else {
+    let Some(talks) = LockedTalks::lock(tx, player).await? else {
         return Ok(Err(PlaythroughRefusal::NoAccount));
     };
-    let others = query!(OTHER_SAVES, of.owner, of.world, save.name);
+    let others = query!(OTHER_SAVES, player.owner, player.world, save.name);
     let (other_saves, other_bytes): (u32, u64) = tx.one_row(others).await?;
     if other_saves >= SAVES_MAX {
         return Ok(Err(PlaythroughRefusal::TooManySaves));
     }
 
-    let changed = talks.changed_shared_lines(tx).await?;
+    let changed_lines = talks.changed_shared_lines(tx).await?;
     let mut reader = SaveReader { tx, bytes: 0 };
     let mut content = SaveContent {
         data: save.data,
-        playthrough: read_state(tx, of).await?,
-        memories: tx.rows(query!(MEMORIES, of.owner, of.world)).await?,
-        marks: tx.rows(query!(MARKS, of.owner, of.world)).await?,
+        playthrough: read_state(tx, player).await?,
+        memories: tx
+            .rows(query!(MEMORIES, player.owner, player.world))
+            .await?,
+        marks: tx.rows(query!(MARKS, player.owner, player.world)).await?,
         ..SaveContent::default()
     };
     for chat in talks.chats {
-        content.chats.push(reader.chat(chat).await?);
+        content.chats.push(reader.read_chat(chat).await?);
     }
     for room in talks.own_rooms {
-        content.rooms.push(reader.room(room).await?);
+        content.rooms.push(reader.read_room(room).await?);
     }
-    if reader.has_too_much() {
+    if reader.is_over_limit() {
         return Ok(Err(PlaythroughRefusal::TooLarge));
     }
 
-    // A room of the player's own may have another person by the time that the save is loaded.
+    // The revisions in the player's own rooms are noted too, since such a room may have another person when the save is loaded.
     content.revisions = content
         .rooms
         .iter()
         .flat_map(|room| &room.lines)
         .filter(|line| line.changes.revision > 0)
-        .chain(&changed)
+        .chain(&changed_lines)
         .map(|line| (line.id, line.changes.revision))
         .collect();
     content.through = content.line_times().fold(save.at, Ord::max);
@@ -84,23 +86,23 @@ pub(super) async fn save(
     }
 
     let listed = ListedSave {
-        world: of.world.clone(),
+        world: player.world.clone(),
         name: save.name,
         saved_at: save.at,
         lines: content.line_times().count() as u32,
         bytes: json.len() as u32,
     };
-    write(tx, of, &listed, &json).await;
+    write_save(tx, player, &listed, &json).await;
     Ok(Ok(listed))
 }
 
-async fn write(tx: &SqlTransaction, of: &WorldPlayer, save: &ListedSave, json: &str) {
-    let replace = query!(super::DELETE_SAVE, of.owner, of.world, save.name);
-    tx.run(replace.erasing()).await;
+async fn write_save(tx: &SqlTransaction, player: &WorldPlayer, save: &ListedSave, json: &str) {
+    let delete_old = query!(super::DELETE_SAVE, player.owner, player.world, save.name);
+    tx.run(delete_old.erasing()).await;
     let keep = query!(
         KEEP,
-        of.owner,
-        of.world,
+        player.owner,
+        player.world,
         save.name,
         save.saved_at,
         save.lines,
@@ -110,32 +112,33 @@ async fn write(tx: &SqlTransaction, of: &WorldPlayer, save: &ListedSave, json: &
     tx.run(keep.slow()).await;
 }
 
-/// Reads the lines of talks, and stops as soon as they are too much for a save.
+/// Reads the lines of talks, and stops as soon as they exceed the size of a save.
 struct SaveReader<'a> {
     tx: &'a SqlTransaction,
+    /// A lower bound on the size that the lines read so far take in a save.
     bytes: usize,
 }
 
 impl SaveReader<'_> {
-    fn has_too_much(&self) -> bool {
+    fn is_over_limit(&self) -> bool {
         self.bytes > SAVE_BYTES_MAX
     }
 
-    fn count(&mut self, text: &str, changes: &LineChanges) {
+    fn add_line_size(&mut self, text: &str, changes: &LineChanges) {
         let versions: usize = changes.versions.iter().map(String::len).sum();
         self.bytes += BYTES_PER_LINE_MIN + text.len() + versions;
     }
 
-    async fn chat(&mut self, chat: Session) -> SqlResult<SavedChat> {
+    async fn read_chat(&mut self, chat: Session) -> SqlResult<SavedChat> {
         let mut lines = Vec::new();
-        // The orders of a chat have no gaps.
+        // A chat's lines are numbered without gaps, so they can be paged by counting.
         for after in (0..chat.lines).step_by(PIECE_LINES as usize) {
-            if self.has_too_much() {
+            if self.is_over_limit() {
                 break;
             }
             let piece = query!(session_lines::LINES, chat.id, after, PIECE_LINES);
             for line in self.tx.rows::<SessionLine>(piece).await? {
-                self.count(&line.text, &line.changes);
+                self.add_line_size(&line.text, &line.changes);
                 lines.push(line);
             }
         }
@@ -153,16 +156,17 @@ impl SaveReader<'_> {
         })
     }
 
-    /// Leaves out what belongs to the moment: connections, turns that are still to be taken, and the invitation.
-    async fn room(&mut self, mut room: Talk) -> SqlResult<SavedRoom> {
+    /// Leaves out the room's transient state: connections, turns that are still to be taken, and the invitation.
+    async fn read_room(&mut self, mut room: Talk) -> SqlResult<SavedRoom> {
         let mut lines = Vec::new();
         let mut filter = TalkLineFilter::first(room.id, PIECE_LINES).in_pieces();
-        while filter.after < room.state.lines && !self.has_too_much() {
+        while filter.after < room.state.lines && !self.is_over_limit() {
             let mut piece: Vec<TalkLine> = self.tx.rows(room_lines::list(filter)).await?;
             piece.sort_by_key(|line| line.order);
+            // An empty piece ends the loop.
             filter.after = piece.last().map_or(room.state.lines, |line| line.order);
             for line in piece {
-                self.count(&line.text, &line.changes);
+                self.add_line_size(&line.text, &line.changes);
                 lines.push(line);
             }
         }

@@ -24,7 +24,7 @@ statements! {
     PLAYER_OF_CHAT = "SELECT owner, world FROM sessions WHERE id = $1";
     LOCK_COUNT = "SELECT lines FROM sessions WHERE id = $1 FOR UPDATE";
     COUNT_LINE = "UPDATE sessions SET lines = $2, updated_at = greatest(updated_at, $3) WHERE id = $1";
-    /// These differ from the savepoint of the writes that they enclose.
+    /// This savepoint has a name of its own, because the writes that it encloses use `SqlTransaction::savepoint`.
     SAVEPOINT = "SAVEPOINT before_lines";
     ROLL_BACK = "ROLLBACK TO before_lines";
 }
@@ -36,31 +36,32 @@ impl ValueWrites for dyn Database {
         line: &NewLine,
         rules: &ValueRules,
     ) -> PortResult<Bounded<AppendResult>> {
-        let new = line.clone();
+        let new_line = line.clone();
         let rules = rules.clone();
         self.transaction("add a line that changes values", move |tx| async move {
-            let Some(player) = lock_player_of(&tx, new.session).await? else {
+            let Some(player) = lock_player_of(&tx, new_line.session).await? else {
                 return Ok(Ok(AppendResult::NoSession));
             };
-            let Some(count) = tx.row::<u32>(query!(LOCK_COUNT, new.session)).await? else {
+            let Some(line_count) = tx.row::<u32>(query!(LOCK_COUNT, new_line.session)).await?
+            else {
                 return Ok(Ok(AppendResult::NoSession));
             };
-            let find = query!(session_lines::LINE, new.session, new.id);
-            if let Some(known) = tx.row(find).await? {
-                return Ok(Ok(AppendResult::Duplicate(known)));
+            let find = query!(session_lines::LINE, new_line.session, new_line.id);
+            if let Some(stored_line) = tx.row(find).await? {
+                return Ok(Ok(AppendResult::Duplicate(stored_line)));
             }
 
-            let line = new.line(count + 1);
-            let valued = ValuedLine::new(new.session, line.at, &line.changes);
-            if let Err(broken) = follow(&tx, &player, vec![valued], &rules).await? {
-                return Ok(Err(broken));
+            let line = new_line.line(line_count + 1);
+            let valued = ValuedLine::new(new_line.session, line.at, &line.changes);
+            if let Err(violation) = apply_to_values(&tx, &player, vec![valued], &rules).await? {
+                return Ok(Err(violation));
             }
             tx.run(whole_session::add_lines(
-                new.session,
+                new_line.session,
                 std::slice::from_ref(&line),
             ))
             .await;
-            tx.run(query!(COUNT_LINE, new.session, line.order, line.at))
+            tx.run(query!(COUNT_LINE, new_line.session, line.order, line.at))
                 .await;
             Ok(Ok(AppendResult::Added(line, None)))
         })
@@ -86,9 +87,9 @@ impl ValueWrites for dyn Database {
             let lines = std::iter::once(&replacement)
                 .chain(&copies)
                 .map(|edit| ValuedLine::new(edit.session, edit.line.at, &edit.line.changes));
-            if let Err(broken) = follow(&tx, &player, lines.collect(), &rules).await? {
+            if let Err(violation) = apply_to_values(&tx, &player, lines.collect(), &rules).await? {
                 tx.run(query!(ROLL_BACK)).await;
-                return Ok(Err(broken));
+                return Ok(Err(violation));
             }
             Ok(Ok(Some(copies)))
         })
@@ -101,10 +102,10 @@ impl ValueWrites for dyn Database {
         members: Vec<TalkMember>,
         rules: &ValueRules,
     ) -> PortResult<Bounded<bool>> {
-        let written = Arc::new((commits, members));
+        let commits_and_members = Arc::new((commits, members));
         let rules = rules.clone();
         self.transaction("store rooms and values", move |tx| async move {
-            let (commits, members) = &*written;
+            let (commits, members) = &*commits_and_members;
             let mut by_player: BTreeMap<_, Vec<_>> = BTreeMap::new();
             for RoomCommit { room, lines } in commits {
                 for line in lines {
@@ -129,9 +130,9 @@ impl ValueWrites for dyn Database {
 
             for ((owner, world), lines) in by_player {
                 let player = WorldPlayer { owner, world };
-                if let Err(broken) = follow(&tx, &player, lines, &rules).await? {
+                if let Err(violation) = apply_to_values(&tx, &player, lines, &rules).await? {
                     tx.run(query!(ROLL_BACK)).await;
-                    return Ok(Err(broken));
+                    return Ok(Err(violation));
                 }
             }
             Ok(Ok(true))
@@ -141,29 +142,33 @@ impl ValueWrites for dyn Database {
 
     async fn set_values(
         &self,
-        of: &WorldPlayer,
+        player: &WorldPlayer,
         setting: &ValueSetting,
         rules: &ValueRules,
     ) -> PortResult<SetValuesResult> {
-        let of = of.clone();
+        let player = player.clone();
         let setting = setting.clone();
         let rules = rules.clone();
         self.transaction("set a player's values", move |tx| async move {
-            if tx.run(query!(LOCK_PLAYER, of.owner)).await == 0 {
+            if tx.run(query!(LOCK_PLAYER, player.owner)).await == 0 {
                 return Ok(SetValuesResult::NoAccount);
             }
 
-            let mut playthrough = read_state(&tx, &of).await?;
-            let before = playthrough.values.current(&rules);
-            let mut expected = setting.expected.iter();
-            if !expected.all(|(name, value)| before.get(name) == Some(value)) {
-                return Ok(SetValuesResult::Unexpected(before));
+            let mut playthrough = read_state(&tx, &player).await?;
+            let current_values = playthrough.values.current(&rules);
+            let is_as_expected = setting
+                .expected
+                .iter()
+                .all(|(name, value)| current_values.get(name) == Some(value));
+            if !is_as_expected {
+                return Ok(SetValuesResult::Unexpected(current_values));
             }
 
             for (name, value) in &setting.values {
                 playthrough.values.set(name, *value);
             }
-            write_state(&tx, &of, &playthrough, false).await;
+            let erases_old_state = false;
+            write_state(&tx, &player, &playthrough, erases_old_state).await;
             Ok(SetValuesResult::Set(playthrough.values.current(&rules)))
         })
         .await
@@ -180,8 +185,9 @@ async fn lock_player_of(
     Ok(found.map(|(owner, world)| WorldPlayer { owner, world }))
 }
 
-/// Applies these lines to the values of a player who is locked.
-async fn follow(
+/// Applies these lines to the values of a player who is locked. The inner error means that they break one of the rules,
+/// and then nothing is written.
+async fn apply_to_values(
     tx: &SqlTransaction,
     player: &WorldPlayer,
     mut lines: Vec<ValuedLine<'_>>,
@@ -195,8 +201,9 @@ async fn follow(
     let mut playthrough = read_state(tx, player).await?;
     playthrough.values = match playthrough.values.following(lines, rules) {
         Ok(values) => values,
-        Err(broken) => return Ok(Err(broken)),
+        Err(violation) => return Ok(Err(violation)),
     };
-    write_state(tx, player, &playthrough, false).await;
+    let erases_old_state = false;
+    write_state(tx, player, &playthrough, erases_old_state).await;
     Ok(Ok(()))
 }
