@@ -40,6 +40,7 @@ pub(crate) struct EphemeralConversation {
     pub(crate) world: WorldId,
     /// The position of its opening in the log.
     pub(crate) seq: u64,
+    /// How many asides it has had.
     asides: u32,
 }
 
@@ -58,7 +59,7 @@ pub(crate) enum LinePlacement {
 #[derive(Default)]
 pub(crate) struct EphemeralConversations {
     by_id: HashMap<ConversationId, EphemeralConversation>,
-    /// In opening order.
+    /// The ids by the log position of their opening.
     order: BTreeMap<u64, ConversationId>,
     /// The closed conversations, in closing order.
     closed: VecDeque<ConversationId>,
@@ -125,19 +126,20 @@ impl EphemeralConversations {
         Some((entry.world, conversation.clone()))
     }
 
-    /// Adds a line at this log position; `None` if it already exists.
-    pub(crate) fn say(
+    /// Adds a line at this log position. Returns `None` if its conversation is unknown, or if the placement is `Once` and
+    /// the line is already there.
+    pub(crate) fn add_line(
         &mut self,
         new: &NewMessage,
         placement: LinePlacement,
         seq: u64,
     ) -> Option<(WorldId, Arc<SharedLine>)> {
         let mut message = Arc::clone(&new.message);
-        let share = LINES_SHARED / self.by_id.len().max(1);
-        let lines_max = share.clamp(*LINES_EACH.start(), *LINES_EACH.end());
+        let fair_share = LINES_SHARED / self.by_id.len().max(1);
+        let lines_max = fair_share.clamp(*LINES_EACH.start(), *LINES_EACH.end());
         let entry = self.by_id.get_mut(&message.conversation_id)?;
         if placement == LinePlacement::Once
-            && entry.lines.iter().any(|said| said.message.id == message.id)
+            && entry.lines.iter().any(|line| line.message.id == message.id)
         {
             return None;
         }
@@ -146,31 +148,27 @@ impl EphemeralConversations {
             entry.asides += 1;
             Arc::make_mut(&mut message).order = entry.asides;
         }
-        let said = Arc::new(SharedLine {
+        let line = Arc::new(SharedLine {
             seq,
             message,
             audience: Arc::clone(&new.audience),
             latency: new.latency,
         });
 
-        entry.lines.push_back(Arc::clone(&said));
+        entry.lines.push_back(Arc::clone(&line));
         self.lines += 1;
         while entry.lines.len() > lines_max {
             entry.lines.pop_front();
             self.lines -= 1;
         }
-        Some((entry.world, said))
+        Some((entry.world, line))
     }
 
     /// Evicts conversations until the limits hold: closed ones first, then the oldest. An event for an evicted
     /// conversation finds nothing and ends there.
     pub(crate) fn evict_to_limits(&mut self) {
-        while self.closed.len() > CLOSED_MAX
-            || self.lines > LINES_MAX
-            || self.by_id.len() - self.closed.len().min(self.by_id.len()) > ACTIVE_MAX
-        {
-            let over = self.closed.pop_front();
-            let Some(id) = over.or_else(|| self.order.first_key_value().map(|(_, id)| *id)) else {
+        while self.is_over_limits() {
+            let Some(id) = self.closed.pop_front().or_else(|| self.oldest_id()) else {
                 return;
             };
             if let Some(entry) = self.by_id.remove(&id) {
@@ -179,18 +177,27 @@ impl EphemeralConversations {
             }
         }
     }
+
+    fn is_over_limits(&self) -> bool {
+        let active_count = self.by_id.len().saturating_sub(self.closed.len());
+        self.closed.len() > CLOSED_MAX || self.lines > LINES_MAX || active_count > ACTIVE_MAX
+    }
+
+    fn oldest_id(&self) -> Option<ConversationId> {
+        self.order.first_key_value().map(|(_, id)| *id)
+    }
 }
 
 impl EphemeralConversation {
     /// Its latest lines, in order.
-    pub(crate) fn said(&self) -> impl Iterator<Item = &SharedLine> {
-        self.lines.iter().map(|said| &**said)
+    pub(crate) fn latest_lines(&self) -> impl Iterator<Item = &SharedLine> {
+        self.lines.iter().map(|line| &**line)
     }
 
-    /// The first line after this one that was said to the others.
+    /// The first ordinary line after this log position. Asides and scenes don't count.
     pub(crate) fn answer_to(&self, seq: u64) -> Option<&SharedLine> {
-        self.said()
-            .filter(|said| said.seq > seq)
-            .find(|said| said.message.kind == MessageKind::Line)
+        self.latest_lines()
+            .filter(|line| line.seq > seq)
+            .find(|line| line.message.kind == MessageKind::Line)
     }
 }

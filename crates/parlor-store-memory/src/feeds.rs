@@ -15,10 +15,11 @@ use std::sync::Arc;
 const POSTS_MAX: usize = 100_000;
 
 struct EphemeralPost {
-    said: Arc<SharedLine>,
+    line: Arc<SharedLine>,
     world: WorldId,
     author: Slug,
     kind: PostKind,
+    /// The post that this one replies to or reposts.
     about: Option<MessageId>,
     likes: HashSet<Slug>,
     replies: u32,
@@ -30,7 +31,7 @@ struct EphemeralPost {
 pub(crate) struct EphemeralPosts {
     posts: BTreeMap<u64, EphemeralPost>,
     by_id: HashMap<MessageId, u64>,
-    /// In the order in which they were posted.
+    /// The positions of each author's posts, oldest first.
     by_author: HashMap<(WorldId, Slug), VecDeque<u64>>,
 }
 
@@ -50,10 +51,10 @@ impl EphemeralPosts {
             _ => {}
         }
 
-        let seq = new.said.seq;
-        self.by_id.insert(new.said.message.id, seq);
-        let own = self.by_author.entry((new.world, new.author.clone()));
-        own.or_default().push_back(seq);
+        let seq = new.line.seq;
+        self.by_id.insert(new.line.message.id, seq);
+        let author_posts = self.by_author.entry((new.world, new.author.clone()));
+        author_posts.or_default().push_back(seq);
         self.posts.insert(seq, new);
         if self.posts.len() > POSTS_MAX {
             self.evict_oldest();
@@ -61,21 +62,26 @@ impl EphemeralPosts {
     }
 
     fn evict_oldest(&mut self) {
-        let Some((_, first)) = self.posts.pop_first() else {
+        let Some((_, oldest)) = self.posts.pop_first() else {
             return;
         };
-        self.by_id.remove(&first.said.message.id);
-        let author = (first.world, first.author);
-        if let Some(own) = self.by_author.get_mut(&author) {
-            own.pop_front();
-            if own.is_empty() {
+        self.by_id.remove(&oldest.line.message.id);
+        let author = (oldest.world, oldest.author);
+        if let Some(author_posts) = self.by_author.get_mut(&author) {
+            author_posts.pop_front();
+            if author_posts.is_empty() {
                 self.by_author.remove(&author);
             }
         }
     }
 
     /// Positions of an author's posts before `before`, newest first.
-    fn by(&self, world: WorldId, author: &Slug, before: u64) -> impl Iterator<Item = u64> {
+    fn positions_by_author(
+        &self,
+        world: WorldId,
+        author: &Slug,
+        before: u64,
+    ) -> impl Iterator<Item = u64> {
         self.by_author
             .get(&(world, author.clone()))
             .into_iter()
@@ -102,7 +108,7 @@ impl EphemeralStore {
                 return PostResult::Closed;
             }
             for step in post.effects(feed.map(|feed| feed.exchanges)) {
-                state.write(&step, now);
+                state.write_step(&step, now);
             }
             state.add_post(post);
             state.conversations.evict_to_limits();
@@ -113,43 +119,54 @@ impl EphemeralStore {
     pub fn find_post(&self, world: &Slug, id: MessageId) -> Option<Post> {
         let state = self.state.lock();
         let stored = state.feeds.get(id)?;
-        (state.find_world(world) == Some(stored.world)).then(|| state.post(stored))
+        if state.find_world(world) != Some(stored.world) {
+            return None;
+        }
+        Some(state.to_post(stored))
     }
 
     /// `followed` lists the authors that the timeline's owner follows.
     pub fn posts(
         &self,
         world: &Slug,
-        which: &PostFilter,
+        filter: &PostFilter,
         followed: &[Slug],
         after: Option<Cursor>,
         limit: u32,
     ) -> Page<Post> {
         let state = self.state.lock();
         let before = position(after);
-        let one_more = (limit as usize).saturating_add(1);
+        // One post more than the limit shows whether there is a next page.
+        let limit_plus_one = (limit as usize).saturating_add(1);
         let Some(world) = state.find_world(world) else {
             return Page::empty();
         };
 
         let feeds = &state.feeds;
-        let all = feeds
+        let in_world = feeds
             .posts
             .range(..before)
             .rev()
             .filter(|(_, post)| post.world == world);
-        let positions: Vec<u64> = match which {
-            PostFilter::All => all.map(|(seq, _)| *seq).take(one_more).collect(),
-            PostFilter::Of(author) => feeds.by(world, author, before).take(one_more).collect(),
-            PostFilter::RepliesTo(id) => all
+        let positions: Vec<u64> = match filter {
+            PostFilter::All => in_world.map(|(seq, _)| *seq).take(limit_plus_one).collect(),
+            PostFilter::Of(author) => feeds
+                .positions_by_author(world, author, before)
+                .take(limit_plus_one)
+                .collect(),
+            PostFilter::RepliesTo(id) => in_world
                 .filter(|(_, post)| post.kind == PostKind::Reply && post.about.as_ref() == Some(id))
                 .map(|(seq, _)| *seq)
-                .take(one_more)
+                .take(limit_plus_one)
                 .collect(),
             PostFilter::FollowedBy(_) => {
                 let mut latest: Vec<_> = followed
                     .iter()
-                    .flat_map(|author| feeds.by(world, author, before).take(one_more))
+                    .flat_map(|author| {
+                        feeds
+                            .positions_by_author(world, author, before)
+                            .take(limit_plus_one)
+                    })
                     .collect();
                 latest.sort_unstable_by(|a, b| b.cmp(a));
                 latest
@@ -158,8 +175,8 @@ impl EphemeralStore {
 
         let posts = positions
             .iter()
-            .take(one_more)
-            .filter_map(|seq| Some((cursor(*seq), state.post(feeds.posts.get(seq)?))));
+            .take(limit_plus_one)
+            .filter_map(|seq| Some((cursor(*seq), state.to_post(feeds.posts.get(seq)?))));
         Page::of_items(posts.collect(), limit)
     }
 
@@ -178,25 +195,25 @@ impl EphemeralStore {
             .values()
             .rev()
             .filter(|post| {
-                let at = post.said.message.created_at;
+                let at = post.line.message.created_at;
                 Some(post.world) == world
                     && post.kind != PostKind::Repost
                     && from <= at
                     && at < until
             })
-            .map(|post| (post.author.clone(), post.said.message.text.clone()))
+            .map(|post| (post.author.clone(), post.line.message.text.clone()))
             .take(limit as usize)
             .collect()
     }
 
+    /// Returns false if the world has no such post, or `who` has liked it before.
     pub fn like_post(&self, world: &Slug, who: &Slug, post: MessageId) -> bool {
         let mut state = self.state.lock();
         let world = state.find_world(world);
-        state
-            .feeds
-            .get_mut(post)
-            .filter(|post| Some(post.world) == world)
-            .is_some_and(|post| post.likes.insert(who.clone()))
+        match state.feeds.get_mut(post) {
+            Some(stored) if Some(stored.world) == world => stored.likes.insert(who.clone()),
+            _ => false,
+        }
     }
 
     /// The number of posts on an author's feed.
@@ -205,7 +222,7 @@ impl EphemeralStore {
         state
             .find_world(world)
             .and_then(|world| state.feeds.by_author.get(&(world, author.clone())))
-            .map_or(0, |own| number(own.len()))
+            .map_or(0, |positions| saturating_u32(positions.len()))
     }
 }
 
@@ -215,12 +232,12 @@ impl EphemeralState {
         let Some(entry) = self.conversations.get(post.feed.id) else {
             return;
         };
-        let Some(said) = entry.lines.back().cloned() else {
+        let Some(line) = entry.lines.back().cloned() else {
             return;
         };
         let world = entry.world;
         self.feeds.add_post(EphemeralPost {
-            said,
+            line,
             world,
             author: post.author,
             kind: post.kind,
@@ -231,25 +248,25 @@ impl EphemeralState {
         });
     }
 
-    /// A repost shows the counts of the original.
-    fn post(&self, stored: &EphemeralPost) -> Post {
+    /// Converts a stored post for callers. A repost shows the counts of the original.
+    fn to_post(&self, stored: &EphemeralPost) -> Post {
         let original = match (stored.kind, stored.about) {
             (PostKind::Repost, Some(original)) => self.feeds.get(original),
             _ => None,
         };
-        let counted = original.unwrap_or(stored);
+        let source_of_counts = original.unwrap_or(stored);
         Post {
             author: stored.author.clone(),
-            message: stored.said.message.clone(),
+            message: stored.line.message.clone(),
             kind: stored.kind,
             about: stored.about,
-            likes: number(counted.likes.len()),
-            replies: counted.replies,
-            reposts: counted.reposts,
+            likes: saturating_u32(source_of_counts.likes.len()),
+            replies: source_of_counts.replies,
+            reposts: source_of_counts.reposts,
         }
     }
 }
 
-fn number(count: usize) -> u32 {
+fn saturating_u32(count: usize) -> u32 {
     u32::try_from(count).unwrap_or(u32::MAX)
 }

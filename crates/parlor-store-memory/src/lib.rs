@@ -60,6 +60,7 @@ impl EphemeralStore {
         }
     }
 
+    /// A receiver that is notified after each change that adds to the log.
     pub fn commits(&self) -> watch::Receiver<u64> {
         self.commits.subscribe()
     }
@@ -67,9 +68,9 @@ impl EphemeralStore {
     /// Applies a change, and wakes the log's readers if the log grew.
     fn change<T>(&self, work: impl FnOnce(&mut EphemeralState) -> T) -> T {
         let mut state = self.state.lock();
-        let before = state.log.latest();
+        let latest_before = state.log.latest();
         let result = work(&mut state);
-        let grew = state.log.latest() != before;
+        let grew = state.log.latest() != latest_before;
         drop(state);
         if grew {
             self.commits.send_modify(|count| *count += 1);
@@ -84,14 +85,15 @@ impl EphemeralStore {
     pub fn commit(&self, steps: &[Effects]) -> PortResult<Vec<CommitOutcome>> {
         let now = self.clock.now();
         self.change(|state| {
-            state.refuse(steps)?;
+            state.validate_steps(steps)?;
             let mut outcomes = Vec::with_capacity(steps.len());
             for step in steps {
-                let is_orphan = step.follows && outcomes.last() == Some(&CommitOutcome::Stale);
-                outcomes.push(if is_orphan {
+                let follows_stale_step =
+                    step.follows && outcomes.last() == Some(&CommitOutcome::Stale);
+                outcomes.push(if follows_stale_step {
                     CommitOutcome::Stale
                 } else {
-                    state.write(step, now)
+                    state.write_step(step, now)
                 });
             }
             state.conversations.evict_to_limits();
@@ -113,8 +115,9 @@ impl EphemeralStore {
     pub fn set_paused(&self, world: &Slug, paused: bool) {
         self.change(|state| {
             let id = state.world(world);
-            if std::mem::replace(&mut state.worlds[id].paused, paused) != paused {
-                state.log.happened(id, Happening::Paused(paused));
+            let was_paused = std::mem::replace(&mut state.worlds[id].paused, paused);
+            if was_paused != paused {
+                state.log.log_happening(id, Happening::Paused(paused));
             }
         });
     }
@@ -122,8 +125,9 @@ impl EphemeralStore {
     pub fn set_pace(&self, world: &Slug, pace: Pace) {
         self.change(|state| {
             let id = state.world(world);
-            if state.worlds[id].pace.replace(pace) != Some(pace) {
-                state.log.happened(id, Happening::Paced(pace));
+            let old_pace = state.worlds[id].pace.replace(pace);
+            if old_pace != Some(pace) {
+                state.log.log_happening(id, Happening::Paced(pace));
             }
         });
     }
@@ -147,7 +151,7 @@ impl EphemeralState {
     }
 
     /// Rejects steps that can never be written, before anything is written.
-    fn refuse(&self, steps: &[Effects]) -> PortResult<()> {
+    fn validate_steps(&self, steps: &[Effects]) -> PortResult<()> {
         let mut opened = HashSet::new();
         for step in steps {
             if matches!(step.guard, Guard::Travel { .. }) || !step.moves.is_empty() {
@@ -156,6 +160,7 @@ impl EphemeralState {
             }
             opened.extend(step.opened.iter().map(|conversation| conversation.id));
             if matches!(step.guard, Guard::Advance { .. } | Guard::Aside { .. }) {
+                // If the conversation is missing, such a step is only stale.
                 continue;
             }
             for new in &step.messages {
@@ -174,7 +179,8 @@ impl EphemeralState {
         Ok(())
     }
 
-    fn write(&mut self, step: &Effects, now: DateTime<Utc>) -> CommitOutcome {
+    /// Applies a step if its guard holds. The outbox rows that it clears are removed either way.
+    fn write_step(&mut self, step: &Effects, now: DateTime<Utc>) -> CommitOutcome {
         for id in &step.clears {
             self.outbox.clear(id);
         }
@@ -182,11 +188,11 @@ impl EphemeralState {
             return CommitOutcome::Stale;
         }
 
-        let mut ended = Vec::new();
+        let mut to_close = Vec::new();
         for conversation in &step.opened {
-            let end = conversation.ended_at.map(|at| (conversation.id, at));
-            if self.open(conversation.clone()) {
-                ended.extend(end);
+            let is_new = self.open(conversation.clone());
+            if is_new && let Some(ended_at) = conversation.ended_at {
+                to_close.push((conversation.id, ended_at));
             }
         }
 
@@ -197,8 +203,10 @@ impl EphemeralState {
                 Guard::Aside { conversation, .. } if conversation == id => LinePlacement::Numbered,
                 _ => LinePlacement::Once,
             };
-            if let Some((world, said)) = self.conversations.say(new, placement, self.log.next()) {
-                self.log.said(world, said);
+            if let Some((world, line)) =
+                self.conversations.add_line(new, placement, self.log.next())
+            {
+                self.log.log_line(world, line);
             }
         }
 
@@ -211,9 +219,9 @@ impl EphemeralState {
             if let Some(entry) = self.conversations.get_mut(conversation) {
                 Arc::make_mut(&mut entry.conversation).exchanges += 1;
             }
-            ended.extend(close_at.map(|at| (conversation, at)));
+            to_close.extend(close_at.map(|at| (conversation, at)));
         }
-        for (id, at) in ended {
+        for (id, at) in to_close {
             self.close(id, at);
         }
 
@@ -230,7 +238,7 @@ impl EphemeralState {
             Guard::Open => step
                 .opened
                 .iter()
-                .all(|c| self.conversations.get(c.id).is_none()),
+                .all(|conversation| self.conversations.get(conversation.id).is_none()),
             Guard::Advance {
                 conversation,
                 exchanges,
@@ -239,14 +247,17 @@ impl EphemeralState {
                 entry.conversation.is_active() && entry.conversation.exchanges == exchanges
             }),
             Guard::Aside { conversation, late } => {
-                self.conversations.get(conversation).is_some_and(|entry| {
-                    (late || entry.conversation.is_active())
-                        && !entry
-                            .lines
-                            .iter()
-                            .any(|line| has_message(step, line.message.id))
-                })
+                let Some(entry) = self.conversations.get(conversation) else {
+                    return false;
+                };
+                // A late aside may also go into a conversation that has closed.
+                (late || entry.conversation.is_active())
+                    && !entry
+                        .lines
+                        .iter()
+                        .any(|line| has_message(step, line.message.id))
             }
+            // `validate_steps` has already refused these.
             Guard::Travel { .. } => false,
         }
     }
@@ -257,14 +268,14 @@ impl EphemeralState {
             return false;
         }
         let world = self.world(&conversation.world);
-        let seq = self.log.opened(world, &conversation);
+        let seq = self.log.log_opening(world, &conversation);
         self.conversations.open(world, conversation, seq);
         true
     }
 
     fn close(&mut self, id: ConversationId, at: DateTime<Utc>) {
         if let Some((world, closed)) = self.conversations.close(id, at) {
-            self.log.happened(world, Happening::Closed(closed));
+            self.log.log_happening(world, Happening::Closed(closed));
         }
     }
 }

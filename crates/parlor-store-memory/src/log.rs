@@ -52,22 +52,22 @@ impl ChangeLog {
         self.entries.range(..end)
     }
 
-    pub(crate) fn said(&mut self, world: WorldId, said: Arc<SharedLine>) {
-        self.push(world, LogEvent::Said(said));
+    pub(crate) fn log_line(&mut self, world: WorldId, line: Arc<SharedLine>) {
+        self.push(world, LogEvent::Said(line));
     }
 
-    pub(crate) fn happened(&mut self, world: WorldId, what: Happening) {
-        self.push(world, LogEvent::Other(Box::new(what)));
+    pub(crate) fn log_happening(&mut self, world: WorldId, happening: Happening) {
+        self.push(world, LogEvent::Other(Box::new(happening)));
     }
 
     /// Logs the opening of a conversation, which always starts out active. Returns the entry's position.
-    pub(crate) fn opened(&mut self, world: WorldId, conversation: &Conversation) -> u64 {
-        let then = Conversation {
+    pub(crate) fn log_opening(&mut self, world: WorldId, conversation: &Conversation) -> u64 {
+        let as_opened = Conversation {
             status: ConversationStatus::Active,
             ended_at: None,
             ..conversation.clone()
         };
-        self.happened(world, Happening::Opened(then));
+        self.log_happening(world, Happening::Opened(as_opened));
         self.latest
     }
 

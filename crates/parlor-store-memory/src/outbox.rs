@@ -18,7 +18,7 @@ struct EphemeralRow {
     row: OutboxRow,
     world: WorldId,
     seq: u64,
-    /// `None`: parked.
+    /// When the row was taken, or `None` while it is parked.
     taken_at: Option<DateTime<Utc>>,
 }
 
@@ -34,7 +34,9 @@ pub(crate) struct Outbox {
     rows: HashMap<EventId, EphemeralRow>,
     /// The parked rows, in due order.
     parked: BTreeSet<(SortKey, EventId)>,
+    /// How many rows were ever added, which numbers them in order of arrival.
     count: u64,
+    /// The dead letters, each with the row by which it can be replayed, if any.
     letters: VecDeque<(DeadLetter, Option<OutboxRow>)>,
 }
 
@@ -52,10 +54,10 @@ impl Outbox {
         if row.taken_at.is_none() {
             self.parked.insert((row.sort_key(), id));
         }
-        if let Some(before) = self.rows.insert(id, row)
-            && before.taken_at.is_none()
+        if let Some(replaced) = self.rows.insert(id, row)
+            && replaced.taken_at.is_none()
         {
-            self.parked.remove(&(before.sort_key(), id));
+            self.parked.remove(&(replaced.sort_key(), id));
         }
     }
 
@@ -68,13 +70,15 @@ impl Outbox {
         }
     }
 
+    /// Marks these rows as taken and returns copies of them.
     fn take(&mut self, ids: Vec<EventId>, now: DateTime<Utc>) -> Vec<OutboxRow> {
         let mut taken = Vec::with_capacity(ids.len());
         for id in ids {
             let Some(row) = self.rows.get_mut(&id) else {
                 continue;
             };
-            if row.taken_at.replace(now).is_none() {
+            let was_parked = row.taken_at.replace(now).is_none();
+            if was_parked {
                 self.parked.remove(&(row.sort_key(), id));
             }
             row.row.parked = false;
@@ -94,7 +98,7 @@ impl EphemeralStore {
         limit: u32,
     ) -> Vec<OutboxRow> {
         let mut state = self.state.lock();
-        let due = state.due(worlds, now, abandoned, limit as usize);
+        let due = state.takeable_rows(worlds, now, abandoned, limit as usize);
         state.outbox.take(due, now)
     }
 
@@ -114,13 +118,17 @@ impl EphemeralStore {
 
     pub fn keep_dead_letter(&self, letter: DeadLetter, row: Option<OutboxRow>) {
         let outbox = &mut self.state.lock().outbox;
-        let named = letter.id.parse().ok();
-        for id in named.into_iter().chain(row.as_ref().map(|r| r.envelope.id)) {
+        // A letter's id need not be that of an event, in which case it names no row.
+        if let Ok(id) = letter.id.parse() {
             outbox.clear(&id);
+        }
+        if let Some(row) = &row {
+            outbox.clear(&row.envelope.id);
         }
 
         let letters = &mut outbox.letters;
-        letters.retain(|(kept, _)| (&kept.world, &kept.id) != (&letter.world, &letter.id));
+        // The new letter replaces any with the same id.
+        letters.retain(|(other, _)| (&other.world, &other.id) != (&letter.world, &letter.id));
         if letters.len() == LETTERS_MAX {
             letters.pop_front();
         }
@@ -129,17 +137,17 @@ impl EphemeralStore {
 
     pub fn dead_letters(&self, world: &Slug, limit: u32) -> Vec<DeadLetter> {
         let state = self.state.lock();
-        let mut own: Vec<_> = state
+        let mut letters: Vec<_> = state
             .outbox
             .letters
             .iter()
             .map(|(letter, _)| letter)
-            .filter(|l| l.world == *world)
+            .filter(|letter| letter.world == *world)
             .cloned()
             .collect();
-        own.sort_by_key(|letter| letter.at);
-        own.truncate(limit as usize);
-        own
+        letters.sort_by_key(|letter| letter.at);
+        letters.truncate(limit as usize);
+        letters
     }
 
     /// See [`parlor_ports::store::OutboxStore::take_dead_letters`].
@@ -153,12 +161,13 @@ impl EphemeralStore {
         let mut state = self.state.lock();
 
         let letters = std::mem::take(&mut state.outbox.letters);
-        let (taken, kept): (VecDeque<_>, VecDeque<_>) =
+        let (taken, remaining): (VecDeque<_>, VecDeque<_>) =
             letters.into_iter().partition(|(letter, row)| {
-                let named = ids.is_empty() || ids.contains(&letter.id);
-                letter.world == *world && named && (row.is_some() || !replay)
+                let is_chosen = ids.is_empty() || ids.contains(&letter.id);
+                // A letter without a row can't be replayed, so a replay leaves it alone.
+                letter.world == *world && is_chosen && (row.is_some() || !replay)
             });
-        state.outbox.letters = kept;
+        state.outbox.letters = remaining;
         let count = taken.len() as u64;
         for row in taken.into_iter().filter_map(|(_, row)| row) {
             if replay {
@@ -177,7 +186,7 @@ impl EphemeralStore {
 
 impl EphemeralState {
     /// Rows that may be taken, oldest due first.
-    fn due(
+    fn takeable_rows(
         &self,
         worlds: &[Slug],
         now: DateTime<Utc>,
@@ -201,12 +210,12 @@ impl EphemeralState {
             .collect();
 
         if let Some(abandoned) = abandoned {
-            let gone = self.outbox.rows.iter().filter(|(_, row)| {
+            let abandoned_rows = self.outbox.rows.iter().filter(|(_, row)| {
                 row.taken_at.is_some_and(|at| at < abandoned.taken_before)
                     && row.row.due_at < abandoned.due_before
                     && worlds.contains(&self.worlds[row.world].name)
             });
-            due.extend(gone.map(|(id, row)| (row.sort_key(), *id)));
+            due.extend(abandoned_rows.map(|(id, row)| (row.sort_key(), *id)));
             due.sort_unstable();
             due.truncate(limit);
         }

@@ -23,7 +23,10 @@ use std::sync::Arc;
 impl EphemeralStore {
     pub fn scenes(&self, requests: &[SceneRequest]) -> Vec<Option<SceneRecord>> {
         let state = self.state.lock();
-        requests.iter().map(|one| state.scene(one)).collect()
+        requests
+            .iter()
+            .map(|request| state.scene(request))
+            .collect()
     }
 
     pub fn conversation(&self, id: ConversationId) -> Option<Conversation> {
@@ -43,26 +46,24 @@ impl EphemeralStore {
         let state = self.state.lock();
         let limit = limit as usize;
         let mut page = Page::empty();
-        let mut last = 0;
+        let mut last_scanned = 0;
         // Only a search by participant has to scan far, so only that is capped.
-        let searched = filter
+        let scan_limit = filter
             .participant
-            .as_ref()
-            .map(|_| CONVERSATIONS_SEARCHED as usize);
+            .is_some()
+            .then_some(CONVERSATIONS_SEARCHED as usize);
 
-        for (n, entry) in state
-            .conversations
-            .before(position(after))
-            .rev()
-            .enumerate()
-        {
-            let full = page.items.len() == limit;
-            if Some(n) == searched || (full && wanted(&entry.conversation, filter)) {
-                page.next = (limit > 0).then_some(cursor(last));
+        let newest_first = state.conversations.before(position(after)).rev();
+        for (scanned_count, entry) in newest_first.enumerate() {
+            let is_full = page.items.len() == limit;
+            let is_match = matches_filter(&entry.conversation, filter);
+            // The list goes on if the scan is cut short, or if a match doesn't fit on the page.
+            if Some(scanned_count) == scan_limit || (is_full && is_match) {
+                page.next = (limit > 0).then_some(cursor(last_scanned));
                 break;
             }
-            last = entry.seq;
-            if !full && wanted(&entry.conversation, filter) {
+            last_scanned = entry.seq;
+            if is_match {
                 page.items.push((*entry.conversation).clone());
             }
         }
@@ -80,7 +81,7 @@ impl EphemeralStore {
             return Page::empty();
         };
         let start = entry.position(after);
-        page(entry.said().filter(|said| said.seq > start), limit)
+        page(entry.latest_lines().filter(|line| line.seq > start), limit)
     }
 
     pub fn world_messages(&self, world: &Slug, after: Option<Cursor>, limit: u32) -> Page<Message> {
@@ -94,9 +95,9 @@ impl EphemeralStore {
         state
             .recent_lines(world, u64::MAX)
             .take(RECENT_LINES_SEARCHED as usize)
-            .filter(|said| said.audience.iter().any(|listener| listener == name))
+            .filter(|line| line.audience.iter().any(|listener| listener == name))
             .take(limit as usize)
-            .map(|said| (*said.message).clone())
+            .map(|line| (*line.message).clone())
             .collect()
     }
 
@@ -116,19 +117,26 @@ impl EphemeralStore {
 
     pub fn is_paused(&self, world: &Slug) -> bool {
         let state = self.state.lock();
-        state.worlds.iter().any(|w| w.name == *world && w.paused)
+        state
+            .worlds
+            .iter()
+            .any(|settings| settings.name == *world && settings.paused)
     }
 
     pub fn pace(&self, world: &Slug) -> Option<Pace> {
         let state = self.state.lock();
-        state.worlds.iter().find(|w| w.name == *world)?.pace
+        state
+            .worlds
+            .iter()
+            .find(|settings| settings.name == *world)?
+            .pace
     }
 
     /// See [`parlor_ports::directory::BotActivity::busy`].
     pub fn busy(&self, world: &Slug) -> HashMap<Name, u32> {
         let state = self.state.lock();
         let mut busy = HashMap::new();
-        for entry in state.talking(world) {
+        for entry in state.active_conversations(world) {
             for name in &entry.conversation.participants {
                 // Unlike `entry`, this clones a name only when it is new.
                 if let Some(count) = busy.get_mut(name) {
@@ -145,11 +153,11 @@ impl EphemeralStore {
     pub fn silent(&self, world: &Slug, before: DateTime<Utc>, limit: u32) -> Vec<ConversationId> {
         let state = self.state.lock();
         state
-            .talking(world)
+            .active_conversations(world)
             .filter(|entry| {
                 let latest = entry.lines.back();
                 entry.conversation.created_at < before
-                    && latest.is_none_or(|said| said.message.created_at < before)
+                    && latest.is_none_or(|line| line.message.created_at < before)
             })
             .map(|entry| entry.conversation.id)
             .take(limit as usize)
@@ -163,28 +171,28 @@ impl EphemeralStore {
         within: Option<ConversationId>,
     ) -> Option<InspectionResult> {
         let state = self.state.lock();
-        let said = match within {
+        let line = match within {
             Some(within) => state
                 .conversations
                 .get(within)?
-                .said()
-                .find(|said| said.message.id == id),
+                .latest_lines()
+                .find(|line| line.message.id == id),
             None => state
                 .log
                 .before(u64::MAX)
                 .rev()
-                .filter_map(LogEntry::said)
+                .filter_map(LogEntry::as_line)
                 .take(NEWEST_SEARCHED as usize)
-                .find(|said| said.message.id == id),
+                .find(|line| line.message.id == id),
         }?;
         let next = state
             .conversations
-            .get(said.message.conversation_id)
-            .and_then(|entry| entry.answer_to(said.seq));
+            .get(line.message.conversation_id)
+            .and_then(|entry| entry.answer_to(line.seq));
         Some(InspectionResult {
-            message: (*said.message).clone(),
-            audience: said.audience.to_vec(),
-            latency: said.latency,
+            message: (*line.message).clone(),
+            audience: line.audience.to_vec(),
+            latency: line.latency,
             next: next.map(|answer| AnswerTiming {
                 created_at: answer.message.created_at,
                 latency: answer.latency,
@@ -219,23 +227,24 @@ impl EphemeralState {
         let entry = self.conversations.get(request.conversation)?;
         let settings = &self.worlds[entry.world];
         let lines = &entry.lines;
-        let about = request
+        let message_index = request
             .message
-            .and_then(|id| lines.iter().rposition(|l| l.message.id == id));
-        let seen = about.map_or(lines.len(), |position| position + 1);
+            .and_then(|id| lines.iter().rposition(|line| line.message.id == id));
+        // The memory ends at the requested message, or at the newest one if that is not found.
+        let memory_end = message_index.map_or(lines.len(), |position| position + 1);
 
         let mut memory: Vec<_> = lines
-            .range(..seen)
+            .range(..memory_end)
             .rev()
-            .filter(|said| said.audience.contains(&request.viewer))
+            .filter(|line| line.audience.contains(&request.viewer))
             .take(request.window as usize)
-            .map(|said| Arc::clone(&said.message))
+            .map(|line| Arc::clone(&line.message))
             .collect();
         memory.reverse();
 
         Some(SceneRecord {
             conversation: Arc::clone(&entry.conversation),
-            message: about.map(|position| Arc::clone(&lines[position].message)),
+            message: message_index.map(|position| Arc::clone(&lines[position].message)),
             memory,
             recalled: Vec::new(),
             paused: settings.paused,
@@ -244,7 +253,7 @@ impl EphemeralState {
     }
 
     /// Active conversations, excluding feeds: a feed keeps nobody busy and never counts as silent.
-    fn talking(&self, world: &Slug) -> impl Iterator<Item = &EphemeralConversation> {
+    fn active_conversations(&self, world: &Slug) -> impl Iterator<Item = &EphemeralConversation> {
         let world = self.find_world(world);
         self.conversations.all().filter(move |entry| {
             let conversation = &entry.conversation;
@@ -261,7 +270,7 @@ impl EphemeralState {
             .before(before)
             .rev()
             .filter(move |entry| Some(entry.world) == world)
-            .filter_map(LogEntry::said)
+            .filter_map(LogEntry::as_line)
     }
 
     fn change_of(&self, entry: &LogEntry) -> Change {
@@ -269,8 +278,8 @@ impl EphemeralState {
             cursor: cursor(entry.seq),
             world: self.worlds[entry.world].name.clone(),
             what: match &entry.what {
-                LogEvent::Said(said) => Happening::Message((*said.message).clone()),
-                LogEvent::Other(what) => (**what).clone(),
+                LogEvent::Said(line) => Happening::Message((*line.message).clone()),
+                LogEvent::Other(happening) => (**happening).clone(),
             },
         }
     }
@@ -294,21 +303,21 @@ impl EphemeralConversation {
         self.lines
             .iter()
             .rev()
-            .find(|said| is_wanted(&said.message))
-            .map_or(0, |said| said.seq)
+            .find(|line| is_wanted(&line.message))
+            .map_or(0, |line| line.seq)
     }
 }
 
 impl LogEntry {
-    fn said(&self) -> Option<&SharedLine> {
+    fn as_line(&self) -> Option<&SharedLine> {
         match &self.what {
-            LogEvent::Said(said) => Some(said),
+            LogEvent::Said(line) => Some(line),
             LogEvent::Other(_) => None,
         }
     }
 }
 
-fn wanted(conversation: &Conversation, filter: &ConversationFilter) -> bool {
+fn matches_filter(conversation: &Conversation, filter: &ConversationFilter) -> bool {
     let world = filter.world.as_ref();
     let among = filter.among.as_ref();
     let status = filter.status;
@@ -323,10 +332,10 @@ fn wanted(conversation: &Conversation, filter: &ConversationFilter) -> bool {
 }
 
 fn page<'a>(lines: impl Iterator<Item = &'a SharedLine>, limit: u32) -> Page<Message> {
-    let placed = lines
+    let with_cursors = lines
         .take((limit as usize).saturating_add(1))
-        .map(|said| (cursor(said.seq), (*said.message).clone()));
-    Page::of_items(placed.collect(), limit)
+        .map(|line| (cursor(line.seq), (*line.message).clone()));
+    Page::of_items(with_cursors.collect(), limit)
 }
 
 pub(crate) fn cursor(seq: u64) -> Cursor {
