@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 /// How long to wait for a briefly held lock.
-const BUSY: Duration = Duration::from_secs(10);
+const BUSY_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Writes a consistent snapshot of the database `from` to a new file. Writers can continue meanwhile, including
 /// those in other processes.
@@ -31,7 +31,7 @@ fn open_existing(file: &Path) -> rusqlite::Result<Connection> {
     // Not read-only: if the last writer died, its log must be recovered first.
     let flags = OpenFlags::SQLITE_OPEN_READ_WRITE | OpenFlags::SQLITE_OPEN_NO_MUTEX;
     let connection = Connection::open_with_flags(file, flags)?;
-    connection.busy_timeout(BUSY)?;
+    connection.busy_timeout(BUSY_TIMEOUT)?;
     Ok(connection)
 }
 
@@ -53,7 +53,7 @@ pub fn migrate_file(file: &Path) -> PortResult<()> {
     open_existing(file)
         .map_err(Into::into)
         .and_then(|mut conn| migrate::migrate(&mut conn))
-        .map_err(|fault| fault.at("migrate"))
+        .map_err(|fault| fault.to_port_error("migrate"))
 }
 
 /// Applies the pending migrations, after saving a copy of the database if an earlier version has used it.
@@ -67,15 +67,17 @@ pub(crate) fn save_and_migrate(connection: &mut Connection) -> crate::fault::Res
 /// Saves a copy of the database beside it, and logs where. If there is no space for one, the upgrade goes ahead
 /// without it, and the log says so. `version` is the number of migrations that the database has.
 fn save_before_upgrade(connection: &Connection, version: usize) {
+    // An in-memory database has an empty path, and needs no copy.
     let Some(file) = connection.path().filter(|path| !path.is_empty()) else {
         return;
     };
     let copy = format!("{file}.schema-{version}.backup");
-    let part = PathBuf::from(format!("{copy}.{}.part", std::process::id()));
+    let partial_copy = PathBuf::from(format!("{copy}.{}.part", std::process::id()));
 
-    match save(connection, Path::new(file), &part)
-        .and_then(|()| Ok(parlor_os::files::rename(&part, Path::new(&copy))?))
-    {
+    // The copy gets its final name only when it is complete.
+    let saved = write_copy(connection, Path::new(file), &partial_copy)
+        .and_then(|()| Ok(parlor_os::files::rename(&partial_copy, Path::new(&copy))?));
+    match saved {
         Ok(()) => {
             remove_unfinished(Path::new(&copy));
             tracing::warn!(
@@ -85,7 +87,7 @@ fn save_before_upgrade(connection: &Connection, version: usize) {
         }
         Err(error) => {
             // The file may never have been created.
-            let _ = std::fs::remove_file(&part);
+            let _ = std::fs::remove_file(&partial_copy);
             tracing::warn!(%error, "upgrading the store without a copy, because none can be saved");
         }
     }
@@ -104,17 +106,25 @@ fn remove_unfinished(copy: &Path) {
     }
 }
 
+/// Whether `file` is named `COPY.PID.part` or `COPY.PID.part-journal`.
 fn is_unfinished_part(file: &Path, copy: &Path) -> bool {
-    let numbered = file.with_extension("");
-    let process_id = numbered.extension().unwrap_or_default().to_string_lossy();
+    let copy_with_pid = file.with_extension("");
+    let process_id = copy_with_pid
+        .extension()
+        .unwrap_or_default()
+        .to_string_lossy();
     file.extension()
         .is_some_and(|ending| ending == "part" || ending == "part-journal")
         && process_id.parse::<u32>().is_ok()
-        && numbered.with_extension("") == copy
+        && copy_with_pid.with_extension("") == copy
 }
 
-fn save(connection: &Connection, file: &Path, to: &Path) -> Result<(), Box<dyn std::error::Error>> {
-    // The upgrade itself may need as much space again.
+fn write_copy(
+    connection: &Connection,
+    file: &Path,
+    to: &Path,
+) -> Result<(), Box<dyn std::error::Error>> {
+    // The copy takes up to the file's size, and the upgrade itself may need as much again.
     if parlor_os::files::free_bytes(file)? / 2 < file.metadata()?.len() {
         return Err("less than twice the store's size is free on its disk".into());
     }
@@ -143,13 +153,14 @@ pub fn damage_in(file: &Path) -> Option<String> {
 /// Whether another connection has a Parlor database open. Returns `None` if the file can't be read.
 pub fn is_in_use(file: &Path) -> Option<bool> {
     // In WAL mode, every connection holds a shared lock for as long as it is open.
-    let locked = open_existing(file).and_then(|connection| {
+    let lock_attempt = open_existing(file).and_then(|connection| {
         connection.busy_timeout(Duration::ZERO)?;
         connection.execute_batch("PRAGMA locking_mode = EXCLUSIVE; BEGIN EXCLUSIVE; ROLLBACK")
     });
-    match locked {
+    match lock_attempt {
         Ok(()) => Some(false),
-        Err(error) => (error.sqlite_error_code()? == ErrorCode::DatabaseBusy).then_some(true),
+        Err(error) if error.sqlite_error_code() == Some(ErrorCode::DatabaseBusy) => Some(true),
+        Err(_) => None,
     }
 }
 
@@ -161,16 +172,18 @@ pub fn check_file(file: &Path) -> Result<(), String> {
     verdict_on(file).map_err(|error| error.to_string())?
 }
 
+/// The outer error means that the file can't be read, and the inner one describes what is wrong with its content.
 fn verdict_on(file: &Path) -> rusqlite::Result<Result<(), String>> {
     let connection = Connection::open_with_flags(file, OpenFlags::SQLITE_OPEN_READ_ONLY)?;
     let verdict: String =
         connection.query_row("PRAGMA integrity_check(1)", [], |row| row.get(0))?;
-    let tables: i64 = connection.query_row(
+    let known_table_count: i64 = connection.query_row(
         "SELECT count(*) FROM sqlite_schema WHERE name IN ('conversations', 'messages', 'outbox')",
         [],
         |row| row.get(0),
     )?;
-    Ok(match (verdict.as_str(), tables) {
+    Ok(match (verdict.as_str(), known_table_count) {
+        // All three tables of the query are there.
         ("ok", 3) => Ok(()),
         ("ok", _) => Err("it doesn't contain Parlor's tables".to_owned()),
         (verdict, _) => Err(verdict.to_owned()),

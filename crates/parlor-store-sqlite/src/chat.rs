@@ -1,7 +1,7 @@
 //! Appends lines to chats, each with the event that announces it.
 
 use crate::codec::to_json;
-use crate::core::commit::send_one;
+use crate::core::commit::add_to_outbox;
 use crate::core::outbox::EncodedRow;
 use crate::decode::decode;
 use crate::fault::Result;
@@ -14,7 +14,7 @@ use parlor_ports::PortResult;
 use parlor_ports::sessions::{AppendResult, NewLine, SessionAppends};
 use parlor_store_sql::{DatabaseKind, SESSION_LINE};
 
-const PLACE: &str = "SELECT seq, lines FROM sessions WHERE id = ?1";
+const FIND_SESSION: &str = "SELECT seq, lines FROM sessions WHERE id = ?1";
 const ADD_LINE: &str = "INSERT INTO session_lines (session, ord, id, role, fallback, at, text, care, changes) \
      VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9)";
 const COUNT_LINE: &str = "UPDATE sessions SET lines = ?2, updated_at = max(updated_at, ?3), \
@@ -31,35 +31,39 @@ impl SessionAppends for SqliteStore {
     }
 }
 
-fn append(tx: &mut Tx<'_>, new: &NewLine) -> Result<AppendResult> {
-    let place: Option<(i64, u32)> = tx.row(PLACE, params![new.session], decode)?;
-    let Some((session, lines)) = place else {
+fn append(tx: &mut Tx<'_>, new_line: &NewLine) -> Result<AppendResult> {
+    let seq_and_line_count: Option<(i64, u32)> =
+        tx.row(FIND_SESSION, params![new_line.session], decode)?;
+    let Some((session_seq, line_count)) = seq_and_line_count else {
         return Ok(AppendResult::NoSession);
     };
-    if tx.exists(HAS_LINE, params![session, new.id])? {
+    if tx.exists(HAS_LINE, params![session_seq, new_line.id])? {
         let find = SESSION_LINE.sql(DatabaseKind::Sqlite);
-        let known = tx.one_row(find, params![new.session, new.id], decode)?;
-        return Ok(AppendResult::Duplicate(known));
+        let stored_line = tx.one_row(find, params![new_line.session, new_line.id], decode)?;
+        return Ok(AppendResult::Duplicate(stored_line));
     }
 
-    let order = lines + 1;
+    let order = line_count + 1;
     let values = params![
-        session,
+        session_seq,
         order,
-        new.id,
-        new.role,
-        new.marks.fallback,
-        new.at,
-        new.text,
-        new.marks.care.as_ref().map(to_json),
-        new.changes().as_ref().map(to_json),
+        new_line.id,
+        new_line.role,
+        new_line.marks.fallback,
+        new_line.at,
+        new_line.text,
+        new_line.marks.care.as_ref().map(to_json),
+        new_line.changes().as_ref().map(to_json),
     ];
     tx.run(ADD_LINE, values)?;
-    tx.run(COUNT_LINE, params![session, order, new.at, new.title])?;
+    tx.run(
+        COUNT_LINE,
+        params![session_seq, order, new_line.at, new_line.title],
+    )?;
 
-    let event = new.event_row(order);
+    let event = new_line.event_row(order);
     if let Some(row) = &event {
-        send_one(tx, &EncodedRow::encode(row))?;
+        add_to_outbox(tx, &EncodedRow::encode(row))?;
     }
-    Ok(AppendResult::Added(new.line(order), event))
+    Ok(AppendResult::Added(new_line.line(order), event))
 }

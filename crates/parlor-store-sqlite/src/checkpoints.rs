@@ -2,7 +2,7 @@
 //!
 //! By default, SQLite has the committing connection run the checkpoint once the log is long, and all writers wait
 //! for the disk meanwhile. Here a thread does it while the writer continues. The log keeps growing only if the
-//! writer never pauses, because it can't restart until it is fully checkpointed. SQLite's automatic checkpoint then
+//! writer never pauses, because the log can't restart until it is fully checkpointed. SQLite's automatic checkpoint then
 //! does the rest, which is little by that point.
 
 use crate::connect;
@@ -25,7 +25,7 @@ pub(crate) struct Checkpoints {
 impl Checkpoints {
     /// Starts the thread for the database at `path`.
     pub(crate) fn start(path: &Path) -> Result<Self> {
-        let conn = connect::another(path)?;
+        let conn = connect::open_another(path)?;
         let (committed, commits) = sync_channel(1);
         let thread = std::thread::Builder::new()
             .name("parlor-sqlite-log".to_owned())
@@ -60,9 +60,12 @@ fn run(conn: &Connection, commits: &Receiver<()>) {
 }
 
 fn checkpoint_if_long(conn: &Connection) -> Result<()> {
+    // `NOOP` only reports the log's size.
     let log = checkpoint(conn, "NOOP")?;
     // Past the maximum the writer checkpoints. Both at once would block each other, and the log would never restart.
-    if log.pages - log.moved >= CHECKPOINT_AT && log.pages < i64::from(connect::LOG_PAGES_MAX) {
+    if log.pages - log.checkpointed_pages >= CHECKPOINT_AT
+        && log.pages < i64::from(connect::LOG_PAGES_MAX)
+    {
         checkpoint(conn, "PASSIVE")?;
     }
     Ok(())
@@ -73,16 +76,17 @@ pub(crate) struct WalSize {
     /// Another connection blocked the checkpoint.
     pub(crate) is_busy: bool,
     pages: i64,
-    moved: i64,
+    checkpointed_pages: i64,
 }
 
+/// Runs a checkpoint in one of SQLite's modes, such as `PASSIVE` or `TRUNCATE`, and returns the log's size after it.
 pub(crate) fn checkpoint(conn: &Connection, mode: &str) -> Result<WalSize> {
     let sql = format!("PRAGMA wal_checkpoint({mode})");
     Ok(conn.prepare_cached(&sql)?.query_row([], |row| {
         Ok(WalSize {
             is_busy: row.get(0)?,
             pages: row.get(1)?,
-            moved: row.get(2)?,
+            checkpointed_pages: row.get(2)?,
         })
     })?)
 }
@@ -116,7 +120,7 @@ mod tests {
         let moved = async {
             loop {
                 let log = checkpoint(&conn, "NOOP").unwrap();
-                if log.pages > CHECKPOINT_AT && log.moved == log.pages {
+                if log.pages > CHECKPOINT_AT && log.checkpointed_pages == log.pages {
                     return;
                 }
                 tokio::time::sleep(Duration::from_millis(10)).await;

@@ -50,7 +50,7 @@ fn split(text: &str) -> Vec<Name> {
 }
 
 /// True when `name` is one of the joined names.
-pub(crate) fn holds(names: &str, name: &str) -> bool {
+pub(crate) fn contains_name(names: &str, name: &str) -> bool {
     !names.is_empty() && names.split(SEPARATOR).any(|listed| listed == name)
 }
 
@@ -67,9 +67,13 @@ pub(crate) fn variant<T: StoredEnum>(row: &Row<'_>, column: usize) -> rusqlite::
 
 fn optional_variant<T: StoredEnum>(row: &Row<'_>, column: usize) -> rusqlite::Result<Option<T>> {
     let code: Option<i64> = row.get(column)?;
-    code.map(|_| variant(row, column)).transpose()
+    match code {
+        Some(_) => variant(row, column).map(Some),
+        None => Ok(None),
+    }
 }
 
+/// Reads the first column. It is passed as the row reader of queries that select one value.
 pub(crate) fn first<T: FromSql>(row: &Row<'_>) -> rusqlite::Result<T> {
     row.get(0)
 }
@@ -82,6 +86,7 @@ pub(crate) fn unreadable(
     Error::FromSqlConversionFailure(column, Type::Text, error.into())
 }
 
+/// The number that the column `kind` of the outbox has for an envelope's body. [`body`] is the inverse.
 pub(crate) fn body_kind(body: &EventBody) -> i64 {
     match body {
         EventBody::Opening(_) => 0,
@@ -95,19 +100,25 @@ pub(crate) fn body_kind(body: &EventBody) -> i64 {
 }
 
 /// The body of an envelope from its kind and JSON.
-pub(crate) fn body(row: &Row<'_>, kind: usize, data: usize) -> rusqlite::Result<EventBody> {
-    Ok(match row.get(kind)? {
-        0 => EventBody::Opening(json(row, data)?),
-        1 => EventBody::Said(json(row, data)?),
-        2 => EventBody::Overheard(json(row, data)?),
+pub(crate) fn body(
+    row: &Row<'_>,
+    kind_column: usize,
+    json_column: usize,
+) -> rusqlite::Result<EventBody> {
+    Ok(match row.get(kind_column)? {
+        0 => EventBody::Opening(json(row, json_column)?),
+        1 => EventBody::Said(json(row, json_column)?),
+        2 => EventBody::Overheard(json(row, json_column)?),
         3 => {
-            let again = Redelivery::from_json(text(row, data)?.as_bytes());
-            EventBody::Again(Box::new(again.map_err(|error| unreadable(data, error))?))
+            let redelivery = Redelivery::from_json(text(row, json_column)?.as_bytes());
+            EventBody::Again(Box::new(
+                redelivery.map_err(|error| unreadable(json_column, error))?,
+            ))
         }
-        4 => EventBody::Wrote(json(row, data)?),
-        5 => EventBody::Answered(json(row, data)?),
-        6 => EventBody::Arrival(json(row, data)?),
-        other => return Err(Error::IntegralValueOutOfRange(kind, other)),
+        4 => EventBody::Wrote(json(row, json_column)?),
+        5 => EventBody::Answered(json(row, json_column)?),
+        6 => EventBody::Arrival(json(row, json_column)?),
+        other => return Err(Error::IntegralValueOutOfRange(kind_column, other)),
     })
 }
 
@@ -197,18 +208,20 @@ impl MessageContext {
         }
     }
 
-    /// From the columns [`CONTEXT`], `at` being the first of them.
-    fn read(row: &Row<'_>, at: usize) -> rusqlite::Result<Self> {
+    /// Reads the columns [`CONTEXT`], which begin at `first_column`.
+    fn read(row: &Row<'_>, first_column: usize) -> rusqlite::Result<Self> {
         Ok(Self {
-            conversation: ConversationId(uuid(row, at)?),
-            parent: optional_uuid(row, at + 1)?.map(ConversationId),
-            kind: variant(row, at + 2)?,
+            conversation: ConversationId(uuid(row, first_column)?),
+            parent: optional_uuid(row, first_column + 1)?.map(ConversationId),
+            kind: variant(row, first_column + 2)?,
         })
     }
 }
 
 /// The columns that [`MessageContext::read`] reads, of `conversations AS c`.
 pub(crate) const CONTEXT: &str = "c.id, c.parent, c.kind";
+/// The number of those columns.
+pub(crate) const CONTEXT_COLUMNS: usize = 3;
 
 /// The columns that [`message`] reads, of `messages AS m`, always first in a row. [`MESSAGE_SEQ`], [`MESSAGE_ID`]
 /// and [`MESSAGE_AUDIENCE`] are indexes into them.
@@ -221,12 +234,12 @@ pub(crate) const MESSAGE_AUDIENCE: usize = 2;
 pub(crate) const MESSAGE_COLUMNS: usize = 14;
 
 /// A message from the columns [`MESSAGE`].
-pub(crate) fn message(row: &Row<'_>, place: MessageContext) -> rusqlite::Result<Message> {
+pub(crate) fn message(row: &Row<'_>, context: MessageContext) -> rusqlite::Result<Message> {
     Ok(Message {
         id: MessageId(uuid(row, MESSAGE_ID)?),
-        conversation_id: place.conversation,
-        parent_id: place.parent,
-        conversation_kind: place.kind,
+        conversation_id: context.conversation,
+        parent_id: context.parent,
+        conversation_kind: context.kind,
         order: row.get(3)?,
         kind: variant(row, 4)?,
         role: variant(row, 5)?,
@@ -261,7 +274,7 @@ mod tests {
     #[test]
     fn a_name_that_would_be_read_back_differently_is_refused() {
         for bad in ["", "Ross\nRachel"] {
-            let error = join(&[bad]).unwrap_err().at("commit");
+            let error = join(&[bad]).unwrap_err().to_port_error("commit");
             assert!(
                 !error.is_retryable() && error.to_string().contains("one line"),
                 "{error}"
@@ -271,7 +284,9 @@ mod tests {
 
     #[test]
     fn a_name_does_not_match_a_longer_name_that_contains_it() {
-        assert!(holds("Ann\nAnna", "Anna") && holds("Anna\nAnn", "Ann"));
-        assert!(!holds("Anna", "Ann") && !holds("", "") && !holds("Ann", ""));
+        assert!(contains_name("Ann\nAnna", "Anna") && contains_name("Anna\nAnn", "Ann"));
+        assert!(
+            !contains_name("Anna", "Ann") && !contains_name("", "") && !contains_name("Ann", "")
+        );
     }
 }

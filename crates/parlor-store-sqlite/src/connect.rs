@@ -26,6 +26,7 @@ const LOG_BYTES_KEPT: u32 = 300 << 20;
 /// writes in one transaction, or pages are written to the log twice. A reader's is invalidated by every commit.
 const WRITER_CACHE_KIB: u32 = 64 << 10;
 const READER_CACHE_KIB: u32 = 2 << 10;
+/// How often to try switching to WAL mode.
 /// Two processes creating the same new file can collide; that clears within milliseconds.
 const WAL_TRIES_MAX: u32 = 100;
 
@@ -62,26 +63,26 @@ pub(crate) fn writer(options: &SqliteOptions) -> Result<Connection> {
     pragma(&conn, "secure_delete", 1)?;
     pragma(&conn, "wal_autocheckpoint", LOG_PAGES_MAX)?;
     pragma(&conn, "journal_size_limit", LOG_BYTES_KEPT)?;
-    keep_statements(&conn)?;
+    cache_statements(&conn)?;
     Ok(conn)
 }
 
 /// A connection that reads the file at `path`.
 pub(crate) fn reader(path: &Path) -> Result<Connection> {
-    let conn = another(path)?;
+    let conn = open_another(path)?;
     conn.execute_batch(&format!(
         "PRAGMA query_only = ON;
          PRAGMA cache_size = -{READER_CACHE_KIB};
          PRAGMA temp_store = MEMORY;
          PRAGMA foreign_keys = ON;"
     ))?;
-    keep_statements(&conn)?;
+    cache_statements(&conn)?;
     Ok(conn)
 }
 
 /// Makes a connection parse and plan each statement only once. By default, SQLite does so again whenever a value is
 /// bound that might change the plan, such as that of `LIMIT`.
-fn keep_statements(conn: &Connection) -> Result<()> {
+fn cache_statements(conn: &Connection) -> Result<()> {
     conn.set_prepared_statement_cache_capacity(STATEMENTS_MAX);
     conn.set_db_config(DbConfig::SQLITE_DBCONFIG_ENABLE_QPSG, true)?;
     Ok(())
@@ -89,13 +90,13 @@ fn keep_statements(conn: &Connection) -> Result<()> {
 
 /// The connection that erases deleted data. Its temporary tables are files, since they can be as large as the database.
 pub(crate) fn eraser(path: &Path) -> Result<Connection> {
-    let conn = another(path)?;
+    let conn = open_another(path)?;
     conn.execute_batch("PRAGMA synchronous = NORMAL")?;
     Ok(conn)
 }
 
 /// Opens another connection to an existing file.
-pub(crate) fn another(path: &Path) -> Result<Connection> {
+pub(crate) fn open_another(path: &Path) -> Result<Connection> {
     let flags = OpenFlags::SQLITE_OPEN_READ_WRITE | OpenFlags::SQLITE_OPEN_NO_MUTEX;
     let conn = Connection::open_with_flags(path, flags)?;
     conn.busy_timeout(BUSY_TIMEOUT)?;
@@ -118,16 +119,16 @@ fn make_private(path: &Path) -> Result<()> {
     // Closing a file releases all of the process's locks on it, so no other thread may open it meanwhile.
     static MAKING: Mutex<()> = Mutex::new(());
     let _making = MAKING.lock();
-    let new = private::open(path, OpenOptions::new().write(true).create_new(true));
-    match new {
+    let created = private::open(path, OpenOptions::new().write(true).create_new(true));
+    match created {
         Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {}
-        // If creating the file failed, SQLite reports why.
+        // Either the file is new and already private, or creating it failed, which SQLite will report.
         _ => return Ok(()),
     }
 
-    for tail in ["", "-wal", "-shm"] {
+    for suffix in ["", "-wal", "-shm"] {
         let mut file = OsString::from(path);
-        file.push(tail);
+        file.push(suffix);
         let file = Path::new(&file);
         if let Ok(false) = private::restrict(file) {
             tracing::warn!(
@@ -144,7 +145,8 @@ fn pragma(conn: &Connection, name: &str, value: u32) -> Result<()> {
     Ok(conn.pragma_update_and_check(None, name, value, |_| Ok(()))?)
 }
 
-/// Retries, because SQLite doesn't wait while another connection switches the same new file to WAL.
+/// Switches the database to WAL mode. It retries, because SQLite doesn't wait while another connection switches the same
+/// new file.
 fn enter_wal(conn: &Connection) -> Result<()> {
     let mut tries = 0;
     loop {

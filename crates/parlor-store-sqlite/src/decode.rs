@@ -10,24 +10,30 @@ pub(crate) fn decode<T: DecodeRow>(row: &Row<'_>) -> Result<T> {
     decode_at(row, 0)
 }
 
-pub(crate) fn decode_at<T: DecodeRow>(row: &Row<'_>, at: usize) -> Result<T> {
-    let mut reader = ColumnCursor { row, next: at };
+/// Decodes a value from the columns that begin at `first_column`.
+pub(crate) fn decode_at<T: DecodeRow>(row: &Row<'_>, first_column: usize) -> Result<T> {
+    let mut reader = ColumnCursor {
+        row,
+        next: first_column,
+    };
+    // The reader has already advanced past the column that failed.
     T::decode(&mut reader).map_err(|error| codec::unreadable(reader.next - 1, error))
 }
 
 /// A conversation from a row that begins with the columns [`codec::CONVERSATION`].
 pub(crate) fn conversation(row: &Row<'_>) -> Result<Conversation> {
+    // Column 0 is the conversation's `seq`.
     decode_at(row, 1)
 }
 
-pub(crate) fn column<'r>(row: &'r Row<'_>, at: usize) -> Result<SqlColumn<'r>> {
-    Ok(match row.get_ref(at)? {
+pub(crate) fn column<'r>(row: &'r Row<'_>, index: usize) -> Result<SqlColumn<'r>> {
+    Ok(match row.get_ref(index)? {
         ValueRef::Null => SqlColumn::Null,
         ValueRef::Integer(number) => SqlColumn::Integer(number),
         ValueRef::Real(number) => SqlColumn::Real(number),
         ValueRef::Blob(bytes) => SqlColumn::Bytes(bytes.into()),
         ValueRef::Text(bytes) => {
-            let text = str::from_utf8(bytes).map_err(|error| codec::unreadable(at, error))?;
+            let text = str::from_utf8(bytes).map_err(|error| codec::unreadable(index, error))?;
             SqlColumn::Text(text.into())
         }
     })

@@ -32,7 +32,8 @@ impl From<rusqlite::Error> for Fault {
 }
 
 impl Fault {
-    pub(crate) fn at(&self, doing: &str) -> PortError {
+    /// Converts the fault to a port's error. `doing` says what failed, such as "store a key".
+    pub(crate) fn to_port_error(&self, doing: &str) -> PortError {
         let context = format!("sqlite: {doing}");
         match self {
             Self::DiskFull => PortError::disk_full(&context),
@@ -77,7 +78,7 @@ mod tests {
         let conn = rusqlite::Connection::open_in_memory().unwrap();
         let filled = conn
             .execute_batch("PRAGMA max_page_count = 2; CREATE TABLE t AS SELECT zeroblob(100000)");
-        let error = Fault::from(filled.unwrap_err()).at("write");
+        let error = Fault::from(filled.unwrap_err()).to_port_error("write");
         assert!(error.is_disk_full() && error.is_retryable(), "{error}");
     }
 }

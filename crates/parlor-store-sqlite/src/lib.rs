@@ -15,9 +15,9 @@
 //! **The log of changes** is one sequence over `messages` and `happenings`, assigned inside the write transaction.
 //! SQLite allows one writer at a time across all processes, so sequence order is commit order.
 //!
-//! **Permanently deleted data** is erased from the files as well: `erase`.
+//! **Permanently deleted data** is erased from the files as well. See the module `erase`.
 //!
-//! **Ephemeral lines** (`?lines=passing`) never reach the database: `parlor-store-memory`.
+//! **Ephemeral lines** (`?lines=passing`) never reach the database. They are kept by `parlor-store-memory`.
 //!
 //! Most queries are in `parlor-store-sql`, and `shared` runs them. The ones here read and write messages.
 //!

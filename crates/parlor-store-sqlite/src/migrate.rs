@@ -21,12 +21,12 @@ const ALL: &[(&str, &str)] = &[
     migration!("0003_words"),
     migration!("0004_presence"),
     migration!("0006_keys"),
-    // Came after 0006: an applied one never moves.
+    // This was added after 0006. The order of applied migrations can't change, so it stays behind it.
     migration!("0005_catalogue"),
     migration!("0007_accounts"),
     migration!("0008_sessions"),
     migration!("0010_companions"),
-    // Came after 0010: an applied one never moves.
+    // Likewise, this was added after 0010.
     migration!("0009_journeys"),
     migration!("0014_directory"),
     migration!("0020_feeds"),
@@ -66,7 +66,7 @@ const ALL: &[(&str, &str)] = &[
     migration!("0064_moving_in"),
 ];
 
-/// In a new database nobody has deleted anything yet.
+/// Runs on a new database, in which nothing has been deleted yet, to drop the erasures that migrations request.
 const NOTHING_TO_ERASE: &str = "DELETE FROM erasures";
 
 /// The names of the migrations that are not applied yet.
@@ -101,18 +101,20 @@ pub(crate) fn migrate(conn: &mut Connection) -> Result<()> {
     let migrations = Migrations::from_iter(ALL.iter().map(|(_, sql)| M::up(sql)));
     let mut tries_left = ALL.len();
     loop {
-        let before = pending(conn)?.len();
-        if before == 0 {
+        let pending_count = pending(conn)?.len();
+        if pending_count == 0 {
             return Ok(());
         }
         conn.set_transaction_behavior(rusqlite::TransactionBehavior::Immediate);
         let Err(error) = migrations.to_latest(conn) else {
-            if before == ALL.len() {
+            let is_new_database = pending_count == ALL.len();
+            if is_new_database {
                 conn.execute_batch(NOTHING_TO_ERASE)?;
             }
             return Ok(());
         };
-        if pending(conn)?.len() == before || tries_left == 0 {
+        let has_other_process_advanced = pending(conn)?.len() != pending_count;
+        if !has_other_process_advanced || tries_left == 0 {
             return Err(fault(error));
         }
         tries_left -= 1;
@@ -135,7 +137,7 @@ mod tests {
         let mut conn = Connection::open_in_memory().unwrap();
         conn.execute_batch("PRAGMA user_version = 99").unwrap();
         for result in [pending(&conn).map(|_| ()), migrate(&mut conn)] {
-            let error = result.unwrap_err().at("migrate");
+            let error = result.unwrap_err().to_port_error("migrate");
             assert!(!error.is_retryable());
             assert!(error.to_string().contains("use a newer parlor"), "{error}");
             let format = format!("newer than format {}", data_format::DATA_FORMAT);

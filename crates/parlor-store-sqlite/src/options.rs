@@ -57,13 +57,13 @@ impl FromStr for SqliteOptions {
     type Err = String;
 
     fn from_str(url: &str) -> Result<Self, Self::Err> {
-        let rest = url
+        let address = url
             .strip_prefix("sqlite:")
             .ok_or_else(|| format!("'{url}' is not a sqlite address: write sqlite:PATH"))?;
-        let (place, query) = split_query(rest);
-        let path = place
+        let (location, query) = split_query(address);
+        let path = location
             .strip_prefix("//")
-            .map_or(place, parlor_os::files::path_in_url);
+            .map_or(location, parlor_os::files::path_in_url);
         let mut options = match path {
             "" => return Err(format!("'{url}' names no file: write sqlite:PATH")),
             ":memory:" => Self::memory(),

@@ -23,7 +23,7 @@ macro_rules! params {
 pub(crate) use params;
 
 pub(crate) trait SqlParameter {
-    fn bound(&self) -> Result<ToSqlOutput<'_>>;
+    fn to_sql_output(&self) -> Result<ToSqlOutput<'_>>;
 }
 
 /// Bridges to `ToSql`, which this crate can't implement for the model's types.
@@ -33,14 +33,15 @@ pub(crate) struct SqlValue<'a, T: ?Sized> {
 
 impl<T: SqlParameter + ?Sized> ToSql for SqlValue<'_, T> {
     fn to_sql(&self) -> Result<ToSqlOutput<'_>> {
-        self.of.bound()
+        self.of.to_sql_output()
     }
 }
 
+/// Implements [`SqlParameter`] for each listed type, with the closure's body as the conversion.
 macro_rules! bound_as {
     ($(|$value:ident: $($kind:ty),+| $convert:expr;)*) => {$($(
         impl SqlParameter for $kind {
-            fn bound(&self) -> Result<ToSqlOutput<'_>> {
+            fn to_sql_output(&self) -> Result<ToSqlOutput<'_>> {
                 let $value = self;
                 $convert
             }
@@ -52,21 +53,21 @@ bound_as! {
     |plain: bool, u8, u32, i32, i64, f64, str, String, [u8], [u8; 32], Vec<u8>, Value| plain.to_sql();
     |text: Slug, Name, Username, Mood, Activity, Difficulty| text.as_str().to_sql();
     |id: Uuid| id.as_bytes().to_sql();
-    |id: AccountId, ConversationId, EventId, MessageId, RunId| id.0.bound();
+    |id: AccountId, ConversationId, EventId, MessageId, RunId| id.0.to_sql_output();
     |time: DateTime<Utc>| Ok(time.timestamp_micros().into());
     |kind: ConversationKind, ConversationStatus, MessageKind, SpeakerRole| Ok(kind.code().into());
     |kind: MoveState, MovedBy, PostKind, QuarrelEffect| Ok(kind.code().into());
 }
 
 impl<T: SqlParameter + ?Sized> SqlParameter for &T {
-    fn bound(&self) -> Result<ToSqlOutput<'_>> {
-        T::bound(self)
+    fn to_sql_output(&self) -> Result<ToSqlOutput<'_>> {
+        T::to_sql_output(self)
     }
 }
 
 impl<T: SqlParameter> SqlParameter for Option<T> {
-    fn bound(&self) -> Result<ToSqlOutput<'_>> {
+    fn to_sql_output(&self) -> Result<ToSqlOutput<'_>> {
         self.as_ref()
-            .map_or(Ok(ToSqlOutput::Owned(Value::Null)), T::bound)
+            .map_or(Ok(ToSqlOutput::Owned(Value::Null)), T::to_sql_output)
     }
 }

@@ -4,33 +4,33 @@
 use std::time::{Duration, Instant};
 
 /// The time between commits on a continuously busy server.
-const APART: Duration = Duration::from_secs(1);
+const COMMIT_INTERVAL: Duration = Duration::from_secs(1);
 /// How many commits go through without delay after a quiet period, so that people in a chat rarely notice.
 const BURST: u32 = 30;
 
 /// Tracks how far commits have run ahead of the allowed rate.
 pub(crate) struct CommitRation {
-    /// When the allowed rate will have caught up with them.
-    even_at: Instant,
+    /// When the allowed rate will have caught up with the commits made so far.
+    caught_up_at: Instant,
 }
 
 impl CommitRation {
     pub(crate) fn new() -> Self {
         Self {
-            even_at: Instant::now(),
+            caught_up_at: Instant::now(),
         }
     }
 
     /// Counts a commit that has written something.
     pub(crate) fn spend(&mut self, now: Instant) {
-        self.even_at = self.even_at.max(now) + APART;
+        self.caught_up_at = self.caught_up_at.max(now) + COMMIT_INTERVAL;
     }
 
     /// How long the next commit has to wait.
     pub(crate) fn wait(&self, now: Instant) -> Duration {
-        self.even_at
+        self.caught_up_at
             .saturating_duration_since(now)
-            .saturating_sub(APART * BURST)
+            .saturating_sub(COMMIT_INTERVAL * BURST)
     }
 }
 
@@ -45,7 +45,7 @@ mod tests {
         (0..BURST).for_each(|_| ration.spend(now));
         assert!(ration.wait(now).is_zero());
         ration.spend(now);
-        assert_eq!(ration.wait(now), APART);
-        assert!(ration.wait(now + APART).is_zero());
+        assert_eq!(ration.wait(now), COMMIT_INTERVAL);
+        assert!(ration.wait(now + COMMIT_INTERVAL).is_zero());
     }
 }

@@ -9,11 +9,11 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use tokio::sync::Semaphore;
 
-/// At most this many reads at the same time. It is more than a gateway allows its reading requests, so that a line always
-/// finds a connection.
+/// The maximum number of concurrent reads. A gateway allows its reading requests fewer than this, so that handling a line
+/// always finds a connection.
 const READERS_MAX: u32 = 8;
 
-/// Queries that belong together.
+/// Queries that run together, in one snapshot.
 pub(crate) type ReadWork = Box<dyn Fn(&Connection) -> Result<AnyResult> + Send>;
 
 /// A few connections to one file, opened when first needed.
@@ -47,7 +47,7 @@ impl Readers {
                 Some(conn) => conn,
                 None => connect::reader(&path)?,
             };
-            let result = in_one_view(&conn, &work);
+            let result = read_in_snapshot(&conn, &work);
             // Don't reuse a connection that is still in a transaction.
             if conn.is_autocommit() {
                 idle.lock().push(conn);
@@ -68,7 +68,7 @@ impl Readers {
     }
 }
 
-fn in_one_view(conn: &Connection, work: &ReadWork) -> Result<AnyResult> {
+fn read_in_snapshot(conn: &Connection, work: &ReadWork) -> Result<AnyResult> {
     conn.prepare_cached("BEGIN")?.execute([])?;
     let result = work(conn);
     let end = if result.is_ok() { "COMMIT" } else { "ROLLBACK" };

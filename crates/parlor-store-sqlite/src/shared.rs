@@ -32,7 +32,9 @@ impl Database for SqliteStore {
     }
 
     async fn run_queries(&self, doing: &str, queries: Vec<Query>) -> PortResult<QueryOutput> {
-        if matches!(&queries[..], [query] if query.sql(self.kind()).starts_with("SELECT")) {
+        let is_single_select =
+            matches!(&queries[..], [query] if query.sql(self.kind()).starts_with("SELECT"));
+        if is_single_select {
             return self
                 .read(doing, move |conn| {
                     run(conn, &queries[0], &mut |world| find_world(conn, world))
@@ -40,11 +42,11 @@ impl Database for SqliteStore {
                 .await;
         }
         self.write(doing, move |tx| {
-            let mut last = QueryOutput::default();
+            let mut last_output = QueryOutput::default();
             for query in &queries {
-                last = write(tx, query)?;
+                last_output = run_in_transaction(tx, query)?;
             }
-            Ok(last)
+            Ok(last_output)
         })
         .await
     }
@@ -58,7 +60,7 @@ impl Database for SqliteStore {
             let mut step = body.start(DatabaseKind::Sqlite);
             loop {
                 step = match step {
-                    TransactionStep::Run(query) => body.resume(write(tx, &query)?),
+                    TransactionStep::Run(query) => body.resume(run_in_transaction(tx, &query)?),
                     TransactionStep::Commit(result) => return Ok(result),
                     TransactionStep::Fail(error) => return Err(Fault::Refused(error.to_string())),
                 };
@@ -71,7 +73,8 @@ impl Database for SqliteStore {
 /// Finds the number of a world by its name.
 type WorldLookup<'a> = dyn FnMut(&str) -> Result<Option<i64>> + 'a;
 
-fn write(tx: &mut Tx<'_>, query: &Query) -> Result<QueryOutput> {
+/// Runs a query in the writer's transaction, and honours its flags `ignores_duplicate` and `erases`.
+fn run_in_transaction(tx: &mut Tx<'_>, query: &Query) -> Result<QueryOutput> {
     let output = match run(tx.conn, query, &mut |world| tx.world(world).map(Some)) {
         Err(Fault::Sqlite(Error::SqliteFailure(cause, _)))
             if query.ignores_duplicate && cause.extended_code == SQLITE_CONSTRAINT_UNIQUE =>
@@ -93,18 +96,19 @@ fn run(
     world_number: &mut WorldLookup<'_>,
 ) -> Result<QueryOutput> {
     let mut statement = conn.prepare_cached(query.sql(DatabaseKind::Sqlite))?;
-    let wanted = statement.parameter_count();
-    let given = query.parameters().len();
+    let expected_count = statement.parameter_count();
+    let given_count = query.parameters().len();
     // Any further parameters are used only by PostgreSQL's version of the statement.
     let parameters = query
         .parameters()
-        .get(..wanted)
-        .ok_or(Error::InvalidParameterCount(given, wanted))?;
+        .get(..expected_count)
+        .ok_or(Error::InvalidParameterCount(given_count, expected_count))?;
 
     let mut output = QueryOutput::default();
     for item in 0..query.items() {
         for (index, parameter) in parameters.iter().enumerate() {
-            statement.raw_bind_parameter(index + 1, value(parameter, item, world_number)?)?;
+            statement
+                .raw_bind_parameter(index + 1, value_to_bind(parameter, item, world_number)?)?;
         }
         let rows = read_rows(&mut statement, query.bytes_max)?;
         output.count += if statement.readonly() {
@@ -117,27 +121,30 @@ fn run(
     Ok(output)
 }
 
+/// Runs a bound statement and copies its rows. With `bytes_max`, the last column must be a row's size, and reading stops
+/// once the sizes add up to the limit.
 fn read_rows(
     statement: &mut Statement<'_>,
     bytes_max: Option<u32>,
 ) -> Result<Vec<Vec<SqlColumn<'static>>>> {
-    let width = statement.column_count();
+    let column_count = statement.column_count();
     let mut rows = statement.raw_query();
     let mut bytes_left = bytes_max.map(i64::from);
-    let mut found = Vec::new();
+    let mut copied_rows = Vec::new();
     while bytes_left.is_none_or(|left| left > 0)
         && let Some(row) = rows.next()?
     {
         if let Some(left) = &mut bytes_left {
-            *left -= row.get::<_, i64>(width - 1)?;
+            *left -= row.get::<_, i64>(column_count - 1)?;
         }
-        let columns = (0..width).map(|at| column(row, at).map(SqlColumn::into_owned));
-        found.push(columns.collect::<rusqlite::Result<_>>()?);
+        let columns = (0..column_count).map(|index| column(row, index).map(SqlColumn::into_owned));
+        copied_rows.push(columns.collect::<rusqlite::Result<_>>()?);
     }
-    Ok(found)
+    Ok(copied_rows)
 }
 
-fn value<'p>(
+/// The value to bind for a parameter, for one item of the query's lists.
+fn value_to_bind<'p>(
     parameter: &'p Parameter,
     item: usize,
     world_number: &mut WorldLookup<'_>,

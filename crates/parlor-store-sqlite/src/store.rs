@@ -66,7 +66,7 @@ impl SqliteStore {
         .await
         .map_err(|error| PortError::terminal(&doing, error))?;
         Ok(Self {
-            writer: started.map_err(|fault| fault.at(&doing))?,
+            writer: started.map_err(|fault| fault.to_port_error(&doing))?,
             readers,
             recent: Arc::default(),
             ephemeral,
@@ -82,7 +82,7 @@ impl SqliteStore {
     }
 
     /// Fails while a full disk is being simulated.
-    pub(crate) fn has_space(&self) -> PortResult<()> {
+    pub(crate) fn check_disk_space(&self) -> PortResult<()> {
         self.faults.as_ref().map_or(Ok(()), |faults| faults.disk())
     }
 
@@ -115,18 +115,19 @@ impl SqliteStore {
     ) -> PortResult<T> {
         let world = world.clone();
         self.read(doing, move |conn| match find_world(conn, world.as_str())? {
-            Some(world) => work(conn, world),
+            Some(world_id) => work(conn, world_id),
             None => Ok(T::default()),
         })
         .await
     }
 
+    /// The part of `read` that is not generic.
     async fn read_any(&self, doing: &str, work: ReadWork) -> PortResult<AnyResult> {
         let result = match &self.readers {
             Some(readers) => readers.read(work).await,
             None => self.writer.write(Box::new(move |tx| work(tx.conn))).await,
         };
-        result.map_err(|fault| fault.at(doing))
+        result.map_err(|fault| fault.to_port_error(doing))
     }
 
     /// Writes, possibly batched with other requests; `work` may run twice. `doing` is used in the error message.
@@ -135,14 +136,16 @@ impl SqliteStore {
         doing: &str,
         mut work: impl FnMut(&mut Tx<'_>) -> Result<T> + Send + 'static,
     ) -> PortResult<T> {
-        self.has_space()?;
+        self.check_disk_space()?;
         let work = Box::new(move |tx: &mut Tx<'_>| work(tx).map(AnyResult::new));
         let result = self.writer.write(work).await;
-        result.map(AnyResult::take).map_err(|fault| fault.at(doing))
+        result
+            .map(AnyResult::take)
+            .map_err(|fault| fault.to_port_error(doing))
     }
 
     /// Stops the writer, then the readers.
-    pub(crate) async fn shut(&self) {
+    pub(crate) async fn shut_down(&self) {
         self.writer.stop().await;
         if let Some(readers) = &self.readers {
             readers.close().await;

@@ -27,9 +27,13 @@ pub(crate) struct Tx<'c> {
     pub(crate) conn: &'c Connection,
     /// When the transaction began, microseconds.
     pub(crate) now: i64,
+    /// The last position that this transaction has allocated in the log of changes.
     last_change: Option<i64>,
-    logged: bool,
+    /// Whether this transaction has added to the log of changes.
+    has_logged: bool,
+    /// Whether a request has called [`Self::erase`].
     erases: bool,
+    /// The writer's cache of world ids.
     worlds: &'c mut HashMap<String, i64>,
 }
 
@@ -47,7 +51,7 @@ impl Tx<'_> {
             None => latest_change(self.conn)?,
         };
         self.last_change = Some(last + 1);
-        self.logged = true;
+        self.has_logged = true;
         Ok(last + 1)
     }
 
@@ -66,8 +70,8 @@ impl Tx<'_> {
             params![name],
         )?;
         let Some(id) = find_world(self.conn, name)? else {
-            let why = format!("world '{name}' disappeared while it was being written");
-            return Err(Fault::Refused(why));
+            let reason = format!("world '{name}' disappeared while it was being written");
+            return Err(Fault::Refused(reason));
         };
         self.worlds.insert(name.to_owned(), id);
         Ok(id)
@@ -79,10 +83,12 @@ pub(crate) const FIRST_BULK: i64 = 1 << 62;
 
 /// The position of the latest change; 0 if there is none.
 pub(crate) fn latest_change(conn: &Connection) -> Result<i64> {
-    let max =
+    // The long number is `FIRST_BULK`. `removed_positions` has the greatest position that was ever removed, which must
+    // not be given out again.
+    let sql =
         "SELECT max(ifnull((SELECT max(seq) FROM messages WHERE seq < 4611686018427387904), 0),
                           ifnull((SELECT max(seq) FROM happenings), 0), change) FROM removed_positions";
-    conn.one_row(max, [], first)
+    conn.one_row(sql, [], first)
 }
 
 /// A world's numeric id, if it has one.
@@ -96,6 +102,7 @@ type WriteWork = Box<dyn FnMut(&mut Tx<'_>) -> Result<AnyResult> + Send>;
 /// A request that may share its transaction.
 struct Job {
     work: WriteWork,
+    /// The result of the last run, which is held back until the commit.
     result: Option<AnyResult>,
     reply: oneshot::Sender<Result<AnyResult>>,
 }
@@ -108,7 +115,7 @@ impl Job {
     }
 
     /// Sends the result to the caller, after the commit.
-    fn end(self, committed: Result<()>) {
+    fn send_result(self, committed: Result<()>) {
         let result = committed.and_then(|()| self.result.ok_or(Fault::Closed));
         // A caller that is gone doesn't need the result.
         let _ = self.reply.send(result);
@@ -150,7 +157,7 @@ impl Writer {
         let (notify, commits) = watch::channel(0);
         let is_rationed = Arc::new(AtomicBool::new(spares_disk));
 
-        let service = Service {
+        let service = WriterThread {
             checkpoints: checkpoints.transpose()?,
             eraser: eraser.transpose()?,
             write_lock,
@@ -193,7 +200,7 @@ impl Writer {
     }
 
     /// Runs `work` on the bare connection.
-    pub(crate) async fn alone<T: Send + 'static>(
+    pub(crate) async fn run_exclusively<T: Send + 'static>(
         &self,
         work: impl FnOnce(&mut Connection) -> Result<T> + Send + 'static,
     ) -> Result<T> {
@@ -225,13 +232,15 @@ impl Writer {
     }
 }
 
-struct Service {
+/// The state of the writer thread.
+struct WriterThread {
     /// `None` for an in-memory database, which has no write-ahead log.
     checkpoints: Option<Checkpoints>,
     eraser: Option<Eraser>,
     write_lock: WriteLock,
     conn: Connection,
     clock: Arc<dyn Clock>,
+    /// Counts the commits that have added to the log of changes.
     notify: watch::Sender<u64>,
     /// A cache of world ids, which never change. Cleared on rollback, as the transaction may have created one.
     worlds: HashMap<String, i64>,
@@ -247,7 +256,7 @@ enum Rollback {
     Whole(Fault),
 }
 
-impl Service {
+impl WriterThread {
     fn run(mut self, mut inbox: mpsc::Receiver<WriteRequest>) {
         let mut group = Vec::with_capacity(GROUP_MAX);
         while let Some(first) = inbox.blocking_recv() {
@@ -256,28 +265,29 @@ impl Service {
                 std::thread::sleep(self.ration.wait(std::time::Instant::now()));
             }
 
+            // Waiting jobs are gathered into one group. Any other request ends the group, and is handled after it.
             let mut next = Some(first);
-            let mut other = None;
+            let mut non_job = None;
             while let Some(request) = next.take() {
                 match request {
                     WriteRequest::Job(job) => group.push(job),
-                    request => other = Some(request),
+                    request => non_job = Some(request),
                 }
-                if other.is_none() && group.len() < GROUP_MAX {
+                if non_job.is_none() && group.len() < GROUP_MAX {
                     next = inbox.try_recv().ok();
                 }
             }
 
             if !group.is_empty() {
-                let changes = self.conn.total_changes();
-                self.write(&mut group);
+                let changes_before = self.conn.total_changes();
+                self.write_group(&mut group);
                 // On a quiet server, most requests only poll for work and write nothing.
-                if is_rationed && self.conn.total_changes() > changes {
+                if is_rationed && self.conn.total_changes() > changes_before {
                     self.ration.spend(std::time::Instant::now());
                 }
             }
 
-            match other {
+            match non_job {
                 Some(WriteRequest::Alone(work)) => {
                     let guard = self.write_lock.lock();
                     work(&mut self.conn);
@@ -300,59 +310,49 @@ impl Service {
         }
     }
 
-    /// Writes the group and empties it.
-    fn write(&mut self, group: &mut Vec<Job>) {
-        match self.attempt(group) {
+    /// Writes the group in one transaction, sends each job its result, and empties the group.
+    fn write_group(&mut self, group: &mut Vec<Job>) {
+        match self.try_transaction(group) {
             Ok(()) => end_all(group, || Ok(())),
             Err(Rollback::Request(fault)) if group.len() == 1 => {
                 if let Some(job) = group.pop() {
-                    job.end(Err(fault));
+                    job.send_result(Err(fault));
                 }
             }
             Err(Rollback::Request(_)) => {
+                // Each job is rerun in a transaction of its own, so that only the faulty one fails.
                 for job in std::mem::take(group) {
-                    self.write(&mut vec![job]);
+                    self.write_group(&mut vec![job]);
                 }
             }
             Err(Rollback::Whole(Fault::DiskFull)) => end_all(group, || Err(Fault::DiskFull)),
-            Err(Rollback::Whole(fault)) => {
-                let text = fault.to_string();
-                let mut first = Some(fault);
-                // The error can't be cloned, so the first caller gets the error itself and the others get its text. It
-                // is retryable for all of them or for none.
-                let is_retryable = first.as_ref().is_some_and(|f| f.at("").is_retryable());
-                end_all(group, || {
-                    Err(first.take().unwrap_or_else(|| {
-                        if is_retryable {
-                            Fault::Unavailable(text.clone())
-                        } else {
-                            Fault::Refused(text.clone())
-                        }
-                    }))
-                });
-            }
+            Err(Rollback::Whole(fault)) => fail_all(group, fault),
         }
     }
 
-    fn attempt(&mut self, group: &mut [Job]) -> std::result::Result<(), Rollback> {
+    /// Runs the group's transaction under the write lock, and rolls it back if it fails.
+    fn try_transaction(&mut self, group: &mut [Job]) -> std::result::Result<(), Rollback> {
         let write_lock = self.write_lock.clone();
         let guard = write_lock.lock();
         let result = self.transact(group);
         match &result {
-            Ok(true) => self.notify.send_modify(|count| *count += 1),
-            Ok(false) => {}
+            Ok(has_logged) => {
+                if *has_logged {
+                    self.notify.send_modify(|count| *count += 1);
+                }
+            }
             Err(Rollback::Request(Fault::DiskFull) | Rollback::Whole(Fault::DiskFull)) => {
-                self.undo();
-                // The log keeps the room that the failed transaction took. Emptying it may need room too, and then fails.
+                self.roll_back();
+                // The log file keeps the space that the failed transaction took. Truncating it may itself need space, so an error is ignored.
                 let _ = checkpoint(&self.conn, "TRUNCATE");
             }
-            Err(_) => self.undo(),
+            Err(_) => self.roll_back(),
         }
         MutexGuard::unlock_fair(guard);
         result.map(|_| ())
     }
 
-    /// Returns true if the log of changes grew.
+    /// Runs the jobs in a transaction and commits it. Returns true if the log of changes grew.
     fn transact(&mut self, group: &mut [Job]) -> std::result::Result<bool, Rollback> {
         let now = codec::micros(self.clock.now());
         self.conn
@@ -362,7 +362,7 @@ impl Service {
             conn: &self.conn,
             now,
             last_change: None,
-            logged: false,
+            has_logged: false,
             erases: false,
             worlds: &mut self.worlds,
         };
@@ -371,8 +371,13 @@ impl Service {
             job.run(&mut tx).map_err(Rollback::Request)?;
         }
 
-        let logged = tx.logged;
-        let eraser = self.eraser.as_ref().filter(|_| tx.erases);
+        let has_logged = tx.has_logged;
+        // A request for erasure is stored with the deletion, and the eraser is woken after the commit.
+        let eraser = if tx.erases {
+            self.eraser.as_ref()
+        } else {
+            None
+        };
         if eraser.is_some() {
             self.conn
                 .run(erase::ASK, params![now])
@@ -381,15 +386,15 @@ impl Service {
         self.conn.run("COMMIT", []).map_err(Rollback::Whole)?;
 
         if let Some(eraser) = eraser {
-            eraser.ask();
+            eraser.wake();
         }
         if let Some(checkpoints) = &self.checkpoints {
             checkpoints.committed();
         }
-        Ok(logged)
+        Ok(has_logged)
     }
 
-    fn undo(&mut self) {
+    fn roll_back(&mut self) {
         self.worlds.clear();
         if !self.conn.is_autocommit()
             && let Err(error) = self.conn.run("ROLLBACK", [])
@@ -399,8 +404,24 @@ impl Service {
     }
 }
 
+/// Sends each job the outcome of its transaction, and empties the group.
 fn end_all(group: &mut Vec<Job>, mut result: impl FnMut() -> Result<()>) {
     for job in group.drain(..) {
-        job.end(result());
+        job.send_result(result());
     }
+}
+
+/// Fails every job of the group. A fault can't be cloned, so the first caller gets the fault itself and the others get
+/// its text. It is retryable for all of them or for none.
+fn fail_all(group: &mut Vec<Job>, fault: Fault) {
+    let text = fault.to_string();
+    let is_retryable = fault.to_port_error("").is_retryable();
+    let mut original = Some(fault);
+    end_all(group, || {
+        Err(match original.take() {
+            Some(fault) => fault,
+            None if is_retryable => Fault::Unavailable(text.clone()),
+            None => Fault::Refused(text.clone()),
+        })
+    });
 }

@@ -12,10 +12,11 @@ use parlor_model::{ConversationId, Name, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::directory::BotActivity;
 
-/// A feed doesn't count as keeping anybody busy.
+/// The participants of the active conversations (status 0). Feeds (kind 4) are left out, since they keep nobody busy.
 const BUSY: &str = "SELECT participants FROM conversations
      WHERE world = (SELECT id FROM worlds WHERE name = ?1) AND status = 0 AND kind <> 4";
-/// The latest message of a conversation has its greatest `seq`.
+/// The active conversations, except feeds, in which nothing was said from ?2 on. The latest message of a conversation is
+/// the one with the greatest `seq`.
 const SILENT: &str = "SELECT c.id FROM conversations c
      WHERE c.world = (SELECT id FROM worlds WHERE name = ?1) AND c.status = 0 AND c.kind <> 4
        AND c.created_at < ?2
@@ -35,7 +36,8 @@ impl BotActivity for SqliteStore {
             let mut rows = list.query(params![world])?;
             let mut busy: HashMap<Name, u32> = HashMap::default();
             while let Some(row) = rows.next()? {
-                for name in codec::names(row, 0)? {
+                let participants = codec::names(row, 0)?;
+                for name in participants {
                     *busy.entry(name).or_default() += 1;
                 }
             }

@@ -11,13 +11,16 @@ use parlor_ports::companions::{BatchResult, BulkConversation, GenerationRun, Hou
 use rusqlite::{CachedStatement, Connection};
 use uuid::Uuid;
 
+/// A batch is pending until it has a tally.
 const IS_PENDING: &str =
     "SELECT 1 FROM generation_batches WHERE run = ?1 AND number = ?2 AND tally IS NULL";
 /// Also clears the batch's range of owners, which is no longer needed.
 const DONE: &str = "UPDATE generation_batches SET tally = ?3, first_owner = zeroblob(16), \
      last_owner = zeroblob(16) WHERE run = ?1 AND number = ?2";
+/// The greatest `seq` that a message has or ever had, and at least ?1.
 const LAST_SEQ: &str =
     "SELECT max(ifnull((SELECT max(seq) FROM messages), 0), ?1, bulk) FROM removed_positions";
+/// This and the next change no row if the companion no longer has the version ?2.
 const CHANGE: &str = "UPDATE companions SET mood = ?3, unhappy_count = ?4, activity = ?5, \
      busy_until = ?6, version = version + 1 WHERE id = ?1 AND version = ?2";
 const ADD_RUNAWAY: &str = "INSERT INTO runaways (id, world, owner, number, character, name, team_slot, \
@@ -28,10 +31,12 @@ const DELETE_COMPANION: &str = "DELETE FROM companions WHERE id = ?1";
 const TIES: &str = "UPDATE households SET ties = coalesce(?3, ties), talks = coalesce(?4, talks) \
      WHERE world = ?1 AND owner = ?2";
 const HOUSEHOLD_EXISTS: &str = "SELECT 1 FROM households WHERE world = ?1 AND owner = ?2";
+/// Inserts a closed (status 1) group conversation (kind 2). Its `seq` is above all that exist or were removed.
 const CONVERSATION: &str = "INSERT INTO conversations (seq, id, world, kind, status, exchanges, carried, \
      asides, participants, topic, created_at, ended_at, owner, run, details) \
      VALUES ((SELECT max(conversation, ifnull((SELECT max(seq) FROM conversations), 0)) + 1 FROM removed_positions), \
      ?1, ?2, 2, 1, ?3, 0, 0, ?4, ?5, ?6, ?7, ?8, ?9, ?10)";
+/// Inserts an ordinary line (kind 0) by a character (role 0).
 const MESSAGE: &str = "INSERT INTO messages (seq, conversation, world, id, kind, ord, role, \
      fallback, sentiment, created_at, speaker, addressees, audience, heard_from, text) \
      VALUES (?1, ?2, ?3, ?4, 0, ?5, 0, 0, ?6, ?7, ?8, ?9, ?10, '', ?11)";
@@ -50,15 +55,16 @@ pub(super) fn write_or_undo(
     batches: &[BatchResult],
 ) -> Result<Option<Vec<u32>>> {
     tx.conn.execute_batch("SAVEPOINT part_of_a_run")?;
-    let written = write(tx, run, batches);
-    tx.conn.execute_batch(match written {
+    let batch_numbers = write_batches(tx, run, batches);
+    tx.conn.execute_batch(match batch_numbers {
         Ok(Some(_)) => "RELEASE part_of_a_run",
         _ => "ROLLBACK TO part_of_a_run; RELEASE part_of_a_run",
     })?;
-    written
+    batch_numbers
 }
 
-fn write(
+/// Like [`write_or_undo`], but leaves it to the caller to undo what was written before it returned `None`.
+fn write_batches(
     tx: &mut Tx<'_>,
     run: &GenerationRun,
     batches: &[BatchResult],
@@ -75,20 +81,21 @@ fn write(
     let mut statements = BulkStatements::new(conn, run, world)?;
     for batch in &pending {
         for person in &batch.households {
-            if !statements.person(person)? {
+            if !statements.write_household(person)? {
                 return Ok(None);
             }
         }
         conn.run(DONE, params![run.id, batch.number, to_json(&batch.tally)])?;
     }
-    Ok(Some(pending.iter().map(|b| b.number).collect()))
+    Ok(Some(pending.iter().map(|batch| batch.number).collect()))
 }
 
-/// The statements, prepared once.
+/// The statements that write a run's results, prepared once.
 struct BulkStatements<'a> {
     conn: &'a Connection,
     run: &'a GenerationRun,
     world: i64,
+    /// The `seq` for the next message.
     next_seq: i64,
     change: CachedStatement<'a>,
     conversation: CachedStatement<'a>,
@@ -100,12 +107,12 @@ struct BulkStatements<'a> {
 
 impl<'a> BulkStatements<'a> {
     fn new(conn: &'a Connection, run: &'a GenerationRun, world: i64) -> Result<Self> {
-        let last: i64 = conn.one_row(LAST_SEQ, params![FIRST_BULK - 1], first)?;
+        let last_seq: i64 = conn.one_row(LAST_SEQ, params![FIRST_BULK - 1], first)?;
         Ok(Self {
             conn,
             run,
             world,
-            next_seq: last + 1,
+            next_seq: last_seq + 1,
             change: conn.prepare_cached(CHANGE)?,
             conversation: conn.prepare_cached(CONVERSATION)?,
             message: conn.prepare_cached(MESSAGE)?,
@@ -115,8 +122,9 @@ impl<'a> BulkStatements<'a> {
         })
     }
 
-    /// Returns false if a companion has changed since it was read, or the account has been deleted.
-    fn person(&mut self, person: &HouseholdResult) -> Result<bool> {
+    /// Writes one person's results. Returns false if a companion has changed since it was read, or the account has been
+    /// deleted.
+    fn write_household(&mut self, person: &HouseholdResult) -> Result<bool> {
         for change in &person.changes {
             let changed = self.change.execute(params![
                 change.id,
@@ -146,19 +154,19 @@ impl<'a> BulkStatements<'a> {
             self.conn.run(DELETE_COMPANION, params![runaway.id])?;
         }
 
-        if !self.ties(person)? {
+        if !self.write_ties(person)? {
             return Ok(false);
         }
         if let Some(conversation) = &person.conversation {
             self.add_conversation(person.owner.0, conversation)?;
         }
-        self.notices(person)?;
+        self.add_notices(person)?;
         Ok(true)
     }
 
     /// Writes the companions' ties. Returns false if the person has been deleted, since anything else written for
     /// them would stay forever.
-    fn ties(&mut self, person: &HouseholdResult) -> Result<bool> {
+    fn write_ties(&mut self, person: &HouseholdResult) -> Result<bool> {
         let owner = person.owner;
         if person.ties.is_none() && person.past_conversations.is_none() {
             return Ok(self.household_exists.exists(params![self.world, owner])?);
@@ -178,18 +186,18 @@ impl<'a> BulkStatements<'a> {
         let names: Vec<String> = conversation
             .participants
             .iter()
-            .map(|p| p.name.clone())
+            .map(|participant| participant.name.clone())
             .collect();
         let joined_names = codec::join(&names)?;
-        let lines = i64::try_from(conversation.lines.len()).unwrap_or(i64::MAX);
+        let line_count = i64::try_from(conversation.lines.len()).unwrap_or(i64::MAX);
         let conversation_seq = self.conversation.insert(params![
             conversation.id,
             self.world,
-            lines,
+            line_count,
             joined_names,
             conversation.topic,
             self.run.at,
-            line_time(self.run.at, lines),
+            line_time(self.run.at, line_count),
             owner,
             self.run.id,
             to_json(&conversation.details),
@@ -212,10 +220,10 @@ impl<'a> BulkStatements<'a> {
             self.next_seq += 1;
         }
 
-        for (place, participant) in (0_i64..).zip(&conversation.participants) {
+        for (position, participant) in (0_i64..).zip(&conversation.participants) {
             self.participant.execute(params![
                 conversation_seq,
-                place,
+                position,
                 participant.companion,
                 participant.character,
                 participant.name,
@@ -235,7 +243,7 @@ impl<'a> BulkStatements<'a> {
         Ok(())
     }
 
-    fn notices(&mut self, person: &HouseholdResult) -> Result<()> {
+    fn add_notices(&mut self, person: &HouseholdResult) -> Result<()> {
         for notice in &person.notices {
             let values = params![
                 notice.id,
@@ -254,6 +262,6 @@ impl<'a> BulkStatements<'a> {
 }
 
 /// The time of a line: `number` milliseconds after the start.
-fn line_time(at: DateTime<Utc>, number: i64) -> DateTime<Utc> {
-    at + TimeDelta::milliseconds(number)
+fn line_time(start: DateTime<Utc>, number: i64) -> DateTime<Utc> {
+    start + TimeDelta::milliseconds(number)
 }

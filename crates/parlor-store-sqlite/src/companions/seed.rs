@@ -24,35 +24,35 @@ pub(super) fn seed(
     people: &[(AccountId, Vec<NewCompanion>)],
     now: DateTime<Utc>,
 ) -> Result<()> {
-    let number = tx.world(world.as_str())?;
+    let world_id = tx.world(world.as_str())?;
     let conn = tx.conn;
     for (owner, companions) in people {
         let username = format!("seed-{owner}");
         conn.run(SEED_ACCOUNT, params![owner, username, now])?;
-        let made = conn.run(HOUSEHOLD, params![number, owner, now])?;
-        if made == 0 {
+        let is_new_household = conn.run(HOUSEHOLD, params![world_id, owner, now])? > 0;
+        if !is_new_household {
             continue;
         }
-        for (place, companion) in (0_u8..).zip(companions) {
-            add(conn, (number, world), *owner, place, companion, now)?;
+        for (number, companion) in (0_u8..).zip(companions) {
+            add_companion(conn, (world_id, world), *owner, number, companion, now)?;
         }
     }
     Ok(())
 }
 
-fn add(
+fn add_companion(
     conn: &Connection,
-    (number, world): (i64, &Slug),
+    (world_id, world): (i64, &Slug),
     owner: AccountId,
-    place: u8,
+    number: u8,
     companion: &NewCompanion,
     now: DateTime<Utc>,
 ) -> Result<()> {
     let values = params![
-        companion_id(world, owner, place),
-        number,
+        companion_id(world, owner, number),
+        world_id,
         owner,
-        place,
+        number,
         companion.character,
         companion.name,
         companion.team_slot,

@@ -51,10 +51,13 @@ impl StoreAdmin for SqliteStore {
     }
 
     async fn identity(&self) -> PortResult<StoreIdentity> {
-        let passing = !self.is_file();
+        let is_in_memory = !self.is_file();
         self.read("read which store this is", move |conn| {
             let id = conn.one_row("SELECT id FROM identity", [], decode)?;
-            Ok(StoreIdentity { id, passing })
+            Ok(StoreIdentity {
+                id,
+                passing: is_in_memory,
+            })
         })
         .await
     }
@@ -65,9 +68,9 @@ impl StoreAdmin for SqliteStore {
 
     async fn migrate(&self) -> PortResult<()> {
         self.writer
-            .alone(backup::save_and_migrate)
+            .run_exclusively(backup::save_and_migrate)
             .await
-            .map_err(|fault| fault.at("migrate"))
+            .map_err(|fault| fault.to_port_error("migrate"))
     }
 
     async fn ping(&self) -> PortResult<()> {
@@ -82,12 +85,12 @@ impl StoreAdmin for SqliteStore {
         .await
     }
 
-    /// No statistics are gathered, so none go stale.
+    /// There is nothing to do: this store gathers no planner statistics, so none go stale.
     async fn refresh_plans(&self) -> PortResult<()> {
         Ok(())
     }
 
-    /// A change is visible as soon as it is committed.
+    /// There is never a delay, because a change is visible as soon as it is committed.
     async fn live_view_delay(&self, _: Duration) -> PortResult<Option<ServerWarning>> {
         Ok(None)
     }
@@ -137,14 +140,14 @@ impl StoreAdmin for SqliteStore {
             return Ok(ephemeral.is_paused(world));
         }
         let world = world.clone();
-        let found = self.read("read whether a world is paused", move |conn| {
+        let is_paused = self.read("read whether a world is paused", move |conn| {
             conn.row(
                 "SELECT paused FROM worlds WHERE name = ?1",
                 params![world],
                 first,
             )
         });
-        Ok(found.await?.unwrap_or(false))
+        Ok(is_paused.await?.unwrap_or(false))
     }
 
     async fn remember_key(
@@ -172,21 +175,22 @@ impl StoreAdmin for SqliteStore {
     }
 
     async fn close(&self) {
-        self.shut().await;
+        self.shut_down().await;
     }
 }
 
+/// Closes the conversation if it is active, and returns it either way.
 fn close_conversation(
     tx: &mut Tx<'_>,
     id: ConversationId,
     now: DateTime<Utc>,
 ) -> Result<Option<Conversation>> {
-    let found = tx.row(
+    let active = tx.row(
         "SELECT seq, world, exchanges FROM conversations WHERE id = ?1 AND status = 0",
         params![id],
         decode,
     )?;
-    if let Some((seq, world, exchanges)) = found {
+    if let Some((seq, world, exchanges)) = active {
         commit::close(tx, seq, world, exchanges, now)?;
     }
     conversations::find(tx.conn, id)
@@ -202,5 +206,6 @@ fn set_paused(tx: &mut Tx<'_>, world: &Slug, paused: bool, now: DateTime<Utc>) -
         return Ok(());
     }
     let kind = if paused { PAUSED } else { RESUMED };
-    commit::happen(tx, kind, world, None, 0, now)
+    // This happening belongs to no conversation, and so has no count of exchanges.
+    commit::log_happening(tx, kind, world, None, 0, now)
 }

@@ -14,11 +14,13 @@ use rusqlite::Connection;
 const RUN: &str = "SELECT id, number, at FROM journey_runs WHERE world = ?1 \
      ORDER BY number DESC LIMIT 1";
 const STATE: &str = "SELECT state, run FROM moves WHERE id = ?1";
+/// Whether the character ?2 is at the place ?4: it has arrived (state 1), or is arriving with the move ?5.
 const IS_THERE: &str = "SELECT 1 FROM whereabouts WHERE world = ?1 AND character = ?2 AND run = ?3 \
      AND place = ?4 AND (state = 1 OR move = ?5)";
 const ARRIVE: &str = "UPDATE moves SET state = 1, arrived_at = ?2 WHERE id = ?1 RETURNING data";
 const RECEIVE: &str = "UPDATE whereabouts SET state = 1, since = ?4 \
      WHERE world = ?1 AND character = ?2 AND move = ?3 AND state = 0";
+/// The new `seq` is above all that exist or were removed.
 const INSERT_MOVE: &str = "INSERT INTO moves (seq, id, world, run, state, made_by, data)
      VALUES ((SELECT max(move, ifnull((SELECT max(seq) FROM moves), 0)) + 1 FROM removed_positions),
          ?1, ?2, ?3, ?4, ?5, ?6)";
@@ -27,6 +29,7 @@ const LEAVE: &str = "UPDATE whereabouts SET place = ?3, state = 0, move = ?4, mo
 const INSERT_TRAVELLER: &str =
     "INSERT INTO travellers (run, character, nth, move) VALUES (?1, ?2, ?3, ?4)";
 const LOG: &str = "INSERT INTO happenings (seq, kind, world, at, move, is_arrival) VALUES (?1, ?2, ?3, ?4, ?5, ?6)";
+/// How many characters are at a place or on their way to it.
 pub(crate) const CROWD: &str =
     "SELECT count(*) FROM whereabouts WHERE world = ?1 AND place = ?2 AND run = ?3";
 
@@ -45,32 +48,32 @@ impl EncodedMove {
     }
 }
 
-/// True if the move is in transit in the world's current run, every departing character is at the place, and each
-/// destination has space.
-pub(crate) fn holds(
+/// Checks the guard of a step of travel: `run` is the world's current run, the move `arrives` is in transit in it, none of
+/// the new moves exists yet, every departing character is at the place, and each destination has space.
+pub(crate) fn travel_guard_holds(
     conn: &Connection,
     world: i64,
     run: RunId,
     arrives: Option<&EventId>,
     moves: &[EncodedMove],
 ) -> Result<bool> {
-    if current(conn, world)?.is_none_or(|(now, ..)| now != run) {
+    if current_run(conn, world)?.is_none_or(|(current_run_id, ..)| current_run_id != run) {
         return Ok(false);
     }
 
     if let Some(id) = arrives {
-        let found = conn.row(STATE, params![id], decode)?;
-        if found != Some((MoveState::Sent, run)) {
+        let state_and_run = conn.row(STATE, params![id], decode)?;
+        if state_and_run != Some((MoveState::Sent, run)) {
             return Ok(false);
         }
     }
 
     let mut is_there = conn.prepare_cached(IS_THERE)?;
-    for (n, EncodedMove { new, .. }) in moves.iter().enumerate() {
-        if is_made(conn, &new.made.id)? {
+    for (index, EncodedMove { new, .. }) in moves.iter().enumerate() {
+        if move_exists(conn, &new.made.id)? {
             return Ok(false);
         }
-        if !has_space(conn, (world, run), new, &moves[..n])? {
+        if !has_space(conn, (world, run), new, &moves[..index])? {
             return Ok(false);
         }
         let from = new.made.from.as_ref().map(|from| &from.slug);
@@ -84,7 +87,7 @@ pub(crate) fn holds(
 }
 
 /// True if a move with this id exists.
-pub(crate) fn is_made(conn: &Connection, id: &EventId) -> Result<bool> {
+pub(crate) fn move_exists(conn: &Connection, id: &EventId) -> Result<bool> {
     conn.exists(STATE, params![id])
 }
 
@@ -93,23 +96,23 @@ fn has_space(
     conn: &Connection,
     (world, run): (i64, RunId),
     new: &NewMove,
-    before: &[EncodedMove],
+    earlier_moves: &[EncodedMove],
 ) -> Result<bool> {
     let Some(capacity) = new.capacity else {
         return Ok(true);
     };
-    let to = &new.made.to.slug;
-    let there: u32 = conn.one_row(CROWD, params![world, to, run], first)?;
-    let before: usize = before
+    let destination = &new.made.to.slug;
+    let occupants: u32 = conn.one_row(CROWD, params![world, destination, run], first)?;
+    let also_coming: usize = earlier_moves
         .iter()
-        .filter(|other| other.new.made.to.slug == *to)
+        .filter(|other| other.new.made.to.slug == *destination)
         .map(|other| other.new.travellers.len())
         .sum();
-    let free = usize::try_from(capacity.saturating_sub(there)).unwrap_or(usize::MAX);
-    Ok(before + new.travellers.len() <= free)
+    let vacancies = usize::try_from(capacity.saturating_sub(occupants)).unwrap_or(usize::MAX);
+    Ok(also_coming + new.travellers.len() <= vacancies)
 }
 
-/// Writes an arrival and the moves that it leads to; the guard has held.
+/// Writes an arrival and the moves that it leads to. The caller must have checked the guard.
 pub(crate) fn write(
     tx: &mut Tx<'_>,
     world: i64,
@@ -119,39 +122,41 @@ pub(crate) fn write(
     moves: &[EncodedMove],
 ) -> Result<()> {
     if let Some(id) = arrives {
-        let made: Move = tx.one_row(ARRIVE, params![id, at], |row| codec::json(row, 0))?;
+        let arrived_move: Move = tx.one_row(ARRIVE, params![id, at], |row| codec::json(row, 0))?;
         let mut receive = tx.conn.prepare_cached(RECEIVE)?;
-        for character in &made.characters {
+        for character in &arrived_move.characters {
             receive.execute(params![world, character.slug, id, at])?;
         }
-        log(tx, world, at, *id, MoveState::Arrived)?;
+        log_move(tx, world, at, *id, MoveState::Arrived)?;
     }
-    for moving in moves {
-        set_out(tx, world, run, moving)?;
+    for departure in moves {
+        write_departure(tx, world, run, departure)?;
     }
     Ok(())
 }
 
-fn set_out(tx: &mut Tx<'_>, world: i64, run: RunId, moving: &EncodedMove) -> Result<()> {
-    let made = &moving.new.made;
-    let seq = insert(tx, world, made, &moving.json)?;
+fn write_departure(tx: &mut Tx<'_>, world: i64, run: RunId, departure: &EncodedMove) -> Result<()> {
+    let made = &departure.new.made;
+    let seq = insert_move(tx, world, made, &departure.json)?;
     let at = made.sent_at;
-    for traveller in &moving.new.travellers {
-        let who = &traveller.slug;
-        let values = params![world, who, made.to.slug, made.id, traveller.tired, at];
-        let nth: i64 = tx.one_row(LEAVE, values, first)?;
-        tx.run(INSERT_TRAVELLER, params![run, who, nth, seq])?;
+    for traveller in &departure.new.travellers {
+        let character = &traveller.slug;
+        let values = params![world, character, made.to.slug, made.id, traveller.tired, at];
+        let move_number: i64 = tx.one_row(LEAVE, values, first)?;
+        tx.run(INSERT_TRAVELLER, params![run, character, move_number, seq])?;
     }
-    log(tx, world, at, made.id, MoveState::Sent)
+    log_move(tx, world, at, made.id, MoveState::Sent)
 }
 
-pub(crate) fn insert(tx: &Tx<'_>, world: i64, made: &Move, json: &str) -> Result<i64> {
+/// Inserts a move and returns its `seq`.
+pub(crate) fn insert_move(tx: &Tx<'_>, world: i64, made: &Move, json: &str) -> Result<i64> {
     let values = params![made.id, world, made.run, made.state, made.by, json];
     tx.run(INSERT_MOVE, values)?;
     Ok(tx.conn.last_insert_rowid())
 }
 
-pub(crate) fn log(
+/// Adds a departure or an arrival to the log of changes.
+pub(crate) fn log_move(
     tx: &mut Tx<'_>,
     world: i64,
     at: DateTime<Utc>,
@@ -167,7 +172,7 @@ pub(crate) fn log(
 }
 
 /// The world's current run: id, number and start time.
-pub(crate) fn current(
+pub(crate) fn current_run(
     conn: &Connection,
     world: i64,
 ) -> Result<Option<(RunId, i64, DateTime<Utc>)>> {

@@ -1,6 +1,8 @@
 //! The log of changes: messages and happenings in one sequence.
 
-use crate::codec::{self, CONTEXT, CONVERSATION, CONVERSATION_COLUMNS, MESSAGE, MESSAGE_COLUMNS};
+use crate::codec::{
+    self, CONTEXT, CONTEXT_COLUMNS, CONVERSATION, CONVERSATION_COLUMNS, MESSAGE, MESSAGE_COLUMNS,
+};
 use crate::core::happenings::{CLOSED, MOVED, OPENED, PAUSED};
 use crate::core::pacing;
 use crate::decode;
@@ -74,10 +76,14 @@ impl Changes for SqliteStore {
     }
 }
 
-/// Both queries run in one snapshot, so neither returns anything later than the other could see.
+/// Merges the messages and the happenings after a position. Both queries run in one snapshot, so they see the same log.
 fn changes(conn: &Connection, after: i64, limit: u32) -> Result<Vec<Change>> {
     let page_size = usize::try_from(limit).unwrap_or(usize::MAX);
-    let mut changes = conn.rows(&messages_query(), params![after, limit], message)?;
+    let mut changes = conn.rows(
+        &messages_query(),
+        params![after, limit],
+        read_message_change,
+    )?;
 
     // If messages fill the page, a happening after the last of them would be decoded only to be cut off.
     let before = match changes.last() {
@@ -87,7 +93,7 @@ fn changes(conn: &Connection, after: i64, limit: u32) -> Result<Vec<Change>> {
     changes.extend(conn.rows(
         &happenings_query(),
         params![after, limit, before],
-        happening,
+        read_happening_change,
     )?);
 
     changes.sort_unstable_by_key(|change| change.cursor);
@@ -102,30 +108,40 @@ fn cursor(seq: i64) -> Cursor {
     }
 }
 
-fn message(row: &Row<'_>) -> rusqlite::Result<Change> {
+fn read_message_change(row: &Row<'_>) -> rusqlite::Result<Change> {
     Ok(Change {
         cursor: cursor(row.get(codec::MESSAGE_SEQ)?),
-        world: codec::slug(row, MESSAGE_COLUMNS + 3)?,
+        world: codec::slug(row, MESSAGE_COLUMNS + CONTEXT_COLUMNS)?,
         what: Happening::Message(codec::message_with_context(row)?),
     })
 }
 
-fn happening(row: &Row<'_>) -> rusqlite::Result<Change> {
+/// Reads a row of [`happenings_query`].
+fn read_happening_change(row: &Row<'_>) -> rusqlite::Result<Change> {
+    const CONVERSATION_SEQ: usize = 0;
+    const WORLD: usize = 2;
+    const SEQ: usize = CONVERSATION_COLUMNS;
     const KIND: usize = CONVERSATION_COLUMNS + 1;
+    const EXCHANGES: usize = CONVERSATION_COLUMNS + 2;
+    const PACE: usize = CONVERSATION_COLUMNS + 3;
+    const MOVE_JSON: usize = CONVERSATION_COLUMNS + 4;
+    const ARRIVED_AT: usize = CONVERSATION_COLUMNS + 5;
+
     let kind: i64 = row.get(KIND)?;
-    let world: Slug = codec::slug(row, 2)?;
+    let world: Slug = codec::slug(row, WORLD)?;
     let what = if kind == MOVED {
-        let made: Move = codec::json(row, CONVERSATION_COLUMNS + 4)?;
-        let arrived_at = decode::decode_at(row, CONVERSATION_COLUMNS + 5)?;
-        Happening::Moved(Box::new(made.with_arrival(arrived_at)))
-    } else if matches!(row.get_ref(0)?, ValueRef::Null) {
-        match pacing::pace(row, CONVERSATION_COLUMNS + 3)? {
+        let stored_move: Move = codec::json(row, MOVE_JSON)?;
+        let arrived_at = decode::decode_at(row, ARRIVED_AT)?;
+        Happening::Moved(Box::new(stored_move.with_arrival(arrived_at)))
+    } else if matches!(row.get_ref(CONVERSATION_SEQ)?, ValueRef::Null) {
+        match pacing::pace(row, PACE)? {
             Some(pace) => Happening::Paced(pace),
             None => Happening::Paused(kind == PAUSED),
         }
     } else {
+        // The row has the conversation as it is now, which is set back to how it was at the happening.
         let mut conversation = decode::conversation(row)?;
-        conversation.exchanges = row.get(CONVERSATION_COLUMNS + 2)?;
+        conversation.exchanges = row.get(EXCHANGES)?;
         match kind {
             OPENED => {
                 conversation.status = ConversationStatus::Active;
@@ -137,7 +153,7 @@ fn happening(row: &Row<'_>) -> rusqlite::Result<Change> {
         }
     };
     Ok(Change {
-        cursor: cursor(row.get(CONVERSATION_COLUMNS)?),
+        cursor: cursor(row.get(SEQ)?),
         world,
         what,
     })

@@ -26,8 +26,10 @@ pub(crate) const ADVANCE: &str = "UPDATE conversations SET exchanges = ?2 WHERE 
 pub(crate) const CLOSE: &str = "UPDATE conversations SET status = 1, ended_at = ?2 WHERE seq = ?1";
 const COUNT_ASIDE: &str =
     "UPDATE conversations SET asides = asides + 1 WHERE seq = ?1 RETURNING asides";
+/// Kind 0 is an ordinary line. The condition is that of a partial index.
 pub(crate) const FIND_ASIDE: &str = "SELECT 1 FROM messages WHERE id = ?1 AND kind <> 0";
 const FIND_MESSAGE: &str = "SELECT 1 FROM messages WHERE conversation = ?1 AND id = ?2";
+/// The new `seq` is above all that exist or were removed.
 const INSERT_CONVERSATION: &str = "INSERT INTO conversations (seq, id, world, kind, status, exchanges, \
      carried, asides, parent, participants, topic, created_at, ended_at) \
      VALUES ((SELECT max(conversation, ifnull((SELECT max(seq) FROM conversations), 0)) + 1 FROM removed_positions), \
@@ -42,7 +44,9 @@ const INSERT_SENDING: &str = "INSERT OR REPLACE INTO outbox (id, world, due_at, 
 /// The effects of one step. The caller has already done all the work that needs no database.
 pub(crate) struct EncodedStep {
     guard: Guard,
+    /// The step was decided on top of the one before it in the batch, and is stale if that one is.
     follows: bool,
+    /// The conversations that the step opens, each with its participants joined.
     opened: Vec<(Conversation, String)>,
     messages: Vec<EncodedMessage>,
     moves: Vec<EncodedMove>,
@@ -109,6 +113,7 @@ struct ConversationState {
     world: i64,
     status: ConversationStatus,
     exchanges: u32,
+    /// The count of exchanges with which it began: 0, or its parent's when it branched off.
     carried: u32,
     asides: i64,
 }
@@ -123,13 +128,13 @@ impl ConversationState {
     }
 
     /// How many messages it has.
-    fn messages(&self) -> i64 {
-        position(self.exchanges, self.carried, self.asides)
+    fn message_count(&self) -> i64 {
+        count_messages(self.exchanges, self.carried, self.asides)
     }
 }
 
 /// How many messages a conversation has, of every kind.
-pub(crate) fn position(exchanges: u32, carried: u32, asides: i64) -> i64 {
+pub(crate) fn count_messages(exchanges: u32, carried: u32, asides: i64) -> i64 {
     i64::from(exchanges.saturating_sub(carried)) + asides
 }
 
@@ -144,37 +149,40 @@ struct MessagePosition {
     /// Index of the step in the batch, and of the message in the step.
     step: usize,
     message: usize,
+    /// The message's number, which for an aside is assigned by the writer.
     order: u32,
-    /// Its position in the conversation; `None` if it wasn't counted.
+    /// Its position among the conversation's messages, or `None` if the writer doesn't know it.
     position: Option<i64>,
 }
 
 impl WriteResult {
     /// Adds the written messages to the cache.
-    pub(crate) fn note(&self, steps: &[EncodedStep], recent: &RecentMessages) {
+    pub(crate) fn update_cache(&self, steps: &[EncodedStep], recent: &RecentMessages) {
+        // A message without a known position would leave a gap in the cached tail, so its conversation is dropped.
         for line in self.lines.iter().filter(|line| line.position.is_none()) {
-            if let Some((_, said)) = message_at(steps, line) {
-                recent.forget(said.message.conversation_id);
+            if let Some((_, encoded)) = message_at(steps, line) {
+                recent.forget(encoded.message.conversation_id);
             }
         }
         recent.note(self.lines.iter().filter_map(|line| {
-            let (step, said) = message_at(steps, line)?;
+            let (step, encoded) = message_at(steps, line)?;
             let position = line.position?;
-            let id = said.message.conversation_id;
+            let id = encoded.message.conversation_id;
             let mut opened = step.opened.iter().map(|(conversation, _)| conversation);
+            let closes_conversation = matches!(
+                step.guard,
+                Guard::Advance {
+                    conversation,
+                    close_at: Some(_),
+                    ..
+                } if conversation == id
+            );
             Some(CommittedMessage {
                 conversation: opened.find(|conversation| conversation.id == id),
-                message: said.message.numbered(line.order),
-                audience: Arc::clone(&said.audience_names),
+                message: encoded.message.numbered(line.order),
+                audience: Arc::clone(&encoded.audience_names),
                 position,
-                ends: matches!(
-                    step.guard,
-                    Guard::Advance {
-                        conversation,
-                        close_at: Some(_),
-                        ..
-                    } if conversation == id
-                ),
+                ends: closes_conversation,
             })
         }));
     }
@@ -218,65 +226,72 @@ pub(crate) fn commit(tx: &mut Tx<'_>, steps: &[EncodedStep]) -> Result<WriteResu
     let mut statements = CommitStatements::prepare(tx.conn)?;
     let mut lines = Vec::new();
     let mut outcomes = Vec::with_capacity(steps.len());
-    for (n, step) in steps.iter().enumerate() {
-        let is_orphan = step.follows && outcomes.last() == Some(&CommitOutcome::Stale);
-        outcomes.push(if is_orphan {
+    for (step_index, step) in steps.iter().enumerate() {
+        let follows_stale_step = step.follows && outcomes.last() == Some(&CommitOutcome::Stale);
+        outcomes.push(if follows_stale_step {
             CommitOutcome::Stale
         } else {
-            write_step(tx, &mut statements, (n, step), &mut lines)?
+            write_step(tx, &mut statements, (step_index, step), &mut lines)?
         });
     }
     Ok(WriteResult { outcomes, lines })
 }
 
+/// Writes a step if its guard holds, and adds the positions of its messages to `lines`.
 fn write_step(
     tx: &mut Tx<'_>,
     statements: &mut CommitStatements<'_>,
-    (n, step): (usize, &EncodedStep),
+    (step_index, step): (usize, &EncodedStep),
     lines: &mut Vec<MessagePosition>,
 ) -> Result<CommitOutcome> {
+    // The outbox rows that the step clears are removed even if the step turns out to be stale.
     for id in &step.clears {
         statements.clear.execute(params![id])?;
     }
-    let Some(pass) = check(statements, tx, step)? else {
+    let Some(passed_guard) = check_guard(statements, tx, step)? else {
         return Ok(CommitOutcome::Stale);
     };
 
-    let mut ended = Vec::new();
+    let mut created_closed = Vec::new();
     for (conversation, participants) in &step.opened {
-        let opened = open(tx, conversation, participants)?;
-        let end = conversation.ended_at.map(|at| (conversation.exchanges, at));
-        ended.extend(opened.zip(end));
+        let inserted = insert_conversation(tx, conversation, participants)?;
+        if let Some((seq, world)) = inserted
+            && let Some(ended_at) = conversation.ended_at
+        {
+            created_closed.push((seq, world, conversation.exchanges, ended_at));
+        }
     }
 
-    for (message, said) in step.messages.iter().enumerate() {
-        if let Some((order, position)) = say(tx, statements, step, said, pass)? {
+    for (message_index, encoded) in step.messages.iter().enumerate() {
+        if let Some((order, position)) =
+            insert_message(tx, statements, step, encoded, passed_guard)?
+        {
             lines.push(MessagePosition {
-                step: n,
-                message,
+                step: step_index,
+                message: message_index,
                 order,
                 position,
             });
         }
     }
 
-    if let Pass::Advance {
+    if let PassedGuard::Advance {
         id,
-        found,
+        state,
         close_at,
-    } = pass
+    } = passed_guard
     {
-        let exchanges = found.exchanges + 1;
-        statements.advance.execute(params![found.seq, exchanges])?;
+        let exchanges = state.exchanges + 1;
+        statements.advance.execute(params![state.seq, exchanges])?;
         if let Some(time) = close_at {
-            close(tx, found.seq, found.world, exchanges, time)?;
+            close(tx, state.seq, state.world, exchanges, time)?;
             tracing::trace!(conversation.id = %id, "closed by its last line");
         }
     }
 
     // Close the conversations that were created closed, because their first line is also their last.
-    for ((seq, world), (exchanges, time)) in ended {
-        close(tx, seq, world, exchanges, time)?;
+    for (seq, world, exchanges, ended_at) in created_closed {
+        close(tx, seq, world, exchanges, ended_at)?;
     }
 
     if let Guard::Travel {
@@ -291,34 +306,35 @@ fn write_step(
     }
 
     for sending in &step.sends {
-        keep_row(tx, &mut statements.sending, sending)?;
+        insert_outbox_row(tx, &mut statements.sending, sending)?;
     }
     Ok(CommitOutcome::Applied)
 }
 
-/// A guard that held.
+/// A guard that held, with the state of its conversation before the step.
 #[derive(Clone, Copy)]
-enum Pass {
+enum PassedGuard {
+    /// The guard names no conversation to advance or to add an aside to.
     Free,
     Advance {
         id: ConversationId,
-        found: ConversationState,
+        state: ConversationState,
         close_at: Option<DateTime<Utc>>,
     },
     Aside {
         id: ConversationId,
-        found: ConversationState,
+        state: ConversationState,
     },
 }
 
 /// `None` when the guard does not hold.
-fn check(
+fn check_guard(
     statements: &mut CommitStatements<'_>,
     tx: &Tx<'_>,
     step: &EncodedStep,
-) -> Result<Option<Pass>> {
+) -> Result<Option<PassedGuard>> {
     match step.guard {
-        Guard::None => Ok(Some(Pass::Free)),
+        Guard::None => Ok(Some(PassedGuard::Free)),
 
         Guard::Open => {
             for (conversation, _) in &step.opened {
@@ -326,7 +342,7 @@ fn check(
                     return Ok(None);
                 }
             }
-            Ok(Some(Pass::Free))
+            Ok(Some(PassedGuard::Free))
         }
 
         Guard::Advance {
@@ -335,10 +351,10 @@ fn check(
             close_at,
         } => Ok(statements
             .find(id)?
-            .filter(|found| found.is_active() && found.exchanges == exchanges)
-            .map(|found| Pass::Advance {
+            .filter(|state| state.is_active() && state.exchanges == exchanges)
+            .map(|state| PassedGuard::Advance {
                 id,
-                found,
+                state,
                 close_at,
             })),
 
@@ -349,32 +365,39 @@ fn check(
             ..
         } => {
             let holds = match find_world(tx.conn, world.as_str())? {
-                Some(world) => arrivals::holds(tx.conn, world, run, arrives.as_ref(), &step.moves)?,
+                Some(world) => arrivals::travel_guard_holds(
+                    tx.conn,
+                    world,
+                    run,
+                    arrives.as_ref(),
+                    &step.moves,
+                )?,
                 None => false,
             };
-            Ok(holds.then_some(Pass::Free))
+            Ok(holds.then_some(PassedGuard::Free))
         }
 
         Guard::Aside {
             conversation: id,
             late,
         } => {
-            let found = statements.find(id)?;
-            let Some(found) = found.filter(|found| late || found.is_active()) else {
+            // A late aside may also go into a conversation that has closed.
+            let state = statements.find(id)?;
+            let Some(state) = state.filter(|state| late || state.is_active()) else {
                 return Ok(None);
             };
-            for said in &step.messages {
-                if tx.exists(FIND_ASIDE, params![said.message.id])? {
+            for encoded in &step.messages {
+                if tx.exists(FIND_ASIDE, params![encoded.message.id])? {
                     return Ok(None);
                 }
             }
-            Ok(Some(Pass::Aside { id, found }))
+            Ok(Some(PassedGuard::Aside { id, state }))
         }
     }
 }
 
 /// Inserts a conversation. Returns its `seq` and its world's id, or `None` if it already exists.
-fn open(
+fn insert_conversation(
     tx: &mut Tx<'_>,
     conversation: &Conversation,
     participants: &str,
@@ -399,7 +422,7 @@ fn open(
 
     let seq = tx.conn.last_insert_rowid();
     let at = conversation.created_at;
-    happen(tx, OPENED, world, Some(seq), conversation.exchanges, at)?;
+    log_happening(tx, OPENED, world, Some(seq), conversation.exchanges, at)?;
     Ok(Some((seq, world)))
 }
 
@@ -412,11 +435,11 @@ pub(crate) fn close(
     time: DateTime<Utc>,
 ) -> Result<()> {
     tx.run(CLOSE, params![seq, time])?;
-    happen(tx, CLOSED, world, Some(seq), exchanges, time)
+    log_happening(tx, CLOSED, world, Some(seq), exchanges, time)
 }
 
-/// Logs something that is not a message.
-pub(crate) fn happen(
+/// Adds an entry that is not a message to the log of changes. `conversation` is a `seq`.
+pub(crate) fn log_happening(
     tx: &mut Tx<'_>,
     kind: i64,
     world: i64,
@@ -431,48 +454,50 @@ pub(crate) fn happen(
     Ok(())
 }
 
-/// Inserts a message. Returns its order and position, or `None` if it already exists.
-fn say(
+/// Inserts a message. Returns its order and, if known, its position in the conversation. Returns `None` if the message
+/// already exists.
+fn insert_message(
     tx: &mut Tx<'_>,
     statements: &mut CommitStatements<'_>,
     step: &EncodedStep,
-    said: &EncodedMessage,
-    pass: Pass,
+    encoded: &EncodedMessage,
+    passed_guard: PassedGuard,
 ) -> Result<Option<(u32, Option<i64>)>> {
-    let message = &said.message;
-    let (found, order, position) = match pass {
-        Pass::Advance { id, found, .. } if id == message.conversation_id => {
-            (found, message.order, Some(found.messages() + 1))
+    let message = &encoded.message;
+    let (state, order, position) = match passed_guard {
+        PassedGuard::Advance { id, state, .. } if id == message.conversation_id => {
+            (state, message.order, Some(state.message_count() + 1))
         }
-        Pass::Aside { id, found } if id == message.conversation_id => {
-            let order = tx.one_row(COUNT_ASIDE, params![found.seq], first)?;
-            (found, order, Some(found.messages() + 1))
+        PassedGuard::Aside { id, state } if id == message.conversation_id => {
+            let order = tx.one_row(COUNT_ASIDE, params![state.seq], first)?;
+            (state, order, Some(state.message_count() + 1))
         }
+        // No guard covers this message's conversation, so the message itself is checked for being a duplicate.
         _ => {
-            let found = statements.find(message.conversation_id)?.ok_or_else(|| {
+            let state = statements.find(message.conversation_id)?.ok_or_else(|| {
                 Fault::Refused(format!(
                     "message {} belongs to conversation {}, which was never opened",
                     message.id, message.conversation_id
                 ))
             })?;
-            if tx.exists(FIND_MESSAGE, params![found.seq, message.id])? {
+            if tx.exists(FIND_MESSAGE, params![state.seq, message.id])? {
                 return Ok(None);
             }
             // A new conversation's count already includes its first line.
-            let opens = step
+            let opens_conversation = step
                 .opened
                 .iter()
                 .any(|(conversation, _)| conversation.id == message.conversation_id);
-            let position = (opens && found.messages() == 1).then_some(1);
-            (found, message.order, position)
+            let position = (opens_conversation && state.message_count() == 1).then_some(1);
+            (state, message.order, position)
         }
     };
 
     let change = tx.next_change()?;
     statements.message.execute(params![
         change,
-        found.seq,
-        found.world,
+        state.seq,
+        state.world,
         message.id,
         message.kind,
         order,
@@ -481,24 +506,24 @@ fn say(
         message.sentiment,
         message.created_at,
         message.from,
-        said.to,
-        said.audience,
-        said.heard_from,
+        encoded.to,
+        encoded.audience,
+        encoded.heard_from,
         message.text,
-        said.latency,
+        encoded.latency,
         message.quarrel,
     ])?;
     Ok(Some((order, position)))
 }
 
 /// Puts a row into the outbox, as taken or parked according to the row.
-pub(crate) fn send_one(tx: &mut Tx<'_>, sending: &EncodedRow) -> Result<()> {
+pub(crate) fn add_to_outbox(tx: &mut Tx<'_>, sending: &EncodedRow) -> Result<()> {
     let mut statement = tx.conn.prepare_cached(INSERT_SENDING)?;
-    keep_row(tx, &mut statement, sending)
+    insert_outbox_row(tx, &mut statement, sending)
 }
 
 /// Writes a row of the outbox.
-fn keep_row(
+fn insert_outbox_row(
     tx: &mut Tx<'_>,
     statement: &mut CachedStatement<'_>,
     sending: &EncodedRow,
@@ -506,11 +531,12 @@ fn keep_row(
     let row = &sending.row;
     let envelope = &sending.row.envelope;
     let world = tx.world(envelope.world.as_str())?;
+    let taken_at = (!row.parked).then_some(tx.now);
     statement.execute(params![
         envelope.id,
         world,
         row.due_at,
-        (!row.parked).then_some(tx.now),
+        taken_at,
         row.inbox,
         envelope.conversation,
         envelope.recipient,

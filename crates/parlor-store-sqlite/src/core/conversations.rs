@@ -43,7 +43,7 @@ pub(crate) fn world_messages_query() -> String {
     )
 }
 
-/// The `seq` of the latest line at or before an order.
+/// The `seq` of the latest line at or before an order. Asides (kind 1) are numbered separately, so they are left out.
 pub(crate) const SEQ_OF_ORDER: &str = "SELECT m.seq FROM messages AS m
      WHERE m.conversation = (SELECT seq FROM conversations WHERE id = ?1)
        AND m.kind <> 1 AND m.ord <= ?2
@@ -62,7 +62,7 @@ pub(crate) fn conversations_query(
 ) -> (String, Vec<Value>) {
     let mut values = vec![
         Value::from(after.map_or(i64::MAX, |cursor| cursor.major)),
-        Value::from(one_more(limit)),
+        Value::from(limit_plus_one(limit)),
     ];
 
     let mut conditions = String::new();
@@ -81,9 +81,10 @@ pub(crate) fn conversations_query(
             "c.world = (SELECT id FROM worlds WHERE name =",
             world.as_str().to_owned().into(),
         );
+        // This closes the subquery, whose parameter `add_condition` has appended.
         conditions.push(')');
     }
-    // A literal, so that the index on active conversations can be used.
+    // The status is written as a literal, so that the partial index on active conversations can be used.
     if let Some(status) = filter.status {
         conditions.push_str(&format!(" AND c.status = {}", status.code()));
     }
@@ -104,16 +105,16 @@ pub(crate) fn conversations_query(
         return (sql, values);
     };
 
-    // Names are stored one per line, so a name with a line feed matches nobody.
+    // Names are stored one per line, so a name with a line feed could match two neighbours. A lone line feed matches nobody.
     let name = if name.contains('\n') { "\n" } else { name };
     values.push(name.to_owned().into());
-    (of_participant(&conditions, values.len()), values)
+    (participant_query(&conditions, values.len()), values)
 }
 
 /// Searches the newest conversations for a participant. Also returns the last row scanned, whatever its
 /// participants, so that the list can continue from there. The last two columns are the row's position among those
-/// scanned, and whether it matches.
-fn of_participant(conditions: &str, name: usize) -> String {
+/// scanned, and whether it matches. `name` is the number of the parameter that has the participant's name.
+fn participant_query(conditions: &str, name: usize) -> String {
     let wanted = format!(
         "instr(char(10) || c.participants || char(10), char(10) || ?{name} || char(10)) > 0"
     );
@@ -146,10 +147,10 @@ impl ConversationStore for SqliteStore {
             return Ok(ephemeral.conversations(filter, after, limit));
         }
         let (sql, values) = conversations_query(filter, after, limit);
-        let searched = filter.participant.is_some();
+        let is_search = filter.participant.is_some();
         self.read("list conversations", move |conn| {
             let values = params_from_iter(&values);
-            if searched {
+            if is_search {
                 return search(conn, &sql, values, limit);
             }
             page(conn, &sql, values, limit, decode::conversation)
@@ -167,8 +168,8 @@ impl ConversationStore for SqliteStore {
             return Ok(ephemeral.messages(conversation, after, limit));
         }
         self.read("list messages", move |conn| {
-            let start = place(conn, conversation, after)?;
-            let values = params![conversation, start, one_more(limit)];
+            let start = seq_to_continue_after(conn, conversation, after)?;
+            let values = params![conversation, start, limit_plus_one(limit)];
             page(conn, &messages_query(), values, limit, message_with_context)
         })
         .await
@@ -186,7 +187,7 @@ impl ConversationStore for SqliteStore {
         let world = world.clone();
         let before = after.map_or(i64::MAX, |cursor| cursor.major);
         self.read("list a world's messages", move |conn| {
-            let values = params![world, before, one_more(limit)];
+            let values = params![world, before, limit_plus_one(limit)];
             let sql = world_messages_query();
             page(conn, &sql, values, limit, message_with_context)
         })
@@ -199,8 +200,13 @@ pub(crate) fn find(conn: &Connection, id: ConversationId) -> Result<Option<Conve
     conn.row(&one_query(), params![id], decode::conversation)
 }
 
-fn place(conn: &Connection, conversation: ConversationId, after: MessageCursor) -> Result<i64> {
-    let found = match after {
+/// The `seq` after which a list of a conversation's messages continues, or 0 for its beginning.
+fn seq_to_continue_after(
+    conn: &Connection,
+    conversation: ConversationId,
+    after: MessageCursor,
+) -> Result<i64> {
+    let seq = match after {
         MessageCursor::Start | MessageCursor::Order(0) => None,
         MessageCursor::Cursor(cursor) => Some(cursor.major),
         MessageCursor::Order(order) => {
@@ -210,38 +216,39 @@ fn place(conn: &Connection, conversation: ConversationId, after: MessageCursor) 
             conn.row(SEQ_OF_MESSAGE, params![conversation, message], first)?
         }
     };
-    Ok(found.unwrap_or(0))
+    Ok(seq.unwrap_or(0))
 }
 
-/// Fetching one extra row shows whether there is another page.
-pub(crate) fn one_more(limit: u32) -> i64 {
+/// The `LIMIT` for a page. Fetching one extra row shows whether there is another page.
+pub(crate) fn limit_plus_one(limit: u32) -> i64 {
     i64::from(limit) + 1
 }
 
-/// Reads a page from the query built by [`of_participant`].
+/// Reads a page from the query built by [`participant_query`].
 fn search(
     conn: &Connection,
     sql: &str,
     values: impl Params,
     limit: u32,
 ) -> Result<Page<Conversation>> {
-    let found: Page<(i64, Conversation, (u32, bool))> = page(conn, sql, values, limit, decode)?;
+    let scanned: Page<(i64, Conversation, (u32, bool))> = page(conn, sql, values, limit, decode)?;
     let mut page = Page {
-        items: Vec::with_capacity(found.items.len()),
-        next: found.next,
+        items: Vec::with_capacity(scanned.items.len()),
+        next: scanned.next,
     };
-    for (major, conversation, (place, is_wanted)) in found.items {
-        if place == CONVERSATIONS_SEARCHED {
+    for (major, conversation, (scan_position, has_participant)) in scanned.items {
+        if scan_position == CONVERSATIONS_SEARCHED {
+            // The scan has stopped at its limit, so the list goes on from here even if this page isn't full.
             page.next = Some(Cursor { major, minor: 0 });
         }
-        if is_wanted {
+        if has_participant {
             page.items.push(conversation);
         }
     }
     Ok(page)
 }
 
-/// Reads a page; the first column is the position in the list.
+/// Reads a page. The query's first column must be the `seq` by which the list is ordered.
 pub(crate) fn page<T>(
     conn: &Connection,
     sql: &str,

@@ -1,6 +1,8 @@
 //! Queries for operators: one message with its timings, and overall counts.
 
-use crate::codec::{self, CONTEXT, MESSAGE, MESSAGE_AUDIENCE, MESSAGE_COLUMNS, MESSAGE_SEQ, first};
+use crate::codec::{
+    self, CONTEXT, CONTEXT_COLUMNS, MESSAGE, MESSAGE_AUDIENCE, MESSAGE_COLUMNS, MESSAGE_SEQ, first,
+};
 use crate::decode::{decode, decode_at};
 use crate::fault::Result;
 use crate::parameter::params;
@@ -21,9 +23,10 @@ pub(crate) fn one_query() -> String {
          JOIN conversations AS c ON c.seq = m.conversation WHERE m.seq = ?1"
     )
 }
-const LATENCY: usize = MESSAGE_COLUMNS + 3;
+const LATENCY: usize = MESSAGE_COLUMNS + CONTEXT_COLUMNS;
+const CONVERSATION_SEQ: usize = LATENCY + 1;
 
-/// Finds a message's `seq` by searching the newest messages.
+/// Finds a message's `seq` by searching the newest ?2 messages. The long number is `FIRST_BULK`.
 pub(crate) const AMONG_NEWEST: &str = "SELECT seq FROM
      (SELECT seq, id FROM messages WHERE seq < 4611686018427387904 ORDER BY seq DESC LIMIT ?2) WHERE id = ?1";
 /// Finds a message's `seq` within its conversation.
@@ -31,7 +34,7 @@ pub(crate) const IN_CONVERSATION: &str = crate::core::conversations::SEQ_OF_MESS
 /// The next line after a position in a conversation.
 pub(crate) const NEXT: &str = "SELECT created_at, legs FROM messages
      WHERE conversation = ?1 AND seq > ?2 AND kind = 0 ORDER BY seq LIMIT 1";
-// Both counts use an index and then subtract the feeds, which are few.
+/// This and the next count a world's conversations up to ?2. They use an index, and then subtract the few feeds (kind 4).
 pub(crate) const COUNT_ACTIVE: &str = "WITH
      here AS (SELECT id FROM worlds WHERE name = ?1),
      feeds AS (SELECT count(*) AS n FROM conversations
@@ -82,25 +85,26 @@ fn inspect(
     id: MessageId,
     within: Option<ConversationId>,
 ) -> Result<Option<InspectionResult>> {
-    let place: Option<i64> = match within {
+    let seq: Option<i64> = match within {
         Some(conversation) => conn.row(IN_CONVERSATION, params![conversation, id], first)?,
         None => conn.row(AMONG_NEWEST, params![id, NEWEST_SEARCHED], first)?,
     };
-    let Some(place) = place else { return Ok(None) };
-    let found = conn.row(&one_query(), params![place], |row| {
+    let Some(seq) = seq else { return Ok(None) };
+    let found = conn.row(&one_query(), params![seq], |row| {
         let inspected = InspectionResult {
             message: codec::message_with_context(row)?,
             audience: codec::names(row, MESSAGE_AUDIENCE)?,
             latency: decode_at(row, LATENCY)?,
             next: None,
         };
-        let at: (i64, i64) = (row.get(LATENCY + 1)?, row.get(MESSAGE_SEQ)?);
-        Ok((inspected, at))
+        let conversation_seq: i64 = row.get(CONVERSATION_SEQ)?;
+        let message_seq: i64 = row.get(MESSAGE_SEQ)?;
+        Ok((inspected, conversation_seq, message_seq))
     })?;
-    let Some((mut inspected, at)) = found else {
+    let Some((mut inspected, conversation_seq, message_seq)) = found else {
         return Ok(None);
     };
-    inspected.next = conn.row(NEXT, at, decode)?;
+    inspected.next = conn.row(NEXT, (conversation_seq, message_seq), decode)?;
     Ok(Some(inspected))
 }
 
@@ -115,6 +119,6 @@ fn tally(conn: &Connection, worlds: &[Slug]) -> Result<StoreCounts> {
 }
 
 fn count_up_to(conn: &Connection, sql: &str, world: &Slug, max: u32) -> Result<u32> {
-    let found: Option<u32> = conn.row(sql, params![world, max], first)?;
-    Ok(found.unwrap_or(0))
+    let count: Option<u32> = conn.row(sql, params![world, max], first)?;
+    Ok(count.unwrap_or(0))
 }

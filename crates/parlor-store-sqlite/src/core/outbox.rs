@@ -25,7 +25,7 @@ const INSERT_LETTER: &str = "INSERT OR REPLACE INTO dead_letters (world, id, inb
      headers, body, event, row_inbox, conversation, recipient, sent_at, traceparent, kind, data) \
      VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15)";
 
-/// A row that was put back (parked) must survive its sender's clear.
+/// Deletes a row only if it is taken. A row that was put back (parked) meanwhile must survive when its sender clears it.
 pub(crate) const CLEAR: &str = "DELETE FROM outbox WHERE id = ?1 AND taken_at IS NOT NULL";
 
 /// Selects the letters of world ?1 whose id is in the JSON list ?2, or all if the list is empty.
@@ -84,7 +84,8 @@ fn read_row(row: &Row<'_>) -> rusqlite::Result<(i64, OutboxRow)> {
         due_at: codec::time(row, 3)?,
         parked: false,
     };
-    Ok((row.get(0)?, outbox_row))
+    let seq = row.get(0)?;
+    Ok((seq, outbox_row))
 }
 
 #[async_trait]
@@ -101,7 +102,7 @@ impl OutboxStore for SqliteStore {
         }
         let worlds = worlds.to_vec();
         self.write("take rows of the outbox", move |tx| {
-            take(tx.conn, &worlds, now, abandoned, limit)
+            take_due_rows(tx.conn, &worlds, now, abandoned, limit)
         })
         .await
     }
@@ -145,7 +146,7 @@ impl OutboxStore for SqliteStore {
         }
         let sending = row.as_ref().map(EncodedRow::encode);
         self.write("store a dead letter", move |tx| {
-            keep(tx, &letter, sending.as_ref())
+            store_dead_letter(tx, &letter, sending.as_ref())
         })
         .await
     }
@@ -156,7 +157,7 @@ impl OutboxStore for SqliteStore {
         }
         let world = world.clone();
         self.read("list dead letters", move |conn| {
-            letters(conn, &world, limit)
+            list_dead_letters(conn, &world, limit)
         })
         .await
     }
@@ -180,7 +181,8 @@ impl OutboxStore for SqliteStore {
     }
 }
 
-fn take(
+/// Marks up to `limit` rows as taken and returns them, earliest due first: parked rows that are due, and abandoned ones.
+fn take_due_rows(
     conn: &Connection,
     worlds: &[Slug],
     now: DateTime<Utc>,
@@ -193,8 +195,8 @@ fn take(
             continue;
         };
         due.extend(conn.rows(&parked_query(), params![world, now, limit], read_row)?);
-        if let Some(rows) = abandoned {
-            let values = params![world, rows.taken_before, limit, rows.due_before];
+        if let Some(filter) = abandoned {
+            let values = params![world, filter.taken_before, limit, filter.due_before];
             due.extend(conn.rows(&stale_query(), values, read_row)?);
         }
     }
@@ -204,14 +206,19 @@ fn take(
     due.dedup_by_key(|(seq, _)| *seq);
     due.truncate(usize::try_from(limit).unwrap_or(usize::MAX));
 
-    let mut mark = conn.prepare_cached("UPDATE outbox SET taken_at = ?2 WHERE seq = ?1")?;
+    let mut mark_taken = conn.prepare_cached("UPDATE outbox SET taken_at = ?2 WHERE seq = ?1")?;
     for (seq, _) in &due {
-        mark.execute(params![seq, now])?;
+        mark_taken.execute(params![seq, now])?;
     }
     Ok(due.into_iter().map(|(_, row)| row).collect())
 }
 
-fn keep(tx: &mut Tx<'_>, letter: &DeadLetter, sending: Option<&EncodedRow>) -> Result<()> {
+/// Stores a dead letter and clears its row of the outbox. `sending` is the row with which it can be replayed, if any.
+fn store_dead_letter(
+    tx: &mut Tx<'_>,
+    letter: &DeadLetter,
+    sending: Option<&EncodedRow>,
+) -> Result<()> {
     let world = tx.world(letter.world.as_str())?;
     let row = sending.map(|sending| &sending.row);
     let envelope = row.map(|row| &row.envelope);
@@ -223,25 +230,28 @@ fn keep(tx: &mut Tx<'_>, letter: &DeadLetter, sending: Option<&EncodedRow>) -> R
         letter.at,
         to_json(&letter.headers),
         letter.body,
-        envelope.map(|e| e.id),
+        envelope.map(|envelope| envelope.id),
         row.map(|row| row.inbox.as_str()),
-        envelope.map(|e| e.conversation),
-        envelope.map(|e| e.recipient.as_str()),
-        envelope.map(|e| e.time),
-        envelope.map(|e| e.traceparent.to_string()),
-        envelope.map(|e| codec::body_kind(&e.body)),
+        envelope.map(|envelope| envelope.conversation),
+        envelope.map(|envelope| envelope.recipient.as_str()),
+        envelope.map(|envelope| envelope.time),
+        envelope.map(|envelope| envelope.traceparent.to_string()),
+        envelope.map(|envelope| codec::body_kind(&envelope.body)),
         sending.map(|sending| sending.data.as_str()),
     ];
     tx.run(INSERT_LETTER, values)?;
 
-    let named = letter.id.parse::<EventId>().ok();
-    for id in [named, envelope.map(|e| e.id)].into_iter().flatten() {
+    // A letter's id need not be that of an event, in which case it names no row.
+    if let Ok(id) = letter.id.parse::<EventId>() {
         tx.run(CLEAR, params![id])?;
+    }
+    if let Some(envelope) = envelope {
+        tx.run(CLEAR, params![envelope.id])?;
     }
     Ok(())
 }
 
-fn letters(conn: &Connection, world: &Slug, limit: u32) -> Result<Vec<DeadLetter>> {
+fn list_dead_letters(conn: &Connection, world: &Slug, limit: u32) -> Result<Vec<DeadLetter>> {
     let list = "SELECT id, inbox, reason, at, headers, body FROM dead_letters
          WHERE world = (SELECT id FROM worlds WHERE name = ?1) ORDER BY at, rowid LIMIT ?2";
     conn.rows(list, params![world, limit], |row| {
@@ -257,6 +267,8 @@ fn letters(conn: &Connection, world: &Slug, limit: u32) -> Result<Vec<DeadLetter
     })
 }
 
+/// Deletes the letters whose ids are in the JSON list `ids`, and returns how many. With `replay` they are parked in the
+/// outbox again, and those that have no event to replay stay.
 fn take_letters(
     conn: &Connection,
     world: &Slug,
@@ -268,8 +280,8 @@ fn take_letters(
         return Ok(0);
     };
     if !replay {
-        let drop = format!("DELETE FROM dead_letters WHERE {CHOSEN}");
-        return Ok(conn.run(&drop, params![world, ids])? as u64);
+        let delete = format!("DELETE FROM dead_letters WHERE {CHOSEN}");
+        return Ok(conn.run(&delete, params![world, ids])? as u64);
     }
 
     let park = format!(

@@ -53,8 +53,9 @@ fn set_pace(tx: &mut Tx<'_>, world: &Slug, pace: i64, now: DateTime<Utc>) -> Res
         return Ok(());
     }
     let change = tx.next_change()?;
-    let nobody = None::<i64>;
-    let values = params![change, PACED, world, nobody, 0, now, pace];
+    let conversation = None::<i64>;
+    let exchanges = 0;
+    let values = params![change, PACED, world, conversation, exchanges, now, pace];
     tx.run(INSERT_HAPPENING, values)?;
     Ok(())
 }

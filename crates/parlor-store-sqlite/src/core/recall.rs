@@ -2,7 +2,7 @@
 
 use crate::codec::{self, CONTEXT, MESSAGE, MESSAGE_AUDIENCE, first};
 use crate::core::conversations;
-use crate::core::words::{self, IndexBatch, PART};
+use crate::core::words::{self, COMMON_WORD_RANGE, IndexBatch};
 use crate::fault::Result;
 use crate::parameter::params;
 use crate::statements::Statements;
@@ -27,7 +27,8 @@ use rusqlite::Connection;
 /// If at most this many lines contain a word, reading them all is faster than having the index also filter by mark.
 const FEW_LINES: u32 = 48;
 
-/// The latest messages of a world, newest first. CROSS JOIN makes messages the outer table, read in order.
+/// The latest messages of a world, newest first, without those from `FIRST_BULK` (the long number) up. CROSS JOIN makes
+/// messages the outer table, read in order.
 pub(crate) fn recent_lines_query() -> String {
     format!(
         "SELECT {MESSAGE}, {CONTEXT} FROM messages AS m
@@ -94,39 +95,42 @@ pub(crate) fn remind(conn: &Connection, reminder: &Reminder) -> Result<Vec<Messa
     if volume.lines == 0 {
         return Ok(Vec::new());
     }
-    let asked = distinctive_words(words::counted(conn, world, &reminder.words)?, volume);
+    let query_words = distinctive_words(words::line_counts(conn, world, &reminder.words)?, volume);
     let marks = reminder.marks();
-    let mut found = Vec::new();
-    for QueryWord { word, lines } in &asked {
+    let mut candidates = Vec::new();
+    for QueryWord { word, lines } in &query_words {
         let mut groups = vec![vec![word.as_str()]];
-        let mut most = FEW_LINES;
+        let mut hits_max = FEW_LINES;
         if *lines > u64::from(FEW_LINES) {
+            // For a frequent word, the index also requires one of the reminder's marks.
             groups.push(marks.iter().map(String::as_str).collect());
-            most = CANDIDATES_MAX;
+            hits_max = CANDIDATES_MAX;
         }
-        let hits = words::find(conn, &groups, (0, i64::MAX), most)?;
-        found.extend(hits.into_iter().map(|hit| (hit.message, hit.audience)));
+        let hits = words::find(conn, &groups, (0, i64::MAX), hits_max)?;
+        candidates.extend(hits.into_iter().map(|hit| (hit.message, hit.audience)));
     }
-    let scale = Scale::new(&asked, volume, reminder.at);
-    Ok(reminder.best(&scale, found))
+    let scale = Scale::new(&query_words, volume, reminder.at);
+    Ok(reminder.best(&scale, candidates))
 }
 
-/// The half-open range of the log to search for a word that occurs in `lines` lines. Ends at `before` at the latest.
-fn stretch(conn: &Connection, lines: u64, before: i64) -> Result<(i64, i64)> {
-    let done: i64 = conn.one_row(words::DONE, [], first)?;
-    let end = before.min(done.saturating_add(1));
+/// The half-open range of the log to search for a word that occurs in `lines` lines. It ends at `before` at the latest.
+/// For a common word it covers only a limited part of the log.
+fn search_range(conn: &Connection, lines: u64, before: i64) -> Result<(i64, i64)> {
+    let last_indexed: i64 = conn.one_row(words::DONE, [], first)?;
+    let end = before.min(last_indexed.saturating_add(1));
     if lines <= COMMON_LINES {
         return Ok((0, end));
     }
 
-    // Below the base of the store's latest move, positions have wide gaps, so messages must be counted.
-    let moves: i64 = conn.one_row("SELECT store_moves FROM identity", [], first)?;
-    let from = end.saturating_sub(PART).max(0);
-    if from >= moves * POSITIONS_PER_MOVE {
+    // Below the base of the store's latest move to another database, positions have wide gaps, so messages must be counted.
+    let store_moves: i64 = conn.one_row("SELECT store_moves FROM identity", [], first)?;
+    let from = end.saturating_sub(COMMON_WORD_RANGE).max(0);
+    if from >= store_moves * POSITIONS_PER_MOVE {
         return Ok((from, end));
     }
     let earlier = "SELECT seq FROM messages WHERE seq < ?1 ORDER BY seq DESC LIMIT 1 OFFSET ?2";
-    Ok((conn.row(earlier, [end, PART], first)?.unwrap_or(0), end))
+    let start = conn.row(earlier, [end, COMMON_WORD_RANGE], first)?;
+    Ok((start.unwrap_or(0), end))
 }
 
 fn search(
@@ -135,40 +139,46 @@ fn search(
     after: Option<Cursor>,
     limit: u32,
 ) -> Result<Page<SearchResult>> {
-    let (asked, volume) = counted_everywhere(conn, question)?;
-    let rarest = asked.iter().map(|asked| asked.lines).min().unwrap_or(0);
-    if rarest == 0 || limit == 0 {
+    let (query_words, volume) = count_in_all_worlds(conn, question)?;
+    let rarest_word_lines = query_words.iter().map(|word| word.lines).min().unwrap_or(0);
+    if rarest_word_lines == 0 || limit == 0 {
         return Ok(Page::empty());
     }
+
     let before = after.map_or(i64::MAX, |cursor| cursor.minor);
-    let stretch = stretch(conn, rarest, before)?;
-    let worlds: Vec<_> = (question.worlds.iter())
+    let (range_start, range_end) = search_range(conn, rarest_word_lines, before)?;
+    // A line must have the mark of one of the worlds, and every word.
+    let world_marks: Vec<_> = (question.worlds.iter())
         .map(|world| world_mark(world.as_str()))
         .collect();
-    let mut groups: Vec<Vec<&str>> = vec![worlds.iter().map(String::as_str).collect()];
-    groups.extend(asked.iter().map(|asked| vec![asked.word.as_str()]));
+    let mut groups: Vec<Vec<&str>> = vec![world_marks.iter().map(String::as_str).collect()];
+    groups.extend(
+        query_words
+            .iter()
+            .map(|query_word| vec![query_word.word.as_str()]),
+    );
 
     let hits_max = match question.sort {
         Sort::Newest => limit.saturating_add(1),
         Sort::Best => BEST_OF,
     };
-    let hits: Hits = words::find(conn, &groups, stretch, hits_max)?
+    let hits: Hits = words::find(conn, &groups, (range_start, range_end), hits_max)?
         .into_iter()
         .map(|hit| (hit.seq, hit.message))
         .collect();
     let page = match question.sort {
-        Sort::Newest => newest_page(hits, stretch.0, limit),
-        Sort::Best => best_page(hits, (&asked, volume), after, stretch.1, limit),
+        Sort::Newest => newest_page(hits, range_start, limit),
+        Sort::Best => best_page(hits, (&query_words, volume), after, range_end, limit),
     };
     with_conversations(conn, page)
 }
 
-/// For each word, the number of lines that contain it across the searched worlds.
-fn counted_everywhere(
+/// For each word, the number of lines that contain it across the searched worlds, and how much of those is indexed.
+fn count_in_all_worlds(
     conn: &Connection,
     question: &SearchRequest,
 ) -> Result<(Vec<QueryWord>, Volume)> {
-    let mut asked: Vec<_> = question
+    let mut query_words: Vec<_> = question
         .words
         .iter()
         .cloned()
@@ -179,15 +189,15 @@ fn counted_everywhere(
         let Some(world) = find_world(conn, world.as_str())? else {
             continue;
         };
-        let counted = words::counted(conn, world, &question.words)?;
-        for (sum, one) in asked.iter_mut().zip(counted) {
-            sum.lines += one.lines;
+        let counts_in_world = words::line_counts(conn, world, &question.words)?;
+        for (sum, in_world) in query_words.iter_mut().zip(counts_in_world) {
+            sum.lines += in_world.lines;
         }
-        let one = words::volume(conn, world)?;
-        volume.lines += one.lines;
-        volume.words += one.words;
+        let world_volume = words::volume(conn, world)?;
+        volume.lines += world_volume.lines;
+        volume.words += world_volume.words;
     }
-    Ok((asked, volume))
+    Ok((query_words, volume))
 }
 
 /// Pairs each message with its conversation.
@@ -213,7 +223,7 @@ fn witnessed(conn: &Connection, world: &Slug, name: &str, limit: u32) -> Result<
     let mut witnessed = Vec::new();
     while witnessed.len() < usize::try_from(limit).unwrap_or(usize::MAX) {
         let Some(row) = rows.next()? else { break };
-        if codec::holds(codec::text(row, MESSAGE_AUDIENCE)?, name) {
+        if codec::contains_name(codec::text(row, MESSAGE_AUDIENCE)?, name) {
             witnessed.push(codec::message_with_context(row)?);
         }
     }

@@ -57,21 +57,21 @@ impl StepStore for SqliteStore {
             return Ok(Vec::new());
         }
         if let Some(ephemeral) = &self.ephemeral {
-            self.has_space()?;
+            self.check_disk_space()?;
             return ephemeral.commit(steps);
         }
         let steps: Vec<_> = steps
             .iter()
             .map(EncodedStep::encode)
             .collect::<Result<_>>()
-            .map_err(|fault| fault.at(DOING))?;
+            .map_err(|fault| fault.to_port_error(DOING))?;
         let steps = Arc::new(steps);
-        let writing = Arc::clone(&steps);
-        let written = self
-            .write(DOING, move |tx| commit::commit(tx, &writing))
+        let steps_to_write = Arc::clone(&steps);
+        let result = self
+            .write(DOING, move |tx| commit::commit(tx, &steps_to_write))
             .await?;
-        written.note(&steps, &self.recent);
-        Ok(written.outcomes)
+        result.update_cache(&steps, &self.recent);
+        Ok(result.outcomes)
     }
 }
 
@@ -80,18 +80,23 @@ fn scenes(
     recent: &RecentMessages,
     requests: &[SceneRequest],
 ) -> Result<Vec<Option<SceneRecord>>> {
-    let mut state = conn.prepare_cached(STATE)?;
-    let mut conversation = conn.prepare_cached(&conversation_query())?;
-    let mut newest = conn.prepare_cached(&newest_query())?;
+    let mut state_statement = conn.prepare_cached(STATE)?;
+    let mut conversation_statement = conn.prepare_cached(&conversation_query())?;
+    let mut messages_statement = conn.prepare_cached(&newest_query())?;
     requests
         .iter()
         .map(|request| {
             let mut record = match recent.recall(request) {
-                Some(remembered) => from_memory(&mut state, remembered)?,
+                Some(cached) => scene_from_cache(&mut state_statement, cached)?,
                 None => None,
             };
             if record.is_none() {
-                record = scene(&mut conversation, &mut newest, recent, request)?;
+                record = scene_from_database(
+                    &mut conversation_statement,
+                    &mut messages_statement,
+                    recent,
+                    request,
+                )?;
             }
             if let Some(record) = &mut record
                 && let Some(reminder) = reminder(request, record)
@@ -104,14 +109,14 @@ fn scenes(
 }
 
 /// Builds the scene from this process's cache, unless another process has added a message since.
-fn from_memory(
-    state: &mut CachedStatement<'_>,
-    remembered: CachedScene,
+fn scene_from_cache(
+    state_statement: &mut CachedStatement<'_>,
+    cached: CachedScene,
 ) -> Result<Option<SceneRecord>> {
-    let id = remembered.conversation.id;
-    let found = state.query_row(params![id], |row| {
+    let id = cached.conversation.id;
+    let found = state_statement.query_row(params![id], |row| {
         let (status, exchanges, (carried, asides)) = decode(row)?;
-        if commit::position(exchanges, carried, asides) != remembered.position {
+        if commit::count_messages(exchanges, carried, asides) != cached.position {
             return Ok(None);
         }
         Ok(Some(SceneRecord {
@@ -119,10 +124,10 @@ fn from_memory(
                 status,
                 exchanges,
                 ended_at: decode_at(row, 4)?,
-                ..remembered.conversation
+                ..cached.conversation
             }),
-            message: remembered.message,
-            memory: remembered.memory,
+            message: cached.message,
+            memory: cached.memory,
             recalled: Vec::new(),
             paused: row.get(5)?,
             pace: pacing::pace(row, 6)?,
@@ -131,13 +136,14 @@ fn from_memory(
     Ok(found.optional()?.flatten())
 }
 
-fn scene(
-    conversation: &mut CachedStatement<'_>,
-    newest: &mut CachedStatement<'_>,
+/// Builds the scene from the database. Returns `None` if there is no such conversation.
+fn scene_from_database(
+    conversation_statement: &mut CachedStatement<'_>,
+    messages_statement: &mut CachedStatement<'_>,
     recent: &RecentMessages,
     request: &SceneRequest,
 ) -> Result<Option<SceneRecord>> {
-    let found = conversation.query_row(params![request.conversation], |row| {
+    let found = conversation_statement.query_row(params![request.conversation], |row| {
         let (seq, conversation, paused): (i64, Conversation, bool) = decode(row)?;
         let pace = pacing::pace(row, CONVERSATION_COLUMNS + 1)?;
         Ok((seq, conversation, paused, pace))
@@ -146,14 +152,17 @@ fn scene(
         return Ok(None);
     };
     if conversation.lines() == 0 && request.message.is_none() {
+        // This lets the cache keep the conversation's messages from the first one on.
         recent.begin(&conversation);
     }
 
-    let place = MessageContext::of(&conversation);
-    let (message, memory) = match remember(newest, seq, place, request, request.message)? {
-        (None, _) if request.message.is_some() => remember(newest, seq, place, request, None)?,
-        seen => seen,
-    };
+    let context = MessageContext::of(&conversation);
+    let (mut message, mut memory) =
+        read_memory(messages_statement, seq, context, request, request.message)?;
+    if message.is_none() && request.message.is_some() {
+        // The requested message isn't there, so the memory ends at the newest message instead.
+        (message, memory) = read_memory(messages_statement, seq, context, request, None)?;
+    }
     Ok(Some(SceneRecord {
         conversation: Arc::new(conversation),
         message,
@@ -169,35 +178,36 @@ type MessageAndMemory = (Option<Arc<Message>>, Vec<Arc<Message>>);
 
 /// Scans back from the newest message to the `wanted` one, if there is one, then continues until the memory is full.
 /// The wanted message is nearly always among the newest few.
-fn remember(
-    newest: &mut CachedStatement<'_>,
-    seq: i64,
-    place: MessageContext,
+fn read_memory(
+    messages_statement: &mut CachedStatement<'_>,
+    conversation_seq: i64,
+    context: MessageContext,
     request: &SceneRequest,
     wanted: Option<MessageId>,
 ) -> Result<MessageAndMemory> {
     let window = usize::try_from(request.window).unwrap_or(usize::MAX);
     let mut message = None;
     let mut memory = Vec::new();
-    let mut rows = newest.query(params![seq])?;
+    let mut rows = messages_statement.query(params![conversation_seq])?;
 
     while memory.len() < window || (wanted.is_some() && message.is_none()) {
         let Some(row) = rows.next()? else { break };
         let is_wanted = wanted.is_some() && message.is_none();
+        // Messages newer than the wanted one are skipped. Any row that gets past this with `is_wanted` is that message.
         if is_wanted && Some(decode_at(row, MESSAGE_ID)?) != wanted {
             continue;
         }
-        let heard = memory.len() < window
-            && codec::holds(codec::text(row, MESSAGE_AUDIENCE)?, &request.viewer);
-        if !is_wanted && !heard {
+        let is_for_memory = memory.len() < window
+            && codec::contains_name(codec::text(row, MESSAGE_AUDIENCE)?, &request.viewer);
+        if !is_wanted && !is_for_memory {
             continue;
         }
-        let found = Arc::new(codec::message(row, place)?);
+        let decoded = Arc::new(codec::message(row, context)?);
         if is_wanted {
-            message = Some(Arc::clone(&found));
+            message = Some(Arc::clone(&decoded));
         }
-        if heard {
-            memory.push(found);
+        if is_for_memory {
+            memory.push(decoded);
         }
     }
     memory.reverse();

@@ -13,8 +13,9 @@ use parlor_model::{Message, Name};
 use rusqlite::{Connection, OptionalExtension, Row, ffi};
 use std::collections::{BTreeMap, BTreeSet};
 
+/// The `seq` up to which messages are indexed.
 pub(crate) const DONE: &str = "SELECT seq FROM words_done";
-/// The time of the oldest message after a position.
+/// The time of the oldest message after a position. In this and the next, the long number is `FIRST_BULK`.
 pub(crate) const NEXT: &str = "SELECT created_at FROM messages WHERE seq > ?1 AND seq < 4611686018427387904 ORDER BY seq LIMIT 1";
 pub(crate) const UNINDEXED: &str = "SELECT m.seq, m.world, w.name, m.speaker, m.addressees, \
      m.audience, m.text FROM messages AS m CROSS JOIN worlds AS w ON w.id = m.world \
@@ -53,10 +54,11 @@ pub(crate) fn matching_query() -> String {
 }
 
 /// How many log positions a search for common words scans.
-pub(crate) const PART: i64 = 50_000;
+pub(crate) const COMMON_WORD_RANGE: i64 = 50_000;
 
 /// Messages that are not indexed yet, with their terms.
 pub(crate) struct IndexBatch {
+    /// The `seq` up to which messages were indexed when the batch was read.
     after: i64,
     lines: Vec<UnindexedLine>,
 }
@@ -64,10 +66,11 @@ pub(crate) struct IndexBatch {
 struct UnindexedLine {
     seq: i64,
     world: i64,
-    /// Joined by spaces.
+    /// The line's marks and distinct words, joined by spaces.
     terms: String,
     /// The distinct words.
     words: BTreeSet<String>,
+    /// The number of words, including repeated ones.
     length: i64,
 }
 
@@ -75,14 +78,14 @@ impl IndexBatch {
     /// Reads the next unindexed messages; `None` if there are none.
     pub(crate) fn read(conn: &Connection, limit: u32) -> Result<Option<Self>> {
         let after = conn.one_row(DONE, [], first)?;
-        let lines = conn.rows(UNINDEXED, params![after, limit], line)?;
+        let lines = conn.rows(UNINDEXED, params![after, limit], read_line)?;
         Ok((!lines.is_empty()).then_some(Self { after, lines }))
     }
 
     /// Indexes the batch, unless another process has done so meanwhile. Returns the number of lines indexed.
     pub(crate) fn write(&self, tx: &mut Tx<'_>) -> Result<u32> {
-        let done: i64 = tx.one_row(DONE, [], first)?;
-        if done != self.after {
+        let last_indexed: i64 = tx.one_row(DONE, [], first)?;
+        if last_indexed != self.after {
             return Ok(0);
         }
         let Some(last) = self.lines.last() else {
@@ -90,35 +93,37 @@ impl IndexBatch {
         };
 
         // Lines may have been removed or restored meanwhile.
-        let between = "SELECT count(*) FROM messages WHERE seq > ?1 AND seq <= ?2";
-        if tx.one_row(between, [done, last.seq], first::<u32>)? as usize != self.lines.len() {
+        let count_between = "SELECT count(*) FROM messages WHERE seq > ?1 AND seq <= ?2";
+        let stored_count = tx.one_row(count_between, [last_indexed, last.seq], first::<u32>)?;
+        if stored_count as usize != self.lines.len() {
             return Ok(0);
         }
 
-        apply(tx.conn, &self.lines, ADD, 1)?;
+        update_index(tx.conn, &self.lines, ADD, 1)?;
         tx.run("UPDATE words_done SET seq = ?1", params![last.seq])?;
         Ok(u32::try_from(self.lines.len()).unwrap_or(u32::MAX))
     }
 }
 
-/// Runs `sql` for each line, and adjusts the word counts. `times` is 1 for added lines and -1 for removed ones.
-fn apply(conn: &Connection, lines: &[UnindexedLine], sql: &str, times: i64) -> Result<()> {
+/// Runs `sql` for each line, and adjusts the word counts. `sign` is 1 for added lines and -1 for removed ones.
+fn update_index(conn: &Connection, lines: &[UnindexedLine], sql: &str, sign: i64) -> Result<()> {
     let mut counts: BTreeMap<(i64, &str), i64> = BTreeMap::new();
     let mut volumes: BTreeMap<i64, (i64, i64)> = BTreeMap::new();
     let mut change = conn.prepare_cached(sql)?;
     for line in lines {
         change.execute(params![line.seq, line.terms])?;
         for word in &line.words {
-            *counts.entry((line.world, word)).or_default() += times;
+            *counts.entry((line.world, word)).or_default() += sign;
         }
-        let volume = volumes.entry(line.world).or_default();
-        *volume = (volume.0 + times, volume.1 + times * line.length);
+        let (line_count, word_count) = volumes.entry(line.world).or_default();
+        *line_count += sign;
+        *word_count += sign * line.length;
     }
 
     let mut count = conn.prepare_cached(COUNT_WORD)?;
-    for ((world, word), lines) in counts {
-        count.execute(params![world, word, lines])?;
-        if lines < 0 {
+    for ((world, word), line_count_change) in counts {
+        count.execute(params![world, word, line_count_change])?;
+        if line_count_change < 0 {
             conn.run(FORGET_WORD, params![world, word])?;
         }
     }
@@ -129,16 +134,17 @@ fn apply(conn: &Connection, lines: &[UnindexedLine], sql: &str, times: i64) -> R
     Ok(())
 }
 
+/// Reads those of the messages that the indexer has reached.
 fn indexed_lines(conn: &Connection, messages: &[i64]) -> Result<Vec<UnindexedLine>> {
     messages
         .iter()
-        .filter_map(|seq| conn.row(INDEXED, [seq], line).transpose())
+        .filter_map(|seq| conn.row(INDEXED, [seq], read_line).transpose())
         .collect()
 }
 
 /// Removes messages from the index. Call this before they are deleted.
 pub(crate) fn forget(conn: &Connection, messages: &[i64]) -> Result<()> {
-    match apply(conn, &indexed_lines(conn, messages)?, REMOVE, -1) {
+    match update_index(conn, &indexed_lines(conn, messages)?, REMOVE, -1) {
         // The index lacks terms that were to be removed, because another version split these lines into fewer words.
         Err(Fault::Sqlite(error))
             if error
@@ -154,28 +160,30 @@ pub(crate) fn forget(conn: &Connection, messages: &[i64]) -> Result<()> {
 
 /// Indexes restored messages that the indexer has passed.
 pub(crate) fn restore(conn: &Connection, messages: &[i64]) -> Result<()> {
-    apply(conn, &indexed_lines(conn, messages)?, ADD, 1)
+    update_index(conn, &indexed_lines(conn, messages)?, ADD, 1)
 }
 
 /// Runs one step of rewriting the index without its removed entries. Returns false if there was nothing left to do.
 pub(crate) fn merge(conn: &Connection, pages: i64) -> Result<bool> {
-    let before = conn.total_changes();
+    let changes_before = conn.total_changes();
     conn.run(
         "INSERT INTO line_words (line_words, rank) VALUES ('merge', ?1)",
         [pages],
     )?;
-    Ok(conn.total_changes() - before > 1)
+    // By FTS5's documentation, a merge did some work if the count of changes rose by two or more.
+    Ok(conn.total_changes() - changes_before > 1)
 }
 
-fn line(row: &Row<'_>) -> rusqlite::Result<UnindexedLine> {
+/// Reads a row of [`UNINDEXED`] or [`INDEXED`], and splits its text into terms.
+fn read_line(row: &Row<'_>) -> rusqlite::Result<UnindexedLine> {
     let world: String = row.get(2)?;
     let speaker: String = row.get(3)?;
-    let said = words::words(codec::text(row, 6)?);
+    let text_words = words::words(codec::text(row, 6)?);
     let to = codec::names(row, 4)?;
     let audience = codec::names(row, 5)?;
     let mut terms = marks_of(&world, &speaker, &to, &audience);
-    let length = i64::try_from(said.len()).unwrap_or(i64::MAX);
-    let words: BTreeSet<String> = said.into_iter().map(|word| word.text).collect();
+    let length = i64::try_from(text_words.len()).unwrap_or(i64::MAX);
+    let words: BTreeSet<String> = text_words.into_iter().map(|word| word.text).collect();
     terms.extend(words.iter().cloned());
     Ok(UnindexedLine {
         seq: row.get(0)?,
@@ -188,17 +196,21 @@ fn line(row: &Row<'_>) -> rusqlite::Result<UnindexedLine> {
 
 /// The time of the oldest message that is not indexed.
 pub(crate) fn unindexed_since(conn: &Connection) -> Result<Option<DateTime<Utc>>> {
-    let done: i64 = conn.one_row(DONE, [], first)?;
-    conn.row(NEXT, params![done], decode)
+    let last_indexed: i64 = conn.one_row(DONE, [], first)?;
+    conn.row(NEXT, params![last_indexed], decode)
 }
 
 /// For each word, the number of a world's lines that contain it.
-pub(crate) fn counted(conn: &Connection, world: i64, words: &[String]) -> Result<Vec<QueryWord>> {
-    let mut counted = conn.prepare_cached(COUNTED)?;
+pub(crate) fn line_counts(
+    conn: &Connection,
+    world: i64,
+    words: &[String],
+) -> Result<Vec<QueryWord>> {
+    let mut statement = conn.prepare_cached(COUNTED)?;
     words
         .iter()
         .map(|word| {
-            let lines = counted.query_row(params![world, word], decode);
+            let lines = statement.query_row(params![world, word], decode);
             Ok(QueryWord {
                 word: word.clone(),
                 lines: lines.optional()?.unwrap_or(0),

@@ -40,11 +40,11 @@ const BYTES: &str = "SELECT (page_count - freelist_count) * page_size
 const FIRST_CHECK: Duration = Duration::from_secs(5);
 const CHECK_EVERY: Duration = Duration::from_secs(30);
 /// How long writers are blocked while waiting for the log's last readers.
-const READERS_TIME: Duration = Duration::from_millis(100);
+const READER_WAIT: Duration = Duration::from_millis(100);
 /// The delay before a retry, and the least time between two passes.
-const AGAIN_AFTER: Duration = Duration::from_millis(250);
+const RETRY_DELAY: Duration = Duration::from_millis(250);
 /// How long a reader may block erasure before a warning is logged.
-const PATIENCE: Duration = Duration::from_secs(60);
+const WARN_AFTER: Duration = Duration::from_secs(60);
 /// How long a closing store goes on trying.
 const END_WITHIN: Duration = Duration::from_secs(10);
 
@@ -53,43 +53,43 @@ pub(crate) type WriteLock = Arc<Mutex<()>>;
 
 /// A handle on the thread.
 pub(crate) struct Eraser {
-    asked: SyncSender<()>,
+    wake_up: SyncSender<()>,
     thread: JoinHandle<()>,
 }
 
 impl Eraser {
     /// Starts the thread for the database at `path`.
     pub(crate) fn start(path: &Path, write_lock: WriteLock, clock: Arc<dyn Clock>) -> Result<Self> {
-        let (asked, asks) = sync_channel(1);
+        let (wake_up, wake_ups) = sync_channel(1);
         let work = EraseTask {
             conn: connect::eraser(path)?,
             path: path.to_owned(),
             write_lock,
             clock,
             is_requested: false,
-            out_of_log: 0,
-            out_of_pages: 0,
+            log_emptied_for: 0,
+            file_rewritten_for: 0,
             rests_until: Instant::now(),
-            waits: None,
+            blocked_since: None,
         };
         let thread = std::thread::Builder::new()
             .name("parlor-sqlite-eraser".to_owned())
-            .spawn(move || work.run(&asks))
+            .spawn(move || work.run(&wake_ups))
             .map_err(|error| {
                 Fault::Unavailable(format!("can't start the eraser thread: {error}"))
             })?;
-        Ok(Self { asked, thread })
+        Ok(Self { wake_up, thread })
     }
 
     /// Call after a commit that added to `erasures`.
-    pub(crate) fn ask(&self) {
+    pub(crate) fn wake(&self) {
         // If a notification is already pending, it covers this request too.
-        let _ = self.asked.try_send(());
+        let _ = self.wake_up.try_send(());
     }
 
     /// Stops the thread once it has finished this process's due erasures, unless that takes too long.
     pub(crate) fn end(self) {
-        drop(self.asked);
+        drop(self.wake_up);
         if self.thread.join().is_err() {
             tracing::error!("sqlite: the eraser thread panicked");
         }
@@ -113,52 +113,55 @@ struct EraseTask {
     clock: Arc<dyn Clock>,
     /// This process requested an erasure that is due and not finished.
     is_requested: bool,
-    /// The latest request for which the log has been emptied, and for which the file has been rewritten.
-    out_of_log: i64,
-    out_of_pages: i64,
+    /// The latest request for which the log has been emptied, or 0.
+    log_emptied_for: i64,
+    /// The latest request for which the file has been rewritten, or 0.
+    file_rewritten_for: i64,
     /// The file is not rewritten before then.
     rests_until: Instant,
     /// When readers began blocking the log, or when that was last warned about.
-    waits: Option<Instant>,
+    blocked_since: Option<Instant>,
 }
 
 impl EraseTask {
-    fn run(mut self, asks: &Receiver<()>) {
+    fn run(mut self, wake_ups: &Receiver<()>) {
         let mut wait = FIRST_CHECK;
         loop {
-            match asks.recv_timeout(wait) {
+            match wake_ups.recv_timeout(wait) {
                 Ok(()) => self.is_requested = true,
                 Err(RecvTimeoutError::Timeout) => {}
                 Err(RecvTimeoutError::Disconnected) => return self.finish(),
             }
-            wait = match self.pass() {
+            wait = match self.run_pass() {
                 Erasure::Done => CHECK_EVERY,
                 Erasure::Resting(rest) => rest,
-                Erasure::Blocked => AGAIN_AFTER,
+                Erasure::Blocked => RETRY_DELAY,
             };
         }
     }
 
     /// Runs the last passes while the store closes.
     fn finish(mut self) {
-        let ends = Instant::now() + END_WITHIN;
+        let deadline = Instant::now() + END_WITHIN;
         while self.is_requested {
+            // The pause between two rewrites is skipped, since there is no later chance.
             self.rests_until = Instant::now();
-            if matches!(self.pass(), Erasure::Done) {
+            if matches!(self.run_pass(), Erasure::Done) {
                 return;
             }
-            if Instant::now() >= ends {
+            if Instant::now() >= deadline {
                 tracing::warn!(
                     path = %self.path.display(),
                     "sqlite: what was deleted is still in the files; the next server erases it"
                 );
                 return;
             }
-            std::thread::sleep(AGAIN_AFTER);
+            std::thread::sleep(RETRY_DELAY);
         }
     }
 
-    fn pass(&mut self) -> Erasure {
+    /// Tries once to erase. A failure is retried soon only if this process has requested an erasure.
+    fn run_pass(&mut self) -> Erasure {
         let erasure = self.erase().unwrap_or_else(|error| {
             // The tables may not be there yet.
             tracing::debug!(%error, "sqlite: nothing is erased yet");
@@ -167,7 +170,9 @@ impl EraseTask {
                 false => Erasure::Done,
             }
         });
-        self.is_requested &= !matches!(erasure, Erasure::Done);
+        if matches!(erasure, Erasure::Done) {
+            self.is_requested = false;
+        }
         erasure
     }
 
@@ -179,18 +184,18 @@ impl EraseTask {
             return Ok(Erasure::Done);
         };
 
-        if self.out_of_log < latest {
+        if self.log_emptied_for < latest {
             if !self.empty_log()? {
                 return Ok(Erasure::Blocked);
             }
-            self.out_of_log = latest;
+            self.log_emptied_for = latest;
         }
 
         // Don't rewrite twice for one request. While a reader holds the log, that would only make the log longer.
-        if self.out_of_pages < oldest {
+        if self.file_rewritten_for < oldest {
             let bytes = self.conn.one_row(BYTES, [], first::<i64>)?.unsigned_abs();
-            let waited = codec::micros(self.clock.now()).saturating_sub(oldest);
-            let waited = Duration::from_micros(waited.try_into().unwrap_or_default());
+            let waited_micros = codec::micros(self.clock.now()).saturating_sub(oldest);
+            let waited = Duration::from_micros(waited_micros.try_into().unwrap_or_default());
             if schedule::rewrite(bytes, waited) == Rewrite::Later {
                 return Ok(Erasure::Done);
             }
@@ -201,20 +206,22 @@ impl EraseTask {
             if !self.rewrite(bytes) {
                 return Ok(Erasure::Blocked);
             }
-            self.out_of_pages = latest;
+            self.file_rewritten_for = latest;
         }
 
+        // The rewrite itself went through the log.
         if !self.empty_log()? {
             return Ok(Erasure::Blocked);
         }
         let guard = self.write_lock.lock();
-        self.conn.run(DONE, params![self.out_of_pages])?;
+        self.conn.run(DONE, params![self.file_rewritten_for])?;
         drop(guard);
-        let is_all = self.out_of_pages == latest;
-        (self.out_of_log, self.out_of_pages) = (0, 0);
-        Ok(match is_all {
+        let has_covered_all = self.file_rewritten_for == latest;
+        self.log_emptied_for = 0;
+        self.file_rewritten_for = 0;
+        Ok(match has_covered_all {
             true => Erasure::Done,
-            false => Erasure::Resting(AGAIN_AFTER),
+            false => Erasure::Resting(RETRY_DELAY),
         })
     }
 
@@ -240,7 +247,7 @@ impl EraseTask {
              again: that needs its size in free space, both beside it and in the temporary directory (SQLITE_TMPDIR)"
         );
         // Have the log emptied again, which frees the space that the attempt took.
-        self.out_of_log = 0;
+        self.log_emptied_for = 0;
         false
     }
 
@@ -249,24 +256,24 @@ impl EraseTask {
         // Do most of the work without blocking writers.
         checkpoint(&self.conn, "PASSIVE")?;
         let guard = self.write_lock.lock();
-        self.conn.busy_timeout(READERS_TIME)?;
+        self.conn.busy_timeout(READER_WAIT)?;
         let log = checkpoint(&self.conn, "TRUNCATE");
         self.conn.busy_timeout(connect::BUSY_TIMEOUT)?;
         drop(guard);
 
         if log?.is_busy {
-            self.wait_for_readers();
+            self.warn_if_blocked_long();
             return Ok(false);
         }
-        self.waits = None;
+        self.blocked_since = None;
         Ok(true)
     }
 
     /// Logs a warning now and then while a long-running reader holds the log.
-    fn wait_for_readers(&mut self) {
-        let since = *self.waits.get_or_insert_with(Instant::now);
-        if since.elapsed() >= PATIENCE {
-            self.waits = None;
+    fn warn_if_blocked_long(&mut self) {
+        let since = *self.blocked_since.get_or_insert_with(Instant::now);
+        if since.elapsed() >= WARN_AFTER {
+            self.blocked_since = None;
             tracing::warn!(
                 path = %self.path.display(),
                 "sqlite: what was deleted stays in the log of the database as long as another program reads \

@@ -9,6 +9,7 @@ const MIB: u64 = 1 << 20;
 pub(super) const PROMPT_BYTES_MAX: u64 = 256 * MIB;
 /// How long deletions in a larger file are collected. With the time between checks, that is under a day.
 pub(super) const COLLECTED_FOR: Duration = Duration::from_hours(23);
+/// The longest pause between two rewrites.
 const REST_MAX: Duration = Duration::from_mins(30);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -16,16 +16,17 @@ const PUT: &str = "INSERT INTO messages (seq, conversation, world, id, kind, ord
 /// Whether the message stored at this `seq` is the expected one.
 const THERE: &str = "SELECT m.id = unhex(?1 ->> 'id') FROM messages m WHERE m.seq = ?1 ->> 'seq'";
 
+/// Restores messages from their JSON, and returns how many were not in the store yet.
 pub(super) fn put(tx: &mut Tx<'_>, rows: &[String]) -> Result<u64> {
     let mut count = 0;
     for row in rows {
-        let put = tx.run(PUT, params![row])?;
-        count += put as u64;
-        if put > 0 {
+        let inserted = tx.run(PUT, params![row])?;
+        count += inserted as u64;
+        if inserted > 0 {
             continue;
         }
-        let there: Option<Option<bool>> = tx.row(THERE, params![row], first)?;
-        if there.flatten() != Some(true) {
+        let is_same_message: Option<Option<bool>> = tx.row(THERE, params![row], first)?;
+        if is_same_message.flatten() != Some(true) {
             return Err(Fault::Refused(
                 "a line is not a message from this store: its conversation is missing, or another \
                  message has its position"

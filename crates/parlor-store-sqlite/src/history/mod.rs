@@ -23,13 +23,16 @@ use rusqlite::Connection;
 use shape::ItemShape;
 use std::time::Instant;
 
+/// Adds ?4 to a month's count of removed items and ?5 to that of archived ones. Both are negative for a restore.
 const COUNT_MONTH: &str = "INSERT INTO removed_months (world, kind, month, removed, archived)
      VALUES (?1, ?2, ?3, max(?4, 0), max(?5, 0))
      ON CONFLICT DO UPDATE SET removed = max(removed + ?4, 0), archived = max(archived + ?5, 0)";
+/// Adds ?2 to the count of removed moves, for the run and the cause of the move ?1.
 const COUNT_MOVE: &str = "INSERT INTO removed_moves (run, made_by, moves)
      SELECT run, made_by, max(?2, 0) FROM moves WHERE seq = ?1
      ON CONFLICT DO UPDATE SET moves = max(moves + ?2, 0)";
 
+/// Identifies an item of history, and orders it among the others.
 #[derive(Clone, Copy)]
 struct ItemKey {
     at: DateTime<Utc>,
@@ -55,13 +58,14 @@ impl ItemKey {
 #[async_trait]
 impl Archive for SqliteStore {
     async fn expire_history(&self, filter: &HistoryFilter, limit: u32) -> PortResult<usize> {
+        // A read finds out whether there is anything to do, without occupying the writer.
         if self.history(filter, None, 1).await?.is_empty() {
             return Ok(0);
         }
         let filter = filter.clone();
         self.write("delete what has expired", move |tx| {
             let keys = old_items(tx.conn, &filter, ItemKey::START, limit)?;
-            remove(
+            remove_items(
                 tx.conn,
                 &filter.world,
                 filter.kind,
@@ -121,7 +125,7 @@ impl Archive for SqliteStore {
                     unchanged.push(key);
                 }
             }
-            remove(tx.conn, &world, kind, &unchanged, HistoryChange::Archived)
+            remove_items(tx.conn, &world, kind, &unchanged, HistoryChange::Archived)
         })
         .await
     }
@@ -143,7 +147,7 @@ impl Archive for SqliteStore {
                 restored.extend(seq.map(|seq| ItemKey { at: item.at, seq }));
             }
             words::restore(tx.conn, &messages_of(tx.conn, &shape, &restored)?)?;
-            record(tx.conn, &world, kind, &restored, HistoryChange::Restored)?;
+            record_change(tx.conn, &world, kind, &restored, HistoryChange::Restored)?;
             Ok(restored.len())
         })
         .await
@@ -157,17 +161,17 @@ impl Archive for SqliteStore {
 
     async fn reclaim_space(&self, after: HistoryChange) -> PortResult<()> {
         const DOING: &str = "free the room of what was removed";
-        let mut step = words::MERGE_BEGIN;
+        let mut pages = words::MERGE_BEGIN;
         loop {
             let began = Instant::now();
-            if !self
-                .write(DOING, move |tx| words::merge(tx.conn, step))
-                .await?
-            {
+            let has_merged = self
+                .write(DOING, move |tx| words::merge(tx.conn, pages))
+                .await?;
+            if !has_merged {
                 break;
             }
-            step = words::MERGE_CONTINUE;
-            // The writers of other processes get the lock.
+            pages = words::MERGE_CONTINUE;
+            // Pausing for as long as the step took lets the writers of other processes get the lock.
             tokio::time::sleep(began.elapsed()).await;
         }
         if after != HistoryChange::Archived {
@@ -181,6 +185,7 @@ impl Archive for SqliteStore {
     }
 }
 
+/// The keys of up to `limit` items that the filter selects, oldest first, from `after` on (excluded).
 fn old_items(
     conn: &Connection,
     filter: &HistoryFilter,
@@ -211,7 +216,8 @@ fn messages_of(conn: &Connection, shape: &ItemShape, keys: &[ItemKey]) -> Result
     Ok(messages)
 }
 
-fn remove(
+/// Deletes items with all their rows, and returns the number of items.
+fn remove_items(
     conn: &Connection,
     world: &Slug,
     kind: HistoryKind,
@@ -221,19 +227,23 @@ fn remove(
     let shape = ItemShape::of(kind);
     let messages = messages_of(conn, &shape, keys)?;
     words::forget(conn, &messages)?;
+
+    // The greatest removed `seq` of each series is recorded, so that none is given out again. A null changes nothing.
     let (logged, bulk) = messages.split_at(messages.partition_point(|seq| *seq < FIRST_BULK));
-    let own = keys.iter().map(|key| &key.seq).max();
+    let last_item_seq = keys.iter().map(|key| &key.seq).max();
     for (series, last) in [
         ("change", logged.last()),
         ("bulk", bulk.last()),
-        (shape.series, own),
+        (shape.series, last_item_seq),
     ] {
         conn.run(
             &format!("UPDATE removed_positions SET {series} = ?1 WHERE {series} < ?1"),
             [last],
         )?;
     }
-    record(conn, world, kind, keys, change)?;
+    record_change(conn, world, kind, keys, change)?;
+
+    // The item's own row goes last, since the conditions of other parts refer to it.
     for (table, rows) in shape.parts.iter().rev() {
         let mut delete = conn.prepare_cached(&format!("DELETE FROM {table} WHERE {rows}"))?;
         for key in keys {
@@ -243,8 +253,8 @@ fn remove(
     Ok(keys.len())
 }
 
-/// Notes what becomes of these items, while they are in the store.
-fn record(
+/// Updates the counts of removed items, and the list of archived ids. The items must be in the store during the call.
+fn record_change(
     conn: &Connection,
     world: &Slug,
     kind: HistoryKind,

@@ -17,6 +17,7 @@ use uuid::Uuid;
 type JsonRow = Map<String, Value>;
 type RowsByTable = HashMap<String, Vec<JsonRow>>;
 
+/// An item as a JSON object, which has the item's rows for each of its tables.
 pub(super) fn export(conn: &Connection, shape: &ItemShape, seq: i64) -> Result<String> {
     let mut tables = Map::new();
     for (table, rows) in shape.parts {
@@ -32,14 +33,14 @@ pub(super) fn export(conn: &Connection, shape: &ItemShape, seq: i64) -> Result<S
 
 fn json_row(row: &Row<'_>) -> rusqlite::Result<JsonRow> {
     let mut fields = Map::new();
-    for (at, name) in row.as_ref().column_names().enumerate() {
-        let value = match row.get_ref(at)? {
+    for (index, name) in row.as_ref().column_names().enumerate() {
+        let value = match row.get_ref(index)? {
             ValueRef::Null => continue,
             ValueRef::Integer(number) => number.into(),
-            // As text it comes back to the last bit.
+            // A real number is written as text, so that it is restored exactly.
             ValueRef::Real(number) => number.to_string().into(),
-            ValueRef::Text(_) => row.get::<_, String>(at)?.into(),
-            ValueRef::Blob(_) => Uuid::from_bytes(row.get(at)?).to_string().into(),
+            ValueRef::Text(_) => row.get::<_, String>(index)?.into(),
+            ValueRef::Blob(_) => Uuid::from_bytes(row.get(index)?).to_string().into(),
         };
         fields.insert(name.to_owned(), value);
     }
@@ -55,16 +56,16 @@ pub(super) fn import(
     json: &str,
 ) -> Result<Option<i64>> {
     let mut tables: RowsByTable = serde_json::from_str(json).map_err(|_| misfit())?;
-    let own = tables
+    let main_row = tables
         .get(shape.table())
         .and_then(|rows| rows.first())
         .cloned()
         .ok_or_else(misfit)?;
-    if is_in_store(conn, shape.table(), &own)? || is_of_deleted_account(conn, &own)? {
+    if is_in_store(conn, shape.table(), &main_row)? || is_of_deleted_account(conn, &main_row)? {
         return Ok(None);
     }
 
-    let seq = relink(conn, shape.table(), &own, world, &mut tables)?;
+    let seq = relink(conn, shape.table(), &main_row, world, &mut tables)?;
     for (table, _) in shape.parts {
         let columns = conn.rows(
             "SELECT name, type FROM pragma_table_info(?1)",
@@ -80,11 +81,16 @@ pub(super) fn import(
     Ok(Some(seq))
 }
 
-fn is_in_store(conn: &Connection, table: &str, own: &JsonRow) -> Result<bool> {
+fn is_in_store(conn: &Connection, table: &str, main_row: &JsonRow) -> Result<bool> {
     // Only happenings have no id.
-    let (column, value) = match own.get("id") {
-        Some(id) => ("id", stored(id, "BLOB")),
-        None => ("seq", own.get("seq").and_then(|seq| stored(seq, "INTEGER"))),
+    let (column, value) = match main_row.get("id") {
+        Some(id) => ("id", to_column_value(id, "BLOB")),
+        None => (
+            "seq",
+            main_row
+                .get("seq")
+                .and_then(|seq| to_column_value(seq, "INTEGER")),
+        ),
     };
     let find = format!("SELECT 1 FROM {table} WHERE {column} = ?1");
     conn.exists(&find, [value])
@@ -95,30 +101,33 @@ fn is_in_store(conn: &Connection, table: &str, own: &JsonRow) -> Result<bool> {
 fn relink(
     conn: &Connection,
     table: &str,
-    own: &JsonRow,
+    main_row: &JsonRow,
     (world, world_number): (&Slug, i64),
     tables: &mut RowsByTable,
 ) -> Result<i64> {
-    let mut set = |table: &str, column: &str, number: i64| {
+    let mut set_column = |table: &str, column: &str, number: i64| {
         for row in tables.get_mut(table).into_iter().flatten() {
             row.insert(column.to_owned(), number.into());
         }
     };
-    set(table, "world", world_number);
-    set("messages", "world", world_number);
+    set_column(table, "world", world_number);
+    set_column("messages", "world", world_number);
 
     if table == "posts" {
-        let author = own
+        let author = main_row
             .get("author")
             .and_then(Value::as_str)
             .and_then(|name| Slug::new(name).ok());
         let feed = feed_of(world, &author.ok_or_else(misfit)?);
         let find = "SELECT seq FROM conversations WHERE id = ?1";
         let feed = conn.row(find, params![feed], first)?.ok_or_else(misfit)?;
-        set("messages", "conversation", feed);
+        set_column("messages", "conversation", feed);
     }
 
-    let mut seq = own.get("seq").and_then(Value::as_i64).ok_or_else(misfit)?;
+    let mut seq = main_row
+        .get("seq")
+        .and_then(Value::as_i64)
+        .ok_or_else(misfit)?;
     while conn.exists(&format!("SELECT 1 FROM {table} WHERE seq = ?1"), [seq])? {
         // Moves from PostgreSQL are numbered by their time, which several can share.
         if table != "moves" {
@@ -126,8 +135,8 @@ fn relink(
         }
         seq += 1;
     }
-    set("moves", "seq", seq);
-    set("travellers", "move", seq);
+    set_column("moves", "seq", seq);
+    set_column("travellers", "move", seq);
     Ok(seq)
 }
 
@@ -137,7 +146,7 @@ fn is_of_deleted_account(conn: &Connection, row: &JsonRow) -> Result<bool> {
     };
     Ok(!conn.exists(
         "SELECT 1 FROM accounts WHERE id = ?1",
-        [stored(account, "BLOB")],
+        [to_column_value(account, "BLOB")],
     )?)
 }
 
@@ -150,20 +159,22 @@ fn insert(
 ) -> Result<()> {
     let (names, values): (Vec<_>, Vec<_>) = columns
         .iter()
-        .filter_map(|(name, kind)| Some((name.clone(), stored(row.get(name)?, kind)?)))
+        .filter_map(|(name, kind)| Some((name.clone(), to_column_value(row.get(name)?, kind)?)))
         .unzip();
     if names.len() != row.len() {
+        // The row has a field that the table lacks, or a value that doesn't fit its column.
         return Err(misfit());
     }
-    let marks = vec!["?"; names.len()].join(", ");
+    let placeholders = vec!["?"; names.len()].join(", ");
     let sql = format!(
-        "INSERT INTO {table} ({}) VALUES ({marks})",
+        "INSERT INTO {table} ({}) VALUES ({placeholders})",
         names.join(", ")
     );
     conn.run(&sql, params_from_iter(values)).map(drop)
 }
 
-fn stored(value: &Value, kind: &str) -> Option<Stored> {
+/// Converts a JSON value for a column of the SQL type `kind`, or returns `None` if it doesn't fit.
+fn to_column_value(value: &Value, kind: &str) -> Option<Stored> {
     Some(match kind {
         "INTEGER" => Stored::Integer(value.as_i64()?),
         "REAL" => Stored::Real(value.as_str()?.parse().ok()?),
@@ -172,6 +183,7 @@ fn stored(value: &Value, kind: &str) -> Option<Stored> {
     })
 }
 
+/// The error for an archived item that can't be restored into this store.
 pub(super) fn misfit() -> Fault {
     Fault::Refused(
         "a line does not fit this store: restore it into the one that it was taken from".to_owned(),

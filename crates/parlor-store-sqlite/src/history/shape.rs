@@ -2,13 +2,14 @@
 
 use parlor_ports::archive::HistoryKind;
 
+/// Describes one kind of item of history in SQL.
 pub(super) struct ItemShape {
-    /// Selects `at` and `seq` of those of the world ?1 that were over before ?2, from the time ?3 on. Only the first ?5
+    /// Selects `at` and `seq` of the items of the world ?1 that were over before ?2, from the time ?3 on. Only the first ?5
     /// after the item (?3, ?4) are needed.
     pub(super) old: &'static str,
-    /// Each table with the condition for the rows of the item ?1. Its own table is the first.
+    /// Each table with the condition for the rows of the item ?1. The item's main table comes first.
     pub(super) parts: &'static [(&'static str, &'static str)],
-    /// The column of `removed_positions` for its `seq`.
+    /// The column of `removed_positions` that tracks the `seq` of such items.
     pub(super) series: &'static str,
 }
 
@@ -22,8 +23,10 @@ impl ItemShape {
         }
     }
 
+    /// The item's main table.
     pub(super) fn table(&self) -> &'static str {
-        self.parts[0].0
+        let (table, _) = self.parts[0];
+        table
     }
 
     /// The condition for its messages, if it has any.
@@ -40,6 +43,7 @@ const HAPPENINGS: ItemShape = ItemShape {
     series: "change",
 };
 
+/// A conversation is old if it is closed (status 1), has no later message or active child, and no event in the outbox.
 /// A closed feed (kind 4) stays, so that nothing more is put on it.
 const CONVERSATIONS: ItemShape = ItemShape {
     old: "SELECT created_at AS at, seq FROM conversations AS c
@@ -66,8 +70,9 @@ const POSTS: ItemShape = ItemShape {
     series: "change",
 };
 
-/// The second half is for those that were in transit when another run began, and so never arrived. Without
-/// its own limit, all of the first half would be sorted for each step.
+/// The first half selects moves that have arrived, except the starts (`made_by` 0) of the current run. Without its own
+/// limit, all of it would be sorted for each batch. The second half is for the moves that were in transit when another
+/// run began, and so never arrived.
 const MOVES: ItemShape = ItemShape {
     old: "SELECT * FROM (
               SELECT arrived_at AS at, seq FROM moves

@@ -19,10 +19,12 @@ type ItemRows = BTreeMap<String, Vec<ArchivedRow>>;
 #[derive(Clone, Copy)]
 enum ValueForm {
     Same,
-    /// Text in SQLite's archives.
+    /// A real number, which SQLite's archives have as text.
     Real,
+    /// Microseconds since 1970 in SQLite.
     Time,
     Flag,
+    /// An array in PostgreSQL, and lines of text in SQLite.
     Names,
     Json,
     /// A code in SQLite, of this category of [`functions::words`].
@@ -148,11 +150,12 @@ pub fn item_for_postgres(
     item: &HistoryItem,
 ) -> PortResult<HistoryItem> {
     convert(item, |archived| {
-        let mut rows = converted(archived, |(from, to, form), row| {
-            let value = row
-                .get(from)
-                .map_or(Some(Value::Null), |value| form.for_postgres(value));
-            Some((to, value?))
+        let mut rows = convert_rows(archived, |(sqlite_name, postgres_name, form), row| {
+            let value = match row.get(sqlite_name) {
+                Some(value) => form.for_postgres(value)?,
+                None => Value::Null,
+            };
+            Some((postgres_name, value))
         })?;
         match kind {
             HistoryKind::Conversations => link_conversation(&mut rows)?,
@@ -165,7 +168,8 @@ pub fn item_for_postgres(
             set_all(&mut rows, table, "world", &json!(world));
         }
         for message in rows.get_mut("messages").into_iter().flatten() {
-            // A message from a run of companions is in no log, which each store marks in its own way.
+            // A message from a run of companions is not in the log of changes. SQLite marks that by a `seq` from `FIRST_BULK` up,
+            // and PostgreSQL by leaving `xact` null.
             let seq = message["seq"].as_i64()?;
             if seq >= FIRST_BULK {
                 message["seq"] = json!(seq - FIRST_BULK + POSITIONS_PER_MOVE / 2);
@@ -173,7 +177,7 @@ pub fn item_for_postgres(
                 message.insert("xact".to_owned(), json!("1"));
             }
         }
-        let key = own_row(&rows, kind)?["id"].as_str()?.to_owned();
+        let key = main_row(&rows, kind)?["id"].as_str()?.to_owned();
         Some((key, rows))
     })
 }
@@ -185,24 +189,25 @@ pub fn item_for_postgres(
 /// Terminal if the item is not as PostgreSQL's archives have it.
 pub fn item_for_sqlite(kind: HistoryKind, item: &HistoryItem) -> PortResult<HistoryItem> {
     convert(item, |archived| {
-        let mut rows = converted(archived, |(to, from, form), row| {
-            let value = row.get(from).unwrap_or(&Value::Null);
+        let mut rows = convert_rows(archived, |(sqlite_name, postgres_name, form), row| {
+            let value = row.get(postgres_name).unwrap_or(&Value::Null);
             let value = if value.is_null() {
                 Value::Null
             } else {
                 form.for_sqlite(value)?
             };
-            Some((to, value))
+            Some((sqlite_name, value))
         })?;
         let messages = rows.get_mut("messages").into_iter().flatten();
         for (message, original) in messages.zip(archived.get("messages").into_iter().flatten()) {
+            // A message without `xact` is not in the log of changes, which SQLite marks by a `seq` from `FIRST_BULK` up.
             if original.get("xact").is_none_or(Value::is_null) {
                 message["seq"] = json!(FIRST_BULK.checked_add(message["seq"].as_i64()?)?);
             }
         }
 
         let seq = match kind {
-            HistoryKind::Conversations => own_row(&rows, kind)?["seq"].clone(),
+            HistoryKind::Conversations => main_row(&rows, kind)?["seq"].clone(),
             HistoryKind::Posts => rows.get("messages")?.first()?["seq"].clone(),
             // PostgreSQL orders moves by their time.
             HistoryKind::Moves => json!(item.at.timestamp_micros()),
@@ -213,6 +218,7 @@ pub fn item_for_sqlite(kind: HistoryKind, item: &HistoryItem) -> PortResult<Hist
         set_all(&mut rows, "conversation_participants", "conversation", &seq);
         set_all(&mut rows, "travellers", "move", &seq);
 
+        // SQLite's archives leave null fields out.
         for row in rows.values_mut().flatten() {
             row.retain(|_, value| !value.is_null());
         }
@@ -220,7 +226,7 @@ pub fn item_for_sqlite(kind: HistoryKind, item: &HistoryItem) -> PortResult<Hist
     })
 }
 
-/// `change` returns the item's new key and rows.
+/// Parses an item's rows and rebuilds the item. `change` returns its new key and rows, or `None` if they are malformed.
 fn convert(
     item: &HistoryItem,
     change: impl FnOnce(&ItemRows) -> Option<(String, ItemRows)>,
@@ -243,7 +249,7 @@ fn convert(
 }
 
 /// Makes new rows of the fields that `field` returns for each pair of columns.
-fn converted(
+fn convert_rows(
     archived: &ItemRows,
     field: impl Fn(ColumnPair, &ArchivedRow) -> Option<(&'static str, Value)>,
 ) -> Option<ItemRows> {
@@ -264,7 +270,8 @@ fn converted(
     Some(tables)
 }
 
-fn own_row(rows: &ItemRows, kind: HistoryKind) -> Option<&ArchivedRow> {
+/// The item's row in its main table.
+fn main_row(rows: &ItemRows, kind: HistoryKind) -> Option<&ArchivedRow> {
     rows.get(kind.as_str())?.first()
 }
 
@@ -274,24 +281,24 @@ fn set_all(rows: &mut ItemRows, table: &str, column: &str, value: &Value) {
     }
 }
 
-/// Adds what PostgreSQL stores about a conversation and its messages besides, as `to_postgres.sql` does.
+/// Adds the columns of a conversation and its messages that only PostgreSQL has, as `to_postgres.sql` does.
 fn link_conversation(rows: &mut ItemRows) -> Option<()> {
-    let own = own_row(rows, HistoryKind::Conversations)?.clone();
+    let conversation = main_row(rows, HistoryKind::Conversations)?.clone();
     let messages = rows.entry("messages".to_owned()).or_default();
     messages.sort_by_key(|message| message["seq"].as_i64());
 
     // An archive of the first form may have taken the earliest messages.
-    let lines = (own["exchanges"].as_i64()? - own["carried"].as_i64()?).max(0);
-    let present = i64::try_from(messages.len()).ok()?;
-    let total = present.max(lines + own["aside_count"].as_i64()?);
-    for (position, message) in (total - present + 1..).zip(messages.iter_mut()) {
+    let lines = (conversation["exchanges"].as_i64()? - conversation["carried"].as_i64()?).max(0);
+    let archived_count = i64::try_from(messages.len()).ok()?;
+    let total = archived_count.max(lines + conversation["aside_count"].as_i64()?);
+    for (position, message) in (total - archived_count + 1..).zip(messages.iter_mut()) {
         message.insert("position".to_owned(), json!(position));
     }
 
     // All times have the same format, so their texts sort as they do.
     let times: Vec<_> = messages
         .iter()
-        .chain([&own])
+        .chain([&conversation])
         .filter_map(|row| row["created_at"].as_str())
         .collect();
     let added = [
@@ -304,20 +311,20 @@ fn link_conversation(rows: &mut ItemRows) -> Option<()> {
         set_all(rows, "conversations", column, &value);
     }
 
-    set_all(rows, "messages", "conversation_id", &own["id"]);
-    set_all(rows, "messages", "conversation_kind", &own["kind"]);
-    set_all(rows, "messages", "parent_id", &own["parent_id"]);
+    set_all(rows, "messages", "conversation_id", &conversation["id"]);
+    set_all(rows, "messages", "conversation_kind", &conversation["kind"]);
+    set_all(rows, "messages", "parent_id", &conversation["parent_id"]);
     set_all(
         rows,
         "conversation_participants",
         "conversation_id",
-        &own["id"],
+        &conversation["id"],
     );
     Some(())
 }
 
 fn link_post(world: &Slug, rows: &mut ItemRows) -> Option<()> {
-    let author = own_row(rows, HistoryKind::Posts)?["author"].as_str()?;
+    let author = main_row(rows, HistoryKind::Posts)?["author"].as_str()?;
     let feed = json!(feed_of(world, &Slug::new(author).ok()?));
     let message = rows.get("messages")?.first()?.clone();
 
@@ -331,8 +338,8 @@ fn link_post(world: &Slug, rows: &mut ItemRows) -> Option<()> {
 }
 
 fn link_move(rows: &mut ItemRows) -> Option<()> {
-    let own = own_row(rows, HistoryKind::Moves)?.clone();
-    let data: Value = serde_json::from_str(own["data"].as_str()?).ok()?;
+    let move_row = main_row(rows, HistoryKind::Moves)?.clone();
+    let data: Value = serde_json::from_str(move_row["data"].as_str()?).ok()?;
     let travellers = data["characters"].as_array()?.iter();
 
     let added = [
@@ -350,7 +357,7 @@ fn link_move(rows: &mut ItemRows) -> Option<()> {
     for (column, value) in added {
         set_all(rows, "moves", column, &value);
     }
-    set_all(rows, "travellers", "move", &own["id"]);
+    set_all(rows, "travellers", "move", &move_row["id"]);
     Some(())
 }
 
@@ -358,14 +365,16 @@ impl ValueForm {
     fn for_postgres(self, value: &Value) -> Option<Value> {
         Some(match self {
             Same => value.clone(),
-            // PostgreSQL parses the text, to the last bit.
+            // The number stays text, which PostgreSQL parses without loss.
             Real => value.as_str()?.into(),
             Time => copy_text::rfc3339(value.as_i64()?)?.into(),
             Flag => (value.as_i64()? != 0).into(),
             Names => value.as_str()?.split_terminator('\n').collect(),
             Json => serde_json::from_str(value.as_str()?).ok()?,
-            Word(of) => {
-                (*functions::words(of)?.get(usize::try_from(value.as_i64()?).ok()?)?).into()
+            Word(category) => {
+                let words = functions::words(category)?;
+                let code = usize::try_from(value.as_i64()?).ok()?;
+                (*words.get(code)?).into()
             }
         })
     }
@@ -383,7 +392,7 @@ impl ValueForm {
                 .collect::<Option<Vec<_>>>()?
                 .join("\n")
                 .into(),
-            Word(of) => functions::words(of)?
+            Word(category) => functions::words(category)?
                 .iter()
                 .position(|word| value == word)?
                 .into(),

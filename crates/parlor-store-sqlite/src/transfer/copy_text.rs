@@ -74,7 +74,7 @@ pub(super) fn bytes(field: &str) -> Option<Vec<u8>> {
     };
     (0..digits.len())
         .step_by(2)
-        .map(|at| u8::from_str_radix(digits.get(at..at + 2)?, 16).ok())
+        .map(|offset| u8::from_str_radix(digits.get(offset..offset + 2)?, 16).ok())
         .collect()
 }
 
@@ -94,6 +94,7 @@ pub(super) fn lines_of(array: &str) -> Option<String> {
     Some(lines)
 }
 
+/// Makes a PostgreSQL array literal from items that are one per line.
 fn array_of(lines: &str) -> String {
     let items: Vec<_> = lines
         .split_terminator('\n')

@@ -19,9 +19,12 @@ const LEFT_EMPTY: [&str; 4] = [
     "word_volumes",
     "outbox_bundles",
 ];
+/// A row's world by name, whether its table has the name or the number.
 const WORLD_NAME: &str =
     "iif(typeof(t.world) = 'integer', (SELECT name FROM worlds WHERE id = t.world), t.world)";
+/// Rows are sent in pieces of about this size.
 const PIECE_BYTES: usize = 256 << 10;
+/// How many pieces may wait for the receiver.
 const PIECES_AHEAD: usize = 4;
 
 /// A database that is not otherwise in use, opened for export to PostgreSQL.
@@ -33,7 +36,7 @@ impl PostgresRows {
     /// # Errors
     /// Fails if the file can't be read, or comes from a newer version of the program.
     pub fn open(file: &Path) -> PortResult<Self> {
-        let conn = open_for_export(file).map_err(|fault| fault.at("read the backup"))?;
+        let conn = open_for_export(file).map_err(|fault| fault.to_port_error("read the backup"))?;
         Ok(Self(Arc::new(Mutex::new(conn))))
     }
 }
@@ -55,8 +58,9 @@ impl TableSource for PostgresRows {
             tokio::task::spawn_blocking(move || {
                 if let Err(fault) = send_rows(&conn.lock(), &table, &pieces) {
                     // If the receiver is gone, it has its own error to report.
-                    let _ = pieces
-                        .blocking_send(Err(fault.at(&format!("read the backup's {}", table.name))));
+                    let _ = pieces.blocking_send(Err(
+                        fault.to_port_error(&format!("read the backup's {}", table.name))
+                    ));
                 }
             });
         }
@@ -73,11 +77,11 @@ fn send_rows(
     let mut rows = statement.query([])?;
     let mut piece = String::new();
     while let Some(row) = rows.next()? {
-        for (at, (name, kind)) in table.columns.iter().enumerate() {
-            copy_text::write_field(&mut piece, row.get_ref(at)?, kind).ok_or_else(|| {
+        for (index, (name, kind)) in table.columns.iter().enumerate() {
+            copy_text::write_field(&mut piece, row.get_ref(index)?, kind).ok_or_else(|| {
                 Fault::Refused(format!("a value of '{name}' is not a valid {kind}"))
             })?;
-            let is_last = at + 1 == table.columns.len();
+            let is_last = index + 1 == table.columns.len();
             piece.push(if is_last { '\n' } else { '\t' });
         }
         if piece.len() >= PIECE_BYTES {
@@ -93,6 +97,7 @@ fn send_piece(pieces: &Sender<PortResult<Vec<u8>>>, piece: String) -> Result<()>
         .map_err(|_| Fault::Closed)
 }
 
+/// The query that gives a table's rows with PostgreSQL's columns, from its view if it has one.
 fn query(conn: &Connection, table: &TableShape) -> Result<String> {
     let view = format!("postgres_{}", table.name);
     let has_view = conn.exists("SELECT 1 FROM sqlite_temp_schema WHERE name = ?1", [&view])?;

@@ -44,14 +44,14 @@ const WORDS: [(&str, &[&str]); 10] = [
 type Conversion = fn(ValueRef<'_>, &str) -> Option<Value>;
 
 const FUNCTIONS: [(&str, Conversion); 10] = [
-    ("word", |number, of| {
-        let word = words(of)?.get(usize::try_from(number.as_i64().ok()?).ok()?)?;
+    ("word", |number, category| {
+        let word = words(category)?.get(usize::try_from(number.as_i64().ok()?).ok()?)?;
         Some((*word).to_owned().into())
     }),
-    ("code", |word, of| {
+    ("code", |word, category| {
         let word = word.as_str().ok()?;
-        let at = words(of)?.iter().position(|known| *known == word)?;
-        i64::try_from(at).ok().map(Value::from)
+        let code = words(category)?.iter().position(|known| *known == word)?;
+        i64::try_from(code).ok().map(Value::from)
     }),
     ("uuid_text", |id, _| {
         let id = Uuid::from_slice(id.as_blob().ok()?).ok()?;
@@ -85,8 +85,9 @@ const FUNCTIONS: [(&str, Conversion); 10] = [
     }),
 ];
 
-pub(super) fn words(of: &str) -> Option<&'static [&'static str]> {
-    let (_, words) = WORDS.iter().find(|(name, _)| *name == of)?;
+/// The words of a category. A word's index is its code in SQLite.
+pub(super) fn words(category: &str) -> Option<&'static [&'static str]> {
+    let (_, words) = WORDS.iter().find(|(name, _)| *name == category)?;
     Some(words)
 }
 
@@ -96,6 +97,7 @@ pub(super) fn add_to(conn: &Connection) -> rusqlite::Result<()> {
         | FunctionFlags::SQLITE_DETERMINISTIC
         | FunctionFlags::SQLITE_INNOCUOUS;
     for (name, convert) in FUNCTIONS {
+        // -1 allows any number of arguments.
         conn.create_scalar_function(name, -1, flags, move |call| {
             let second = if call.len() > 1 {
                 call.get_raw(1).as_str().unwrap_or_default()

@@ -30,7 +30,8 @@ pub fn import_dump(
     to: &Path,
     scratch: &Path,
 ) -> PortResult<()> {
-    import(script, version, to, scratch).map_err(|fault| fault.at("import a PostgreSQL dump"))
+    import(script, version, to, scratch)
+        .map_err(|fault| fault.to_port_error("import a PostgreSQL dump"))
 }
 
 fn import(script: impl BufRead, version: i64, to: &Path, scratch: &Path) -> Result<()> {
@@ -45,22 +46,23 @@ fn import(script: impl BufRead, version: i64, to: &Path, scratch: &Path) -> Resu
     check_version(&tx, version)?;
     tx.execute_batch(include_str!("from_postgres.sql"))?;
     for table in tx.rows(TABLES, [], first::<String>)? {
-        fill(&tx, &table).map_err(|fault| Fault::Refused(format!("{table}: {fault}")))?;
+        fill_table(&tx, &table).map_err(|fault| Fault::Refused(format!("{table}: {fault}")))?;
     }
     Ok(tx.commit()?)
 }
 
 /// Puts the rows of each `COPY` into a table of that name in `dump`.
 fn read_script(conn: &Connection, script: impl BufRead) -> Result<()> {
+    // The statement for the table whose rows are being read, or `None` between two `COPY` blocks.
     let mut insert = None;
     for line in script.lines() {
         let line = line.map_err(|error| Fault::Refused(format!("it can't be read: {error}")))?;
         match &mut insert {
             Some(_) if line == copy_text::END => insert = None,
-            Some(statement) => drop(rusqlite::Statement::execute(
-                statement,
-                params_from_iter(copy_text::read_row(&line)),
-            )?),
+            Some(statement) => {
+                let fields = copy_text::read_row(&line);
+                rusqlite::Statement::execute(statement, params_from_iter(fields))?;
+            }
             None => {
                 let Some((table, columns)) = copy_head(&line) else {
                     continue;
@@ -103,10 +105,10 @@ fn quoted_name(name: &str) -> String {
     format!("\"{}\"", name.replace('"', ""))
 }
 
-fn check_version(conn: &Connection, known: i64) -> Result<()> {
-    let why = match conn.query_row(VERSION, [], |row| row.get::<_, i64>(0)) {
-        Ok(version) if version == known => return Ok(()),
-        Ok(version) if version > known => format!(
+fn check_version(conn: &Connection, expected_version: i64) -> Result<()> {
+    let reason = match conn.query_row(VERSION, [], |row| row.get::<_, i64>(0)) {
+        Ok(version) if version == expected_version => return Ok(()),
+        Ok(version) if version > expected_version => format!(
             "it was made by a newer parlor ({}): use that one",
             data_format::too_new()
         ),
@@ -116,10 +118,11 @@ fn check_version(conn: &Connection, known: i64) -> Result<()> {
         ),
         Err(_) => "it holds no tables of Parlor's".to_owned(),
     };
-    Err(Fault::Refused(why))
+    Err(Fault::Refused(reason))
 }
 
-fn fill(conn: &Connection, table: &str) -> Result<()> {
+/// Replaces a table's rows with those of the dump, read through the table's view if it has one.
+fn fill_table(conn: &Connection, table: &str) -> Result<()> {
     let view = format!("from_{table}");
     let has_view = conn.exists("SELECT 1 FROM sqlite_temp_schema WHERE name = ?1", [&view])?;
     let source = if has_view {
@@ -133,10 +136,12 @@ fn fill(conn: &Connection, table: &str) -> Result<()> {
     for (name, kind) in conn.rows(list, [table], decode::<(String, String)>)? {
         values.push(match (name.as_str(), kind.as_str()) {
             ("world", "INTEGER") => {
+                // The dump names worlds, while this table has their numbers, so each world needs one first.
                 conn.execute(&format!("INSERT OR IGNORE INTO main.worlds (name) SELECT DISTINCT world FROM {source}"), [])?;
                 "(SELECT id FROM main.worlds WHERE name = t.world)".to_owned()
             }
             (_, "TEXT") => format!("t.\"{name}\""),
+            // This calls `as_integer`, `as_real` or `as_blob`.
             _ => format!("as_{kind}(t.\"{name}\")"),
         });
         names.push(format!("\"{name}\""));

@@ -4,8 +4,8 @@ mod past;
 mod relief;
 
 use crate::codec::{self, first, to_json};
-use crate::core::arrivals::{CROWD, current, insert, is_made, log};
-use crate::core::commit::send_one;
+use crate::core::arrivals::{CROWD, current_run, insert_move, log_move, move_exists};
+use crate::core::commit::add_to_outbox;
 use crate::core::outbox::EncodedRow;
 use crate::core::pacing;
 use crate::fault::Result;
@@ -20,6 +20,7 @@ use parlor_ports::PortResult;
 use parlor_ports::travel::{PastRequest, PlaceRequest, TravelStore};
 use rusqlite::{Connection, OptionalExtension, Row};
 
+/// Puts a character at its starting place, as having arrived (state 1).
 const PLACE_ALL: &str = "INSERT INTO whereabouts \
      (world, character, run, place, state, move, moves, tired, since) \
      VALUES (?1, ?2, ?3, ?4, 1, NULL, 0, 0, ?5) ON CONFLICT (world, character) DO UPDATE SET \
@@ -38,7 +39,7 @@ impl TravelStore for SqliteStore {
         self.read("read places", move |conn| {
             requests
                 .iter()
-                .map(|request| place(conn, request))
+                .map(|request| read_place(conn, request))
                 .collect()
         })
         .await
@@ -92,7 +93,7 @@ impl SqliteStore {
         doing: &str,
         work: impl Fn(&Connection, i64, RunId) -> Result<T> + Send + 'static,
     ) -> PortResult<T> {
-        self.read_in(world, doing, move |conn, id| match current(conn, id)? {
+        self.read_in(world, doing, move |conn, id| match current_run(conn, id)? {
             Some((run, ..)) => work(conn, id, run),
             None => Ok(T::default()),
         })
@@ -100,42 +101,54 @@ impl SqliteStore {
     }
 }
 
-fn place(conn: &Connection, request: &PlaceRequest) -> Result<PlaceRecord> {
+fn read_place(conn: &Connection, request: &PlaceRequest) -> Result<PlaceRecord> {
     let mut record = PlaceRecord::default();
-    let standing = conn.row(
+    let world_row = conn.row(
         "SELECT id, paused, pace FROM worlds WHERE name = ?1",
         params![request.world],
-        |row| Ok((row.get::<_, i64>(0)?, row.get(1)?, pacing::pace(row, 2)?)),
+        |row| {
+            let world: i64 = row.get(0)?;
+            let paused = row.get(1)?;
+            let pace = pacing::pace(row, 2)?;
+            Ok((world, paused, pace))
+        },
     )?;
-    let Some((world, paused, pace)) = standing else {
+    let Some((world, paused, pace)) = world_row else {
         return Ok(record);
     };
-    (record.paused, record.pace) = (paused, pace);
-    let Some((run, ..)) = current(conn, world)? else {
+    record.paused = paused;
+    record.pace = pace;
+    let Some((run, ..)) = current_run(conn, world)? else {
         return Ok(record);
     };
     record.run = Some(run);
 
     if let Some(id) = &request.arrival {
-        let made = conn.row(
+        let arriving_move = conn.row(
             "SELECT id, data, state, arrived_at FROM moves WHERE id = ?1",
             params![id],
             read_move,
         )?;
-        record.arrival = made.as_ref().map(|made| made.state);
+        record.arrival = arriving_move.as_ref().map(|made| made.state);
+        // The group has been relieved if it went on from elsewhere while this move was still in transit.
         record.relieved =
-            record.arrival == Some(MoveState::Sent) && is_made(conn, &Move::onward_id(*id))?;
-        let coming = made.filter(|made| made.state == MoveState::Sent);
+            record.arrival == Some(MoveState::Sent) && move_exists(conn, &Move::onward_id(*id))?;
+        let in_transit = arriving_move.filter(|made| made.state == MoveState::Sent);
         let mut arriving = conn.prepare_cached(ARRIVING)?;
-        for character in coming.iter().flat_map(|made| &made.characters) {
-            let asked = params![world, character.slug, id];
-            let found = arriving.query_row(asked, |row| here(row, true));
-            record.here.extend(found.optional()?);
+        for character in in_transit.iter().flat_map(|made| &made.characters) {
+            let values = params![world, character.slug, id];
+            let occupant = arriving.query_row(values, |row| {
+                Ok(Occupant {
+                    arriving: true,
+                    ..read_occupant(row)?
+                })
+            });
+            record.here.extend(occupant.optional()?);
         }
     }
 
-    let asked = params![world, request.place, run, HERE_MAX];
-    let present = conn.rows(HERE, asked, |row| here(row, false))?;
+    let values = params![world, request.place, run, HERE_MAX];
+    let present = conn.rows(HERE, values, read_occupant)?;
     record.here.extend(present);
     record
         .here
@@ -143,42 +156,44 @@ fn place(conn: &Connection, request: &PlaceRequest) -> Result<PlaceRecord> {
 
     let mut crowd = conn.prepare_cached(CROWD)?;
     for place in &request.crowds {
-        let asked = params![world, place, run];
-        record.crowds.push(crowd.query_row(asked, first)?);
+        let values = params![world, place, run];
+        record.crowds.push(crowd.query_row(values, first)?);
     }
     Ok(record)
 }
 
-fn here(row: &Row<'_>, arriving: bool) -> rusqlite::Result<Occupant> {
+/// Reads a row of [`HERE`] or [`ARRIVING`], as somebody who is already at the place.
+fn read_occupant(row: &Row<'_>) -> rusqlite::Result<Occupant> {
     Ok(Occupant {
         slug: codec::slug(row, 0)?,
         tired: row.get(1)?,
         since: codec::time(row, 2)?,
-        arriving,
+        arriving: false,
     })
 }
 
-/// Reads a move from the columns data, state and arrived_at, starting at the second column.
+/// Reads a row of [`MOVE`]. The columns have the move's current state, which overrides the one in its JSON.
 fn read_move(row: &Row<'_>) -> rusqlite::Result<Move> {
-    let made: Move = codec::json(row, 1)?;
-    let arrived: Option<i64> = row.get(3)?;
+    let stored_move: Move = codec::json(row, 1)?;
+    let arrived_micros: Option<i64> = row.get(3)?;
     Ok(Move {
         state: codec::variant(row, 2)?,
-        arrived_at: arrived.and_then(chrono::DateTime::from_timestamp_micros),
-        ..made
+        arrived_at: arrived_micros.and_then(chrono::DateTime::from_timestamp_micros),
+        ..stored_move
     })
 }
 
+/// Begins a run of travel and places the cast. Returns false and writes nothing if a run with its id exists.
 fn begin(tx: &mut Tx<'_>, run: &NewTravelRun, sends: &[EncodedRow]) -> Result<bool> {
     let world = tx.world(run.world.as_str())?;
     let at = run.at;
-    let number = current(tx.conn, world)?.map_or(1, |(_, number, _)| number + 1);
-    let begun = tx.run(
+    let number = current_run(tx.conn, world)?.map_or(1, |(_, number, _)| number + 1);
+    let inserted = tx.run(
         "INSERT INTO journey_runs (world, number, id, at) VALUES (?1, ?2, ?3, ?4)
          ON CONFLICT (id) DO NOTHING",
         params![world, number, run.id, at],
     )?;
-    if begun == 0 {
+    if inserted == 0 {
         return Ok(false);
     }
 
@@ -187,13 +202,13 @@ fn begin(tx: &mut Tx<'_>, run: &NewTravelRun, sends: &[EncodedRow]) -> Result<bo
     for (character, place) in &run.cast {
         tx.run(PLACE_ALL, params![world, character, run.id, place, at])?;
     }
-    for made in &run.starts {
-        let json = to_json(made);
-        insert(tx, world, made, &json)?;
-        log(tx, world, at, made.id, made.state)?;
+    for start in &run.starts {
+        let json = to_json(start);
+        insert_move(tx, world, start, &json)?;
+        log_move(tx, world, at, start.id, start.state)?;
     }
     for sending in sends {
-        send_one(tx, sending)?;
+        add_to_outbox(tx, sending)?;
     }
     Ok(true)
 }

@@ -9,7 +9,7 @@ use rusqlite::Connection;
 use std::collections::BTreeMap;
 
 /// How many of the latest moves are scanned for those of one place.
-const LOOKED_THROUGH: u32 = 1_000;
+const MOVES_SCANNED: u32 = 1_000;
 
 /// Moves that left the place or involved one of the people, oldest first, without duplicates.
 pub(super) fn recent_moves(
@@ -17,13 +17,14 @@ pub(super) fn recent_moves(
     run: RunId,
     request: &PastRequest,
 ) -> Result<Vec<Move>> {
-    let mut found = BTreeMap::new();
+    let mut moves_by_time = BTreeMap::new();
+    // The `+` keeps SQLite from using an index on the run, so that it reads the latest moves by `seq`.
     let mut latest = conn.prepare_cached(&format!(
         "{MOVE} FROM moves AS m WHERE m.seq > (SELECT max(seq) FROM moves) - ?2 AND +m.run = ?1
          ORDER BY m.seq DESC"
     ))?;
     let departures = latest
-        .query_map(params![run, LOOKED_THROUGH], read_move)?
+        .query_map(params![run, MOVES_SCANNED], read_move)?
         .filter(|made| match made {
             Ok(made) => made
                 .from
@@ -34,19 +35,19 @@ pub(super) fn recent_moves(
         });
     for made in departures.take(request.limit as usize) {
         let made = made?;
-        found.insert((made.sent_at, made.id), made);
+        moves_by_time.insert((made.sent_at, made.id), made);
     }
 
-    let mut own = conn.prepare_cached(&format!(
+    let mut of_character = conn.prepare_cached(&format!(
         "{MOVE} FROM travellers AS t JOIN moves AS m ON m.seq = t.move
          WHERE t.run = ?1 AND t.character = ?2 ORDER BY t.nth DESC LIMIT ?3"
     ))?;
-    for who in &request.people {
-        let asked = params![run, who, request.limit];
-        for made in own.query_map(asked, read_move)? {
+    for character in &request.people {
+        let values = params![run, character, request.limit];
+        for made in of_character.query_map(values, read_move)? {
             let made = made?;
-            found.insert((made.sent_at, made.id), made);
+            moves_by_time.insert((made.sent_at, made.id), made);
         }
     }
-    Ok(found.into_values().collect())
+    Ok(moves_by_time.into_values().collect())
 }
