@@ -50,7 +50,7 @@ impl DraftBrief {
     /// Returns what is wrong with the options, and the remedy.
     pub fn new(options: &DraftOptions, any_seed: u64) -> Result<Self, String> {
         if options.source.len() > SOURCE_BYTES_MAX {
-            return Err(too_long(&options.source, None));
+            return Err(too_long_message(&options.source, None));
         }
         if options.source.contains('\0') {
             return Err("the story is not plain text: save it as a .txt file".to_owned());
@@ -74,9 +74,11 @@ impl DraftBrief {
             seed: options.seed.unwrap_or(any_seed),
             source,
         };
-        brief.check().map(|()| brief)
+        brief.check()?;
+        Ok(brief)
     }
 
+    /// Returns an error that names the remedy if the text or the options are outside the limits of a draft.
     pub(crate) fn check(&self) -> Result<(), String> {
         if !self.source.contains(char::is_alphabetic) {
             return Err(
@@ -85,18 +87,18 @@ impl DraftBrief {
         }
         let passages = story::passages(&self.source);
         if passages.len() > PASSAGES_MAX {
-            let fitting = passages[..PASSAGES_MAX].iter();
-            return Err(too_long(
-                &self.source,
-                Some(fitting.map(|text| text.chars().count()).sum()),
-            ));
+            let readable_chars = passages[..PASSAGES_MAX]
+                .iter()
+                .map(|passage| passage.chars().count())
+                .sum();
+            return Err(too_long_message(&self.source, Some(readable_chars)));
         }
 
         let sizes = cast_sizes(self.is_mystery);
         if !sizes.contains(&self.cast_size) {
-            let what = if self.is_mystery { "mystery" } else { "world" };
+            let kind = if self.is_mystery { "mystery" } else { "world" };
             return Err(format!(
-                "a drafted {what} has {} to {CAST_MAX} characters, not {}; you can add more to its file",
+                "a drafted {kind} has {} to {CAST_MAX} characters, not {}; you can add more to its file",
                 sizes.start(),
                 self.cast_size
             ));
@@ -112,11 +114,12 @@ impl DraftBrief {
         let mut other = other.clone();
         if self.asks_language && other.asks_language {
             other.language.clone_from(&self.language);
-            other.recount();
+            other.derive_cast_size_again();
         }
         if !compares_seeds {
             other.seed = self.seed;
         }
+        // These two flags only record how a value was arrived at, so they are left out of the comparison.
         *self
             == Self {
                 asks_language: self.asks_language,
@@ -126,7 +129,7 @@ impl DraftBrief {
     }
 
     /// Reads the size of the cast again, after the language has changed.
-    pub(crate) fn recount(&mut self) {
+    pub(crate) fn derive_cast_size_again(&mut self) {
         if self.derives_size {
             self.cast_size = derived_size(&self.source, &self.language, self.is_mystery);
         }
@@ -155,14 +158,17 @@ fn cast_sizes(is_mystery: bool) -> RangeInclusive<usize> {
     }
 }
 
+/// The size of the cast that the text asks for, if that is an allowed size, or else the default.
 fn derived_size(source: &str, language: &str, is_mystery: bool) -> usize {
-    counted_in(source, language)
+    leading_number(source, language)
         .filter(|count| cast_sizes(is_mystery).contains(count))
         .unwrap_or(if is_mystery { 5 } else { 4 })
 }
 
-fn too_long(story: &str, fitting: Option<usize>) -> String {
-    let limit = fitting.map_or_else(
+/// The message for a story that is too long. `readable_chars` is how many of its characters a draft could read, if
+/// they have been counted.
+fn too_long_message(story: &str, readable_chars: Option<usize>) -> String {
+    let limit = readable_chars.map_or_else(
         || "about 50,000 of English".to_owned(),
         |count| format!("about {} of this text", grouped(count / 100 * 100)),
     );
@@ -172,8 +178,8 @@ fn too_long(story: &str, fitting: Option<usize>) -> String {
     )
 }
 
-/// The number with which a sentence begins.
-fn counted_in(source: &str, language: &str) -> Option<usize> {
+/// The number with which a one-sentence idea begins, as in "three keepers of a lighthouse". A longer story has none.
+fn leading_number(source: &str, language: &str) -> Option<usize> {
     if !story::passages(source).is_empty() {
         return None;
     }
@@ -190,7 +196,7 @@ fn counted_in(source: &str, language: &str) -> Option<usize> {
 
 /// A name from the words before the first comma or full stop, without the filler words.
 fn name_of(source: &str) -> Slug {
-    let telling: Vec<_> = source
+    let key_words: Vec<_> = source
         .split([',', '.', ';', ':', '，', '。', '、'])
         .find(|clause| clause.contains(char::is_alphabetic))
         .unwrap_or(source)
@@ -199,11 +205,12 @@ fn name_of(source: &str) -> Slug {
         .take(SLUG_WORDS_MAX)
         .collect();
 
-    let whole = Slug::candidates(&telling.join(" "))
+    let full_slug = Slug::candidates(&key_words.join(" "))
         .next()
         .expect("every name has some");
-    let short = &whole.as_str()[..whole.as_str().len().min(DERIVED_SLUG_BYTES_MAX)];
-    Slug::new(short.trim_end_matches('-')).unwrap_or(whole)
+    // A slug is ASCII, so it can be cut at any byte.
+    let truncated = &full_slug.as_str()[..full_slug.as_str().len().min(DERIVED_SLUG_BYTES_MAX)];
+    Slug::new(truncated.trim_end_matches('-')).unwrap_or(full_slug)
 }
 
 #[cfg(test)]

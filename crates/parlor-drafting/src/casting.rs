@@ -50,17 +50,19 @@ pub(crate) fn devices_for(brief: &DraftBrief) -> Vec<CastDevice> {
     let culprit = DraftPlan::of(brief).culprit;
     let mut roll = Dice::new(brief.seed, Uuid::nil()).roll("devices");
     loop {
-        let mut devices = choose(brief.cast_size, &mut roll);
+        let mut devices = choose_devices(brief.cast_size, &mut roll);
         for _ in 0..DEALS_MAX {
-            deal(&mut devices, brief.cast_size, &mut roll);
-            if leaves_only(culprit, &devices, brief.cast_size) {
+            deal_roles(&mut devices, brief.cast_size, &mut roll);
+            if leaves_only_culprit(culprit, &devices, brief.cast_size) {
                 return devices;
             }
         }
     }
 }
 
-fn choose(cast_size: usize, roll: &mut Roll) -> Vec<CastDevice> {
+/// Chooses one device each for motive, means and opportunity, and then plain ones until there are enough roles to clear
+/// every innocent suspect. The roles all point to suspect 0 until [`deal_roles`] assigns them.
+fn choose_devices(cast_size: usize, roll: &mut Roll) -> Vec<CastDevice> {
     let all: Vec<_> = DEVICES.iter().collect();
     let mut unused: Vec<_> = shuffled(all.len(), roll)
         .into_iter()
@@ -89,24 +91,26 @@ fn choose(cast_size: usize, roll: &mut Roll) -> Vec<CastDevice> {
         .into_iter()
         .filter(|cast| cast.device().twist().is_none())
     {
-        let cleared = chosen
+        let cleared_count = chosen
             .iter()
             .flat_map(|cast| cast.device().cleared_roles())
             .count();
-        let busy: usize = chosen
+        let roles_for_element: usize = chosen
             .iter()
             .filter(|cast| cast.device().rules_out == plain.device().rules_out)
             .map(|cast| cast.roles.len())
             .sum();
-        if cleared < cast_size - 1 && busy + plain.roles.len() <= cast_size {
+        // A suspect can have only one role for each element, so the roles for an element must not outnumber the cast.
+        if cleared_count < cast_size - 1 && roles_for_element + plain.roles.len() <= cast_size {
             chosen.push(plain);
         }
     }
     chosen
 }
 
-/// Nobody gets two roles for one element, or they would have been in two places at once.
-fn deal(devices: &mut [CastDevice], cast_size: usize, roll: &mut Roll) {
+/// Gives the devices' roles to random suspects. Nobody gets two roles for one element, or they would have been in two
+/// places at once.
+fn deal_roles(devices: &mut [CastDevice], cast_size: usize, roll: &mut Roll) {
     for element in GuiltElement::ALL {
         let roles = devices
             .iter_mut()
@@ -119,12 +123,14 @@ fn deal(devices: &mut [CastDevice], cast_size: usize, roll: &mut Roll) {
 }
 
 /// True if everybody but the culprit is cleared, the first device shields the culprit, and nobody is shielded twice.
-fn leaves_only(culprit: usize, devices: &[CastDevice], cast_size: usize) -> bool {
+fn leaves_only_culprit(culprit: usize, devices: &[CastDevice], cast_size: usize) -> bool {
     let shielded: Vec<_> = devices
         .iter()
         .filter_map(|cast| cast.roles.get(&DeviceRole::Shielded).copied())
         .collect();
-    if shielded.first() != Some(&culprit) || BTreeSet::from_iter(&shielded).len() < shielded.len() {
+    let is_culprit_shielded_first = shielded.first() == Some(&culprit);
+    let is_anyone_shielded_twice = BTreeSet::from_iter(&shielded).len() < shielded.len();
+    if !is_culprit_shielded_first || is_anyone_shielded_twice {
         return false;
     }
 

@@ -73,7 +73,7 @@ impl DeviceRole {
     }
 }
 
-/// The question that gets a note.
+/// The question to which a suspect answers with a note.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum NoteTopic {
@@ -146,11 +146,13 @@ pub(crate) struct DeviceNote {
     /// `None` if a bystander tells it.
     pub(crate) teller: Option<DeviceRole>,
     pub(crate) topic: Option<NoteTopic>,
-    /// In place of a topic: those among which the seed chooses. It is told after the teller's own answer there.
+    /// For a note without a topic of its own: the topics among which the seed chooses one. The note is then told after the
+    /// teller's own answer on that topic.
     pub(crate) aside_on: Vec<NoteTopic>,
     pub(crate) after: Option<String>,
     pub(crate) covers: Option<String>,
-    /// One note, or two that contradict each other. It is a secret unless this is empty.
+    /// The note, or the two contradicting notes, that a player must show to be told this one. If the list is empty, this
+    /// note is no secret.
     pub(crate) opened_by: Vec<String>,
     pub(crate) clears: Vec<DeviceRole>,
 }

@@ -47,13 +47,13 @@ impl DraftFiller {
     ) -> Result<(), String> {
         let form = form_of(draft, part);
         // A passage costs too much to be sent twice, and a model that can't translate at the first try won't at the second.
-        let is_worth_it = !matches!(part, DraftPart::Story(_) | DraftPart::Phrases(_));
-        let tokens = draft.spent.tokens.saturating_sub(draft.tokens_before_redo)
+        let is_worth_retrying = !matches!(part, DraftPart::Story(_) | DraftPart::Phrases(_));
+        // This is what the draft has spent, plus the parts that are due, plus one more call for the retry.
+        let expected_tokens = draft.spent.tokens.saturating_sub(draft.tokens_before_redo)
             + (draft.due_parts().len() as u64 + 1) * PART_TOKENS;
-        let tries = if is_worth_it
-            && tokens <= TOKENS_MAX
-            && draft.parts().len() + draft.second_tries < CALLS_MAX
-        {
+        let can_afford_retry =
+            expected_tokens <= TOKENS_MAX && draft.parts().len() + draft.second_tries < CALLS_MAX;
+        let tries = if is_worth_retrying && can_afford_retry {
             2
         } else {
             1
@@ -61,19 +61,21 @@ impl DraftFiller {
 
         let mut accepted = form.given.clone();
         for attempt in 0..tries {
-            let Some(open) = still_open(&form, &accepted) else {
+            let Some(missing_form) = form_for_missing_fields(&form, &accepted) else {
                 break;
             };
+            // `attempt` is 0 for the first try and 1 for the second.
             draft.second_tries += attempt;
-            let reply = self.ask(&open, &mut draft.spent, patience).await?;
+            let reply = self.ask(&missing_form, &mut draft.spent, patience).await?;
 
-            let before = accepted.len();
-            for field in &open.fields {
+            let accepted_before = accepted.len();
+            for field in &missing_form.fields {
                 let value = value_in(&reply, &field.key)
                     .and_then(|words| draft.accept(part, field, &words, &accepted));
                 accepted.extend(value.map(|value| (field.key.clone(), value)));
             }
-            if accepted.len() == before && !reply.is_empty() {
+            // The model's statistics count a reply of which nothing could be used.
+            if accepted.len() == accepted_before && !reply.is_empty() {
                 self.model.discarded();
             }
         }
@@ -128,14 +130,16 @@ impl DraftFiller {
             ..form.request(limits.context_tokens_max as usize)
         };
 
-        let asking = call.text(build_request, |reply| Ok(reply.to_owned()));
-        let answer = stop.run_until_cancelled(asking).await;
+        let answer = stop
+            .run_until_cancelled(call.text(build_request, |reply| Ok(reply.to_owned())))
+            .await;
         let (calls, tokens) = match &answer {
             Some(Ok(answer)) => (answer.requests, answer.spent),
             Some(Err(error)) => (error.requests, error.spent),
+            // The call was interrupted, but the provider has probably charged for its prompt.
             None => (1, TokenCount::new(prompt_tokens(form), 0)),
         };
-        self.count(spent, calls, tokens);
+        self.add_cost(spent, calls, tokens);
 
         let answer = answer.ok_or_else(|| STOPPED.to_owned())?;
         Ok(answer.map(|answer| answer.value))
@@ -147,14 +151,20 @@ impl DraftFiller {
         let mut cost = DraftCost::default();
         for part in draft.due_parts() {
             let form = form_of(&rehearsal, part);
-            let reply = form.reply_tokens() as u64 * USUAL_REPLY_PERCENT / 100;
-            self.count(&mut cost, 1, TokenCount::new(prompt_tokens(&form), reply));
+            let reply_tokens = form.reply_tokens() as u64 * USUAL_REPLY_PERCENT / 100;
+            self.add_cost(
+                &mut cost,
+                1,
+                TokenCount::new(prompt_tokens(&form), reply_tokens),
+            );
+            // Fallbacks take the place of the replies, so that the forms of later parts have realistic sizes.
             rehearsal.complete(part, &form, FieldValues::new());
         }
         cost
     }
 
-    fn count(&self, cost: &mut DraftCost, calls: u32, tokens: TokenCount) {
+    /// Adds calls and their tokens to `cost`, and their price if it is known.
+    fn add_cost(&self, cost: &mut DraftCost, calls: u32, tokens: TokenCount) {
         cost.calls = cost.calls.saturating_add(calls.into());
         cost.tokens = cost.tokens.saturating_add(tokens.total());
         if let Some(micros) = TokenPrice::charged(self.price, tokens) {
@@ -163,27 +173,28 @@ impl DraftFiller {
     }
 }
 
-/// The form for the fields that have no value yet, if there are any.
-fn still_open(form: &PartForm, accepted: &FieldValues) -> Option<PartForm> {
-    let mut open = form.clone();
+/// The form for the fields that have no value yet. It is `None` if only optional fields are missing.
+fn form_for_missing_fields(form: &PartForm, accepted: &FieldValues) -> Option<PartForm> {
+    let mut missing_form = form.clone();
     // A reply that was cut off would be cut off again if the limit shrank with the fields.
-    open.reply_tokens_min = form.reply_tokens();
-    open.fields
+    missing_form.reply_tokens_min = form.reply_tokens();
+    missing_form
+        .fields
         .retain(|field| !accepted.contains_key(&field.key));
 
-    // A list must not get the same entry twice.
-    let listed: Vec<_> = form
+    // The model is told the short values that it has already given, so that it doesn't repeat one in a list.
+    let used_values: Vec<_> = form
         .fields
         .iter()
         .filter(|field| field.tokens() <= LISTED_TOKENS_MAX && !field.may_repeat)
         .filter_map(|field| accepted.get(&field.key))
         .cloned()
         .collect();
-    if !listed.is_empty() {
-        open.task += &format!(" These are taken: {}.", listed.join("; "));
+    if !used_values.is_empty() {
+        missing_form.task += &format!(" These are taken: {}.", used_values.join("; "));
     }
-    let is_needed = open.fields.iter().any(|field| !field.is_optional);
-    is_needed.then_some(open)
+    let is_needed = missing_form.fields.iter().any(|field| !field.is_optional);
+    is_needed.then_some(missing_form)
 }
 
 fn prompt_tokens_max(form: &PartForm) -> usize {

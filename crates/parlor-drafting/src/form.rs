@@ -29,14 +29,18 @@ pub(crate) struct PartForm {
 }
 
 impl PartForm {
+    /// The most tokens that the reply may take.
     pub(crate) fn reply_tokens(&self) -> usize {
-        let english: usize = self.fields.iter().map(FormField::tokens).sum();
-        let own = if self.language == crate::language::ENGLISH {
-            english
+        let english_tokens: usize = self.fields.iter().map(FormField::tokens).sum();
+        // The same text takes up to twice as many tokens in other languages.
+        let value_tokens = if self.language == crate::language::ENGLISH {
+            english_tokens
         } else {
-            2 * english
+            2 * english_tokens
         };
-        (own + KEY_TOKENS * (self.fields.len() + 1)).clamp(self.reply_tokens_min, REPLY_TOKENS_MAX)
+        // The extra key pays for the braces around the object.
+        (value_tokens + KEY_TOKENS * (self.fields.len() + 1))
+            .clamp(self.reply_tokens_min, REPLY_TOKENS_MAX)
     }
 
     /// The request, whose prompt has at most this many tokens if shortening the background can achieve that.
@@ -101,11 +105,12 @@ pub(crate) fn value_in(reply: &str, key: &str) -> Option<String> {
     let quoted_key = format!("\"{key}\"");
     let lower = reply.to_ascii_lowercase();
 
-    lower.match_indices(&quoted_key).find_map(|(at, _)| {
-        let rest = reply[at + quoted_key.len()..]
+    lower.match_indices(&quoted_key).find_map(|(start, _)| {
+        let after_colon = reply[start + quoted_key.len()..]
             .trim_start()
             .strip_prefix(':')?;
-        match serde_json::Deserializer::from_str(rest)
+        // Only the first JSON value is parsed, so whatever follows it doesn't matter.
+        match serde_json::Deserializer::from_str(after_colon)
             .into_iter()
             .next()?
         {

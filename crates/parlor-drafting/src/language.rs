@@ -39,10 +39,11 @@ pub(crate) fn number_in(word: &str, language: &str) -> Option<usize> {
         .iter()
         .filter(|(name, _)| *name == language)
         .flat_map(|(_, words)| words.split(' '));
-    let is_it =
-        |number: &str| word == number || number.starts_with(is_dense) && word.starts_with(number);
     numbers
-        .position(is_it)
+        .position(|number| {
+            word == number || (number.starts_with(is_dense) && word.starts_with(number))
+        })
+        // The lists begin with the word for two.
         .map(|position| position + 2)
         .or_else(|| word.parse().ok())
 }
@@ -67,7 +68,7 @@ fn detect(text: &str) -> Option<Info> {
 pub(crate) fn named(name: &str) -> Result<&'static str, String> {
     let wanted = name.trim().to_lowercase();
     let tag = wanted.split(['-', '_']).next().unwrap_or_default();
-    let tagged = RECOGNISED.iter().find(|(known, _)| *known == tag);
+    let tagged = RECOGNISED.iter().find(|(known_tag, _)| *known_tag == tag);
 
     let language = tagged.map(|(_, language)| language).or_else(|| {
         Lang::all()
@@ -82,7 +83,7 @@ pub(crate) fn named(name: &str) -> Result<&'static str, String> {
     })
 }
 
-/// `wanted` is in lower case.
+/// True if `wanted`, which is in lower case, is the code, the native name or the English name of the language.
 fn has_name(language: Lang, wanted: &str) -> bool {
     let names = [
         language.code(),

@@ -62,12 +62,12 @@ impl DraftPhrases {
         &self,
         pattern: DraftPattern,
     ) -> impl Iterator<Item = (&String, &Vec<String>)> {
-        let own: BTreeMap<_, _> = match pattern {
+        let pattern_phrases: BTreeMap<_, _> = match pattern {
             DraftPattern::World => self.world.iter().collect(),
             DraftPattern::Devices => self.mystery.iter().chain(&self.devices).collect(),
             DraftPattern::Rings => self.mystery.iter().chain(&self.rings).collect(),
         };
-        self.common.iter().chain(own)
+        self.common.iter().chain(pattern_phrases)
     }
 
     pub(crate) fn fallbacks(&self, key: &str) -> &[String] {
@@ -95,11 +95,8 @@ impl DraftPhrases {
 
     /// A place or a thing without its preposition and its article.
     pub(crate) fn bare<'a>(&self, phrase: &'a str) -> &'a str {
-        [&self.prepositions, &self.articles]
-            .into_iter()
-            .fold(phrase, |phrase, list| {
-                split_first_of(phrase, list).map_or(phrase, |(_, rest)| rest)
-            })
+        let phrase = split_first_of(phrase, &self.prepositions).map_or(phrase, |(_, rest)| rest);
+        split_first_of(phrase, &self.articles).map_or(phrase, |(_, rest)| rest)
     }
 }
 
@@ -120,14 +117,14 @@ pub(crate) fn fill(phrase: &str, values: &[(&str, &str)]) -> String {
 
 /// The placeholders of a phrase with their braces, in alphabetical order.
 pub(crate) fn placeholders(phrase: &str) -> Vec<&str> {
-    let mut found: Vec<_> = phrase
+    let mut names: Vec<_> = phrase
         .match_indices('{')
-        .map(|(at, _)| &phrase[at..])
+        .map(|(start, _)| &phrase[start..])
         .filter_map(|rest| Some(&rest[..=rest.find('}')?]))
         .collect();
-    found.sort_unstable();
-    found.dedup();
-    found
+    names.sort_unstable();
+    names.dedup();
+    names
 }
 
 pub(crate) fn capitalised(text: &str) -> String {

@@ -80,7 +80,7 @@ impl DraftPlan {
         }
 
         Self {
-            cast: cast(size, &mut dice.roll("cast")),
+            cast: plan_cast(size, &mut dice.roll("cast")),
             culprit,
             rings: match brief.is_mystery {
                 true => rings(&innocents, brief, &mut roll),
@@ -100,9 +100,10 @@ impl DraftPlan {
     }
 }
 
-fn cast(size: usize, roll: &mut Roll) -> Vec<CharacterPlan> {
+/// Gives each character two traits, a theme for their secret, and their two neighbours in a random circle as friends.
+fn plan_cast(size: usize, roll: &mut Roll) -> Vec<CharacterPlan> {
     let themes = shuffled(SECRET_THEMES.len(), roll);
-    let ends = shuffled(2 * TRAITS.len(), roll);
+    let trait_ends = shuffled(2 * TRAITS.len(), roll);
     let circle = shuffled(size, roll);
 
     let mut cast = Vec::with_capacity(size);
@@ -115,11 +116,13 @@ fn cast(size: usize, roll: &mut Roll) -> Vec<CharacterPlan> {
             circle[(position + 1) % size],
             circle[(position + size - 1) % size],
         ];
+        // In a cast of two, both neighbours are the same character.
         friends.dedup();
-        let other_trait = ends[number] / 2 + 1 + roll.below(TRAITS.len() - 1);
+        // Counting on from the first trait by less than a full round always gives a different one.
+        let other_trait = trait_ends[number] / 2 + 1 + roll.below(TRAITS.len() - 1);
         cast.push(CharacterPlan {
             traits: [
-                trait_at(ends[number]),
+                trait_at(trait_ends[number]),
                 trait_at(2 * other_trait + roll.below(2)),
             ],
             friends,
@@ -140,15 +143,17 @@ fn rings(innocents: &[usize], brief: &DraftBrief, roll: &mut Roll) -> Vec<AlibiR
     let mut rings: Vec<AlibiRing> = Vec::new();
     let mut rest = innocents;
     while !rest.is_empty() {
+        // Pairs are taken until three are left, so nobody is left over.
         let size = if rest.len() == 3 { 3 } else { 2 };
         let (members, others) = rest.split_at(size);
         rest = others;
 
-        // Anybody else may be the finder. If it were never a member, it would often have to be the culprit.
+        // The finder may be anybody but the first member. If the other members were excluded too, the finder would often have
+        // to be the culprit, which would give the case away.
         let anybody = (members[0] + 1 + roll.below(brief.cast_size - 1)) % brief.cast_size;
-        let witness = rings.last().and_then(|ring| ring.members.last());
-        // The compliments that the page offers are English.
-        let (opening, finder) = match (witness, roll.below(3)) {
+        let previous_witness = rings.last().and_then(|ring| ring.members.last());
+        // Trust is won with the compliments that the page offers, and those are English.
+        let (opening, finder) = match (previous_witness, roll.below(3)) {
             (Some(_), 0) if brief.is_english() => (RingOpening::Trust, anybody),
             (Some(witness), 0 | 1) => (RingOpening::Testimony, *witness),
             _ => (RingOpening::Nothing, anybody),

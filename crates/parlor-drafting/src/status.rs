@@ -11,10 +11,12 @@ impl DraftedWorld {
     /// `expected` is what the parts that are due will cost, if that is known.
     pub fn status(&self, is_running: bool, expected: Option<DraftCost>) -> DraftStatus {
         let brief = &self.brief;
-        let state = match is_running {
-            true => DraftState::Running,
-            false if self.is_done() => DraftState::Done,
-            false => DraftState::Stopped,
+        let state = if is_running {
+            DraftState::Running
+        } else if self.is_done() {
+            DraftState::Done
+        } else {
+            DraftState::Stopped
         };
         let title = Some(self.value(DraftPart::Setting, "title")).filter(|title| !title.is_empty());
 
@@ -44,7 +46,7 @@ impl DraftedWorld {
     }
 
     pub fn part_status(&self, part: DraftPart) -> DraftPartStatus {
-        let saved = self.done(part);
+        let saved = self.finished_part(part);
         let about = match part.character().map(|number| (number, self.name(number))) {
             Some((number, "")) => format!("{} of person {}", part.about(), number + 1),
             Some((_, name)) => format!("{} of {name}", part.about()),
@@ -72,17 +74,18 @@ impl DraftedWorld {
             about,
             is_done: saved.is_some(),
             is_locked: saved.is_some_and(|saved| saved.is_locked),
-            kept_by: self.keeper_of(part).map(|keeper| keeper.to_string()),
+            kept_by: self.locked_by(part).map(|keeper| keeper.to_string()),
             is_hidden,
             fields,
-            kept: saved.map_or_else(Vec::new, |saved| listed(&saved.kept, is_hidden)),
-            fallbacks: saved.map_or_else(Vec::new, |saved| listed(&saved.fallbacks, is_hidden)),
+            kept: saved.map_or_else(Vec::new, |saved| keys_to_show(&saved.kept, is_hidden)),
+            fallbacks: saved
+                .map_or_else(Vec::new, |saved| keys_to_show(&saved.fallbacks, is_hidden)),
         }
     }
 }
 
-/// Even the key of a field can hint at the solution.
-fn listed(keys: &[String], is_hidden: bool) -> Vec<String> {
+/// The keys as they are shown to people. Those of a hidden part are replaced, because even a key can hint at the solution.
+fn keys_to_show(keys: &[String], is_hidden: bool) -> Vec<String> {
     if is_hidden && !keys.is_empty() {
         vec!["some fields".to_owned()]
     } else {

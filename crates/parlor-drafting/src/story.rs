@@ -10,17 +10,22 @@ pub(crate) const PASSAGES_MAX: usize = 12;
 
 /// The passages of a text, each ending with a sentence if possible. A short text has none.
 pub(crate) fn passages(text: &str) -> Vec<&str> {
+    if estimate(text) <= IDEA_TOKENS_MAX {
+        return Vec::new();
+    }
+
     let mut passages = Vec::new();
-    let mut rest = if estimate(text) > IDEA_TOKENS_MAX {
-        text
-    } else {
-        ""
-    };
+    let mut rest = text;
     while !rest.is_empty() {
         let fitting = head(rest, PASSAGE_TOKENS_MAX);
-        let passage = Some(whole_sentences(fitting))
-            .filter(|whole| fitting.len() < rest.len() && whole.len() > fitting.len() * 3 / 4)
-            .unwrap_or(fitting);
+        let sentences = whole_sentences(fitting);
+        // A passage is cut back to the end of a sentence, unless it is the last one or would lose a quarter of its text.
+        let is_last = fitting.len() >= rest.len();
+        let passage = if !is_last && sentences.len() > fitting.len() * 3 / 4 {
+            sentences
+        } else {
+            fitting
+        };
         passages.push(passage);
         rest = rest[passage.len()..].trim_start();
     }

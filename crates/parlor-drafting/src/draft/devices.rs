@@ -15,34 +15,40 @@ const DEVICE_PHRASES_PER_PART: usize = 7;
 const SEEDS_COMPARED: u64 = 60;
 
 impl DraftedWorld {
-    /// A new draft whose seed was left to chance. It takes the nearby seed that repeats the fewest twists of `earlier` ones.
+    /// A new draft whose seed was left to chance. Among the seeds near the brief's, it takes the one whose mystery repeats
+    /// the fewest twists of the `earlier` drafts.
     pub fn unlike(brief: &DraftBrief, earlier: &[Self]) -> Self {
         let mut best = Self::new(brief.clone());
         for step in 1..SEEDS_COMPARED {
-            if best.repeats_of(earlier) == 0 {
+            if best.repeated_twists(earlier) == 0 {
                 break;
             }
             let mut other = brief.clone();
             other.seed ^= step;
-            best = std::cmp::min_by_key(best, Self::new(other), |draft| draft.repeats_of(earlier));
+            best = std::cmp::min_by_key(best, Self::new(other), |draft| {
+                draft.repeated_twists(earlier)
+            });
         }
         best
     }
 
-    fn repeats_of(&self, earlier: &[Self]) -> usize {
+    /// How many devices with a twist in the `earlier` drafts this draft uses too.
+    fn repeated_twists(&self, earlier: &[Self]) -> usize {
         earlier
             .iter()
             .flat_map(|draft| &draft.devices)
             .filter(|cast| cast.device().twist().is_some())
-            .filter(|cast| self.devices.iter().any(|own| own.name == cast.name))
+            .filter(|cast| self.devices.iter().any(|device| device.name == cast.name))
             .count()
     }
 
     pub(crate) fn pattern(&self) -> DraftPattern {
-        match self.brief.is_mystery {
-            false => DraftPattern::World,
-            true if self.devices.is_empty() => DraftPattern::Rings,
-            true => DraftPattern::Devices,
+        if !self.brief.is_mystery {
+            DraftPattern::World
+        } else if self.devices.is_empty() {
+            DraftPattern::Rings
+        } else {
+            DraftPattern::Devices
         }
     }
 
@@ -62,14 +68,14 @@ impl DraftedWorld {
             return Vec::new();
         }
 
-        let stock: Vec<_> = DraftPhrases::english()
+        let stock_phrases: Vec<_> = DraftPhrases::english()
             .phrases(self.pattern())
             .map(|(key, variants)| (key.clone(), variants[0].as_str()))
             .collect();
-        let of_devices: Vec<_> = self.device_phrases().collect();
-        stock
+        let device_phrases: Vec<_> = self.device_phrases().collect();
+        stock_phrases
             .chunks(PHRASES_PER_PART)
-            .chain(of_devices.chunks(DEVICE_PHRASES_PER_PART))
+            .chain(device_phrases.chunks(DEVICE_PHRASES_PER_PART))
             .map(<[_]>::to_vec)
             .collect()
     }

@@ -39,7 +39,7 @@ pub struct DraftedWorld {
     /// What had been spent when parts were last redone.
     #[serde(default)]
     pub(crate) tokens_before_redo: u64,
-    /// The hashes of the texts that it has produced.
+    /// The hashes of the world files that it has produced, the latest first. They tell its own output from a person's edits.
     texts: Vec<String>,
     /// True if the world's file has the latest of them.
     pub is_written: bool,
@@ -81,20 +81,19 @@ impl DraftedWorld {
     pub fn from_json(json: &str) -> Result<Self, String> {
         let mut draft: Self =
             serde_json::from_str(json).map_err(|error| format!("it is not a draft: {error}"))?;
-        if draft.format > FORMAT
-            || !draft
-                .devices
-                .iter()
-                .all(|cast| cast.is_valid(draft.brief.cast_size))
-        {
+        let knows_all_devices = draft
+            .devices
+            .iter()
+            .all(|cast| cast.is_valid(draft.brief.cast_size));
+        if draft.format > FORMAT || !knows_all_devices {
             return Err(
                 "it was begun by a newer version of Parlor: continue it with that one".to_owned(),
             );
         }
         draft.brief.check()?;
 
-        // Earlier releases didn't save the slugs.
-        if draft.is_written && draft.done(DraftPart::Cast).is_some() {
+        // Earlier releases didn't save the slugs, so they are derived from the names, as they were when the file was written.
+        if draft.is_written && draft.finished_part(DraftPart::Cast).is_some() {
             draft.pin_slugs();
         }
         Ok(draft)
@@ -111,7 +110,7 @@ impl DraftedWorld {
     /// The parts that have yet to be filled in, in order.
     pub fn due_parts(&self) -> Vec<DraftPart> {
         let mut parts = self.parts();
-        parts.retain(|part| self.done(*part).is_none());
+        parts.retain(|part| self.finished_part(*part).is_none());
         parts
     }
 
@@ -120,7 +119,8 @@ impl DraftedWorld {
         self.is_written && self.due_parts().is_empty()
     }
 
-    pub(crate) fn done(&self, part: DraftPart) -> Option<&SavedPart> {
+    /// The saved fields of a part, unless it has yet to be filled in or is marked to be redone.
+    pub(crate) fn finished_part(&self, part: DraftPart) -> Option<&SavedPart> {
         self.parts
             .get(&part.to_string())
             .filter(|saved| !saved.is_due)
@@ -128,12 +128,12 @@ impl DraftedWorld {
 
     /// The value of a field. It is empty if its part is not done.
     pub(crate) fn value(&self, part: DraftPart, key: &str) -> &str {
-        self.done(part)
+        self.finished_part(part)
             .and_then(|saved| saved.fields.get(key))
             .map_or("", String::as_str)
     }
 
-    /// A draft of format 1 has only the place.
+    /// The premise, followed by the description of the place. A draft of format 1 has only the description.
     pub(crate) fn premise_and_place(&self) -> String {
         let place = self.value(DraftPart::Setting, "about");
         match self.premise() {
@@ -142,7 +142,7 @@ impl DraftedWorld {
         }
     }
 
-    /// The story as players read it. It is retold with the crime if the author's version doesn't fit the frame.
+    /// The story as players read it. If the author's version [`Self::conflicts_with_frame`], this is the model's retelling.
     pub(crate) fn premise(&self) -> &str {
         match self.value(DraftPart::Crime, "retold") {
             "" => self.value(DraftPart::Setting, "premise"),
@@ -150,7 +150,7 @@ impl DraftedWorld {
         }
     }
 
-    /// True if the author's story has the crime happen by day, or before witnesses.
+    /// True if the author's story doesn't fit the frame of every drafted mystery, in which the crime happens unseen at night.
     pub(crate) fn conflicts_with_frame(&self) -> bool {
         self.value(DraftPart::Setting, "fits") == "no"
     }
@@ -168,10 +168,10 @@ impl DraftedWorld {
 
         let mut slugs = Vec::new();
         for number in 0..self.brief.cast_size {
-            let free = Slug::candidates(self.name(number))
+            let unused_slug = Slug::candidates(self.name(number))
                 .map(String::from)
                 .find(|slug| !slugs.contains(slug));
-            slugs.push(free.unwrap_or_default());
+            slugs.push(unused_slug.unwrap_or_default());
         }
         slugs
     }
@@ -181,7 +181,7 @@ impl DraftedWorld {
     }
 
     pub(crate) fn has_fallback(&self, part: DraftPart, key: &str) -> bool {
-        self.done(part)
+        self.finished_part(part)
             .is_some_and(|saved| saved.fallbacks.iter().any(|other| other == key))
     }
 
@@ -196,16 +196,19 @@ impl DraftedWorld {
     ) -> Option<String> {
         let value = field.accept(words, DraftPhrases::of(&self.brief.language))?;
         let key = likeness_key(&value, self.brief.phrasebook());
-        (field.may_repeat || !self.taken(part, accepted).contains(&key)).then_some(value)
+        (field.may_repeat || !self.used_likeness_keys(part, accepted).contains(&key))
+            .then_some(value)
     }
 
-    fn taken(&self, part: DraftPart, accepted: &FieldValues) -> HashSet<String> {
+    /// The likeness keys of all values that a new value for `part` must differ from: its `accepted` ones, and those of the
+    /// other parts. The summaries of a story don't count, because its names are meant to be used again.
+    fn used_likeness_keys(&self, part: DraftPart, accepted: &FieldValues) -> HashSet<String> {
         let others = self
             .parts()
             .into_iter()
             .filter(|other| *other != part && !matches!(other, DraftPart::Story(_)));
         let mut values: Vec<_> = accepted.values().collect();
-        for (other, saved) in others.filter_map(|other| Some((other, self.done(other)?))) {
+        for (other, saved) in others.filter_map(|other| Some((other, self.finished_part(other)?))) {
             // A world may be named after one of its people or places.
             let fields = saved
                 .fields
@@ -245,19 +248,20 @@ impl DraftedWorld {
                 continue;
             }
 
-            let taken = self.taken(part, &fields);
+            let used_keys = self.used_likeness_keys(part, &fields);
             let value = field
                 .fallbacks
                 .iter()
                 .find(|value| {
                     field.may_repeat
-                        || !taken.contains(&likeness_key(value, self.brief.phrasebook()))
+                        || !used_keys.contains(&likeness_key(value, self.brief.phrasebook()))
                 })
                 .or(field.fallbacks.first());
             fields.insert(field.key.clone(), value.cloned().unwrap_or_default());
             fallbacks.push(field.key.clone());
         }
 
+        // The parts that quote this one no longer fit if its words have changed.
         if fields != earlier.fields {
             self.parts()
                 .into_iter()
@@ -277,11 +281,12 @@ impl DraftedWorld {
         }
     }
 
+    /// Makes the language that the model has named the draft's language.
     fn adopt_language(&mut self) {
         self.brief.language = self.value(DraftPart::Language, "language").to_owned();
-        // Once a world has been written, its structure stays.
+        // The slugs are pinned when the world is first written. From then on, its cast and devices must stay.
         if self.slugs.is_empty() {
-            self.brief.recount();
+            self.brief.derive_cast_size_again();
             self.devices = devices_for(&self.brief);
         }
     }
@@ -298,17 +303,17 @@ impl DraftedWorld {
     pub fn redo(&mut self, names: &[String]) -> Result<Vec<DraftPart>, String> {
         let mut wanted = Vec::new();
         for name in names {
-            let free = self
+            let unlocked_parts = self
                 .parts()
                 .into_iter()
-                .filter(|part| self.keeper_of(*part).is_none());
+                .filter(|part| self.locked_by(*part).is_none());
             match name.as_str() {
-                "all" => wanted.extend(free),
-                "fallbacks" => wanted.extend(free.filter(|part| {
-                    self.done(*part)
+                "all" => wanted.extend(unlocked_parts),
+                "fallbacks" => wanted.extend(unlocked_parts.filter(|part| {
+                    self.finished_part(*part)
                         .is_some_and(|saved| !saved.fallbacks.is_empty())
                 })),
-                name => wanted.push(self.redoable(name)?),
+                name => wanted.push(self.unlocked_part_named(name)?),
             }
         }
 
@@ -324,6 +329,7 @@ impl DraftedWorld {
         for part in &marked {
             self.parts.entry(part.to_string()).or_default().is_due = true;
         }
+        // A redo gets a fresh allowance of retries.
         if !marked.is_empty() {
             self.second_tries = 0;
             self.tokens_before_redo = self.spent.tokens;
@@ -331,9 +337,10 @@ impl DraftedWorld {
         Ok(marked)
     }
 
-    fn redoable(&self, name: &str) -> Result<DraftPart, String> {
+    /// The part with this name, or an error if a lock forbids redoing it.
+    fn unlocked_part_named(&self, name: &str) -> Result<DraftPart, String> {
         let part = self.part_named(name)?;
-        match self.keeper_of(part) {
+        match self.locked_by(part) {
             None => Ok(part),
             Some(keeper) if keeper == part => Err(format!("'{part}' is locked: unlock it first")),
             Some(keeper) => Err(format!(
@@ -343,14 +350,15 @@ impl DraftedWorld {
     }
 
     /// The locked part that keeps this one as it is: itself, or one that builds on it.
-    pub(crate) fn keeper_of(&self, part: DraftPart) -> Option<DraftPart> {
+    pub(crate) fn locked_by(&self, part: DraftPart) -> Option<DraftPart> {
         let dependent = self
             .parts()
             .into_iter()
             .filter(|other| other.builds_on(part));
-        std::iter::once(part)
-            .chain(dependent)
-            .find(|keeper| self.done(*keeper).is_some_and(|saved| saved.is_locked))
+        std::iter::once(part).chain(dependent).find(|keeper| {
+            self.finished_part(*keeper)
+                .is_some_and(|saved| saved.is_locked)
+        })
     }
 
     /// # Errors
@@ -371,7 +379,7 @@ impl DraftedWorld {
         let names: Vec<_> = parts.iter().map(DraftPart::to_string).collect();
         let position = names
             .iter()
-            .position(|known| known.eq_ignore_ascii_case(name));
+            .position(|part_name| part_name.eq_ignore_ascii_case(name));
         position.map(|position| parts[position]).ok_or_else(|| {
             let help = suggest(name, "there are", names.iter().map(String::as_str));
             format!(
@@ -387,6 +395,7 @@ impl DraftedWorld {
         self.texts.contains(&hash_of(text))
     }
 
+    /// Remembers a text that the draft has produced, for [`Self::has_produced`].
     pub(crate) fn note_text(&mut self, text: &str) {
         self.texts.insert(0, hash_of(text));
         self.texts.dedup();
@@ -399,6 +408,7 @@ pub(crate) fn numbered(key: &str, number: usize) -> String {
     format!("{key}{}", number + 1)
 }
 
+/// Line endings don't count, because Git or an editor may convert them.
 fn hash_of(text: &str) -> String {
     hex::encode(&Sha256::digest(text.replace("\r\n", "\n"))[..12])
 }

@@ -60,11 +60,11 @@ pub(crate) struct FormField {
     pub(crate) required: Vec<String>,
     /// Lower-case words that it must not have.
     pub(crate) forbidden: Vec<String>,
-    /// It must have a word that is not among these. A small model fills a list with the words of its prompt.
+    /// The value must have a word that is not among these, because a small model fills a list with the words of its prompt.
     pub(crate) stale: TermSet,
     /// It must not have all of these words.
     pub(crate) avoided: TermSet,
-    /// It must have most of these words.
+    /// The value must have at least two thirds of these words.
     pub(crate) retained: TermSet,
     /// A limit below that of its kind. A longer value is refused, and not shortened.
     pub(crate) chars_max: usize,
@@ -91,7 +91,7 @@ impl FormField {
         }
     }
 
-    pub(crate) fn or(self, fallbacks: Vec<String>) -> Self {
+    pub(crate) fn with_fallbacks(self, fallbacks: Vec<String>) -> Self {
         Self { fallbacks, ..self }
     }
 
@@ -102,7 +102,8 @@ impl FormField {
         }
     }
 
-    pub(crate) fn naming(self, required: Vec<String>, forbidden: Vec<String>) -> Self {
+    /// The value must have one of the `required` words, if there are any, and none of the `forbidden` ones.
+    pub(crate) fn with_words(self, required: Vec<String>, forbidden: Vec<String>) -> Self {
         Self {
             required,
             forbidden,
@@ -110,6 +111,7 @@ impl FormField {
         }
     }
 
+    /// The value must have a word that `text` doesn't have.
     pub(crate) fn not_only_from(self, text: &str) -> Self {
         Self {
             stale: TermSet::of(text),
@@ -117,6 +119,7 @@ impl FormField {
         }
     }
 
+    /// The value must not have all the words of `text`.
     pub(crate) fn unlike(self, text: &str) -> Self {
         Self {
             avoided: TermSet::of(text),
@@ -145,11 +148,11 @@ impl FormField {
             .collect::<Vec<_>>()
             .join(" ");
         if let FieldKind::Translation(phrase) = &self.kind {
-            return translation(phrase, text);
+            return accept_translation(phrase, text);
         }
 
         let text = self.unquoted(&text).replace('*', "");
-        let value = self.shaped(text.trim(), book)?;
+        let value = self.normalise(text.trim(), book)?;
 
         let is_usable = is_prose(&value)
             && value.chars().count() <= self.chars_max
@@ -172,10 +175,13 @@ impl FormField {
             return text;
         };
 
-        // Nobody speaks of themselves by name, or as "she says".
-        let around = words::query(&text.replace(quoted, ""));
-        let is_reported = around.iter().any(|word| self.forbidden.contains(word))
-            || around
+        // The words around the quotation are only a report if they name the speaker or are like "she says". Nobody speaks of
+        // themselves in that way.
+        let surrounding_words = words::query(&text.replace(quoted, ""));
+        let is_reported = surrounding_words
+            .iter()
+            .any(|word| self.forbidden.contains(word))
+            || surrounding_words
                 .iter()
                 .all(|word| REPORTING_WORDS.contains(&word.as_str()));
         if is_reported { quoted } else { text }
@@ -195,24 +201,32 @@ impl FormField {
     }
 
     fn has_right_words(&self, value: &str) -> bool {
-        let own_words = words::query(value);
-        (self.required.is_empty()
+        let value_words = words::query(value);
+        let value_terms = TermSet::of(value);
+
+        let has_required_word = self.required.is_empty()
             || self
                 .required
                 .iter()
-                .any(|word| own_words.iter().any(|own| is_form_of(own, word))))
-            && !self.forbidden.iter().any(|word| own_words.contains(word))
-            && !self.avoided.is_within(&TermSet::of(value))
-            && 3 * self.retained.count_in(&TermSet::of(value)) >= 2 * self.retained.term_count()
+                .any(|required| value_words.iter().any(|word| is_form_of(word, required)));
+        let has_forbidden_word = self.forbidden.iter().any(|word| value_words.contains(word));
+        let retains_two_thirds =
+            3 * self.retained.count_in(&value_terms) >= 2 * self.retained.term_count();
+
+        has_required_word
+            && !has_forbidden_word
+            && !self.avoided.is_within(&value_terms)
+            && retains_two_thirds
     }
 
-    fn shaped(&self, text: &str, book: Option<&DraftPhrases>) -> Option<String> {
+    /// Brings a text into the form of the field's kind. Returns `None` if it can't be a value of that kind.
+    fn normalise(&self, text: &str, book: Option<&DraftPhrases>) -> Option<String> {
         match &self.kind {
-            FieldKind::Name => name(text),
+            FieldKind::Name => person_name(text),
             FieldKind::Names => {
                 let names: Vec<_> = text
                     .split([',', '、', '，', ';'])
-                    .filter_map(name)
+                    .filter_map(person_name)
                     .take(12)
                     .collect();
                 Some(names.join(", "))
@@ -227,12 +241,14 @@ impl FormField {
             FieldKind::Paragraph => sentence(text, PARAGRAPH_CHARS_MAX),
             FieldKind::Language => text
                 .split(|c: char| !c.is_alphabetic())
+                // A short word such as "it" or "is" would be taken for a language's tag.
                 .filter(|word| word.len() > 3)
                 .chain([text])
                 .find_map(|word| language::named(word).ok())
                 .map(str::to_owned),
             FieldKind::Question => {
                 let (question, _) = text.split_once(['?', '？', '؟'])?;
+                // The question keeps its own kind of question mark.
                 let end = text[question.len()..].chars().next()?;
                 sentence(&format!("{question}{end}"), SENTENCE_CHARS_MAX)
                     .filter(|question| question.ends_with(end))
@@ -244,6 +260,7 @@ impl FormField {
                     .find(|choice| text.starts_with(**choice))
                     .map(|choice| (*choice).to_owned())
             }
+            // `accept` checks a translation itself, and doesn't get here.
             FieldKind::Translation(_) => None,
         }
     }
@@ -252,6 +269,7 @@ impl FormField {
 /// True if a word is a name, or that name with another ending, as languages with cases have it.
 fn is_form_of(word: &str, name: &str) -> bool {
     let letters = name.chars().count();
+    // The stem is the name without its last two letters, but has at least three.
     let stem: String = name
         .chars()
         .take(letters.saturating_sub(2).max(3))
@@ -273,21 +291,24 @@ fn quotation_in(text: &str) -> Option<&str> {
         // An apostrophe stands within a word, and a quotation mark before one.
         let start = text
             .match_indices(opening)
-            .map(|(at, _)| at)
-            .find(|at| *at == 0 || text[..*at].ends_with(' '))?;
+            .map(|(index, _)| index)
+            .find(|index| *index == 0 || text[..*index].ends_with(' '))?;
         let (quoted, _) = text[start + opening.len()..].rsplit_once(closing)?;
         let quoted = quoted.trim();
         (quoted.starts_with(|c: char| !c.is_lowercase()) && quoted.contains(' ')).then_some(quoted)
     })
 }
 
-/// A single letter is no word, except in scripts such as Japanese and Korean.
+/// True if the text is at most `chars_max` characters long, and long enough to be a word. A single letter is no word,
+/// except in scripts such as Japanese and Korean.
 fn has_length_of_words(text: &str, chars_max: usize) -> bool {
     let is_syllable = text.starts_with(|c| is_dense(c) || ('가'..='힣').contains(&c));
-    (if is_syllable { 1 } else { 2 }..=chars_max).contains(&text.chars().count())
+    let chars_min = if is_syllable { 1 } else { 2 };
+    (chars_min..=chars_max).contains(&text.chars().count())
 }
 
-fn name(text: &str) -> Option<String> {
+/// The text as a person's name, if it can be one.
+fn person_name(text: &str) -> Option<String> {
     let text = text.replace(QUOTES, "");
     let name = text.trim().trim_end_matches('.');
     let is_allowed =
@@ -326,15 +347,19 @@ fn ends_with_title(text: &str) -> bool {
     last.len() <= "Prof.".len() && last.starts_with(char::is_uppercase)
 }
 
-fn translation(phrase: &str, text: String) -> Option<String> {
-    let wanted = placeholders(phrase);
-    let rest = wanted.iter().fold(text.clone(), |rest, placeholder| {
-        rest.replace(placeholder, "")
-    });
-    let is_usable = placeholders(&text) == wanted
+/// Returns `text` if it can be a translation of `phrase`: it differs, has the same placeholders, is not far longer, and is
+/// otherwise plain prose.
+fn accept_translation(phrase: &str, text: String) -> Option<String> {
+    let wanted_placeholders = placeholders(phrase);
+    let without_placeholders = wanted_placeholders
+        .iter()
+        .fold(text.clone(), |without_placeholders, placeholder| {
+            without_placeholders.replace(placeholder, "")
+        });
+    let is_usable = placeholders(&text) == wanted_placeholders
         && text != phrase
         && text.chars().count() <= 2 * phrase.len() + 40
-        && is_prose(&rest);
+        && is_prose(&without_placeholders);
     is_usable.then_some(text)
 }
 

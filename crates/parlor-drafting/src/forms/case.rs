@@ -17,35 +17,39 @@ impl FormWriter<'_> {
                 FieldKind::Choice(CRIMES),
                 "murder, theft or sabotage, whichever fits the story",
             )
-            .or(vec![CRIMES[0].to_owned()]),
+            .with_fallbacks(vec![CRIMES[0].to_owned()]),
             FormField::new(
                 "victim",
                 FieldKind::Name,
                 "first and last name of the victim",
             )
-            .or(self.fallbacks("victim", 0, &[])),
+            .with_fallbacks(self.fallbacks("victim", 0, &[])),
             FormField::new(
                 "object",
                 FieldKind::Thing,
-                self.example(
+                self.with_beginning(
                     "the weapon or poison, or the thing that was stolen or wrecked",
                     "a",
                 ),
             )
-            .or(self.fallbacks("weapon", 0, &[])),
+            .with_fallbacks(self.fallbacks("weapon", 0, &[])),
             FormField::new(
                 "scene",
                 FieldKind::Place,
-                self.example("the room or spot where it happened", "in the"),
+                self.with_beginning("the room or spot where it happened", "in the"),
             )
-            .or(self.fallbacks("scene", 0, &[])),
+            .with_fallbacks(self.fallbacks("scene", 0, &[])),
         ];
 
         if self.draft.conflicts_with_frame() {
             let ask = "the story in one or two full sentences, changed so that the crime happened last night with nobody \
                        watching. Name no hour, and keep all other details";
             let retold = FormField::new("retold", FieldKind::Paragraph, ask).unlike(&self.idea());
-            fields.push(retold.or(vec![self.place().to_owned()]).repeatable());
+            fields.push(
+                retold
+                    .with_fallbacks(vec![self.place().to_owned()])
+                    .repeatable(),
+            );
         }
         self.form(
             &self.idea_and_place(),
@@ -54,7 +58,7 @@ impl FormWriter<'_> {
         )
     }
 
-    /// One for each ring of innocents, and none of them at the scene.
+    /// Asks for a room for each ring of innocent suspects. None of them may be the scene of the crime.
     pub(super) fn places(&self) -> PartForm {
         let scene = self
             .draft
@@ -66,11 +70,11 @@ impl FormWriter<'_> {
             FormField::new(
                 numbered("room", number),
                 FieldKind::Place,
-                self.example("the name of a room", "in the"),
+                self.with_beginning("the name of a room", "in the"),
             )
             .not_only_from(&format!("{} {scene}", self.place()))
             .unlike(scene)
-            .or(self.fallbacks("place", number, &[]))
+            .with_fallbacks(self.fallbacks("place", number, &[]))
         });
         self.form(&self.premise(), task, fields.collect())
     }
@@ -80,13 +84,13 @@ impl FormWriter<'_> {
             "List {} different small personal things that somebody there could drop from a pocket.",
             self.draft.brief.cast_size
         );
-        let fields = self.numbers().map(|number| {
+        let fields = self.character_numbers().map(|number| {
             FormField::new(
                 numbered("thing", number),
                 FieldKind::Thing,
-                self.example("a thing in two to four words", "a"),
+                self.with_beginning("a thing in two to four words", "a"),
             )
-            .or(self.fallbacks("thing", number, &[]))
+            .with_fallbacks(self.fallbacks("thing", number, &[]))
         });
         self.form(&self.premise(), &task, fields.collect())
     }
@@ -95,7 +99,7 @@ impl FormWriter<'_> {
         let victim = self.victim();
 
         let people = self
-            .numbers()
+            .character_numbers()
             .map(|number| format!("{} ({})", self.draft.name(number), self.job(number)));
         let task = format!(
             "{} each had a different grudge against {victim}. Use their names. \
@@ -104,12 +108,16 @@ impl FormWriter<'_> {
             people.collect::<Vec<_>>().join(", ")
         );
 
-        let fields = self.numbers().map(|number| {
+        let fields = self.character_numbers().map(|number| {
             let name = self.draft.name(number);
             let ask = format!("one short sentence: what {victim} had done to {name}");
             FormField::new(numbered("grudge", number), FieldKind::Sentence, ask)
-                .naming(self.name_words(number), Vec::new())
-                .or(self.fallbacks("motive", number, &[("name", name), ("victim", victim)]))
+                .with_words(self.name_words(number), Vec::new())
+                .with_fallbacks(self.fallbacks(
+                    "motive",
+                    number,
+                    &[("name", name), ("victim", victim)],
+                ))
         });
         self.form(&self.premise(), &task, fields.collect())
     }
@@ -137,14 +145,14 @@ impl FormWriter<'_> {
         let bare_object = self.draft.brief.phrasebook().bare(object);
         let ask = format!("one short sentence in the past tense: what {name} did with {object}");
         let field = FormField::new("how", FieldKind::Sentence, ask)
-            .naming(
+            .with_words(
                 words::query(bare_object),
                 self.name_words_of_others(culprit),
             )
-            .or(self.fallbacks("how", 0, &[("name", name)]));
+            .with_fallbacks(self.fallbacks("how", 0, &[("name", name)]));
         let mut fields = vec![field];
         if !self.draft.devices.is_empty() {
-            let ask = self.example(
+            let ask = self.with_beginning(
                 &format!(
                     "what {name} says on being unmasked: why last night, in two short sentences"
                 ),
@@ -152,8 +160,8 @@ impl FormWriter<'_> {
             );
             fields.push(
                 FormField::new("confession", FieldKind::Speech, ask)
-                    .naming(Vec::new(), self.name_words(culprit))
-                    .or(self.fallbacks("last-words", 0, &[])),
+                    .with_words(Vec::new(), self.name_words(culprit))
+                    .with_fallbacks(self.fallbacks("last-words", 0, &[])),
             );
         }
         self.form(&self.premise(), &task, fields)

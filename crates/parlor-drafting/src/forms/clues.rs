@@ -29,7 +29,7 @@ impl FormWriter<'_> {
                  position there, and what they were like"
                 ),
             )
-            .naming(words::query(victim), Vec::new()),
+            .with_words(words::query(victim), Vec::new()),
             self.stock_field(
                 "sight",
                 FieldKind::Sentence,
@@ -45,7 +45,7 @@ impl FormWriter<'_> {
                 "tool",
                 FieldKind::Thing,
                 0,
-                self.example("the tool that the culprit needed", "a"),
+                self.with_beginning("the tool that the culprit needed", "a"),
             ));
         }
         let tool = if is_murder { object } else { "that tool" };
@@ -54,26 +54,23 @@ impl FormWriter<'_> {
                 "store".to_owned(),
                 &format!("the locked storeroom, away from the scene, in which {tool} was kept"),
             )
-            .or(self.fallbacks("store", 0, &[])),
+            .with_fallbacks(self.fallbacks("store", 0, &[])),
         );
 
         fields.extend((0..ODDITIES).map(|number| {
             let ask = "one short sentence without names: an odd but harmless thing that \
                  was noticed there this week, to distract the detective";
-            FormField::new(numbered("oddity", number), FieldKind::Sentence, ask).or(self.fallbacks(
-                "oddity",
-                number,
-                &[],
-            ))
+            FormField::new(numbered("oddity", number), FieldKind::Sentence, ask)
+                .with_fallbacks(self.fallbacks("oddity", number, &[]))
         }));
         self.form(&self.premise(), &self.case_summary(), fields)
     }
 
-    /// Where those who have no alibi say that they were.
+    /// Asks for the places where suspects without an alibi say that they were.
     pub(super) fn haunts(&self) -> PartForm {
-        let fields = self.numbers().map(|number| {
+        let fields = self.character_numbers().map(|number| {
             self.place_field(numbered("room", number), "the name of a room or spot")
-                .or(self.fallbacks("haunt", 0, &[]))
+                .with_fallbacks(self.fallbacks("haunt", 0, &[]))
         });
         let task = format!(
             "Suspects will say where they spent the evening alone. Name different places there. {}",
@@ -111,7 +108,7 @@ impl FormWriter<'_> {
 
         let [memory, hurt, denial, mut cornered] = speeches.map(|(key, ask)| {
             self.stock_field(key, FieldKind::Speech, number, ask)
-                .naming(Vec::new(), self.name_words(number))
+                .with_words(Vec::new(), self.name_words(number))
                 .repeatable()
         });
         cornered.chars_max = EXCLAMATION_CHARS_MAX;
@@ -122,14 +119,14 @@ impl FormWriter<'_> {
         );
         fields.push(
             FormField::new("quirk", FieldKind::Sentence, ask)
-                .naming(self.name_words(number), Vec::new())
-                .or(self.fallbacks("looks", number, &[("name", name)])),
+                .with_words(self.name_words(number), Vec::new())
+                .with_fallbacks(self.fallbacks("looks", number, &[("name", name)])),
         );
 
         let task = format!(
             "{} You are {}. Your grudge: {} A detective is questioning you. Speak as this person would.",
             self.case_summary(),
-            self.introduced(number),
+            self.introduction(number),
             self.draft
                 .value(DraftPart::Motives, &numbered("grudge", number))
         );
@@ -141,8 +138,8 @@ impl FormWriter<'_> {
         let devices = self.draft.devices_of(GuiltElement::ALL[element]);
         let mut fields = Vec::new();
         for (position, cast) in devices.enumerate() {
-            let names = cast.device().fields.keys();
-            fields.extend(names.map(|name| self.device_field(cast, position, name)));
+            let field_names = cast.device().fields.keys();
+            fields.extend(field_names.map(|name| self.device_field(cast, position, name)));
         }
 
         // A thing or a sentence may refer to a place, so the model writes the places first.
@@ -154,7 +151,7 @@ impl FormWriter<'_> {
         });
 
         let people: Vec<_> = self
-            .numbers()
+            .character_numbers()
             .map(|number| format!("{} ({})", self.draft.name(number), self.job(number)))
             .collect();
         let task = format!(
@@ -168,17 +165,17 @@ impl FormWriter<'_> {
 
     /// One field of a device. `position` is that of the device among those of its part.
     fn device_field(&self, cast: &CastDevice, position: usize, name: &str) -> FormField {
-        let wanted = &cast.device().fields[name];
+        let device_field = &cast.device().fields[name];
         let key = numbered(name, position);
-        let ask = fill(&wanted.ask, &self.draft.names_in(cast));
+        let ask = fill(&device_field.ask, &self.draft.names_in(cast));
 
-        let (field, stock) = match wanted.kind {
+        let (field, stock_key) = match device_field.kind {
             DeviceFieldKind::Place => (self.place_field(key, &ask), "place"),
             DeviceFieldKind::Thing => (
                 FormField::new(
                     key,
                     FieldKind::Thing,
-                    self.example(&format!("{ask}; two to five words"), "a"),
+                    self.with_beginning(&format!("{ask}; two to five words"), "a"),
                 ),
                 "thing",
             ),
@@ -188,22 +185,21 @@ impl FormWriter<'_> {
             ),
         };
 
-        field.or(
-            match cast.device().fallback(&self.draft.brief.language, name) {
-                Some(own) => vec![own.clone()],
-                None => self.fallbacks(stock, position, &[]),
-            },
-        )
+        let fallbacks = match cast.device().fallback(&self.draft.brief.language, name) {
+            Some(fallback) => vec![fallback.clone()],
+            None => self.fallbacks(stock_key, position, &[]),
+        };
+        field.with_fallbacks(fallbacks)
     }
 
     /// A sentence within a suspect's statement, which must add something to the words `before` it.
     fn speech_field(&self, key: String, ask: &str, before: &str) -> FormField {
-        let full_ask = self.example(
+        let full_ask = self.with_beginning(
             &format!("{ask}. They have just said \"{before}\" Write their next short sentence"),
             "I",
         );
         FormField::new(key, FieldKind::Speech, full_ask)
-            .naming(Vec::new(), self.speaker_of(ask))
+            .with_words(Vec::new(), self.speaker_of(ask))
             .not_only_from(before)
     }
 
@@ -227,7 +223,7 @@ impl FormWriter<'_> {
 
     /// The words of the name with which the request for a speech begins.
     fn speaker_of(&self, ask: &str) -> Vec<String> {
-        self.numbers()
+        self.character_numbers()
             .find(|number| ask.starts_with(self.draft.name(*number)))
             .map_or_else(Vec::new, |number| self.name_words(number))
     }
@@ -241,13 +237,14 @@ impl FormWriter<'_> {
         )
     }
 
-    /// Two statements about one place could contradict each other by accident.
+    /// A sentence that tells the model which places are in use. It must invent others, because two statements about one
+    /// place could contradict each other by accident.
     fn taken_places(&self) -> String {
         let mut places = vec![
             self.draft.value(DraftPart::Crime, "scene"),
             self.draft.value(DraftPart::Scene, "store"),
         ];
-        places.extend(self.numbers().map(|number| {
+        places.extend(self.character_numbers().map(|number| {
             self.draft
                 .value(DraftPart::Places, &numbered("room", number))
         }));
@@ -276,7 +273,7 @@ impl FormWriter<'_> {
         FormField::new(
             key,
             FieldKind::Place,
-            self.example(&format!("{ask}; three to six words"), "in the"),
+            self.with_beginning(&format!("{ask}; three to six words"), "in the"),
         )
         .unlike(scene)
         .not_only_from(scene)
@@ -290,6 +287,10 @@ impl FormWriter<'_> {
         number: usize,
         ask: impl Into<String>,
     ) -> FormField {
-        FormField::new(key, kind, ask).or(self.fallbacks(key, number, &[("victim", self.victim())]))
+        FormField::new(key, kind, ask).with_fallbacks(self.fallbacks(
+            key,
+            number,
+            &[("victim", self.victim())],
+        ))
     }
 }

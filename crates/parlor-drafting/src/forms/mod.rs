@@ -63,28 +63,31 @@ struct FormWriter<'a> {
 
 impl FormWriter<'_> {
     fn cast(&self) -> PartForm {
-        let known = self.people_of_story();
+        let story_names = self.people_of_story();
         let mut fields = Vec::new();
         let mut given = FieldValues::new();
-        for number in self.numbers() {
+        for number in self.character_numbers() {
             let key = numbered("name", number);
-            let job = match known.get(number) {
-                Some(name) => {
-                    given.insert(key, name.clone());
-                    format!("the job or role of {name}, in one to three words")
-                }
-                None => {
-                    let ask = format!("first and last name of person {}", number + 1);
-                    fields.push(FormField::new(key, FieldKind::Name, ask).or(self.fallbacks(
-                        "name",
-                        number,
-                        &[],
-                    )));
-                    "their job, in one to three words".to_owned()
-                }
-            };
-            let job = FormField::new(numbered("job", number), FieldKind::Phrase, job);
-            fields.push(job.or(self.fallbacks("job", number, &[])).repeatable());
+            let job_request =
+                match story_names.get(number) {
+                    Some(name) => {
+                        given.insert(key, name.clone());
+                        format!("the job or role of {name}, in one to three words")
+                    }
+                    None => {
+                        let ask = format!("first and last name of person {}", number + 1);
+                        fields.push(
+                            FormField::new(key, FieldKind::Name, ask)
+                                .with_fallbacks(self.fallbacks("name", number, &[])),
+                        );
+                        "their job, in one to three words".to_owned()
+                    }
+                };
+            let job = FormField::new(numbered("job", number), FieldKind::Phrase, job_request);
+            fields.push(
+                job.with_fallbacks(self.fallbacks("job", number, &[]))
+                    .repeatable(),
+            );
         }
 
         let mut task = format!(
@@ -104,11 +107,15 @@ impl FormWriter<'_> {
     fn person(&self, number: usize) -> PartForm {
         let name = self.draft.name(number);
         let field = |key: &str, kind, ask: String| {
-            FormField::new(key, kind, ask).or(self.fallbacks(key, number, &[("name", name)]))
+            FormField::new(key, kind, ask).with_fallbacks(self.fallbacks(
+                key,
+                number,
+                &[("name", name)],
+            ))
         };
-        // A character who names themselves is being described, and is not speaking.
+        // A greeting with the character's own name is a description and not a speech, so the name is forbidden.
         let speech = |key, ask| {
-            field(key, FieldKind::Speech, ask).naming(Vec::new(), self.name_words(number))
+            field(key, FieldKind::Speech, ask).with_words(Vec::new(), self.name_words(number))
         };
 
         let fields = vec![
@@ -119,12 +126,12 @@ impl FormWriter<'_> {
             speech("saying", "a short motto of yours".to_owned()),
             speech(
                 "work",
-                self.example("one short sentence about your job", "I"),
+                self.with_beginning("one short sentence about your job", "I"),
             ),
             field(
                 "wants",
                 FieldKind::Sentence,
-                self.example("what you want most", "To"),
+                self.with_beginning("what you want most", "To"),
             ),
             field(
                 "like",
@@ -141,7 +148,7 @@ impl FormWriter<'_> {
 
         let mut task = format!(
             "You are {}. Speak as this person would.",
-            self.introduced(number)
+            self.introduction(number)
         );
         if self.draft.brief.is_mystery {
             task += " This is how a detective first meets you, so say nothing about the crime.";
@@ -153,12 +160,12 @@ impl FormWriter<'_> {
         let questions = (0..QUESTIONS).map(|number| {
             let ask = "a short personal question that one of them asks another";
             FormField::new(numbered("question", number), FieldKind::Question, ask)
-                .or(self.aligned_fallback("question", number))
+                .with_fallbacks(self.aligned_fallback("question", number))
         });
         let news = (0..NEWS).map(|number| {
             let ask = "one short sentence about a small event there today, without names";
             FormField::new(numbered("news", number), FieldKind::Sentence, ask)
-                .or(self.aligned_fallback("news", number))
+                .with_fallbacks(self.aligned_fallback("news", number))
         });
         let task = "List different things that the people there talk about every day.";
         self.form(
@@ -180,10 +187,10 @@ impl FormWriter<'_> {
             FieldKind::Speech,
             format!("the answer to \"What do you think of {friend}?\""),
         );
-        fields.push(opinion.or(self.fallbacks("opinion", number, &[("name", friend)])));
+        fields.push(opinion.with_fallbacks(self.fallbacks("opinion", number, &[("name", friend)])));
         let task = format!(
             "You are {}. Answer each question as {name} would, in one short sentence in the first person.",
-            self.introduced(number)
+            self.introduction(number)
         );
         self.form(&self.idea_and_place_for(number), &task, fields)
     }
@@ -191,7 +198,7 @@ impl FormWriter<'_> {
     fn answer_field(&self, question: usize) -> FormField {
         let key = numbered("question", question);
         // The plain answers fit only the plain questions, and the last of them fits any.
-        let fitting = if self.draft.has_fallback(DraftPart::Topics, &key) {
+        let fallback_number = if self.draft.has_fallback(DraftPart::Topics, &key) {
             question
         } else {
             QUESTIONS - 1
@@ -201,19 +208,19 @@ impl FormWriter<'_> {
             self.draft.value(DraftPart::Topics, &key)
         );
         FormField::new(numbered("answer", question), FieldKind::Speech, ask)
-            .or(self.aligned_fallback("answer", fitting))
+            .with_fallbacks(self.aligned_fallback("answer", fallback_number))
     }
 
     /// The culprit's secret is asked for like any other, and serves as an excuse.
     fn secret(&self, number: usize) -> PartForm {
         let name = self.draft.name(number);
-        let ask = self.example(
+        let ask = self.with_beginning(
             &format!("{name} admits what exactly it is, in one short sentence"),
             "I",
         );
         let field = FormField::new("confession", FieldKind::Speech, ask)
-            .naming(Vec::new(), self.name_words(number))
-            .or(self.fallbacks("confession", number, &[]));
+            .with_words(Vec::new(), self.name_words(number))
+            .with_fallbacks(self.fallbacks("confession", number, &[]));
         let task = format!(
             "{name} ({}) has a harmless secret. It is about {}.",
             self.job(number),
@@ -231,7 +238,7 @@ impl FormWriter<'_> {
             .unwrap_or_default();
         let fields = phrases.into_iter().map(|(key, phrase)| {
             FormField::new(key, FieldKind::Translation(phrase.to_owned()), phrase)
-                .or(vec![phrase.to_owned()])
+                .with_fallbacks(vec![phrase.to_owned()])
         });
         let task = format!(
             "Translate each field into {}. Keep the words in braces as they are. They stand for names, things, and \
@@ -256,12 +263,13 @@ impl FormWriter<'_> {
         }
     }
 
-    /// Adds how the value begins. That keeps a small model to the form, but in another language it would copy the English.
-    fn example(&self, ask: &str, beginning: &str) -> String {
+    /// Adds to a request how the value is to begin. That keeps a small model to the form. In another language it would copy
+    /// the English words, so the form is described instead.
+    fn with_beginning(&self, ask: &str, beginning: &str) -> String {
+        if self.draft.brief.is_english() {
+            return format!("{ask}, beginning with \"{beginning}\"");
+        }
         let form = match beginning {
-            _ if self.draft.brief.is_english() => {
-                return format!("{ask}, beginning with \"{beginning}\"");
-            }
             "a" => ", with an indefinite article",
             "in the" => ", with its preposition",
             "I" => ", in the first person",
@@ -281,12 +289,14 @@ impl FormWriter<'_> {
             .collect()
     }
 
+    /// Only the plain value at position `number`, whatever the seed. Questions and answers at the same position fit together.
     fn aligned_fallback(&self, key: &str, number: usize) -> Vec<String> {
         let all = self.draft.brief.phrasebook().fallbacks(key);
         all.iter().skip(number).take(1).cloned().collect()
     }
 
-    fn numbers(&self) -> std::ops::Range<usize> {
+    /// The numbers of the characters.
+    fn character_numbers(&self) -> std::ops::Range<usize> {
         0..self.draft.brief.cast_size
     }
 
@@ -342,7 +352,8 @@ impl FormWriter<'_> {
         self.draft.value(DraftPart::Cast, &numbered("job", number))
     }
 
-    fn introduced(&self, number: usize) -> String {
+    /// A character's name, job and two traits, as in "Ann (cook), who is shy and warm".
+    fn introduction(&self, number: usize) -> String {
         let [(.., first), (.., second)] = self.plan.cast[number].traits;
         format!(
             "{} ({}), who is {first} and {second}",

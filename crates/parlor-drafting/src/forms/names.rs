@@ -12,29 +12,34 @@ impl FormWriter<'_> {
     /// The words of a character's name that nobody else's name has, or else all of them.
     pub(super) fn name_words(&self, number: usize) -> Vec<String> {
         let shared: Vec<_> = self
-            .numbers()
+            .character_numbers()
             .filter(|other| *other != number)
             .map(|other| self.draft.name(other))
             .chain([self.victim()])
             .flat_map(words::query)
             .collect();
 
-        let all = words::query(self.draft.name(number));
-        let own: Vec<_> = all
+        let all_words = words::query(self.draft.name(number));
+        let unique_words: Vec<_> = all_words
             .iter()
             .filter(|word| !shared.contains(word))
             .filter(|word| word.chars().count() >= NAME_WORD_CHARS_MIN || !word.is_ascii())
             .cloned()
             .collect();
-        if own.is_empty() { all } else { own }
+        if unique_words.is_empty() {
+            all_words
+        } else {
+            unique_words
+        }
     }
 
+    /// The words that identify the other characters, except those that this character's or the victim's name has too.
     pub(super) fn name_words_of_others(&self, number: usize) -> Vec<String> {
-        let own = words::query(&format!("{} {}", self.draft.name(number), self.victim()));
-        self.numbers()
+        let allowed_words = words::query(&format!("{} {}", self.draft.name(number), self.victim()));
+        self.character_numbers()
             .filter(|other| *other != number)
             .flat_map(|other| self.name_words(other))
-            .filter(|word| !own.contains(word))
+            .filter(|word| !allowed_words.contains(word))
             .collect()
     }
 
@@ -48,22 +53,24 @@ impl FormWriter<'_> {
         names.retain(|name| {
             !name.is_empty() && !name.starts_with(char::is_lowercase) && story.contains(name)
         });
+        // The longest form of a name comes first, so that it is the one that is kept.
         names.sort_by_key(|name| Reverse(name.len()));
 
         // The victim is listed while names are merged, so that no form of that name becomes a character.
         let mut people: Vec<(&str, usize)> = vec![(self.victim(), 0)];
         for name in names {
-            let own = words::query(name);
+            let name_words = words::query(name);
             let count = story.matches(name).count();
-            let known = people
+            let same_person = people
                 .iter_mut()
-                .find(|(other, _)| is_same_person(&own, &words::query(other)));
-            match known {
+                .find(|(other, _)| is_same_person(&name_words, &words::query(other)));
+            match same_person {
                 Some((_, mentions)) => *mentions = count.max(*mentions),
                 None => people.push((name, count)),
             }
         }
 
+        // This removes the victim again.
         people.remove(0);
         people.sort_by_key(|(_, mentions)| Reverse(*mentions));
         people

@@ -20,7 +20,7 @@ impl FormWriter<'_> {
             FieldKind::Language,
             "the name of that language, as one word",
         )
-        .or(vec![brief.language.clone()])
+        .with_fallbacks(vec![brief.language.clone()])
         .repeatable();
         let task = "In which language is the text in quotation marks written? It \
                  doesn't matter where the story is set.";
@@ -44,7 +44,7 @@ impl FormWriter<'_> {
                 FieldKind::Sentence,
                 "one sentence that says where it is set and what happens",
             )
-            .or(vec![beginning]),
+            .with_fallbacks(vec![beginning]),
         ];
         self.form(passage, "Read this passage.", fields)
     }
@@ -53,14 +53,14 @@ impl FormWriter<'_> {
         let title = capitalised(&self.draft.brief.name.as_str().replace('-', " "));
         let mut fields = vec![
             FormField::new("title", FieldKind::Phrase, "a title of two to five words")
-                .or(vec![title])
+                .with_fallbacks(vec![title])
                 .repeatable(),
             FormField::new(
                 "about",
                 FieldKind::Sentence,
                 "one short sentence that describes the place, without people or events",
             )
-            .or(self.fallbacks("about", 0, &[])),
+            .with_fallbacks(self.fallbacks("about", 0, &[])),
             self.premise_field(),
         ];
 
@@ -87,9 +87,11 @@ impl FormWriter<'_> {
 
         if self.passages.is_empty() && idea.chars().count() <= WHOLE_IDEA_CHARS_MAX {
             field.required = words::query(&idea);
+            // Only numbers of three or more digits, such as years, are required.
             field
                 .required
                 .retain(|word| word.len() > 2 && word.bytes().all(|byte| byte.is_ascii_digit()));
+            // The idea's words can only be kept if the draft is in the idea's language.
             if brief.asks_language || language::of_text(&idea) == brief.language {
                 field.retained = TermSet::of_subjects(&idea);
             }

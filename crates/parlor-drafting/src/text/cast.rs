@@ -1,6 +1,6 @@
 //! The tables that an ordinary world and a mystery have in common: the head of the file, the cast and its answers.
 
-use super::lines::{TomlLines, inline};
+use super::lines::{TomlLines, inline_table};
 use super::wording::DraftWording;
 use crate::part::DraftPart;
 use crate::phrasebook::capitalised;
@@ -18,8 +18,8 @@ const COMMON_ANSWERS: [&str; 7] = [
     "listening",
 ];
 
-/// The opening comment, and the first keys of `[world]`.
-pub(super) fn head(out: &mut TomlLines, wording: &DraftWording<'_>, introduction: &str) {
+/// Writes the opening comment, and the first keys of `[world]`.
+pub(super) fn write_head(out: &mut TomlLines, wording: &DraftWording<'_>, introduction: &str) {
     let draft = wording.draft;
     let name = draft.brief.name.as_str();
     let mut comment = format!(
@@ -27,16 +27,16 @@ pub(super) fn head(out: &mut TomlLines, wording: &DraftWording<'_>, introduction
          it as you like.",
         draft.brief.seed
     );
-    let mut plain = draft.parts();
-    plain.retain(|part| {
+    let mut parts_with_fallbacks = draft.parts();
+    parts_with_fallbacks.retain(|part| {
         draft
-            .done(*part)
+            .finished_part(*part)
             .is_some_and(|saved| !saved.fallbacks.is_empty())
     });
-    if !plain.is_empty() {
+    if !parts_with_fallbacks.is_empty() {
         comment += "\nWhere the model gave nothing usable, a line is marked as a plain fallback.";
     }
-    if plain
+    if parts_with_fallbacks
         .iter()
         .any(|part| matches!(part, DraftPart::Phrases(_)))
     {
@@ -45,19 +45,21 @@ pub(super) fn head(out: &mut TomlLines, wording: &DraftWording<'_>, introduction
     out.comment(&comment).paragraph();
 
     let [title, about] = ["title", "about"].map(|key| wording.field(DraftPart::Setting, key));
-    let brief = format!("/drafts/{name}/{}/{}", draft.brief.seed, draft.brief.source);
-    let uid = Uuid::new_v5(&Uuid::NAMESPACE_URL, brief.as_bytes());
+    // The same brief always gives the same uid, so a draft that is redone stays the same world.
+    let uid_source = format!("/drafts/{name}/{}/{}", draft.brief.seed, draft.brief.source);
+    let uid = Uuid::new_v5(&Uuid::NAMESPACE_URL, uid_source.as_bytes());
     out.table("[world]").set("name", name);
     out.set("uid", uid.to_string());
-    out.set("title", title.text).mark(title.is_fallback);
+    out.set("title", title.text)
+        .mark_if_fallback(title.is_fallback);
     out.set("about", draft.premise_and_place())
-        .mark(about.is_fallback);
+        .mark_if_fallback(about.is_fallback);
     out.set("guests", true)
         .remark("the first lines of a talk need no account");
 }
 
-/// The dialects, up to the header of the grammar's rules.
-pub(super) fn dialects(out: &mut TomlLines) {
+/// Writes the dialects, up to the header of the grammar's rules.
+pub(super) fn write_dialects(out: &mut TomlLines) {
     out.comment("A language model plays the characters where there is one. Otherwise the script below speaks.");
     out.table("[dialects.voice]")
         .set("kind", "llm")
@@ -67,8 +69,8 @@ pub(super) fn dialects(out: &mut TomlLines) {
         .table("[dialects.script.rules]");
 }
 
-/// A character's table, and the first of their own answers. `conduct` is added to the persona.
-pub(super) fn character(
+/// Writes a character's table, and the first of their own answers. `conduct` is added to the persona.
+pub(super) fn write_character(
     out: &mut TomlLines,
     wording: &DraftWording<'_>,
     number: usize,
@@ -89,20 +91,22 @@ pub(super) fn character(
 
     out.table("[[characters]]");
     out.set("name", name)
-        .mark(wording.entry(DraftPart::Cast, "name", number).is_fallback);
+        .mark_if_fallback(wording.entry(DraftPart::Cast, "name", number).is_fallback);
     out.set("slug", &wording.slugs[number]);
     out.set("about", &about)
-        .mark(job.is_fallback || looks.is_fallback);
+        .mark_if_fallback(job.is_fallback || looks.is_fallback);
     out.set("persona", persona.join(" "));
-    out.set("wants", wants.text).mark(wants.is_fallback);
+    out.set("wants", wants.text)
+        .mark_if_fallback(wants.is_fallback);
     out.set("greeting", greeting.text)
-        .mark(greeting.is_fallback);
+        .mark_if_fallback(greeting.is_fallback);
     out.list("catchphrases", [saying.text])
-        .mark(saying.is_fallback);
-    out.list("likes", [like.text]).mark(like.is_fallback);
+        .mark_if_fallback(saying.is_fallback);
+    out.list("likes", [like.text])
+        .mark_if_fallback(like.is_fallback);
     out.set(
         "traits",
-        inline(plan.traits.map(|(name, value, _)| (name, value))),
+        inline_table(plan.traits.map(|(name, value, _)| (name, value))),
     );
     out.list(
         "friends",
@@ -113,12 +117,13 @@ pub(super) fn character(
     out.table("[characters.answers]");
     let who = wording.phrase("who", &[("name", name)]);
     out.list("who", [format!("{who} {}.", capitalised(job.text))]);
-    out.list("work", [work.text]).mark(work.is_fallback);
+    out.list("work", [work.text])
+        .mark_if_fallback(work.is_fallback);
     out.list("likes", [format!("{}.", capitalised(like.text))]);
 }
 
-/// The header of `[questions]`, and its entries for another language than English.
-pub(super) fn questions(out: &mut TomlLines, wording: &DraftWording<'_>) {
+/// Writes the header of `[questions]`, and its entries for another language than English.
+pub(super) fn write_questions(out: &mut TomlLines, wording: &DraftWording<'_>) {
     out.comment("Questions that a person may ask, each with the words that ask it.")
         .table("[questions]");
     if !wording.draft.brief.is_english() {
@@ -128,8 +133,8 @@ pub(super) fn questions(out: &mut TomlLines, wording: &DraftWording<'_>) {
     }
 }
 
-/// The header of `[answers]`, and the answers that every world has.
-pub(super) fn answers(out: &mut TomlLines, wording: &DraftWording<'_>) {
+/// Writes the header of `[answers]`, and the answers that every world has.
+pub(super) fn write_answers(out: &mut TomlLines, wording: &DraftWording<'_>) {
     out.comment(
         "What anybody answers a person without a model. A character's own answers come first.",
     );

@@ -24,12 +24,13 @@ impl TomlLines {
 
     /// Begins a table. `header` includes its brackets.
     pub(super) fn table(&mut self, header: &str) -> &mut Self {
-        if !self
+        // A comment belongs to the table below it, so no empty line comes between them.
+        let follows_comment = self
             .0
             .lines()
             .last()
-            .is_some_and(|line| line.starts_with('#'))
-        {
+            .is_some_and(|line| line.starts_with('#'));
+        if !follows_comment {
             self.paragraph();
         }
         self.line(header)
@@ -39,6 +40,7 @@ impl TomlLines {
         self.line(&format!("{} = {}", Key::new(key), value.into()))
     }
 
+    /// Sets a key to a list, which is spread over several lines if it doesn't fit on one.
     pub(super) fn list<T: Into<Value>>(
         &mut self,
         key: &str,
@@ -66,13 +68,14 @@ impl TomlLines {
 
     /// Adds a remark of our own to the end of the latest line.
     pub(super) fn remark(&mut self, text: &str) -> &mut Self {
+        // This removes the line's line feed. Writing to a `String` can't fail.
         self.0.pop();
         let _ = writeln!(self.0, "   # {text}");
         self
     }
 
     /// Marks the latest line if it has a plain fallback.
-    pub(super) fn mark(&mut self, is_fallback: bool) -> &mut Self {
+    pub(super) fn mark_if_fallback(&mut self, is_fallback: bool) -> &mut Self {
         if is_fallback {
             self.remark(FALLBACK_MARK)
         } else {
@@ -80,6 +83,7 @@ impl TomlLines {
         }
     }
 
+    /// Adds an empty line, unless there is one already or nothing has been written yet.
     pub(super) fn paragraph(&mut self) -> &mut Self {
         if self.0.is_empty() || self.0.ends_with("\n\n") {
             self
@@ -93,13 +97,14 @@ impl TomlLines {
     }
 
     fn line(&mut self, line: &str) -> &mut Self {
-        let _ = writeln!(self.0, "{line}");
+        self.0.push_str(line);
+        self.0.push('\n');
         self
     }
 }
 
 /// A table on one line, such as `{ trust = 0.3 }`.
-pub(super) fn inline<T: Into<Value>>(
+pub(super) fn inline_table<T: Into<Value>>(
     entries: impl IntoIterator<Item = (impl Into<Key>, T)>,
 ) -> Value {
     entries.into_iter().collect()

@@ -32,10 +32,12 @@ impl DraftedWorld {
         let text = match self.checked_text(vocabulary) {
             Ok(text) => text,
             Err(problem) => {
-                let mended = self
-                    .plainer_versions()
-                    .find_map(|draft| Some((draft.checked_text(vocabulary).ok()?, draft)));
+                let mended = self.plainer_versions().find_map(|draft| {
+                    let text = draft.checked_text(vocabulary).ok()?;
+                    Some((text, draft))
+                });
                 let (text, draft) = mended.ok_or_else(|| {
+                    // The problem may quote a secret.
                     let problem = if self.brief.hides_solution {
                         String::new()
                     } else {
@@ -52,12 +54,18 @@ impl DraftedWorld {
         Ok(text)
     }
 
-    /// The draft with fallbacks for one part and those that build on it, beginning with the last part. At the end comes the
-    /// draft with fallbacks for more and more parts.
+    /// Copies of the draft in which parts are replaced by fallbacks, in the order in which they should be tried. First each
+    /// single part is replaced, with those that build on it, beginning with the last. Then the last two, the last three,
+    /// and so on.
     fn plainer_versions(&self) -> impl Iterator<Item = Self> {
-        let mut free = self.parts();
-        free.retain(|part| *part != DraftPart::Language && self.keeper_of(*part).is_none());
-        let names: Vec<_> = free.iter().rev().map(DraftPart::to_string).collect();
+        let mut unlocked_parts = self.parts();
+        unlocked_parts
+            .retain(|part| *part != DraftPart::Language && self.locked_by(*part).is_none());
+        let names: Vec<_> = unlocked_parts
+            .iter()
+            .rev()
+            .map(DraftPart::to_string)
+            .collect();
 
         let singles = names.clone().into_iter().map(|name| vec![name]);
         let growing = (2..=names.len()).map(move |count| names[..count].to_vec());
@@ -71,12 +79,13 @@ impl DraftedWorld {
         })
     }
 
+    /// Writes the world file. Returns the first problem instead if it doesn't load, leaks a secret or can't be solved.
     fn checked_text(&self, vocabulary: &Vocabulary) -> Result<String, String> {
         let wording = DraftWording::of(self);
         let text = match self.pattern() {
-            DraftPattern::World => world::text(&wording),
-            DraftPattern::Devices => mystery::text(&wording),
-            DraftPattern::Rings => rings::text(&wording),
+            DraftPattern::World => world::world_file(&wording),
+            DraftPattern::Devices => mystery::world_file(&wording),
+            DraftPattern::Rings => rings::world_file(&wording),
         };
 
         let file = format!("{}.toml", self.brief.name);
@@ -85,10 +94,13 @@ impl DraftedWorld {
         })
         .map_err(|problems| problems.to_string())?;
         let flaws = CaseProof::of(&world).unwrap_or_default().flaws;
-        leaked_secrets(&world)
+        let first_problem = leaked_secrets(&world)
             .into_iter()
             .chain(flaws.into_iter().map(|flaw| flaw.message))
-            .next()
-            .map_or(Ok(text), Err)
+            .next();
+        match first_problem {
+            Some(problem) => Err(problem),
+            None => Ok(text),
+        }
     }
 }

@@ -4,7 +4,7 @@
 //! they really were, and who else was there, which clears that one. Two things lay at the scene: the
 //! culprit's, and one that an innocent had lost.
 
-use super::lines::{TomlLines, inline};
+use super::lines::{TomlLines, inline_table};
 use super::wording::{DraftWording, FieldText};
 use super::{cast, mystery};
 use crate::part::DraftPart;
@@ -19,26 +19,26 @@ const SUBJECT_BYTES_MIN: usize = 4;
 /// The id of the fact that says what lay at the scene.
 const FINDS: &str = "finds";
 
-pub(super) fn text(wording: &DraftWording<'_>) -> String {
+pub(super) fn world_file(wording: &DraftWording<'_>) -> String {
     let mut case = CaseWriter {
         out: TomlLines::default(),
         wording,
         time: wording.phrase("time", &[]),
     };
-    mystery::setting(&mut case.out, wording);
-    case.suspects();
+    mystery::write_setting(&mut case.out, wording);
+    case.write_suspects();
 
-    case.plain_facts();
-    case.lies();
+    case.write_open_facts();
+    case.write_lies();
     for ring in &wording.plan.rings {
-        case.alibis(ring);
+        case.write_alibis(ring);
     }
-    case.evidence();
-    case.mystery();
+    case.write_evidence();
+    case.write_mystery();
     case.out.into_text()
 }
 
-/// A fact, as far as the drafted ones differ.
+/// The keys of a `[[facts]]` table in which the facts of a drafted mystery differ.
 #[derive(Default)]
 struct DraftedFact {
     id: String,
@@ -47,7 +47,7 @@ struct DraftedFact {
     is_fallback: bool,
     /// `None` if everybody knows it.
     teller: Option<usize>,
-    /// Makes it a secret.
+    /// The condition on which it is told. A fact that has one is a secret.
     condition: Option<Value>,
     /// The keys of the phrases for its question, and for the words that ask for it.
     question: Option<(&'static str, &'static str)>,
@@ -62,29 +62,29 @@ struct CaseWriter<'a> {
 }
 
 impl<'a> CaseWriter<'a> {
-    fn suspects(&mut self) {
+    fn write_suspects(&mut self) {
         let wording = self.wording;
         let out = &mut self.out;
         let conduct = wording.phrase("conduct", &[]);
-        for number in wording.numbers() {
-            cast::character(out, wording, number, Some(&conduct));
+        for number in wording.character_numbers() {
+            cast::write_character(out, wording, number, Some(&conduct));
             out.list("guilty", [wording.variant("guilty", number, &[])]);
         }
 
-        cast::questions(out, wording);
+        cast::write_questions(out, wording);
         out.list("guilty", wording.asking_words("guilty"));
-        cast::answers(out, wording);
-        mystery::reactions(out, wording);
+        cast::write_answers(out, wording);
+        mystery::write_reactions(out, wording);
     }
 
-    fn plain_facts(&mut self) {
+    fn write_open_facts(&mut self) {
         let wording = self.wording;
         self.out.comment("What anybody can find out by asking: the crime, what lay at the scene, and a motive for each.");
-        let crime = self.crime();
-        self.fact(DraftedFact {
+        let crime = self.crime_sentence();
+        self.write_fact(DraftedFact {
             id: "crime".to_owned(),
             text: crime.clone(),
-            is_fallback: self.has_plain_crime(),
+            is_fallback: self.crime_has_fallback(),
             question: Some(("what-happened", "what")),
             ..DraftedFact::default()
         });
@@ -94,17 +94,17 @@ impl<'a> CaseWriter<'a> {
         owners.sort_unstable();
         let [thing, other] = owners.map(|owner| self.thing_of(owner));
         let values = [("thing", thing.text), ("other", other.text)];
-        self.fact(DraftedFact {
+        self.write_fact(DraftedFact {
             id: FINDS.to_owned(),
             teller: Some(wording.plan.scene_finder),
             is_fallback: thing.is_fallback || other.is_fallback,
             question: Some(("what-did-you-notice", "odd")),
-            ..self.worded("finds", 0, &values)
+            ..self.fact_from_phrases("finds", 0, &values)
         });
 
-        for number in wording.numbers() {
+        for number in wording.character_numbers() {
             let motive = wording.entry(DraftPart::Motives, "grudge", number);
-            self.fact(DraftedFact {
+            self.write_fact(DraftedFact {
                 id: id_of("motive", number),
                 text: motive.text.to_owned(),
                 says: wording.variant("motive-says", number, &[("motive", motive.text)]),
@@ -117,12 +117,12 @@ impl<'a> CaseWriter<'a> {
         }
     }
 
-    fn lies(&mut self) {
+    fn write_lies(&mut self) {
         let wording = self.wording;
         self.out.comment(
             "The lies. Each is told until the player has heard the secret that it covers.",
         );
-        for number in wording.numbers() {
+        for number in wording.character_numbers() {
             let claim = wording.variant("claim", number, &[]);
             let values = [
                 ("name", wording.name(number)),
@@ -133,48 +133,48 @@ impl<'a> CaseWriter<'a> {
                 id: id_of("lie", number),
                 teller: Some(number),
                 question: Some(("where-were-you", "where")),
-                ..self.worded("claim", number, &values)
+                ..self.fact_from_phrases("claim", number, &values)
             };
-            self.fact(lie)
+            self.write_fact(lie)
                 .set("covers", id_of("admission", number))
                 .list("clears", [&wording.slugs[number]]);
         }
     }
 
-    /// The find that opens a ring, and then each member's admission and testimony.
-    fn alibis(&mut self, ring: &AlibiRing) {
+    /// Writes the find that opens a ring, and then each member's admission and testimony.
+    fn write_alibis(&mut self, ring: &AlibiRing) {
         let wording = self.wording;
         self.out.comment(
             "A chain of clues. Each admission leads to a testimony, which clears the next suspect.",
         );
-        let mut opening = self.trace(ring);
+        let mut opening_note = self.write_trace(ring);
 
         for (position, member) in ring.members.iter().copied().enumerate() {
-            let admission = self.admission(member, "admit", &opening);
-            self.fact(admission);
+            let admission = self.admission(member, "admit", &opening_note);
+            self.write_fact(admission);
 
-            let seen = ring.members[(position + 1) % ring.members.len()];
-            let place = self.place_of(seen);
+            let next_member = ring.members[(position + 1) % ring.members.len()];
+            let place = self.place_of(next_member);
             let values = [
                 ("teller", wording.name(member)),
-                ("name", wording.name(seen)),
+                ("name", wording.name(next_member)),
                 ("place", place.text),
             ];
-            opening = id_of("testimony", member);
-            self.fact(DraftedFact {
-                id: opening.clone(),
+            opening_note = id_of("testimony", member);
+            self.write_fact(DraftedFact {
+                id: opening_note.clone(),
                 teller: Some(member),
                 is_fallback: place.is_fallback,
-                condition: Some(after(&id_of("admission", member))),
+                condition: Some(knows_note(&id_of("admission", member))),
                 question: Some(("whom-did-you-see", "saw")),
-                ..self.worded("with", member, &values)
+                ..self.fact_from_phrases("with", member, &values)
             })
-            .list("clears", [&wording.slugs[seen]]);
+            .list("clears", [&wording.slugs[next_member]]);
         }
     }
 
     /// Writes the fact that the first member of a ring has dropped something, and returns its id.
-    fn trace(&mut self, ring: &AlibiRing) -> String {
+    fn write_trace(&mut self, ring: &AlibiRing) -> String {
         let first = ring.members[0];
         let (thing, place) = (self.thing_of(first), self.place_of(first));
         let values = [
@@ -184,8 +184,8 @@ impl<'a> CaseWriter<'a> {
         ];
         let condition = match ring.opening {
             RingOpening::Nothing => None,
-            RingOpening::Trust => Some(inline([("trust", TRUST)])),
-            RingOpening::Testimony => Some(after(&id_of("testimony", ring.finder))),
+            RingOpening::Trust => Some(inline_table([("trust", TRUST)])),
+            RingOpening::Testimony => Some(knows_note(&id_of("testimony", ring.finder))),
         };
 
         let question = if condition.is_some() {
@@ -193,18 +193,18 @@ impl<'a> CaseWriter<'a> {
         } else {
             "what-did-you-notice"
         };
-        self.fact(DraftedFact {
+        self.write_fact(DraftedFact {
             id: id_of("trace", first),
             teller: Some(ring.finder),
             is_fallback: thing.is_fallback || place.is_fallback,
             condition,
             question: Some((question, "odd")),
-            ..self.worded("trace", first, &values)
+            ..self.fact_from_phrases("trace", first, &values)
         });
         id_of("trace", first)
     }
 
-    /// A secret without a question: the player has to put the right note to the suspect.
+    /// A suspect's admission. It is a secret without a question: the player has to put the note `opening` to the suspect.
     fn admission(&self, number: usize, phrase: &str, opening: &str) -> DraftedFact {
         let wording = self.wording;
         let confession = wording.field(DraftPart::Secret(number), "confession");
@@ -224,14 +224,14 @@ impl<'a> CaseWriter<'a> {
             id: id_of("admission", number),
             teller: Some(number),
             is_fallback: confession.is_fallback || place.is_fallback,
-            condition: Some(after(opening)),
+            condition: Some(knows_note(opening)),
             subjects,
-            ..self.worded(phrase, number, &values)
+            ..self.fact_from_phrases(phrase, number, &values)
         }
     }
 
-    /// Whose the things at the scene are. The owner of the culprit's is told last, by the last witness of the chain.
-    fn evidence(&mut self) {
+    /// Writes to whom the two things at the scene belong. The culprit is named last, by the last witness of the chain.
+    fn write_evidence(&mut self) {
         let wording = self.wording;
         let (culprit, decoy) = (wording.plan.culprit, self.decoy());
         let last_witness = wording
@@ -248,8 +248,8 @@ impl<'a> CaseWriter<'a> {
 
         let informer = wording.plan.informers[decoy];
         let fact = self.ownership(decoy, informer, &[FINDS]);
-        let lost = inline([(&wording.slugs[decoy], wording.phrase("lost", &[]))]);
-        self.fact(fact)
+        let lost = inline_table([(&wording.slugs[decoy], wording.phrase("lost", &[]))]);
+        self.write_fact(fact)
             .list("accuses", [&wording.slugs[decoy]])
             .set("replies", lost);
 
@@ -258,12 +258,14 @@ impl<'a> CaseWriter<'a> {
             last_witness,
             &[FINDS, &id_of("testimony", last_witness)],
         );
-        self.fact(fact).list("accuses", [&wording.slugs[culprit]]);
+        self.write_fact(fact)
+            .list("accuses", [&wording.slugs[culprit]]);
         let admission = self.admission(culprit, "scene", &id_of("owner", culprit));
-        self.fact(admission)
+        self.write_fact(admission)
             .list("accuses", [&wording.slugs[culprit]]);
     }
 
+    /// The fact in which `teller` says whose a thing is, once the player has the `needed` notes.
     fn ownership(&self, owner: usize, teller: usize, needed: &[&str]) -> DraftedFact {
         let wording = self.wording;
         let thing = self.thing_of(owner);
@@ -276,22 +278,22 @@ impl<'a> CaseWriter<'a> {
             id: id_of("owner", owner),
             teller: Some(teller),
             is_fallback: thing.is_fallback,
-            condition: Some(inline([(
+            condition: Some(inline_table([(
                 "knows",
                 Array::from_iter(needed.iter().copied()),
             )])),
             question: Some(("whose-things", "whose")),
-            ..self.worded("owner", owner, &values)
+            ..self.fact_from_phrases("owner", owner, &values)
         }
     }
 
-    fn mystery(&mut self) {
+    fn write_mystery(&mut self) {
         let wording = self.wording;
         let culprit = wording.plan.culprit;
         let count = wording.slugs.len();
         let about = wording.field(DraftPart::Setting, "about").text;
         let task = wording.phrase("briefing", &[("count", &count.to_string())]);
-        let briefing = format!("{about} {} {task}", self.crime());
+        let briefing = format!("{about} {} {task}", self.crime_sentence());
 
         let how = wording.field(DraftPart::Truth, "how");
         let values = [
@@ -304,9 +306,11 @@ impl<'a> CaseWriter<'a> {
             ("thing", self.thing_of(culprit).text),
         ];
 
-        let has_plain_crime = self.has_plain_crime();
+        let crime_has_fallback = self.crime_has_fallback();
         let out = self.out.table("[mystery]");
-        out.set("briefing", briefing).mark(has_plain_crime);
+        out.set("briefing", briefing)
+            .mark_if_fallback(crime_has_fallback);
+        // An accusation needs two notes for each innocent suspect.
         out.set("facts_min", 2 * (count as i64 - 1))
             .remark("the notes that an accusation needs");
         if wording.draft.brief.hides_solution {
@@ -315,7 +319,7 @@ impl<'a> CaseWriter<'a> {
         }
         out.set("culprit", &wording.slugs[culprit]);
         out.set("truth", wording.phrase("truth", &values))
-            .mark(how.is_fallback);
+            .mark_if_fallback(how.is_fallback);
         if let Some(words) = wording
             .draft
             .brief
@@ -328,10 +332,11 @@ impl<'a> CaseWriter<'a> {
     }
 
     /// Writes a fact's table, to which the caller may add keys.
-    fn fact(&mut self, fact: DraftedFact) -> &mut TomlLines {
+    fn write_fact(&mut self, fact: DraftedFact) -> &mut TomlLines {
         let wording = self.wording;
         let out = wording.begin_fact(&mut self.out, &fact.id);
-        out.set("text", fact.text).mark(fact.is_fallback);
+        out.set("text", fact.text)
+            .mark_if_fallback(fact.is_fallback);
         if let Some(teller) = fact.teller {
             out.list("known_by", [&wording.slugs[teller]])
                 .set("says", fact.says);
@@ -348,8 +353,13 @@ impl<'a> CaseWriter<'a> {
         out.list("asked_by", asked_by)
     }
 
-    /// A fact with the note and the spoken words of a pair of phrases.
-    fn worded(&self, phrase: &str, number: usize, values: &[(&str, &str)]) -> DraftedFact {
+    /// A fact whose text and spoken words are the phrases `PHRASE-note` and `PHRASE-says`. `number` chooses their variant.
+    fn fact_from_phrases(
+        &self,
+        phrase: &str,
+        number: usize,
+        values: &[(&str, &str)],
+    ) -> DraftedFact {
         let [text, says] = ["note", "says"].map(|form| {
             self.wording
                 .variant(&format!("{phrase}-{form}"), number, values)
@@ -361,7 +371,8 @@ impl<'a> CaseWriter<'a> {
         }
     }
 
-    fn crime(&self) -> String {
+    /// The sentence that says what has happened. The kind of crime, such as `murder`, is the key of its phrase.
+    fn crime_sentence(&self) -> String {
         let [crime, victim, scene, object] = ["crime", "victim", "scene", "object"]
             .map(|key| self.wording.field(DraftPart::Crime, key).text);
         let values = [
@@ -373,10 +384,10 @@ impl<'a> CaseWriter<'a> {
         self.wording.phrase(crime, &values)
     }
 
-    fn has_plain_crime(&self) -> bool {
+    fn crime_has_fallback(&self) -> bool {
         self.wording
             .draft
-            .done(DraftPart::Crime)
+            .finished_part(DraftPart::Crime)
             .is_some_and(|saved| !saved.fallbacks.is_empty())
     }
 
@@ -389,9 +400,10 @@ impl<'a> CaseWriter<'a> {
         self.wording.entry(DraftPart::Things, "thing", number)
     }
 
+    /// Where a suspect really was: in the room of their ring or, for the culprit, at the scene.
     fn place_of(&self, number: usize) -> FieldText<'a> {
         match self.wording.plan.ring_of(number) {
-            Some(entry) => self.wording.entry(DraftPart::Places, "room", entry),
+            Some(ring) => self.wording.entry(DraftPart::Places, "room", ring),
             None => self.wording.field(DraftPart::Crime, "scene"),
         }
     }
@@ -402,6 +414,6 @@ fn id_of(kind: &str, character: usize) -> String {
 }
 
 /// The condition that a player has this note.
-fn after(note: &str) -> Value {
-    inline([("knows", Array::from_iter([note]))])
+fn knows_note(note: &str) -> Value {
+    inline_table([("knows", Array::from_iter([note]))])
 }

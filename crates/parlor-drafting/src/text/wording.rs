@@ -50,7 +50,7 @@ impl<'a> DraftWording<'a> {
             .parts()
             .into_iter()
             .filter(|part| matches!(part, DraftPart::Phrases(_)))
-            .filter_map(|part| draft.done(part))
+            .filter_map(|part| draft.finished_part(part))
             .flat_map(|saved| &saved.fields);
         phrases.extend(translated.map(|(key, phrase)| (key.clone(), vec![phrase.as_str()])));
 
@@ -71,7 +71,8 @@ impl<'a> DraftWording<'a> {
             .set("uid", uid.to_string())
     }
 
-    pub(super) fn numbers(&self) -> std::ops::Range<usize> {
+    /// The numbers of the characters.
+    pub(super) fn character_numbers(&self) -> std::ops::Range<usize> {
         0..self.slugs.len()
     }
 
@@ -88,9 +89,12 @@ impl<'a> DraftWording<'a> {
 
     /// What the culprit needed. In a murder, that is the weapon.
     pub(super) fn tool(&self) -> FieldText<'a> {
-        Some(self.field(DraftPart::Scene, "tool"))
-            .filter(|tool| !tool.text.is_empty())
-            .unwrap_or(self.field(DraftPart::Crime, "object"))
+        let tool = self.field(DraftPart::Scene, "tool");
+        if tool.text.is_empty() {
+            self.field(DraftPart::Crime, "object")
+        } else {
+            tool
+        }
     }
 
     /// The entry with this number in a part that is a list.
@@ -122,13 +126,14 @@ impl<'a> DraftWording<'a> {
     }
 
     /// A phrase of a device, with its names and fields filled in.
-    pub(super) fn of_device(&self, cast: &CastDevice, id: &str) -> DevicePhrase {
+    pub(super) fn device_phrase(&self, cast: &CastDevice, id: &str) -> DevicePhrase {
         let mut phrase = self.phrase(&cast.key_of(id), &self.draft.names_in(cast));
         let mut has_fallback = false;
         for name in cast.device().fields.keys() {
             let (part, key) = self.draft.field_of(cast, name);
             let field = self.field(part, &key);
             let filled = fill(&phrase, &[(name, field.text)]);
+            // A fallback only counts if this phrase uses the field.
             has_fallback |= field.is_fallback && filled != phrase;
             phrase = filled;
         }

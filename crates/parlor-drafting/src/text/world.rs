@@ -2,7 +2,7 @@
 //! lies about it.
 
 use super::cast;
-use super::lines::{TomlLines, inline};
+use super::lines::{TomlLines, inline_table};
 use super::wording::DraftWording;
 use crate::draft::numbered;
 use crate::forms::{NEWS, QUESTIONS};
@@ -12,13 +12,13 @@ use toml_edit::Array;
 /// The bond at which a character tells their secret. One kind line is enough.
 const TRUST: f64 = 0.2;
 
-pub(super) fn text(wording: &DraftWording<'_>) -> String {
+pub(super) fn world_file(wording: &DraftWording<'_>) -> String {
     let mut out = TomlLines::default();
     let name = &wording.draft.brief.name;
     let introduction = format!(
         "A drafted world.\n\n    parlor play {name}.toml     plays one conversation\n    parlor up {name}.toml       serves it"
     );
-    cast::head(&mut out, wording, &introduction);
+    cast::write_head(&mut out, wording, &introduction);
     out.set("pace", "2s").remark("a pause between lines");
     out.table("[mechanics.exchange_limit]");
     out.set("max", QUESTIONS as i64 + 2)
@@ -29,33 +29,34 @@ pub(super) fn text(wording: &DraftWording<'_>) -> String {
         .set("story", true)
         .remark("talks begin as stories, whose dangers are fiction");
 
-    cast::dialects(&mut out);
-    script(&mut out, wording);
-    for number in wording.numbers() {
-        character(&mut out, wording, number);
+    cast::write_dialects(&mut out);
+    write_script(&mut out, wording);
+    for number in wording.character_numbers() {
+        write_character(&mut out, wording, number);
     }
 
-    cast::questions(&mut out, wording);
+    cast::write_questions(&mut out, wording);
     for number in 0..QUESTIONS {
         let question = wording.entry(DraftPart::Topics, "question", number);
         out.list(&numbered("question", number), [question.text])
-            .mark(question.is_fallback);
+            .mark_if_fallback(question.is_fallback);
     }
     out.list("secret", wording.asking_words("secret"));
-    cast::answers(&mut out, wording);
+    cast::write_answers(&mut out, wording);
     out.list("secret", wording.variants("too-soon", &[]));
     out.list(
         "opinion",
         wording.variants("opinion", &[("name", "#other#")]),
     );
 
-    news(&mut out, wording);
-    secrets(&mut out, wording);
+    write_news(&mut out, wording);
+    write_secrets(&mut out, wording);
     out.into_text()
 }
 
-/// Each line answers the question that it hears, and asks the next.
-fn script(out: &mut TomlLines, wording: &DraftWording<'_>) {
+/// Writes the rules by which the characters talk to each other. Each line answers the question that it hears, and asks
+/// the next.
+fn write_script(out: &mut TomlLines, wording: &DraftWording<'_>) {
     out.list("greeting", wording.variants("hello", &[]));
     out.list("parting", wording.variants("parting", &[]));
     for occasion in ["open", "reply"] {
@@ -71,7 +72,7 @@ fn script(out: &mut TomlLines, wording: &DraftWording<'_>) {
         let question = wording.field(DraftPart::Topics, &key);
         out.paragraph()
             .list(&key, [question.text])
-            .mark(question.is_fallback);
+            .mark_if_fallback(question.is_fallback);
         out.list(&format!("cue:{key}"), [question.text]);
         for (speaker, slug) in wording.slugs.iter().enumerate() {
             let answer = wording.entry(DraftPart::Talk(speaker), "answer", number);
@@ -82,7 +83,7 @@ fn script(out: &mut TomlLines, wording: &DraftWording<'_>) {
             for (occasion, ending) in endings {
                 let line = format!("{} {ending}", answer.text);
                 out.list(&format!("{occasion}:{key}@{slug}"), [line])
-                    .mark(answer.is_fallback);
+                    .mark_if_fallback(answer.is_fallback);
             }
         }
     }
@@ -93,36 +94,38 @@ fn question_symbol(number: usize) -> String {
     format!("#{}#", numbered("question", number % QUESTIONS))
 }
 
-fn character(out: &mut TomlLines, wording: &DraftWording<'_>, number: usize) {
-    cast::character(out, wording, number, None);
+fn write_character(out: &mut TomlLines, wording: &DraftWording<'_>, number: usize) {
+    cast::write_character(out, wording, number, None);
     for question in 0..QUESTIONS {
         let answer = wording.entry(DraftPart::Talk(number), "answer", question);
         out.list(&numbered("question", question), [answer.text])
-            .mark(answer.is_fallback);
+            .mark_if_fallback(answer.is_fallback);
     }
 
     let friend = &wording.slugs[wording.plan.cast[number].friends[0]];
     let opinion = wording.field(DraftPart::Talk(number), "opinion");
     out.list(&format!("about-{friend}"), [opinion.text])
-        .mark(opinion.is_fallback);
+        .mark_if_fallback(opinion.is_fallback);
 }
 
-fn news(out: &mut TomlLines, wording: &DraftWording<'_>) {
+fn write_news(out: &mut TomlLines, wording: &DraftWording<'_>) {
     out.comment("The news. Each piece is known to some of them.");
     for number in 0..NEWS {
         let news = wording.entry(DraftPart::Topics, "news", number);
-        let knowing = wording.plan.informers.iter().skip(number).step_by(NEWS);
+        // `informers` has each character once, in a random order, so this deals the news out evenly.
+        let knowers = wording.plan.informers.iter().skip(number).step_by(NEWS);
         wording.begin_fact(out, &numbered("news", number));
-        out.set("text", news.text).mark(news.is_fallback);
+        out.set("text", news.text)
+            .mark_if_fallback(news.is_fallback);
         out.list(
             "known_by",
-            knowing.map(|informer| &wording.slugs[*informer]),
+            knowers.map(|informer| &wording.slugs[*informer]),
         );
         out.list("asked_by", wording.asking_words("news"));
     }
 }
 
-fn secrets(out: &mut TomlLines, wording: &DraftWording<'_>) {
+fn write_secrets(out: &mut TomlLines, wording: &DraftWording<'_>) {
     let liar = wording.plan.culprit;
     out.comment(
         "The secrets. A kind word earns each of them, but for the liar's, which needs the hint.",
@@ -134,13 +137,13 @@ fn secrets(out: &mut TomlLines, wording: &DraftWording<'_>) {
             ("confession", confession.text),
         ];
         let condition = match number == liar {
-            true => inline([("knows", Array::from_iter(["hint"]))]),
-            false => inline([("trust", TRUST)]),
+            true => inline_table([("knows", Array::from_iter(["hint"]))]),
+            false => inline_table([("trust", TRUST)]),
         };
 
         wording.begin_fact(out, &format!("secret-{}", number + 1));
         out.set("text", wording.phrase("secret-note", &values))
-            .mark(confession.is_fallback);
+            .mark_if_fallback(confession.is_fallback);
         out.list("known_by", [slug])
             .set("secret", true)
             .set("tell_if", condition);

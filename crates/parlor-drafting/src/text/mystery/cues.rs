@@ -8,7 +8,7 @@ use parlor_ranking::TermSet;
 
 /// Shorter words are mostly articles and prepositions.
 const CUE_BYTES_MIN: usize = 4;
-/// A fact may have 100.
+/// A fact may have 100 cues, and this leaves space for others.
 const CUES_MAX: usize = 80;
 
 /// The usual phrases for a topic, and the name of the thing that it is about.

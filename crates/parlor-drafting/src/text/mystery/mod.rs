@@ -21,27 +21,28 @@ const REACTIONS: [&str; 11] = [
 /// The questions that can be put to all suspects at once.
 const GENERAL_TOPICS: [NoteTopic; 3] = [NoteTopic::Where, NoteTopic::Odd, NoteTopic::Suspect];
 
-pub(super) fn text(wording: &DraftWording<'_>) -> String {
+pub(super) fn world_file(wording: &DraftWording<'_>) -> String {
     let notes = CaseNotes::of(wording);
     let mut out = TomlLines::default();
-    setting(&mut out, wording);
-    for number in wording.numbers() {
-        suspect(&mut out, wording, number);
+    write_setting(&mut out, wording);
+    for number in wording.character_numbers() {
+        write_suspect(&mut out, wording, number);
     }
-    questions(&mut out, wording, &notes);
-    answers(&mut out, wording, &notes);
+    write_questions(&mut out, wording, &notes);
+    write_answers(&mut out, wording, &notes);
     notes.write(&mut out);
-    mystery(&mut out, wording, &notes);
+    write_mystery(&mut out, wording, &notes);
     out.into_text()
 }
 
-pub(super) fn setting(out: &mut TomlLines, wording: &DraftWording<'_>) {
+/// Writes the head of the file, the mechanics and the dialects.
+pub(super) fn write_setting(out: &mut TomlLines, wording: &DraftWording<'_>) {
     let name = &wording.draft.brief.name;
     let introduction = format!(
         "A drafted mystery. THIS FILE GIVES THE SOLUTION AWAY, so play first: parlor up {name}.toml"
     );
 
-    cast::head(out, wording, &introduction);
+    cast::write_head(out, wording, &introduction);
     out.set("access", "session")
         .remark("each player has a case of their own");
     out.set("date", "none");
@@ -54,21 +55,22 @@ pub(super) fn setting(out: &mut TomlLines, wording: &DraftWording<'_>) {
         .set("max", 4)
         .remark("only where they talk to each other");
 
-    cast::dialects(out);
+    cast::write_dialects(out);
     out.list("open", wording.variants("lounge-open", &[]));
     out.list("reply", wording.variants("lounge-reply", &[]));
 }
 
-fn suspect(out: &mut TomlLines, wording: &DraftWording<'_>, number: usize) {
+fn write_suspect(out: &mut TomlLines, wording: &DraftWording<'_>, number: usize) {
     let portrait = wording.field(DraftPart::Scene, "portrait").text;
     let grudge = wording.entry(DraftPart::Motives, "grudge", number).text;
     let background = format!(
         "{portrait} {} {grudge} {}",
-        crime(wording),
+        crime_sentence(wording),
         wording.phrase("conduct", &[])
     );
-    cast::character(out, wording, number, Some(&background));
+    cast::write_character(out, wording, number, Some(&background));
 
+    // Each pair is a question and the field of the draft that answers it.
     let own_grudge = numbered("grudge", number);
     for (question, key) in [
         (own_grudge.as_str(), "hurt"),
@@ -77,28 +79,30 @@ fn suspect(out: &mut TomlLines, wording: &DraftWording<'_>, number: usize) {
         ("guilty", "denial"),
     ] {
         let answer = wording.field(DraftPart::Suspect(number), key);
-        out.list(question, [answer.text]).mark(answer.is_fallback);
+        out.list(question, [answer.text])
+            .mark_if_fallback(answer.is_fallback);
     }
 }
 
-fn questions(out: &mut TomlLines, wording: &DraftWording<'_>, notes: &CaseNotes<'_>) {
-    cast::questions(out, wording);
+fn write_questions(out: &mut TomlLines, wording: &DraftWording<'_>, notes: &CaseNotes<'_>) {
+    cast::write_questions(out, wording);
     for key in ["guilty", "terms", "what", "when", "last", "access"] {
         out.list(key, wording.asking_words(key));
     }
     for topic in [NoteTopic::Found, NoteTopic::Means] {
         out.list(topic.phrases().1, cues::of_topic(wording, topic));
     }
-    for number in wording.numbers() {
+    for number in wording.character_numbers() {
         out.list(&numbered("grudge", number), notes.cues_of_motive(number));
     }
 
     let victim = wording.field(DraftPart::Crime, "victim").text;
-    let nameless = wording.phrase("the-victim", &[]);
+    let the_victim = wording.phrase("the-victim", &[]);
+    // A player may call the victim by the whole name, by one word of it that is no title, or "the victim".
     let names: Vec<_> = victim
         .split(' ')
         .filter(|word| word.len() > "Mrs".len())
-        .chain([victim, &nameless])
+        .chain([victim, &the_victim])
         .collect();
     for key in ["victim", "position"] {
         let mut phrases: Vec<_> = wording
@@ -111,23 +115,24 @@ fn questions(out: &mut TomlLines, wording: &DraftWording<'_>, notes: &CaseNotes<
     }
 }
 
-/// Anybody answers the obvious questions, also after they have become notes.
-fn answers(out: &mut TomlLines, wording: &DraftWording<'_>, notes: &CaseNotes<'_>) {
-    cast::answers(out, wording);
+/// Writes the answers that any suspect gives to the obvious questions, also after they have become notes.
+fn write_answers(out: &mut TomlLines, wording: &DraftWording<'_>, notes: &CaseNotes<'_>) {
+    cast::write_answers(out, wording);
     out.list("last", wording.variants("last-seen", &[]));
     out.list(
         "position",
         [wording.field(DraftPart::Scene, "portrait").text],
     );
-    out.list("what", [crime(wording)]);
+    out.list("what", [crime_sentence(wording)]);
     out.list("access", wording.variants("own-key", &[]));
     for topic in [NoteTopic::When, NoteTopic::Found, NoteTopic::Means] {
         out.list(topic.phrases().1, notes.text_on(topic));
     }
-    reactions(out, wording);
+    write_reactions(out, wording);
 }
 
-pub(super) fn reactions(out: &mut TomlLines, wording: &DraftWording<'_>) {
+/// Writes what suspects say when they are shown notes or accused. In English, Parlor's own answers do for all but one.
+pub(super) fn write_reactions(out: &mut TomlLines, wording: &DraftWording<'_>) {
     if wording.draft.brief.is_english() {
         out.list("nothing-new", wording.variants("nothing-new", &[]));
         return;
@@ -140,7 +145,7 @@ pub(super) fn reactions(out: &mut TomlLines, wording: &DraftWording<'_>) {
     }
 }
 
-fn mystery(out: &mut TomlLines, wording: &DraftWording<'_>, notes: &CaseNotes<'_>) {
+fn write_mystery(out: &mut TomlLines, wording: &DraftWording<'_>, notes: &CaseNotes<'_>) {
     let draft = wording.draft;
     let culprit = wording.plan.culprit;
     let portrait = wording.field(DraftPart::Scene, "portrait");
@@ -151,17 +156,17 @@ fn mystery(out: &mut TomlLines, wording: &DraftWording<'_>, notes: &CaseNotes<'_
         "{}\n\n{} {}\n\n{} {}",
         opening.unwrap_or_default(),
         portrait.text,
-        crime(wording),
+        crime_sentence(wording),
         wording.phrase("task", &[("count", &wording.slugs.len().to_string())]),
         wording.phrase("advice", &[])
     );
-    let has_plain_crime = draft
-        .done(DraftPart::Crime)
+    let crime_has_fallback = draft
+        .finished_part(DraftPart::Crime)
         .is_some_and(|saved| !saved.fallbacks.is_empty());
 
     out.table("[mystery]")
         .set("briefing", briefing)
-        .mark(has_plain_crime || portrait.is_fallback);
+        .mark_if_fallback(crime_has_fallback || portrait.is_fallback);
     out.list(
         "questions",
         GENERAL_TOPICS.map(|topic| wording.phrase(topic.phrases().0, &[])),
@@ -188,12 +193,13 @@ fn mystery(out: &mut TomlLines, wording: &DraftWording<'_>, notes: &CaseNotes<'_
         draft
             .devices
             .iter()
-            .map(|cast| wording.of_device(cast, "solution").text),
+            .map(|cast| wording.device_phrase(cast, "solution").text),
     );
     out.set("culprit", &wording.slugs[culprit]);
-    out.set("truth", truth.join("\n\n")).mark(how.is_fallback);
+    out.set("truth", truth.join("\n\n"))
+        .mark_if_fallback(how.is_fallback);
     out.set("last_words", confession.text)
-        .mark(confession.is_fallback);
+        .mark_if_fallback(confession.is_fallback);
 
     let victim = [("victim", draft.value(DraftPart::Crime, "victim"))];
     for (question, ids) in [
@@ -206,7 +212,8 @@ fn mystery(out: &mut TomlLines, wording: &DraftWording<'_>, notes: &CaseNotes<'_
     }
 }
 
-fn crime(wording: &DraftWording<'_>) -> String {
+/// Says what has happened. After a crime that the victim has survived, it adds why they can't be questioned.
+fn crime_sentence(wording: &DraftWording<'_>) -> String {
     let [crime, victim, scene, object] =
         ["crime", "victim", "scene", "object"].map(|key| wording.field(DraftPart::Crime, key).text);
     let time = wording.phrase("last-night", &[]);

@@ -7,7 +7,7 @@ use crate::draft::numbered;
 use crate::forms::ODDITIES;
 use crate::part::DraftPart;
 use crate::plan::shuffled;
-use crate::text::lines::{TomlLines, inline};
+use crate::text::lines::{TomlLines, inline_table};
 use crate::text::wording::DraftWording;
 use parlor_model::{Dice, Roll};
 use toml_edit::Array;
@@ -66,11 +66,12 @@ impl<'a> CaseNotes<'a> {
             }
         }
         case.add_scene();
-        for number in wording.numbers() {
+        for number in wording.character_numbers() {
             case.add_motive(number);
             case.add_background(number);
         }
 
+        // The notes about the time, the discovery and the means come first. The sort keeps the order of the others.
         case.notes.sort_by_key(|note| {
             !matches!(
                 note.topic,
@@ -81,6 +82,7 @@ impl<'a> CaseNotes<'a> {
         case
     }
 
+    /// The text of the first note on a topic.
     pub(super) fn text_on(&self, topic: NoteTopic) -> Option<&str> {
         self.notes
             .iter()
@@ -88,6 +90,7 @@ impl<'a> CaseNotes<'a> {
             .map(|note| note.text.as_str())
     }
 
+    /// The id of the note that tells a suspect's motive.
     pub(super) fn motive_of(&self, suspect: usize) -> String {
         self.id_of(&numbered("motive", suspect))
     }
@@ -120,13 +123,13 @@ impl<'a> CaseNotes<'a> {
         };
         let twist = cast.device().twist();
         let shielded = cast.roles.get(&DeviceRole::Shielded).copied();
-        let phrase = wording.of_device(cast, &note.id);
+        let phrase = wording.device_phrase(cast, &note.id);
 
-        // The halves of a contradiction name nobody, not even their teller.
+        // A bystander's note and the two halves of a contradiction are plain observations, which don't name their teller.
         let is_impersonal =
             note.teller.is_none() || twist.is_some_and(|twist| twist.opened_by.contains(&note.id));
         let is_twist = twist.is_some_and(|twist| twist.id == note.id);
-        let mut worded = if is_impersonal {
+        let mut base_note = if is_impersonal {
             CaseNote {
                 text: phrase.text,
                 ..CaseNote::default()
@@ -138,33 +141,35 @@ impl<'a> CaseNotes<'a> {
         };
         if is_twist {
             let cornered = wording.field(DraftPart::Suspect(teller), "cornered").text;
-            worded.says = worded.says.map(|says| format!("{cornered} {says}"));
-            worded.accuses = shielded;
+            base_note.says = base_note.says.map(|says| format!("{cornered} {says}"));
+            base_note.accuses = shielded;
         }
         if !note.opened_by.is_empty()
             && let Some(shielded) = shielded
         {
-            worded.reply = Some((shielded, self.reaction_to_exposure(cast, shielded)));
+            base_note.reply = Some((shielded, self.reaction_to_exposure(cast, shielded)));
         }
 
         self.notes.push(CaseNote {
             key: cast.key_of(&note.id),
             is_fallback: phrase.has_fallback,
+            // Everybody knows when the crime happened.
             teller: (note.topic != Some(NoteTopic::When)).then_some(teller),
             topic: note.topic.or_else(|| self.topic_of_aside(cast, note)),
             is_aside: !note.aside_on.is_empty(),
             device: Some(cast.name.clone()),
-            question: Some(wording.of_device(cast, "question").text)
+            question: Some(wording.device_phrase(cast, "question").text)
                 .filter(|question| note.topic == Some(NoteTopic::More) && !question.is_empty()),
             after: note.after.as_ref().map(|id| cast.key_of(id)),
             covers: note.covers.as_ref().map(|id| cast.key_of(id)),
             opened_by: note.opened_by.iter().map(|id| cast.key_of(id)).collect(),
             clears: note.clears.iter().map(|role| cast.roles[role]).collect(),
-            ..worded
+            ..base_note
         });
     }
 
-    /// The halves of contradictions are spread over the topics, so that no pair of buttons gives them away.
+    /// Draws one of the topics on which an aside may be told, if the note is an aside. The halves of contradictions are
+    /// spread over the topics in this way, so that no pair of buttons gives them away.
     fn topic_of_aside(&self, cast: &CastDevice, note: &DeviceNote) -> Option<NoteTopic> {
         let dice = Dice::new(self.wording.draft.brief.seed, Uuid::nil());
         dice.roll(&cast.key_of(&note.id))
@@ -172,17 +177,18 @@ impl<'a> CaseNotes<'a> {
             .copied()
     }
 
-    /// It is the same for the culprit and for an innocent. A language without phrases of its own gets a general one.
+    /// What the shielded suspect says when their defence is destroyed. It is the same for the culprit and for an innocent.
+    /// A language for which the device has no such words gets a general phrase.
     fn reaction_to_exposure(&self, cast: &CastDevice, shielded: usize) -> String {
         let wording = self.wording;
-        let own = cast.device().exposed.get(&wording.draft.brief.language);
-        own.cloned().unwrap_or_else(|| {
+        let device_reaction = cast.device().exposed.get(&wording.draft.brief.language);
+        device_reaction.cloned().unwrap_or_else(|| {
             let cornered = wording.field(DraftPart::Suspect(shielded), "cornered").text;
             format!("{cornered} {}", wording.phrase("note-exposed", &[]))
         })
     }
 
-    /// The time, the means, the discovery, and some observations that lead nowhere.
+    /// Adds the notes on the time, the means and the discovery, and some observations that lead nowhere.
     fn add_scene(&mut self) {
         let wording = self.wording;
         if self.text_on(NoteTopic::When).is_none() {
@@ -205,14 +211,14 @@ impl<'a> CaseNotes<'a> {
             ("place", wording.field(DraftPart::Crime, "scene").text),
             ("sight", sight.text),
         ];
-        let found = self.add(
+        let discovery = self.add(
             "discovery".to_owned(),
             NoteTopic::Found,
             wording.phrase("found-note", &values),
         );
-        found.says = Some(wording.phrase("found-says", &values));
-        found.teller = Some(finder);
-        found.is_fallback = sight.is_fallback;
+        discovery.says = Some(wording.phrase("found-says", &values));
+        discovery.teller = Some(finder);
+        discovery.is_fallback = sight.is_fallback;
 
         for number in 0..ODDITIES {
             let oddity = wording.entry(DraftPart::Scene, "oddity", number);
@@ -246,9 +252,10 @@ impl<'a> CaseNotes<'a> {
     /// Gives a suspect whereabouts and a habit unless a device has, so that having them gives nothing away.
     fn add_background(&mut self, suspect: usize) {
         let wording = self.wording;
-        if !self.notes.iter().any(|note| {
+        let has_whereabouts = self.notes.iter().any(|note| {
             note.teller == Some(suspect) && note.topic == Some(NoteTopic::Where) && !note.is_aside
-        }) {
+        });
+        if !has_whereabouts {
             let place = wording.entry(DraftPart::Places, "room", suspect);
             let words = wording.variant("no-alibi", suspect, &[("place", place.text)]);
             self.notes.push(CaseNote {
@@ -303,7 +310,8 @@ impl<'a> CaseNotes<'a> {
         }
     }
 
-    /// The suspect with the least to tell who is not involved. If all are, it is the last of those.
+    /// Chooses who tells a note: among the suspects who are not `involved`, the one with the least to tell so far. If all are
+    /// involved, it is the last of them.
     fn bystander(&mut self, involved: &[usize]) -> usize {
         let quietest = shuffled(self.wording.slugs.len(), &mut self.roll)
             .into_iter()
@@ -325,25 +333,27 @@ impl<'a> CaseNotes<'a> {
         })
     }
 
-    /// The words that only these notes have, apart from names and the words of general questions.
-    fn cues_of(&self, is_own: impl Fn(&CaseNote) -> bool) -> Vec<String> {
-        let mut own = Vec::new();
-        let mut rest = vec![self.wording.draft.premise_and_place()];
+    /// The words that only the notes which `is_chosen` selects have. Words that other notes, the premise or the general
+    /// questions have too are left out.
+    fn cues_of(&self, is_chosen: impl Fn(&CaseNote) -> bool) -> Vec<String> {
+        let mut chosen_texts = Vec::new();
+        let mut other_texts = vec![self.wording.draft.premise_and_place()];
         for note in &self.notes {
-            if is_own(note) {
-                own.push(note.text.as_str());
+            if is_chosen(note) {
+                chosen_texts.push(note.text.as_str());
             } else {
-                rest.push(note.text.clone());
+                other_texts.push(note.text.clone());
             }
             if note.question.is_none()
                 && let Some(topic) = note.topic
             {
-                rest.push(self.question_of(note, topic));
+                other_texts.push(self.question_of(note, topic));
             }
         }
-        cues::peculiar_to(&own.join(" "), &rest.join(" "))
+        cues::peculiar_to(&chosen_texts.join(" "), &other_texts.join(" "))
     }
 
+    /// The id under which the note with this key is written. A key that no note has is returned as it is.
     fn id_of(&self, key: &str) -> String {
         self.notes
             .iter()
@@ -371,7 +381,7 @@ impl<'a> CaseNotes<'a> {
         wording
             .begin_fact(out, &self.id_of(&note.key))
             .set("text", &note.text)
-            .mark(note.is_fallback);
+            .mark_if_fallback(note.is_fallback);
         if let Some(teller) = note.teller {
             out.list("known_by", [&slugs[teller]]);
         }
@@ -403,7 +413,7 @@ impl<'a> CaseNotes<'a> {
             };
             let ids: Array = note.opened_by.iter().map(|key| self.id_of(key)).collect();
             out.set("secret", true)
-                .set("tell_if", inline([(kind, ids)]));
+                .set("tell_if", inline_table([(kind, ids)]));
         }
 
         if !note.clears.is_empty() {
@@ -413,7 +423,7 @@ impl<'a> CaseNotes<'a> {
             out.list("accuses", [&slugs[accused]]);
         }
         if let Some((suspect, reply)) = &note.reply {
-            out.set("replies", inline([(&slugs[*suspect], reply)]));
+            out.set("replies", inline_table([(&slugs[*suspect], reply)]));
         }
     }
 }
