@@ -1,4 +1,4 @@
-//! Builds this crate again when a file comes to the bundled worlds, which are part of it.
+//! Has Cargo build this crate again when anything under `worlds/` changes, because the bundled worlds are compiled in.
 
 fn main() {
     println!("cargo::rerun-if-changed=../../worlds");

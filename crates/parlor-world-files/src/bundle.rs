@@ -61,6 +61,7 @@ impl WorldBundle {
     /// Packs the bundle. The same world always gives the same bytes.
     pub fn write(&self, mut to: impl Write + Seek) -> anyhow::Result<()> {
         let unpacked = self.unpacked_bytes();
+        // A compressed upload may not unpack to this size, so such a world is stored as it is.
         if unpacked > COMPRESSED_UPLOAD_BYTES_MAX {
             return self.write_as(CompressionMethod::Stored, to);
         }
@@ -78,7 +79,7 @@ impl WorldBundle {
         let characters = self
             .catalogue
             .values()
-            .flat_map(|kept| kept.picture.iter().chain([&kept.card]));
+            .flat_map(|character| character.picture.iter().chain([&character.card]));
         let files = self.files.values().chain(characters);
         self.text.len() + files.map(Vec::len).sum::<usize>()
     }
@@ -96,9 +97,9 @@ impl WorldBundle {
         for (path, bytes) in &self.files {
             add_file(&format!("{FILES}{path}"), bytes)?;
         }
-        for (slug, kept) in &self.catalogue {
-            add_file(&format!("{CATALOGUE}{slug}{CARD}"), &kept.card)?;
-            if let Some(picture) = &kept.picture {
+        for (slug, character) in &self.catalogue {
+            add_file(&format!("{CATALOGUE}{slug}{CARD}"), &character.card)?;
+            if let Some(picture) = &character.picture {
                 add_file(&format!("{CATALOGUE}{slug}{PICTURE}"), picture)?;
             }
         }
@@ -120,6 +121,7 @@ impl WorldBundle {
     }
 
     fn read_at_most(bytes: &[u8], unpacked_bytes_max: usize) -> anyhow::Result<Self> {
+        // The entries are the world file, the files that it names, and a card and a picture for each character.
         let entries_max = 1 + FILES_MAX + 2 * usize::try_from(CATALOGUE_MAX).unwrap_or(usize::MAX);
         if has_more_files_than(bytes, entries_max) {
             bail!("it has more than {entries_max} files: {REPACK}");
@@ -131,9 +133,9 @@ impl WorldBundle {
 
         let mut bundle = Self::default();
         let mut text = None;
-        let mut left = unpacked_bytes_max;
-        for n in 0..zip.len() {
-            let file = zip.by_index(n)?;
+        let mut bytes_left = unpacked_bytes_max;
+        for index in 0..zip.len() {
+            let file = zip.by_index(index)?;
             if file.is_dir() {
                 continue;
             }
@@ -142,16 +144,17 @@ impl WorldBundle {
                 .name()
                 .context("a name in it is not text")?
                 .into_owned();
-            let shown: String = name.chars().filter(|c| !c.is_control()).take(100).collect();
+            let shown_name: String = name.chars().filter(|c| !c.is_control()).take(100).collect();
             let entry = BundleEntry::of(&name)
+                // An entry that is neither a directory nor a file is a symbolic link.
                 .filter(|_| file.is_file())
-                .with_context(|| format!("'{shown}' does not belong in a packed world"))?;
+                .with_context(|| format!("'{shown_name}' does not belong in a packed world"))?;
 
             if file.size() / RATIO_MAX > file.compressed_size() {
-                bail!("'{shown}' is packed more than {RATIO_MAX} to 1: {REPACK}");
+                bail!("'{shown_name}' is packed more than {RATIO_MAX} to 1: {REPACK}");
             }
             let size = usize::try_from(file.size()).unwrap_or(usize::MAX);
-            if size > left {
+            if size > bytes_left {
                 bail!(
                     "its files take more than {} together, which is the limit for an archive of its size: leave some \
                      out, pack it without compression, or unpack it on the server's machine",
@@ -160,13 +163,13 @@ impl WorldBundle {
             }
             if size > entry.bytes_max() {
                 bail!(
-                    "'{shown}' is larger than {}: leave it out",
+                    "'{shown_name}' is larger than {}: leave it out",
                     byte_size(entry.bytes_max())
                 );
             }
             let unpacked =
-                read_declared(file, size).with_context(|| format!("'{shown}' is damaged"))?;
-            left -= unpacked.len();
+                read_declared(file, size).with_context(|| format!("'{shown_name}' is damaged"))?;
+            bytes_left -= unpacked.len();
 
             match entry {
                 BundleEntry::World => text = Some(unpacked),
@@ -186,8 +189,8 @@ impl WorldBundle {
             text.with_context(|| format!("it is not a packed world: it has no '{WORLD}'"))?;
         bundle.text =
             String::from_utf8(text).with_context(|| format!("'{WORLD}' is not UTF-8 text"))?;
-        for (slug, kept) in &bundle.catalogue {
-            if kept.card.is_empty() {
+        for (slug, character) in &bundle.catalogue {
+            if character.card.is_empty() {
                 bail!("'{CATALOGUE}{slug}{PICTURE}' is a picture without a card");
             }
         }
@@ -195,7 +198,7 @@ impl WorldBundle {
     }
 }
 
-/// An uploaded world may always unpack to the size of one card's JSON, and to twice its own size.
+/// The size to which an uploaded world may unpack. It is never less than one card's JSON, nor than twice the upload's size.
 fn unpacked_bytes_max_of_upload(zip: &[u8]) -> usize {
     unpacked_upload_bytes_max(zip.len())
         .clamp(JSON_BYTES_MAX, COMPRESSED_UPLOAD_BYTES_MAX)
@@ -211,6 +214,7 @@ enum BundleEntry {
 }
 
 impl BundleEntry {
+    /// What an entry with this name holds, or `None` if no bundle has such an entry.
     fn of(name: &str) -> Option<Self> {
         if name == WORLD {
             return Some(Self::World);

@@ -10,7 +10,7 @@ pub fn text(file: &str) -> Option<&'static str> {
         .and_then(include_dir::File::contents_utf8)
 }
 
-/// The name of the world whose title or name this is, whatever its case and its separators: "low-water".
+/// The name of the bundled world that has this title or name. Case, spaces, hyphens and underscores don't count.
 pub(crate) fn with_title(typed: &str) -> Option<&'static str> {
     let typed = normalized(typed);
     BUNDLED.files().find_map(|file| {

@@ -53,6 +53,7 @@ pub(super) struct OutsideName {
     pub(super) value: String,
 }
 
+/// All values of a world file that refer to something outside of it. Paths are written with forward slashes.
 pub(super) fn outside_names(document: &Value) -> Vec<OutsideName> {
     let mut names = Vec::new();
     for (pattern, kind) in OUTSIDE_KEYS {
@@ -96,8 +97,8 @@ pub struct Confinement<'a> {
     owns_directory: bool,
     /// Says whether there is a file at a path relative to the world file.
     exists: &'a dyn Fn(&str) -> bool,
-    /// What earlier versions named.
-    known: BTreeSet<(OutsideKind, String)>,
+    /// What earlier versions of the file named, which this one may name too.
+    trusted: BTreeSet<(OutsideKind, String)>,
 }
 
 impl<'a> Confinement<'a> {
@@ -106,14 +107,15 @@ impl<'a> Confinement<'a> {
             world,
             owns_directory,
             exists,
-            known: BTreeSet::new(),
+            trusted: BTreeSet::new(),
         }
     }
 
     /// Allows whatever this earlier version of the file names.
     pub fn trust(&mut self, text: &str) {
         let names = outside_names(&located::readable_part(text)).into_iter();
-        self.known.extend(names.map(|name| (name.kind, name.value)));
+        self.trusted
+            .extend(names.map(|name| (name.kind, name.value)));
     }
 
     /// The values of `document` that reach further than they may.
@@ -143,6 +145,7 @@ impl<'a> Confinement<'a> {
             }
         };
 
+        // Only valid TOML without any violation is loaded as a world.
         let violations = document.map(|document| self.violations(document));
         if violations.as_ref().is_some_and(Vec::is_empty) {
             let source = WorldSource {
@@ -155,32 +158,34 @@ impl<'a> Confinement<'a> {
 
         // The other mistakes are still worth showing. Unlike `parse_with`, this looks for no file of topics.
         let mut problems = located::locate(text, &name, violations.unwrap_or_default());
-        let places: BTreeSet<_> = problems
+        let violation_positions: BTreeSet<_> = problems
             .iter()
             .map(|problem| (problem.line, problem.column))
             .collect();
-        if let Err(others) = parlor_check::load(text, &name, &super::vocabulary(), &read) {
+        // A value that is a violation isn't reported a second time as a file that can't be read.
+        if let Err(check_problems) = parlor_check::load(text, &name, &super::vocabulary(), &read) {
             problems.extend(
-                others
-                    .0
-                    .into_iter()
-                    .filter(|problem| !places.contains(&(problem.line, problem.column))),
+                check_problems.0.into_iter().filter(|problem| {
+                    !violation_positions.contains(&(problem.line, problem.column))
+                }),
             );
         }
         problems.sort_by_key(|problem| (problem.line, problem.column));
         Err(problems)
     }
 
-    fn is_own(&self, path: &str) -> bool {
+    /// True if a path, relative to the world file, lies among the world's own files.
+    fn is_own_path(&self, path: &str) -> bool {
         let top = path.split('/').next().unwrap_or_default();
         is_plain(path) && (self.owns_directory || top == attachments_dir(self.world))
     }
 
     fn allows(&self, kind: OutsideKind, value: &str) -> bool {
-        self.known.contains(&(kind, value.to_owned()))
+        self.trusted.contains(&(kind, value.to_owned()))
             || match kind {
                 OutsideKind::File => self.is_own_file(value),
-                OutsideKind::Faces => self.is_own(value),
+                OutsideKind::Faces => self.is_own_path(value),
+                // A model is given an address of its own as `model@address`.
                 OutsideKind::Model => !value.contains('@'),
                 OutsideKind::Topics => value == crate::topics::MODEL || self.is_own_file(value),
                 OutsideKind::Port => false,
@@ -189,10 +194,11 @@ impl<'a> Confinement<'a> {
     }
 
     fn is_own_file(&self, path: &str) -> bool {
-        self.is_own(path) && (self.exists)(path)
+        self.is_own_path(path) && (self.exists)(path)
     }
 
-    /// Decides for each file that the check asks for, so a key that is missing from [`OUTSIDE_KEYS`] reads nothing.
+    /// Whether the check may read a file. It is asked for every file, so a key that has been forgotten in [`OUTSIDE_KEYS`]
+    /// still can't read anything.
     fn may_read(&self, path: &str) -> bool {
         let is_face = path.rsplit_once('/').is_some_and(|(dir, name)| {
             let extension = name.rsplit('.').next().unwrap_or_default();

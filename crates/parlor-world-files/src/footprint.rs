@@ -20,7 +20,7 @@ const MEMORY_BYTES_MAX: usize = 128 << 20;
 const LARGE_WORLD_FACTOR: usize = 4;
 /// A bracket or a dot may begin a table, which takes as much memory as this many other tokens.
 const TABLE_WEIGHT: usize = 8;
-/// A key is part of the place of every mistake below it.
+/// Keys are limited because the pointer of every mistake below a key holds a copy of it.
 const KEY_BYTES_MAX: usize = 1_000;
 /// Deeper nesting is reported by the world's check.
 const DEPTH_MAX: u32 = 100;
@@ -35,6 +35,7 @@ const REMEDY: &str = "run the world from a file on the server's machine";
 /// Refuses TOML that has far more structure than a world file of its length needs.
 pub fn check_toml(text: &str) -> anyhow::Result<()> {
     let source = toml_parser::Source::new(text);
+    // Any file may have 100,000 tokens, and one more for every six bytes.
     let weight_max = 100_000 + text.len() / 6;
     let mut weight = 0;
     for token in source.lex() {
@@ -90,21 +91,19 @@ pub fn check_bundle(bundle: &WorldBundle) -> anyhow::Result<()> {
     };
 
     let document = located::readable_part(&bundle.text);
-    for named in outside_names(&document) {
-        let is_file = matches!(named.kind, OutsideKind::File | OutsideKind::Topics);
-        if is_file && let Some(bytes) = bundle.files.get(&named.value) {
-            let estimate = estimate(&document, &named.pointer, bytes);
-            add(
-                estimate.with_context(|| format!("'{}'", shorten(&named.value)))?,
-                &named.value,
-            )?;
+    for outside_name in outside_names(&document) {
+        let is_file = matches!(outside_name.kind, OutsideKind::File | OutsideKind::Topics);
+        if is_file && let Some(bytes) = bundle.files.get(&outside_name.value) {
+            let memory_bytes = estimate_memory(&document, &outside_name.pointer, bytes)
+                .with_context(|| format!("'{}'", shorten(&outside_name.value)))?;
+            add(memory_bytes, &outside_name.value)?;
         }
     }
 
-    for (slug, kept) in &bundle.catalogue {
-        let card = from_json(&kept.card).with_context(|| format!("'{slug}'"))?;
+    for (slug, character) in &bundle.catalogue {
+        let card = from_json(&character.card).with_context(|| format!("'{slug}'"))?;
         add(
-            card.memory_bytes() + kept.picture.as_ref().map_or(0, Vec::len),
+            card.memory_bytes() + character.picture.as_ref().map_or(0, Vec::len),
             slug.as_str(),
         )?;
     }
@@ -112,7 +111,7 @@ pub fn check_bundle(bundle: &WorldBundle) -> anyhow::Result<()> {
 }
 
 /// The memory of the file that `document` names at `pointer`, in bytes.
-fn estimate(document: &Value, pointer: &str, bytes: &[u8]) -> anyhow::Result<usize> {
+fn estimate_memory(document: &Value, pointer: &str, bytes: &[u8]) -> anyhow::Result<usize> {
     if pointer.starts_with("/characters/") {
         return Ok(if pointer.ends_with("/card") {
             read_card(bytes)?.memory_bytes()
@@ -129,6 +128,7 @@ fn estimate(document: &Value, pointer: &str, bytes: &[u8]) -> anyhow::Result<usi
         Some("replay") => Ok(REPLAY_FACTOR * bytes.len()),
         _ => {
             let estimate = RULES_FACTOR * bytes.len();
+            // A file with a higher estimate isn't worth parsing here, because its size alone decides.
             if estimate <= MEMORY_BYTES_MAX
                 && let Ok(decoded) = encoding::decode(bytes)
             {

@@ -66,8 +66,12 @@ impl WorldLocation {
         }
         let may_be_title =
             !bundled_names().contains(&name) && !Path::new(&format!("{name}.toml")).is_file();
-        let titled = may_be_title.then(|| bundled::with_title(name)).flatten();
-        Self::Bundled(titled.unwrap_or(name).to_owned())
+        let name_of_title = if may_be_title {
+            bundled::with_title(name)
+        } else {
+            None
+        };
+        Self::Bundled(name_of_title.unwrap_or(name).to_owned())
     }
 
     pub fn path(&self) -> Option<&Path> {
@@ -133,7 +137,7 @@ pub const BUILT_IN_HOME: &str = "own-characters";
 pub fn load_built_in_home() -> anyhow::Result<World> {
     let name = format!("{BUILT_IN_HOME}.toml.template");
     let text = bundled::text(&name).context("the program lacks its built-in world")?;
-    // A world's file must have a character.
+    // The check requires a character, so a dummy is added for it and then removed again.
     let text = format!("{text}\n[[characters]]\nname = \"Nobody\"\n");
     Ok(parse(&WorldSource {
         name,
@@ -162,13 +166,13 @@ pub fn load_with_files(name: &str) -> anyhow::Result<WithFiles> {
 pub fn load_with_files_at(location: &WorldLocation) -> anyhow::Result<WithFiles> {
     let source = location.source()?;
     let files = RefCell::new(BTreeMap::new());
-    let read = |file: &str| {
+    let read_and_keep = |file: &str| {
         let bytes = read_file(&source, file)?;
         files.borrow_mut().insert(file.to_owned(), bytes.clone());
         Ok(bytes)
     };
 
-    let mut world = parlor_check::load(&source.text, &source.name, &vocabulary(), &read)?;
+    let mut world = parlor_check::load(&source.text, &source.name, &vocabulary(), &read_and_keep)?;
     let mut files = files.into_inner();
     files.extend(find_topics(&source, &mut world)?);
     Ok(WithFiles {
@@ -188,19 +192,19 @@ pub fn load_from(
     text: &str,
     files: &BTreeMap<String, Vec<u8>>,
 ) -> anyhow::Result<(Arc<World>, BTreeSet<String>)> {
-    let named = RefCell::new(BTreeSet::new());
-    let read = |file: &str| {
-        named.borrow_mut().insert(file.to_owned());
+    let named_files = RefCell::new(BTreeSet::new());
+    let read_and_note = |file: &str| {
+        named_files.borrow_mut().insert(file.to_owned());
         files
             .get(file)
             .cloned()
             .ok_or_else(|| "there is no such file".to_owned())
     };
 
-    let world = parlor_check::load(text, name, &vocabulary(), &read)?;
+    let world = parlor_check::load(text, name, &vocabulary(), &read_and_note)?;
     let topics = topics::file_of(&world).filter(|file| files.contains_key(file));
-    named.borrow_mut().extend(topics);
-    Ok((Arc::new(world), named.into_inner()))
+    named_files.borrow_mut().extend(topics);
+    Ok((Arc::new(world), named_files.into_inner()))
 }
 
 /// A world with a review of its plot, or everything that is wrong with it.
@@ -274,10 +278,10 @@ fn parse_with(
     Ok(world)
 }
 
-/// Finds a world's topics file, which like all its files is next to the world file, and returns its name and
-/// contents. The file is reread over time, so the world is given its path. The older location is the directory in
-/// which `parlor` is started; a file there, or one bundled with the program, belongs to the server and not to the
-/// world.
+/// Finds and checks a world's topics file. Returns its name and contents if it is one of the world's own files.
+///
+/// The file is looked for beside the world file, then in the working directory, where earlier releases looked, and then
+/// among the bundled files. One that is found in the last two ways belongs to the server, unless the world is bundled too.
 fn find_topics(
     source: &WorldSource,
     world: &mut World,
@@ -287,12 +291,13 @@ fn find_topics(
     };
 
     let problem = |message: String| FileProblems(vec![problem_of_topics(source, &file, message)]);
-    let beside = source
+    let beside_world_file = source
         .dir
         .as_ref()
         .map(|dir| (dir, read_inside(dir, &file)));
-    let (bytes, belongs_to_world) = match beside {
+    let (bytes, belongs_to_world) = match beside_world_file {
         Some((dir, Ok(bytes))) => {
+            // The server reads the file again from time to time, so the world gets its full path.
             if let Some(pool) = world.mechanics.get_mut(topics::POOL) {
                 pool["source"] = dir.join(&file).to_string_lossy().into();
             }
@@ -327,7 +332,8 @@ fn problem_of_topics(source: &WorldSource, file: &str, message: String) -> FileP
         .zip(source.text.lines())
         .find(|(_, line)| line.trim_start().starts_with("source") && line.contains(file))
         .map_or((1, 1), |(number, line)| {
-            let before = line.find(file).map_or(0, |at| at.saturating_sub(1));
+            // The value begins with the quotation mark before the file's name.
+            let before = line.find(file).map_or(0, |start| start.saturating_sub(1));
             (number, 1 + line[..before].chars().count())
         });
 
@@ -340,7 +346,7 @@ fn problem_of_topics(source: &WorldSource, file: &str, message: String) -> FileP
     }
 }
 
-/// A file that a world names.
+/// Reads a file that a world names, from the world's directory or from the bundled files.
 fn read_file(source: &WorldSource, file: &str) -> Result<Vec<u8>, String> {
     match &source.dir {
         Some(dir) => read_inside(dir, file),
@@ -351,7 +357,7 @@ fn read_file(source: &WorldSource, file: &str) -> Result<Vec<u8>, String> {
     }
 }
 
-/// A file below `dir`; links that lead out of it are refused.
+/// Reads a file below `dir`. Links that lead out of it are refused.
 pub fn read_inside(dir: &Path, file: &str) -> Result<Vec<u8>, String> {
     parlor_os::files::check_name(Path::new(file)).map_err(|e| e.to_string())?;
     let path = dir.join(file).canonicalize().map_err(|e| e.to_string())?;
@@ -373,11 +379,12 @@ pub fn read_bytes(path: &Path) -> anyhow::Result<Vec<u8>> {
     read_at_most(path, FILE_BYTES_MAX)
 }
 
-/// A file's bytes; one with more than `max` is refused.
+/// Reads a file's bytes, and refuses a file with more than `max` of them.
 pub fn read_at_most(path: &Path, max: u64) -> anyhow::Result<Vec<u8>> {
     let mut bytes = Vec::new();
     parlor_os::files::check_name(path)
         .and_then(|()| File::open(path))
+        // One more byte than allowed shows that the file is too large, without reading all of it.
         .and_then(|file| file.take(max + 1).read_to_end(&mut bytes))
         .with_context(|| unreadable(path))?;
     if bytes.len() as u64 > max {

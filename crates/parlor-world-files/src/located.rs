@@ -1,4 +1,4 @@
-//! Translates between the places in a world file's text and the JSON pointers by which forms address its values.
+//! Translates between positions in a world file's text and the JSON pointers by which forms address its values.
 
 use parlor_check::LocatedFile;
 use parlor_model::files::file_problem::FileProblem;
@@ -37,7 +37,7 @@ pub fn locate(text: &str, file: &str, problems: Vec<PointedProblem>) -> Vec<File
     located.into_problems(file).0
 }
 
-/// Adds to each problem the pointer of the innermost value or table that begins at its place. The pointer is empty if
+/// Adds to each problem the pointer of the innermost value or table that begins at its position. The pointer is empty if
 /// there is none, as for a mistake of syntax.
 pub fn with_pointers(text: &str, problems: Vec<FileProblem>) -> Vec<WorldFinding> {
     if problems.is_empty() {
@@ -48,7 +48,7 @@ pub fn with_pointers(text: &str, problems: Vec<FileProblem>) -> Vec<WorldFinding
         .map(|table| DeValue::Table(table.into_inner()));
 
     let line_starts: Vec<usize> = std::iter::once(0)
-        .chain(text.match_indices('\n').map(|(at, _)| at + 1))
+        .chain(text.match_indices('\n').map(|(index, _)| index + 1))
         .collect();
     problems
         .into_iter()
@@ -96,31 +96,31 @@ fn pointer_in_entry(value: &DeValue<'_>, starts: &[usize], offset: usize) -> Opt
 
 /// The values that `pattern` matches, each with its pointer. A `*` in it stands for every key or entry.
 pub(crate) fn matching<'a>(document: &'a Value, pattern: &str) -> Vec<(String, &'a Value)> {
-    let mut found = vec![(String::new(), document)];
-    for wanted in pattern.split('/').skip(1) {
-        let mut inner = Vec::new();
-        for (pointer, value) in found {
-            let keyed = value
-                .as_object()
-                .into_iter()
-                .flatten()
-                .filter(|(key, _)| wanted == "*" || *key == wanted);
-            inner.extend(keyed.map(|(key, value)| (format!("{pointer}/{}", escape(key)), value)));
-
-            let listed = value
-                .as_array()
-                .filter(|_| wanted == "*")
-                .into_iter()
-                .flatten();
-            inner.extend(
-                listed
-                    .enumerate()
-                    .map(|(index, value)| (format!("{pointer}/{index}"), value)),
-            );
+    let mut matches = vec![(String::new(), document)];
+    for segment in pattern.split('/').skip(1) {
+        let mut children = Vec::new();
+        for (pointer, value) in matches {
+            match value {
+                Value::Object(table) => {
+                    let entries = table
+                        .iter()
+                        .filter(|(key, _)| segment == "*" || *key == segment);
+                    children.extend(
+                        entries.map(|(key, value)| (format!("{pointer}/{}", escape(key)), value)),
+                    );
+                }
+                Value::Array(list) if segment == "*" => {
+                    let entries = list.iter().enumerate();
+                    children.extend(
+                        entries.map(|(index, value)| (format!("{pointer}/{index}"), value)),
+                    );
+                }
+                _ => {}
+            }
         }
-        found = inner;
+        matches = children;
     }
-    found
+    matches
 }
 
 #[cfg(test)]

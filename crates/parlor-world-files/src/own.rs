@@ -68,10 +68,7 @@ impl OwnWorlds {
 
     /// The names of all drafts, in order.
     pub fn draft_names(&self) -> Vec<Slug> {
-        let mut names: Vec<_> = fs::read_dir(self.dir.join(DRAFTS))
-            .into_iter()
-            .flatten()
-            .flatten()
+        let mut names: Vec<_> = readable_entries(&self.dir.join(DRAFTS))
             .filter_map(|entry| Slug::new(entry.file_name().to_str()?.strip_suffix(".json")?).ok())
             .collect();
         names.sort();
@@ -96,10 +93,8 @@ impl OwnWorlds {
 
     /// The directories into which worlds of this name were moved aside, the latest last.
     fn removed_dirs(&self, name: &Slug) -> Vec<PathBuf> {
-        let mut dirs: Vec<_> = fs::read_dir(self.dir.join(REMOVED))
-            .into_iter()
-            .flatten()
-            .flatten()
+        let mut dirs: Vec<_> = readable_entries(&self.dir.join(REMOVED))
+            // The directories are called `NAME-DATE-TIME`, and the name may have hyphens of its own.
             .filter(|entry| {
                 entry.file_name().to_string_lossy().rsplitn(3, '-').nth(2) == Some(name.as_str())
             })
@@ -117,7 +112,7 @@ impl OwnWorlds {
             return Ok(None);
         };
         let text = super::read_text(&latest.join(format!("{name}.toml"))).ok();
-        unless_missing(parlor_os::files::rename(
+        ignore_not_found(parlor_os::files::rename(
             &latest.join(OWN_HISTORY_DIR),
             history,
         ))?;
@@ -131,10 +126,7 @@ impl OwnWorlds {
 
     /// The names of all of them, in order.
     pub fn names(&self) -> Vec<Slug> {
-        let mut names: Vec<_> = fs::read_dir(&self.dir)
-            .into_iter()
-            .flatten()
-            .flatten()
+        let mut names: Vec<_> = readable_entries(&self.dir)
             .filter_map(|entry| Slug::new(entry.file_name().to_str()?).ok())
             .filter(|name| self.has(name))
             .collect();
@@ -144,8 +136,8 @@ impl OwnWorlds {
 
     /// Reads and checks one of them, unless its files are as they were last time.
     pub fn load(&self, name: &Slug) -> LoadedWorld {
-        let known = self.readings.lock().get(name).cloned();
-        if let Some((_, loaded)) = known.filter(|(stamps, _)| stamps.now() == *stamps) {
+        let cached = self.readings.lock().get(name).cloned();
+        if let Some((_, loaded)) = cached.filter(|(stamps, _)| stamps.now() == *stamps) {
             return loaded;
         }
 
@@ -177,17 +169,20 @@ impl OwnWorlds {
             .iter()
             .map(|(path, bytes)| (path, bytes.as_slice()));
         for (path, bytes) in files.chain([(&world_file, bundle.text.as_bytes())]) {
-            let failed =
+            let with_path =
                 |error: io::Error| io::Error::new(error.kind(), format!("'{path}': {error}"));
             let path = unfinished.join(path);
-            path.parent().map_or(Ok(()), private::create_dir)?;
-            // Where case doesn't count, two names may be the same file.
+            if let Some(parent) = path.parent() {
+                private::create_dir(parent)?;
+            }
+            // On a file system that ignores case, two names may be the same file. `create_new` makes that an error.
             let mut file = private::open(&path, fs::File::options().write(true).create_new(true))
-                .map_err(failed)?;
+                .map_err(with_path)?;
             file.write_all(bytes)?;
             file.sync_all()?;
         }
 
+        // With this mark, a later start can remove the characters from the store if the import is interrupted.
         let mut mark = private::create(&self.dir.join(IMPORTING))?;
         write!(mark, "{name}\n{}", characters.join("\n"))?;
         mark.sync_all()
@@ -211,11 +206,11 @@ impl OwnWorlds {
     }
 
     pub fn remove_unfinished_files(&self) -> io::Result<()> {
-        unless_missing(fs::remove_dir_all(self.dir.join(UNFINISHED)))
+        ignore_not_found(fs::remove_dir_all(self.dir.join(UNFINISHED)))
     }
 
     pub fn forget_unfinished_name(&self) -> io::Result<()> {
-        unless_missing(fs::remove_file(self.dir.join(IMPORTING)))
+        ignore_not_found(fs::remove_file(self.dir.join(IMPORTING)))
     }
 
     /// Moves a world's files aside, where the operator can still find them.
@@ -234,17 +229,23 @@ impl OwnWorlds {
 pub fn history_of_started(data_dir: &Path, name: &Slug, file: &Path) -> PathBuf {
     // Files in different directories may hold worlds of the same name.
     let key = parlor_os::files::fold_case(file);
-    let place = hex::encode(&Sha256::digest(key.as_os_str().as_encoded_bytes())[..4]);
+    let path_hash = hex::encode(&Sha256::digest(key.as_os_str().as_encoded_bytes())[..4]);
     data_dir
         .join(EARLIER_WORLDS_DIR)
-        .join(format!("{name}-{place}"))
+        .join(format!("{name}-{path_hash}"))
 }
 
-fn unless_missing(removed: io::Result<()>) -> io::Result<()> {
-    match removed {
+/// Counts it as success if the file that was to be moved or removed doesn't exist.
+fn ignore_not_found(result: io::Result<()>) -> io::Result<()> {
+    match result {
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
         other => other,
     }
+}
+
+/// The entries of a directory that can be read. A directory that doesn't exist yet has none.
+fn readable_entries(dir: &Path) -> impl Iterator<Item = fs::DirEntry> + use<> {
+    fs::read_dir(dir).into_iter().flatten().flatten()
 }
 
 /// Checks that a world has the name of its directory, under which its data is stored.

@@ -34,7 +34,7 @@ pub fn bundle_of(location: &WorldLocation) -> anyhow::Result<(Arc<World>, WorldB
     Ok((source.world, bundle))
 }
 
-/// How many of people's own characters were packed or left out.
+/// How many of people's own characters were packed, and how many were left out.
 #[derive(Default)]
 pub struct PackedCharacters {
     pub peoples: usize,
@@ -48,43 +48,47 @@ pub async fn add_catalogue(
     world: &World,
     with_peoples: bool,
 ) -> anyhow::Result<PackedCharacters> {
-    let mut listed = store.catalogue(&world.name).await?;
+    let mut listings = store.catalogue(&world.name).await?;
     let mut packed = PackedCharacters::default();
     // Public characters come first and keep their names; people's own may have the same ones.
-    listed.sort_by_key(|listed| (listed.owner.is_some(), listed.is_apart));
-    let mut taken = world.taken_names();
+    listings.sort_by_key(|listed| (listed.owner.is_some(), listed.is_apart));
+    let mut taken_names = world.taken_names();
 
-    for listed in listed {
+    for listed in listings {
         if listed.owner.is_some() && !with_peoples {
             packed.left_out += 1;
             continue;
         }
-        // The character was removed from the catalogue in the meantime.
-        let Some(kept) = store.kept_card(&world.name, &listed.slug).await? else {
+        // A character has no card if it was removed from the catalogue in the meantime.
+        let Some(stored) = store.kept_card(&world.name, &listed.slug).await? else {
             continue;
         };
         let picture = store.kept_picture(&world.name, &listed.slug).await?;
 
-        let own = Character::new(listed.address.clone(), listed.name.clone());
-        let (character, card) = if listed.owner.is_none() && taken.objection(world, &own).is_none()
-        {
-            (own, kept.card)
+        let as_listed = Character::new(listed.address.clone(), listed.name.clone());
+        let keeps_name =
+            listed.owner.is_none() && taken_names.objection(world, &as_listed).is_none();
+        let (character, card) = if keeps_name {
+            (as_listed, stored.card)
         } else {
-            // The owner's id can't be stripped from an unreadable card.
-            let Ok(card) = Card::from_json(kept.card.as_bytes()) else {
+            // The card must lose its owner's id and may need another name. That can't be done if it is unreadable.
+            let Ok(card) = Card::from_json(stored.card.as_bytes()) else {
                 packed.left_out += 1;
                 continue;
             };
-            packed.peoples += usize::from(listed.owner.is_some());
-            let character = tell_apart(world, &taken, own);
+            if listed.owner.is_some() {
+                packed.peoples += 1;
+            }
+            let character = tell_apart(world, &taken_names, as_listed);
             let card = card.for_everybody().called(&character.name);
             (character, card.to_v3_json())
         };
 
-        taken.add(world, &character);
+        taken_names.add(world, &character);
         let card = card.into_bytes();
-        let kept = BundledCharacter { card, picture };
-        bundle.catalogue.insert(character.slug, kept);
+        bundle
+            .catalogue
+            .insert(character.slug, BundledCharacter { card, picture });
     }
     Ok(packed)
 }
@@ -102,9 +106,9 @@ pub fn check_all_named(bundle: &WorldBundle, named: &BTreeSet<String>) -> anyhow
 /// The cards of a bundle's catalogue, with their pictures.
 pub fn cards_of(bundle: &WorldBundle) -> anyhow::Result<Vec<(Slug, Card)>> {
     let mut cards = Vec::new();
-    for (slug, kept) in &bundle.catalogue {
-        let card = from_json(&kept.card).with_context(|| format!("'{slug}'"))?;
-        let picture = kept
+    for (slug, character) in &bundle.catalogue {
+        let card = from_json(&character.card).with_context(|| format!("'{slug}'"))?;
+        let picture = character
             .picture
             .as_deref()
             .map(Picture::stored)
@@ -124,8 +128,8 @@ async fn is_in_catalogue(
     card: &Card,
 ) -> anyhow::Result<bool> {
     for listed in existing.iter().filter(|listed| listed.address == *slug) {
-        let kept = store.kept_card(&world.name, &listed.slug).await?;
-        if kept.is_some_and(|kept| kept.card == card.to_v3_json()) {
+        let stored = store.kept_card(&world.name, &listed.slug).await?;
+        if stored.is_some_and(|stored| stored.card == card.to_v3_json()) {
             let picture = store.kept_picture(&world.name, &listed.slug).await?;
             if picture.as_deref() == card.picture().map(|picture| picture.bytes()) {
                 return Ok(true);

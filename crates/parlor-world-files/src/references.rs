@@ -54,14 +54,16 @@ pub fn apply_with_consequences(
             continue;
         }
 
+        // What this change brings with it depends on the text as it is by now, so the earlier changes are applied first.
         text = text_changes::apply(&text, &std::mem::take(&mut pending))?;
-        if let Some(switched) = switched(&text, &change) {
-            text = switched;
+        if let Some(switched_text) = with_mechanic_switched(&text, &change) {
+            text = switched_text;
             continue;
         }
 
         let document = document_of(&text).unwrap_or_default();
         pending = match change {
+            // A mechanic that can't be switched with its comments kept is set or removed like any other table.
             change if mechanic_of(&change).is_some() => vec![change],
             FormChange::Append(pointer, mut fact) if pointer == "/facts" => {
                 if let Some(keys) = fact.as_object_mut() {
@@ -76,14 +78,16 @@ pub fn apply_with_consequences(
                 pin.into_iter().chain([change]).collect()
             }
             FormChange::Set(pointer, slug) if pointer.ends_with("/slug") => {
-                setting_slug(&document, pointer, slug)
+                changes_for_new_slug(&document, pointer, slug)
             }
-            FormChange::Set(pointer, name) => renaming(&document, pointer, name, saved, former),
+            FormChange::Set(pointer, name) => {
+                changes_for_rename(&document, pointer, name, saved, former)
+            }
             FormChange::Append(pointer, character) => {
-                let character = fitted(&document, character, saved, former);
+                let character = complete_new_character(&document, character, saved, former);
                 vec![FormChange::Append(pointer, character)]
             }
-            FormChange::Remove(pointer) => removal(&document, pointer, saved),
+            FormChange::Remove(pointer) => changes_for_removal(&document, pointer, saved),
         };
     }
 
@@ -93,26 +97,27 @@ pub fn apply_with_consequences(
     text_changes::apply(&text, &pending)
 }
 
+/// True if a change needs more than its own edit: it switches a mechanic, adds or removes a character, adds a fact, or
+/// changes something from which an identity follows.
 fn has_consequences(change: &FormChange) -> bool {
     let (FormChange::Set(pointer, _)
     | FormChange::Append(pointer, _)
     | FormChange::Remove(pointer)) = change;
     let keys = keys_of(pointer).unwrap_or_default();
     let keys: Vec<_> = keys.iter().map(String::as_str).collect();
-    mechanic_of(change).is_some()
-        || matches!(
-            (change, &keys[..]),
-            (
-                FormChange::Set(..),
-                ["characters" | "places", _, "name"]
-                    | ["characters", _, "slug"]
-                    | ["facts", _, "id" | "text"]
-            ) | (FormChange::Append(..), ["characters" | "facts"])
-                | (
-                    FormChange::Remove(_),
-                    ["characters", _] | ["facts", _, "id" | "text"]
-                )
-        )
+    let affects_identity = match change {
+        FormChange::Set(..) => matches!(
+            keys[..],
+            ["characters" | "places", _, "name"]
+                | ["characters", _, "slug"]
+                | ["facts", _, "id" | "text"]
+        ),
+        FormChange::Append(..) => matches!(keys[..], ["characters" | "facts"]),
+        FormChange::Remove(_) => {
+            matches!(keys[..], ["characters", _] | ["facts", _, "id" | "text"])
+        }
+    };
+    mechanic_of(change).is_some() || affects_identity
 }
 
 /// The name of the mechanic that a change switches on or off.
@@ -125,7 +130,7 @@ fn mechanic_of(change: &FormChange) -> Option<&str> {
 }
 
 /// The text after a mechanic has been switched with its comments kept, if that is possible.
-fn switched(text: &str, change: &FormChange) -> Option<String> {
+fn with_mechanic_switched(text: &str, change: &FormChange) -> Option<String> {
     let name = mechanic_of(change)?;
     match change {
         FormChange::Remove(_) => switches::switch_off(text, name),
@@ -136,7 +141,7 @@ fn switched(text: &str, change: &FormChange) -> Option<String> {
 
 /// Renames a character or a place wherever the file names it. One that has been saved keeps its slug, and with that its
 /// talks, its memories and its picture.
-fn renaming(
+fn changes_for_rename(
     document: &Value,
     pointer: String,
     name: Value,
@@ -144,19 +149,20 @@ fn renaming(
     former: &[Slug],
 ) -> Vec<FormChange> {
     let entry = pointer.trim_end_matches("/name").to_owned();
-    let old = document
+    let old_name = document
         .pointer(&pointer)
         .and_then(Value::as_str)
         .filter(|old| name != *old);
     let mut changes = vec![FormChange::Set(pointer, name.clone())];
-    let Some(old) = old else {
+    let Some(old_name) = old_name else {
         return changes;
     };
 
+    // An entry without a written slug gets one now, if anything depends on the slug that followed from its old name.
     let mut slug = document.pointer(&format!("{entry}/slug")).cloned();
     if slug.is_none() {
-        slug = saved_slug(saved, &entry, old)
-            .or_else(|| slug_in_use(document, old))
+        slug = saved_slug(saved, &entry, old_name)
+            .or_else(|| slug_in_use(document, old_name))
             .filter(|slug| !belongs_to_another(document, &entry, slug))
             .or_else(|| {
                 if !entry.starts_with("/characters/") {
@@ -172,29 +178,28 @@ fn renaming(
     }
 
     // While two entries have the same name, what uses that name means the one that is not being renamed.
-    let names = ["/characters/*/name", "/places/*/name"].map(|pattern| matching(document, pattern));
-    if names
-        .iter()
-        .flatten()
-        .filter(|(_, name)| *name == old)
-        .count()
-        > 1
-    {
+    let namesakes = ["/characters/*/name", "/places/*/name"]
+        .into_iter()
+        .flat_map(|pattern| matching(document, pattern))
+        .filter(|(_, name)| *name == old_name)
+        .count();
+    if namesakes > 1 {
         return changes;
     }
 
-    // The slug stays right while a name is being typed, even if that is empty or somebody else's for a moment.
+    // References are changed to the slug if there is one. It stays right while a name is being typed, even if that name is
+    // empty or somebody else's for a moment.
     let reference = slug.unwrap_or(name);
     let references = NAMING_KEYS
         .iter()
         .flat_map(|pattern| matching(document, pattern))
-        .filter(|(_, value)| *value == old);
+        .filter(|(_, value)| *value == old_name);
     changes.extend(references.map(|(pointer, _)| FormChange::Set(pointer, reference.clone())));
     changes
 }
 
-/// True if the slug that an entry's name suggests is another entry's. New entries are appended, so among namesakes it is
-/// that of the first.
+/// True if `slug` belongs to another entry of the same list than `entry`. If no entry has written it down, it belongs to
+/// the first one with this entry's name, because new entries are appended.
 fn belongs_to_another(document: &Value, entry: &str, slug: &str) -> bool {
     let (list, _) = entry.rsplit_once('/').unwrap_or_default();
     let name = document.pointer(&format!("{entry}/name"));
@@ -210,6 +215,7 @@ fn belongs_to_another(document: &Value, entry: &str, slug: &str) -> bool {
         .is_some_and(|(pointer, _)| pointer != entry)
 }
 
+/// The slug that the place or the character with this name has in the saved world. `entry` is its pointer.
 fn saved_slug(saved: &dyn Fn() -> Option<Arc<World>>, entry: &str, name: &str) -> Option<String> {
     let world = saved()?;
     if entry.starts_with("/places/") {
@@ -233,21 +239,25 @@ fn slug_for_successor(
 
     let world = saved()?;
     let derived = Slug::of_name(name);
-    let predecessor = (world.named(name))
+    let predecessor = world
+        .named(name)
         .or_else(|| world.character(derived.as_ref()?))
         .filter(|who| who.origin == Origin::World)?;
-    let written = matching(document, "/characters/*/slug");
-    let free = numbered_slug(derived.as_ref().unwrap_or(&predecessor.slug), |slug| {
+    let written_slugs = matching(document, "/characters/*/slug");
+    let free_slug = numbered_slug(derived.as_ref().unwrap_or(&predecessor.slug), |slug| {
         world.character(slug).is_none()
             && !former.contains(slug)
-            && written.iter().all(|(_, other)| **other != slug.as_str())
+            && written_slugs
+                .iter()
+                .all(|(_, other)| **other != slug.as_str())
     });
-    Some(free.to_string())
+    Some(free_slug.to_string())
 }
 
 /// The first free one of `slug-2`, `slug-3` and so on.
 pub(crate) fn numbered_slug(slug: &Slug, is_free: impl Fn(&Slug) -> bool) -> Slug {
     let text = slug.as_str();
+    // The stem leaves space for a hyphen and the number.
     let stem = text[..text.len().min(SLUG_BYTES_MAX - 8)].trim_end_matches('-');
     (2..1_000_000)
         .filter_map(|number| Slug::new(format!("{stem}-{number}")).ok())
@@ -255,19 +265,21 @@ pub(crate) fn numbered_slug(slug: &Slug, is_free: impl Fn(&Slug) -> bool) -> Slu
         .unwrap_or_else(|| random_id().into())
 }
 
-fn setting_slug(document: &Value, pointer: String, slug: Value) -> Vec<FormChange> {
-    let old = document
+/// The changes for a slug that is typed into the form. References to the old slug follow it, unless another character
+/// has written that slug down.
+fn changes_for_new_slug(document: &Value, pointer: String, slug: Value) -> Vec<FormChange> {
+    let old_slug = document
         .pointer(pointer.trim_end_matches("/slug"))
         .and_then(slug_of_entry);
-    let written = matching(document, "/characters/*/slug");
-    let own_old = old.filter(|old| {
-        let belongs_to_another = written
+    let written_slugs = matching(document, "/characters/*/slug");
+    let old_slug_to_replace = old_slug.filter(|old| {
+        let belongs_to_another = written_slugs
             .iter()
-            .any(|(at, other)| *at != pointer && **other == old.as_str());
+            .any(|(other_pointer, other)| *other_pointer != pointer && **other == old.as_str());
         !belongs_to_another
     });
 
-    match (own_old, slug.as_str()) {
+    match (old_slug_to_replace, slug.as_str()) {
         (Some(old), Some(new)) => slug_change(document, pointer, &old, new),
         _ => vec![FormChange::Set(pointer, slug)],
     }
@@ -299,9 +311,10 @@ pub(crate) fn slug_change(
         .filter(|(_, value)| **value == old);
     changes.extend(references.map(|(pointer, _)| FormChange::Set(pointer, json!(new))));
 
+    // Here the slug is a key, or the end of one. Such an entry is written again under its new key, and the old one is removed.
     let replies = matching(document, &format!("/facts/*/replies/{old}"));
-    let keyed = replies.into_iter().map(|(pointer, _)| pointer);
-    for pointer in keyed.chain(opinions_about(document, old)) {
+    let reply_pointers = replies.into_iter().map(|(pointer, _)| pointer);
+    for pointer in reply_pointers.chain(opinions_about(document, old)) {
         let value = document.pointer(&pointer).cloned().unwrap_or_default();
         let stem = pointer.strip_suffix(old).unwrap_or(&pointer);
         changes.push(FormChange::Set(format!("{stem}{new}"), value));
@@ -329,7 +342,8 @@ pub fn uids_for_successors(document: &Value) -> Vec<FormChange> {
         .collect()
 }
 
-/// Pins a saved fact before the key at `pointer` changes, from which its identity may follow.
+/// A fact without a uid is identified by its id or its text. Before the key at `pointer` changes one of those, this
+/// writes down the uid that the saved fact has, so that players still know it.
 fn fact_pin(
     document: &Value,
     pointer: &str,
@@ -373,7 +387,7 @@ fn opinions_about(document: &Value, slug: &str) -> Vec<String> {
 
 /// Removes a character, its roles, and the bonds that the others have with it. Facts and actions that name it are left
 /// to the author, whom the check leads there: a fact that nobody knows is a change to the story.
-fn removal(
+fn changes_for_removal(
     document: &Value,
     pointer: String,
     saved: &dyn Fn() -> Option<Arc<World>>,
@@ -387,10 +401,12 @@ fn removal(
         .or_else(|| Some(Slug::of_name(name)?.to_string()))
         .unwrap_or_default();
 
+    // The references are to a namesake, who stays.
     if belongs_to_another(document, &pointer, &slug) {
         return vec![FormChange::Remove(pointer)];
     }
 
+    // List entries are removed from the back, so that the pointers of the remaining ones stay valid.
     DROPPING_KEYS
         .iter()
         .flat_map(|pattern| matching(document, pattern))
@@ -404,7 +420,7 @@ fn removal(
 }
 
 /// Gives a new character a name that nobody else has, and the first one's dialect and home unless it has its own.
-fn fitted(
+fn complete_new_character(
     document: &Value,
     mut character: Value,
     saved: &dyn Fn() -> Option<Arc<World>>,
@@ -426,8 +442,10 @@ fn fitted(
     character
 }
 
+/// `name`, or else the first of "name 2", "name 3" and so on that no character has.
 fn free_name(document: &Value, name: &str) -> String {
     let taken = matching(document, "/characters/*/name");
+    // There are more candidates than characters, so one is always free.
     let numbered = (2..taken.len() + 3).map(|number| format!("{name} {number}"));
     std::iter::once(name.to_owned())
         .chain(numbered)

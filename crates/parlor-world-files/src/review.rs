@@ -34,6 +34,7 @@ impl PlotReview {
             ..Self::default()
         };
 
+        // No proof was attempted, so these are only remarks, and must not fail the check.
         if !proof.is_attempted {
             review.treat_flaws_as_warnings();
         }
@@ -57,6 +58,7 @@ impl PlotReview {
             )];
         }
 
+        // Even the number and the positions of the flaws could give the solution away.
         self.flaws.truncate(1);
         for flaw in &mut self.flaws {
             (flaw.line, flaw.column) = (1, 1);

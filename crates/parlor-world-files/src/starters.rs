@@ -59,10 +59,11 @@ pub fn from_template(name: &Slug, title: &str, for_chat: bool) -> anyhow::Result
     } else {
         "new.toml.template"
     };
-    fill(template, name, title).map(StartedWorld::of_text)
+    fill_template(template, name, title).map(StartedWorld::of_text)
 }
 
-fn fill(template: &str, name: &Slug, title: &str) -> anyhow::Result<String> {
+/// A bundled template with the world's name and title filled in. The title is escaped for a TOML string.
+fn fill_template(template: &str, name: &Slug, title: &str) -> anyhow::Result<String> {
     let template = bundled::text(template).context("the template is missing from this program")?;
     let title = title
         .replace(char::is_control, "")
@@ -84,7 +85,7 @@ pub fn from_cards(
         "a world is made from 1 to {CARDS_MAX} cards, not {}",
         cards.len()
     );
-    let mut world = StartedWorld::of_text(fill("new-cast.toml.template", name, title)?);
+    let mut world = StartedWorld::of_text(fill_template("new-cast.toml.template", name, title)?);
     let voice =
         bundled::text(GENERAL_VOICE).context("the general voice is missing from this program")?;
     world.bundle.files.insert(
@@ -107,19 +108,22 @@ pub fn from_cards(
     let mut taken = HashSet::new();
     for (file, bytes) in cards {
         let card = read_uploaded_card(&bytes).with_context(|| format!("'{}'", shorten(&file)))?;
-        let own_name = card.name();
-        let free_name = free_name(&own_name, &mut taken);
-        if free_name != own_name {
+        let card_name = card.name();
+        let free_name = free_name(&card_name, &mut taken);
+        if free_name != card_name {
             world.notes.push(format!(
-                "two cards are called {own_name}, so the one in '{}' is called {free_name}",
+                "two cards are called {card_name}, so the one in '{}' is called {free_name}",
                 shorten(&file)
             ));
         }
 
         let path = attachment_path(name, &card.slug(), &bytes);
-        let own = card.own();
+        let extension = card.own();
         let mut character = json!({ "name": free_name, "card": path, "dialect": "voice" });
-        for (key, list) in [("likes", own.likes), ("catchphrases", own.catchphrases)] {
+        for (key, list) in [
+            ("likes", extension.likes),
+            ("catchphrases", extension.catchphrases),
+        ] {
             if !list.is_empty() {
                 character[key] = json!(list);
             }
@@ -141,10 +145,12 @@ pub fn from_cards(
 
 /// `name`, or the same with a number if it is taken. Names that differ only in case count as the same.
 fn free_name(name: &str, taken: &mut HashSet<String>) -> String {
+    // The stem leaves space for a space and three digits.
     let stem: String = name.chars().take(NAME_CHARS_MAX - 4).collect();
     let numbered = (2..=CARDS_MAX + 1).map(|number| format!("{} {number}", stem.trim_end()));
     std::iter::once(name.to_owned())
         .chain(numbered)
+        // The name that is found is also added to `taken`.
         .find(|name| taken.insert(name.to_lowercase()))
         .unwrap_or_default()
 }
@@ -193,7 +199,7 @@ pub fn adopt(
         bundle,
         notes: Vec::new(),
     };
-    // The check explains a text that is not TOML.
+    // A text that is not valid TOML is returned unchanged, because the check will explain what is wrong with it.
     let Some(document) =
         located::document_of(&world.bundle.text).filter(|document| document["world"].is_object())
     else {
@@ -226,12 +232,13 @@ pub fn adopt(
             .push("its ports were left out: it is reached at the server's address".to_owned());
     }
 
-    let mut renamed = Vec::new();
+    let mut bus_changes = Vec::new();
     let bus_names = outside
         .iter()
         .filter(|outside| outside.kind == OutsideKind::BusName);
     for foreign in bus_names.filter(|outside| !is_own_bus_name(&outside.value, name)) {
-        let own = foreign
+        // The old world's name is replaced if it is the prefix. Any other name gets the new world's name in front.
+        let new_bus_name = foreign
             .value
             .strip_prefix(old_name)
             .filter(|rest| rest.starts_with(['.', '-']))
@@ -239,19 +246,20 @@ pub fn adopt(
                 || format!("{name}.{}", foreign.value),
                 |rest| format!("{name}{rest}"),
             );
-        renamed.push(set(&foreign.pointer, json!(own)));
+        bus_changes.push(set(&foreign.pointer, json!(new_bus_name)));
     }
     // The default name of a place's inbox doesn't include the world's.
     if document["routing"]["inbox"] == "place" && document["routing"].get("queue").is_none() {
-        renamed.push(set("/routing/queue", json!("{world}.{place}-messages")));
+        bus_changes.push(set("/routing/queue", json!("{world}.{place}-messages")));
     }
-    if !renamed.is_empty() {
-        changes.append(&mut renamed);
+    if !bus_changes.is_empty() {
+        changes.append(&mut bus_changes);
         world.notes.push(format!(
             "its names on the message bus now begin with '{name}'"
         ));
     }
 
+    // The parsed document is freed before the text is parsed again, so that a large file is not in memory twice.
     drop(document);
     world.change(&changes)?;
     Ok(world)

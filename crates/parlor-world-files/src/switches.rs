@@ -14,11 +14,13 @@ pub(super) fn switch_off(text: &str, name: &str) -> Option<String> {
         .iter()
         .take_while(|line| !is_foreign_header(line, name));
 
-    // Comments after the last value are about what follows.
-    let length = Vec::from_iter(body.copied())
+    // The block ends with its last value, because any comments after that are about what follows.
+    let body: Vec<_> = body.copied().collect();
+    let last_value = body
         .iter()
         .rposition(|line| !line.trim().is_empty() && !line.trim_start().starts_with('#'));
-    let block = start..=length.map_or(start, |last| start + 1 + last);
+    let end = last_value.map_or(start, |offset| start + 1 + offset);
+    let block = start..=end;
     let marked = lines.iter().enumerate().flat_map(|(number, line)| {
         let mark = if block.contains(&number) { MARK } else { "" };
         [mark, line]
@@ -34,6 +36,7 @@ pub(super) fn switch_on(text: &str, name: &str) -> Option<String> {
     let start = lines
         .iter()
         .position(|line| unmarked(line).is_some_and(|line| is_header(line, name)))?;
+    // The first line is the mechanic's own header. The block ends at an unmarked line, or at another table's header.
     for (number, line) in lines[start..].iter_mut().enumerate() {
         match unmarked(line) {
             Some(plain) if number == 0 || !is_foreign_header(plain, name) => *line = plain,
@@ -45,6 +48,7 @@ pub(super) fn switch_on(text: &str, name: &str) -> Option<String> {
     differs_only_in(&switched, text, name).then_some(switched)
 }
 
+/// The line without its [`MARK`], or `None` if it has none.
 fn unmarked(line: &str) -> Option<&str> {
     // Many editors remove the space at the end of an otherwise empty line.
     line.strip_prefix(MARK).or_else(|| {

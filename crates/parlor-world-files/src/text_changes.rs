@@ -6,7 +6,7 @@ use toml_edit::{Array, ArrayOfTables, DocumentMut, InlineTable, Item, RawString,
 
 /// The maximum number of keys in a pointer.
 const DEPTH_MAX: usize = 16;
-/// Stands in for a comment while the place of that comment is looked up. Valid TOML can't contain it.
+/// Takes the place of a comment while that comment's position in the text is looked up. Valid TOML can't contain it.
 const MARK: &str = "\0";
 
 /// Applies the changes in their order. If they change nothing, the text is returned as it is.
@@ -21,14 +21,14 @@ pub fn apply(text: &str, changes: &[FormChange]) -> Result<String, String> {
         match change {
             FormChange::Set(pointer, value) => {
                 let path = keys_of(pointer)?;
-                edit(document.as_item_mut(), &path, 0, false, &|item, inline| {
-                    write(item, value, &path, inline)
+                edit_from_root(&mut document, &path, &|item, nesting| {
+                    write(item, value, &path, nesting)
                 })
             }
             FormChange::Append(pointer, value) => {
                 let path = keys_of(pointer)?;
-                edit(document.as_item_mut(), &path, 0, false, &|item, inline| {
-                    append(item, value, &path, inline)
+                edit_from_root(&mut document, &path, &|item, nesting| {
+                    append(item, value, &path, nesting)
                 })
             }
             FormChange::Remove(pointer) => remove(&mut document, &keys_of(pointer)?),
@@ -76,38 +76,73 @@ fn child<'a>(item: &'a mut Item, key: &str) -> Option<&'a mut Item> {
     }
 }
 
-/// Follows `path` from its key number `depth`, and calls `change` for the item at its end. `inline` is true inside a
-/// value, where a table can't have a header.
+/// Whether an item lies inside a TOML value, such as an inline table.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum TomlNesting {
+    /// A table here may have a header of its own.
+    OutsideValue,
+    /// A table here must be written inline.
+    InsideValue,
+}
+
+impl TomlNesting {
+    fn of_children(parent: &Item) -> Self {
+        if parent.is_value() {
+            Self::InsideValue
+        } else {
+            Self::OutsideValue
+        }
+    }
+}
+
+type ItemChange<'a> = &'a dyn Fn(&mut Item, TomlNesting) -> Result<(), String>;
+
+fn edit_from_root(
+    document: &mut DocumentMut,
+    path: &[String],
+    change: ItemChange<'_>,
+) -> Result<(), String> {
+    edit(
+        document.as_item_mut(),
+        path,
+        0,
+        TomlNesting::OutsideValue,
+        change,
+    )
+}
+
+/// Follows `path` from its key number `depth`, creating missing tables on the way, and calls `change` for the item at
+/// its end.
 fn edit(
     item: &mut Item,
     path: &[String],
     depth: usize,
-    inline: bool,
-    change: &dyn Fn(&mut Item, bool) -> Result<(), String>,
+    nesting: TomlNesting,
+    change: ItemChange<'_>,
 ) -> Result<(), String> {
     let Some(key) = path.get(depth) else {
-        return change(item, inline);
+        return change(item, nesting);
     };
+    // A numeric key means a list, whose entries can't be created in this way.
     if item.is_none() && key.parse::<usize>().is_err() {
-        *item = new_table(&path[..depth], inline);
+        *item = new_table(&path[..depth], nesting);
         if let Some(table) = item.as_table_mut() {
             table.set_implicit(true);
         }
     }
 
     let keys_before = item.as_inline_table().map(InlineTable::len);
-    let is_value = item.is_value();
-    let next = Some(&mut *item)
-        .filter(|item| !item.is_none())
-        .and_then(|item| child(item, key));
-    edit(
-        next.ok_or_else(|| format!("the file has nothing at /{}", path[..=depth].join("/")))?,
-        path,
-        depth + 1,
-        is_value,
-        change,
-    )?;
+    let child_nesting = TomlNesting::of_children(item);
+    let next = if item.is_none() {
+        None
+    } else {
+        child(item, key)
+    };
+    let next =
+        next.ok_or_else(|| format!("the file has nothing at /{}", path[..=depth].join("/")))?;
+    edit(next, path, depth + 1, child_nesting, change)?;
 
+    // `iter` skips entries that are not tables, whereas `len` counts them.
     if item
         .as_array_of_tables()
         .is_some_and(|tables| tables.iter().count() < tables.len())
@@ -117,6 +152,7 @@ fn edit(
             path[..=depth].join("/")
         ));
     }
+    // Adding or removing a key leaves uneven spaces in an inline table.
     if item.as_inline_table().map(InlineTable::len) != keys_before {
         tidy(item);
     }
@@ -136,13 +172,13 @@ fn tidy(item: &mut Item) {
 }
 
 /// An empty table for `path`. Those that tend to be long get a header, and the others are written on one line.
-fn new_table(path: &[String], inline: bool) -> Item {
+fn new_table(path: &[String], nesting: TomlNesting) -> Item {
     let keys: Vec<_> = path.iter().map(String::as_str).collect();
     let has_header = matches!(
         keys[..],
         [_] | ["mechanics" | "dialects", _] | [.., "answers" | "replies" | "rules"]
     );
-    if has_header && !inline {
+    if has_header && nesting == TomlNesting::OutsideValue {
         Item::Table(Table::new())
     } else {
         Item::Value(InlineTable::new().into())
@@ -150,17 +186,24 @@ fn new_table(path: &[String], inline: bool) -> Item {
 }
 
 /// Makes `item` hold `json`, and keeps every part of it that is right already.
-fn write(item: &mut Item, json: &Json, path: &[String], inline: bool) -> Result<(), String> {
+fn write(
+    item: &mut Item,
+    json: &Json,
+    path: &[String],
+    nesting: TomlNesting,
+) -> Result<(), String> {
     match (json, &mut *item) {
-        (Json::Object(_), _) => write_table(item, json, path, inline),
+        (Json::Object(_), _) => write_table(item, json, path, nesting),
         (Json::Array(entries), Item::ArrayOfTables(tables)) => {
             while tables.len() > entries.len() {
                 tables.remove(tables.len() - 1);
             }
             for (index, entry) in entries.iter().enumerate() {
                 match item.get_mut(index) {
-                    Some(table) if entry.is_object() => write_table(table, entry, path, false)?,
-                    _ => append(item, entry, path, inline)?,
+                    Some(table) if entry.is_object() => {
+                        write_table(table, entry, path, TomlNesting::OutsideValue)?
+                    }
+                    _ => append(item, entry, path, nesting)?,
                 }
             }
             Ok(())
@@ -168,7 +211,7 @@ fn write(item: &mut Item, json: &Json, path: &[String], inline: bool) -> Result<
         (Json::Array(entries), Item::Value(Value::Array(list))) => write_list(list, entries),
         (Json::Array(entries), Item::None) if entries.iter().any(Json::is_object) => entries
             .iter()
-            .try_for_each(|entry| append(item, entry, path, inline)),
+            .try_for_each(|entry| append(item, entry, path, nesting)),
         (_, Item::Value(value)) => replace(value, json),
         _ => {
             *item = Item::Value(to_value(json)?);
@@ -177,24 +220,34 @@ fn write(item: &mut Item, json: &Json, path: &[String], inline: bool) -> Result<
     }
 }
 
-fn write_table(item: &mut Item, json: &Json, path: &[String], inline: bool) -> Result<(), String> {
+/// Makes `item` a table with exactly the keys of `json`, which is an object.
+fn write_table(
+    item: &mut Item,
+    json: &Json,
+    path: &[String],
+    nesting: TomlNesting,
+) -> Result<(), String> {
     let entries = json.as_object().into_iter().flatten();
     if !item.is_table_like() {
-        *item = new_table(path, inline);
+        *item = new_table(path, nesting);
     }
 
     let keys_before = item.as_inline_table().map(InlineTable::len);
     if let Some(table) = item.as_table_like_mut() {
-        let keys = table.iter().map(|(key, _)| key.to_owned());
-        for key in Vec::from_iter(keys.filter(|key| json.get(key).is_none())) {
+        let dropped_keys: Vec<_> = table
+            .iter()
+            .map(|(key, _)| key.to_owned())
+            .filter(|key| json.get(key).is_none())
+            .collect();
+        for key in dropped_keys {
             table.remove(&key);
         }
     }
 
-    let is_value = item.is_value();
+    let child_nesting = TomlNesting::of_children(item);
     for (key, value) in entries {
         let path = [path, std::slice::from_ref(key)].concat();
-        write(&mut item[key.as_str()], value, &path, is_value)?;
+        write(&mut item[key.as_str()], value, &path, child_nesting)?;
     }
     if item.as_inline_table().map(InlineTable::len) != keys_before {
         tidy(item);
@@ -212,40 +265,48 @@ fn replace(value: &mut Value, json: &Json) -> Result<(), String> {
     Ok(())
 }
 
-/// Changes only the entries between the beginning and the end that both lists share.
+/// Makes `list` hold `entries`. The entries at its beginning and at its end that are right already stay untouched, so
+/// they keep their comments.
 fn write_list(list: &mut Array, entries: &[Json]) -> Result<(), String> {
     let old: Vec<_> = list.iter().collect();
-    let start = old
+    let same_at_start = old
         .iter()
         .copied()
         .zip(entries)
         .take_while(|(value, json)| is_same(value, json))
         .count();
-    let end = old[start..]
+    let same_at_end = old[same_at_start..]
         .iter()
         .copied()
         .rev()
-        .zip(entries[start..].iter().rev())
+        .zip(entries[same_at_start..].iter().rev())
         .take_while(|(value, json)| is_same(value, json))
         .count();
 
-    let changed = &entries[start..entries.len() - end];
-    let old_count = old.len() - end - start;
+    let changed = &entries[same_at_start..entries.len() - same_at_end];
+    let old_count = old.len() - same_at_end - same_at_start;
+    // Surplus old entries are removed. The remaining ones are overwritten, and any further new ones are inserted.
     for _ in changed.len()..old_count {
-        remove_entry(list, start + changed.len());
+        remove_entry(list, same_at_start + changed.len());
     }
     for (offset, json) in changed.iter().enumerate() {
-        match list.get_mut(start + offset) {
+        match list.get_mut(same_at_start + offset) {
             Some(value) if offset < old_count => replace(value, json)?,
-            _ => insert_entry(list, start + offset, to_value(json)?),
+            _ => insert_entry(list, same_at_start + offset, to_value(json)?),
         }
     }
     Ok(())
 }
 
-fn append(item: &mut Item, json: &Json, path: &[String], inline: bool) -> Result<(), String> {
+fn append(
+    item: &mut Item,
+    json: &Json,
+    path: &[String],
+    nesting: TomlNesting,
+) -> Result<(), String> {
+    // A new list of tables at the top level is written with headers, as in `[[characters]]`.
     let is_empty = item.is_none() || item.as_array().is_some_and(Array::is_empty);
-    if is_empty && json.is_object() && !inline && path.len() == 1 {
+    if is_empty && json.is_object() && nesting == TomlNesting::OutsideValue && path.len() == 1 {
         *item = Item::ArrayOfTables(ArrayOfTables::new());
     } else if item.is_none() {
         *item = Item::Value(Array::new().into());
@@ -259,7 +320,7 @@ fn append(item: &mut Item, json: &Json, path: &[String], inline: bool) -> Result
                 &mut table,
                 json,
                 &[path, &[tables.len().to_string()]].concat(),
-                false,
+                TomlNesting::OutsideValue,
             )?;
             tables.extend(table.into_table());
         }
@@ -279,7 +340,7 @@ fn gap(list: &mut Array, index: usize) -> String {
     if let Some(value) = list.get(index) {
         return text_of(value.decor().prefix());
     }
-    // Without a comma after the last entry, what follows that entry belongs to it.
+    // If the last entry has no comma, the parser has attached what follows it to that entry, so it is taken from there.
     let suffix = index
         .checked_sub(1)
         .and_then(|last| list.get_mut(last))
@@ -301,9 +362,9 @@ fn set_gap(list: &mut Array, index: usize, gap: String) {
 /// Inserts an entry, on a line of its own if the others have one. The first line of a gap holds the comment on the entry
 /// before it, and its other lines hold the comments on the entry after it.
 fn insert_entry(list: &mut Array, index: usize, value: Value) {
-    let old = gap(list, index);
+    let old_gap = gap(list, index);
     let is_last = index == list.len();
-    let (before, after) = match old.split_once('\n') {
+    let (before, after) = match old_gap.split_once('\n') {
         Some((first_line, rest)) => {
             let neighbour = text_of(
                 list.get(index.saturating_sub(1))
@@ -314,9 +375,10 @@ fn insert_entry(list: &mut Array, index: usize, value: Value) {
                 .map_or("  ", |(_, indent)| indent);
             (format!("{first_line}\n{indent}"), format!("\n{rest}"))
         }
-        None if index > 0 => (" ".to_owned(), old),
-        None if is_last => (String::new(), old),
-        None => (old, " ".to_owned()),
+        // The list is on one line, where only the first entry has no space before it.
+        None if index > 0 => (" ".to_owned(), old_gap),
+        None if is_last => (String::new(), old_gap),
+        None => (old_gap, " ".to_owned()),
     };
 
     list.insert_formatted(index, value.decorated(before, ""));
@@ -329,6 +391,7 @@ fn remove_entry(list: &mut Array, index: usize) {
     let after = gap(list, index + 1);
     list.remove(index);
 
+    // This keeps the comment on the previous entry, which is the first line before, and those on the next entry.
     let joined = match (before.split_once('\n'), after.split_once('\n')) {
         (Some((first_line, _)), Some((_, rest))) => format!("{first_line}\n{rest}"),
         (None, Some(_)) => after,
@@ -351,16 +414,19 @@ fn remove(document: &mut DocumentMut, path: &[String]) -> Result<(), String> {
         return Ok(());
     };
 
+    // The lines above the key are replaced by the mark, to find where their detached comments have to be put back.
     let above = replace_lines_above(parent, key, MARK).unwrap_or_default();
     let detached = above.rfind("\n\n").map_or("", |end| &above[..=end]);
-    let place = detached
-        .contains('#')
-        .then(|| document.to_string().find(MARK))
-        .flatten();
+    let comments_offset = if detached.contains('#') {
+        document.to_string().find(MARK)
+    } else {
+        None
+    };
 
     let Some(parent) = find(document, parents) else {
         return Ok(());
     };
+    // A key that is no number matches no entry of a list.
     let index = key.parse::<usize>().unwrap_or(usize::MAX);
     match &mut *parent {
         Item::ArrayOfTables(tables) if index < tables.len() => drop(tables.remove(index)),
@@ -375,16 +441,16 @@ fn remove(document: &mut DocumentMut, path: &[String]) -> Result<(), String> {
 
     // An empty `tell_if = {}` would be a mistake, whereas an empty table with a header switches a mechanic on.
     let is_left_empty = parent.as_inline_table().is_some_and(InlineTable::is_empty);
-    let is_keyed = parents
+    let is_value_of_key = parents
         .last()
         .is_some_and(|key| key.parse::<usize>().is_err());
-    if is_left_empty && is_keyed && parents[0] != "mechanics" {
+    if is_left_empty && is_value_of_key && parents[0] != "mechanics" {
         return remove(document, parents);
     }
 
     let mut text = document.to_string();
-    if let Some(place) = place.filter(|place| text.is_char_boundary(*place)) {
-        text.insert_str(place, detached);
+    if let Some(offset) = comments_offset.filter(|offset| text.is_char_boundary(*offset)) {
+        text.insert_str(offset, detached);
         *document = parse(&text)?;
     }
     Ok(())
@@ -393,6 +459,7 @@ fn remove(document: &mut DocumentMut, path: &[String]) -> Result<(), String> {
 /// The existing item at `path`.
 fn find<'a>(document: &'a mut DocumentMut, path: &[String]) -> Option<&'a mut Item> {
     path.iter().try_fold(document.as_item_mut(), |item, key| {
+        // `child` would create a missing entry of a table.
         let exists = is_list(item) || item.get(key).is_some();
         child(item, key).filter(|_| exists)
     })

@@ -45,6 +45,7 @@ impl FileStamps {
         self.named == other.named
     }
 
+    /// Notes a file that the world file names. If it is missing, its directory is watched instead.
     fn add_named(&mut self, path: PathBuf) {
         let stamp = stamp_of(&path);
         if stamp.is_some() {

@@ -17,24 +17,26 @@ pub const RESTORED_WORLDS_DIR: &str = "restored-worlds";
 /// The file that a server was last started with for this world, unless the world was made on the page.
 pub fn started_file<'a>(name: &Slug, outline: &'a WorldOutline) -> Option<&'a Path> {
     let file = outline.file.as_deref()?;
-    // The store may have moved between Windows and Unix.
-    let own = format!("/{OWN_WORLDS_DIR}/{name}/{name}.toml");
-    (!file.replace('\\', "/").ends_with(&own)).then(|| Path::new(file))
+    // A file at this path belongs to a world that was made on the page. Slashes are compared loosely, because the store may
+    // have moved between Windows and Unix.
+    let own_world_path = format!("/{OWN_WORLDS_DIR}/{name}/{name}.toml");
+    (!file.replace('\\', "/").ends_with(&own_world_path)).then(|| Path::new(file))
 }
 
 /// The file of a world on this machine: where it last ran, in the working directory, or in the data directory.
 pub fn file_of(data_dir: &Path, name: &Slug, outline: Option<&WorldOutline>) -> Option<PathBuf> {
     let file_name = PathBuf::from(format!("{name}.toml"));
-    let own = OwnWorlds::in_data_dir(data_dir).file_of(name);
+    let own_world_file = OwnWorlds::in_data_dir(data_dir).file_of(name);
     let restored = data_dir
         .join(RESTORED_WORLDS_DIR)
         .join(name.as_str())
         .join(&file_name);
     let started = outline.and_then(|outline| started_file(name, outline));
+    // An outline without a started file belongs to a world that was made on the page, so that file is the likeliest.
     let candidates = match (started, outline) {
-        (Some(started), _) => vec![started.to_owned(), file_name, own, restored],
-        (None, Some(_)) => vec![own, file_name],
-        (None, None) => vec![file_name, own],
+        (Some(started), _) => vec![started.to_owned(), file_name, own_world_file, restored],
+        (None, Some(_)) => vec![own_world_file, file_name],
+        (None, None) => vec![file_name, own_world_file],
     };
     candidates
         .into_iter()
@@ -50,8 +52,10 @@ pub fn is_file_of(file: &Path, name: &Slug, outline: Option<&WorldOutline>) -> b
     let uid = document["world"]["uid"]
         .as_str()
         .and_then(|uid| uid.parse::<Uuid>().ok());
+    // The uids can only be compared if both the store and the file have one.
     let uids = outline.and_then(|outline| outline.uid).zip(uid);
-    document["world"]["name"] == name.as_str() && uids.is_none_or(|(stored, own)| stored == own)
+    let has_same_uid = uids.is_none_or(|(stored, in_file)| stored == in_file);
+    document["world"]["name"] == name.as_str() && has_same_uid
 }
 
 /// A world that has data in a store, but no file on this machine.
@@ -64,20 +68,20 @@ pub struct MissingWorld {
 }
 
 impl MissingWorld {
-    /// Leaves out the worlds that the operator has removed on the page.
+    /// All such worlds in which people have something to lose. Those that the operator has removed on the page are left out.
     pub async fn all(store: &dyn WorldFileStore, data_dir: &Path) -> PortResult<Vec<Self>> {
         let stakes = store.world_stakes().await?;
         let outlines = store.world_outlines().await?;
         let mut names: BTreeSet<_> = stakes.keys().cloned().collect();
         names.extend(store.worlds().await?);
 
-        let own = OwnWorlds::in_data_dir(data_dir);
+        let own_worlds = OwnWorlds::in_data_dir(data_dir);
         let mut missing = Vec::new();
         for name in names {
             let outline = outlines.get(&name);
             if bundled_names().contains(&name.as_str())
                 || name.as_str() == crate::BUILT_IN_HOME
-                || own.was_removed(&name)
+                || own_worlds.was_removed(&name)
                 || file_of(data_dir, &name, outline).is_some()
             {
                 continue;
@@ -100,12 +104,12 @@ impl MissingWorld {
     }
 
     pub fn problem(&self) -> String {
-        let last = self
+        let last_path = self
             .last_file
             .as_ref()
             .map_or_else(String::new, |file| format!(" (it was {file})"));
         format!(
-            "the file of the world '{}' can't be found{last}, and the store has {} for it",
+            "the file of the world '{}' can't be found{last_path}, and the store has {} for it",
             self.name, self.past
         )
     }

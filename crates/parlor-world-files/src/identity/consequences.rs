@@ -56,34 +56,42 @@ impl ComparedVersions<'_> {
         store: &dyn WorldFileStore,
         now: DateTime<Utc>,
     ) -> PortResult<Vec<EditConsequence>> {
-        let mut found = Vec::from_iter(self.of_talks(store).await?);
-        found.extend(self.of_cast(store).await?);
-        found.extend(self.of_facts(store).await?);
-        found.extend(self.of_retention(store, now).await?);
-        Ok(found)
+        let mut consequences = Vec::from_iter(self.consequence_for_talks(store).await?);
+        consequences.extend(self.consequences_for_cast(store).await?);
+        consequences.extend(self.consequences_for_facts(store).await?);
+        consequences.extend(self.consequence_for_retention(store, now).await?);
+        Ok(consequences)
     }
 
     /// Says how many talks can't go on, if the new version lets nobody talk with its characters.
-    async fn of_talks(&self, store: &dyn WorldFileStore) -> PortResult<Option<EditConsequence>> {
-        if has_talks(self.world) || !self.is_reported(!self.before.has_talks) {
+    async fn consequence_for_talks(
+        &self,
+        store: &dyn WorldFileStore,
+    ) -> PortResult<Option<EditConsequence>> {
+        let had_no_talks_before = !self.before.has_talks;
+        if has_talks(self.world) || !self.is_reported(had_no_talks_before) {
             return Ok(None);
         }
 
         let talks = WorldPast::of(store, &self.world.name).await?.stakes.talks;
         Ok((talks > 0).then(|| {
-            plain(format!(
+            without_choice(format!(
                 "{} can't go on while rooms are switched off ([mechanics.rooms]). What was said stays stored",
                 counted(talks, "talk", "talks")
             ))
         }))
     }
 
-    fn is_reported(&self, has_left: bool) -> bool {
-        !has_left || self.scope == ComparisonScope::WholePast
+    /// Whether something that the new version lacks is reported, given whether the latest version lacked it too.
+    fn is_reported(&self, was_already_gone: bool) -> bool {
+        !was_already_gone || self.scope == ComparisonScope::WholePast
     }
 
-    async fn of_facts(&self, store: &dyn WorldFileStore) -> PortResult<Vec<EditConsequence>> {
-        let mut facts: HashMap<FactId, _> = self
+    async fn consequences_for_facts(
+        &self,
+        store: &dyn WorldFileStore,
+    ) -> PortResult<Vec<EditConsequence>> {
+        let mut unmatched_facts: HashMap<FactId, _> = self
             .world
             .plot
             .facts
@@ -92,8 +100,12 @@ impl ComparedVersions<'_> {
             .enumerate()
             .map(|(index, (fact, id))| (*id, (index, &**fact)))
             .collect();
-        let touched: Vec<_> = (self.before.facts.iter())
-            .filter_map(|old| match facts.remove(&old.id) {
+        // Each earlier fact takes its successor out of the map, so the facts that remain there are the added ones.
+        let touched: Vec<_> = self
+            .before
+            .facts
+            .iter()
+            .filter_map(|old| match unmatched_facts.remove(&old.id) {
                 Some((index, new)) => {
                     (new.text != old.text).then_some((old, FactFate::Changes(index, new)))
                 }
@@ -102,26 +114,26 @@ impl ComparedVersions<'_> {
                     .then_some((old, FactFate::Leaves)),
             })
             .collect();
-        let added: Vec<_> = facts.into_values().collect();
+        let added: Vec<_> = unmatched_facts.into_values().collect();
 
-        let mut found = Vec::new();
+        let mut consequences = Vec::new();
         for (old, fate) in touched.iter().take(COUNTED_FACTS_MAX) {
             let players = store.players_knowing(&self.world.name, old.id).await?;
             if players > 0 {
-                found.push(self.of_fact(old, fate, players, &added));
+                consequences.push(self.consequence_for_fact(old, fate, players, &added));
             }
         }
         if touched.len() > COUNTED_FACTS_MAX {
-            found.push(plain(format!(
+            consequences.push(without_choice(format!(
                 "{} more facts change or are removed, and players may know those too",
                 touched.len() - COUNTED_FACTS_MAX
             )));
         }
-        Ok(found)
+        Ok(consequences)
     }
 
     /// `added` holds the facts that are new in this version, with their indexes.
-    fn of_fact(
+    fn consequence_for_fact(
         &self,
         old: &OutlinedFact,
         fate: &FactFate<'_>,
@@ -129,7 +141,7 @@ impl ComparedVersions<'_> {
         added: &[(usize, &Fact)],
     ) -> EditConsequence {
         let players = counted(players, "player knows", "players know");
-        let known = format!("{players} {}", self.quoted(&old.text));
+        let who_knows_it = format!("{players} {}", self.quoted(&old.text));
 
         match fate {
             FactFate::Changes(index, new) => {
@@ -147,7 +159,7 @@ impl ComparedVersions<'_> {
                     )
                 };
                 EditConsequence {
-                    message: format!("{known}. {effect}"),
+                    message: format!("{who_knows_it}. {effect}"),
                     choice: Some(ConsequenceChoice {
                         label: "It is another fact".to_owned(),
                         advice: format!("if it is another fact, give it uid = \"{uid}\""),
@@ -158,18 +170,19 @@ impl ComparedVersions<'_> {
             }
 
             FactFate::Leaves => {
-                let only = added.first().filter(|_| added.len() == 1 && !old.has_left);
+                // If exactly one fact is added while this one leaves, it may well be a rewording.
+                let only_added = added.first().filter(|_| added.len() == 1 && !old.has_left);
                 // One click must not put a secret into the notebooks of those who knew a public fact.
-                let heir = added
+                let successor = added
                     .iter()
                     .find(|(_, new)| new.name.is_some() && new.name == old.name)
-                    .or(only)
+                    .or(only_added)
                     .filter(|(_, new)| old.is_secret || matches!(new.secrecy, FactSecrecy::None));
                 EditConsequence {
                     message: format!(
-                        "{known}. This version doesn't have it, so it is missing from their notebooks and saves"
+                        "{who_knows_it}. This version doesn't have it, so it is missing from their notebooks and saves"
                     ),
-                    choice: heir.map(|(index, new)| ConsequenceChoice {
+                    choice: successor.map(|(index, new)| ConsequenceChoice {
                         label: "The new fact is the same one".to_owned(),
                         advice: format!(
                             "if {} is the same, give it uid = \"{}\"",
@@ -196,7 +209,7 @@ impl ComparedVersions<'_> {
     }
 
     /// Says how much history a shorter retention deletes, unless a setting overrides the file.
-    async fn of_retention(
+    async fn consequence_for_retention(
         &self,
         store: &dyn WorldFileStore,
         now: DateTime<Utc>,
@@ -223,15 +236,17 @@ impl ComparedVersions<'_> {
         let loss = if counts.is_empty() {
             "the world's history would be deleted as it gets older than that".to_owned()
         } else {
+            // These are the days between the oldest history and the cutoff.
             let days = (cutoff.min(now) - oldest).num_days().max(1).unsigned_abs();
             let days = counted(days, "day", "days");
             format!("{days} of history would be deleted a day from now ({counts})")
         };
-        Ok(Some(plain(format!(
+        Ok(Some(without_choice(format!(
             "with a retention of {retention}, {loss}. People's talks stay"
         ))))
     }
 
+    /// The time of the world's oldest history of any kind that is older than `before`.
     async fn oldest_history(
         &self,
         store: &dyn WorldFileStore,
@@ -257,7 +272,7 @@ impl ComparedVersions<'_> {
     }
 }
 
-fn plain(message: String) -> EditConsequence {
+fn without_choice(message: String) -> EditConsequence {
     EditConsequence {
         message,
         choice: None,

@@ -53,12 +53,18 @@ fn match_cast(
     before: &WorldOutline,
     used_slugs: &BTreeSet<Slug>,
 ) -> Vec<Slug> {
-    let known: HashMap<_, _> = before.cast.iter().map(|who| (&who.slug, who)).collect();
+    let earlier_by_slug: HashMap<_, _> = before.cast.iter().map(|who| (&who.slug, who)).collect();
     let cast: Vec<_> = file_cast(world).collect();
     let mut slugs: Vec<_> = cast.iter().map(|who| who.slug.clone()).collect();
-    let (settled, open): (Vec<_>, Vec<_>) = (0..cast.len()).partition(|index| {
-        let old = known.get(&slugs[*index]).filter(|old| !old.has_left);
-        document["characters"][*index].get("slug").is_some()
+
+    // A character keeps its slug if the text has it written down, or if the latest version has that slug and no two
+    // names have been swapped.
+    let (settled, unsettled): (Vec<_>, Vec<_>) = (0..cast.len()).partition(|index| {
+        let is_pinned = document["characters"][*index].get("slug").is_some();
+        let old = earlier_by_slug
+            .get(&slugs[*index])
+            .filter(|old| !old.has_left);
+        is_pinned
             || old
                 .is_some_and(|old| former_owner_of_description(cast[*index], old, before).is_none())
     });
@@ -69,22 +75,25 @@ fn match_cast(
         .iter()
         .filter(|who| !claimed.contains(&who.slug))
         .collect();
-    unclaimed.truncate(PAIRS_MAX / open.len().max(1));
+    unclaimed.truncate(PAIRS_MAX / unsettled.len().max(1));
 
-    let mut new = open;
-    for rule in [has_description_of, is_same_character] {
-        new.retain(|index| {
-            let Some(found) = unclaimed.iter().position(|old| rule(cast[*index], old)) else {
-                return true;
-            };
-            slugs[*index] = unclaimed.remove(found).slug.clone();
-            false
-        });
+    // The others take the slug of an earlier character that they resemble, by the surer rule first.
+    let mut unmatched = unsettled;
+    for resembles in [has_description_of, is_same_character] {
+        let mut still_unmatched = Vec::new();
+        for index in unmatched {
+            match unclaimed.iter().position(|old| resembles(cast[index], old)) {
+                Some(position) => slugs[index] = unclaimed.remove(position).slug.clone(),
+                None => still_unmatched.push(index),
+            }
+        }
+        unmatched = still_unmatched;
     }
 
+    // Whoever is left is new, and must not get the data that is stored under an earlier character's slug.
     let mut taken: HashSet<_> = slugs.iter().cloned().collect();
-    let is_used = |slug: &Slug| known.contains_key(slug) || used_slugs.contains(slug);
-    for index in new {
+    let is_used = |slug: &Slug| earlier_by_slug.contains_key(slug) || used_slugs.contains(slug);
+    for index in unmatched {
         if is_used(&slugs[index]) {
             slugs[index] = numbered_slug(&cast[index].slug, |slug| {
                 !is_used(slug) && !taken.contains(slug)
@@ -102,11 +111,11 @@ pub(super) fn former_owner_of_description<'a>(
     old: &OutlinedCharacter,
     before: &'a WorldOutline,
 ) -> Option<&'a OutlinedCharacter> {
-    let own = description_of(who, &who.name).filter(|own| old.description != Some(*own))?;
-    before
-        .cast
-        .iter()
-        .find(|other| !other.has_left && other.slug != old.slug && other.description == Some(own))
+    let new_description = description_of(who, &who.name)
+        .filter(|description| old.description != Some(*description))?;
+    before.cast.iter().find(|other| {
+        !other.has_left && other.slug != old.slug && other.description == Some(new_description)
+    })
 }
 
 /// True if `old` is in the saved version, and differs from `who` in nothing but perhaps its name.
@@ -114,6 +123,7 @@ fn has_description_of(who: &Character, old: &OutlinedCharacter) -> bool {
     !old.has_left && is_described_like(who, old)
 }
 
+/// True if `who` has the description that `old` had, whichever of their two names that text mentions.
 pub(super) fn is_described_like(who: &Character, old: &OutlinedCharacter) -> bool {
     let names = [&who.name, &old.name];
     old.description.is_some()
@@ -137,6 +147,7 @@ fn match_facts(world: &World, document: &Value, before: &WorldOutline) -> Vec<Fa
     let is_pinned = |index: usize| document["facts"][index].get("uid").is_some();
     let mut unclaimed: HashMap<_, _> = before.facts.iter().map(|old| (old.id, old)).collect();
 
+    // A fact keeps an id that an earlier fact had, if its uid is written down or its text is unchanged.
     let mut ids = vec![None; facts.len()];
     for (index, fact) in facts.iter().enumerate() {
         let old = unclaimed.get(&fact.id);
@@ -146,7 +157,8 @@ fn match_facts(world: &World, document: &Value, before: &WorldOutline) -> Vec<Fa
         }
     }
 
-    // The surer rules go first. A uid that the world has never had gives way only to the very same text.
+    // The other facts are matched by these rules, the surest first. A written uid that the world has never had is only
+    // replaced if an earlier fact has the very same text.
     let rules: [fn(&OutlinedFact, &OutlinedFact, bool) -> bool; 3] = [
         |new, old, is_pinned| new.text == old.text && !(is_pinned && old.has_left),
         |new, old, is_pinned| !is_pinned && has_same_id(new, old),
@@ -158,17 +170,18 @@ fn match_facts(world: &World, document: &Value, before: &WorldOutline) -> Vec<Fa
         .filter(|old| unclaimed.contains_key(&old.id))
         .collect();
     for (number, rule) in rules.into_iter().enumerate() {
-        let open: Vec<_> = (0..facts.len())
+        let unmatched: Vec<_> = (0..facts.len())
             .filter(|index| ids[*index].is_none())
             .collect();
-        if number == rules.len() - 1 && open.len() * candidates.len() > PAIRS_MAX {
+        // The last rule compares the words of each pair, which would take too long for so many.
+        if number == rules.len() - 1 && unmatched.len() * candidates.len() > PAIRS_MAX {
             break;
         }
-        for index in open {
+        for index in unmatched {
             ids[index] = candidates
                 .iter()
                 .position(|old| rule(&facts[index], old, is_pinned(index)))
-                .map(|found| candidates.remove(found).id);
+                .map(|position| candidates.remove(position).id);
         }
     }
 
@@ -176,18 +189,20 @@ fn match_facts(world: &World, document: &Value, before: &WorldOutline) -> Vec<Fa
         .zip(&facts)
         .enumerate()
         .map(|(index, (id, fact))| {
-            let own = is_pinned(index).then_some(fact.id);
-            id.or(own).unwrap_or_else(|| FactId(random_id()))
+            let written_id = is_pinned(index).then_some(fact.id);
+            id.or(written_id).unwrap_or_else(|| FactId(random_id()))
         })
         .collect()
 }
 
-/// An id alone doesn't make a secret the fact that players know, because that would put it into their notebooks.
+/// True if both facts have the same `id` in the file. For a secret that is not enough, because it would be put into the
+/// notebooks of those who know the earlier fact, so it must also share its words.
 fn has_same_id(new: &OutlinedFact, old: &OutlinedFact) -> bool {
     let has_id = !old.has_left && new.name.is_some() && new.name == old.name;
     has_id && (!new.is_secret || shares_words(new, old))
 }
 
+/// True if `new` has mostly the words of `old`. A public fact never becomes a secret in this way.
 fn is_reworded(new: &OutlinedFact, old: &OutlinedFact) -> bool {
     !old.has_left && (old.is_secret || !new.is_secret) && shares_words(new, old)
 }

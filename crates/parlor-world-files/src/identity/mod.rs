@@ -35,30 +35,31 @@ fn file_cast(world: &World) -> impl Iterator<Item = &Arc<Character>> + Clone {
     world.cast.iter().filter(|who| who.origin == Origin::World)
 }
 
-/// The outline of a world whose `earlier` versions had that outline.
+/// The outline to store for a new version of a world. Characters and facts that only the `earlier` outline has are kept
+/// in it, marked as having left.
 pub fn outline_of(world: &World, earlier: &WorldOutline, now: DateTime<Utc>) -> WorldOutline {
-    let known: HashMap<_, _> = earlier.cast.iter().map(|who| (&who.slug, who)).collect();
-    let mut holders: HashMap<_, Vec<_>> = HashMap::new();
+    let earlier_by_slug: HashMap<_, _> = earlier.cast.iter().map(|who| (&who.slug, who)).collect();
+    let mut slugs_by_name: HashMap<_, Vec<_>> = HashMap::new();
     for who in &earlier.cast {
         for name in who.former_names.iter().chain([&who.name]) {
-            holders.entry(name).or_default().push(&who.slug);
+            slugs_by_name.entry(name).or_default().push(&who.slug);
         }
     }
 
     let mut cast = Vec::new();
     for who in file_cast(world) {
-        let before = known.get(&who.slug);
-        let mut next = before.map_or_else(|| outlined(who), |before| outlined_again(who, before));
-        if before.is_none_or(|before| before.has_left || before.name != who.name) {
-            // Conversations name their speakers, so the earlier ones under this name may be somebody else's.
-            next.since = holders
+        let before = earlier_by_slug.get(&who.slug);
+        let mut entry = before.map_or_else(|| outlined(who), |before| outlined_again(who, before));
+        let has_new_name = before.is_none_or(|before| before.has_left || before.name != who.name);
+        if has_new_name {
+            // Conversations name their speakers. If somebody else has had this name, those before now are not this
+            // character's.
+            let was_anothers_name = slugs_by_name
                 .get(&who.name)
-                .into_iter()
-                .flatten()
-                .any(|slug| **slug != who.slug)
-                .then_some(now);
+                .is_some_and(|slugs| slugs.iter().any(|slug| **slug != who.slug));
+            entry.since = was_anothers_name.then_some(now);
         }
-        cast.push(next);
+        cast.push(entry);
     }
 
     let present: HashSet<_> = file_cast(world).map(|who| &who.slug).collect();
@@ -92,8 +93,8 @@ pub fn outline_of(world: &World, earlier: &WorldOutline, now: DateTime<Utc>) -> 
     }
 }
 
-/// Stands in for the outline of a world that no server has recorded: the file as it is, and as former characters those whom
-/// only talks name.
+/// Reconstructs the outline of a world that no server has recorded. It has the file's cast, and as former characters
+/// those for whom the store has talks or memories although the file doesn't have them.
 pub async fn outline_from_talks(
     store: &dyn WorldFileStore,
     world: &World,
@@ -129,6 +130,7 @@ fn outlined(who: &Character) -> OutlinedCharacter {
     }
 }
 
+/// The entry for a character who was in the outline `before`. An old name is added to the former ones.
 fn outlined_again(who: &Character, before: &OutlinedCharacter) -> OutlinedCharacter {
     let former_names = std::iter::once(&before.name)
         .chain(&before.former_names)
@@ -150,7 +152,7 @@ fn outlined_fact(fact: &Fact) -> OutlinedFact {
     }
 }
 
-/// A digest of what a file says about a character, in which it doesn't matter where `name` stands.
+/// A digest of what a file says about a character. `name` is left out of the text, so a rename doesn't change the digest.
 fn description_of(who: &Character, name: &str) -> Option<Uuid> {
     let fields = who.card.as_ref().map(|card| card.fields());
     let card = fields.as_ref().map(|fields| &fields.description);
@@ -168,6 +170,7 @@ pub fn with_arrivals(world: Arc<World>, outline: &WorldOutline) -> Arc<World> {
     }
 
     let mut world = Arc::unwrap_or_clone(world);
+    // An outline begins with the file's characters, in the same order as the cast.
     for (who, outlined) in world.cast.iter_mut().zip(&outline.cast) {
         if outlined.since.is_some() {
             Arc::make_mut(who).named_at = outlined.since;
@@ -207,7 +210,9 @@ impl std::fmt::Display for WorldPast {
             (stakes.saves, "save", "saves"),
             (stakes.characters, "added character", "added characters"),
         ] {
-            things.extend((count > 0).then(|| counted(count, one, many)));
+            if count > 0 {
+                things.push(counted(count, one, many));
+            }
         }
         if stakes.people > 0 {
             let people = counted(stakes.people, "person", "people");
@@ -250,6 +255,7 @@ pub async fn mistaken_identity(
         return Ok(None);
     }
 
+    // The store has another uid under this name. That only matters if it has data there.
     if let Some(other) = stored_uid {
         let past = WorldPast::of(store, name).await?;
         if !past.is_empty() {
@@ -260,6 +266,7 @@ pub async fn mistaken_identity(
         }
     }
 
+    // The store may also know this uid under another name.
     let outlines = store.world_outlines().await?;
     for (other, _) in outlines.iter().filter(|(_, other)| other.uid == world.uid) {
         let past = WorldPast::of(store, other).await?;
@@ -281,16 +288,17 @@ pub async fn revealed_secret(
     text: &str,
     before: &WorldOutline,
 ) -> PortResult<Option<String>> {
-    let known: HashMap<_, _> = before.facts.iter().map(|old| (old.id, old)).collect();
+    let earlier_facts: HashMap<_, _> = before.facts.iter().map(|old| (old.id, old)).collect();
     let mut document = None;
     for (index, fact) in world.plot.facts.all().enumerate() {
         let new = outlined_fact(fact);
-        if !known
+        let takes_over_identity = earlier_facts
             .get(&new.id)
-            .is_some_and(|old| matching::is_secret_in_place_of(&new, old))
-        {
+            .is_some_and(|old| matching::is_secret_in_place_of(&new, old));
+        if !takes_over_identity {
             continue;
         }
+        // The text is only parsed if there is such a secret.
         let document = document.get_or_insert_with(|| located::readable_part(text));
         if document["facts"][index].get("uid").is_some() {
             continue;

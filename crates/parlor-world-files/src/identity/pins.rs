@@ -12,7 +12,7 @@ use std::collections::HashSet;
 
 /// Pins the world and all that is in it, as they are now.
 pub fn for_new_world(world: &World, document: &Value) -> Vec<FormChange> {
-    let nothing = WorldOutline {
+    let empty_outline = WorldOutline {
         uid: world.uid.or_else(|| Some(random_id())),
         ..WorldOutline::default()
     };
@@ -20,7 +20,7 @@ pub fn for_new_world(world: &World, document: &Value) -> Vec<FormChange> {
         world,
         document,
         &WorldIdentities::as_written(world),
-        &nothing,
+        &empty_outline,
     )
 }
 
@@ -36,17 +36,17 @@ pub fn for_edit(
         changes.push(FormChange::Set("/world/uid".to_owned(), json!(uid)));
     }
 
-    let known: HashSet<_> = before.cast.iter().map(|who| &who.slug).collect();
+    let earlier_slugs: HashSet<_> = before.cast.iter().map(|who| &who.slug).collect();
     for (index, slug) in identities.cast.iter().enumerate() {
-        if !known.contains(slug) && document["characters"][index].get("slug").is_none() {
+        if !earlier_slugs.contains(slug) && document["characters"][index].get("slug").is_none() {
             changes.push(FormChange::Set(slug_pointer(index), json!(slug)));
         }
     }
 
-    let known: HashSet<_> = before.facts.iter().map(|fact| fact.id).collect();
+    let earlier_ids: HashSet<_> = before.facts.iter().map(|fact| fact.id).collect();
     let facts = world.plot.facts.all().zip(&identities.facts);
     for (index, (fact, id)) in facts.enumerate() {
-        let is_new = !known.contains(id) && document["facts"][index].get("uid").is_none();
+        let is_new = !earlier_ids.contains(id) && document["facts"][index].get("uid").is_none();
         if is_new || fact.id != *id {
             changes.push(FormChange::Set(uid_pointer(index), json!(id)));
         }
@@ -73,7 +73,8 @@ pub fn for_other_slugs(
         .collect()
 }
 
-/// The characters that get another slug than their file gives them: the index, that slug, and the other one.
+/// The characters that get another slug than their file gives them. Each item is the character's index, the slug from
+/// the file, and the slug that it gets.
 pub fn other_slugs<'a>(
     world: &'a World,
     identities: &'a WorldIdentities,

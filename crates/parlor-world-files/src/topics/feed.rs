@@ -55,11 +55,11 @@ struct TopicEntry {
 }
 
 impl TopicEntry {
-    fn topic(self, given: Option<&str>) -> Option<Topic> {
-        let own = tidy(&self.category).map(|category| category.to_lowercase());
+    fn topic(self, default_category: Option<&str>) -> Option<Topic> {
+        let entry_category = tidy(&self.category).map(|category| category.to_lowercase());
         Some(Topic {
             text: tidy(&self.title)?,
-            category: own.or_else(|| given.map(str::to_owned)),
+            category: entry_category.or_else(|| default_category.map(str::to_owned)),
             sentiment: 0.0,
             season: None,
             until: None,
@@ -115,6 +115,7 @@ struct OpenEntry {
 }
 
 impl OpenEntry {
+    /// Handles the start of an element inside the entry. Only its direct children in its own namespace are read.
     fn begin(&mut self, tag: &BytesStart<'_>, namespace: &Option<String>) {
         self.depth += 1;
         if self.depth > 1 || *namespace != self.namespace {
@@ -191,6 +192,7 @@ fn entries_of_xml(text: &str) -> anyhow::Result<Vec<TopicEntry>> {
                 open.end();
             }
             (Event::End(_), Some(open)) if open.depth > 0 => open.end(),
+            // This is the end of the entry itself.
             (Event::End(_), Some(_)) => {
                 entries.extend(open.take().map(OpenEntry::finish));
                 if entries.len() >= TOPICS_MAX {

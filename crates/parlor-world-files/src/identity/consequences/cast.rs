@@ -1,6 +1,6 @@
 //! Says what a new version of a world does to the talks and memories of its characters.
 
-use super::{ComparedVersions, plain};
+use super::{ComparedVersions, without_choice};
 use crate::identity::matching::{former_owner_of_description, is_described_like};
 use crate::identity::pins::slug_pointer;
 use crate::identity::{counted, file_cast, has_conversations};
@@ -22,7 +22,7 @@ struct ComparedMember<'a> {
 }
 
 impl ComparedVersions<'_> {
-    pub(super) async fn of_cast(
+    pub(super) async fn consequences_for_cast(
         &self,
         store: &dyn WorldFileStore,
     ) -> PortResult<Vec<EditConsequence>> {
@@ -48,33 +48,39 @@ impl ComparedVersions<'_> {
             .filter(|old| self.is_reported(old.has_left))
             .collect();
 
-        let rewritten: Vec<_> = (staying.iter())
+        let rewritten: Vec<_> = staying
+            .iter()
             .filter(|member| self.may_be_another(member.who, current[member.slug]))
             .collect();
 
-        let mut found = Vec::new();
+        let mut consequences = Vec::new();
         if !arriving.is_empty() || !leaving.is_empty() || !rewritten.is_empty() {
             let stakes = store.character_stakes(name).await?;
-            found.extend(leaving.iter().filter_map(|old| {
+            consequences.extend(leaving.iter().filter_map(|old| {
+                let stakes = *stakes.get(&old.slug)?;
                 Some(departure(
                     old,
-                    &self.told_apart(old),
-                    *stakes.get(&old.slug)?,
+                    &self.unambiguous_name(old),
+                    stakes,
                     &arriving,
                 ))
             }));
-            let arrivals = arriving.iter();
-            found.extend(
+            consequences.extend(
                 rewritten
                     .iter()
                     .filter_map(|member| self.inheritance(**member, &stakes)),
             );
-            found.extend(arrivals.filter_map(|new| self.arrival(*new, &leaving, &stakes)));
+            consequences.extend(
+                arriving
+                    .iter()
+                    .filter_map(|new| self.arrival(*new, &leaving, &stakes)),
+            );
         }
 
-        found.extend(staying.iter().filter_map(|member| {
+        // This finds characters whose names have been swapped.
+        consequences.extend(staying.iter().filter_map(|member| {
             let other = former_owner_of_description(member.who, current[member.slug], self.before)?;
-            Some(plain(format!(
+            Some(without_choice(format!(
                 "{} keeps the talks and memories of the slug \"{}\", but has the description that belonged to \"{}\". If \
                  that is not what you mean, swap the two slugs in the text",
                 member.who.name, member.slug, other.slug
@@ -86,8 +92,8 @@ impl ComparedVersions<'_> {
             .filter(|member| current[member.slug].name != member.who.name)
             .collect();
         if !renamed.is_empty() && has_conversations(store, name).await? {
-            found.extend(renamed.iter().map(|member| {
-                plain(format!(
+            consequences.extend(renamed.iter().map(|member| {
+                without_choice(format!(
                     "{} keeps all talks with people, but no longer recalls the conversations that they had with other \
                      characters as {}",
                     member.who.name, current[member.slug].name
@@ -95,15 +101,15 @@ impl ComparedVersions<'_> {
             }));
         }
 
-        let named: Vec<_> = arriving.into_iter().chain(renamed).collect();
-        if !named.is_empty() {
-            found.extend(self.of_namesakes(store, &named).await?);
+        let newly_named: Vec<_> = arriving.into_iter().chain(renamed).collect();
+        if !newly_named.is_empty() {
+            consequences.extend(self.consequences_for_namesakes(store, &newly_named).await?);
         }
-        Ok(found)
+        Ok(consequences)
     }
 
     /// Names the characters of the catalogue that get a number, because one of these `members` now has their name.
-    async fn of_namesakes(
+    async fn consequences_for_namesakes(
         &self,
         store: &dyn WorldFileStore,
         members: &[ComparedMember<'_>],
@@ -120,7 +126,7 @@ impl ComparedVersions<'_> {
             .filter(|listed| !self.identities.cast.contains(&listed.slug))
             .map(|listed| {
                 let origin = listed.owner.map_or("was imported", |_| "a person has made");
-                plain(format!(
+                without_choice(format!(
                     "the world already has a {} that {origin}. Both stay, and that one is shown with a number",
                     listed.name
                 ))
@@ -137,7 +143,7 @@ impl ComparedVersions<'_> {
     }
 
     /// A character's name, with its slug if another has or had that name.
-    fn told_apart(&self, old: &OutlinedCharacter) -> String {
+    fn unambiguous_name(&self, old: &OutlinedCharacter) -> String {
         let mut cast = self.before.cast.iter();
         if cast.any(|other| other.name == old.name && other.slug != old.slug) {
             format!("{} ({})", old.name, old.slug)
@@ -156,11 +162,11 @@ impl ComparedVersions<'_> {
         new: ComparedMember<'_>,
         stakes: &BTreeMap<Slug, CharacterStakes>,
     ) -> Option<EditConsequence> {
-        let inherited = held(*stakes.get(new.slug)?);
+        let inherited = describe_stakes(*stakes.get(new.slug)?);
         let earlier = self
             .outlined(new.slug)
-            .map_or_else(|| "character".to_owned(), |old| self.told_apart(old));
-        let free = numbered_slug(new.slug, |slug| {
+            .map_or_else(|| "character".to_owned(), |old| self.unambiguous_name(old));
+        let free_slug = numbered_slug(new.slug, |slug| {
             !stakes.contains_key(slug)
                 && !self.identities.cast.contains(slug)
                 && self.outlined(slug).is_none()
@@ -173,9 +179,9 @@ impl ComparedVersions<'_> {
             ),
             choice: Some(ConsequenceChoice {
                 label: "It is another character".to_owned(),
-                advice: format!("if it is another character, write slug = \"{free}\""),
+                advice: format!("if it is another character, write slug = \"{free_slug}\""),
                 pointer: slug_pointer(new.index),
-                value: free.to_string(),
+                value: free_slug.to_string(),
             }),
         })
     }
@@ -192,6 +198,8 @@ impl ComparedVersions<'_> {
             return self.inheritance(new, stakes);
         }
 
+        // This looks for data under a slug that an earlier character of this name had, or that follows from the name. A
+        // character who leaves in this very version is reported by `departure` instead.
         let (slug, earlier) = self
             .before
             .cast
@@ -205,14 +213,15 @@ impl ComparedVersions<'_> {
         Some(EditConsequence {
             message: format!(
                 "{name} is a new character, and gets nothing of what an earlier one of that name had: {}",
-                held(*earlier)
+                describe_stakes(*earlier)
             ),
             choice: Some(same_character(new, name, slug)),
         })
     }
 }
 
-fn held(stakes: CharacterStakes) -> String {
+/// The talks and memories that a character has, in words.
+fn describe_stakes(stakes: CharacterStakes) -> String {
     let memories = format!("memories of {}", counted(stakes.people, "person", "people"));
     match stakes.talks {
         0 => memories,
@@ -220,6 +229,7 @@ fn held(stakes: CharacterStakes) -> String {
     }
 }
 
+/// Says what becomes of the data of a character who is not in the new version, and offers to give it to an arriving one.
 fn departure(
     old: &OutlinedCharacter,
     called: &str,
@@ -228,7 +238,10 @@ fn departure(
 ) -> EditConsequence {
     let name = &old.name;
     let mut message = match stakes.talks {
-        0 => format!("{called} has {}, and is not in this version", held(stakes)),
+        0 => format!(
+            "{called} has {}, and is not in this version",
+            describe_stakes(stakes)
+        ),
         talks => format!(
             "{} with {called}, who is not in this version and no longer answers. What was said stays stored",
             counted(talks, "talk is", "talks are")
@@ -236,19 +249,20 @@ fn departure(
     };
 
     let namesake = arriving.iter().find(|new| new.who.name == *name);
-    let only = arriving
+    let only_arrival = arriving
         .first()
         .filter(|_| arriving.len() == 1 && !old.has_left);
-    let heir = namesake.or(only);
+    let successor = namesake.or(only_arrival);
     if namesake.is_some() {
         message += ". Facts and bonds with that name now mean the new character";
     }
     EditConsequence {
         message,
-        choice: heir.map(|new| same_character(*new, name, &old.slug)),
+        choice: successor.map(|new| same_character(*new, name, &old.slug)),
     }
 }
 
+/// The choice that gives a new character the `slug`, and so the data, of an earlier one.
 fn same_character(new: ComparedMember<'_>, old_name: &str, slug: &Slug) -> ConsequenceChoice {
     let name = &new.who.name;
     let claim = if *name == old_name {
@@ -257,6 +271,7 @@ fn same_character(new: ComparedMember<'_>, old_name: &str, slug: &Slug) -> Conse
         format!("the new character {name} is {old_name}")
     };
     ConsequenceChoice {
+        // The label is the claim with a capital letter.
         label: format!("T{}", &claim[1..]),
         advice: format!("if {claim}, write slug = \"{slug}\" for them"),
         pointer: slug_pointer(new.index),
