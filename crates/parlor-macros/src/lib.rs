@@ -26,6 +26,7 @@ pub fn delegable(_: TokenStream, item: TokenStream) -> TokenStream {
         });
         let output = &signature.output;
         let can_fail = quote!(#output).to_string().contains("PortResult");
+        // A method that can fail first asks `admit`, so that the delegating type can refuse the call.
         let admission = can_fail.then(|| {
             quote! {
                     if let Err(refusal) = self.admit(stringify!(#method)) {
