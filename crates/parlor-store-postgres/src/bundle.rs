@@ -35,7 +35,8 @@ impl PackedRow {
             EventBody::Said(message) | EventBody::Overheard(message) => Some(message.id),
             _ => None,
         };
-        let message = message.filter(|id| ledger.says(id));
+        // Only a stored message can be referred to by its id.
+        let message = message.filter(|id| ledger.has_message(id));
         let data = message.is_none().then(|| envelope_data(envelope));
         Self {
             id: envelope.id,
@@ -100,7 +101,7 @@ pub(crate) struct Bundles {
 #[derive(Debug, Default)]
 struct HeldBundles {
     /// The bundle that each row is in.
-    of: HashMap<EventId, i64>,
+    bundle_by_row: HashMap<EventId, i64>,
     bundles: HashMap<i64, BundleState>,
 }
 
@@ -117,40 +118,41 @@ struct BundleState {
 /// Rows being cleared. Must end up in [`Bundles::confirm`] or [`Bundles::restore`].
 #[derive(Debug, Default)]
 pub(crate) struct ClearingRows {
-    held: Vec<(EventId, i64)>,
+    /// Rows that were in a bundle of this process, each with the id of that bundle.
+    bundled: Vec<(EventId, i64)>,
     /// Bundles that have no other rows left, to be deleted along with these rows.
     pub(crate) emptied: Vec<i64>,
     /// Rows that are in no bundle of this process.
-    pub(crate) others: Vec<EventId>,
+    pub(crate) unbundled: Vec<EventId>,
 }
 
 impl Bundles {
     /// Starts clearing `ids`, and the `replaced` rows that are being rewritten under the same id.
-    pub(crate) fn take(
+    pub(crate) fn begin_clearing(
         &self,
         ids: impl Iterator<Item = EventId>,
         replaced: impl Iterator<Item = EventId>,
     ) -> ClearingRows {
         let mut held = self.held.lock();
-        let mut taken = ClearingRows::default();
+        let mut clearing = ClearingRows::default();
 
         for id in ids {
-            match held.of.remove(&id) {
-                Some(bundle) => taken.held.push((id, bundle)),
-                None => taken.others.push(id),
+            match held.bundle_by_row.remove(&id) {
+                Some(bundle) => clearing.bundled.push((id, bundle)),
+                None => clearing.unbundled.push(id),
             }
         }
         for id in replaced {
-            let bundle = held.of.remove(&id);
-            taken.held.extend(bundle.map(|bundle| (id, bundle)));
+            let bundle = held.bundle_by_row.remove(&id);
+            clearing.bundled.extend(bundle.map(|bundle| (id, bundle)));
         }
 
-        let mut touched: BTreeMap<i64, u32> = BTreeMap::new();
-        for (_, bundle) in &taken.held {
-            *touched.entry(*bundle).or_default() += 1;
+        let mut rows_by_bundle: BTreeMap<i64, u32> = BTreeMap::new();
+        for (_, bundle) in &clearing.bundled {
+            *rows_by_bundle.entry(*bundle).or_default() += 1;
         }
 
-        for (id, rows) in touched {
+        for (id, rows) in rows_by_bundle {
             let Some(state) = held.bundles.get_mut(&id) else {
                 continue;
             };
@@ -158,24 +160,24 @@ impl Bundles {
             state.pending += rows;
             // If another clearing is also in flight, the one that finishes last deletes the bundle.
             if state.waiting == 0 && state.pending == rows {
-                taken.emptied.push(id);
+                clearing.emptied.push(id);
             }
         }
-        taken
+        clearing
     }
 
     /// Records that the clearing was committed. Returns bundles that are now empty but not yet deleted.
-    pub(crate) fn confirm(&self, taken: ClearingRows) -> Vec<i64> {
+    pub(crate) fn confirm(&self, clearing: ClearingRows) -> Vec<i64> {
         let mut held = self.held.lock();
         let mut left_over = Vec::new();
-        for (_, bundle) in taken.held {
+        for (_, bundle) in clearing.bundled {
             let Some(state) = held.bundles.get_mut(&bundle) else {
                 continue;
             };
             state.pending = state.pending.saturating_sub(1);
             if state.waiting == 0 && state.pending == 0 {
                 held.bundles.remove(&bundle);
-                if !taken.emptied.contains(&bundle) {
+                if !clearing.emptied.contains(&bundle) {
                     left_over.push(bundle);
                 }
             }
@@ -184,13 +186,13 @@ impl Bundles {
     }
 
     /// Puts the rows back after the clearing has failed.
-    pub(crate) fn restore(&self, taken: ClearingRows) {
+    pub(crate) fn restore(&self, clearing: ClearingRows) {
         let mut held = self.held.lock();
-        for (id, bundle) in taken.held {
+        for (id, bundle) in clearing.bundled {
             if let Some(state) = held.bundles.get_mut(&bundle) {
                 state.pending = state.pending.saturating_sub(1);
                 state.waiting += 1;
-                held.of.insert(id, bundle);
+                held.bundle_by_row.insert(id, bundle);
             }
         }
     }
@@ -200,7 +202,8 @@ impl Bundles {
         let mut held = self.held.lock();
         for (id, bundle) in (first..).zip(bundles) {
             let size = u32::try_from(bundle.ids.len()).unwrap_or(u32::MAX);
-            held.of.extend(bundle.ids.into_iter().map(|row| (row, id)));
+            held.bundle_by_row
+                .extend(bundle.ids.into_iter().map(|row| (row, id)));
             let state = BundleState {
                 world: bundle.world,
                 size,
@@ -214,7 +217,7 @@ impl Bundles {
     /// True if the row is in one of this process's bundles and is done.
     pub(crate) fn is_done(&self, bundle: i64, row: EventId) -> bool {
         let held = self.held.lock();
-        held.bundles.contains_key(&bundle) && !held.of.contains_key(&row)
+        held.bundles.contains_key(&bundle) && !held.bundle_by_row.contains_key(&row)
     }
 
     /// Stops tracking these bundles, because they have been unpacked.
@@ -223,12 +226,12 @@ impl Bundles {
         let before = held.bundles.len();
         held.bundles.retain(|id, _| !ids.contains(id));
         if held.bundles.len() < before {
-            held.of.retain(|_, bundle| !ids.contains(bundle));
+            held.bundle_by_row.retain(|_, bundle| !ids.contains(bundle));
         }
     }
 
     /// Counts the rows of these worlds that this process is done with but that are still in their bundles.
-    pub(crate) fn done_with(&self, worlds: &[Slug]) -> u64 {
+    pub(crate) fn count_done_rows(&self, worlds: &[Slug]) -> u64 {
         let held = self.held.lock();
         held.bundles
             .values()
@@ -259,7 +262,7 @@ mod tests {
     }
 
     fn take(bundles: &Bundles, ids: &[EventId]) -> ClearingRows {
-        bundles.take(ids.iter().copied(), std::iter::empty())
+        bundles.begin_clearing(ids.iter().copied(), std::iter::empty())
     }
 
     #[test]
@@ -267,7 +270,7 @@ mod tests {
         let bundles = bundles();
         let first = take(&bundles, &[event(1), event(9)]);
         assert_eq!(
-            (first.emptied.len(), &first.others[..]),
+            (first.emptied.len(), &first.unbundled[..]),
             (0, &[event(9)][..])
         );
         assert!(bundles.confirm(first).is_empty());

@@ -3,7 +3,7 @@
 use crate::connection::TimedConnection;
 use crate::decode::decode;
 use crate::parameter::{Query, array, bind, query};
-use crate::row::{count, envelope_data, ordinal, strange, word};
+use crate::row::{count, envelope_data, invalid_stored_value, request_index, stored_enum};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use parlor_model::{LineChanges, OutboxRow, SessionLine};
@@ -63,14 +63,15 @@ async fn append(
 ) -> Result<Vec<AppendResult>, Error> {
     let events: Vec<_> = lines.iter().map(LineAnnouncement::of).collect();
     let fresh = bind_lines(query!(APPEND_FRESH_SQL), lines, &events);
-    let (rows, all_fresh) = match fresh.fetch_all(&mut *connection).await {
+    let (rows, freshness) = match fresh.fetch_all(&mut *connection).await {
         Err(Error::Database(error)) if error.is_unique_violation() => {
-            let some_known = bind_lines(query!(APPEND_SQL), lines, &events);
-            (some_known.fetch_all(&mut *connection).await?, false)
+            let checked = bind_lines(query!(APPEND_SQL), lines, &events);
+            let rows = checked.fetch_all(&mut *connection).await?;
+            (rows, LineFreshness::GivenByRow)
         }
-        rows => (rows?, true),
+        rows => (rows?, LineFreshness::AllNew),
     };
-    append_results(connection, lines, &rows, all_fresh).await
+    append_results(connection, lines, &rows, freshness).await
 }
 
 /// Appends lines of which some have a care mark or plot changes. This needs a transaction, which the fast path avoids.
@@ -81,7 +82,7 @@ async fn append_marked(
     let events: Vec<_> = lines.iter().map(LineAnnouncement::of).collect();
     let append = bind_lines(query!(APPEND_SQL), lines, &events);
     let rows = append.fetch_all(&mut *connection).await?;
-    let appended = append_results(connection, lines, &rows, false).await?;
+    let appended = append_results(connection, lines, &rows, LineFreshness::GivenByRow).await?;
 
     for (new, appended) in lines.iter().zip(&appended) {
         if let (Some(changes), AppendResult::Added(..)) = (new.changes(), appended) {
@@ -98,26 +99,37 @@ async fn append_marked(
     Ok(appended)
 }
 
+/// How to tell whether an appended line is new.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum LineFreshness {
+    /// The rows come from [`APPEND_FRESH_SQL`], which fails unless every line is new.
+    AllNew,
+    /// The rows come from [`APPEND_SQL`], and have the column `added`.
+    GivenByRow,
+}
+
+/// The result for each of `lines`. A line for which the statement returned no row has no session.
 async fn append_results(
     connection: &mut TimedConnection,
     lines: &[NewLine],
     rows: &[PgRow],
-    all_fresh: bool,
+    freshness: LineFreshness,
 ) -> Result<Vec<AppendResult>, Error> {
     let mut appended = vec![AppendResult::NoSession; lines.len()];
     for row in rows {
-        let place = ordinal(row)?;
-        let (Some(new), Some(slot)) = (lines.get(place), appended.get_mut(place)) else {
-            return Err(strange("place of a line", &place.to_string()));
+        let index = request_index(row)?;
+        let (Some(new), Some(slot)) = (lines.get(index), appended.get_mut(index)) else {
+            return Err(invalid_stored_value("place of a line", &index.to_string()));
         };
         let order = count(row.try_get(1)?)?;
-        *slot = if all_fresh || row.try_get(2)? {
+        let is_added = freshness == LineFreshness::AllNew || row.try_get(2)?;
+        *slot = if is_added {
             AppendResult::Added(new.line(order), new.event_row(order))
         } else {
             AppendResult::Duplicate(SessionLine {
                 id: new.id,
                 order,
-                role: word(row.try_get(3)?)?,
+                role: stored_enum(row.try_get(3)?)?,
                 fallback: row.try_get(4)?,
                 changes: LineChanges::default(),
                 at: row.try_get(5)?,
@@ -129,14 +141,14 @@ async fn append_results(
 
     // A line that already existed may have been edited since.
     for (new, appended) in lines.iter().zip(&mut appended) {
-        if let AppendResult::Duplicate(known) = appended {
+        if let AppendResult::Duplicate(duplicate) = appended {
             let find = query!(
                 SESSION_LINE.sql(DatabaseKind::Postgres),
                 new.session,
                 new.id
             );
             if let Some(stored) = connection.row(find, decode).await? {
-                *known = stored;
+                *duplicate = stored;
             }
         }
     }
@@ -149,6 +161,7 @@ fn bind_lines<'q>(
     lines: &[NewLine],
     events: &[Option<LineAnnouncement>],
 ) -> Query<'q> {
+    // A line without an event has a null in each of the event's columns.
     let events = events.iter().map(Option::as_ref);
     let rows = events.clone().map(|event| Some(&event?.row));
     let envelopes = rows.clone().map(|row| Some(&row?.envelope));
@@ -187,6 +200,7 @@ impl LineAnnouncement {
     fn of(line: &NewLine) -> Option<Self> {
         // Quotes inside a JSON string are escaped, so this can't match anywhere else.
         const ORDER: &str = ",\"order\":4294967295";
+        // The largest order serves as a marker at which to split the data.
         let row = line.event_row(u32::MAX)?;
         let data = envelope_data(&row.envelope);
         let (head, tail) = match data.split_once(ORDER) {

@@ -27,15 +27,15 @@ pub(crate) const PING_MAX: Duration = Duration::from_secs(2);
 /// One item of a statement's result.
 type Answer = Either<PgQueryResult, PgRow>;
 
-/// A pooled connection on which every statement has a timeout, unless it goes through [`TimedConnection::patient`].
+/// A pooled connection on which every statement has a timeout, unless it goes through [`Self::without_timeout`].
 #[derive(Debug)]
 pub(crate) struct TimedConnection {
     connection: PoolConnection<Postgres>,
     answer_timeout: Duration,
     /// The SQL that begins a transaction, if every statement must run inside one.
-    begin: Option<SqlStr>,
+    pooler_begin: Option<SqlStr>,
     /// True if it is unknown whether a transaction is open on the connection.
-    is_unclear: bool,
+    is_state_unknown: bool,
 }
 
 impl TimedConnection {
@@ -47,8 +47,8 @@ impl TimedConnection {
         Self {
             connection,
             answer_timeout,
-            begin,
-            is_unclear: false,
+            pooler_begin: begin,
+            is_state_unknown: false,
         }
     }
 
@@ -57,46 +57,49 @@ impl TimedConnection {
     }
 
     /// The connection without the timeout, for long-running work.
-    pub(crate) fn patient(&mut self) -> Patient<'_> {
-        Patient(self)
+    pub(crate) fn without_timeout(&mut self) -> UntimedConnection<'_> {
+        UntimedConnection(self)
     }
 
-    fn is_alone(&self) -> bool {
-        self.begin.is_some() && PgTransactionManager::get_transaction_depth(&self.connection) == 0
+    /// True if every statement must run in a transaction, and none is open.
+    fn needs_own_transaction(&self) -> bool {
+        self.pooler_begin.is_some()
+            && PgTransactionManager::get_transaction_depth(&self.connection) == 0
     }
 
     async fn begin(&mut self) -> Result<(), Error> {
-        self.is_unclear = true;
-        let began = PgTransactionManager::begin(&mut self.connection, self.begin.clone());
+        // The flag stays set if this fails or is cancelled, so that `drop` closes the connection.
+        self.is_state_unknown = true;
+        let began = PgTransactionManager::begin(&mut self.connection, self.pooler_begin.clone());
         within(PING_MAX, began).await?;
-        self.is_unclear = false;
+        self.is_state_unknown = false;
         Ok(())
     }
 
     /// Runs a statement in its own transaction.
-    async fn run_alone<'q, E>(&mut self, query: E) -> Result<Vec<Answer>, Error>
+    async fn run_in_own_transaction<'q, E>(&mut self, query: E) -> Result<Vec<Answer>, Error>
     where
         E: 'q + Execute<'q, Postgres>,
     {
         self.begin().await?;
         // The connection must not be reused until the end of the transaction is confirmed.
-        self.is_unclear = true;
+        self.is_state_unknown = true;
         let answered = self.connection.fetch_many(query).try_collect().await;
         match &answered {
             Ok(_) => PgTransactionManager::commit(&mut self.connection).await?,
             Err(Error::Database(_)) => PgTransactionManager::rollback(&mut self.connection).await?,
             Err(_) => return answered,
         }
-        self.is_unclear = false;
+        self.is_state_unknown = false;
         answered
     }
 }
 
 /// A connection without a timeout.
 #[derive(Debug)]
-pub(crate) struct Patient<'c>(&'c mut TimedConnection);
+pub(crate) struct UntimedConnection<'c>(&'c mut TimedConnection);
 
-impl<'c> Executor<'c> for Patient<'c> {
+impl<'c> Executor<'c> for UntimedConnection<'c> {
     type Database = Postgres;
 
     fn fetch_many<'e, 'q: 'e, E>(self, query: E) -> BoxStream<'e, Result<Answer, Error>>
@@ -104,11 +107,11 @@ impl<'c> Executor<'c> for Patient<'c> {
         'c: 'e,
         E: 'q + Execute<'q, Postgres>,
     {
-        if !self.0.is_alone() {
+        if !self.0.needs_own_transaction() {
             return self.0.connection.fetch_many(query);
         }
         self.0
-            .run_alone(query)
+            .run_in_own_transaction(query)
             .map_ok(|all| stream::iter(all).map(Ok))
             .try_flatten_stream()
             .boxed()
@@ -119,11 +122,11 @@ impl<'c> Executor<'c> for Patient<'c> {
         'c: 'e,
         E: 'q + Execute<'q, Postgres>,
     {
-        if !self.0.is_alone() {
+        if !self.0.needs_own_transaction() {
             return self.0.connection.fetch_optional(query);
         }
         self.0
-            .run_alone(query)
+            .run_in_own_transaction(query)
             .map_ok(|all| all.into_iter().find_map(Either::right))
             .boxed()
     }
@@ -157,7 +160,7 @@ impl DerefMut for TimedConnection {
 impl Drop for TimedConnection {
     /// The pool pings a connection before taking it back, and would wait forever on a dead one.
     fn drop(&mut self) {
-        if self.is_unclear {
+        if self.is_state_unknown {
             self.connection.close_on_drop();
             return;
         }
@@ -175,10 +178,10 @@ impl<'c> Executor<'c> for &'c mut TimedConnection {
         E: 'q + Execute<'q, Postgres>,
     {
         let limit = self.answer_timeout;
-        let mut late = Box::pin(tokio::time::sleep(limit));
-        let mut answer = self.patient().fetch_many(query);
+        let mut deadline = Box::pin(tokio::time::sleep(limit));
+        let mut answer = self.without_timeout().fetch_many(query);
         stream::poll_fn(move |context| match answer.poll_next_unpin(context) {
-            Poll::Pending => late
+            Poll::Pending => deadline
                 .poll_unpin(context)
                 .map(|()| Some(Err(no_answer(limit)))),
             ready => ready,
@@ -191,7 +194,11 @@ impl<'c> Executor<'c> for &'c mut TimedConnection {
         'c: 'e,
         E: 'q + Execute<'q, Postgres>,
     {
-        within(self.answer_timeout, self.patient().fetch_optional(query)).boxed()
+        within(
+            self.answer_timeout,
+            self.without_timeout().fetch_optional(query),
+        )
+        .boxed()
     }
 
     fn prepare_with<'e>(
@@ -207,7 +214,7 @@ impl<'c> Executor<'c> for &'c mut TimedConnection {
     }
 }
 
-/// A transaction on such a connection; rolled back when dropped.
+/// A transaction on a [`TimedConnection`]. It is rolled back when dropped.
 #[derive(Debug)]
 pub(crate) struct Transaction(TimedConnection);
 
@@ -270,6 +277,6 @@ pub(crate) async fn within<T>(
 }
 
 fn no_answer(limit: Duration) -> Error {
-    let what = format!("no answer in {limit:?}");
-    Error::Io(io::Error::new(io::ErrorKind::TimedOut, what))
+    let message = format!("no answer in {limit:?}");
+    Error::Io(io::Error::new(io::ErrorKind::TimedOut, message))
 }

@@ -9,12 +9,17 @@ pub(crate) fn decode<T: DecodeRow>(row: &PgRow) -> Result<T> {
     decode_at(row, 0)
 }
 
-pub(crate) fn decode_at<T: DecodeRow>(row: &PgRow, at: usize) -> Result<T> {
-    T::decode(&mut ColumnCursor { row, next: at }).map_err(|error| Error::Decode(error.into()))
+/// Decodes a value whose columns begin at `first_column`.
+pub(crate) fn decode_at<T: DecodeRow>(row: &PgRow, first_column: usize) -> Result<T> {
+    T::decode(&mut ColumnCursor {
+        row,
+        next: first_column,
+    })
+    .map_err(|error| Error::Decode(error.into()))
 }
 
-pub(crate) fn column(row: &PgRow, at: usize) -> Result<SqlColumn<'_>> {
-    let value = row.try_get_raw(at)?;
+pub(crate) fn column(row: &PgRow, index: usize) -> Result<SqlColumn<'_>> {
+    let value = row.try_get_raw(index)?;
     if value.is_null() {
         return Ok(SqlColumn::Null);
     }
@@ -34,7 +39,7 @@ pub(crate) fn column(row: &PgRow, at: usize) -> Result<SqlColumn<'_>> {
         "TEXT[]" => list(get(&value)?, |text: String| SqlColumn::Text(text.into())),
         "INT8[]" => list(get(&value)?, SqlColumn::Integer),
         other => {
-            let why = format!("column {at} has the type {other}: cast it in the statement");
+            let why = format!("column {index} has the type {other}: cast it in the statement");
             return Err(Error::Decode(why.into()));
         }
     })

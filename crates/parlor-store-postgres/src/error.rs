@@ -17,6 +17,7 @@ const DISK_FULL: &str = "53100";
 pub(crate) fn is_disconnect(error: &Error) -> bool {
     match error {
         Error::Io(_) | Error::Protocol(_) | Error::WorkerCrashed | Error::BeginFailed => true,
+        // Class 08 is a connection exception. The codes 57P.. mean that the server has ended the session.
         Error::Database(cause) => cause
             .code()
             .is_some_and(|code| code.starts_with("08") || code.starts_with("57P")),
@@ -65,14 +66,19 @@ fn is_retryable(error: &Error) -> bool {
 fn remedy(error: &Error) -> Option<&'static str> {
     let code = error.as_database_error()?.code()?;
     match code.as_ref() {
+        // A table, a column or the schema doesn't exist.
         "42P01" | "42703" | "3F000" => Some(
             "the tables are not there or out of date; start the server once without --no-migrate to make them",
         ),
+        // Authentication failed.
         "28000" | "28P01" => Some("check user and password in the store's URL"),
+        // The database doesn't exist.
         "3D000" | DATABASE_DROPPED => {
             Some("create the database (createdb), or name another one in the store's URL")
         }
+        // A character is not valid in the encoding.
         "22021" => Some("leave NUL characters out of texts, which PostgreSQL can't keep"),
+        // The user lacks a privilege.
         "42501" => {
             Some("grant this user the rights on the schema, or name its owner in the store's URL")
         }

@@ -22,7 +22,7 @@ pub(crate) struct LedgerEntry {
     /// An upper bound on the times of its messages.
     pub(crate) until: DateTime<Utc>,
     /// The state before the batch.
-    pub(crate) found: PriorState,
+    pub(crate) prior: PriorState,
 }
 
 /// A conversation's state before a batch. The write is expressed as increments to it, so the counters need not be
@@ -42,7 +42,7 @@ impl LedgerEntry {
         (messages, asides): (i64, i64),
         (since, until): (DateTime<Utc>, DateTime<Utc>),
     ) -> Self {
-        let found = PriorState {
+        let prior = PriorState {
             exchanges: conversation.exchanges,
             status: conversation.status,
             messages,
@@ -54,7 +54,7 @@ impl LedgerEntry {
             asides,
             since,
             until,
-            found,
+            prior,
         }
     }
 
@@ -86,16 +86,17 @@ pub(crate) struct LedgerMessage<'a> {
     /// Its position among the messages the batch adds to the conversation, from 1.
     pub(crate) offset: i64,
     /// Its position among the batch's changes.
-    pub(crate) place: i64,
+    pub(crate) change_number: i64,
 }
 
 /// An opening or closing to be logged.
 #[derive(Debug)]
 pub(crate) struct LoggedChange {
+    /// `opened` or `closed`.
     pub(crate) what: &'static str,
     pub(crate) conversation: Conversation,
     /// Its position among the batch's changes.
-    pub(crate) place: i64,
+    pub(crate) change_number: i64,
 }
 
 /// Accumulates the result of a batch, one step at a time.
@@ -103,12 +104,15 @@ pub(crate) struct LoggedChange {
 pub(crate) struct Ledger<'a> {
     entries: HashMap<ConversationId, (LedgerEntry, WriteKind)>,
     /// Messages that are stored or about to be. Includes only stored messages that were looked up.
-    present: HashSet<MessageId>,
+    stored_messages: HashSet<MessageId>,
+    /// The messages that the batch adds.
     pub(crate) said: Vec<LedgerMessage<'a>>,
+    /// The openings and closings that the batch logs.
     pub(crate) happened: Vec<LoggedChange>,
     /// Ordered by id, so that all batches write rows in the same order.
     pub(crate) sends: BTreeMap<EventId, &'a OutboxRow>,
     pub(crate) clears: BTreeSet<EventId>,
+    /// How many changes the batch logs.
     changes: i64,
     /// True if the step that was applied last is stale.
     is_stale: bool,
@@ -119,19 +123,23 @@ pub(crate) struct Ledger<'a> {
 pub(crate) struct OrphanMessage(pub(crate) MessageId, pub(crate) ConversationId);
 
 impl<'a> Ledger<'a> {
-    /// Creates a ledger from the `known` conversations and the ids of messages that are already stored.
-    pub(crate) fn new(known: Vec<LedgerEntry>, present: HashSet<MessageId>) -> Self {
-        let entries = known
+    /// Creates a ledger from the existing conversations and the ids of messages that are already stored.
+    pub(crate) fn new(
+        conversations: Vec<LedgerEntry>,
+        stored_messages: HashSet<MessageId>,
+    ) -> Self {
+        let entries = conversations
             .into_iter()
             .map(|e| (e.conversation.id, (e, WriteKind::Unchanged)))
             .collect();
         Self {
             entries,
-            present,
+            stored_messages,
             ..Self::default()
         }
     }
 
+    /// Adds a step to the batch if its guard holds. Its outbox clears apply even if the step is stale.
     pub(crate) fn apply(&mut self, step: &'a Effects) -> Result<CommitOutcome, OrphanMessage> {
         for id in &step.clears {
             // A row that was put back must survive its sender's clear.
@@ -141,22 +149,24 @@ impl<'a> Ledger<'a> {
             }
         }
 
-        self.is_stale = (step.follows && self.is_stale) || !self.holds(step);
+        // A step that follows a stale one in a chain is stale too.
+        self.is_stale = (step.follows && self.is_stale) || !self.guard_holds(step);
         if self.is_stale {
             return Ok(CommitOutcome::Stale);
         }
 
-        let mut ended = Vec::new();
+        let mut opened_as_closed = Vec::new();
         for conversation in &step.opened {
-            if self.open(conversation) && !conversation.is_active() {
-                ended.push(conversation);
+            let is_new = self.open(conversation);
+            if is_new && !conversation.is_active() {
+                opened_as_closed.push(conversation);
             }
         }
         for new in &step.messages {
-            self.say(new, &step.guard)?;
+            self.add_message(new, &step.guard)?;
         }
         self.advance(&step.guard);
-        for conversation in ended {
+        for conversation in opened_as_closed {
             self.log("closed", conversation.clone());
         }
 
@@ -167,7 +177,7 @@ impl<'a> Ledger<'a> {
         Ok(CommitOutcome::Applied)
     }
 
-    fn holds(&self, step: &Effects) -> bool {
+    fn guard_holds(&self, step: &Effects) -> bool {
         match &step.guard {
             Guard::None => true,
             // Moves are decided by the database (`travel`) and never reach this point.
@@ -182,7 +192,10 @@ impl<'a> Ledger<'a> {
             Guard::Aside { conversation, late } => {
                 let found = self.conversation(conversation);
                 found.is_some_and(|found| *late || found.is_active())
-                    && !step.messages.iter().any(|new| self.says(&new.message.id))
+                    && !step
+                        .messages
+                        .iter()
+                        .any(|new| self.has_message(&new.message.id))
             }
             Guard::Open => step
                 .opened
@@ -207,42 +220,44 @@ impl<'a> Ledger<'a> {
             ended_at: None,
             ..conversation.clone()
         };
-        let place = self.log("opened", active);
+        let change_number = self.log("opened", active);
         let entry = LedgerEntry::uncounted(conversation.clone());
         self.entries
-            .insert(conversation.id, (entry, WriteKind::Opened(place)));
+            .insert(conversation.id, (entry, WriteKind::Opened(change_number)));
         true
     }
 
-    fn say(&mut self, new: &'a NewMessage, guard: &Guard) -> Result<(), OrphanMessage> {
+    /// Adds a message to the batch, unless it is already stored.
+    fn add_message(&mut self, new: &'a NewMessage, guard: &Guard) -> Result<(), OrphanMessage> {
         let message = &new.message;
-        if !self.present.insert(message.id) {
+        if !self.stored_messages.insert(message.id) {
             return Ok(());
         }
 
-        let place = self.next_place();
-        let (entry, mark) = self
+        let change_number = self.next_change_number();
+        let (entry, write_kind) = self
             .entries
             .get_mut(&message.conversation_id)
             .ok_or(OrphanMessage(message.id, message.conversation_id))?;
-        touch(mark);
+        mark_changed(write_kind);
         entry.messages += 1;
         entry.asides += i64::from(message.kind == MessageKind::Aside);
         entry.since = entry.since.min(message.created_at);
         entry.until = entry.until.max(message.created_at);
 
-        let numbered_here = matches!(guard, Guard::Aside { .. });
+        // Asides are numbered by the store, separately from lines.
+        let is_aside = matches!(guard, Guard::Aside { .. });
         self.said.push(LedgerMessage {
             message,
             audience: &new.audience,
             latency: new.latency,
-            order: if numbered_here {
+            order: if is_aside {
                 entry.asides
             } else {
                 i64::from(message.order)
             },
-            offset: entry.messages - entry.found.messages,
-            place,
+            offset: entry.messages - entry.prior.messages,
+            change_number,
         });
         Ok(())
     }
@@ -256,10 +271,10 @@ impl<'a> Ledger<'a> {
         else {
             return;
         };
-        let Some((entry, mark)) = self.entries.get_mut(conversation) else {
+        let Some((entry, write_kind)) = self.entries.get_mut(conversation) else {
             return;
         };
-        touch(mark);
+        mark_changed(write_kind);
         entry.conversation.exchanges += 1;
         if let Some(now) = *close_at {
             self.close(*conversation, now);
@@ -268,10 +283,10 @@ impl<'a> Ledger<'a> {
 
     /// Closes a conversation that is active.
     pub(crate) fn close(&mut self, id: ConversationId, now: DateTime<Utc>) {
-        let Some((entry, mark)) = self.entries.get_mut(&id) else {
+        let Some((entry, write_kind)) = self.entries.get_mut(&id) else {
             return;
         };
-        touch(mark);
+        mark_changed(write_kind);
         entry.conversation.status = ConversationStatus::Closed;
         entry.conversation.ended_at = Some(now);
         let conversation = entry.conversation.clone();
@@ -280,16 +295,16 @@ impl<'a> Ledger<'a> {
 
     /// Logs an opening or a closing and returns its position.
     fn log(&mut self, what: &'static str, conversation: Conversation) -> i64 {
-        let place = self.next_place();
+        let change_number = self.next_change_number();
         self.happened.push(LoggedChange {
             what,
             conversation,
-            place,
+            change_number,
         });
-        place
+        change_number
     }
 
-    fn next_place(&mut self) -> i64 {
+    fn next_change_number(&mut self) -> i64 {
         self.changes += 1;
         self.changes
     }
@@ -318,9 +333,9 @@ impl<'a> Ledger<'a> {
     /// same conversations can't deadlock.
     pub(crate) fn opened(&self) -> Vec<(&LedgerEntry, i64)> {
         let mut opened = Vec::new();
-        for (entry, mark) in self.entries.values() {
-            if let WriteKind::Opened(place) = mark {
-                opened.push((entry, *place));
+        for (entry, write_kind) in self.entries.values() {
+            if let WriteKind::Opened(change_number) = write_kind {
+                opened.push((entry, *change_number));
             }
         }
         opened.sort_by_key(|(entry, _)| entry.conversation.id);
@@ -340,13 +355,13 @@ impl<'a> Ledger<'a> {
     }
 
     /// True when a message of this id is stored or about to be.
-    pub(crate) fn says(&self, message: &MessageId) -> bool {
-        self.present.contains(message)
+    pub(crate) fn has_message(&self, message: &MessageId) -> bool {
+        self.stored_messages.contains(message)
     }
 }
 
-fn touch(mark: &mut WriteKind) {
-    if *mark == WriteKind::Unchanged {
-        *mark = WriteKind::Changed;
+fn mark_changed(write_kind: &mut WriteKind) {
+    if *write_kind == WriteKind::Unchanged {
+        *write_kind = WriteKind::Changed;
     }
 }

@@ -71,6 +71,7 @@ async fn attempt(
     pooler_begin: Option<SqlStr>,
     lock_timeout: &str,
 ) -> Result<(), MigrateError> {
+    // Behind a pooler, the setting is local to the transaction.
     let set_timeout = sqlx::query("SELECT set_config('lock_timeout', $1, $2)")
         .bind(lock_timeout)
         .bind(pooler_begin.is_some());

@@ -63,6 +63,7 @@ impl OwnObjects {
     /// Returns true if the table, partition or view of this name is Parlor's.
     pub fn has_relation(&self, name: &str) -> bool {
         let is_partition = name.strip_prefix(PARTITION_PREFIX).is_some_and(|month| {
+            // The rest of the name is the year and the month.
             month.len() == "2026m01".len() && month.chars().all(|c| c.is_ascii_digit() || c == 'm')
         });
         self.tables.contains(name)
@@ -94,7 +95,7 @@ impl PostgresStore {
     /// Fails if another program has an object with a name that a pending migration needs.
     pub(crate) async fn check_names_are_free(&self) -> PortResult<()> {
         // The names are read first. If another process migrates meanwhile, its objects then count as Parlor's.
-        let mut taken = self
+        let mut clashing_names = self
             .with_connection(
                 "can't list the database's tables",
                 |mut connection| async move {
@@ -106,18 +107,20 @@ impl PostgresStore {
             .await?;
         let applied = self.applied_migrations().await?;
 
-        if applied.is_empty() || schema::has_ours(&applied) {
+        if applied.is_empty() || schema::has_own_migration(&applied) {
             // A newer or edited schema is reported by the caller.
             let Ok(applied_sql) = schema::sql_of(&applied) else {
                 return Ok(());
             };
             let ours = relations_of(applied_sql.into_iter());
             let needed = relations_of(schema::pending_sql(&applied));
-            taken.retain(|name| needed.contains(name.as_str()) && !ours.contains(name.as_str()));
+            clashing_names
+                .retain(|name| needed.contains(name.as_str()) && !ours.contains(name.as_str()));
         } else {
-            taken = vec![MIGRATIONS_TABLE.to_owned()];
+            // The table of migrations belongs to another program.
+            clashing_names = vec![MIGRATIONS_TABLE.to_owned()];
         }
-        if taken.is_empty() {
+        if clashing_names.is_empty() {
             return Ok(());
         }
 
@@ -130,7 +133,10 @@ impl PostgresStore {
         };
         Err(PortError::terminal(
             "the database has another program's tables with names that Parlor needs",
-            format_args!("{}. Nothing was changed. {remedy}", taken.join(", ")),
+            format_args!(
+                "{}. Nothing was changed. {remedy}",
+                clashing_names.join(", ")
+            ),
         ))
     }
 

@@ -31,11 +31,13 @@ macro_rules! bind {
 }
 pub(crate) use {bind, query};
 
+/// A value that can be converted to the type in which the driver binds it.
 pub(crate) trait SqlParameter {
     type Bound;
     fn bound(self) -> Self::Bound;
 }
 
+/// Implements [`SqlParameter`]. Each entry reads `BoundType: |value: Type, Type| conversion;`.
 macro_rules! bound_as {
     ($($bound:ty: |$value:ident: $($kind:ty),+| $convert:expr;)*) => {$($(
         impl<'a> SqlParameter for $kind {

@@ -32,7 +32,7 @@ const NAMED_BY_POOLER: &str = "PGBOUNCER_";
 pub(crate) struct Connector {
     pub(crate) options: PgConnectOptions,
     /// SQL run on each new connection to apply the settings, if they can't go in the startup message.
-    pub(crate) greeting: Option<SqlStr>,
+    pub(crate) setup_sql: Option<SqlStr>,
     /// The SQL that begins a transaction, behind a pooler in transaction mode.
     pub(crate) begin: Option<SqlStr>,
 }
@@ -41,19 +41,19 @@ impl Connector {
     /// Connects with `options` and detects whether there is a pooler. `bare` is the same options without any
     /// settings. Makes one connection outside the pool, because its error gives the cause, whereas the pool would
     /// only report a timeout.
-    pub(crate) async fn find(
+    pub(crate) async fn detect(
         options: PgConnectOptions,
         bare: PgConnectOptions,
         address: &str,
     ) -> PortResult<Self> {
         let what = format!("can't connect to PostgreSQL at {address}");
         let settings = settings_of(options.get_options().unwrap_or_default());
-        let found = tokio::time::timeout(CONNECT_TIMEOUT, async {
+        let detection = tokio::time::timeout(CONNECT_TIMEOUT, async {
             match options.connect().await {
                 Ok(mut connection) => {
-                    let holds = settings_apply(&mut connection, &settings).await?;
+                    let took_effect = settings_apply(&mut connection, &settings).await?;
                     connection.close().await?;
-                    if holds {
+                    if took_effect {
                         return Ok(Self::direct(options));
                     }
                 }
@@ -63,16 +63,16 @@ impl Connector {
             Self::through_pooler(bare, &settings).await
         });
 
-        let found = found.await.map_err(|_| {
+        let detected = detection.await.map_err(|_| {
             PortError::retryable(&what, format!("no answer in {CONNECT_TIMEOUT:?}"))
         })?;
-        found.map_err(|error| port_error(&what, &error))
+        detected.map_err(|error| port_error(&what, &error))
     }
 
     fn direct(options: PgConnectOptions) -> Self {
         Self {
             options,
-            greeting: None,
+            setup_sql: None,
             begin: None,
         }
     }
@@ -88,21 +88,21 @@ impl Connector {
             first.close().await?;
             tracing::info!("PostgreSQL is behind a pooler that lends connections by session");
             return Ok(Self {
-                greeting: set(settings, false).map(sql),
+                setup_sql: set_config_sql(settings, false).map(sql),
                 ..Self::direct(options)
             });
         }
 
-        let begin =
-            set(settings, true).map_or_else(|| "BEGIN".to_owned(), |set| format!("BEGIN; {set}"));
-        let prepares = tracks_statements(&mut first).await?;
+        let begin = set_config_sql(settings, true)
+            .map_or_else(|| "BEGIN".to_owned(), |set| format!("BEGIN; {set}"));
+        let can_reuse_statements = tracks_statements(&mut first).await?;
         first.close().await?;
         tracing::info!(
-            prepared_statements = prepares,
+            prepared_statements = can_reuse_statements,
             "PostgreSQL is behind a pooler that lends connections by transaction"
         );
 
-        if !prepares {
+        if !can_reuse_statements {
             options = options.statement_cache_capacity(0);
         }
         Ok(Self {
@@ -114,17 +114,20 @@ impl Connector {
     /// A connection outside of any pool.
     pub(crate) async fn connect(&self) -> Result<PgConnection, Error> {
         let mut connection = self.options.connect().await?;
-        if let Some(greeting) = &self.greeting {
-            greet(&mut connection, greeting.clone()).await?;
+        if let Some(greeting) = &self.setup_sql {
+            apply_settings(&mut connection, greeting.clone()).await?;
         }
         Ok(connection)
     }
 }
 
 /// Applies the settings to a new connection.
-pub(crate) async fn greet(connection: &mut PgConnection, greeting: SqlStr) -> Result<(), Error> {
-    let greeted = sqlx::raw_sql(greeting).execute(connection);
-    within(CONNECT_TIMEOUT, greeted).await.map(|_| ())
+pub(crate) async fn apply_settings(
+    connection: &mut PgConnection,
+    setup_sql: SqlStr,
+) -> Result<(), Error> {
+    let applying = sqlx::raw_sql(setup_sql).execute(connection);
+    within(CONNECT_TIMEOUT, applying).await.map(|_| ())
 }
 
 fn sql(text: String) -> SqlStr {
@@ -147,12 +150,12 @@ async fn settings_apply(
     let Some((name, value)) = settings.last() else {
         return Ok(true);
     };
-    let found: Option<String> = sqlx::query_scalar("SELECT current_setting($1, true)")
+    let current_value: Option<String> = sqlx::query_scalar("SELECT current_setting($1, true)")
         .bind(name)
         .persistent(false)
         .fetch_one(connection)
         .await?;
-    Ok(found.as_deref() == Some(value))
+    Ok(current_value.as_deref() == Some(value))
 }
 
 /// Whether two of our connections share a server connection, or one switches between server connections.
@@ -160,17 +163,17 @@ async fn is_transaction_mode(
     options: &PgConnectOptions,
     first: &mut PgConnection,
 ) -> Result<bool, Error> {
-    let own = backend(first).await?;
+    let first_pid = backend_pid(first).await?;
     // If a pooler in session mode has only one connection for us, the second one times out.
     let Ok(mut second) = within(PING_MAX, options.connect()).await else {
         return Ok(false);
     };
 
     for _ in 0..ROUNDS {
-        let Ok(other) = within(PING_MAX, backend(&mut second)).await else {
+        let Ok(second_pid) = within(PING_MAX, backend_pid(&mut second)).await else {
             return Ok(false);
         };
-        if other == own || backend(first).await? != own {
+        if second_pid == first_pid || backend_pid(first).await? != first_pid {
             second.close().await?;
             return Ok(true);
         }
@@ -179,7 +182,7 @@ async fn is_transaction_mode(
     Ok(false)
 }
 
-async fn backend(connection: &mut PgConnection) -> Result<i32, Error> {
+async fn backend_pid(connection: &mut PgConnection) -> Result<i32, Error> {
     let row = sqlx::raw_sql(BACKEND_SQL).fetch_one(connection).await?;
     sqlx::Row::try_get(&row, 0)
 }
@@ -187,18 +190,18 @@ async fn backend(connection: &mut PgConnection) -> Result<i32, Error> {
 /// Whether the pooler makes a prepared statement available on every server connection it assigns.
 async fn tracks_statements(connection: &mut PgConnection) -> Result<bool, Error> {
     let mut transaction = connection.begin().await?;
-    let asked: Result<String, Error> = sqlx::query_scalar(OWN_NAME_SQL)
+    let name_result: Result<String, Error> = sqlx::query_scalar(OWN_NAME_SQL)
         .fetch_one(&mut *transaction)
         .await;
-    let name = match asked {
+    let name = match name_result {
         Ok(name) => name,
         // Another client's statement already has that name on the server.
         Err(Error::Database(_)) => return transaction.rollback().await.map(|()| false),
         Err(error) => return Err(error),
     };
 
-    let keeps = name.starts_with(NAMED_BY_POOLER);
-    if !keeps {
+    let is_tracked = name.starts_with(NAMED_BY_POOLER);
+    if !is_tracked {
         // The statement would get in the way of the next client on this server connection.
         let forget = format!("DEALLOCATE \"{}\"", name.replace('"', "\"\""));
         sqlx::raw_sql(sql(forget))
@@ -206,19 +209,22 @@ async fn tracks_statements(connection: &mut PgConnection) -> Result<bool, Error>
             .await?;
     }
     transaction.commit().await?;
-    Ok(keeps)
+    Ok(is_tracked)
 }
 
 /// The SQL that applies all settings, for the session or for the transaction.
-fn set(settings: &[(String, String)], is_local: bool) -> Option<String> {
-    let mut all = String::new();
+fn set_config_sql(settings: &[(String, String)], is_local: bool) -> Option<String> {
+    let mut statement = String::new();
     for (name, value) in settings {
-        let before = if all.is_empty() { "SELECT" } else { "," };
+        let before = if statement.is_empty() { "SELECT" } else { "," };
         let name = name.replace('\'', "''");
         let value = value.replace('\'', "''");
-        let _ = write!(all, "{before} set_config('{name}', '{value}', {is_local})");
+        let _ = write!(
+            statement,
+            "{before} set_config('{name}', '{value}', {is_local})"
+        );
     }
-    (!all.is_empty()).then_some(all)
+    (!statement.is_empty()).then_some(statement)
 }
 
 /// Parses startup options: `-c name=value` or `--name=value`. A backslash escapes the next character.
@@ -274,10 +280,10 @@ mod tests {
             PgConnectOptions::new().options([("jit", "off"), ("search_path", r"o'neil, a\b")]);
         let given = format!("--work-mem=8MB {}", options.get_options().unwrap());
         assert_eq!(
-            set(&settings_of(&given), true).unwrap(),
+            set_config_sql(&settings_of(&given), true).unwrap(),
             r"SELECT set_config('work_mem', '8MB', true), set_config('jit', 'off', true), set_config('search_path', 'o''neil, a\b', true)"
         );
-        assert_eq!(set(&settings_of(""), false), None);
+        assert_eq!(set_config_sql(&settings_of(""), false), None);
     }
 
     #[test]

@@ -34,12 +34,16 @@ impl Recent {
     /// Removes and returns the conversations of the scenes being committed; `None` unless all are cached.
     pub(crate) fn take_loaded(&self, ids: &[ConversationId]) -> Option<Vec<Conversation>> {
         let mut loaded = self.loaded.lock();
-        let left: Vec<_> = ids.iter().filter_map(|id| loaded.remove(id)).collect();
-        (left.len() == ids.len()).then_some(left)
+        let cached: Vec<_> = ids.iter().filter_map(|id| loaded.remove(id)).collect();
+        (cached.len() == ids.len()).then_some(cached)
     }
 
-    /// Caches the committed messages. `before` is each changed conversation's previous message count.
-    pub(crate) fn note(&self, ledger: &Ledger<'_>, before: &HashMap<ConversationId, i64>) {
+    /// Caches the committed messages. `prior_counts` has each changed conversation's previous message count.
+    pub(crate) fn cache_committed(
+        &self,
+        ledger: &Ledger<'_>,
+        prior_counts: &HashMap<ConversationId, i64>,
+    ) {
         self.messages.note(ledger.said.iter().map(|said| {
             let id = said.message.conversation_id;
             let conversation = ledger.conversation(&id);
@@ -48,7 +52,7 @@ impl Recent {
                 conversation,
                 message: said.message.numbered(order),
                 audience: Arc::clone(said.audience),
-                position: before.get(&id).copied().unwrap_or(0) + said.offset,
+                position: prior_counts.get(&id).copied().unwrap_or(0) + said.offset,
                 ends: conversation.is_some_and(|known| known.status == ConversationStatus::Closed),
             }
         }));

@@ -36,8 +36,8 @@ where
     row.try_get(0)
 }
 
-/// Reads the first column, a position that SQL counts from 1, as an index.
-pub(crate) fn ordinal(row: &PgRow) -> Result<usize, Error> {
+/// Reads the first column, a position in the statement's input arrays that SQL counts from 1, as an index.
+pub(crate) fn request_index(row: &PgRow) -> Result<usize, Error> {
     Ok(usize::try_from(row.try_get::<i64, _>(0)? - 1).unwrap_or(usize::MAX))
 }
 
@@ -69,20 +69,20 @@ pub(crate) fn names(row: &PgRow, at: usize) -> Result<Vec<Name>, Error> {
 
 /// A count that the schema keeps as `bigint`.
 pub(crate) fn count(number: i64) -> Result<u32, Error> {
-    u32::try_from(number).map_err(|_| strange("count", &number.to_string()))
+    u32::try_from(number).map_err(|_| invalid_stored_value("count", &number.to_string()))
 }
 
 pub(crate) fn slug(text: &str) -> Result<Slug, Error> {
-    Slug::new(text).map_err(|_| strange("world", text))
+    Slug::new(text).map_err(|_| invalid_stored_value("world", text))
 }
 
 /// Parses a stored enum.
-pub(crate) fn word<T: StoredEnum>(text: &str) -> Result<T, Error> {
-    T::of_word(text).ok_or_else(|| strange(std::any::type_name::<T>(), text))
+pub(crate) fn stored_enum<T: StoredEnum>(text: &str) -> Result<T, Error> {
+    T::of_word(text).ok_or_else(|| invalid_stored_value(std::any::type_name::<T>(), text))
 }
 
 /// The error for a stored value that this program never writes.
-pub(crate) fn strange(what: &str, value: &str) -> Error {
+pub(crate) fn invalid_stored_value(what: &str, value: &str) -> Error {
     Error::Decode(format!("the database holds '{value}', which is not a valid {what}").into())
 }
 
@@ -90,6 +90,7 @@ pub(crate) fn strange(what: &str, value: &str) -> Error {
 /// passed as such literals.
 pub(crate) fn array_text(items: &[impl AsRef<str>]) -> String {
     let items = items.iter().map(AsRef::as_ref);
+    // Two braces, and for each item two quotes and a comma.
     let mut text =
         String::with_capacity(2 + items.clone().map(|item| item.len() + 3).sum::<usize>());
     text.push('{');

@@ -57,7 +57,7 @@ pub(crate) fn tables() -> Vec<&'static str> {
 }
 
 /// True if any of these applied migrations is Parlor's. Other programs record theirs in a table of the same name.
-pub(crate) fn has_ours(applied: &HashMap<i64, Vec<u8>>) -> bool {
+pub(crate) fn has_own_migration(applied: &HashMap<i64, Vec<u8>>) -> bool {
     MIGRATIONS.iter().any(|known| {
         applied
             .get(&known.version)
@@ -68,7 +68,7 @@ pub(crate) fn has_ours(applied: &HashMap<i64, Vec<u8>>) -> bool {
 /// True if these migrations include all of the first release's. No server has run on a store with fewer.
 pub(crate) fn may_have_data(applied: &HashMap<i64, Vec<u8>>) -> bool {
     const LAST_OF_FIRST_RELEASE: i64 = 25;
-    applied.contains_key(&LAST_OF_FIRST_RELEASE) && has_ours(applied)
+    applied.contains_key(&LAST_OF_FIRST_RELEASE) && has_own_migration(applied)
 }
 
 /// The SQL of the migrations that are not among these.
@@ -83,18 +83,20 @@ pub(crate) fn pending_sql(applied: &HashMap<i64, Vec<u8>>) -> impl Iterator<Item
 pub(crate) fn sql_of(applied: &HashMap<i64, Vec<u8>>) -> PortResult<Vec<&'static str>> {
     let mut versions = applied.keys();
     if let Some(version) = versions.find(|version| !MIGRATIONS.version_exists(**version)) {
-        return Err(newer(READING, *version));
+        return Err(newer_schema_error(READING, *version));
     }
 
-    let mut all = Vec::new();
+    let mut applied_sql = Vec::new();
     for known in MIGRATIONS.iter() {
         match applied.get(&known.version) {
-            Some(sum) if **sum != *known.checksum => return Err(edited(READING, known.version)),
-            Some(_) => all.push(known.sql.as_str()),
+            Some(sum) if **sum != *known.checksum => {
+                return Err(edited_migration_error(READING, known.version));
+            }
+            Some(_) => applied_sql.push(known.sql.as_str()),
             None => {}
         }
     }
-    Ok(all)
+    Ok(applied_sql)
 }
 
 /// After a restore into another server, the log may carry transaction ids that this server has not reached, and
@@ -116,7 +118,7 @@ impl PostgresStore {
     /// The checksums of the applied migrations, by version.
     pub(crate) async fn applied_migrations(&self) -> PortResult<HashMap<i64, Vec<u8>>> {
         self.with_transaction(READING, |mut transaction| async move {
-            let applied = applied(&mut transaction).await?;
+            let applied = read_applied_migrations(&mut transaction).await?;
             transaction.rollback().await?;
             Ok(applied)
         })
@@ -127,6 +129,7 @@ impl PostgresStore {
     pub(crate) async fn schema_pending(&self) -> PortResult<Vec<String>> {
         self.check_names_are_free().await?;
         let applied = self.applied_migrations().await?;
+        // This fails if the schema is newer than this program, or one of its migrations differs.
         sql_of(&applied)?;
         Ok(MIGRATIONS
             .iter()
@@ -186,8 +189,8 @@ impl PostgresStore {
                     LOCK_RETRIES_MAX.as_secs()
                 ),
             ),
-            MigrateError::VersionMissing(version) => newer(what, version),
-            MigrateError::VersionMismatch(version) => edited(what, version),
+            MigrateError::VersionMissing(version) => newer_schema_error(what, version),
+            MigrateError::VersionMismatch(version) => edited_migration_error(what, version),
             MigrateError::Execute(error) => self.failed(what, &error),
             MigrateError::ExecuteMigration(error, version) => {
                 self.failed(&format!("{what}: migration {version}"), &error)
@@ -217,7 +220,9 @@ async fn adopt_log(connection: &mut PgConnection, begin: SqlStr) -> Result<u64, 
     Ok(adopted)
 }
 
-async fn applied(connection: &mut PgConnection) -> Result<HashMap<i64, Vec<u8>>, sqlx::Error> {
+async fn read_applied_migrations(
+    connection: &mut PgConnection,
+) -> Result<HashMap<i64, Vec<u8>>, sqlx::Error> {
     let exists: bool = sqlx::query_scalar("SELECT to_regclass('_sqlx_migrations') IS NOT NULL")
         .fetch_one(&mut *connection)
         .await?;
@@ -231,7 +236,7 @@ async fn applied(connection: &mut PgConnection) -> Result<HashMap<i64, Vec<u8>>,
     Ok(rows.into_iter().collect())
 }
 
-fn newer(what: &str, version: i64) -> PortError {
+fn newer_schema_error(what: &str, version: i64) -> PortError {
     let cause = format!(
         "the schema is newer than this program (it has migration {version}), so {}; update the program",
         parlor_ports::data_format::too_new()
@@ -239,7 +244,7 @@ fn newer(what: &str, version: i64) -> PortError {
     PortError::terminal(what, cause)
 }
 
-fn edited(what: &str, version: i64) -> PortError {
+fn edited_migration_error(what: &str, version: i64) -> PortError {
     let cause = format!(
         "migration {version} was applied by a build of this program that had another one of that \
          number; use that build, or an empty database"

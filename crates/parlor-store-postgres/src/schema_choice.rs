@@ -40,16 +40,17 @@ impl PostgresStore {
         options: PostgresOptions,
         clock: Arc<dyn Clock>,
     ) -> PortResult<Self> {
-        let (url, named) = without_schema(url);
-        let store = Self::connect_plainly(&url, options.clone(), clock.clone()).await?;
+        let (url, url_schema) = without_schema(url);
+        let store = Self::connect_without_url_schema(&url, options.clone(), clock.clone()).await?;
+        // A schema in the options takes precedence over the URL's.
         if options.schema.is_some() {
             return Ok(store);
         }
-        let Some(schema) = named else {
+        let Some(schema) = url_schema else {
             return Ok(store);
         };
 
-        if store.takes_the_place_of(schema).await? {
+        if store.overrides_named_schema(schema).await? {
             tracing::warn!(
                 "the URL names the schema '{schema}', but the store in the default schema is used, because it has \
                  Parlor's data: remove 'schema' from the URL or, for a second store, create an empty schema and name that"
@@ -58,7 +59,7 @@ impl PostgresStore {
         }
         store.close_connections().await;
         let schema = Some(schema.to_owned());
-        Self::connect_plainly(&url, PostgresOptions { schema, ..options }, clock).await
+        Self::connect_without_url_schema(&url, PostgresOptions { schema, ..options }, clock).await
     }
 
     /// The schema that the store was told to use; `None` if it uses the first in the user's search path.
@@ -68,21 +69,22 @@ impl PostgresStore {
 
     /// True if this store, which is in the default schema, must be used although the URL names `schema`. Earlier releases
     /// ignored the parameter, and their data must not seem to vanish. An empty schema is taken as made for a new store.
-    async fn takes_the_place_of(&self, schema: &str) -> PortResult<bool> {
-        let is_meant = self
+    async fn overrides_named_schema(&self, schema: &str) -> PortResult<bool> {
+        let is_schema_intended = self
             .with_transaction("can't look for the schema", |mut transaction| async move {
-                let mut is_meant = false;
-                for sql in [HAS_STORE_SQL, IS_EMPTY_SQL] {
-                    is_meant |= sqlx::query_scalar::<_, bool>(sql)
-                        .bind(schema)
-                        .fetch_one(&mut *transaction)
-                        .await?;
-                }
+                let has_store: bool = sqlx::query_scalar(HAS_STORE_SQL)
+                    .bind(schema)
+                    .fetch_one(&mut *transaction)
+                    .await?;
+                let is_empty: bool = sqlx::query_scalar(IS_EMPTY_SQL)
+                    .bind(schema)
+                    .fetch_one(&mut *transaction)
+                    .await?;
                 transaction.rollback().await?;
-                Ok(is_meant)
+                Ok(has_store || is_empty)
             })
             .await?;
-        if is_meant {
+        if is_schema_intended {
             return Ok(false);
         }
 

@@ -26,12 +26,12 @@ impl Database for PostgresStore {
 
     async fn run_queries(&self, doing: &str, queries: Vec<Query>) -> PortResult<QueryOutput> {
         self.with_connection(&format!("can't {doing}"), |mut connection| async move {
-            let mut last = QueryOutput::default();
+            let mut last_output = QueryOutput::default();
             for query in &queries {
-                last = run(&mut connection, query).await?;
+                last_output = run(&mut connection, query).await?;
             }
             self.keep_warm(*connection);
-            Ok(last)
+            Ok(last_output)
         })
         .await
     }
@@ -76,7 +76,7 @@ async fn fetch(connection: &mut TimedConnection, query: &Query) -> Result<QueryO
     let statement = sqlx::query(query.sql(DatabaseKind::Postgres));
     let statement = query.parameters().iter().fold(statement, bind);
     let mut answers = if query.is_slow {
-        connection.patient().fetch_many(statement)
+        connection.without_timeout().fetch_many(statement)
     } else {
         connection.fetch_many(statement)
     };

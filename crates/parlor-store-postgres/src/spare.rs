@@ -18,13 +18,13 @@ type SpareSlot = Mutex<Vec<TimedConnection>>;
 pub(crate) struct SpareConnections(Mutex<Weak<SpareSlot>>);
 
 impl SpareConnections {
-    /// Takes the one that was used last.
+    /// Takes the connection that was used last.
     pub(crate) fn take(&self) -> Option<TimedConnection> {
         self.0.lock().upgrade()?.lock().pop()
     }
 
-    /// Returns all of them to the pool, which checks them.
-    pub(crate) fn give_back(&self) {
+    /// Returns all spare connections to the pool, which checks them.
+    pub(crate) fn return_to_pool(&self) {
         if let Some(slot) = self.0.lock().upgrade() {
             slot.lock().clear();
         }

@@ -68,7 +68,7 @@ impl PostgresStore {
         row.ok_or_else(|| self.failed(what, &Error::RowNotFound))
     }
 
-    /// Not generic, so that it is compiled once.
+    /// Runs a statement and returns its rows undecoded. It is not generic, so that it is compiled once.
     async fn raw_rows(&self, what: &str, statement: Query<'_>) -> PortResult<Vec<PgRow>> {
         self.with_connection(what, |mut connection| async move {
             let rows = statement.fetch_all(&mut *connection).await?;
@@ -89,7 +89,7 @@ impl PostgresStore {
     }
 
     /// Runs a statement and returns whether it changed a row.
-    pub(crate) async fn changed(&self, what: &str, statement: Query<'_>) -> PortResult<bool> {
+    pub(crate) async fn changes_a_row(&self, what: &str, statement: Query<'_>) -> PortResult<bool> {
         Ok(self.count_changed(what, statement).await? > 0)
     }
 

@@ -78,6 +78,7 @@ pub(crate) struct KeyUse {
 pub struct PostgresStore {
     pool: PgPool,
     pub(crate) clock: Arc<dyn Clock>,
+    /// Counts this process's commits, to wake the readers of the log of changes.
     pub(crate) commits: Arc<watch::Sender<u64>>,
     /// The start (in seconds since 1970) of the month for which partitions were last checked.
     pub(crate) month_ready: Arc<AtomicI64>,
@@ -100,7 +101,7 @@ impl Store for PostgresStore {}
 
 impl PostgresStore {
     /// Connects with a URL that names no schema.
-    pub(crate) async fn connect_plainly(
+    pub(crate) async fn connect_without_url_schema(
         url: &str,
         options: PostgresOptions,
         clock: Arc<dyn Clock>,
@@ -108,7 +109,7 @@ impl PostgresStore {
         let connect = connect_options(url, &options)?;
         let bare = plain_options(&pooler::without_settings(url))?;
         let address: Arc<str> = address_of(&connect).into();
-        let connector = Connector::find(connect, bare, &address).await?;
+        let connector = Connector::detect(connect, bare, &address).await?;
         let broken_at = Arc::new(Mutex::new(None));
         let pool = pool_options(&options, &connector, Arc::clone(&broken_at))
             .connect_lazy_with(connector.options.clone());
@@ -157,7 +158,7 @@ impl PostgresStore {
 
     /// A human-readable description of the pooler's mode, if there is a pooler.
     pub(crate) fn pooler(&self) -> Option<&'static str> {
-        match (&self.connector.begin, &self.connector.greeting) {
+        match (&self.connector.begin, &self.connector.setup_sql) {
             (Some(_), _) => Some("behind a pooler that lends connections by transaction"),
             (None, Some(_)) => Some("behind a pooler that lends connections by session"),
             (None, None) => None,
@@ -174,14 +175,15 @@ impl PostgresStore {
     /// been answered in full, outside a transaction.
     pub(crate) fn keep_warm(&self, connection: TimedConnection) {
         let pool = &self.pool;
-        let has_more = pool.num_idle() > 0 || pool.size() < pool.options().get_max_connections();
-        if has_more && !pool.is_closed() {
+        let pool_has_more =
+            pool.num_idle() > 0 || pool.size() < pool.options().get_max_connections();
+        if pool_has_more && !pool.is_closed() {
             self.spare.keep(connection);
         }
     }
 
     pub(crate) async fn close_connections(&self) {
-        self.spare.give_back();
+        self.spare.return_to_pool();
         self.pool.close().await;
     }
 
@@ -211,7 +213,7 @@ impl PostgresStore {
 
     /// Rolls back a transaction before the caller continues. A transaction that is only dropped keeps its locks, and
     /// holds back the log of changes for everybody, until its connection is next serviced.
-    pub(crate) async fn give_up(&self, what: &str, transaction: Transaction) -> PortResult<()> {
+    pub(crate) async fn roll_back(&self, what: &str, transaction: Transaction) -> PortResult<()> {
         transaction
             .rollback()
             .await
@@ -246,14 +248,15 @@ impl PostgresStore {
     }
 
     /// Notifies readers in this process of a new commit.
-    pub(crate) fn tick(&self) {
+    pub(crate) fn announce_commit(&self) {
         self.commits
             .send_modify(|count| *count = count.wrapping_add(1));
     }
 
+    /// Makes the pool ping every existing connection before its next use.
     fn suspect_connections(&self) {
         *self.broken_at.lock() = Some(Instant::now());
-        self.spare.give_back();
+        self.spare.return_to_pool();
     }
 }
 
@@ -290,11 +293,11 @@ fn converted_root_certificates(url: &str) -> Option<Vec<u8>> {
 
 fn connect_options(url: &str, options: &PostgresOptions) -> PortResult<PgConnectOptions> {
     let connect = plain_options(url)?;
-    let given = pooler::settings_of(connect.get_options().unwrap_or_default());
-    let missing = SETTINGS
+    let url_settings = pooler::settings_of(connect.get_options().unwrap_or_default());
+    let default_settings = SETTINGS
         .into_iter()
-        .filter(|(name, _)| !given.iter().any(|(set, _)| set == name));
-    let connect = connect.options(missing);
+        .filter(|(name, _)| !url_settings.iter().any(|(set, _)| set == name));
+    let connect = connect.options(default_settings);
 
     let Some(schema) = &options.schema else {
         return Ok(connect);
@@ -331,13 +334,13 @@ fn pool_options(
     connector: &Connector,
     broken_at: Arc<Mutex<Option<Instant>>>,
 ) -> PgPoolOptions {
-    let greeting = connector.greeting.clone();
+    let setup_sql = connector.setup_sql.clone();
     PgPoolOptions::new()
         .after_connect(move |connection, _| {
-            let greeting = greeting.clone();
+            let setup_sql = setup_sql.clone();
             Box::pin(async move {
-                match greeting {
-                    Some(greeting) => pooler::greet(connection, greeting).await,
+                match setup_sql {
+                    Some(setup_sql) => pooler::apply_settings(connection, setup_sql).await,
                     None => Ok(()),
                 }
             })
@@ -351,9 +354,9 @@ fn pool_options(
         // for long or predate the last disconnect.
         .test_before_acquire(false)
         .before_acquire(move |connection, meta| {
-            let suspect = broken_at.lock().is_some_and(|at| meta.age >= at.elapsed());
+            let predates_disconnect = broken_at.lock().is_some_and(|at| meta.age >= at.elapsed());
             Box::pin(async move {
-                if suspect || meta.idle_for > IDLE_TRUSTED {
+                if predates_disconnect || meta.idle_for > IDLE_TRUSTED {
                     return Ok(within(PING_MAX, connection.ping()).await.is_ok());
                 }
                 Ok(true)

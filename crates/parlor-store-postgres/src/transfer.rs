@@ -38,7 +38,7 @@ impl PostgresStore {
         let mut connection = self.private_connection(WHAT).await?;
         let begin = self.begin_sql();
         let mut transaction = connection.begin_with(begin).await.map_err(failed)?;
-        let (tables, counters) = shapes(&mut transaction).await.map_err(failed)?;
+        let (tables, identity_columns) = shapes(&mut transaction).await.map_err(failed)?;
 
         if !replace
             && let Some(table) = first_with_rows(&mut transaction, &tables)
@@ -59,10 +59,11 @@ impl PostgresStore {
         let truncate = format!("TRUNCATE {names}");
         run(&mut transaction, truncate).await.map_err(failed)?;
         for table in &tables {
-            self.copy(&mut transaction, table, source).await?;
+            self.copy_table(&mut transaction, table, source).await?;
         }
 
-        for (table, column) in counters {
+        // COPY doesn't advance the sequences of identity columns.
+        for (table, column) in identity_columns {
             let sql = format!(
                 "SELECT setval(pg_get_serial_sequence('{table}', '{column}'), max({column})) FROM {table}"
             );
@@ -71,6 +72,7 @@ impl PostgresStore {
         let analyze = format!("{SEQUENCES_SQL}; ANALYZE {names}");
         run(&mut transaction, analyze).await.map_err(failed)?;
 
+        // Messages of months without a partition have landed in the default one, and are moved out after the commit.
         let months: Vec<DateTime<Utc>> = sqlx::query_scalar(MONTHS_SQL)
             .fetch_all(&mut *transaction)
             .await
@@ -82,7 +84,7 @@ impl PostgresStore {
         Ok(())
     }
 
-    async fn copy(
+    async fn copy_table(
         &self,
         connection: &mut PgConnection,
         table: &TableShape,
@@ -130,10 +132,10 @@ async fn shapes(
     let query = sqlx::query_as(COLUMNS_SQL).bind(crate::schema::tables());
     let columns: Vec<(String, String, String, bool)> = query.fetch_all(connection).await?;
     let mut tables = Vec::<TableShape>::new();
-    let mut counters = Vec::new();
+    let mut identity_columns = Vec::new();
     for (name, column, kind, is_identity) in columns {
         if is_identity {
-            counters.push((name.clone(), column.clone()));
+            identity_columns.push((name.clone(), column.clone()));
         }
         match tables.last_mut().filter(|table| table.name == name) {
             Some(table) => table.columns.push((column, kind)),
@@ -143,9 +145,10 @@ async fn shapes(
             }),
         }
     }
-    Ok((tables, counters))
+    Ok((tables, identity_columns))
 }
 
+/// The first table that has rows, apart from those that have one from the start.
 async fn first_with_rows<'t>(
     connection: &mut PgConnection,
     tables: &'t [TableShape],

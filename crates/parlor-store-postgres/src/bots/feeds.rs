@@ -1,9 +1,10 @@
 //! Public posts.
 
 use crate::connection::TimedConnection;
+use crate::core::step::EarlierWrites;
 use crate::decode::{decode, decode_at};
 use crate::parameter::{bind, query};
-use crate::row::{count, first, message_columns, slug, word};
+use crate::row::{count, first, message_columns, slug, stored_enum};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
@@ -53,7 +54,7 @@ SELECT p.author, m.body FROM (
     AND m.created_at = p.created_at
 ORDER BY p.created_at DESC";
 
-/// Posts with their messages; a repost shows the original's counts. As above, selects before joining.
+/// Posts with their messages; a repost shows the original's counts. Like [`WORDS_SQL`], it selects before joining.
 macro_rules! posts {
     ($which:literal) => {
         concat!(
@@ -70,12 +71,14 @@ macro_rules! posts {
         )
     };
 }
-const POST_MESSAGE: usize = 7;
+/// The column of a `posts!` query at which the message begins.
+const POST_MESSAGE_COLUMN: usize = 7;
 
 const FIND_SQL: &str = posts!("world = $1 AND id = $2 LIMIT 1");
 /// $1 world, $2 before, $3 limit, here and in the queries below.
 const ALL_SQL: &str = posts!("world = $1 AND seq < $2 ORDER BY seq DESC LIMIT $3");
-const OF_SQL: &str = posts!("world = $1 AND seq < $2 AND author = $4 ORDER BY seq DESC LIMIT $3");
+const BY_AUTHOR_SQL: &str =
+    posts!("world = $1 AND seq < $2 AND author = $4 ORDER BY seq DESC LIMIT $3");
 const REPLIES_SQL: &str = posts!(
     "world = $1 AND seq < $2 AND about = $4 AND kind = 'reply'
     ORDER BY seq DESC LIMIT $3"
@@ -108,18 +111,21 @@ impl Feeds for PostgresStore {
         self.renew_partitions().await;
         for _ in 0..TRIES_MAX {
             let mut transaction = self.begin(WHAT).await?;
-            let on_feed = match insert_post(&mut transaction, &post).await {
-                Ok(Ok(on_feed)) => on_feed,
-                Ok(Err(posted)) => {
-                    self.give_up(WHAT, transaction).await?;
-                    return Ok(posted);
+            let posts_on_feed = match insert_post(&mut transaction, &post).await {
+                Ok(PostInsertion::Inserted { posts_on_feed }) => posts_on_feed,
+                Ok(PostInsertion::Skipped(result)) => {
+                    self.roll_back(WHAT, transaction).await?;
+                    return Ok(result);
                 }
                 Err(error) => return Err(self.failed(WHAT, &error)),
             };
 
-            let steps = post.effects(on_feed);
-            if self.finish(transaction, &steps, true).await?.is_some() {
-                self.tick();
+            let steps = post.effects(posts_on_feed);
+            let outcomes = self
+                .write_and_commit(transaction, &steps, EarlierWrites::Present)
+                .await?;
+            if outcomes.is_some() {
+                self.announce_commit();
                 return Ok(PostResult::Posted);
             }
         }
@@ -130,7 +136,7 @@ impl Feeds for PostgresStore {
 
     async fn find_post(&self, world: &Slug, id: MessageId) -> PortResult<Option<Post>> {
         let find = query!(FIND_SQL, world, id);
-        self.row("can't find a post", find, read).await
+        self.row("can't find a post", find, read_post).await
     }
 
     async fn posts(
@@ -141,17 +147,18 @@ impl Feeds for PostgresStore {
         limit: u32,
     ) -> PortResult<Page<Post>> {
         let before = after.map_or(i64::MAX, |cursor| cursor.major);
+        // One extra row shows whether there is another page.
         let page = |sql: &'static str| query!(sql, world, before, i64::from(limit) + 1);
         let query = match which {
             PostFilter::All => page(ALL_SQL),
-            PostFilter::Of(name) => bind!(page(OF_SQL), name),
+            PostFilter::Of(name) => bind!(page(BY_AUTHOR_SQL), name),
             PostFilter::FollowedBy(name) => bind!(page(FOLLOWED_SQL), name),
             PostFilter::RepliesTo(id) => bind!(page(REPLIES_SQL), *id),
         };
         let posts = self
             .rows("can't list posts", query, |row| {
                 let major = row.try_get(0)?;
-                Ok((Cursor { major, minor: 0 }, read(row)?))
+                Ok((Cursor { major, minor: 0 }, read_post(row)?))
             })
             .await?;
         Ok(Page::of_items(posts, limit))
@@ -176,7 +183,7 @@ impl Feeds for PostgresStore {
         now: DateTime<Utc>,
     ) -> PortResult<bool> {
         let like = query!(LIKE_SQL, post, world, who, now);
-        self.changed("can't like a post", like).await
+        self.changes_a_row("can't like a post", like).await
     }
 
     async fn standing(&self, world: &Slug, name: &Slug) -> PortResult<FeedCounts> {
@@ -186,24 +193,30 @@ impl Feeds for PostgresStore {
     }
 }
 
-/// Writes everything for a post except its message. Returns the number of posts on its feed (`None` if the feed
-/// doesn't exist yet), or the post's result if there is nothing to write.
+enum PostInsertion {
+    /// `posts_on_feed` counts the earlier posts, and is `None` if the feed doesn't exist yet.
+    Inserted { posts_on_feed: Option<u32> },
+    /// Nothing was written, for this reason.
+    Skipped(PostResult),
+}
+
+/// Writes everything for a post except its message.
 async fn insert_post(
     connection: &mut TimedConnection,
     post: &NewPost,
-) -> Result<Result<Option<u32>, PostResult>, Error> {
+) -> Result<PostInsertion, Error> {
     let id = post.message.id.0;
     let feed = post.feed.id.0;
     connection.run(query!(LOCK_SQL, feed.to_string())).await?;
     let exists: bool = connection.one_row(query!(EXISTS_SQL, id), first).await?;
     if exists {
-        return Ok(Err(PostResult::Duplicate));
+        return Ok(PostInsertion::Skipped(PostResult::Duplicate));
     }
 
-    let found: Option<(i64, String)> = connection.row(query!(FEED_SQL, feed), decode).await?;
-    let on_feed = match found {
-        Some((_, status)) if matches!(word(&status)?, ConversationStatus::Closed) => {
-            return Ok(Err(PostResult::Closed));
+    let feed_state: Option<(i64, String)> = connection.row(query!(FEED_SQL, feed), decode).await?;
+    let posts_on_feed = match feed_state {
+        Some((_, status)) if matches!(stored_enum(&status)?, ConversationStatus::Closed) => {
+            return Ok(PostInsertion::Skipped(PostResult::Closed));
         }
         Some((exchanges, _)) => Some(count(exchanges)?),
         None => None,
@@ -215,30 +228,30 @@ async fn insert_post(
         &post.feed.world,
         &post.author,
         feed,
-        i64::from(on_feed.unwrap_or(0)) + 1,
+        i64::from(posts_on_feed.unwrap_or(0)) + 1,
         post.message.created_at,
         post.kind,
         post.about,
     );
     connection.run(insert).await?;
 
-    let counted = match post.kind {
-        PostKind::Post => return Ok(Ok(on_feed)),
+    let count_sql = match post.kind {
+        PostKind::Post => return Ok(PostInsertion::Inserted { posts_on_feed }),
         PostKind::Reply => COUNT_REPLY_SQL,
         PostKind::Repost => COUNT_REPOST_SQL,
     };
-    connection.run(query!(counted, post.about)).await?;
-    Ok(Ok(on_feed))
+    connection.run(query!(count_sql, post.about)).await?;
+    Ok(PostInsertion::Inserted { posts_on_feed })
 }
 
-fn read(row: &PgRow) -> Result<Post, Error> {
+fn read_post(row: &PgRow) -> Result<Post, Error> {
     Ok(Post {
         author: slug(row.try_get(1)?)?,
-        kind: word(row.try_get(2)?)?,
+        kind: stored_enum(row.try_get(2)?)?,
         about: row.try_get::<Option<Uuid>, _>(3)?.map(MessageId),
         likes: count(row.try_get(4)?)?,
         replies: count(row.try_get(5)?)?,
         reposts: count(row.try_get(6)?)?,
-        message: decode_at::<Message>(row, POST_MESSAGE)?.into(),
+        message: decode_at::<Message>(row, POST_MESSAGE_COLUMN)?.into(),
     })
 }

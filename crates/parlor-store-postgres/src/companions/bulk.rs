@@ -1,6 +1,6 @@
 //! Writes the results of a run's batches. Each batch is written completely or not at all.
 
-use super::copy::Copy;
+use super::copy::CopyRows;
 use crate::connection::within;
 use crate::parameter::{array, bind, query};
 use crate::row::json_text;
@@ -105,17 +105,20 @@ impl PostgresStore {
             array(&numbers)
         );
 
-        let written = self.with_transaction(WHAT, |mut transaction| async move {
-            let pending: Vec<i64> = lock_pending.fetch_all(&mut *transaction).await?;
-            batches.retain(|batch| pending.contains(&i64::from(batch.number)));
-            let is_current = within(WRITE_MAX, write(&mut transaction, run, &batches)).await?;
-            transaction.commit_if(is_current).await?;
-            Ok(is_current.then(|| batches.iter().map(|batch| batch.number).collect()))
-        });
-
-        if let Some(written) = written.await? {
-            return Ok(BulkOutcome::Applied(written));
+        let written_numbers = self
+            .with_transaction(WHAT, |mut transaction| async move {
+                let pending: Vec<i64> = lock_pending.fetch_all(&mut *transaction).await?;
+                batches.retain(|batch| pending.contains(&i64::from(batch.number)));
+                let is_current = within(WRITE_MAX, write(&mut transaction, run, &batches)).await?;
+                transaction.commit_if(is_current).await?;
+                Ok(is_current.then(|| batches.iter().map(|batch| batch.number).collect()))
+            })
+            .await?;
+        if let Some(written_numbers) = written_numbers {
+            return Ok(BulkOutcome::Applied(written_numbers));
         }
+
+        // The results are stale, so the batches are released to be claimed again.
         let release = query!(RELEASE_SQL, run.id, array(&numbers));
         self.execute(WHAT, release).await?;
         Ok(BulkOutcome::Stale)
@@ -148,6 +151,7 @@ async fn write(
     Ok(true)
 }
 
+/// Returns false if a companion has changed since it was read.
 async fn update_companions(
     connection: &mut PgConnection,
     run: &GenerationRun,
@@ -185,6 +189,7 @@ async fn update_companions(
     Ok(done.rows_affected() == changes.len() as u64)
 }
 
+/// Moves companions to the table of runaways. Returns false if one has changed since it was read.
 async fn move_runaways(
     connection: &mut PgConnection,
     run: &GenerationRun,
@@ -216,6 +221,7 @@ async fn move_runaways(
     Ok(done.rows_affected() == runaways.len() as u64)
 }
 
+/// Writes the changed bonds and past conversations. Returns false if one of the households has been deleted.
 async fn update_ties(
     connection: &mut PgConnection,
     run: &GenerationRun,
@@ -276,9 +282,9 @@ async fn copy_conversations(
     run: &GenerationRun,
     people: &[&HouseholdResult],
 ) -> Result<(), Error> {
-    let mut conversations = Copy::new(CONVERSATIONS);
-    let mut messages = Copy::new(MESSAGES);
-    let mut participants = Copy::new(PARTICIPANTS);
+    let mut conversations = CopyRows::new(CONVERSATIONS);
+    let mut messages = CopyRows::new(MESSAGES);
+    let mut participants = CopyRows::new(PARTICIPANTS);
     let mut seq: i64 = sqlx::query_scalar(RESERVE_SEQS_SQL)
         .fetch_one(&mut *connection)
         .await?;
@@ -304,7 +310,7 @@ fn line_time(at: DateTime<Utc>, number: i32) -> DateTime<Utc> {
 
 /// Adds a row with the columns of [`CONVERSATIONS`].
 fn add_conversation(
-    rows: &mut Copy,
+    rows: &mut CopyRows,
     run: &GenerationRun,
     person: &HouseholdResult,
     conversation: &BulkConversation,
@@ -338,7 +344,7 @@ fn add_conversation(
 
 /// Adds a row with the columns of [`MESSAGES`] for each line, starting at `seq`. Returns the next unused `seq`.
 fn add_messages(
-    rows: &mut Copy,
+    rows: &mut CopyRows,
     run: &GenerationRun,
     conversation: &BulkConversation,
     mut seq: i64,
@@ -376,7 +382,7 @@ fn add_messages(
 }
 
 /// Adds a row with the columns of [`PARTICIPANTS`] for each participant.
-fn add_participants(rows: &mut Copy, conversation: &BulkConversation) {
+fn add_participants(rows: &mut CopyRows, conversation: &BulkConversation) {
     for (place, participant) in (0_i16..).zip(&conversation.participants) {
         rows.start_row();
         rows.uuid(conversation.id.0); // conversation_id
@@ -422,27 +428,28 @@ async fn insert_notices(
     Ok(())
 }
 
+/// Pays the owners the coins that their companions found in conversations.
 async fn pay_coins(
     connection: &mut PgConnection,
     run: &GenerationRun,
     people: &[&HouseholdResult],
 ) -> Result<(), Error> {
-    let found: Vec<_> = people
+    let finds: Vec<_> = people
         .iter()
         .filter_map(|person| {
             let conversation = person.conversation.as_ref()?;
             (conversation.details.coins > 0).then_some((person.owner.0, conversation))
         })
         .collect();
-    if found.is_empty() {
+    if finds.is_empty() {
         return Ok(());
     }
 
-    let owners = found.iter().map(|(owner, _)| *owner);
-    let coins = found
+    let owners = finds.iter().map(|(owner, _)| *owner);
+    let coins = finds
         .iter()
         .map(|(_, conversation)| conversation.details.coins);
-    let keys = found
+    let keys = finds
         .iter()
         .map(|(_, conversation)| format!("found {}", conversation.id));
     let statement = query!(COINS_SQL, array(owners), array(coins), array(keys), run.at);

@@ -14,19 +14,19 @@ const TEXT_OID: i32 = 25;
 const EPOCH_MICROS: i64 = 946_684_800_000_000;
 
 /// Rows to be copied into a table.
-pub(super) struct Copy {
+pub(super) struct CopyRows {
     /// The table and its columns, as "table (column, column)".
-    into: &'static str,
+    target: &'static str,
     columns: i16,
     bytes: Vec<u8>,
     rows: usize,
 }
 
-impl Copy {
-    pub(super) fn new(into: &'static str) -> Self {
+impl CopyRows {
+    pub(super) fn new(target: &'static str) -> Self {
         Self {
-            into,
-            columns: i16::try_from(into.split(',').count()).unwrap_or(i16::MAX),
+            target,
+            columns: i16::try_from(target.split(',').count()).unwrap_or(i16::MAX),
             bytes: HEADER.to_vec(),
             rows: 0,
         }
@@ -88,10 +88,11 @@ impl Copy {
     /// A `text[]`.
     pub(super) fn texts<'a>(&mut self, texts: impl Iterator<Item = &'a str> + Clone) {
         let count = i32::try_from(texts.clone().count()).unwrap_or(i32::MAX);
+        // Each element is preceded by its length, in 4 bytes.
         let bytes: usize = texts.clone().map(|text| 4 + text.len()).sum();
+        // An array's header holds the number of dimensions, a flag for nulls and the element type (12 bytes). For each
+        // dimension, its length and lower bound follow (8 bytes). An empty array has no dimension.
         if count == 0 {
-            // An array's header holds the number of dimensions, a flag for nulls and the element type. For each
-            // dimension, its length and lower bound follow.
             self.length(12);
             for number in [0, 0, TEXT_OID] {
                 self.bytes.extend_from_slice(&number.to_be_bytes());
@@ -112,7 +113,7 @@ impl Copy {
             return Ok(());
         }
         self.bytes.extend_from_slice(TRAILER);
-        let statement = format!("COPY {} FROM STDIN (FORMAT binary)", self.into);
+        let statement = format!("COPY {} FROM STDIN (FORMAT binary)", self.target);
         let mut copy = connection.copy_in_raw(&statement).await?;
         match copy.send(self.bytes).await {
             Ok(_) => copy.finish().await.map(|_| ()),

@@ -16,7 +16,7 @@ FROM unnest($2::uuid[], $3::uuid[]) AS part (first, last), LATERAL (
     SELECT owner, seen_at, ties, talks FROM households
     WHERE world = $1 AND owner BETWEEN part.first AND part.last OFFSET 0
 ) h";
-/// As above. Joining the two queries would look up each owner's companions separately.
+/// Takes the parameters of [`HOUSEHOLDS_SQL`]. Joining the two queries would look up each owner's companions separately.
 const COMPANIONS_SQL: &str = concat!(
     "SELECT c.owner, ",
     companion_columns!(),
@@ -40,16 +40,19 @@ pub(super) async fn households(
 
     let find = query!(COMPANIONS_SQL, world, array(&first), array(&last));
     let rows = find.fetch_all(connection).await?;
-    let mut place = 0;
+    // Consecutive rows usually have the same owner, so the last household is tried before searching.
+    let mut index = 0;
     for row in &rows {
         let owner = AccountId(row.try_get(0)?);
-        if households.get(place).is_none_or(|here| here.owner != owner) {
-            // Skip households created since the first query.
-            let found = households.binary_search_by_key(&owner.0, |here| here.owner.0);
-            let Ok(found) = found else { continue };
-            place = found;
+        let is_same_owner = households.get(index).is_some_and(|h| h.owner == owner);
+        if !is_same_owner {
+            match households.binary_search_by_key(&owner.0, |h| h.owner.0) {
+                Ok(owner_index) => index = owner_index,
+                // The household was created after the first query.
+                Err(_) => continue,
+            }
         }
-        households[place].companions.push(companion(row, 1)?);
+        households[index].companions.push(companion(row, 1)?);
     }
 
     for household in &mut households {

@@ -1,7 +1,7 @@
 //! Beginning runs, splitting them into batches, claiming batches and finishing runs; also leases.
 
 use super::households::households;
-use super::rows::named;
+use super::rows::parse_name;
 use super::seed::seed;
 use crate::connection::TimedConnection;
 use crate::parameter::{bind, query};
@@ -78,6 +78,7 @@ const FINISH_SQL: &str = "
 UPDATE generation_runs r SET status = 'done', ended_at = coalesce(r.ended_at, $2)
 WHERE r.id = $1 AND r.status <> 'done'
     AND NOT EXISTS (SELECT FROM generation_batches WHERE run_id = $1 AND tally IS NULL)";
+/// $1 name, $2 holder, $3 now, $4 until. Returns no row if somebody else holds a lease that has not expired.
 const LEASE_SQL: &str = "
 INSERT INTO leases AS l (name, holder, held_until) VALUES ($1, $2, $4)
 ON CONFLICT (name) DO UPDATE SET holder = excluded.holder, held_until = excluded.held_until
@@ -104,13 +105,15 @@ impl CompanionRunStore for PostgresStore {
         const WHAT: &str = "can't begin a run";
         let id = self
             .with_transaction(WHAT, |mut transaction| async move {
-                let id = begin(&mut transaction, run).await?;
+                let id = create_run(&mut transaction, run).await?;
                 transaction.commit().await?;
                 Ok(id)
             })
             .await?;
         self.with_connection(WHAT, |mut connection| async move {
-            one(&mut connection, id).await?.ok_or(Error::RowNotFound)
+            find_run(&mut connection, id)
+                .await?
+                .ok_or(Error::RowNotFound)
         })
         .await
     }
@@ -123,7 +126,7 @@ impl CompanionRunStore for PostgresStore {
         const WHAT: &str = "can't look for newcomers";
         self.with_connection(WHAT, |mut connection| async move {
             let find = query!(NEWCOMERS_WHO_TALKED_SQL, world, since);
-            let rows = find.fetch_all(connection.patient()).await?;
+            let rows = find.fetch_all(connection.without_timeout()).await?;
             rows.iter()
                 .map(|row| row.try_get(0).map(AccountId))
                 .collect()
@@ -138,7 +141,7 @@ impl CompanionRunStore for PostgresStore {
             let rows = find.fetch_all(&mut *connection).await?;
             let mut runs = Vec::with_capacity(rows.len());
             for row in &rows {
-                runs.push(read(&mut connection, row).await?);
+                runs.push(read_run(&mut connection, row).await?);
             }
             Ok(runs)
         })
@@ -151,7 +154,7 @@ impl CompanionRunStore for PostgresStore {
             let find = query!(UNFINISHED_SQL, world);
             let row = find.fetch_optional(&mut *connection).await?;
             match row {
-                Some(row) => read(&mut connection, &row).await.map(Some),
+                Some(row) => read_run(&mut connection, &row).await.map(Some),
                 None => Ok(None),
             }
         })
@@ -204,7 +207,7 @@ impl CompanionRunStore for PostgresStore {
         const WHAT: &str = "can't finish a run";
         self.with_connection(WHAT, |mut connection| async move {
             connection.run(query!(FINISH_SQL, run, now)).await?;
-            one(&mut connection, run).await
+            find_run(&mut connection, run).await
         })
         .await
     }
@@ -222,24 +225,29 @@ impl CompanionRunStore for PostgresStore {
     }
 }
 
-async fn begin(connection: &mut TimedConnection, run: &NewCompanionRun) -> Result<Uuid, Error> {
+/// Creates a run with its batches, and returns its id. If the run that is due at the same time exists, or
+/// `unless_running` applies, returns that run's id instead.
+async fn create_run(
+    connection: &mut TimedConnection,
+    run: &NewCompanionRun,
+) -> Result<Uuid, Error> {
     let world = run.world.as_str();
     connection.run(query!(LOCK_SQL, world)).await?;
     if let Some(due_at) = run.due_at {
-        let known: Option<Uuid> = connection
+        let existing: Option<Uuid> = connection
             .row(query!(DUE_SQL, world, due_at), first)
             .await?;
-        if let Some(id) = known {
+        if let Some(id) = existing {
             return Ok(id);
         }
     }
 
-    let only = run.only.map(|owner| owner.0);
+    let only_owner = run.only.map(|owner| owner.0);
     let people_max = run
         .accounts_max
         .map(|people_max| i64::try_from(people_max).unwrap_or(i64::MAX));
     if run.unless_running {
-        let find = query!(RUNNING_SQL, world, people_max, only);
+        let find = query!(RUNNING_SQL, world, people_max, only_owner);
         let running: Option<Uuid> = connection.row(find, first).await?;
         if let Some(id) = running {
             return Ok(id);
@@ -268,29 +276,34 @@ async fn begin(connection: &mut TimedConnection, run: &NewCompanionRun) -> Resul
         world,
         i64::from(run.batch.max(1)),
         people_max,
-        only
+        only_owner
     );
-    statement.execute(connection.patient()).await?;
+    statement.execute(connection.without_timeout()).await?;
     Ok(id)
 }
 
-async fn one(connection: &mut TimedConnection, id: Uuid) -> Result<Option<GenerationRun>, Error> {
+async fn find_run(
+    connection: &mut TimedConnection,
+    id: Uuid,
+) -> Result<Option<GenerationRun>, Error> {
     let row = query!(RUN_SQL, id).fetch_optional(&mut *connection).await?;
     match row {
-        Some(row) => read(connection, &row).await.map(Some),
+        Some(row) => read_run(connection, &row).await.map(Some),
         None => Ok(None),
     }
 }
 
-async fn read(connection: &mut TimedConnection, row: &PgRow) -> Result<GenerationRun, Error> {
+/// Reads a run from its row, and adds up the totals of its batches.
+async fn read_run(connection: &mut TimedConnection, row: &PgRow) -> Result<GenerationRun, Error> {
     let id: Uuid = row.try_get(0)?;
     let find = bind!(sqlx::query_as(TALLIES_SQL), id);
-    let parts: Vec<(Option<Json<RunTotals>>, i64)> = find.fetch_all(connection).await?;
+    let batches: Vec<(Option<Json<RunTotals>>, i64)> = find.fetch_all(connection).await?;
     let mut tally = RunTotals::default();
-    for (part, tries) in parts {
+    for (batch_tally, tries) in batches {
+        // Every claim after the first counts as an error.
         tally.errors += (tries - 1).max(0).unsigned_abs();
-        if let Some(Json(part)) = part {
-            tally.add(&part);
+        if let Some(Json(batch_tally)) = batch_tally {
+            tally.add(&batch_tally);
         }
     }
 
@@ -304,7 +317,7 @@ async fn read(connection: &mut TimedConnection, row: &PgRow) -> Result<Generatio
         ended_at: row.try_get(6)?,
         percent: row.try_get(7)?,
         planned: row.try_get::<i64, _>(8)?.unsigned_abs(),
-        status: named(row.try_get(9)?)?,
+        status: parse_name(row.try_get(9)?)?,
         tally,
     })
 }

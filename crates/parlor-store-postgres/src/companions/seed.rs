@@ -1,6 +1,6 @@
 //! Trial accounts with their companions, in bulk.
 
-use super::copy::Copy;
+use super::copy::CopyRows;
 use crate::parameter::{array, bind, query};
 use chrono::{DateTime, Utc};
 use parlor_model::{AccountId, Slug};
@@ -33,19 +33,23 @@ pub(super) async fn seed(
     let insert = sqlx::query_scalar(SEED_HOUSEHOLDS_SQL);
     let insert = bind!(insert, world, array(&ids), now);
     let created: Vec<Uuid> = insert.fetch_all(&mut *connection).await?;
-    let new: std::collections::HashSet<Uuid> = created.into_iter().collect();
+    let new_owners: std::collections::HashSet<Uuid> = created.into_iter().collect();
 
-    let mut rows = Copy::new(COMPANIONS);
-    for (owner, companions) in people.iter().filter(|(owner, _)| new.contains(&owner.0)) {
+    // Households that already existed keep their companions.
+    let mut rows = CopyRows::new(COMPANIONS);
+    for (owner, companions) in people
+        .iter()
+        .filter(|(owner, _)| new_owners.contains(&owner.0))
+    {
         for (number, companion) in (0_u8..).zip(companions) {
-            add(&mut rows, world, *owner, number, companion, now);
+            add_companion_row(&mut rows, world, *owner, number, companion, now);
         }
     }
     rows.send(connection).await
 }
 
-fn add(
-    rows: &mut Copy,
+fn add_companion_row(
+    rows: &mut CopyRows,
     world: &Slug,
     owner: AccountId,
     number: u8,

@@ -2,7 +2,7 @@
 
 use crate::connection::TimedConnection;
 use crate::core::batch::{self, OutboxPart};
-use crate::core::step::lock;
+use crate::core::step::lock_conversations;
 use crate::decode::decode;
 use crate::ledger::Ledger;
 use crate::parameter::query;
@@ -140,18 +140,18 @@ impl StoreAdmin for PostgresStore {
         now: DateTime<Utc>,
     ) -> PortResult<Option<Conversation>> {
         self.with_transaction("can't close a conversation", |mut transaction| async move {
-            let known = lock(&mut transaction, &BTreeSet::from([id.0])).await?;
-            let found = known.first().map(|entry| entry.conversation.clone());
-            if !found.as_ref().is_some_and(Conversation::is_active) {
+            let entries = lock_conversations(&mut transaction, &BTreeSet::from([id.0])).await?;
+            let conversation = entries.first().map(|entry| entry.conversation.clone());
+            if !conversation.as_ref().is_some_and(Conversation::is_active) {
                 transaction.rollback().await?;
-                return Ok(found);
+                return Ok(conversation);
             }
 
-            let mut ledger = Ledger::new(known, HashSet::new());
+            let mut ledger = Ledger::new(entries, HashSet::new());
             ledger.close(id, now);
             batch::write(&mut transaction, &ledger, &OutboxPart::default(), now).await?;
             transaction.commit().await?;
-            self.tick();
+            self.announce_commit();
             Ok(ledger.happened.pop().map(|closed| closed.conversation))
         })
         .await
@@ -161,26 +161,27 @@ impl StoreAdmin for PostgresStore {
         const WHAT: &str = "can't pause or resume a world";
         self.with_transaction(WHAT, |mut transaction| async move {
             lock_world(&mut transaction, world).await?;
-            let set = if paused { PAUSE_SQL } else { RESUME_SQL };
-            if transaction.run(query!(set, world, now)).await? == 0 {
+            let change_sql = if paused { PAUSE_SQL } else { RESUME_SQL };
+            // If the world is already in that state, nothing is logged.
+            if transaction.run(query!(change_sql, world, now)).await? == 0 {
                 return transaction.rollback().await;
             }
 
             let what = if paused { "paused" } else { "resumed" };
             transaction.run(query!(LOG_SQL, world, what, now)).await?;
             transaction.commit().await?;
-            self.tick();
+            self.announce_commit();
             Ok(())
         })
         .await
     }
 
     async fn is_paused(&self, world: &Slug) -> PortResult<bool> {
-        let ask = query!(
+        let query = query!(
             "SELECT EXISTS (SELECT FROM worlds WHERE slug = $1 AND paused)",
             world,
         );
-        self.one_row("can't ask whether a world is paused", ask, first)
+        self.one_row("can't ask whether a world is paused", query, first)
             .await
     }
 
@@ -190,12 +191,12 @@ impl StoreAdmin for PostgresStore {
         digest: &str,
         now: DateTime<Utc>,
     ) -> PortResult<String> {
-        let used = KeyUse {
+        let key_use = KeyUse {
             key: key.to_owned(),
             digest: digest.to_owned(),
             at: now,
         };
-        self.key_uses.write(self.clone(), used).await
+        self.key_uses.write(self.clone(), key_use).await
     }
 
     async fn close(&self) {

@@ -16,7 +16,8 @@ const WRITE_SQL: &str = "SELECT write_travel($1, $2, $3, $4, $5, $6, $7, $8, $9,
 /// A departing character, with the number of their move within the batch, from 1.
 struct DepartingCharacter<'a> {
     slug: &'a Slug,
-    nth: i64,
+    move_number: i64,
+    /// The character's tiredness.
     tired: i64,
 }
 
@@ -27,7 +28,7 @@ pub(crate) struct Arrivals<'a> {
     /// Each arriving move, its time, and its position among the batch's changes.
     arrived: Vec<(EventId, DateTime<Utc>, i64)>,
     /// Each departing move and its position.
-    made: Vec<(&'a NewMove, i64)>,
+    departures: Vec<(&'a NewMove, i64)>,
     departing: Vec<DepartingCharacter<'a>>,
     /// Places with limited capacity: the number of newcomers, and the capacity.
     limited_places: BTreeMap<&'a Slug, (i64, i64)>,
@@ -37,10 +38,10 @@ impl<'a> Arrivals<'a> {
     /// Collects the moves of these steps. `None` if they are not travel steps, span more than one run, or contain
     /// the same arrival or departure twice.
     pub(crate) fn of(steps: impl Iterator<Item = &'a Effects>) -> Option<Self> {
-        let mut all: Option<Self> = None;
-        let mut seen = HashSet::new();
+        let mut batch: Option<Self> = None;
+        let mut arrived_ids = HashSet::new();
         let mut departed = HashSet::new();
-        let mut place = 0;
+        let mut change_number = 0;
         for step in steps {
             let Guard::Travel {
                 world,
@@ -52,62 +53,63 @@ impl<'a> Arrivals<'a> {
                 return None;
             };
 
-            let all = all.get_or_insert_with(|| Self::none(world, *run));
-            if (all.world, all.run) != (world, *run) {
+            let batch = batch.get_or_insert_with(|| Self::empty(world, *run));
+            if (batch.world, batch.run) != (world, *run) {
                 return None;
             }
 
             if let Some(id) = arrives {
-                if !seen.insert(*id) {
+                if !arrived_ids.insert(*id) {
                     return None;
                 }
-                all.arrived.push((*id, *at, place));
-                place += 1;
+                batch.arrived.push((*id, *at, change_number));
+                change_number += 1;
             }
             for new in &step.moves {
-                all.add(new, place, &mut departed)?;
-                place += 1;
+                batch.add_departure(new, change_number, &mut departed)?;
+                change_number += 1;
             }
         }
-        all
+        batch
     }
 
-    fn none(world: &'a Slug, run: RunId) -> Self {
+    fn empty(world: &'a Slug, run: RunId) -> Self {
         Self {
             world,
             run,
             arrived: Vec::new(),
-            made: Vec::new(),
+            departures: Vec::new(),
             departing: Vec::new(),
             limited_places: BTreeMap::new(),
         }
     }
 
-    fn add(
+    /// Adds a departing move. Returns `None` if one of its travellers has already departed in this batch.
+    fn add_departure(
         &mut self,
         new: &'a NewMove,
-        place: i64,
+        change_number: i64,
         departed: &mut HashSet<&'a Slug>,
     ) -> Option<()> {
-        self.made.push((new, place));
-        let nth = i64::try_from(self.made.len()).ok()?;
+        self.departures.push((new, change_number));
+        let move_number = i64::try_from(self.departures.len()).ok()?;
         for who in &new.travellers {
             if !departed.insert(&who.slug) {
                 return None;
             }
             self.departing.push(DepartingCharacter {
                 slug: &who.slug,
-                nth,
+                move_number,
                 tired: who.tired.into(),
             });
         }
         if let Some(capacity) = new.capacity {
-            let (newcomers, least) = self
+            let (newcomers, lowest_capacity) = self
                 .limited_places
                 .entry(&new.made.to.slug)
                 .or_insert((0, i64::MAX));
             *newcomers += i64::try_from(new.travellers.len()).ok()?;
-            *least = (*least).min(capacity.into());
+            *lowest_capacity = (*lowest_capacity).min(capacity.into());
         }
         Some(())
     }
@@ -115,21 +117,25 @@ impl<'a> Arrivals<'a> {
     /// For each departing character, their seat among those the batch takes, from 1. `None` if the destination has
     /// unlimited capacity.
     fn seats(&self) -> Vec<Option<i64>> {
-        let mut next = BTreeMap::new();
-        let mut first = 1;
+        // Each limited place gets a consecutive range of seats, one for each of its newcomers.
+        let mut next_seat_by_place = BTreeMap::new();
+        let mut first_seat = 1;
         for (place, (newcomers, _)) in &self.limited_places {
-            next.insert(*place, first);
-            first += newcomers;
+            next_seat_by_place.insert(*place, first_seat);
+            first_seat += newcomers;
         }
 
         let mut seats = Vec::with_capacity(self.departing.len());
-        for (new, _) in &self.made {
+        for (new, _) in &self.departures {
             for _ in &new.travellers {
-                let next = new.capacity.and_then(|_| next.get_mut(&new.made.to.slug));
-                seats.push(next.map(|next| {
-                    *next += 1;
-                    *next - 1
-                }));
+                if new.capacity.is_some()
+                    && let Some(next_seat) = next_seat_by_place.get_mut(&new.made.to.slug)
+                {
+                    seats.push(Some(*next_seat));
+                    *next_seat += 1;
+                } else {
+                    seats.push(None);
+                }
             }
         }
         seats
@@ -142,11 +148,12 @@ impl<'a> Arrivals<'a> {
         outbox: &OutboxPart,
         now: DateTime<Utc>,
     ) -> Result<Option<i64>, Error> {
-        let moves = self.made.iter().map(|(new, _)| &new.made);
-        let whos = self.made.iter().map(|(new, _)| {
-            let who: Vec<_> = new.travellers.iter().map(|t| t.slug.to_string()).collect();
-            array_text(&who)
+        let moves = self.departures.iter().map(|(new, _)| &new.made);
+        let traveller_lists = self.departures.iter().map(|(new, _)| {
+            let slugs: Vec<_> = new.travellers.iter().map(|t| t.slug.to_string()).collect();
+            array_text(&slugs)
         });
+        // All moves are of one world, so there is at most one bundle.
         let bundle = outbox.bundles.first();
         let size = bundle.map_or(0, |bundle| bundle.ids.len());
 
@@ -160,7 +167,11 @@ impl<'a> Arrivals<'a> {
                     .iter()
                     .map(|(_, at, _)| at.to_rfc3339_opts(SecondsFormat::Micros, true))
             ),
-            array(self.arrived.iter().map(|(.., place)| *place)),
+            array(
+                self.arrived
+                    .iter()
+                    .map(|(.., change_number)| *change_number)
+            ),
             array(moves.clone().map(|m| m.id)),
             array(
                 moves
@@ -171,22 +182,30 @@ impl<'a> Arrivals<'a> {
             array(moves.clone().map(|m| m.by)),
             array(moves.clone().map(|m| &m.incident.text)),
             array(moves.clone().map(|m| m.sent_at)),
-            array(whos),
+            array(traveller_lists),
             array(moves.map(json_text)),
-            array(self.made.iter().map(|(_, place)| *place)),
+            array(
+                self.departures
+                    .iter()
+                    .map(|(_, change_number)| *change_number)
+            ),
             array(self.departing.iter().map(|who| who.slug)),
-            array(self.departing.iter().map(|who| who.nth)),
+            array(self.departing.iter().map(|who| who.move_number)),
             array(self.departing.iter().map(|who| who.tired)),
             array(self.seats()),
             array(self.limited_places.keys().copied()),
-            array(self.limited_places.values().map(|(new, _)| *new)),
+            array(
+                self.limited_places
+                    .values()
+                    .map(|(newcomers, _)| *newcomers)
+            ),
             array(self.limited_places.values().map(|(_, capacity)| *capacity)),
             bundle.map(|bundle| bundle.due_at),
             bigint(size),
             bundle.map(|bundle| bundle.rows.as_str()),
             now,
-            array(&outbox.taken.emptied),
-            array(&outbox.taken.others),
+            array(&outbox.clearing.emptied),
+            array(&outbox.clearing.unbundled),
         );
         connection.one_row(write, first).await
     }
@@ -198,20 +217,24 @@ pub(crate) async fn write_each(
     steps: &[&Effects],
     now: DateTime<Utc>,
 ) -> Result<Vec<bool>, Error> {
-    let nothing = OutboxPart::default();
-    let mut held = Vec::with_capacity(steps.len());
+    let no_outbox_changes = OutboxPart::default();
+    let mut guards_held = Vec::with_capacity(steps.len());
     let mut parts = vec![steps];
     while let Some(part) = parts.pop() {
         let written = match Arrivals::of(part.iter().copied()) {
-            Some(arrivals) => arrivals.write(connection, &nothing, now).await?.is_some(),
+            Some(arrivals) => arrivals
+                .write(connection, &no_outbox_changes, now)
+                .await?
+                .is_some(),
             None => false,
         };
         if written || part.len() <= 1 {
-            held.extend(part.iter().map(|_| written));
+            guards_held.extend(part.iter().map(|_| written));
         } else {
+            // `parts` is a stack, so the first half is tried first and the results stay in order.
             let (first, second) = part.split_at(part.len() / 2);
             parts.extend([second, first]);
         }
     }
-    Ok(held)
+    Ok(guards_held)
 }

@@ -130,16 +130,16 @@ pub(crate) struct WriteResult {
     /// How many conversations were opened.
     pub(crate) opened: i64,
     /// Each changed conversation's previous message count, ordered by id.
-    pub(crate) messages: Vec<i64>,
+    pub(crate) prior_message_counts: Vec<i64>,
 }
 
 impl WriteResult {
     /// A batch that touched no conversation.
-    pub(crate) fn apart(base: i64) -> Self {
+    pub(crate) fn without_conversations(base: i64) -> Self {
         Self {
             base,
             opened: 0,
-            messages: Vec::new(),
+            prior_message_counts: Vec::new(),
         }
     }
 }
@@ -162,7 +162,7 @@ pub(crate) async fn write(
     let only_lines = opened.is_empty()
         && parked.is_empty()
         && ledger.happened.is_empty()
-        && outbox.taken.others.is_empty()
+        && outbox.clearing.unbundled.is_empty()
         && outbox.replaces.is_empty();
 
     let sql = if only_lines { WRITE_LINES } else { WRITE };
@@ -173,14 +173,19 @@ pub(crate) async fn write(
         query = bind_opened(query, &opened);
         query = bind_happened(query, &ledger.happened);
         query = bind_parked(query, &parked);
-        query = bind!(query, array(&outbox.taken.others), array(&outbox.replaces));
+        query = bind!(
+            query,
+            array(&outbox.clearing.unbundled),
+            array(&outbox.replaces)
+        );
     }
 
-    let (base, opened, messages): (Option<i64>, _, _) = connection.one_row(query, decode).await?;
+    let (base, opened, prior_message_counts): (Option<i64>, _, _) =
+        connection.one_row(query, decode).await?;
     Ok(base.map(|base| WriteResult {
         base,
         opened,
-        messages,
+        prior_message_counts,
     }))
 }
 
@@ -188,7 +193,8 @@ pub(crate) async fn write(
 #[derive(Debug, Default)]
 pub(crate) struct OutboxPart {
     pub(crate) bundles: Vec<OutboxBundle>,
-    pub(crate) taken: ClearingRows,
+    /// The rows that the batch clears.
+    pub(crate) clearing: ClearingRows,
     /// Rows that this process holds and that may also be in the table under the same id.
     pub(crate) replaces: Vec<EventId>,
 }
@@ -199,7 +205,7 @@ fn bind_opened<'q>(query: Query<'q>, opened: &[(&LedgerEntry, i64)]) -> Query<'q
     bind!(
         query,
         array(conversations.clone().map(|c| c.id)),
-        array(opened.iter().map(|(_, place)| *place)),
+        array(opened.iter().map(|(_, change_number)| *change_number)),
         array(conversations.clone().map(|c| &c.world)),
         array(conversations.clone().map(|c| c.kind)),
         array(conversations.clone().map(|c| c.parent_id)),
@@ -220,17 +226,17 @@ fn bind_opened<'q>(query: Query<'q>, opened: &[(&LedgerEntry, i64)]) -> Query<'q
 /// $1 to $10.
 fn bind_changed<'q>(query: Query<'q>, changed: &[&LedgerEntry]) -> Query<'q> {
     let conversations = changed.iter().map(|entry| &entry.conversation);
-    let found = changed.iter().map(|entry| entry.found);
+    let prior = changed.iter().map(|entry| entry.prior);
     bind!(
         query,
         array(conversations.clone().map(|c| c.id)),
-        array(found.clone().map(|f| f.exchanges)),
-        array(found.map(|f| f.status)),
+        array(prior.clone().map(|f| f.exchanges)),
+        array(prior.map(|f| f.status)),
         array(conversations.clone().map(|c| c.exchanges)),
         array(conversations.clone().map(|c| c.status)),
         array(conversations.map(|c| c.ended_at)),
-        array(changed.iter().map(|e| e.messages - e.found.messages)),
-        array(changed.iter().map(|e| e.asides - e.found.asides)),
+        array(changed.iter().map(|e| e.messages - e.prior.messages)),
+        array(changed.iter().map(|e| e.asides - e.prior.asides)),
         array(changed.iter().map(|entry| entry.since)),
         array(changed.iter().map(|entry| entry.until)),
     )
@@ -246,7 +252,7 @@ fn bind_said<'q>(query: Query<'q>, ledger: &Ledger<'_>) -> Query<'q> {
         array(said.iter().map(|s| s.offset)),
         array(messages.clone().map(|m| m.created_at)),
         array(messages.clone().map(|m| m.id)),
-        array(said.iter().map(|s| s.place)),
+        array(said.iter().map(|s| s.change_number)),
         array(said.iter().map(|s| ledger.world_of(s))),
         array(messages.clone().map(|m| m.parent_id)),
         array(messages.clone().map(|m| m.conversation_kind)),
@@ -269,7 +275,7 @@ fn bind_said<'q>(query: Query<'q>, ledger: &Ledger<'_>) -> Query<'q> {
 fn bind_happened<'q>(query: Query<'q>, happened: &[LoggedChange]) -> Query<'q> {
     bind!(
         query,
-        array(happened.iter().map(|h| h.place)),
+        array(happened.iter().map(|h| h.change_number)),
         array(happened.iter().map(|h| &h.conversation.world)),
         array(happened.iter().map(|h| h.what)),
         array(happened.iter().map(|h| h.conversation.id)),
@@ -305,6 +311,6 @@ fn bind_bundles<'q>(query: Query<'q>, outbox: &OutboxPart) -> Query<'q> {
         array(bundles.iter().map(|b| b.due_at)),
         array(bundles.iter().map(|b| b.ids.len() as i64)),
         array(bundles.iter().map(|b| &b.rows)),
-        array(&outbox.taken.emptied),
+        array(&outbox.clearing.emptied),
     )
 }

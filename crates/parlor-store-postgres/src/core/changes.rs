@@ -3,7 +3,7 @@
 
 use crate::decode::{decode, decode_at};
 use crate::parameter::query;
-use crate::row::{count, message_columns, pace_from_micros, slug, strange};
+use crate::row::{count, invalid_stored_value, message_columns, pace_from_micros, slug};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use parlor_model::{Conversation, Move};
@@ -44,7 +44,8 @@ const CHANGES_SQL: &str = concat!(
     ) m ON true
     ORDER BY h.xact, h.seq"
 );
-const CHANGE_MESSAGE: usize = 9;
+/// The column of [`CHANGES_SQL`] at which the message begins.
+const CHANGE_MESSAGE_COLUMN: usize = 9;
 
 const LATEST_SQL: &str = "
 SELECT xact::text::bigint, seq FROM (
@@ -79,22 +80,22 @@ impl Changes for PostgresStore {
 /// Reads a row of [`CHANGES_SQL`].
 fn change(row: &PgRow) -> Result<Change, Error> {
     let what = match row.try_get::<&str, _>(3)? {
-        "said" => Happening::Message(decode_at(row, CHANGE_MESSAGE)?),
-        "opened" => Happening::Opened(conversation_then(row)?),
-        "closed" => Happening::Closed(conversation_then(row)?),
+        "said" => Happening::Message(decode_at(row, CHANGE_MESSAGE_COLUMN)?),
+        "opened" => Happening::Opened(logged_conversation(row)?),
+        "closed" => Happening::Closed(logged_conversation(row)?),
         "paused" => Happening::Paused(true),
         "resumed" => Happening::Paused(false),
         "paced" => {
             let micros: i64 = row.try_get(6)?;
-            let pace =
-                pace_from_micros(micros).ok_or_else(|| strange("pace", &micros.to_string()))?;
+            let pace = pace_from_micros(micros)
+                .ok_or_else(|| invalid_stored_value("pace", &micros.to_string()))?;
             Happening::Paced(pace)
         }
         "moved" => {
             let Json(made) = row.try_get::<Json<Move>, _>(7)?;
             Happening::Moved(Box::new(made.with_arrival(row.try_get(8)?)))
         }
-        other => return Err(strange("happening", other)),
+        other => return Err(invalid_stored_value("happening", other)),
     };
     Ok(Change {
         cursor: decode(row)?,
@@ -103,7 +104,8 @@ fn change(row: &PgRow) -> Result<Change, Error> {
     })
 }
 
-fn conversation_then(row: &PgRow) -> Result<Conversation, Error> {
+/// The conversation as it was when the change was logged. Its `carried` is stored in a separate column.
+fn logged_conversation(row: &PgRow) -> Result<Conversation, Error> {
     let Json(mut conversation) = row.try_get::<Json<Conversation>, _>(4)?;
     conversation.carried = count(row.try_get(5)?)?;
     Ok(conversation)

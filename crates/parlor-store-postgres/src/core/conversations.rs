@@ -28,7 +28,8 @@ const CONVERSATIONS_SQL: &str = concat!(
     " FROM conversations c WHERE true"
 );
 
-/// The same, plus each row's position among those scanned. The caller appends the participant condition.
+/// Like [`CONVERSATIONS_SQL`], plus each row's position among those scanned. The caller appends the participant
+/// condition.
 const SEARCH_SQL: &str = concat!(
     "SELECT c.seq, ",
     conversation_columns!(),
@@ -83,7 +84,7 @@ impl ConversationStore for PostgresStore {
         const WHAT: &str = "can't list conversations";
         let mut list = conversations_query(filter, after, limit);
         Ok(match &filter.participant {
-            Some(name) => search(self.rows(WHAT, list.build(), decode).await?, limit, name),
+            Some(name) => search_page(self.rows(WHAT, list.build(), decode).await?, limit, name),
             None => page(self.rows(WHAT, list.build(), decode).await?, limit),
         })
     }
@@ -96,7 +97,7 @@ impl ConversationStore for PostgresStore {
     ) -> PortResult<Page<Message>> {
         const WHAT: &str = "can't list the messages of a conversation";
         self.with_connection(WHAT, |mut connection| async move {
-            let position = position(&mut connection, conversation, after).await?;
+            let position = resolve_cursor(&mut connection, conversation, after).await?;
             let list = query!(MESSAGES_SQL, conversation, position, one_more(limit));
             Ok(page(connection.rows(list, decode).await?, limit))
         })
@@ -170,21 +171,24 @@ fn conversations_query(
 }
 
 /// Builds a page from the rows of [`SEARCH_SQL`]. If it reaches the last row scanned, the list continues there.
-fn search(rows: Vec<(i64, Conversation, u32)>, limit: u32, name: &str) -> Page<Conversation> {
-    let end = rows
+fn search_page(rows: Vec<(i64, Conversation, u32)>, limit: u32, name: &str) -> Page<Conversation> {
+    let scan_end = rows
         .iter()
         .take(limit as usize)
-        .find(|(.., place)| *place == CONVERSATIONS_SEARCHED)
+        .find(|(.., scan_position)| *scan_position == CONVERSATIONS_SEARCHED)
         .map(|&(minor, ..)| Cursor { major: 0, minor });
-    let rows = rows.into_iter().map(|(seq, found, _)| (seq, found));
+    let rows = rows
+        .into_iter()
+        .map(|(seq, conversation, _)| (seq, conversation));
     let mut page = page(rows.collect(), limit);
+    // The last row scanned is returned even if the participant is not in it.
     page.items.retain(|conversation| conversation.has(name));
-    page.next = end.or(page.next);
+    page.next = scan_end.or(page.next);
     page
 }
 
 /// The position to continue after.
-async fn position(
+async fn resolve_cursor(
     connection: &mut TimedConnection,
     conversation: ConversationId,
     after: MessageCursor,

@@ -43,13 +43,14 @@ decode_fields! {
 }
 
 impl PostgresStore {
+    /// A warning if an open transaction has delayed the log of changes for at least `patience`.
     pub(super) async fn holdup(&self, patience: Duration) -> PortResult<Option<ServerWarning>> {
         let find = query!(HOLDUP_SQL, self.clock.now());
-        let found: Option<Holdup> = self
+        let holdup: Option<Holdup> = self
             .row("can't look for long transactions", find, decode)
             .await?;
-        let found = found.filter(|found| found.seconds >= patience.as_secs());
-        Ok(found.map(|Holdup { seconds, who, ending }| ServerWarning {
+        let holdup = holdup.filter(|holdup| holdup.seconds >= patience.as_secs());
+        Ok(holdup.map(|Holdup { seconds, who, ending }| ServerWarning {
             what: format!("the live view and the search are {seconds} s behind, held up by an open transaction of {who}"),
             remedy: format!("wait for it, or end it: {ending}; if it recurs, give Parlor a PostgreSQL server of its own"),
         }))

@@ -27,7 +27,8 @@ const ONE_SQL: &str = concat!(
         AND m.created_at <= (SELECT messages_until FROM conversations WHERE id = $1)
     ORDER BY m.position DESC LIMIT 1"
 );
-const ONE_MESSAGE: usize = 3;
+/// The column of [`ONE_SQL`] at which the message begins.
+const INSPECTED_MESSAGE_COLUMN: usize = 3;
 
 /// The next line after a position.
 const NEXT_SQL: &str = "
@@ -108,10 +109,11 @@ async fn inspect(
     let row = find.fetch_optional(&mut *connection).await?;
     let Some(row) = row else { return Ok(None) };
 
-    let find = query!(NEXT_SQL, conversation, row.try_get::<i64, _>(2)?);
+    let position: i64 = row.try_get(2)?;
+    let find = query!(NEXT_SQL, conversation, position);
     let next = connection.row(find, decode).await?;
     Ok(Some(InspectionResult {
-        message: decode_at(&row, ONE_MESSAGE)?,
+        message: decode_at(&row, INSPECTED_MESSAGE_COLUMN)?,
         audience: names(&row, 0)?,
         latency: decode_at(&row, 1)?,
         next,

@@ -4,7 +4,7 @@ use crate::bundle::{ClearingRows, PackedRow};
 use crate::connection::TimedConnection;
 use crate::decode::decode;
 use crate::parameter::{array, query};
-use crate::row::{envelope_data, first, message_columns, strange};
+use crate::row::{envelope_data, first, invalid_stored_value, message_columns};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, SecondsFormat, Utc};
@@ -151,26 +151,35 @@ impl OutboxStore for PostgresStore {
         if ids.is_empty() {
             return Ok(());
         }
-        let taken = self.bundles.take(ids.iter().copied(), std::iter::empty());
-        let cleared = if taken.emptied.is_empty() && taken.others.is_empty() {
+        let clearing = self
+            .bundles
+            .begin_clearing(ids.iter().copied(), std::iter::empty());
+        // A row whose bundle has other rows left is only marked as done in memory.
+        let cleared = if clearing.emptied.is_empty() && clearing.unbundled.is_empty() {
             Ok(())
         } else {
-            let clear = query!(CLEAR_SQL, array(&taken.others), array(&taken.emptied));
+            let clear = query!(
+                CLEAR_SQL,
+                array(&clearing.unbundled),
+                array(&clearing.emptied)
+            );
             self.execute("can't clear the outbox", clear).await
         };
-        self.end_clearing(taken, cleared).await
+        self.end_clearing(clearing, cleared).await
     }
 
     async fn outbox_depth(&self, worlds: &[Slug]) -> PortResult<u64> {
         let depth = query!(DEPTH_SQL, array(worlds));
         let count: i64 = self.one_row("can't count the outbox", depth, first).await?;
-        let done_with = self.bundles.done_with(worlds);
-        Ok(count.unsigned_abs().saturating_sub(done_with))
+        let done_rows = self.bundles.count_done_rows(worlds);
+        Ok(count.unsigned_abs().saturating_sub(done_rows))
     }
 
     async fn keep_dead_letter(&self, letter: DeadLetter, row: Option<OutboxRow>) -> PortResult<()> {
         let id = row.as_ref().map(|row| row.envelope.id);
-        let taken = self.bundles.take(std::iter::empty(), id.into_iter());
+        let clearing = self
+            .bundles
+            .begin_clearing(std::iter::empty(), id.into_iter());
         let keep = query!(
             KEEP_LETTER_SQL,
             &letter.world,
@@ -183,10 +192,10 @@ impl OutboxStore for PostgresStore {
             letter.body.replace('\0', "\u{fffd}"),
             row.as_ref().map(|row| Json(sendable(row))),
             id,
-            array(&taken.emptied),
+            array(&clearing.emptied),
         );
-        let kept = self.execute("can't store a dead letter", keep).await;
-        self.end_clearing(taken, kept).await
+        let stored = self.execute("can't store a dead letter", keep).await;
+        self.end_clearing(clearing, stored).await
     }
 
     async fn dead_letters(&self, world: &Slug, limit: u32) -> PortResult<Vec<DeadLetter>> {
@@ -219,12 +228,16 @@ impl OutboxStore for PostgresStore {
 
 impl PostgresStore {
     /// Updates the bundles once the statement that cleared these rows has ended.
-    async fn end_clearing(&self, taken: ClearingRows, cleared: PortResult<()>) -> PortResult<()> {
+    async fn end_clearing(
+        &self,
+        clearing: ClearingRows,
+        cleared: PortResult<()>,
+    ) -> PortResult<()> {
         if cleared.is_err() {
-            self.bundles.restore(taken);
+            self.bundles.restore(clearing);
             return cleared;
         }
-        let left_over = self.bundles.confirm(taken);
+        let left_over = self.bundles.confirm(clearing);
         if left_over.is_empty() {
             return Ok(());
         }
@@ -257,7 +270,7 @@ impl PostgresStore {
             let ids: Vec<_> = bundles.iter().map(|(id, ..)| *id).collect();
             for (id, world, taken_at, rows) in &bundles {
                 let mut packed: Vec<PackedRow> = serde_json::from_str(rows)
-                    .map_err(|error| strange("bundle", &error.to_string()))?;
+                    .map_err(|error| invalid_stored_value("bundle", &error.to_string()))?;
                 packed.retain(|row| !self.bundles.is_done(*id, row.id));
                 put_in_outbox(&mut transaction, world, *taken_at, &packed).await?;
             }
@@ -315,6 +328,7 @@ async fn messages_of(
     Ok(found.into_iter().map(|m| (m.id, m)).collect())
 }
 
+/// Puts a dead letter's envelope back into the outbox, due at `now`.
 async fn park(
     connection: &mut TimedConnection,
     sendable: &Sendable,
@@ -383,7 +397,7 @@ fn outbox_row(row: &PgRow) -> Result<OutboxRow, Error> {
     };
 
     let envelope = Envelope::decode(attribute, row.try_get::<&str, _>(9)?.as_bytes())
-        .map_err(|error| strange("envelope", &error.to_string()))?;
+        .map_err(|error| invalid_stored_value("envelope", &error.to_string()))?;
     Ok(OutboxRow {
         inbox: row.try_get(0)?,
         envelope: Arc::new(envelope),

@@ -31,7 +31,7 @@ impl PaceStore for PostgresStore {
             }
             transaction.run(query!(LOG_SQL, world, now, micros)).await?;
             transaction.commit().await?;
-            self.tick();
+            self.announce_commit();
             Ok(())
         })
         .await

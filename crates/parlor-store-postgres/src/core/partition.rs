@@ -26,8 +26,8 @@ impl PostgresStore {
     /// since the default partition accepts every message.
     pub async fn ensure_partitions(&self, now: DateTime<Utc>) -> PortResult<()> {
         const WHAT: &str = "can't make the partitions of the next months";
-        let first = Month::of(now);
-        let months = [first, first.next(), first.next().next()];
+        let this_month = Month::of(now);
+        let months = [this_month, this_month.next(), this_month.next().next()];
         let names = months.map(name_of).to_vec();
 
         let find = sqlx::query(
@@ -41,7 +41,7 @@ impl PostgresStore {
             }
         }
 
-        let start = first.begins().timestamp();
+        let start = this_month.begins().timestamp();
         self.month_ready.store(start, Ordering::Relaxed);
         Ok(())
     }
@@ -63,14 +63,14 @@ impl PostgresStore {
     pub(crate) async fn ensure_partition(&self, month: Month) -> PortResult<()> {
         let what = format!("can't make the partition {}", name_of(month));
         self.with_transaction(&what, |mut transaction| async move {
-            make(&mut transaction, month).await?;
+            create_partition(&mut transaction, month).await?;
             transaction.commit().await
         })
         .await
     }
 }
 
-async fn make(connection: &mut PgConnection, month: Month) -> Result<(), Error> {
+async fn create_partition(connection: &mut PgConnection, month: Month) -> Result<(), Error> {
     let name = name_of(month);
     let from = first_day(month);
     let to = first_day(month.next());

@@ -28,7 +28,7 @@ const WALK_MAX: i64 = 10_000;
 /// Minimum number of lines scanned per world.
 const WALK_MIN: i64 = 500;
 
-const LATELY_SQL: &str = concat!(
+const WITNESSED_SQL: &str = concat!(
     "SELECT ",
     message_columns!(),
     " FROM (
@@ -86,7 +86,7 @@ impl Recall for PostgresStore {
     }
 
     async fn witnessed(&self, world: &Slug, name: &str, limit: u32) -> PortResult<Vec<Message>> {
-        let list = query!(LATELY_SQL, world, RECENT_LINES_SEARCHED, name, limit);
+        let list = query!(WITNESSED_SQL, world, RECENT_LINES_SEARCHED, name, limit);
         self.rows("can't read what somebody witnessed", list, decode)
             .await
     }
@@ -98,20 +98,20 @@ pub(crate) async fn recall(
     requests: &[SceneRequest],
     records: &mut [Option<SceneRecord>],
 ) -> Result<(), Error> {
-    let mut places = Vec::new();
+    let mut record_indexes = Vec::new();
     let mut reminders = Vec::new();
-    for (place, (request, record)) in requests.iter().zip(&*records).enumerate() {
+    for (index, (request, record)) in requests.iter().zip(&*records).enumerate() {
         if let Some(reminder) = record.as_ref().and_then(|record| reminder(request, record)) {
-            places.push(place);
+            record_indexes.push(index);
             reminders.push(reminder);
         }
     }
     if reminders.is_empty() {
         return Ok(());
     }
-    let found = remind(connection, &reminders).await?;
-    for (place, recalled) in places.into_iter().zip(found) {
-        if let Some(Some(record)) = records.get_mut(place) {
+    let recalled_lines = remind(connection, &reminders).await?;
+    for (index, recalled) in record_indexes.into_iter().zip(recalled_lines) {
+        if let Some(Some(record)) = records.get_mut(index) {
             record.recalled = recalled;
         }
     }
@@ -123,31 +123,38 @@ async fn remind(
     connection: &mut TimedConnection,
     reminders: &[Reminder],
 ) -> Result<Vec<Vec<Message>>, Error> {
-    let asked = query_words(connection, reminders).await?;
+    let words_by_reminder = query_words(connection, reminders).await?;
+
+    // Each word of each reminder makes one question to the index.
     let mut questions = Vec::new();
-    let mut askers = Vec::new();
-    for (n, (reminder, (asked, _))) in reminders.iter().zip(&asked).enumerate() {
-        questions.extend(asked.iter().map(|asked| question_of(reminder, &asked.word)));
-        askers.extend(asked.iter().map(|_| n));
+    let mut reminder_of_question = Vec::new();
+    for (index, (reminder, (words, _))) in reminders.iter().zip(&words_by_reminder).enumerate() {
+        questions.extend(words.iter().map(|word| question_of(reminder, &word.word)));
+        reminder_of_question.extend(words.iter().map(|_| index));
     }
-    let mut found: Vec<Vec<(Message, Vec<Name>)>> = vec![Vec::new(); reminders.len()];
+
+    let mut hits_by_reminder: Vec<Vec<(Message, Vec<Name>)>> = vec![Vec::new(); reminders.len()];
     if !questions.is_empty() {
         for hit in words::find_rare(connection, &questions, i64::MAX, CANDIDATES_MAX).await? {
-            if let Some(found) = askers.get(hit.question).and_then(|n| found.get_mut(*n)) {
-                found.push((hit.message, hit.audience));
+            if let Some(index) = reminder_of_question.get(hit.question)
+                && let Some(hits) = hits_by_reminder.get_mut(*index)
+            {
+                hits.push((hit.message, hit.audience));
             }
         }
     }
+
     Ok(reminders
         .iter()
-        .zip(asked)
-        .zip(found)
-        .map(|((reminder, (asked, volume)), found)| {
-            reminder.best(&Scale::new(&asked, volume, reminder.at), found)
+        .zip(words_by_reminder)
+        .zip(hits_by_reminder)
+        .map(|((reminder, (words, volume)), hits)| {
+            reminder.best(&Scale::new(&words, volume, reminder.at), hits)
         })
         .collect())
 }
 
+/// The index query for lines that contain `word` and have one of the reminder's marks.
 fn question_of(reminder: &Reminder, word: &str) -> String {
     let marks = reminder.marks();
     words::all_of(&[vec![word], marks.iter().map(String::as_str).collect()])
@@ -162,14 +169,18 @@ async fn query_words(
         .iter()
         .flat_map(|r| r.words.iter().map(|word| (r.world.as_str(), word.as_str())))
         .collect();
-    let mut counted = words::counted(connection, &pairs).await?.into_iter();
+    let mut counted = words::count_words(connection, &pairs).await?.into_iter();
     Ok(reminders
         .iter()
         .map(|reminder| {
-            let own: Vec<_> = counted.by_ref().take(reminder.words.len()).collect();
-            let volume = own.first().map(|(_, volume)| *volume).unwrap_or_default();
-            let asked = own.into_iter().map(|(asked, _)| asked).collect();
-            (distinctive_words(asked, volume), volume)
+            let counts: Vec<_> = counted.by_ref().take(reminder.words.len()).collect();
+            // All of a reminder's words are of one world, so each comes with the same volume.
+            let volume = counts
+                .first()
+                .map(|(_, volume)| *volume)
+                .unwrap_or_default();
+            let candidates = counts.into_iter().map(|(word, _)| word).collect();
+            (distinctive_words(candidates, volume), volume)
         })
         .collect())
 }
@@ -180,9 +191,14 @@ async fn search(
     after: Option<Cursor>,
     limit: u32,
 ) -> Result<Page<SearchResult>, Error> {
-    let (asked, volume) = counted_everywhere(connection, question).await?;
-    let rarest = asked.iter().map(|asked| asked.lines).min().unwrap_or(0);
-    if rarest == 0 || limit == 0 {
+    let (counted_words, volume) = counted_everywhere(connection, question).await?;
+    let rarest_word_lines = counted_words
+        .iter()
+        .map(|word| word.lines)
+        .min()
+        .unwrap_or(0);
+    // A hit must contain every word, so there is none if one word never occurs.
+    if rarest_word_lines == 0 || limit == 0 {
         return Ok(Page::empty());
     }
     let end = match after {
@@ -192,24 +208,24 @@ async fn search(
             latest.saturating_add(1)
         }
     };
-    let most = match question.sort {
+    let hits_max = match question.sort {
         Sort::Newest => limit.saturating_add(1),
         Sort::Best => BEST_OF,
     };
-    let (hits, floor) = find_hits(connection, question, (end, most), rarest).await?;
+    let (hits, floor) = find_hits(connection, question, (end, hits_max), rarest_word_lines).await?;
     let page = match question.sort {
         Sort::Newest => newest_page(hits, floor, limit),
-        Sort::Best => best_page(hits, (&asked, volume), after, end, limit),
+        Sort::Best => best_page(hits, (&counted_words, volume), after, end, limit),
     };
     with_conversations(connection, page).await
 }
 
-/// Finds lines before `end`, newest first. Also returns the position the scan went down to.
+/// Finds lines before `end`, newest first. Also returns the position the scan went down to (0: the beginning).
 async fn find_hits(
     connection: &mut TimedConnection,
     question: &SearchRequest,
-    (end, most): (i64, u32),
-    rarest: u64,
+    (end, hits_max): (i64, u32),
+    rarest_word_lines: u64,
 ) -> Result<(Hits, i64), Error> {
     let worlds: Vec<_> = (question.worlds.iter())
         .map(|world| world_mark(world.as_str()))
@@ -218,30 +234,30 @@ async fn find_hits(
     groups.extend(question.words.iter().map(|word| vec![word.as_str()]));
     let terms = words::all_of(&groups);
 
-    if rarest <= COMMON_LINES {
-        let hits = words::find_rare(connection, &[terms], end, most).await?;
+    if rarest_word_lines <= COMMON_LINES {
+        let hits = words::find_rare(connection, &[terms], end, hits_max).await?;
         return Ok((
             hits.into_iter().map(|hit| (hit.seq, hit.message)).collect(),
             0,
         ));
     }
 
-    let count = i64::try_from(question.worlds.len()).unwrap_or(i64::MAX);
-    let walk = (WALK_MAX / count.max(1)).max(WALK_MIN);
+    let world_count = i64::try_from(question.worlds.len()).unwrap_or(i64::MAX);
+    let lines_per_world = (WALK_MAX / world_count.max(1)).max(WALK_MIN);
     let mut hits = Hits::new();
     let mut floor = 0;
     for world in &question.worlds {
-        let bounds = (most, walk);
-        let (more, down_to) =
+        let bounds = (hits_max, lines_per_world);
+        let (world_hits, world_floor) =
             words::find_common(connection, &terms, world.as_str(), end, bounds).await?;
-        hits.extend(more.into_iter().map(|hit| (hit.seq, hit.message)));
-        floor = floor.max(down_to);
+        hits.extend(world_hits.into_iter().map(|hit| (hit.seq, hit.message)));
+        floor = floor.max(world_floor);
     }
 
     // Below the highest position at which a world's scan stopped, hits of that world could be missing.
     hits.retain(|(seq, _)| *seq >= floor);
     hits.sort_by_key(|(seq, _)| std::cmp::Reverse(*seq));
-    hits.truncate(usize::try_from(most).unwrap_or(usize::MAX));
+    hits.truncate(usize::try_from(hits_max).unwrap_or(usize::MAX));
     Ok((hits, floor))
 }
 
@@ -255,20 +271,24 @@ async fn counted_everywhere(
         .iter()
         .flat_map(|world| question.words.iter().map(|w| (world.as_str(), w.as_str())))
         .collect();
-    let counted = words::counted(connection, &pairs).await?;
-    let mut asked: Vec<QueryWord> = Vec::with_capacity(question.words.len());
+    let counted = words::count_words(connection, &pairs).await?;
+
+    // `counted` has all the words for the first world, then all for the second, and so on.
+    let mut totals: Vec<QueryWord> = Vec::with_capacity(question.words.len());
     let mut volume = Volume::default();
-    for (n, (one, whole)) in counted.into_iter().enumerate() {
-        if n % question.words.len() == 0 {
-            volume.lines += whole.lines;
-            volume.words += whole.words;
+    for (n, (word, world_volume)) in counted.into_iter().enumerate() {
+        let word_index = n % question.words.len();
+        // A world's volume comes with each of its words, and is added only once.
+        if word_index == 0 {
+            volume.lines += world_volume.lines;
+            volume.words += world_volume.words;
         }
-        match asked.get_mut(n % question.words.len()) {
-            Some(sum) => sum.lines += one.lines,
-            None => asked.push(one),
+        match totals.get_mut(word_index) {
+            Some(total) => total.lines += word.lines,
+            None => totals.push(word),
         }
     }
-    Ok((asked, volume))
+    Ok((totals, volume))
 }
 
 /// Pairs each message with its conversation.

@@ -9,8 +9,8 @@ use crate::decode::{decode, decode_at};
 use crate::ledger::{Ledger, LedgerEntry, OrphanMessage};
 use crate::parameter::{array, query};
 use crate::row::{
-    CONVERSATION_COLUMNS, conversation_columns, count, message_columns, ordinal, pace_from_micros,
-    word,
+    CONVERSATION_COLUMNS, conversation_columns, count, message_columns, pace_from_micros,
+    request_index, stored_enum,
 };
 use crate::store::PostgresStore;
 use async_trait::async_trait;
@@ -56,7 +56,8 @@ const SCENES_SQL: &str = concat!(
     ) m ON true
     ORDER BY r.n, m.position DESC"
 );
-const SCENE_MESSAGE: usize = 4 + CONVERSATION_COLUMNS;
+/// The column of [`SCENES_SQL`] at which the message begins.
+const SCENE_MESSAGE_COLUMN: usize = 4 + CONVERSATION_COLUMNS;
 
 /// The fields that may have changed in conversations whose messages are cached.
 const STATE_SQL: &str = "
@@ -83,6 +84,13 @@ JOIN messages m ON m.conversation_id = u.conversation_id AND m.id = u.id AND m.k
 const PRESENT_SQL: &str = "
 SELECT m.id FROM unnest($1::uuid[], $2::uuid[]) AS u (conversation_id, id)
 JOIN messages m ON m.conversation_id = u.conversation_id AND m.id = u.id";
+
+/// Whether a transaction has written anything before the steps that end it.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum EarlierWrites {
+    Present,
+    Absent,
+}
 
 #[async_trait]
 impl StepStore for PostgresStore {
@@ -126,7 +134,7 @@ impl StepStore for PostgresStore {
         } else {
             self.commit_lines(steps).await?
         };
-        self.tick();
+        self.announce_commit();
         Ok(outcomes)
     }
 }
@@ -139,28 +147,30 @@ impl PostgresStore {
         requests: &[SceneRequest],
     ) -> Result<Vec<Option<SceneRecord>>, Error> {
         let cache = &self.recent.messages;
-        let mut recalled: Vec<_> = requests.iter().map(|r| cache.recall(r)).collect();
+        let mut cached_scenes: Vec<_> = requests.iter().map(|r| cache.recall(r)).collect();
         let mut records = vec![None; requests.len()];
-        if recalled.iter().all(Option::is_none) {
+        if cached_scenes.iter().all(Option::is_none) {
             return Ok(records);
         }
 
-        let ids = recalled
+        let ids = cached_scenes
             .iter()
             .map(|r| r.as_ref().map(|r| r.conversation.id.0));
         let rows = query!(STATE_SQL, array(ids)).fetch_all(connection).await?;
         for row in &rows {
-            let n = ordinal(row)?;
+            let n = request_index(row)?;
             let (Some(slot), Some(cached)) = (
                 records.get_mut(n),
-                recalled.get_mut(n).and_then(Option::take),
+                cached_scenes.get_mut(n).and_then(Option::take),
             ) else {
                 continue;
             };
-            if row.try_get::<i64, _>(1)? == cached.position {
+            // The cache is complete only if no other process has added a message.
+            let message_count: i64 = row.try_get(1)?;
+            if message_count == cached.position {
                 *slot = Some(SceneRecord {
                     conversation: Arc::new(Conversation {
-                        status: word(row.try_get(2)?)?,
+                        status: stored_enum(row.try_get(2)?)?,
                         exchanges: count(row.try_get(3)?)?,
                         ended_at: row.try_get(4)?,
                         ..cached.conversation
@@ -223,7 +233,10 @@ impl PostgresStore {
         }
         for _ in 0..TRIES_MAX {
             let transaction = self.begin(COMMIT).await?;
-            if let Some(outcomes) = self.finish(transaction, steps, false).await? {
+            let outcomes = self
+                .write_and_commit(transaction, steps, EarlierWrites::Absent)
+                .await?;
+            if let Some(outcomes) = outcomes {
                 return Ok(outcomes);
             }
         }
@@ -251,16 +264,16 @@ impl PostgresStore {
             return Ok(None);
         };
 
-        let sent: Vec<_> = steps.iter().map(outbox_changes).collect();
+        let outbox_steps: Vec<_> = steps.iter().map(outbox_changes).collect();
         let mut ledger = Ledger::new(Vec::new(), HashSet::new());
-        apply_steps(&mut ledger, &sent)?;
+        apply_steps(&mut ledger, &outbox_steps)?;
 
         let mut connection = self.connection(COMMIT).await?;
         let part = self.outbox_part(&ledger, Vec::new());
         let written = arrivals
             .write(&mut connection, &part, self.clock.now())
             .await
-            .map(|base| base.map(WriteResult::apart));
+            .map(|base| base.map(WriteResult::without_conversations));
         if written.is_ok() {
             self.keep_warm(*connection);
         }
@@ -277,29 +290,38 @@ impl PostgresStore {
         for _ in 0..TRIES_MAX {
             let mut transaction = self.begin(COMMIT).await?;
             let journeys: Vec<_> = steps.iter().filter(|step| step.is_travel()).collect();
-            let mut held = arrivals::write_each(&mut transaction, &journeys, self.clock.now())
-                .await
-                .map_err(|error| self.failed(COMMIT, &error))?
-                .into_iter();
+            let mut guards_held =
+                arrivals::write_each(&mut transaction, &journeys, self.clock.now())
+                    .await
+                    .map_err(|error| self.failed(COMMIT, &error))?
+                    .into_iter();
 
-            let mut stale = HashSet::new();
-            let mut rest = Vec::with_capacity(steps.len());
+            let mut stale_indexes = HashSet::new();
+            let mut remaining_steps = Vec::with_capacity(steps.len());
             for (n, step) in steps.iter().enumerate() {
                 if !step.is_travel() {
-                    rest.push(step.clone());
+                    remaining_steps.push(step.clone());
                     continue;
                 }
-                let mut part = outbox_changes(step);
-                if held.next() != Some(true) {
-                    part.sends.clear();
-                    stale.insert(n);
+                let mut outbox_step = outbox_changes(step);
+                // A stale move sends nothing, but still clears its rows.
+                if guards_held.next() != Some(true) {
+                    outbox_step.sends.clear();
+                    stale_indexes.insert(n);
                 }
-                rest.push(part);
+                remaining_steps.push(outbox_step);
             }
 
-            let wrote = stale.len() < journeys.len();
-            if let Some(mut outcomes) = self.finish(transaction, &rest, wrote).await? {
-                for n in stale {
+            let earlier_writes = if stale_indexes.len() < journeys.len() {
+                EarlierWrites::Present
+            } else {
+                EarlierWrites::Absent
+            };
+            let outcomes = self
+                .write_and_commit(transaction, &remaining_steps, earlier_writes)
+                .await?;
+            if let Some(mut outcomes) = outcomes {
+                for n in stale_indexes {
                     outcomes[n] = CommitOutcome::Stale;
                 }
                 return Ok(outcomes);
@@ -308,27 +330,32 @@ impl PostgresStore {
         Err(PortError::retryable(COMMIT, CONTENDED))
     }
 
-    /// Writes `steps` in a transaction and commits it; `wrote` says whether the transaction already has writes.
-    /// Returns `None` if another process opened one of the conversations meanwhile.
-    pub(crate) async fn finish(
+    /// Writes `steps` in a transaction and commits it. Returns `None` if another process opened one of the
+    /// conversations meanwhile.
+    pub(crate) async fn write_and_commit(
         &self,
         mut transaction: Transaction,
         steps: &[Effects],
-        wrote: bool,
+        earlier_writes: EarlierWrites,
     ) -> PortResult<Option<Vec<CommitOutcome>>> {
-        let touched = touched(steps);
+        let touched = touched_conversations(steps);
         let failed = |error: Error| self.failed(COMMIT, &error);
-        let known = if touched.is_empty() {
+        let conversations = if touched.is_empty() {
             Vec::new()
         } else {
-            lock(&mut transaction, &touched).await.map_err(failed)?
+            lock_conversations(&mut transaction, &touched)
+                .await
+                .map_err(failed)?
         };
-        let present = present(&mut transaction, steps).await.map_err(failed)?;
-        let mut ledger = Ledger::new(known, present);
+        let stored_messages = find_stored_messages(&mut transaction, steps)
+            .await
+            .map_err(failed)?;
+        let mut ledger = Ledger::new(conversations, stored_messages);
         let outcomes = apply_steps(&mut ledger, steps)?;
 
         if ledger.is_empty() {
-            transaction.commit_if(wrote).await.map_err(failed)?;
+            let has_writes = earlier_writes == EarlierWrites::Present;
+            transaction.commit_if(has_writes).await.map_err(failed)?;
             return Ok(Some(outcomes));
         }
 
@@ -339,13 +366,14 @@ impl PostgresStore {
             .map(|row| row.envelope.id)
             .collect();
         let part = self.outbox_part(&ledger, replaces);
-        let opened = ledger.opened().len();
+        let expected_openings = ledger.opened().len();
         let written = batch::write(&mut transaction, &ledger, &part, self.clock.now()).await;
 
         let ended = match written {
-            Ok(Some(written)) if usize::try_from(written.opened) == Ok(opened) => {
+            Ok(Some(written)) if usize::try_from(written.opened) == Ok(expected_openings) => {
                 transaction.commit().await.map(|()| Some(written))
             }
+            // Another process was faster at opening one of the conversations.
             Ok(_) => transaction.rollback().await.map(|()| None),
             Err(error) => Err(error),
         };
@@ -353,11 +381,14 @@ impl PostgresStore {
         Ok(written.map(|_| outcomes))
     }
 
+    /// Packs the ledger's sends and starts clearing its rows. The result must be passed to [`Self::note_write`].
     fn outbox_part(&self, ledger: &Ledger<'_>, replaces: Vec<EventId>) -> OutboxPart {
         let clears = ledger.clears.iter().copied();
         OutboxPart {
             bundles: bundle::pack(ledger),
-            taken: self.bundles.take(clears, ledger.sends.keys().copied()),
+            clearing: self
+                .bundles
+                .begin_clearing(clears, ledger.sends.keys().copied()),
             replaces,
         }
     }
@@ -370,20 +401,20 @@ impl PostgresStore {
         written: Result<Option<WriteResult>, Error>,
     ) -> PortResult<Option<WriteResult>> {
         let Ok(Some(written)) = written else {
-            self.bundles.restore(part.taken);
+            self.bundles.restore(part.clearing);
             return written.map_err(|error| self.failed(COMMIT, &error));
         };
 
-        let before = ledger
+        let prior_counts = ledger
             .changed()
             .iter()
             .map(|entry| entry.conversation.id)
-            .zip(written.messages.iter().copied())
+            .zip(written.prior_message_counts.iter().copied())
             .collect();
-        self.recent.note(ledger, &before);
+        self.recent.cache_committed(ledger, &prior_counts);
 
         self.bundles.add(written.base, part.bundles);
-        let left_over = self.bundles.confirm(part.taken);
+        let left_over = self.bundles.confirm(part.clearing);
         if !left_over.is_empty()
             && let Err(error) = self.delete_bundles(&left_over).await
         {
@@ -415,6 +446,7 @@ fn advanced_conversations(steps: &[Effects]) -> Option<Vec<ConversationId>> {
     let mut advanced = Vec::with_capacity(steps.len());
     for step in steps {
         match &step.guard {
+            // A later step of the same chain.
             Guard::Advance { conversation, .. }
                 if step.follows && advanced.last() == Some(conversation) => {}
             Guard::Advance { conversation, .. } => advanced.push(*conversation),
@@ -422,11 +454,11 @@ fn advanced_conversations(steps: &[Effects]) -> Option<Vec<ConversationId>> {
             Guard::None | Guard::Aside { .. } | Guard::Open | Guard::Travel { .. } => return None,
         }
 
-        let writes_only_to_own = step.messages.iter().all(|new| {
+        let writes_only_to_own_conversations = step.messages.iter().all(|new| {
             let id = new.message.conversation_id;
             advanced.last() == Some(&id) || step.opened.iter().any(|opened| opened.id == id)
         });
-        if !writes_only_to_own {
+        if !writes_only_to_own_conversations {
             return None;
         }
     }
@@ -447,7 +479,7 @@ fn rows_to_replace(steps: &[Effects]) -> Vec<EventId> {
 }
 
 /// Every conversation that a step reads or writes, sorted.
-fn touched(steps: &[Effects]) -> BTreeSet<Uuid> {
+fn touched_conversations(steps: &[Effects]) -> BTreeSet<Uuid> {
     let mut touched = BTreeSet::new();
     for step in steps {
         if let Guard::Advance { conversation, .. } | Guard::Aside { conversation, .. } = &step.guard
@@ -462,7 +494,7 @@ fn touched(steps: &[Effects]) -> BTreeSet<Uuid> {
 }
 
 /// Locks conversations and returns those that exist.
-pub(crate) async fn lock(
+pub(crate) async fn lock_conversations(
     connection: &mut TimedConnection,
     ids: &BTreeSet<Uuid>,
 ) -> Result<Vec<LedgerEntry>, Error> {
@@ -476,7 +508,7 @@ pub(crate) async fn lock(
 
 /// Finds the already stored messages among those whose guard can't detect a redelivery. Runs after locking, so that
 /// it sees the commits the lock waited for.
-async fn present(
+async fn find_stored_messages(
     connection: &mut TimedConnection,
     steps: &[Effects],
 ) -> Result<HashSet<MessageId>, Error> {
@@ -491,16 +523,16 @@ async fn present(
         }
     }
 
-    let mut present = HashSet::new();
-    for (sql, asked) in [(PRESENT_ASIDES_SQL, asides), (PRESENT_SQL, unguarded)] {
-        if !asked.is_empty() {
-            let conversations: Vec<_> = asked.iter().map(|m| m.conversation_id).collect();
-            let ids: Vec<_> = asked.iter().map(|m| m.id).collect();
+    let mut stored = HashSet::new();
+    for (sql, messages) in [(PRESENT_ASIDES_SQL, asides), (PRESENT_SQL, unguarded)] {
+        if !messages.is_empty() {
+            let conversations: Vec<_> = messages.iter().map(|m| m.conversation_id).collect();
+            let ids: Vec<_> = messages.iter().map(|m| m.id).collect();
             let find = query!(sql, array(conversations), array(ids));
-            present.extend(connection.rows(find, decode::<MessageId>).await?);
+            stored.extend(connection.rows(find, decode::<MessageId>).await?);
         }
     }
-    Ok(present)
+    Ok(stored)
 }
 
 fn apply_steps<'a>(
@@ -537,7 +569,7 @@ async fn read_scenes(
         array(requests.iter().map(|r| r.window)),
     );
     let rows = list.fetch_all(connection).await?;
-    gather(requests, &rows)
+    scenes_from_rows(requests, &rows)
 }
 
 fn pace(row: &PgRow, column: usize) -> Result<Option<Pace>, Error> {
@@ -546,10 +578,13 @@ fn pace(row: &PgRow, column: usize) -> Result<Option<Pace>, Error> {
 }
 
 /// Assembles the rows of [`SCENES_SQL`] into one record per request.
-fn gather(requests: &[SceneRequest], rows: &[PgRow]) -> Result<Vec<Option<SceneRecord>>, Error> {
+fn scenes_from_rows(
+    requests: &[SceneRequest],
+    rows: &[PgRow],
+) -> Result<Vec<Option<SceneRecord>>, Error> {
     let mut records: Vec<Option<SceneRecord>> = vec![None; requests.len()];
     for row in rows {
-        let index = ordinal(row)?;
+        let index = request_index(row)?;
         let (Some(request), Some(slot)) = (requests.get(index), records.get_mut(index)) else {
             continue;
         };
@@ -564,10 +599,11 @@ fn gather(requests: &[SceneRequest], rows: &[PgRow]) -> Result<Vec<Option<SceneR
             });
         }
 
+        // `heard` is null in the only row of a scene that has no messages.
         let (Some(record), Some(heard)) = (slot, row.try_get::<Option<bool>, _>(2)?) else {
             continue;
         };
-        let message = Arc::new(decode_at::<Message>(row, SCENE_MESSAGE)?);
+        let message = Arc::new(decode_at::<Message>(row, SCENE_MESSAGE_COLUMN)?);
         if Some(message.id) == request.message {
             record.message = Some(message.clone());
         }
@@ -576,6 +612,7 @@ fn gather(requests: &[SceneRequest], rows: &[PgRow]) -> Result<Vec<Option<SceneR
         }
     }
 
+    // The rows are newest first, and a memory is oldest first.
     for record in records.iter_mut().flatten() {
         record.memory.reverse();
     }

@@ -3,7 +3,7 @@
 use crate::connection::TimedConnection;
 use crate::decode::{decode, decode_at};
 use crate::parameter::{Query, array, query};
-use crate::row::{array_text, first, message_columns, names, ordinal};
+use crate::row::{array_text, first, message_columns, names, request_index};
 use chrono::{DateTime, Utc};
 use parlor_model::conversations::recall::{QueryWord, Volume};
 use parlor_model::text::words::{self, marks_of};
@@ -108,7 +108,7 @@ const COMMON_SQL: &str = concat!(
     ) m
     ORDER BY w.seq DESC"
 );
-/// The position that scan goes down to. Returns no row if it reaches the beginning.
+/// The position that the scan of [`COMMON_SQL`] goes down to. Returns no row if it reaches the beginning.
 const FLOOR_SQL: &str = "
 SELECT min(seq) FROM (
     SELECT seq FROM line_words WHERE world = $1 AND seq < $2 ORDER BY seq DESC LIMIT $3
@@ -122,28 +122,30 @@ struct UnindexedLine {
     conversation: uuid::Uuid,
     position: i64,
     created_at: DateTime<Utc>,
+    /// Terms for the world, the speaker and the listeners, which are indexed like words.
     marks: Vec<String>,
     /// The distinct words.
     words: BTreeSet<String>,
+    /// The number of words, including repeated ones.
     length: i64,
 }
 
 /// Indexes up to `limit` messages in the caller's transaction, and returns how many.
 pub(crate) async fn index(connection: &mut TimedConnection, limit: u32) -> Result<u32, Error> {
-    let done: Option<(i64, i64)> = connection.row(query!(LOCK_SQL), decode).await?;
-    let Some((xact, seq)) = done else {
+    let progress: Option<(i64, i64)> = connection.row(query!(LOCK_SQL), decode).await?;
+    let Some((xact, seq)) = progress else {
         return Ok(0);
     };
 
     let list = query!(UNINDEXED_SQL, xact.to_string(), seq, limit);
-    let lines = connection.rows(list, line).await?;
+    let lines = connection.rows(list, read_line).await?;
     let Some(last) = lines.last() else {
         return Ok(0);
     };
 
-    add(connection, &lines).await?;
-    let done = query!(DONE_SQL, last.xact.to_string(), last.seq);
-    connection.run(done).await?;
+    add_lines(connection, &lines).await?;
+    let save_progress = query!(DONE_SQL, last.xact.to_string(), last.seq);
+    connection.run(save_progress).await?;
     Ok(u32::try_from(lines.len()).unwrap_or(u32::MAX))
 }
 
@@ -160,9 +162,9 @@ pub(crate) async fn forget(
     connection: &mut TimedConnection,
     select: Query<'_>,
 ) -> Result<(), Error> {
-    let lines = connection.rows(select, line).await?;
+    let lines = connection.rows(select, read_line).await?;
     let remove = query!(REMOVE_SQL, array(lines.iter().map(|line| line.seq)));
-    apply(connection, &lines, remove, -1).await?;
+    change_index(connection, &lines, remove, -1).await?;
 
     let world = lines.first().map(|line| &line.world);
     let words: BTreeSet<_> = lines.iter().flat_map(|line| &line.words).collect();
@@ -175,31 +177,32 @@ pub(crate) async fn restore(
     connection: &mut TimedConnection,
     select: Query<'_>,
 ) -> Result<(), Error> {
-    let mut lines = connection.rows(select, line).await?;
+    let mut lines = connection.rows(select, read_line).await?;
+    // A message that is not in the log of changes has `xact` 0, and is never indexed.
     lines.retain(|line| line.xact != 0);
-    add(connection, &lines).await
+    add_lines(connection, &lines).await
 }
 
-fn line(row: &PgRow) -> Result<UnindexedLine, Error> {
+fn read_line(row: &PgRow) -> Result<UnindexedLine, Error> {
     let world: String = row.try_get(2)?;
     let speaker: String = row.try_get(6)?;
     let to = names(row, 7)?;
     let audience = names(row, 8)?;
-    let said = words::words(row.try_get(9)?);
+    let body_words = words::words(row.try_get(9)?);
     Ok(UnindexedLine {
         xact: row.try_get(0)?,
         seq: row.try_get(1)?,
         conversation: row.try_get(3)?,
         position: row.try_get(4)?,
         created_at: row.try_get(5)?,
-        length: i64::try_from(said.len()).unwrap_or(i64::MAX),
-        words: said.into_iter().map(|word| word.text).collect(),
+        length: i64::try_from(body_words.len()).unwrap_or(i64::MAX),
+        words: body_words.into_iter().map(|word| word.text).collect(),
         marks: marks_of(&world, &speaker, &to, &audience),
         world,
     })
 }
 
-async fn add(connection: &mut TimedConnection, lines: &[UnindexedLine]) -> Result<(), Error> {
+async fn add_lines(connection: &mut TimedConnection, lines: &[UnindexedLine]) -> Result<(), Error> {
     let add = query!(
         ADD_SQL,
         array(lines.iter().map(|l| l.seq)),
@@ -209,7 +212,7 @@ async fn add(connection: &mut TimedConnection, lines: &[UnindexedLine]) -> Resul
         array(lines.iter().map(|l| l.created_at)),
         array(lines.iter().map(terms_text)),
     );
-    apply(connection, lines, add, 1).await
+    change_index(connection, lines, add, 1).await
 }
 
 fn terms_text(line: &UnindexedLine) -> String {
@@ -217,13 +220,13 @@ fn terms_text(line: &UnindexedLine) -> String {
     array_text(&terms)
 }
 
-/// Runs `change`, and adjusts the word counts for the lines whose `seq` it returns. `times` is 1 for added lines and -1
+/// Runs `change`, and adjusts the word counts for the lines whose `seq` it returns. `sign` is 1 for added lines and -1
 /// for removed ones.
-async fn apply(
+async fn change_index(
     connection: &mut TimedConnection,
     lines: &[UnindexedLine],
     change: Query<'_>,
-    times: i64,
+    sign: i64,
 ) -> Result<(), Error> {
     let changed = BTreeSet::<i64>::from_iter(connection.rows(change, first).await?);
 
@@ -231,10 +234,11 @@ async fn apply(
     let mut volumes: BTreeMap<&str, (i64, i64)> = BTreeMap::new();
     for line in lines.iter().filter(|line| changed.contains(&line.seq)) {
         for word in &line.words {
-            *counts.entry((&line.world, word)).or_default() += times;
+            *counts.entry((&line.world, word)).or_default() += sign;
         }
-        let volume = volumes.entry(&line.world).or_default();
-        *volume = (volume.0 + times, volume.1 + times * line.length);
+        let (line_count, word_count) = volumes.entry(&line.world).or_default();
+        *line_count += sign;
+        *word_count += sign * line.length;
     }
 
     let count_words = query!(
@@ -255,7 +259,7 @@ async fn apply(
 }
 
 /// How common each word is in its world, and how much of that world is indexed, in order.
-pub(crate) async fn counted(
+pub(crate) async fn count_words(
     connection: &mut TimedConnection,
     pairs: &[(&str, &str)],
 ) -> Result<Vec<(QueryWord, Volume)>, Error> {
@@ -310,28 +314,28 @@ pub(crate) async fn find_rare(
         array(questions.iter().map(|_| before)),
         limit,
     );
-    connection.rows(list, hit).await
+    connection.rows(list, read_hit).await
 }
 
-/// Scans `walk` lines of a world before a position, newest first. Returns up to `limit` matches and the position the
+/// Scans `scan_length` lines of a world before a position, newest first. Returns up to `limit` matches and the position the
 /// scan went down to (0: the beginning). For common words.
 pub(crate) async fn find_common(
     connection: &mut TimedConnection,
     question: &str,
     world: &str,
     before: i64,
-    (limit, walk): (u32, i64),
+    (limit, scan_length): (u32, i64),
 ) -> Result<(Vec<IndexHit>, i64), Error> {
-    let list = query!(COMMON_SQL, question, before, limit, walk, world);
-    let hits = connection.rows(list, hit).await?;
-    let find = query!(FLOOR_SQL, world, before, walk);
+    let list = query!(COMMON_SQL, question, before, limit, scan_length, world);
+    let hits = connection.rows(list, read_hit).await?;
+    let find = query!(FLOOR_SQL, world, before, scan_length);
     let floor: Option<i64> = connection.row(find, first).await?;
     Ok((hits, floor.unwrap_or(0)))
 }
 
-fn hit(row: &PgRow) -> Result<IndexHit, Error> {
+fn read_hit(row: &PgRow) -> Result<IndexHit, Error> {
     Ok(IndexHit {
-        question: ordinal(row)?,
+        question: request_index(row)?,
         seq: row.try_get(1)?,
         audience: names(row, 2)?,
         message: decode_at(row, 3)?,

@@ -29,7 +29,7 @@ const OWNERLESS_SQL: &str = "
 SELECT u.key FROM unnest($4::text[], $5::text[]) AS u (key, item),
     CAST(u.item::json #>> '{conversations,0,owner}' AS uuid) AS owner
 WHERE owner IS NOT NULL AND NOT EXISTS (SELECT FROM accounts WHERE id = owner FOR KEY SHARE)";
-/// An archive may come from a server whose transaction ids were further on.
+/// True for a row whose transaction id this server has not reached, because the archive comes from another server.
 const IS_AHEAD: &str = "xact > pg_current_xact_id()";
 
 pub(super) struct HistoryBatch<'a> {
@@ -49,7 +49,7 @@ impl<'a> HistoryBatch<'a> {
         }
     }
 
-    /// A statement with the parameters of [`ItemTables::chosen`], in which `chosen` has the items' own rows.
+    /// A statement with the parameters of [`ItemTables::chosen_condition`], in which `chosen` has the items' own rows.
     fn query(&self, sql: &str) -> Query<'_> {
         let sql = format!(
             "WITH chosen AS MATERIALIZED (SELECT * FROM {}) {sql}",
@@ -66,7 +66,7 @@ impl<'a> HistoryBatch<'a> {
         )
     }
 
-    /// The same with the items' JSON as $5.
+    /// Like [`Self::query`], with the items' JSON as $5.
     fn query_with_rows(&self, sql: &str) -> Query<'_> {
         bind!(
             self.query(sql),
@@ -74,11 +74,16 @@ impl<'a> HistoryBatch<'a> {
         )
     }
 
+    /// The `FROM` and `WHERE` part that selects the items' rows in their main table.
     fn own_rows(&self) -> String {
-        format!("{} r WHERE {}", self.tables.table, self.tables.chosen())
+        format!(
+            "{} r WHERE {}",
+            self.tables.table,
+            self.tables.chosen_condition()
+        )
     }
 
-    /// Selects their messages as the word index reads them; `rows` is the condition.
+    /// Selects the items' messages as the word index reads them. `rows` is the condition that joins them to the items.
     fn lines(&self, rows: &str) -> Query<'_> {
         self.query(&format!(
             "SELECT {} FROM chosen r, messages t WHERE {rows}",
@@ -86,7 +91,7 @@ impl<'a> HistoryBatch<'a> {
         ))
     }
 
-    /// Locks those that are in the store, and returns their keys.
+    /// Locks the items that are in the store, and returns their keys.
     async fn lock(&self, connection: &mut TimedConnection) -> Result<Vec<String>, Error> {
         let key = self.tables.key;
         let sql = format!(
@@ -96,6 +101,7 @@ impl<'a> HistoryBatch<'a> {
         connection.rows(self.query(&sql), first).await
     }
 
+    /// Locks the items, and drops from the batch those that differ from what is stored.
     pub(super) async fn keep_unchanged(
         &mut self,
         connection: &mut TimedConnection,
@@ -103,32 +109,33 @@ impl<'a> HistoryBatch<'a> {
         self.lock(connection).await?;
         let sql = self
             .tables
-            .items("SELECT * FROM chosen", &self.tables.json());
+            .items_sql("SELECT * FROM chosen", &self.tables.json_sql());
         let stored: Vec<HistoryItem> = connection.rows(self.query(&sql), decode).await?;
         self.items.retain(|item| stored.contains(item));
         Ok(())
     }
 
+    /// Drops from the batch the items that are already in the store, and those whose owner is gone.
     pub(super) async fn keep_missing(
         &mut self,
         connection: &mut TimedConnection,
     ) -> Result<(), Error> {
-        let there = self.lock(connection).await?;
+        let stored_keys = self.lock(connection).await?;
         let ownerless: Vec<String> = connection
             .rows(self.query_with_rows(OWNERLESS_SQL), first)
             .await?;
         self.items
-            .retain(|item| !there.contains(&item.key) && !ownerless.contains(&item.key));
+            .retain(|item| !stored_keys.contains(&item.key) && !ownerless.contains(&item.key));
         Ok(())
     }
 
-    /// The items must be locked.
+    /// Deletes the items with all their parts, and returns how many there were. The items must be locked.
     pub(super) async fn remove(
         &self,
         connection: &mut TimedConnection,
         change: HistoryChange,
     ) -> Result<usize, Error> {
-        if let Some(rows) = self.tables.messages() {
+        if let Some(rows) = self.tables.messages_condition() {
             words::forget(connection, self.lines(rows)).await?;
         }
         self.record(connection, change).await?;
@@ -141,23 +148,25 @@ impl<'a> HistoryBatch<'a> {
         Ok(self.items.len())
     }
 
+    /// Inserts the items with all their parts, and returns how many there were.
     pub(super) async fn restore(&self, connection: &mut TimedConnection) -> Result<usize, Error> {
         let own = self.tables.table;
         self.insert(connection, own).await?;
         for (table, _) in self.tables.parts {
             self.insert(connection, table).await?;
         }
+        // Rows with a transaction id from the future would be hidden from the log, so they become its oldest entries.
         if matches!(
             self.kind,
             HistoryKind::Happenings | HistoryKind::Conversations
         ) {
             let adopt = format!(
                 "UPDATE {own} r SET xact = '1' WHERE {} AND r.{IS_AHEAD}",
-                self.tables.chosen()
+                self.tables.chosen_condition()
             );
             connection.run(self.query(&adopt)).await?;
         }
-        if let Some(rows) = self.tables.messages() {
+        if let Some(rows) = self.tables.messages_condition() {
             let adopt = format!(
                 "UPDATE messages t SET xact = '1' FROM chosen r WHERE {rows} AND t.{IS_AHEAD}"
             );
@@ -168,6 +177,7 @@ impl<'a> HistoryBatch<'a> {
         Ok(self.items.len())
     }
 
+    /// Inserts the items' rows of one table. Payers whose accounts are gone are left out.
     async fn insert(&self, connection: &mut TimedConnection, table: &str) -> Result<(), Error> {
         let is_wanted = match table {
             "conversation_payers" => "EXISTS (SELECT FROM accounts WHERE id = t.account)",
@@ -183,7 +193,7 @@ impl<'a> HistoryBatch<'a> {
             .map(drop)
     }
 
-    /// Notes what becomes of the items, while they are in the store.
+    /// Updates the counts of removed items and the archived ids. It must run while the items' rows are in the store.
     async fn record(
         &self,
         connection: &mut TimedConnection,

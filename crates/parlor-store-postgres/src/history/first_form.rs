@@ -16,7 +16,7 @@ impl PostgresStore {
     pub(super) async fn put_messages(&self, month: Month, rows: &[String]) -> PortResult<u64> {
         const WHAT: &str = "can't restore a month";
         self.ensure_partition(month).await?;
-        let mut put = Vec::with_capacity(rows.len());
+        let mut messages = Vec::with_capacity(rows.len());
         for row in rows {
             let mut row: serde_json::Value =
                 serde_json::from_str(row).map_err(|error| PortError::terminal(WHAT, error))?;
@@ -28,11 +28,14 @@ impl PostgresStore {
                 return Err(PortError::terminal(WHAT, why));
             };
             fields.insert("xact".to_owned(), serde_json::Value::Null);
-            put.push(row);
+            messages.push(row);
         }
         self.with_connection(WHAT, |mut connection| async move {
-            let put = query!(PUT_SQL, json_text(&put));
-            Ok(put.execute(connection.patient()).await?.rows_affected())
+            let insert = query!(PUT_SQL, json_text(&messages));
+            Ok(insert
+                .execute(connection.without_timeout())
+                .await?
+                .rows_affected())
         })
         .await
     }

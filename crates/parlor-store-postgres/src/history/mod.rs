@@ -26,6 +26,7 @@ const PLANNING_SQL: &str = "SELECT set_config('plan_cache_mode', 'force_custom_p
 #[async_trait]
 impl Archive for PostgresStore {
     async fn expire_history(&self, filter: &HistoryFilter, limit: u32) -> PortResult<usize> {
+        // Checking first avoids locking the word index when nothing has expired.
         if self.history(filter, None, 1).await?.is_empty() {
             return Ok(0);
         }
@@ -35,7 +36,11 @@ impl Archive for PostgresStore {
                 transaction.run(query!(PLANNING_SQL)).await?;
                 words::lock(&mut transaction).await?;
                 let tables = ItemTables::of(filter.kind);
-                let sql = tables.items(&format!("{} FOR UPDATE SKIP LOCKED", tables.old()), "''");
+                // The items are only deleted, so their content is left empty.
+                let sql = tables.items_sql(
+                    &format!("{} FOR UPDATE SKIP LOCKED", tables.old_rows_sql()),
+                    "''",
+                );
                 let items = transaction
                     .rows(old_items(sql, filter, None, limit), decode)
                     .await?;
@@ -53,7 +58,7 @@ impl Archive for PostgresStore {
     async fn count_history(&self, filter: &HistoryFilter, limit: u32) -> PortResult<u64> {
         self.with_transaction("can't count what is old", |mut transaction| async move {
             transaction.run(query!(PLANNING_SQL)).await?;
-            let old = ItemTables::of(filter.kind).old();
+            let old = ItemTables::of(filter.kind).old_rows_sql();
             let sql = format!("SELECT count(*) FROM ({old}) old");
             let count = transaction
                 .row(old_items(sql, filter, None, limit), decode)
@@ -73,7 +78,7 @@ impl Archive for PostgresStore {
         self.with_transaction("can't read what is old", |mut transaction| async move {
             transaction.run(query!(PLANNING_SQL)).await?;
             let tables = ItemTables::of(filter.kind);
-            let sql = tables.items(&tables.old(), &tables.json());
+            let sql = tables.items_sql(&tables.old_rows_sql(), &tables.json_sql());
             let items = transaction
                 .rows(old_items(sql, filter, after, limit), decode)
                 .await?;
@@ -112,7 +117,7 @@ impl Archive for PostgresStore {
         kind: HistoryKind,
         items: &[HistoryItem],
     ) -> PortResult<usize> {
-        if ItemTables::of(kind).messages().is_some() {
+        if ItemTables::of(kind).messages_condition().is_some() {
             for month in Month::counts(items.iter().map(|item| item.at)).into_keys() {
                 self.ensure_partition(month).await?;
             }
@@ -138,7 +143,7 @@ impl Archive for PostgresStore {
     }
 }
 
-/// Binds the parameters of [`ItemTables::old`].
+/// Binds the parameters of [`ItemTables::old_rows_sql`].
 fn old_items<'q>(
     sql: String,
     filter: &'q HistoryFilter,

@@ -2,13 +2,15 @@
 
 use parlor_ports::archive::HistoryKind;
 
+/// The tables that hold the items of one kind of history.
 pub(super) struct ItemTables {
+    /// The main table, which has one row for each item.
     pub(super) table: &'static str,
-    /// Its columns for the time and the key.
+    /// The main table's columns for the time and the key.
     pub(super) at: &'static str,
     pub(super) key: &'static str,
     pub(super) key_type: &'static str,
-    /// What else must hold for one of the world $1 that is older than $2.
+    /// The further condition under which an item of the world $1 that is older than $2 may be removed.
     is_over: &'static str,
     /// The other tables, each with the condition for the item's rows.
     pub(super) parts: &'static [(&'static str, &'static str)],
@@ -24,15 +26,15 @@ impl ItemTables {
         }
     }
 
-    /// The condition for its messages, if it has any.
-    pub(super) fn messages(&self) -> Option<&'static str> {
+    /// The condition that selects an item's messages, if items of this kind have any.
+    pub(super) fn messages_condition(&self) -> Option<&'static str> {
         self.parts
             .iter()
             .find_map(|(table, rows)| (*table == "messages").then_some(*rows))
     }
 
     /// Selects up to $5 rows of the world $1 that were over before $2, after the time $3 and the key $4, if given.
-    pub(super) fn old(&self) -> String {
+    pub(super) fn old_rows_sql(&self) -> String {
         let Self {
             table,
             at,
@@ -48,9 +50,9 @@ impl ItemTables {
         )
     }
 
-    /// The condition for those of the world $1 with the keys $4. Where the key has no index of its own, their times from
-    /// $2 to $3 help to find them.
-    pub(super) fn chosen(&self) -> String {
+    /// The condition for the items of the world $1 with the keys $4. Where the key has no index of its own, their times
+    /// from $2 to $3 help to find them.
+    pub(super) fn chosen_condition(&self) -> String {
         let Self {
             at, key, key_type, ..
         } = self;
@@ -62,13 +64,13 @@ impl ItemTables {
     }
 
     /// Makes items of the rows that `source` selects, with `rows` as their content.
-    pub(super) fn items(&self, source: &str, rows: &str) -> String {
+    pub(super) fn items_sql(&self, source: &str, rows: &str) -> String {
         let Self { at, key, .. } = self;
         format!("SELECT r.{at}, r.{key}::text, {rows} FROM ({source}) r ORDER BY r.{at}, r.{key}")
     }
 
     /// All rows of an item as one line of JSON, the same each time.
-    pub(super) fn json(&self) -> String {
+    pub(super) fn json_sql(&self) -> String {
         let mut tables = vec![format!("'{}', ARRAY[to_json(r)]", self.table)];
         for (table, rows) in self.parts {
             tables.push(format!(

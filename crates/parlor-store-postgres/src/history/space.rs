@@ -1,4 +1,4 @@
-//! Gives the space of removed rows back. Autovacuum only lets a table use it again, which a past month's never does.
+//! Frees the disk space of removed rows. Autovacuum only lets a table reuse it, which a past month's partition never does.
 
 use crate::connection::TimedConnection;
 use crate::core::partition;
@@ -14,7 +14,7 @@ use sqlx::{AssertSqlSafe, Error};
 const WHAT: &str = "can't free the room of what was removed";
 /// Rewriting a table locks it, so it is done only if so few rows are left that it takes about a second.
 const REWRITTEN_ROWS_MAX: i64 = 100_000;
-/// And only if it is this many times as large as they are, and not tiny.
+/// A table is rewritten only if it is this many times as large as its rows, plus [`TINY_BYTES`].
 const BLOAT_MIN: i64 = 3;
 const TINY_BYTES: i64 = 32 << 10;
 
@@ -26,7 +26,7 @@ FROM pg_class t JOIN pg_index i ON i.indrelid = t.oid AND i.indisprimary JOIN pg
 WHERE t.oid IN (SELECT inhrelid FROM pg_inherits WHERE inhparent = 'messages'::regclass)
     OR t.oid = ANY ('{happenings, conversations, conversation_participants, posts, post_likes, moves, travellers,
         line_words}'::regclass[])";
-/// Everybody else waits behind a lock that is asked for, so this gives up soon.
+/// A session that waits for a lock blocks all who ask for it later, so these timeouts are short.
 const IMPATIENT_SQL: &str = "SELECT set_config('lock_timeout', '500ms', true),
     set_config('statement_timeout', '5s', true)";
 /// `lock_not_available` and `query_canceled`.
@@ -64,6 +64,7 @@ impl PostgresStore {
     }
 }
 
+/// Drops a past month's partition if it is empty, or rewrites a table that is mostly free space.
 async fn shrink(connection: &mut TimedConnection, table: &ShrinkableTable) -> Result<(), Error> {
     let ShrinkableTable {
         name, primary_key, ..
@@ -74,22 +75,23 @@ async fn shrink(connection: &mut TimedConnection, table: &ShrinkableTable) -> Re
         "SELECT count(*), coalesce(sum(bytes), 0)
          FROM (SELECT pg_column_size(t) AS bytes FROM {name} t LIMIT {REWRITTEN_ROWS_MAX}) kept"
     );
-    let (rows, bytes): (i64, i64) = connection
+    let (live_rows, live_bytes): (i64, i64) = connection
         .one_row(one_off_statement(measure), decode)
         .await?;
-    if rows == 0 && table.is_past_month {
+    if live_rows == 0 && table.is_past_month {
         connection
             .run(one_off_statement(format!(
                 "LOCK TABLE ONLY messages, {name}"
             )))
             .await?;
+        // A row may have been added before the lock was taken.
         let is_still_empty = one_off_statement(format!("SELECT NOT EXISTS (SELECT FROM {name})"));
         if connection.one_row(is_still_empty, first).await? {
             connection
                 .run(one_off_statement(format!("DROP TABLE {name}")))
                 .await?;
         }
-    } else if rows < REWRITTEN_ROWS_MAX && table.bytes > BLOAT_MIN * bytes + TINY_BYTES {
+    } else if live_rows < REWRITTEN_ROWS_MAX && table.bytes > BLOAT_MIN * live_bytes + TINY_BYTES {
         // Unlike VACUUM FULL, this runs in a transaction, and so behind a pooler.
         connection
             .run(one_off_statement(format!(

@@ -4,9 +4,10 @@ mod past;
 mod relief;
 
 use crate::connection::TimedConnection;
+use crate::core::step::EarlierWrites;
 use crate::decode::{decode, decode_at};
 use crate::parameter::{array, query};
-use crate::row::{first, json_text, ordinal, pace_from_micros, word};
+use crate::row::{first, json_text, pace_from_micros, request_index, stored_enum};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use parlor_model::conversations::travel::{HERE_MAX, PlaceRecord};
@@ -103,18 +104,19 @@ impl TravelStore for PostgresStore {
     async fn begin_travel(&self, run: NewTravelRun) -> PortResult<bool> {
         const WHAT: &str = "can't begin a run";
         let mut transaction = self.begin(WHAT).await?;
-        let is_new = begin(&mut transaction, &run)
+        let is_new = insert_run(&mut transaction, &run)
             .await
             .map_err(|error| self.failed(WHAT, &error))?;
         if !is_new {
-            self.give_up(WHAT, transaction).await?;
+            self.roll_back(WHAT, transaction).await?;
             return Ok(false);
         }
 
-        let mut sends = Effects::none(EventId(run.id.0));
-        sends.sends = run.sends;
-        self.finish(transaction, &[sends], true).await?;
-        self.tick();
+        let mut send_step = Effects::none(EventId(run.id.0));
+        send_step.sends = run.sends;
+        self.write_and_commit(transaction, &[send_step], EarlierWrites::Present)
+            .await?;
+        self.announce_commit();
         Ok(true)
     }
 
@@ -139,19 +141,25 @@ impl TravelStore for PostgresStore {
         .await
     }
 
-    async fn relieve(&self, waits: EventId, start: Move, sends: OutboxRow) -> PortResult<bool> {
+    async fn relieve(
+        &self,
+        waiting_move: EventId,
+        start: Move,
+        sends: OutboxRow,
+    ) -> PortResult<bool> {
         const WHAT: &str = "can't relieve a group";
         let mut transaction = self.begin(WHAT).await?;
-        let relieved = relief::relieve(&mut transaction, waits, &start).await;
+        let relieved = relief::relieve(&mut transaction, waiting_move, &start).await;
         if !relieved.map_err(|error| self.failed(WHAT, &error))? {
-            self.give_up(WHAT, transaction).await?;
+            self.roll_back(WHAT, transaction).await?;
             return Ok(false);
         }
 
-        let mut sent = Effects::none(start.id);
-        sent.sends = vec![sends];
-        self.finish(transaction, &[sent], true).await?;
-        self.tick();
+        let mut send_step = Effects::none(start.id);
+        send_step.sends = vec![sends];
+        self.write_and_commit(transaction, &[send_step], EarlierWrites::Present)
+            .await?;
+        self.announce_commit();
         Ok(true)
     }
 }
@@ -189,38 +197,38 @@ async fn read_places(
         HERE_MAX,
     );
     for row in &list.fetch_all(&mut *connection).await? {
-        if let Some(record) = records.get_mut(ordinal(row)?) {
+        if let Some(record) = records.get_mut(request_index(row)?) {
             record.here.push(decode_at(row, 1)?);
         }
     }
 
-    crowds(connection, requests, &mut records).await?;
+    fill_crowds(connection, requests, &mut records).await?;
     Ok(records)
 }
 
 /// Fills in the requested crowd sizes, counting each place of a world once.
-async fn crowds(
+async fn fill_crowds(
     connection: &mut TimedConnection,
     requests: &[PlaceRequest],
     records: &mut [PlaceRecord],
 ) -> Result<(), Error> {
-    let mut list = BTreeSet::new();
+    let mut distinct_places = BTreeSet::new();
     for (request, record) in requests.iter().zip(records.iter()) {
         let Some(run) = record.run else { continue };
-        list.extend(request.crowds.iter().map(|at| (&request.world, at, run.0)));
+        distinct_places.extend(request.crowds.iter().map(|at| (&request.world, at, run.0)));
     }
-    if list.is_empty() {
+    if distinct_places.is_empty() {
         return Ok(());
     }
 
     let find = query!(
         CROWD_SQL,
-        array(list.iter().map(|(world, ..)| *world)),
-        array(list.iter().map(|(_, place, _)| *place)),
-        array(list.iter().map(|(.., run)| *run)),
+        array(distinct_places.iter().map(|(world, ..)| *world)),
+        array(distinct_places.iter().map(|(_, place, _)| *place)),
+        array(distinct_places.iter().map(|(.., run)| *run)),
     );
     let counts: Vec<u32> = connection.rows(find, decode).await?;
-    let counts: HashMap<_, _> = list.into_iter().zip(counts).collect();
+    let counts: HashMap<_, _> = distinct_places.into_iter().zip(counts).collect();
 
     for (request, record) in requests.iter().zip(records) {
         let Some(run) = record.run else { continue };
@@ -233,7 +241,8 @@ async fn crowds(
     Ok(())
 }
 
-async fn begin(connection: &mut TimedConnection, run: &NewTravelRun) -> Result<bool, Error> {
+/// Inserts a run and puts the cast at their starting places. Returns false if the run already exists.
+async fn insert_run(connection: &mut TimedConnection, run: &NewTravelRun) -> Result<bool, Error> {
     let world = run.world.as_str();
     connection.run(query!(LOCK_RUNS_SQL, world)).await?;
     let insert_run = query!(INSERT_RUN_SQL, world, run.id, run.at);
@@ -241,8 +250,9 @@ async fn begin(connection: &mut TimedConnection, run: &NewTravelRun) -> Result<b
         return Ok(false);
     }
 
-    let seen_by_each: Vec<i64> = connection.rows(query!(LOCK_CAST_SQL, world), first).await?;
-    let seen = seen_by_each.into_iter().max().unwrap_or(0).to_string();
+    // The run's changes are logged under the latest transaction that moved anybody, or a later one, to keep their order.
+    let xacts: Vec<i64> = connection.rows(query!(LOCK_CAST_SQL, world), first).await?;
+    let latest_xact = xacts.into_iter().max().unwrap_or(0).to_string();
     connection.run(query!(EMPTY_SQL, world)).await?;
     let place_all = query!(
         PLACE_ALL_SQL,
@@ -251,7 +261,7 @@ async fn begin(connection: &mut TimedConnection, run: &NewTravelRun) -> Result<b
         run.at,
         array(run.cast.iter().map(|(who, _)| who)),
         array(run.cast.iter().map(|(_, place)| place)),
-        &seen,
+        &latest_xact,
     );
     connection.run(place_all).await?;
 
@@ -263,7 +273,7 @@ async fn begin(connection: &mut TimedConnection, run: &NewTravelRun) -> Result<b
             run.at,
             array(run.starts.iter().map(|made| made.id)),
             array(run.starts.iter().map(json_text)),
-            &seen,
+            &latest_xact,
         );
         connection.run(starts).await?;
     }
@@ -275,7 +285,7 @@ fn read_move(row: &PgRow) -> Result<Move, Error> {
     let data: &str = row.try_get(0)?;
     let made: Move = serde_json::from_str(data).map_err(|error| Error::Decode(Box::new(error)))?;
     Ok(Move {
-        state: word(row.try_get(1)?)?,
+        state: stored_enum(row.try_get(1)?)?,
         arrived_at: row.try_get(2)?,
         ..made
     })

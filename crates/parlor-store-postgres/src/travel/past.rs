@@ -30,13 +30,13 @@ pub(super) async fn recent_moves(
 ) -> Result<Vec<Move>, Error> {
     let limit = i64::from(request.limit);
     let list = query!(LEFT_SQL, &request.world, &request.place, limit);
-    let left = connection.rows(list, read_move).await?;
+    let departures = connection.rows(list, read_move).await?;
     let list = query!(OWN_SQL, &request.world, array(&request.people), limit);
-    let own = connection.rows(list, read_move).await?;
+    let moves_of_people = connection.rows(list, read_move).await?;
 
-    let mut found = BTreeMap::new();
-    for made in left.into_iter().chain(own) {
-        found.insert((made.sent_at, made.id), made);
+    let mut moves_by_time = BTreeMap::new();
+    for made in departures.into_iter().chain(moves_of_people) {
+        moves_by_time.insert((made.sent_at, made.id), made);
     }
-    Ok(found.into_values().collect())
+    Ok(moves_by_time.into_values().collect())
 }

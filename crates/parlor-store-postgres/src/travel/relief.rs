@@ -53,13 +53,18 @@ pub(super) async fn waiting(
 /// Writes the starting move with which a waiting group continues. Returns false if it may not continue.
 pub(super) async fn relieve(
     connection: &mut TimedConnection,
-    waits: EventId,
+    waiting_move: EventId,
     start: &Move,
 ) -> Result<bool, Error> {
-    let find = query!(HOLDS_SQL, &start.world, waits, start.run);
+    let find = query!(HOLDS_SQL, &start.world, waiting_move, start.run);
     let waiting: Option<i32> = connection.row(find, first).await?;
+    if waiting.is_none() {
+        return Ok(false);
+    }
+
     let find = query!(MADE_SQL, array([start.id]));
-    if waiting.is_none() || connection.row(find, first::<Uuid>).await?.is_some() {
+    let has_continued = connection.row(find, first::<Uuid>).await?.is_some();
+    if has_continued {
         return Ok(false);
     }
 
@@ -70,6 +75,7 @@ pub(super) async fn relieve(
         start.sent_at,
         array([start.id]),
         array([json_text(start)]),
+        // No earlier transaction has to be followed in the log.
         "0",
     );
     connection.run(starts).await?;
