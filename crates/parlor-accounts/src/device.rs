@@ -27,7 +27,7 @@ const SYSTEMS: [(&str, &str); 7] = [
 ];
 
 /// Describes a client by its `User-Agent`: `Firefox on Linux`, `curl`.
-pub(super) fn of(agent: &str) -> Option<String> {
+pub(super) fn describe(agent: &str) -> Option<String> {
     match (find_name(agent, &BROWSERS), find_name(agent, &SYSTEMS)) {
         (Some(browser), Some(system)) => Some(format!("{browser} on {system}")),
         (Some(browser), None) => Some(browser.to_owned()),
@@ -35,11 +35,11 @@ pub(super) fn of(agent: &str) -> Option<String> {
     }
 }
 
-/// The first of the `names` whose sign occurs in `agent`.
+/// The first of the `names` whose marker occurs in `agent`.
 fn find_name(agent: &str, names: &[(&str, &'static str)]) -> Option<&'static str> {
     names
         .iter()
-        .find(|(sign, _)| agent.contains(sign))
+        .find(|(marker, _)| agent.contains(marker))
         .map(|(_, name)| *name)
 }
 
@@ -76,7 +76,7 @@ mod tests {
             ("", None),
             ("/", None),
         ] {
-            assert_eq!(of(agent).as_deref(), device, "{agent}");
+            assert_eq!(describe(agent).as_deref(), device, "{agent}");
         }
     }
 }

@@ -29,7 +29,7 @@ const REMEMBERED_MIN: usize = 1_000;
 /// The sign-ins that have ended.
 pub(crate) struct EndedSignIns {
     store: Arc<dyn AccountStore>,
-    known: Mutex<SignInSet>,
+    sign_ins: Mutex<SignInSet>,
     key_generation: watch::Sender<u64>,
     /// Held while the list is being read, so that other callers wait for that read.
     reading: tokio::sync::Mutex<()>,
@@ -46,13 +46,21 @@ struct SignInSet {
     /// When the list was last requested from the store.
     read_at: Option<Instant>,
     /// Whether a task is polling the list, as one does while anybody is connected.
-    is_followed: bool,
+    is_polled: bool,
 }
 
 #[derive(Default)]
 struct SignInConnections {
-    over: CancellationToken,
+    /// Cancelled when the sign-in ends.
+    ended: CancellationToken,
     count: usize,
+}
+
+/// When the list is read from the store.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum ListRefresh {
+    IfStale,
+    Always,
 }
 
 impl SignInSet {
@@ -69,7 +77,7 @@ impl SignInSet {
         for id in ids {
             self.ended.entry(id).or_insert(now);
             if let Some(connected) = self.connected.get(&id) {
-                connected.over.cancel();
+                connected.ended.cancel();
             }
         }
         self.next = Some(next);
@@ -80,7 +88,7 @@ impl EndedSignIns {
     pub(crate) fn new(store: Arc<dyn AccountStore>) -> Self {
         Self {
             store,
-            known: Mutex::default(),
+            sign_ins: Mutex::default(),
             key_generation: watch::Sender::default(),
             reading: tokio::sync::Mutex::default(),
         }
@@ -92,8 +100,8 @@ impl EndedSignIns {
     /// Fails if the store is unavailable and the list has never been read. After that the cached list is used:
     /// nobody can sign out during an outage anyway.
     pub(crate) async fn refresh(&self) -> PortResult<()> {
-        if !self.known.lock().is_fresh() {
-            self.read(true).await?;
+        if !self.sign_ins.lock().is_fresh() {
+            self.read(ListRefresh::IfStale).await?;
         }
         Ok(())
     }
@@ -101,7 +109,7 @@ impl EndedSignIns {
     /// True if this sign-in has ended, in any process.
     pub(crate) async fn has(&self, sign_in: Uuid) -> PortResult<bool> {
         self.refresh().await?;
-        Ok(self.known.lock().ended.contains_key(&sign_in))
+        Ok(self.sign_ins.lock().ended.contains_key(&sign_in))
     }
 
     /// The generation of signing keys when the list was last read.
@@ -110,9 +118,9 @@ impl EndedSignIns {
     }
 
     /// Refreshes the list now, to pick up sign-ins that this process has just ended.
-    pub(crate) async fn look(&self) {
+    pub(crate) async fn refresh_now(&self) {
         // On failure, the next refresh picks them up.
-        let _ = self.read(false).await;
+        let _ = self.read(ListRefresh::Always).await;
     }
 
     /// Watches for the end of a person's sign-in until the result is dropped. Their token expires after `valid_for`.
@@ -122,62 +130,65 @@ impl EndedSignIns {
         valid_for: Duration,
     ) -> SignInWatch {
         let sign_in = person.sign_in;
-        let mut known = self.known.lock();
-        let connected = known.connected.entry(sign_in).or_default();
+        let mut sign_ins = self.sign_ins.lock();
+        let connected = sign_ins.connected.entry(sign_in).or_default();
         connected.count += 1;
-        let over = connected.over.clone();
-        if known.ended.contains_key(&sign_in) {
-            over.cancel();
+        let ended = connected.ended.clone();
+        if sign_ins.ended.contains_key(&sign_in) {
+            ended.cancel();
         }
 
-        if !known.is_followed {
-            known.is_followed = true;
-            tokio::spawn(follow(Arc::downgrade(self)));
+        if !sign_ins.is_polled {
+            sign_ins.is_polled = true;
+            tokio::spawn(poll_while_connected(Arc::downgrade(self)));
         }
-        drop(known);
+        drop(sign_ins);
 
         SignInWatch {
             shared: self.clone(),
             sign_in,
-            over,
+            ended,
             key_generation: person.key_generation,
             began_at: Instant::now(),
             valid_for,
         }
     }
 
-    /// Reads new entries. Concurrent callers wait for the read in progress; with `only_if_stale`, they skip their own
-    /// read if the list is then fresh.
-    async fn read(&self, only_if_stale: bool) -> PortResult<()> {
+    /// Reads new entries. Concurrent callers wait for the read in progress, which may make their own unnecessary.
+    async fn read(&self, refresh: ListRefresh) -> PortResult<()> {
         let _reading = self.reading.lock().await;
         let next = {
-            let known = self.known.lock();
-            if only_if_stale && known.is_fresh() {
+            let sign_ins = self.sign_ins.lock();
+            if refresh == ListRefresh::IfStale && sign_ins.is_fresh() {
                 return Ok(());
             }
-            known.next
+            sign_ins.next
         };
 
-        let read = async {
+        let request = async {
             let ended = self.store.ended_grants(next.unwrap_or(0)).await?;
             Ok((ended, self.store.key_generation().await?))
         };
-        let read = timeout(READ_TIME_MAX, read).await.unwrap_or_else(|late| {
-            let what = "the list of ended sign-ins can't be read";
-            Err(PortError::retryable(what, late))
-        });
+        let response = timeout(READ_TIME_MAX, request)
+            .await
+            .unwrap_or_else(|late| {
+                let what = "the list of ended sign-ins can't be read";
+                Err(PortError::retryable(what, late))
+            });
 
-        let mut known = self.known.lock();
-        match read {
+        let mut sign_ins = self.sign_ins.lock();
+        match response {
             Ok((ended, generation)) => {
-                known.add(ended.ids, ended.next);
-                self.key_generation
-                    .send_if_modified(|known| std::mem::replace(known, generation) != generation);
+                sign_ins.add(ended.ids, ended.next);
+                self.key_generation.send_if_modified(|current| {
+                    std::mem::replace(current, generation) != generation
+                });
             }
+            // Before the first successful read, there is no cached list to fall back on.
             Err(error) if next.is_none() => return Err(error),
             Err(error) => tracing::debug!(%error, "using the last known list of ended sign-ins"),
         }
-        known.read_at = Some(Instant::now());
+        sign_ins.read_at = Some(Instant::now());
         Ok(())
     }
 }
@@ -188,14 +199,14 @@ pub(crate) fn is_revoked(trusted_in: Option<u64>, current: u64) -> bool {
 }
 
 /// Polls the list until nobody is connected any more.
-async fn follow(shared: Weak<EndedSignIns>) {
+async fn poll_while_connected(shared: Weak<EndedSignIns>) {
     while let Some(shared) = shared.upgrade() {
         // On failure, the next iteration retries.
-        let _ = shared.read(true).await;
+        let _ = shared.read(ListRefresh::IfStale).await;
         {
-            let mut known = shared.known.lock();
-            if known.connected.is_empty() {
-                known.is_followed = false;
+            let mut sign_ins = shared.sign_ins.lock();
+            if sign_ins.connected.is_empty() {
+                sign_ins.is_polled = false;
                 return;
             }
         }
@@ -216,7 +227,7 @@ pub enum SignInEnd {
 pub struct SignInWatch {
     shared: Arc<EndedSignIns>,
     sign_in: Uuid,
-    over: CancellationToken,
+    ended: CancellationToken,
     key_generation: Option<u64>,
     began_at: Instant,
     valid_for: Duration,
@@ -237,17 +248,17 @@ impl SignInWatch {
     /// Waits until the sign-in ends. For a request that waits for one answer, which it gets even if its token expires
     /// meanwhile.
     pub async fn signed_out(&self) {
-        self.over.cancelled().await;
+        self.ended.cancelled().await;
     }
 }
 
 impl Drop for SignInWatch {
     fn drop(&mut self) {
-        let mut known = self.shared.known.lock();
-        if let Some(connected) = known.connected.get_mut(&self.sign_in) {
+        let mut sign_ins = self.shared.sign_ins.lock();
+        if let Some(connected) = sign_ins.connected.get_mut(&self.sign_in) {
             connected.count -= 1;
             if connected.count == 0 {
-                known.connected.remove(&self.sign_in);
+                sign_ins.connected.remove(&self.sign_in);
             }
         }
     }

@@ -45,12 +45,12 @@ impl IssuedClaims {
     fn sign_in_ends_at(&self, now: DateTime<Utc>) -> DateTime<Utc> {
         let today = now.date_naive().and_time(NaiveTime::MIN).and_utc();
         // An expired sign-in may be ended, which must not happen to a session that is merely idle.
-        let outlasts = if self.session.is_some() {
+        let grace = if self.session.is_some() {
             GRANT_LIFE
         } else {
             GRANT_OUTLASTS
         };
-        self.ends_at.min(today + GRANT_LIFE) + outlasts
+        self.ends_at.min(today + GRANT_LIFE) + grace
     }
 }
 
@@ -126,9 +126,16 @@ impl Auth {
 
         let password = PasswordHash(NO_PASSWORD.to_owned());
         // If several first requests race, one creates the account and the other inserts fail.
-        let made = self.store.create_account(&account, &password).await;
-        let found = self.store.account(id).await?;
-        found.ok_or_else(|| made.err().map_or_else(signed_out, AccountError::from))
+        let creation = self.store.create_account(&account, &password).await;
+        let stored = self.store.account(id).await?;
+        if let Some(account) = stored {
+            return Ok(account);
+        }
+        match creation {
+            Err(error) => Err(error.into()),
+            // The insert reported no error, but the account is not there, for instance because it was just deleted.
+            Ok(_) => Err(signed_out()),
+        }
     }
 
     /// Warns if another issuer's account has the same subject as a new one. This notices a changed address even if the
@@ -138,6 +145,7 @@ impl Auth {
             return Ok(());
         };
 
+        // Accounts are listed by username, so if any has this subject, the first one after `start` does.
         // A hyphen sorts before the digits of any suffix.
         let start = Username::new(format!("{subject}+-")).ok();
         let next = self.store.accounts(start.as_ref(), 1).await?;
@@ -165,6 +173,7 @@ impl Auth {
         claims.separate_by(&self.known_issuers.linked_to(store, &claims.issuer).await?);
 
         let now = self.clock.now();
+        // A sign-in that is missing, or that would expire too early for this token, is stored or extended.
         let account = match self.store.granted(claims.sign_in(), now).await? {
             Some((grant, _, account)) if grant.expires_at >= claims.sign_in_ends_at(now) => account,
             _ => self.sign_in_foreign(&claims).await?,
@@ -187,7 +196,7 @@ impl Auth {
 
     async fn sign_in_foreign(&self, claims: &IssuedClaims) -> Result<Account, AccountError> {
         // A token for an account that was just deleted must not recreate it.
-        self.ended.look().await;
+        self.ended.refresh_now().await;
         self.refuse_if_ended(claims.sign_in()).await?;
 
         let account = self
@@ -214,10 +223,11 @@ impl Auth {
         };
         // This secret is never handed out: only the issuer renews its tokens.
         let secret = GrantToken::random(grant.id).ok_or(AccountError::Internal)?;
-        let kept = self.store.grant(&grant, &secret.digest(), now).await;
+        let insertion = self.store.grant(&grant, &secret.digest(), now).await;
+        // A concurrent request may have stored the same sign-in, so a failed insert matters only if it is missing.
         match self.store.granted(grant.id, now).await? {
             Some(_) => Ok(account),
-            None => Err(kept.err().map_or_else(signed_out, AccountError::from)),
+            None => Err(insertion.err().map_or_else(signed_out, AccountError::from)),
         }
     }
 }

@@ -85,12 +85,12 @@ impl IssuerOptions {
 
     /// True if the claim `name`, which may be one value or a list, has one of the configured audiences.
     fn names_our_audience(&self, claims: &Value, name: &str) -> bool {
-        let named = match claim(claims, name) {
+        let audiences = match claim(claims, name) {
             Some(Value::Array(several)) => several.as_slice(),
             Some(single) => std::slice::from_ref(single),
             None => return false,
         };
-        named
+        audiences
             .iter()
             .any(|audience| self.audiences.iter().any(|ours| audience == ours))
     }
@@ -200,8 +200,10 @@ impl Issuer {
         let usable = cached.filter(|(_, keys)| keys.iter().any(|key| key.is_named(id)));
         let mut fetched_at = match (usable, self.0.fetched_at.try_lock()) {
             (Some((read_at, keys)), _) if read_at.elapsed() < KEYS_CACHED_FOR => return Ok(keys),
+            // Another caller is fetching, and the stale keys serve meanwhile.
             (Some((_, keys)), Err(_)) => return Ok(keys),
             (_, Ok(fetched_at)) => fetched_at,
+            // Another caller is fetching, and no cached key fits, so this one has to wait.
             (None, Err(_)) => self.0.fetched_at.lock().await,
         };
 

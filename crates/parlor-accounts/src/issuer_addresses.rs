@@ -61,6 +61,7 @@ pub fn describe_change(known: &[KnownIssuer], current: Option<&str>) -> Option<(
         .collect();
 
     let (what, from) = match (current, &others[..]) {
+        // Without a configured address to compare it with, a single address is no sign of a change.
         (_, []) | (None, [_]) => return None,
         (Some(current), [first, ..]) => {
             let what = format!(

@@ -30,11 +30,11 @@ impl IssuerKey {
             .key_algorithm
             .filter(|_| key.family() != AlgorithmFamily::Ed);
 
-        let signs = matches!(
+        let is_for_signatures = matches!(
             jwk.common.public_key_use,
             None | Some(PublicKeyUse::Signature)
         );
-        signs.then_some(Self {
+        is_for_signatures.then_some(Self {
             id: jwk.common.key_id,
             algorithm,
             key,

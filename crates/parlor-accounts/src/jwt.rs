@@ -69,7 +69,7 @@ impl<'t> UnverifiedToken<'t> {
         self.signed
     }
 
-    /// The token's algorithm; `None` unless it is a public-key algorithm.
+    /// The token's algorithm; `None` unless it is a public-key algorithm and the token needs no extensions.
     pub(super) fn algorithm(&self) -> Option<Algorithm> {
         let algorithm = match self.header.alg.as_str() {
             "Ed25519" => Algorithm::EdDSA,

@@ -160,11 +160,11 @@ fn new_key() -> io::Result<Document> {
         .map_err(|_| io::Error::other("the system provides no random bytes"))
 }
 
-/// Writes a new key to a temporary file, and has `place` give that its name. So the file is either complete or absent.
+/// Writes a new key to a temporary file, and calls `install` to give it its name. So the file is either complete or absent.
 fn write_new_key(
     directory: &Path,
     generation: u64,
-    place: impl FnOnce(&Path, &Path) -> io::Result<()>,
+    install: impl FnOnce(&Path, &Path) -> io::Result<()>,
 ) -> io::Result<()> {
     private::create_dir(directory)?;
     let body = STANDARD.encode(new_key()?.as_ref());
@@ -181,10 +181,10 @@ fn write_new_key(
 
     let written = writeln!(file, "{head}{BEGIN}\n{body}\n{END}").and_then(|()| file.sync_all());
     drop(file);
-    let placed = written.and_then(|()| place(&temporary, &directory.join(FILE)));
+    let installed = written.and_then(|()| install(&temporary, &directory.join(FILE)));
     // After a rename, the temporary file is gone already.
     let _ = std::fs::remove_file(&temporary);
-    placed
+    installed
 }
 
 fn refused(path: &Path, why: &str) -> io::Error {

@@ -17,7 +17,7 @@ pub(super) struct RecentUses(Mutex<HashMap<(Uuid, UsedThing), Instant>>);
 
 impl RecentUses {
     /// Remembers a use, and returns whether it has to be written.
-    fn is_due(&self, account: Uuid, thing: &UsedThing) -> bool {
+    fn note_use(&self, account: Uuid, thing: &UsedThing) -> bool {
         let mut recent = self.0.lock();
         let key = (account, thing.clone());
         if recent
@@ -37,7 +37,7 @@ impl RecentUses {
 impl Auth {
     /// Records a use in the background, so that a request which only reads never waits for a write.
     pub fn record_use(&self, account: Uuid, thing: UsedThing) {
-        if self.recent_uses.is_due(account, &thing) {
+        if self.recent_uses.note_use(account, &thing) {
             let auth = self.clone();
             tokio::spawn(async move { auth.write_use(account, &thing).await });
         }

@@ -115,20 +115,20 @@ impl Auth {
 
     /// Verifies an access token, and that its sign-in has not ended.
     pub async fn checked(&self, token: &str) -> Result<VerifiedToken, AccountError> {
-        let checked = self.read(token).await?;
-        self.refuse_if_ended(checked.person.sign_in).await?;
-        Ok(checked)
+        let verified = self.verify_ignoring_sign_out(token).await?;
+        self.refuse_if_ended(verified.person.sign_in).await?;
+        Ok(verified)
     }
 
     /// Watches for the end of a person's sign-in, or of the token that they presented, until the result is dropped.
     pub fn watch(&self, person: &SignedInPerson) -> SignInWatch {
-        let left = (person.expires_at - self.clock.now()).to_std();
-        self.ended.watch(person, left.unwrap_or_default())
+        let valid_for = (person.expires_at - self.clock.now()).to_std();
+        self.ended.watch(person, valid_for.unwrap_or_default())
     }
 
     /// Rechecks with the store that a person is still signed in, before an irreversible action.
     pub async fn is_still(&self, person: &SignedInPerson) -> Result<(), AccountError> {
-        self.ended.look().await;
+        self.ended.refresh_now().await;
         if is_revoked(person.key_generation, self.ended.key_generation()) {
             return Err(error::expired_token());
         }
@@ -143,7 +143,7 @@ impl Auth {
     }
 
     /// Verifies an access token without checking whether its sign-in has ended.
-    async fn read(&self, token: &str) -> Result<VerifiedToken, AccountError> {
+    async fn verify_ignoring_sign_out(&self, token: &str) -> Result<VerifiedToken, AccountError> {
         if let Some(issuer) = &self.issuer
             && let Some(claims) = issuer.read(token, self.clock.now()).await?
         {
@@ -152,23 +152,24 @@ impl Auth {
 
         self.ended.refresh().await?;
         let generation = self.ended.key_generation();
+        // An unknown key may have been published since the keys were read, so they are read again.
         let check = || self.verifier().read(token, self.clock.now());
-        let mut checked = check();
-        if checked == Err(TokenError::UnknownKey) {
+        let mut verification = check();
+        if verification == Err(TokenError::UnknownKey) {
             self.read_keys(|| check() != Err(TokenError::UnknownKey))
                 .await?;
-            checked = check();
+            verification = check();
         }
 
-        let mut checked = checked.map_err(|why| match why {
+        let mut verified = verification.map_err(|why| match why {
             TokenError::Expired => error::expired_token(),
             _ => invalid_token(),
         })?;
-        checked.person.key_generation = Some(generation);
-        Ok(checked)
+        verified.person.key_generation = Some(generation);
+        Ok(verified)
     }
 
-    /// A verifier with the currently known keys.
+    /// A verifier with the cached keys. It has no keys if the cache is too old or of another generation.
     fn verifier(&self) -> Verifier {
         let generation = self.ended.key_generation();
         self.keys

@@ -4,7 +4,7 @@
 use std::fs;
 use std::path::Path;
 
-/// Where to find cgroup memory limits: version 2, then version 1.
+/// Where to find cgroup memory limits, as the root directory, the controller and the file: version 2, then version 1.
 const GROUPS: [(&str, &str, &str); 2] = [
     ("/sys/fs/cgroup", "", "memory.max"),
     ("/sys/fs/cgroup/memory", "memory", "memory.limit_in_bytes"),
@@ -12,22 +12,23 @@ const GROUPS: [(&str, &str, &str); 2] = [
 
 /// The memory of the container or the machine, in bytes; `None` if neither is known.
 pub(super) fn memory_bytes() -> Option<u64> {
-    let own = fs::read_to_string("/proc/self/cgroup").unwrap_or_default();
+    let own_cgroups = fs::read_to_string("/proc/self/cgroup").unwrap_or_default();
     let machine = fs::read_to_string("/proc/meminfo")
         .ok()
         .and_then(|text| total_of(&text));
     GROUPS
         .iter()
         .filter_map(|(root, controller, file)| {
-            smallest_limit(Path::new(root), path_of(&own, controller), file)
+            smallest_limit(Path::new(root), path_of(&own_cgroups, controller), file)
         })
         .chain(machine)
         .min()
 }
 
 /// This process's cgroup, from `/proc/self/cgroup`: `4:memory:/path`, or `0::/path`.
-fn path_of<'a>(own: &'a str, controller: &str) -> &'a str {
-    own.lines()
+fn path_of<'a>(own_cgroups: &'a str, controller: &str) -> &'a str {
+    own_cgroups
+        .lines()
         .filter_map(|line| line.split_once(':')?.1.split_once(':'))
         .find(|(names, _)| names.split(',').any(|name| name == controller))
         .map_or("/", |(_, path)| path)

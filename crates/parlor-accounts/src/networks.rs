@@ -49,8 +49,8 @@ impl KnownNetworks {
                 networks
             }
         };
-        let here = digest(username, address);
-        Ok(networks.iter().any(|known| known.matches(&here)))
+        let this_network = digest(username, address);
+        Ok(networks.iter().any(|known| known.matches(&this_network)))
     }
 
     /// Drops a username's cache entry, which a new sign-in makes stale.

@@ -82,9 +82,9 @@ pub struct Passwords {
 #[derive(Clone)]
 struct HashQueue {
     /// A permit is held while a password is being processed.
-    working: Arc<Semaphore>,
+    work_permits: Arc<Semaphore>,
     /// A permit is held from joining the queue until the work is done.
-    waiting: Arc<Semaphore>,
+    queue_slots: Arc<Semaphore>,
 }
 
 impl Default for Passwords {
@@ -113,7 +113,7 @@ impl Passwords {
         let argon2 = self.argon2.clone();
         let hash = self
             .hashing
-            .work_then(|| Ok(()), move || hash_with_new_salt(&argon2, &password))
+            .run_queued(|| Ok(()), move || hash_with_new_salt(&argon2, &password))
             .await?;
         hash.ok_or(AccountError::Internal)
     }
@@ -132,7 +132,7 @@ impl Passwords {
         let argon2 = self.argon2.clone();
         let decoy = self.decoy.clone();
         self.checking
-            .work_then(admit, move || {
+            .run_queued(admit, move || {
                 // The first caller creates the decoy, whether or not the account exists.
                 let decoy = decoy.get_or_init(|| {
                     argon2
@@ -140,9 +140,12 @@ impl Passwords {
                         .expect("the salt is long enough")
                         .to_string()
                 });
-                let kept = hash.as_ref().map_or(decoy, |hash| &hash.0).as_str();
-                let fits = argon2.verify_password(password.as_bytes(), kept).is_ok();
-                fits && hash.is_some()
+                let expected_hash = hash.as_ref().map_or(decoy, |hash| &hash.0).as_str();
+                let is_match = argon2
+                    .verify_password(password.as_bytes(), expected_hash)
+                    .is_ok();
+                // The decoy's own password must not count as a match.
+                is_match && hash.is_some()
             })
             .await
     }
@@ -159,32 +162,40 @@ fn hash_with_new_salt(argon2: &Argon2<'_>, password: &str) -> Option<PasswordHas
 
 /// How many passwords may be hashed, and how many checked, at a time. At least one of each.
 fn concurrency(processors: usize, memory_bytes: Option<u64>) -> (usize, usize) {
-    let fit = memory_bytes.map_or(u64::MAX, |bytes| {
+    let hashes_in_memory = memory_bytes.map_or(u64::MAX, |bytes| {
         bytes / MEMORY_SHARE / (u64::from(MEMORY_KIB) << 10)
     });
-    let fit = usize::try_from(fit).unwrap_or(usize::MAX);
-    let hashing = processors.div_ceil(2).min(fit / 3).max(1);
-    let checking = processors.min(fit.saturating_sub(hashing)).max(1);
+    let hashes_in_memory = usize::try_from(hashes_in_memory).unwrap_or(usize::MAX);
+    // New passwords get up to half of the processors and a third of the memory.
+    let hashing = processors.div_ceil(2).min(hashes_in_memory / 3).max(1);
+    let checking = processors
+        .min(hashes_in_memory.saturating_sub(hashing))
+        .max(1);
     (hashing, checking)
 }
 
 impl HashQueue {
     fn new(at_a_time: usize) -> Self {
         Self {
-            working: Arc::new(Semaphore::new(at_a_time)),
-            waiting: Arc::new(Semaphore::new(at_a_time + WAITING_MAX)),
+            work_permits: Arc::new(Semaphore::new(at_a_time)),
+            queue_slots: Arc::new(Semaphore::new(at_a_time + WAITING_MAX)),
         }
     }
 
-    async fn work_then<T: Send + 'static>(
+    /// Waits for a permit, calls `admit`, which may still refuse, and then runs `work` on a blocking thread.
+    async fn run_queued<T: Send + 'static>(
         &self,
         admit: impl FnOnce() -> Result<(), AccountError>,
         work: impl FnOnce() -> T + Send + 'static,
     ) -> Result<T, AccountError> {
-        let slot = Arc::clone(&self.waiting).try_acquire_owned().map_err(|_| {
-            AccountError::Unavailable("too many people are signing up or in: try again in a moment")
-        })?;
-        let permit = Arc::clone(&self.working)
+        let slot = Arc::clone(&self.queue_slots)
+            .try_acquire_owned()
+            .map_err(|_| {
+                AccountError::Unavailable(
+                    "too many people are signing up or in: try again in a moment",
+                )
+            })?;
+        let permit = Arc::clone(&self.work_permits)
             .acquire_owned()
             .await
             .map_err(|_| AccountError::Internal)?;
@@ -304,7 +315,7 @@ mod tests {
 
     /// Takes every slot in the queue.
     fn filled(queue: &HashQueue) -> Vec<tokio::sync::OwnedSemaphorePermit> {
-        let all = [&queue.working, &queue.waiting].into_iter();
+        let all = [&queue.work_permits, &queue.queue_slots].into_iter();
         all.map(|concurrency| {
             let count = u32::try_from(concurrency.available_permits()).unwrap();
             Arc::clone(concurrency)

@@ -68,10 +68,10 @@ impl Auth {
     /// The person that a cookie belongs to; `None` if it is no longer valid.
     pub async fn person_with(&self, cookie: &GrantToken) -> PortResult<Option<SignedInPerson>> {
         let granted = self.store.granted(cookie.id(), self.clock.now()).await?;
-        let good = granted.filter(|(grant, digest, _)| {
+        let valid_grant = granted.filter(|(grant, digest, _)| {
             grant.kind == GrantKind::Cookie && digest.matches(&cookie.digest())
         });
-        Ok(good.map(|(grant, _, account)| SignedInPerson {
+        Ok(valid_grant.map(|(grant, _, account)| SignedInPerson {
             account: account.id,
             name: account.called(),
             username: account.username,
@@ -93,6 +93,7 @@ impl Auth {
         person: &SignedInPerson,
         edit: AccountEdit<'_>,
     ) -> Result<(), AccountError> {
+        // `Some(None)` removes the zone.
         let zone = edit
             .zone
             .map(|zone| Some(zone).filter(|zone| !zone.is_empty()));
@@ -124,7 +125,7 @@ impl Auth {
         which: GrantFilter,
     ) -> PortResult<u64> {
         let ended = self.store.revoke_grants(person.account, which).await?;
-        self.ended.look().await;
+        self.ended.refresh_now().await;
         Ok(ended)
     }
 
@@ -139,7 +140,7 @@ impl Auth {
         if !deletion.await? {
             return Err(signed_out().into());
         }
-        self.ended.look().await;
+        self.ended.refresh_now().await;
         Ok(())
     }
 }

@@ -29,13 +29,15 @@ impl GrantToken {
     /// Parses a token; `None` if the text is malformed.
     pub fn parse(text: &str) -> Option<Self> {
         let (id, secret) = text.split_once('.')?;
-        let fits = text.len() == CHARS
+        let is_well_formed = text.len() == CHARS
             && id.len() == 32
             && id
                 .bytes()
                 .chain(secret.bytes())
                 .all(|c| c.is_ascii_digit() || (b'a'..=b'f').contains(&c));
-        fits.then_some(())?;
+        if !is_well_formed {
+            return None;
+        }
         Some(Self {
             id: Uuid::try_parse(id).ok()?,
             secret: secret.to_owned(),

@@ -151,7 +151,9 @@ impl Accounts {
         }
 
         if let Some(why) = objection(&password, username.as_str()) {
-            if !(request.is_here && has_usual_length(&password) && self.is_all_private().await?) {
+            let may_be_weak =
+                request.is_here && has_usual_length(&password) && self.is_all_private().await?;
+            if !may_be_weak {
                 return Err(AccountError::WeakPassword(why));
             }
             tracing::warn!(
@@ -163,7 +165,7 @@ impl Accounts {
         let now = self.auth.clock.now();
         // A caller on the server's own machine is its operator, and is not throttled.
         let address = request.address.filter(|address| !address.is_loopback());
-        if let Some(wait) = address.and_then(|address| self.throttle.newcomer(address, now)) {
+        if let Some(wait) = address.and_then(|address| self.throttle.admit_sign_up(address, now)) {
             return Err(too_many("too many sign-ups from your address", wait));
         }
 
@@ -223,7 +225,7 @@ impl Accounts {
                 (self.ids)(),
                 account.id,
                 kind,
-                user_agent.and_then(device::of),
+                user_agent.and_then(device::describe),
                 now,
             )
             .await?;
@@ -281,37 +283,39 @@ impl Accounts {
         let address = credentials.address;
         let username = Username::new(name.as_str()).ok();
         let store = &*self.auth.store;
-        let is_known = match (&username, address) {
+        let is_known_network = match (&username, address) {
             (Some(username), Some(address)) => self.networks.has(store, username, address).await?,
             _ => false,
         };
-        let attempt = SignInAttempt::new(&name, address, is_known);
-        self.throttled(&attempt)?;
+        let attempt = SignInAttempt::new(&name, address, is_known_network);
+        self.check_throttle(&attempt)?;
 
-        let found = match &username {
+        let account_and_hash = match &username {
             Some(username) => store.account_named(username).await?,
             None => None,
         };
-        let hash = found.as_ref().map(|(_, hash)| hash.clone());
+        let hash = account_and_hash.as_ref().map(|(_, hash)| hash.clone());
         let mut password = credentials.password;
+        // An overlong password is not hashed. The empty one that replaces it takes the usual time, and fails.
         if password.len() > PASSWORD_BYTES_MAX {
             password.clear();
         }
 
         // Check the throttle again at the front of the queue, so that parallel guesses can't bypass it.
-        let fits = self
+        let is_match = self
             .passwords
-            .check(password, hash, || self.throttled(&attempt))
+            .check(password, hash, || self.check_throttle(&attempt))
             .await?;
-        if fits && let Some(found) = found {
-            self.throttle.succeeded(&attempt);
-            return Ok(found);
+        if is_match && let Some(account_and_hash) = account_and_hash {
+            self.throttle.record_success(&attempt);
+            return Ok(account_and_hash);
         }
-        self.throttle.failed(&attempt, self.auth.clock.now());
+        self.throttle
+            .record_failure(&attempt, self.auth.clock.now());
         Err(AccountError::WrongCredentials)
     }
 
-    fn throttled(&self, attempt: &SignInAttempt) -> Result<(), AccountError> {
+    fn check_throttle(&self, attempt: &SignInAttempt) -> Result<(), AccountError> {
         match self.throttle.wait(attempt, self.auth.clock.now()) {
             Some(wait) => Err(too_many("too many failed attempts", wait)),
             None => Ok(()),
@@ -355,7 +359,7 @@ impl Accounts {
         if !store.set_password(person.account, &hash, keep).await? {
             return Err(signed_out());
         }
-        self.auth.ended.look().await;
+        self.auth.ended.refresh_now().await;
         Ok(())
     }
 
@@ -402,15 +406,18 @@ impl Accounts {
         let old = GrantToken::parse(token).ok_or(AccountError::WrongRefreshToken)?;
         let new = GrantToken::random(old.id()).ok_or(AccountError::Internal)?;
         let now = self.auth.clock.now();
-        let shown = old.digest();
-        let next = new.digest();
+        let old_digest = old.digest();
+        let new_digest = new.digest();
         let store = &self.auth.store;
 
-        match store.rotate(old.id(), &shown, &next, now).await? {
+        match store
+            .rotate(old.id(), &old_digest, &new_digest, now)
+            .await?
+        {
             RotateResult::Rotated(account) => self.tokens(&account, new).await,
             RotateResult::Reused(account) => {
                 tracing::warn!(%account, "a refresh token was reused: its sign-in is ended");
-                self.auth.ended.look().await;
+                self.auth.ended.refresh_now().await;
                 Err(AccountError::WrongRefreshToken)
             }
             RotateResult::Unknown => Err(AccountError::WrongRefreshToken),
@@ -425,9 +432,12 @@ impl Accounts {
 
     /// Ends an access token's sign-in, if it has not ended yet.
     pub async fn end_of(&self, token: &str) -> Result<(), AccountError> {
-        let read = self.auth.read(token).await?;
-        self.auth.store.revoke_grant(read.person.sign_in).await?;
-        self.auth.ended.look().await;
+        let verified = self.auth.verify_ignoring_sign_out(token).await?;
+        self.auth
+            .store
+            .revoke_grant(verified.person.sign_in)
+            .await?;
+        self.auth.ended.refresh_now().await;
         Ok(())
     }
 
@@ -439,13 +449,14 @@ impl Accounts {
             && digest.matches(&token.digest())
         {
             store.revoke_grant(grant.id).await?;
-            self.auth.ended.look().await;
+            self.auth.ended.refresh_now().await;
         }
         Ok(())
     }
 }
 
 fn too_many(why: &'static str, wait: TimeDelta) -> AccountError {
+    // The wait is rounded up to whole seconds.
     let seconds = wait.num_seconds().max(0) + 1;
     AccountError::TooManyTries { why, seconds }
 }

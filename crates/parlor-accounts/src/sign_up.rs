@@ -67,10 +67,10 @@ impl SignUp {
                 "the invitation is wrong, used or expired: ask for a new one",
             ))?;
 
-        let made = create().await?;
-        if made == CreateResult::Taken {
+        let result = create().await?;
+        if result == CreateResult::Taken {
             store.add_invitation(&code, expires_at).await?;
         }
-        Ok(made)
+        Ok(result)
     }
 }

@@ -31,7 +31,7 @@ impl PublishedSigner {
         store: &dyn AccountStore,
         now: DateTime<Utc>,
     ) -> Result<Arc<Signer>, AccountError> {
-        let signer = self.of_generation(store.key_generation().await?)?;
+        let signer = self.signer_for_generation(store.key_generation().await?)?;
 
         let key = signer.public();
         let is_recent = (*self.published_at.lock()).is_some_and(|at| now - at < PUBLISHED_FOR);
@@ -42,7 +42,8 @@ impl PublishedSigner {
         Ok(signer)
     }
 
-    fn of_generation(&self, generation: u64) -> Result<Arc<Signer>, AccountError> {
+    /// The signer of this generation of keys. A key of another generation is replaced first.
+    fn signer_for_generation(&self, generation: u64) -> Result<Arc<Signer>, AccountError> {
         let mut signer = self.signer.lock();
         if signer.key.generation != generation {
             let key = signer.key.successor(generation).map_err(|error| {

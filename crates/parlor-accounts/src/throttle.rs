@@ -62,10 +62,13 @@ const NEWCOMERS: ThrottleLimit = ThrottleLimit {
 };
 
 impl ThrottleLimit {
+    /// The wait after `count` attempts. It starts at a second once the free ones are used, and doubles with each.
     fn wait_after(&self, count: u32) -> TimeDelta {
         match count.checked_sub(self.free) {
             None => TimeDelta::zero(),
-            Some(more) => TimeDelta::seconds(1_i64 << more.min(20)).min(self.wait_max),
+            Some(extra_attempts) => {
+                TimeDelta::seconds(1_i64 << extra_attempts.min(20)).min(self.wait_max)
+            }
         }
     }
 }
@@ -76,24 +79,24 @@ pub(crate) struct SignInAttempt {
     username: String,
     network: Option<IpAddr>,
     /// The owner of this username has signed in from this network before.
-    is_known: bool,
+    is_known_network: bool,
 }
 
 impl SignInAttempt {
-    pub(crate) fn new(username: &str, address: Option<IpAddr>, is_known: bool) -> Self {
+    pub(crate) fn new(username: &str, address: Option<IpAddr>, is_known_network: bool) -> Self {
         let username = Username::new(username);
         Self {
             username: username.map_or_else(|_| String::new(), |username| username.folded()),
             network: address.map(network),
-            is_known,
+            is_known_network,
         }
     }
 
-    fn guesser(&self) -> ThrottleKey {
+    fn guesser_key(&self) -> ThrottleKey {
         ThrottleKey::Guesser(self.username.clone(), self.network)
     }
 
-    fn crowd(&self) -> ThrottleKey {
+    fn crowd_key(&self) -> ThrottleKey {
         ThrottleKey::Crowd(self.username.clone())
     }
 }
@@ -117,13 +120,13 @@ struct Tries {
 }
 
 impl Tries {
-    fn left(&self, bound: &ThrottleLimit, now: DateTime<Utc>) -> Option<TimeDelta> {
-        due(self.last_at + bound.wait_after(self.count), now)
+    fn wait_left(&self, limit: &ThrottleLimit, now: DateTime<Utc>) -> Option<TimeDelta> {
+        time_until(self.last_at + limit.wait_after(self.count), now)
     }
 }
 
 /// The time left until `then`, if any.
-fn due(then: DateTime<Utc>, now: DateTime<Utc>) -> Option<TimeDelta> {
+fn time_until(then: DateTime<Utc>, now: DateTime<Utc>) -> Option<TimeDelta> {
     (then > now).then(|| then - now)
 }
 
@@ -137,69 +140,73 @@ impl Throttle {
     /// How long a sign-in attempt has to wait; `None` if it may proceed.
     pub(crate) fn wait(&self, attempt: &SignInAttempt, now: DateTime<Utc>) -> Option<TimeDelta> {
         let mut tries = self.tries.lock();
-        let time_left = |subject: &ThrottleKey, bound| tries.get(subject)?.left(bound, now);
-        if attempt.is_known {
-            return time_left(&attempt.guesser(), &HOUSEMATE);
+        let time_left = |subject: &ThrottleKey, limit| tries.get(subject)?.wait_left(limit, now);
+        if attempt.is_known_network {
+            return time_left(&attempt.guesser_key(), &HOUSEMATE);
         }
 
-        let own = time_left(&attempt.guesser(), &GUESSER);
-        let shared = attempt
+        let guesser_wait = time_left(&attempt.guesser_key(), &GUESSER);
+        let network_wait = attempt
             .network
             .map(ThrottleKey::Network)
             .and_then(|network| time_left(&network, &NETWORK));
-        let wait = own.max(shared);
+        let wait = guesser_wait.max(network_wait);
         if wait.is_some() {
             return wait;
         }
 
-        let crowd = tries.get(&attempt.crowd())?;
-        let wait = CROWD.wait_after(crowd.count);
-        if wait.is_zero() || crowd.last_at + FORGOTTEN_AFTER <= now {
+        let crowd = tries.get(&attempt.crowd_key())?;
+        let crowd_wait = CROWD.wait_after(crowd.count);
+        if crowd_wait.is_zero() || crowd.last_at + FORGOTTEN_AFTER <= now {
             return None;
         }
-        let waits_since = &mut entry(&mut tries, attempt.guesser(), now).waits_since;
-        due(*waits_since.get_or_insert(now) + wait, now)
+        // This wait runs from the caller's own first attempt, so that other people's failures can't prolong it.
+        let waits_since = &mut entry(&mut tries, attempt.guesser_key(), now).waits_since;
+        time_until(*waits_since.get_or_insert(now) + crowd_wait, now)
     }
 
-    pub(crate) fn failed(&self, attempt: &SignInAttempt, now: DateTime<Utc>) {
+    pub(crate) fn record_failure(&self, attempt: &SignInAttempt, now: DateTime<Utc>) {
         let mut tries = self.tries.lock();
-        count(&mut tries, attempt.guesser(), now).waits_since = None;
-        if !attempt.is_known {
-            count(&mut tries, attempt.crowd(), now);
+        // A wait for other people's failures starts anew with the caller's next attempt.
+        count_attempt(&mut tries, attempt.guesser_key(), now).waits_since = None;
+        if !attempt.is_known_network {
+            count_attempt(&mut tries, attempt.crowd_key(), now);
         }
         if let Some(network) = attempt.network {
-            count(&mut tries, ThrottleKey::Network(network), now);
+            count_attempt(&mut tries, ThrottleKey::Network(network), now);
         }
     }
 
     /// Returns how long a sign-up has to wait, or else counts it and returns `None`.
-    pub(crate) fn newcomer(&self, address: IpAddr, now: DateTime<Utc>) -> Option<TimeDelta> {
-        self.arrival(ThrottleKey::Newcomers(network(address)), &NEWCOMERS, now)
+    pub(crate) fn admit_sign_up(&self, address: IpAddr, now: DateTime<Utc>) -> Option<TimeDelta> {
+        self.admit(ThrottleKey::Newcomers(network(address)), &NEWCOMERS, now)
     }
 
-    /// Like `newcomer`, but for a new guest.
-    pub(crate) fn guest(&self, address: IpAddr, now: DateTime<Utc>) -> Option<TimeDelta> {
-        self.arrival(ThrottleKey::Guests(network(address)), &GUESTS, now)
+    /// Like [`Self::admit_sign_up`], but for a new guest.
+    pub(crate) fn admit_guest(&self, address: IpAddr, now: DateTime<Utc>) -> Option<TimeDelta> {
+        self.admit(ThrottleKey::Guests(network(address)), &GUESTS, now)
     }
 
-    fn arrival(
+    fn admit(
         &self,
         subject: ThrottleKey,
         limit: &ThrottleLimit,
         now: DateTime<Utc>,
     ) -> Option<TimeDelta> {
         let mut tries = self.tries.lock();
-        let wait = tries.get(&subject).and_then(|tries| tries.left(limit, now));
+        let wait = tries
+            .get(&subject)
+            .and_then(|tries| tries.wait_left(limit, now));
         if wait.is_none() {
-            count(&mut tries, subject, now);
+            count_attempt(&mut tries, subject, now);
         }
         wait
     }
 
     /// Records a successful sign-in. The network keeps its count; otherwise anybody with an account could guess
     /// other people's passwords indefinitely.
-    pub(crate) fn succeeded(&self, attempt: &SignInAttempt) {
-        self.tries.lock().remove(&attempt.guesser());
+    pub(crate) fn record_success(&self, attempt: &SignInAttempt) {
+        self.tries.lock().remove(&attempt.guesser_key());
     }
 }
 
@@ -218,7 +225,7 @@ fn entry(
     })
 }
 
-fn count(
+fn count_attempt(
     tries: &mut HashMap<ThrottleKey, Tries>,
     subject: ThrottleKey,
     now: DateTime<Utc>,

@@ -128,11 +128,11 @@ impl Verifier {
 impl Claims {
     fn read(self, now: DateTime<Utc>) -> Result<VerifiedToken, TokenError> {
         let issued_at = DateTime::from_timestamp(self.iat, 0).ok_or(TokenError::NotForUs)?;
-        let ends = DateTime::from_timestamp(self.exp, 0).ok_or(TokenError::NotForUs)?;
+        let ends_at = DateTime::from_timestamp(self.exp, 0).ok_or(TokenError::NotForUs)?;
         if self.iss != ISSUER || self.aud != AUDIENCE || issued_at > now + CLOCK_SKEW_MAX {
             return Err(TokenError::NotForUs);
         }
-        if ends <= now {
+        if ends_at <= now {
             return Err(TokenError::Expired);
         }
         Ok(VerifiedToken {
@@ -141,11 +141,11 @@ impl Claims {
                 username: self.username,
                 role: self.role,
                 sign_in: self.sid,
-                expires_at: ends,
+                expires_at: ends_at,
                 name: None,
                 key_generation: None,
             },
-            ends_at: ends,
+            ends_at,
         })
     }
 }

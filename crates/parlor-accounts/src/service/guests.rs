@@ -33,8 +33,9 @@ impl Accounts {
         }
 
         let now = self.auth.clock.now();
+        // A caller on the server's own machine is not throttled.
         let address = address.filter(|address| !address.is_loopback());
-        if let Some(wait) = address.and_then(|address| self.throttle.guest(address, now)) {
+        if let Some(wait) = address.and_then(|address| self.throttle.admit_guest(address, now)) {
             let why = "too many guests have come from your address";
             return Err(too_many(why, wait));
         }
@@ -56,7 +57,7 @@ impl Accounts {
                 (self.ids)(),
                 id,
                 GrantKind::Cookie,
-                user_agent.and_then(device::of),
+                user_agent.and_then(device::describe),
                 now,
             )
             .await?;
@@ -78,10 +79,11 @@ impl Accounts {
     /// Moves a guest's talks to the account that they have signed in to.
     pub(super) async fn hand_over(&self, guest: AccountId, to: &Account) -> PortResult<()> {
         let store = &self.auth.store;
+        // Only a guest has a count of lines, so this checks that the account is still a guest's.
         if guest != to.id && store.guest_lines(guest).await?.is_some() {
             store.hand_over_guest(guest, to).await?;
             store.delete_account(guest).await?;
-            self.auth.ended.look().await;
+            self.auth.ended.refresh_now().await;
         }
         Ok(())
     }
@@ -100,7 +102,7 @@ pub async fn forget_silent_guests(store: Arc<dyn Store>, clock: Arc<dyn Clock>) 
 async fn forget_batch(store: &dyn Store, clock: &dyn Clock) -> PortResult<()> {
     let before = clock.now() - KEPT_FOR;
     for guest in store.silent_guests(before, FORGET_BATCH_MAX).await? {
-        // They may have just signed up.
+        // A guest who has just signed up no longer has a count of lines, and is kept.
         if store.guest_lines(guest).await?.is_some() {
             store.delete_account(guest).await?;
         }
