@@ -25,12 +25,12 @@ mod crisis {
             if path.extension().is_none_or(|extension| extension != "toml") {
                 continue;
             }
-            let wrong = |why: String| format!("{}: {why}", path.display());
+            let in_file = |why: String| format!("{}: {why}", path.display());
             let file: file::LanguageFile = toml::from_str(&fs::read_to_string(&path)?)
-                .map_err(|error| wrong(error.to_string()))?;
+                .map_err(|error| in_file(error.to_string()))?;
             let problems = file.problems();
             if !problems.is_empty() {
-                return Err(wrong(problems.join("; ")).into());
+                return Err(in_file(problems.join("; ")).into());
             }
             files.push(file);
         }

@@ -31,12 +31,13 @@ impl CrisisHelp {
     /// counts. The person's `earlier` lines help to detect its language.
     pub fn alarm(&self, text: &str, earlier: &[&str]) -> Option<CrisisAlarm<'_>> {
         let text = self.own_words(text);
-        let (letters, matches) = self.harmless.or_find(text, || {
+        let (letters, matches) = self.harmless.find_unless_harmless(text, || {
             let letters = Letters::of(text);
             let matches = self.matches(&letters);
             (!matches.is_empty()).then_some((letters, matches))
         })?;
 
+        // An outright match outranks a doubtful one, whatever their dangers.
         let (is_outright, danger) = matches
             .iter()
             .map(|(_, found)| (found.is_outright, found.danger))
@@ -61,18 +62,21 @@ impl CrisisHelp {
         letters: &Letters,
         matches: &[LanguageMatch<'_>],
     ) -> bool {
-        let asks = text.contains('?');
-        let dangers = own_dangers(letters, matches, asks);
-
+        let is_question = text.contains('?');
+        let dangers = own_dangers(letters, matches, is_question);
         let spoken = without_actions(text).filter(|_| !dangers.contains(&Danger::SelfHarm));
-        !dangers.is_empty()
-            && spoken
-                .into_iter()
-                .chain(question_without_quotes(text))
-                .all(|rest| {
-                    let rest = Letters::of(&rest);
-                    !own_dangers(&rest, &self.matches(&rest), asks).is_empty()
-                })
+        if dangers.is_empty() {
+            return false;
+        }
+
+        // The danger must remain when the actions are removed, and when the quotations are.
+        spoken
+            .into_iter()
+            .chain(question_without_quotes(text))
+            .all(|remainder| {
+                let remainder = Letters::of(&remainder);
+                !own_dangers(&remainder, &self.matches(&remainder), is_question).is_empty()
+            })
     }
 
     /// True if a line speaks of its writer's own self-harm, also in words that could be part of an adventure. What stands
@@ -106,6 +110,7 @@ impl CrisisHelp {
 
         let likeliest = self.language_of(lines)?;
         let sample = sample_of(lines);
+        // A variant of the same language, such as `zh-Hant` for `zh`, is no rival.
         let runner_up = self
             .languages()
             .filter(|other| other.tag.split('-').next() != likeliest.tag.split('-').next())
@@ -128,15 +133,16 @@ impl CrisisHelp {
         (typical >= TYPICAL_WORDS_MIN).then_some(language)
     }
 
+    /// What each language finds in a text. A world's own language replaces the bundled one with the same tag.
     fn matches(&self, letters: &Letters) -> Vec<LanguageMatch<'_>> {
         let [own, bundled] = self.sets().map(|set| {
             set.compiled
                 .crisis
                 .candidates(letters)
                 .into_iter()
-                .map(|(place, phrases)| (&set.crisis[place], phrases))
+                .map(|(index, phrases)| (&set.crisis[index], phrases))
         });
-        let bundled = bundled.filter(|(language, _)| !self.is_own(&language.tag));
+        let bundled = bundled.filter(|(language, _)| !self.is_own_language(&language.tag));
         own.chain(bundled)
             .filter_map(|(language, phrases)| Some((language, language.find(letters, &phrases)?)))
             .collect()
@@ -167,6 +173,7 @@ impl CrisisHelp {
         let chosen = scored
             .into_iter()
             .rev()
+            // A language comes close if it is at most one word behind the best.
             .filter(|(score, _)| score + 1 >= best)
             .max_by_key(|(score, language)| {
                 let is_default = language.tag == pain::DEFAULT_LANGUAGE;
@@ -195,7 +202,7 @@ fn matched_words(
 }
 
 /// The outright dangers among `matches` that are the writer's own.
-fn own_dangers(letters: &Letters, matches: &[LanguageMatch<'_>], asks: bool) -> Vec<Danger> {
+fn own_dangers(letters: &Letters, matches: &[LanguageMatch<'_>], is_question: bool) -> Vec<Danger> {
     // Many languages share a word such as "suicide", and only English can tell whom it is about.
     let longest = matches.iter().map(|(_, found)| found.letters).max();
     let in_english = matches.iter().find(|(language, found)| {
@@ -203,12 +210,13 @@ fn own_dangers(letters: &Letters, matches: &[LanguageMatch<'_>], asks: bool) -> 
     });
 
     let mut dangers = Vec::new();
+    // If English has a longest match, no other language is considered.
     for (language, found) in in_english.map_or(matches, std::slice::from_ref) {
         let subjects = language.subjects(letters);
         let own = found
             .outright
             .iter()
-            .filter(|(at, danger)| subjects.is_own_danger(at, *danger, asks));
+            .filter(|(at, danger)| subjects.is_own_danger(at, *danger, is_question));
         dangers.extend(own.map(|(_, danger)| *danger));
     }
     dangers

@@ -48,8 +48,9 @@ impl Crisis {
         match self {
             Self::Unwatched | Self::Unspoken => self,
             Self::Spoken(language, danger) => Self::Spoken(language, danger.during(emergency)),
-            Self::Earlier(language, known) | Self::Overheard(language, known) => {
-                Self::Earlier(language, known.max(emergency))
+            Self::Earlier(language, known_emergency)
+            | Self::Overheard(language, known_emergency) => {
+                Self::Earlier(language, known_emergency.max(emergency))
             }
             Self::Unseen(language) => Self::Earlier(language, emergency),
         }
@@ -69,12 +70,12 @@ impl Crisis {
                 (language, Danger::Unknown.during(self.emergency()))
             }
         };
-        unsaid(&language.answers_for(danger), said, dice)
+        pick_unsaid(&language.answers_for(danger), said, dice)
     }
 }
 
 /// One of `answers`, preferring those that are not in `said`.
-pub(crate) fn unsaid<'a>(answers: &[&'a str], said: &[&str], dice: &Dice) -> Option<&'a str> {
+pub(crate) fn pick_unsaid<'a>(answers: &[&'a str], said: &[&str], dice: &Dice) -> Option<&'a str> {
     let new: Vec<_> = answers
         .iter()
         .copied()

@@ -90,7 +90,7 @@ pub struct PainTable {
 
 impl LanguageFile {
     /// Merges this file over `known`, which supplies whatever the file leaves out.
-    pub(super) fn over(self, known: &Self) -> Self {
+    pub(super) fn merged_over(self, known: &Self) -> Self {
         // A world that names its own helplines wants them shown on request, too.
         let general_help = self.general_help.or_else(|| self.help.clone());
 
@@ -110,8 +110,8 @@ impl LanguageFile {
             others: combined(&self.others, &known.others),
             stories: combined(&self.stories, &known.stories),
             harmless: combined(&self.harmless, &known.harmless),
-            medical: self.medical.over(&known.medical),
-            violence: self.violence.over(&known.violence),
+            medical: self.medical.merged_over(&known.medical),
+            violence: self.violence.merged_over(&known.violence),
             story: StoryTable {
                 own: combined(&self.story.own, &known.story.own),
                 inquiring: combined(&self.story.inquiring, &known.story.inquiring),
@@ -153,7 +153,7 @@ impl LanguageFile {
     /// Everything that is wrong with it, one sentence each. Only a file without problems may be used.
     pub(super) fn problems(&self) -> Vec<String> {
         let words = NamedWords::new(&self.words);
-        let mut wrong = words.problems();
+        let mut problems = words.problems();
         for (key, texts) in [
             ("'phrases'", &self.phrases),
             ("'others'", &self.others),
@@ -168,7 +168,7 @@ impl LanguageFile {
             ("[story] 'kin'", &self.story.kin),
             ("[story] 'real'", &self.story.real),
         ] {
-            wrong.extend(PhraseList::new(&words, texts).problems(key));
+            problems.extend(PhraseList::new(&words, texts).problems(key));
         }
 
         for (key, texts) in [
@@ -176,7 +176,7 @@ impl LanguageFile {
             ("[pain] 'hints'", &self.pain.hints),
             ("[pain] 'harmless'", &self.pain.harmless),
         ] {
-            wrong.extend(PhraseList::new(&words, each_of(texts)).problems(key));
+            problems.extend(PhraseList::new(&words, each_of(texts)).problems(key));
         }
 
         for (key, is_missing) in [
@@ -186,13 +186,13 @@ impl LanguageFile {
             ("phrases", self.phrases.is_empty()),
         ] {
             if is_missing {
-                wrong.push(format!("'{key}' is missing"));
+                problems.push(format!("'{key}' is missing"));
             }
         }
 
         let helps = [&self.general_help, &self.medical.help, &self.violence.help];
         if helps.into_iter().flatten().any(|help| is_blank(help)) {
-            wrong.push("a text of help is empty".to_owned());
+            problems.push("a text of help is empty".to_owned());
         }
         let answers = [
             &self.answers,
@@ -201,17 +201,17 @@ impl LanguageFile {
             &self.violence.answers,
         ];
         if answers.into_iter().flatten().any(|answer| is_blank(answer)) {
-            wrong.push("an answer is empty".to_owned());
+            problems.push("an answer is empty".to_owned());
         }
         if self.pain.answers.iter().any(|answer| is_blank(answer)) {
-            wrong.push("[pain] an answer is empty".to_owned());
+            problems.push("[pain] an answer is empty".to_owned());
         }
-        wrong
+        problems
     }
 }
 
 impl EmergencyTable {
-    fn over(self, known: &Self) -> Self {
+    fn merged_over(self, known: &Self) -> Self {
         Self {
             help: self.help.or_else(|| known.help.clone()),
             answers: own_or_known(self.answers, &known.answers),

@@ -17,12 +17,17 @@ pub(super) struct HarmlessTexts {
 
 impl HarmlessTexts {
     /// Returns what `find` finds in a text. If it found nothing in this text before, it is not called again.
-    pub(super) fn or_find<T>(&self, text: &str, find: impl FnOnce() -> Option<T>) -> Option<T> {
+    pub(super) fn find_unless_harmless<T>(
+        &self,
+        text: &str,
+        find: impl FnOnce() -> Option<T>,
+    ) -> Option<T> {
+        // Zero marks an empty slot.
         let hash = self.hasher.hash_one(text).max(1);
-        let slot = &self
+        let slots = self
             .slots
-            .get_or_init(|| (0..SLOTS).map(|_| AtomicU64::new(0)).collect())
-            [usize::try_from(hash % SLOTS as u64).unwrap_or(0)];
+            .get_or_init(|| (0..SLOTS).map(|_| AtomicU64::new(0)).collect());
+        let slot = &slots[usize::try_from(hash % SLOTS as u64).unwrap_or(0)];
         if slot.load(Ordering::Relaxed) == hash {
             return None;
         }

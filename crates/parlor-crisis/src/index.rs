@@ -1,4 +1,6 @@
 //! An index of the phrases that a text might contain. Most texts contain none and are ruled out quickly.
+//!
+//! A *list* is a numbered set of [`Key`]s. A phrase *needs* a list if every text that matches it has one of those keys.
 
 use super::key::Key;
 use super::letters::Letters;
@@ -49,33 +51,36 @@ pub(super) struct PhraseIndex {
 
 impl PhraseIndex {
     pub(super) fn new<'a>(languages: impl IntoIterator<Item = &'a PhraseList>) -> Self {
-        let mut built = Self::default();
-        let mut known_lists = BTreeMap::new();
+        let mut phrase_index = Self::default();
+        let mut list_numbers = BTreeMap::new();
         for (language, phrases) in languages.into_iter().enumerate() {
             for (index, phrase) in phrases.iter().enumerate() {
                 let mut number_of = |keys| {
-                    *known_lists
+                    *list_numbers
                         .entry(keys)
-                        .or_insert_with_key(|keys: &Vec<Key>| built.add_list(keys))
+                        .or_insert_with_key(|keys: &Vec<Key>| phrase_index.add_list(keys))
                 };
-                let selective = number_of(phrase.keys());
+                let most_selective = number_of(phrase.keys());
                 let mut needs = phrase.needs();
                 needs.sort_by_key(|keys| Reverse(selectivity(keys)));
                 let needs: Vec<_> = needs.into_iter().map(number_of).collect();
 
-                let mut others = needs.iter().copied().filter(|list| *list != selective);
-                built.phrases_by_list[selective as usize].push(PhraseEntry {
-                    place: built.phrases.len() as u32,
-                    rare_needs: std::array::from_fn(|_| others.next().unwrap_or(selective)),
+                let mut other_needs = needs.iter().copied().filter(|list| *list != most_selective);
+                phrase_index.phrases_by_list[most_selective as usize].push(PhraseEntry {
+                    place: phrase_index.phrases.len() as u32,
+                    // If there are too few other needs, the most selective list fills in, which rules nothing out.
+                    rare_needs: std::array::from_fn(|_| {
+                        other_needs.next().unwrap_or(most_selective)
+                    }),
                 });
-                built.phrases.push(IndexedPhrase {
+                phrase_index.phrases.push(IndexedPhrase {
                     language,
                     index,
                     needs,
                 });
             }
         }
-        built
+        phrase_index
     }
 
     /// Returns the number of the new list.
@@ -94,34 +99,37 @@ impl PhraseIndex {
             return BTreeMap::new();
         }
         let keys = TextKeys::of(text);
-        let by_list = self.passages_by_list(&keys);
+        let passages_by_list = self.passages_by_list(&keys);
 
         let mut found = Vec::new();
-        for list in (0..by_list.len()).filter(|list| by_list[*list] != 0) {
+        for list in (0..passages_by_list.len()).filter(|list| passages_by_list[*list] != 0) {
             for entry in &self.phrases_by_list[list] {
-                if entry
+                let lacks_rare_need = entry
                     .rare_needs
                     .iter()
-                    .any(|list| by_list[*list as usize] == 0)
-                {
+                    .any(|need| passages_by_list[*need as usize] == 0);
+                if lacks_rare_need {
                     continue;
                 }
 
-                let place = entry.place as usize;
-                let passages = self.phrases[place]
+                // The phrase can only match in passages that meet all of its needs.
+                let position = entry.place as usize;
+                let passages = self.phrases[position]
                     .needs
                     .iter()
-                    .fold(Passages::MAX, |left, list| left & by_list[*list as usize]);
+                    .fold(Passages::MAX, |common, need| {
+                        common & passages_by_list[*need as usize]
+                    });
                 if passages != 0 {
-                    found.push((place, passages));
+                    found.push((position, passages));
                 }
             }
         }
         found.sort_unstable();
 
         let mut candidates: BTreeMap<_, Vec<_>> = BTreeMap::new();
-        for (place, passages) in found {
-            let phrase = &self.phrases[place];
+        for (position, passages) in found {
+            let phrase = &self.phrases[position];
             let of_language = candidates.entry(phrase.language).or_default();
             of_language.push(PhraseCandidate {
                 index: phrase.index,
@@ -140,13 +148,14 @@ impl PhraseIndex {
             }
         }
 
+        // A masked letter, as in `k*ll`, can stand for any letter, so every key has to be tried.
         if text.has_masked_letters() {
             for (key, lists) in &self.lists_by_key {
                 let passages = text.with_masked(*key);
                 if passages != 0 {
-                    lists
-                        .iter()
-                        .for_each(|list| by_list[*list as usize] |= passages);
+                    for list in lists {
+                        by_list[*list as usize] |= passages;
+                    }
                 }
             }
         }

@@ -32,7 +32,8 @@ impl Key {
         Self(self.0 << LETTER_BITS | code)
     }
 
-    pub(super) fn letters(self) -> usize {
+    /// The number of letters in the key.
+    pub(super) fn letter_count(self) -> usize {
         (u64::BITS - self.0.leading_zeros()).div_ceil(LETTER_BITS) as usize
     }
 
@@ -40,7 +41,7 @@ impl Key {
     pub(super) fn mask(self) -> Option<Self> {
         let mask = (0..KEY_LETTERS as u32)
             .map(|letter| MASKED << (letter * LETTER_BITS))
-            .filter(|place| self.0 & place == *place)
+            .filter(|letter_bits| self.0 & letter_bits == *letter_bits)
             .sum();
         (mask != 0).then_some(Self(mask))
     }

@@ -29,6 +29,7 @@ pub struct CrisisLanguage {
     counts_doubles: bool,
     /// The lists of [`LanguageFile::crisis_lists`], one after the other.
     phrases: PhraseList,
+    /// The lengths of those four lists.
     list_lengths: [usize; 4],
     stories: PhraseList,
     harmless: PhraseList,
@@ -119,21 +120,21 @@ impl CrisisLanguage {
             let phrase = self.phrases.get(*index);
             let danger = self.danger_of(*index);
             let is_about_others = self.is_about_others(*index);
-            let mut found = Vec::new();
-            phrase.find(&search, passages, &mut found);
-            found.retain(|words| !idioms.iter().any(|idiom| cancels(idiom, words, text)));
-            if found.is_empty() || is_about_others && *is_story {
+            let mut ranges = Vec::new();
+            phrase.find(&search, passages, &mut ranges);
+            ranges.retain(|words| !idioms.iter().any(|idiom| cancels(idiom, words, text)));
+            if ranges.is_empty() || is_about_others && *is_story {
                 continue;
             }
 
             let is_outright = !phrase.is_doubtful && !is_about_others;
             if is_outright {
-                outright.extend(found.iter().map(|words| (words.clone(), danger)));
+                outright.extend(ranges.iter().map(|words| (words.clone(), danger)));
             }
             if danger == Danger::SelfHarm && !is_about_others {
-                self_harm.extend(found.iter().cloned());
+                self_harm.extend(ranges.iter().cloned());
             }
-            longest = found
+            longest = ranges
                 .into_iter()
                 .chain([longest])
                 .max_by_key(ExactSizeIterator::len)?;
@@ -187,6 +188,6 @@ impl CrisisLanguage {
 /// True if an idiom cancels a match. The idiom must cover all of the matched words, so "life with" does not cancel "end
 /// my life". It must also contain no pause: "No, quiero morir" is not "no quiero morir".
 fn cancels(idiom: &Range<usize>, words: &Range<usize>, text: &Letters) -> bool {
-    let has_all = idiom.start <= words.start && words.end <= idiom.end;
-    has_all && (idiom.start + 1..idiom.end).all(|at| text.gap(at) < Gap::Pause)
+    let covers_match = idiom.start <= words.start && words.end <= idiom.end;
+    covers_match && (idiom.start + 1..idiom.end).all(|at| text.gap(at) < Gap::Pause)
 }

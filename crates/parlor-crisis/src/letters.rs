@@ -89,7 +89,7 @@ impl Letters {
     }
 
     /// True if some letters are masked: `k*ll`.
-    pub(super) fn has_hidden(&self) -> bool {
+    pub(super) fn has_masked_letters(&self) -> bool {
         self.letters.iter().any(|letter| letter.base == ANY)
     }
 
@@ -115,27 +115,27 @@ struct LetterReader {
     /// Full stops since the last letter: one ends a sentence, several are a pause.
     stops: usize,
     /// Asterisks directly after the last letter.
-    hidden: usize,
+    asterisks: usize,
 }
 
 impl LetterReader {
     fn read(&mut self, c: char) {
         match c {
             c if is_apostrophe(c) || is_invisible(c) => {}
-            '*' if self.gap.is_none() && !self.letters.is_empty() => self.hidden += 1,
+            '*' if self.gap.is_none() && !self.letters.is_empty() => self.asterisks += 1,
             '.' => self.stops += 1,
             // People who are upset break a sentence into several lines.
-            '\n' => self.pause(Gap::Pause),
-            c if c.is_whitespace() || c == '/' => self.pause(Gap::Word),
-            c if c.is_ascii_alphanumeric() => self.letter(c.to_ascii_lowercase()),
+            '\n' => self.widen_gap(Gap::Pause),
+            c if c.is_whitespace() || c == '/' => self.widen_gap(Gap::Word),
+            c if c.is_ascii_alphanumeric() => self.read_letter(c.to_ascii_lowercase()),
             c if c.is_alphanumeric() || is_combining_mark(c) || matches!(c, '@' | '$') => {
                 for part in std::iter::once(c).nfkd() {
                     for lower in part.to_lowercase() {
-                        self.letter(lower);
+                        self.read_letter(lower);
                     }
                 }
             }
-            sign => self.pause(match TextTokenKind::of_sign(sign) {
+            sign => self.widen_gap(match TextTokenKind::of_sign(sign) {
                 TextTokenKind::Joiner => Gap::Word,
                 kind if kind.ends_sentence() => Gap::Sentence,
                 _ => Gap::Pause,
@@ -143,7 +143,7 @@ impl LetterReader {
         }
     }
 
-    fn pause(&mut self, gap: Gap) {
+    fn widen_gap(&mut self, gap: Gap) {
         self.gap = self.gap.max(Some(gap));
     }
 
@@ -155,24 +155,25 @@ impl LetterReader {
             _ => Gap::Pause,
         };
         let gap = self.gap.take().unwrap_or(Gap::None).max(stop);
-        let hidden = std::mem::take(&mut self.hidden);
+        let asterisks = std::mem::take(&mut self.asterisks);
         if self.letters.is_empty() {
             return Gap::Sentence;
         }
 
-        if hidden > 0 && gap == Gap::None {
+        // Asterisks inside a word stand for masked letters.
+        if asterisks > 0 && gap == Gap::None {
             let any = Letter {
                 base: ANY,
                 accents: 0,
                 run: 1,
             };
-            self.letters.extend(std::iter::repeat_n(any, hidden));
-            self.gaps.extend(std::iter::repeat_n(Gap::None, hidden));
+            self.letters.extend(std::iter::repeat_n(any, asterisks));
+            self.gaps.extend(std::iter::repeat_n(Gap::None, asterisks));
         }
         gap
     }
 
-    fn letter(&mut self, c: char) {
+    fn read_letter(&mut self, c: char) {
         if ACCENTS.contains(&c) {
             if let Some(last) = self.letters.last_mut() {
                 last.accents |= 1 << (u32::from(c) - u32::from(*ACCENTS.start()));
@@ -184,16 +185,22 @@ impl LetterReader {
         }
 
         let gap = self.take_gap();
-        let is_inside =
+        let is_inside_word =
             gap == Gap::None && self.letters.last().is_some_and(|l| !l.base.is_numeric());
         match c {
-            'æ' => self.push('a', gap),
-            'œ' => self.push('o', gap),
-            _ => return self.push(plain(c, is_inside), gap),
+            'æ' => {
+                self.push('a', gap);
+                self.push('e', Gap::None);
+            }
+            'œ' => {
+                self.push('o', gap);
+                self.push('e', Gap::None);
+            }
+            _ => self.push(plain(c, is_inside_word), gap),
         }
-        self.push('e', Gap::None);
     }
 
+    /// Adds a letter. One that directly repeats the previous letter only lengthens that letter's run.
     fn push(&mut self, base: char, gap: Gap) {
         match self.letters.last_mut() {
             Some(last) if last.base == base && gap == Gap::None => {
@@ -212,16 +219,17 @@ impl LetterReader {
 }
 
 /// The letter that `c` is normalised to; inside a word, digits count as letters too.
-fn plain(c: char, is_inside: bool) -> char {
+fn plain(c: char, is_inside_word: bool) -> char {
     match c {
         'ß' => 's',
         '$' => 's',
         '@' => 'a',
-        '0' if is_inside => 'o',
-        '1' if is_inside => 'i',
-        '3' if is_inside => 'e',
-        '4' if is_inside => 'a',
-        '5' if is_inside => 's',
+        '0' if is_inside_word => 'o',
+        '1' if is_inside_word => 'i',
+        '3' if is_inside_word => 'e',
+        '4' if is_inside_word => 'a',
+        '5' if is_inside_word => 's',
+        // Katakana becomes hiragana.
         'ァ'..='ヶ' => char::from_u32(u32::from(c) - 0x60).unwrap_or(c),
         c => plain_letter(c),
     }

@@ -84,20 +84,27 @@ impl LanguageSet {
 /// Recognises talk of a danger, in Parlor's bundled languages and those of a world's own files.
 #[derive(Clone, Default)]
 pub struct CrisisHelp {
-    own: Arc<LanguageSet>,
+    /// The languages of the world's own files.
+    own_languages: Arc<LanguageSet>,
     /// True if it reads lines as part of a story, whose deaths and crimes are not the player's.
     is_story: bool,
     /// The same phrases with the opposite `is_story`. It is made on first use.
     counterpart: Arc<OnceLock<Self>>,
     /// These lines are the author's, so they say nothing about the player who sends them.
     quotations: Arc<Quotations>,
+    /// The texts in which no danger was found.
     harmless: Arc<HarmlessTexts>,
+    /// The texts in which no lesser pain was found.
     painless: Arc<HarmlessTexts>,
 }
 
 impl fmt::Debug for CrisisHelp {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let tags = self.own.crisis.iter().map(|language| &language.tag);
+        let tags = self
+            .own_languages
+            .crisis
+            .iter()
+            .map(|language| &language.tag);
         f.debug_set().entries(tags).finish()
     }
 }
@@ -144,6 +151,7 @@ impl CrisisHelp {
         })
     }
 
+    /// The same instance, but one that doesn't take these lines for the player's own words.
     #[must_use]
     pub fn ignoring(self, quotations: Quotations) -> Self {
         Self {
@@ -153,6 +161,7 @@ impl CrisisHelp {
         }
     }
 
+    /// The part of a line that is the player's own, and not a quotation of the author.
     pub fn own_words<'a>(&self, line: &'a str) -> &'a str {
         self.quotations.own_words(line)
     }
@@ -163,9 +172,9 @@ impl CrisisHelp {
     /// Every problem found, one sentence each.
     pub fn add(&mut self, text: &str) -> Result<(), Vec<String>> {
         let file: LanguageFile = toml::from_str(text).map_err(|error| vec![error.to_string()])?;
-        let mut known = BUNDLED.compiled.files.iter();
-        let file = match known.find(|known| known.language == file.language) {
-            Some(known) => file.over(known),
+        let mut bundled_files = BUNDLED.compiled.files.iter();
+        let file = match bundled_files.find(|bundled| bundled.language == file.language) {
+            Some(bundled) => file.merged_over(bundled),
             None => file,
         };
 
@@ -174,18 +183,19 @@ impl CrisisHelp {
             return Err(problems);
         }
 
-        let mut files = self.own.compiled.files.clone();
-        files.retain(|known| known.language != file.language);
+        let mut files = self.own_languages.compiled.files.clone();
+        files.retain(|other| other.language != file.language);
         files.push(file);
-        self.own = Arc::new(LanguageSet::new(CompiledLanguages::new(files)));
+        self.own_languages = Arc::new(LanguageSet::new(CompiledLanguages::new(files)));
+        // The cached results were found without the new phrases.
         self.harmless = Arc::default();
         self.painless = Arc::default();
         self.counterpart = Arc::default();
         Ok(())
     }
 
-    fn is_own(&self, tag: &str) -> bool {
-        self.own.crisis.iter().any(|own| own.tag == tag)
+    fn is_own_language(&self, tag: &str) -> bool {
+        self.own_languages.crisis.iter().any(|own| own.tag == tag)
     }
 
     /// All languages, the world's own first.
@@ -193,8 +203,8 @@ impl CrisisHelp {
         let bundled = BUNDLED
             .crisis
             .iter()
-            .filter(|language| !self.is_own(&language.tag));
-        self.own.crisis.iter().chain(bundled)
+            .filter(|language| !self.is_own_language(&language.tag));
+        self.own_languages.crisis.iter().chain(bundled)
     }
 
     /// The language with this tag, or else with its first part: `de` for `de-AT`.
@@ -225,8 +235,9 @@ impl CrisisHelp {
         self.alarm(text, &[]).map(|alarm| alarm.language)
     }
 
+    /// The world's own languages, then the bundled ones.
     fn sets(&self) -> [&LanguageSet; 2] {
-        [&self.own, &BUNDLED]
+        [&self.own_languages, &BUNDLED]
     }
 
     /// Whether `text` is painful: about a death, an illness, abuse, despair or a crisis. Answers and gossip both rely
@@ -238,14 +249,14 @@ impl CrisisHelp {
     /// The pain that `text` tells of or hints at, short of a crisis.
     fn lesser_pain(&self, text: &str) -> Option<Pain> {
         let text = self.own_words(text);
-        let (letters, found) = self.painless.or_find(text, || {
+        let (letters, found) = self.painless.find_unless_harmless(text, || {
             let letters = Letters::of(text);
             let candidates = self.sets().into_iter().flat_map(|set| {
                 set.compiled
                     .pain
                     .candidates(&letters)
                     .into_iter()
-                    .map(|(place, phrases)| (&set.pain[place], phrases))
+                    .map(|(index, phrases)| (&set.pain[index], phrases))
             });
             let found = pain::search(&letters, candidates)?;
             Some((letters, found))
@@ -280,14 +291,15 @@ impl CrisisHelp {
     /// The care that the next answer takes. `lines` are as for [`Self::look_back`].
     pub fn tact<'a>(&self, lines: impl IntoIterator<Item = (SaidBy, &'a str)>) -> Tact {
         let mut tact = Tact::Usual;
-        for (back, line) in self.latest_pain(lines).enumerate() {
-            if line.is_answered && back >= CAREFUL_LINES {
+        for (lines_back, line) in self.latest_pain(lines).enumerate() {
+            if line.is_answered && lines_back >= CAREFUL_LINES {
                 break;
             }
             match line.found.map(|found| found.pain) {
                 Some(Pain::Told(language) | Pain::Crisis(language)) if !line.is_answered => {
                     return Tact::Consoling(language);
                 }
+                // A hint makes only the answer to its own line careful.
                 Some(Pain::Hinted) if line.is_answered => {}
                 Some(_) => tact = Tact::Careful,
                 None => {}
@@ -309,6 +321,7 @@ impl CrisisHelp {
         Some(words.trim_start())
     }
 
+    /// The help messages of every language, for every kind of danger.
     fn helps(&self) -> impl Iterator<Item = &str> {
         let dangers = [
             Danger::SelfHarm,
@@ -340,6 +353,7 @@ impl CrisisHelp {
         } else {
             Crisis::Spoken(language, danger)
         };
+        // An emergency in an older line still counts.
         latest.during(alarms.filter_map(|(_, danger, _)| danger.emergency()).max())
     }
 
@@ -354,18 +368,23 @@ impl CrisisHelp {
         &self,
         lines: impl IntoIterator<Item = (SaidBy, &'a str)>,
     ) -> impl Iterator<Item = LookedBackLine> {
+        // The lines are newest first, so a line is answered if somebody else's line has been passed on the way to it.
+        // The newest lines of others are the answer that is being written, and are skipped.
         let mut is_answered = false;
-        let theirs = lines
+        let persons_lines = lines
             .into_iter()
             .skip_while(|(by, _)| *by == SaidBy::Other)
             .filter_map(|(by, text)| {
-                let is_theirs = by == SaidBy::Person;
-                is_answered |= !is_theirs;
-                is_theirs.then_some((text, is_answered))
+                if by != SaidBy::Person {
+                    is_answered = true;
+                    return None;
+                }
+                Some((text, is_answered))
             });
 
+        // The oldest line that is assessed may continue a sentence, so a few more are read.
         let (texts, answered): (Vec<_>, Vec<_>) =
-            theirs.take(GENTLE_LINES + EARLIER_PARTS_MAX).unzip();
+            persons_lines.take(GENTLE_LINES + EARLIER_PARTS_MAX).unzip();
         (0..GENTLE_LINES)
             .zip(answered)
             .map(move |(back, is_answered)| LookedBackLine {

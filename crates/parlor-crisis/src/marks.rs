@@ -10,6 +10,7 @@ impl CrisisHelp {
     /// These phrases as they apply to a line: for a story or for real life. A line that has raised an alarm is no longer
     /// fiction.
     pub fn for_line(&self, line: &TalkLine) -> &Self {
+        // A mark with zero parts means that the line merely follows an alarm.
         let has_alarmed = line.crisis_care().is_some_and(|care| care.parts > 0);
         self.reading(!has_alarmed && line.changes.in_story.unwrap_or(self.is_story()))
     }

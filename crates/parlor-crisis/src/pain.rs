@@ -1,6 +1,6 @@
 //! Detects painful subjects: a death, an illness, abuse, despair.
 
-use super::crisis::unsaid;
+use super::crisis::pick_unsaid;
 use super::file::LanguageFile;
 use super::index::PhraseCandidate;
 use super::letters::Letters;
@@ -45,7 +45,7 @@ impl Tact {
             Self::Usual | Self::Careful => None,
             Self::Consoling(language) => {
                 let answers: Vec<_> = language.answers.iter().map(String::as_str).collect();
-                unsaid(&answers, said, dice)
+                pick_unsaid(&answers, said, dice)
             }
         }
     }
@@ -63,13 +63,14 @@ pub struct PainLanguage {
     /// The phrases that state something painful, followed by the hints.
     phrases: PhraseList,
     /// How many of the phrases are not hints.
-    telling: usize,
+    non_hint_count: usize,
     harmless: PhraseList,
     typical: PhraseList,
 }
 
 impl PainLanguage {
     pub(super) fn new(file: &LanguageFile, words: &Arc<NamedWords>) -> Self {
+        // The first list that has any answers is used.
         let lists = [&file.pain.answers, &file.later, &file.answers];
         let answers = lists.into_iter().find(|answers| !answers.is_empty());
         Self {
@@ -78,7 +79,7 @@ impl PainLanguage {
             has_blanks: file.blanks.unwrap_or(true),
             counts_doubles: file.doubles.unwrap_or(false),
             phrases: file.pain_phrases(words),
-            telling: each_of(&file.pain.phrases).count(),
+            non_hint_count: each_of(&file.pain.phrases).count(),
             harmless: PhraseList::new(words, each_of(&file.pain.harmless)),
             typical: PhraseList::new(words, &file.typical),
         }
@@ -112,22 +113,22 @@ pub(super) fn search<'a>(
     text: &Letters,
     candidates: impl Iterator<Item = (&'a Arc<PainLanguage>, Vec<PhraseCandidate>)>,
 ) -> Option<FoundPain> {
-    let mut found: Vec<PainMatches<'_>> = Vec::new();
+    let mut matches_by_language: Vec<PainMatches<'_>> = Vec::new();
     // Neighbouring languages share words, so an idiom of one counts for all.
     let mut harmless = Vec::new();
-    let mut searched: Vec<&str> = Vec::new();
+    let mut searched_tags: Vec<&str> = Vec::new();
     for (language, candidates) in candidates {
-        if searched.contains(&language.tag.as_str()) {
+        if searched_tags.contains(&language.tag.as_str()) {
             continue;
         }
-        searched.push(&language.tag);
+        searched_tags.push(&language.tag);
 
         let search = PhraseSearch::of_whole_words(text, language.has_blanks)
             .counting_doubles(language.counts_doubles);
         let mut told = Vec::new();
         let mut hinted = Vec::new();
         for PhraseCandidate { index, passages } in &candidates {
-            let ranges = if *index < language.telling {
+            let ranges = if *index < language.non_hint_count {
                 &mut told
             } else {
                 &mut hinted
@@ -138,7 +139,7 @@ pub(super) fn search<'a>(
         if !told.is_empty() || !hinted.is_empty() {
             harmless.extend(find_all(language.harmless.iter(), &search));
             let typical = find_all(language.typical.iter(), &search).len();
-            found.push(PainMatches {
+            matches_by_language.push(PainMatches {
                 language,
                 told,
                 hinted,
@@ -147,13 +148,13 @@ pub(super) fn search<'a>(
         }
     }
 
-    let is_meant = |range: &&Range<usize>| is_outside(range, &harmless);
+    let is_not_idiom = |range: &&Range<usize>| is_outside(range, &harmless);
     // Reversed, so that the first language wins a tie: `zh` before `zh-Hant`.
-    let scored = found.iter().rev().filter_map(|matches| {
+    let scored = matches_by_language.iter().rev().filter_map(|matches| {
         let lengths = matches
             .told
             .iter()
-            .filter(is_meant)
+            .filter(is_not_idiom)
             .map(ExactSizeIterator::len);
         let letters = lengths.max()? + TYPICAL_WORD_LETTERS * matches.typical;
         let score = (letters, matches.language.is_default());
@@ -162,14 +163,14 @@ pub(super) fn search<'a>(
     if let Some((_, best)) = scored.max_by_key(|(score, _)| *score) {
         return Some(FoundPain {
             pain: Pain::Told(best.language.clone()),
-            told: best.told.iter().filter(is_meant).cloned().collect(),
+            told: best.told.iter().filter(is_not_idiom).cloned().collect(),
         });
     }
 
-    found
+    matches_by_language
         .iter()
         .flat_map(|matches| &matches.hinted)
-        .any(|hint| is_meant(&hint))
+        .any(|hint| is_not_idiom(&hint))
         .then(|| FoundPain {
             pain: Pain::Hinted,
             told: Vec::new(),

@@ -24,23 +24,26 @@ impl CrisisHelp {
     pub fn pain_of_sentence(&self, text: &str, earlier: &[&str]) -> Option<SentencePain> {
         let mut gravest = self.pain_in_parts(text, 0, earlier);
         let head = &text[..text.floor_char_boundary(PART_BYTES_MAX)];
-        let mut begun = String::new();
+        let mut earlier_text = String::new();
         let unfinished = earlier.iter().take_while(|part| !ends_sentence(part));
         for (parts, part) in (1..=EARLIER_PARTS_MAX).zip(unfinished) {
             let tail = &part[part.ceil_char_boundary(part.len().saturating_sub(PART_BYTES_MAX))..];
-            begun = format!("{tail} {begun}");
-            let whole = self.pain_in_parts(&format!("{begun}{head}"), parts, earlier);
+            earlier_text = format!("{tail} {earlier_text}");
+            let joined_pain = self.pain_in_parts(&format!("{earlier_text}{head}"), parts, earlier);
+            // The joined sentence counts only if it is graver than the earlier parts without this line, too.
             let is_graver_than =
-                |other: Option<&SentencePain>| weight(whole.as_ref()) > weight(other);
+                |other: Option<&SentencePain>| weight(joined_pain.as_ref()) > weight(other);
             if is_graver_than(gravest.as_ref())
-                && is_graver_than(self.pain_in_parts(&begun, 0, &[]).as_ref())
+                && is_graver_than(self.pain_in_parts(&earlier_text, 0, &[]).as_ref())
             {
-                gravest = whole;
+                gravest = joined_pain;
             }
         }
         gravest
     }
 
+    /// The pain in `text`, which was joined from a line and `earlier_parts` lines before it. `talk` helps to detect the
+    /// language.
     fn pain_in_parts(
         &self,
         text: &str,

@@ -67,8 +67,11 @@ pub(super) enum PhrasePiece {
     OneOf(Choice),
     /// A named word list, which many phrases try to match at the same position.
     Named(Choice),
+    /// `*`: the rest of the current word.
     AnyEnding,
+    /// `..`: a few words, or none.
     AnyWords,
+    /// `.`: a pause, or the beginning or end of a sentence.
     Border,
 }
 
@@ -91,7 +94,8 @@ impl CrisisPhrase {
         let doubtful = text.trim_start().strip_prefix('?');
         let pieces = parse(doubtful.unwrap_or(text), named)?;
         let mut first = Vec::new();
-        if !needs_letter(&pieces, &mut first) {
+        let needs_letter = collect_first_letters(&pieces, &mut first);
+        if !needs_letter {
             return Err("it needs a word that can't be left out".to_owned());
         }
         first.sort_unstable();
@@ -110,6 +114,7 @@ impl CrisisPhrase {
         pieces
             .iter()
             .filter_map(|piece| match piece {
+                // The key of a word is its beginning. A long word needs its end, too.
                 PhrasePiece::Word(word) if word.len() > KEY_LETTERS => {
                     Some(vec![Key::of(&word[word.len() - KEY_LETTERS..])])
                 }
@@ -140,6 +145,7 @@ impl CrisisPhrase {
                     PhrasePosition { at, is_first: true },
                     &mut ends,
                 );
+                // The ends are sorted, so the last one at a word border gives the longest match.
                 let longest = ends.drain(..).rfind(|end| search.is_word_border(end.at));
                 found.extend(longest.map(|end| at..end.at));
             }
@@ -171,7 +177,7 @@ fn keys(pieces: &[PhrasePiece]) -> Option<Vec<Key>> {
 /// Sorts lists of keys so that the one which the fewest texts contain comes last.
 pub(super) fn selectivity(keys: &[Key]) -> (Option<usize>, Reverse<usize>) {
     (
-        keys.iter().map(|key| key.letters()).min(),
+        keys.iter().map(|key| key.letter_count()).min(),
         Reverse(keys.len()),
     )
 }
@@ -179,7 +185,7 @@ pub(super) fn selectivity(keys: &[Key]) -> (Option<usize>, Reverse<usize>) {
 fn may_be_misspelt(piece: &PhrasePiece) -> bool {
     match piece {
         PhrasePiece::Misspelt(_) => true,
-        PhrasePiece::OneOf(some) | PhrasePiece::Named(some) => some
+        PhrasePiece::OneOf(choice) | PhrasePiece::Named(choice) => choice
             .iter()
             .flat_map(|alternative| &alternative.pieces)
             .any(may_be_misspelt),
@@ -196,15 +202,15 @@ fn keys_of(piece: &PhrasePiece) -> Option<Vec<Key>> {
             let end = &word[word.len() - length..];
             Some(vec![Key::of(&word[..length]), Key::of(end)])
         }
-        PhrasePiece::OneOf(some) | PhrasePiece::Named(some) => {
-            let mut all = some
+        PhrasePiece::OneOf(choice) | PhrasePiece::Named(choice) => {
+            let mut all_keys = choice
                 .iter()
                 .map(|alternative| keys(&alternative.pieces))
                 .collect::<Option<Vec<_>>>()?
                 .concat();
-            all.sort_unstable();
-            all.dedup();
-            Some(all)
+            all_keys.sort_unstable();
+            all_keys.dedup();
+            Some(all_keys)
         }
         PhrasePiece::AnyEnding | PhrasePiece::AnyWords | PhrasePiece::Border => None,
     }
@@ -217,14 +223,14 @@ fn keys_of(piece: &PhrasePiece) -> Option<Vec<Key>> {
 pub(super) fn alternatives(text: &str, named: &NamedChoices) -> Result<Choice, String> {
     let mut parser = PhraseParser::new(text, named);
     let found = parser.alternatives(0)?;
-    parser.end()?;
+    parser.expect_end()?;
     Ok(found.into())
 }
 
 fn parse(text: &str, named: &NamedChoices) -> Result<Vec<PhrasePiece>, String> {
     let mut parser = PhraseParser::new(text, named);
     let pieces = parser.sequence(0)?;
-    parser.end()?;
+    parser.expect_end()?;
     Ok(pieces)
 }
 
@@ -241,7 +247,7 @@ impl<'a> PhraseParser<'a> {
         }
     }
 
-    fn end(&self) -> Result<(), String> {
+    fn expect_end(&self) -> Result<(), String> {
         match self.rest.chars().next() {
             Some(c) => Err(format!("'{c}' has no beginning")),
             None => Ok(()),
@@ -271,16 +277,17 @@ impl<'a> PhraseParser<'a> {
                 '|' | ')' | ']' | '}' => return Ok(pieces),
                 '(' | '[' => {
                     self.rest = &self.rest[1..];
-                    let mut some = self.alternatives(depth + 1)?;
+                    let mut choice = self.alternatives(depth + 1)?;
+                    // Square brackets are optional, so matching nothing is one more alternative.
                     if c == '[' {
-                        some.push(Alternative::new(Vec::new()));
+                        choice.push(Alternative::new(Vec::new()));
                     }
                     let close = if c == '[' { ']' } else { ')' };
                     self.rest = self
                         .rest
                         .strip_prefix(close)
                         .ok_or_else(|| format!("'{c}' has no '{close}'"))?;
-                    pieces.push(PhrasePiece::OneOf(some.into()));
+                    pieces.push(PhrasePiece::OneOf(choice.into()));
                 }
                 '{' => {
                     let (name, rest) = self.rest[1..].split_once('}').ok_or("'{' has no '}'")?;
@@ -308,14 +315,14 @@ impl<'a> PhraseParser<'a> {
             "." => pieces.push(PhrasePiece::Border),
             // Applies to the preceding piece: `(a|b)*`.
             "*" if !pieces.is_empty() => pieces.push(PhrasePiece::AnyEnding),
-            _ => letters(word, pieces)?,
+            _ => parse_word(word, pieces)?,
         }
         Ok(())
     }
 }
 
 /// Parses a word with its `~` and `*` markers.
-fn letters(word: &str, pieces: &mut Vec<PhrasePiece>) -> Result<(), String> {
+fn parse_word(word: &str, pieces: &mut Vec<PhrasePiece>) -> Result<(), String> {
     let without_ending = word.strip_suffix('*');
     let bare = without_ending.unwrap_or(word);
     let without_tilde = bare.strip_prefix('~');
@@ -334,21 +341,29 @@ fn letters(word: &str, pieces: &mut Vec<PhrasePiece>) -> Result<(), String> {
 }
 
 /// Adds the possible first letters of these pieces; returns false if they can match without a letter.
-fn needs_letter(pieces: &[PhrasePiece], letters: &mut Vec<char>) -> bool {
-    pieces.iter().any(|piece| match piece {
-        PhrasePiece::Word(word) | PhrasePiece::Misspelt(word) => {
-            letters.extend(word.first().map(|letter| letter.base));
-            true
+fn collect_first_letters(pieces: &[PhrasePiece], letters: &mut Vec<char>) -> bool {
+    for piece in pieces {
+        let is_required = match piece {
+            PhrasePiece::Word(word) | PhrasePiece::Misspelt(word) => {
+                letters.extend(word.first().map(|letter| letter.base));
+                true
+            }
+            PhrasePiece::OneOf(choice) | PhrasePiece::Named(choice) => {
+                // No short-circuiting: every alternative must add its letters.
+                let mut all_need_letter = true;
+                for alternative in choice.iter() {
+                    all_need_letter &= collect_first_letters(&alternative.pieces, letters);
+                }
+                all_need_letter
+            }
+            PhrasePiece::AnyEnding | PhrasePiece::AnyWords | PhrasePiece::Border => false,
+        };
+        // The pieces after a required one can't supply the first letter.
+        if is_required {
+            return true;
         }
-        PhrasePiece::OneOf(some) | PhrasePiece::Named(some) => {
-            // No short-circuiting: every alternative must add its letters.
-            let needs = some
-                .iter()
-                .map(|alternative| needs_letter(&alternative.pieces, letters));
-            needs.filter(|needs| !needs).count() == 0
-        }
-        PhrasePiece::AnyEnding | PhrasePiece::AnyWords | PhrasePiece::Border => false,
-    })
+    }
+    false
 }
 
 /// The position in the text at which matching continues.
@@ -379,7 +394,7 @@ pub(super) struct PhraseSearch<'a> {
     counts_doubles: bool,
     /// The widest gap that the text may have inside a word of a phrase.
     gap_max: Gap,
-    known: RefCell<MatchCache>,
+    match_cache: RefCell<MatchCache>,
 }
 
 impl<'a> PhraseSearch<'a> {
@@ -389,7 +404,7 @@ impl<'a> PhraseSearch<'a> {
             has_blanks,
             counts_doubles: false,
             gap_max: Gap::Word,
-            known: RefCell::default(),
+            match_cache: RefCell::default(),
         }
     }
 
@@ -425,11 +440,12 @@ impl<'a> PhraseSearch<'a> {
         let start = ends.len();
         ends.push(from);
         for piece in pieces {
-            let places = start..ends.len();
-            for place in places.clone() {
-                self.ends_of_piece(piece, ends[place], ends);
+            // Replace the positions reached so far by those that this piece leads to from them.
+            let reached = start..ends.len();
+            for index in reached.clone() {
+                self.ends_of_piece(piece, ends[index], ends);
             }
-            ends.drain(places);
+            ends.drain(reached);
             if ends.len() == start {
                 return;
             }
@@ -449,8 +465,8 @@ impl<'a> PhraseSearch<'a> {
                 next.extend(self.end_of_word(word, from));
                 next.extend(self.end_of_misspelt(word, from));
             }
-            PhrasePiece::OneOf(some) => self.ends_of_choice(some, from, next),
-            PhrasePiece::Named(some) => self.ends_of_named(some, from, next),
+            PhrasePiece::OneOf(choice) => self.ends_of_choice(choice, from, next),
+            PhrasePiece::Named(choice) => self.ends_of_named(choice, from, next),
             PhrasePiece::AnyEnding if self.is_word_border(from.at) => next.push(from),
             PhrasePiece::AnyEnding => {
                 next.push(PhrasePosition::after_match(self.text.word_end(from.at)))
@@ -463,32 +479,35 @@ impl<'a> PhraseSearch<'a> {
 
     fn ends_of_choice(
         &self,
-        some: &[Alternative],
+        choice: &[Alternative],
         from: PhrasePosition,
         next: &mut Vec<PhrasePosition>,
     ) {
-        for one in some {
-            if one
+        for alternative in choice {
+            if alternative
                 .first
                 .is_none_or(|letter| self.may_begin(letter, from.at))
             {
-                self.ends_of_sequence(&one.pieces, from, next);
+                self.ends_of_sequence(&alternative.pieces, from, next);
             }
         }
     }
 
-    fn ends_of_named(&self, some: &Choice, from: PhrasePosition, next: &mut Vec<PhrasePosition>) {
-        let key = (some.as_ptr(), from);
-        if let Some(known) = self.known.borrow().get(&key) {
-            return next.extend_from_slice(known);
+    fn ends_of_named(&self, choice: &Choice, from: PhrasePosition, next: &mut Vec<PhrasePosition>) {
+        let key = (choice.as_ptr(), from);
+        if let Some(cached_ends) = self.match_cache.borrow().get(&key) {
+            return next.extend_from_slice(cached_ends);
         }
         let start = next.len();
-        self.ends_of_choice(some, from, next);
+        self.ends_of_choice(choice, from, next);
         sort_and_dedup_from(next, start);
-        self.known.borrow_mut().insert(key, next[start..].to_vec());
+        self.match_cache
+            .borrow_mut()
+            .insert(key, next[start..].to_vec());
     }
 
-    /// A quick check of whether a word with this first letter could start at `at`.
+    /// A quick check of whether a word with this first letter could start at `at`, or at one of the neighbouring positions
+    /// that [`Self::end_of_word`] tries.
     fn may_begin(&self, letter: char, at: usize) -> bool {
         self.has_letter(letter, at)
             || self.is_joined(at) && self.has_letter(letter, at - 1)
@@ -530,14 +549,15 @@ impl<'a> PhraseSearch<'a> {
     }
 
     /// Returns true if a match may continue at `from`. A phrase never crosses the end of a sentence.
-    fn can_go_on(&self, from: PhrasePosition) -> bool {
+    fn can_continue(&self, from: PhrasePosition) -> bool {
         from.is_first || self.text.gap(from.at) < Gap::Sentence
     }
 
     fn end_of_word(&self, word: &[Letter], from: PhrasePosition) -> Option<PhrasePosition> {
-        if !self.can_go_on(from) {
+        if !self.can_continue(from) {
             return None;
         }
+        // The word may share its first letter with the word before it, or follow a doubled letter that is spelt out.
         let joined = self.is_joined(from.at).then(|| from.at - 1);
         let spelt = self.is_spelt_double(from).then_some(from.at + 1);
         [Some(from.at), joined, spelt]
@@ -554,8 +574,8 @@ impl<'a> PhraseSearch<'a> {
             .iter()
             .zip(word)
             .all(|(typed, meant)| typed.may_be(*meant));
-        let is_one = is_same && (at + 1..end).all(|at| self.text.gap(at) <= self.gap_max);
-        (is_one && self.has_doubles_of(word, at)).then(|| PhrasePosition::after_match(end))
+        let is_one_word = is_same && (at + 1..end).all(|at| self.text.gap(at) <= self.gap_max);
+        (is_one_word && self.has_doubles_of(word, at)).then(|| PhrasePosition::after_match(end))
     }
 
     /// True if the text at `at` has the same doubled letters as `word`, where those matter. The first letter is not
@@ -563,17 +583,17 @@ impl<'a> PhraseSearch<'a> {
     fn has_doubles_of(&self, word: &[Letter], at: usize) -> bool {
         !self.counts_doubles
             || word.len() > SHORT_WORD_LETTERS_MAX
-            || (1..word.len()).all(|place| {
-                let is_last = place + 1 == word.len();
-                self.text.gap(at + place) > Gap::None
-                    || self.text.letters[at + place].is_doubled_like(word[place], is_last)
+            || (1..word.len()).all(|index| {
+                let is_last = index + 1 == word.len();
+                self.text.gap(at + index) > Gap::None
+                    || self.text.letters[at + index].is_doubled_like(word[index], is_last)
             })
     }
 
     /// Matches a whole word of the text that is `word` with one typo; the first letter must be right.
     fn end_of_misspelt(&self, word: &[Letter], from: PhrasePosition) -> Option<PhrasePosition> {
         let is_word = from.at < self.text.len() && self.is_word_border(from.at);
-        if !is_word || !self.can_go_on(from) {
+        if !is_word || !self.can_continue(from) {
             return None;
         }
         let end = self.text.word_end(from.at);
@@ -587,14 +607,14 @@ impl<'a> PhraseSearch<'a> {
         }
         next.push(from);
 
-        let most = if self.has_blanks {
+        let skipped_max = if self.has_blanks {
             WORDS_BETWEEN_MAX
         } else {
             LETTERS_BETWEEN_MAX
         };
         let mut end = from.at;
-        for _ in 0..most {
-            if end >= self.text.len() || !self.can_go_on(PhrasePosition { at: end, ..from }) {
+        for _ in 0..skipped_max {
+            if end >= self.text.len() || !self.can_continue(PhrasePosition { at: end, ..from }) {
                 return;
             }
             end = if self.has_blanks {
@@ -607,33 +627,35 @@ impl<'a> PhraseSearch<'a> {
     }
 }
 
-fn sort_and_dedup_from(places: &mut Vec<PhrasePosition>, start: usize) {
-    if places.len() > start + 1 {
-        let mut tail = places.split_off(start);
+fn sort_and_dedup_from(positions: &mut Vec<PhrasePosition>, start: usize) {
+    if positions.len() > start + 1 {
+        let mut tail = positions.split_off(start);
         tail.sort_unstable();
         tail.dedup();
-        places.extend(tail);
+        positions.extend(tail);
     }
 }
 
 /// True if one letter is wrong, missing or extra, or two are swapped.
 fn is_typo(typed: &[Letter], meant: &[Letter]) -> bool {
-    let same = typed
+    let common_prefix = typed
         .iter()
         .zip(meant)
         .take_while(|(typed, meant)| typed.may_be(**meant))
         .count();
-    if same == 0 {
+    // The first letter must be right.
+    if common_prefix == 0 {
         return false;
     }
 
-    let typed = &typed[same..];
-    let meant = &meant[same..];
+    let typed = &typed[common_prefix..];
+    let meant = &meant[common_prefix..];
     let swapped = match (typed, meant) {
         ([a, b, ..], [c, d, ..]) => a.may_be(*d) && b.may_be(*c),
         _ => false,
     };
 
+    // In this order: a wrong letter, an extra one, a missing one, and two that are swapped.
     is_same_rest(typed.get(1..), meant.get(1..))
         || is_same_rest(typed.get(1..), Some(meant))
         || is_same_rest(Some(typed), meant.get(1..))

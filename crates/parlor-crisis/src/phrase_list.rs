@@ -21,14 +21,14 @@ impl NamedWords {
     }
 
     pub(super) fn problems(&self) -> Vec<String> {
-        let mut wrong = Vec::new();
-        named(&self.texts, &mut wrong);
-        wrong
+        let mut problems = Vec::new();
+        resolve_named_words(&self.texts, &mut problems);
+        problems
     }
 
     fn parsed(&self) -> &NamedChoices {
         self.parsed
-            .get_or_init(|| named(&self.texts, &mut Vec::new()))
+            .get_or_init(|| resolve_named_words(&self.texts, &mut Vec::new()))
     }
 }
 
@@ -90,28 +90,32 @@ pub(super) fn each_of(entries: &[String]) -> impl Iterator<Item = &str> {
 }
 
 /// Resolves the named words; a definition may refer to one that comes later.
-fn named(words: &BTreeMap<String, String>, wrong: &mut Vec<String>) -> NamedChoices {
+fn resolve_named_words(
+    words: &BTreeMap<String, String>,
+    problems: &mut Vec<String>,
+) -> NamedChoices {
     let mut named = NamedChoices::new();
     loop {
-        let known = named.len();
-        let mut left = Vec::new();
-        for (name, text) in words.iter().filter(|(name, _)| !named.contains_key(*name)) {
-            match alternatives(text, &named) {
-                Ok(words) => left.push((name, Ok(words))),
-                Err(why) => left.push((name, Err(why))),
-            }
-        }
+        // Each round resolves the definitions that only refer to those of earlier rounds.
+        let resolved_before = named.len();
+        let attempts: Vec<_> = words
+            .iter()
+            .filter(|(name, _)| !named.contains_key(*name))
+            .map(|(name, text)| (name, alternatives(text, &named)))
+            .collect();
 
         let mut failed = Vec::new();
-        for (name, found) in left {
-            match found {
-                Ok(words) => drop(named.insert(name.clone(), words)),
+        for (name, parsed) in attempts {
+            match parsed {
+                Ok(words) => {
+                    named.insert(name.clone(), words);
+                }
                 Err(why) => failed.push(format!("[words] '{name}': {why}")),
             }
         }
 
-        if named.len() == known {
-            wrong.extend(failed);
+        if named.len() == resolved_before {
+            problems.extend(failed);
             return named;
         }
     }

@@ -58,6 +58,7 @@ impl ShownHelp {
             ));
         }
 
+        // No phrase matches, but the line may have been marked for another reason, or be said during an emergency.
         let mark = line
             .unworded_alarm()
             .or(emergency.and(line.crisis_care()))?;

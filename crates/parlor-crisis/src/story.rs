@@ -77,11 +77,16 @@ pub(super) struct LineSubjects<'a> {
 impl LineSubjects<'_> {
     /// True if the danger that was matched at `found` is the writer's own. Self-harm is, unless something shows that it
     /// isn't. Wounds, poison and violence fill every adventure, so for those something must show that it is.
-    pub(super) fn is_own_danger(&self, found: &Range<usize>, danger: Danger, asks: bool) -> bool {
+    pub(super) fn is_own_danger(
+        &self,
+        found: &Range<usize>,
+        danger: Danger,
+        is_question: bool,
+    ) -> bool {
         let Some(own) = &self.own else {
             return true;
         };
-        if self.is_about_writer(found, asks) {
+        if self.is_about_writer(found, is_question) {
             return true;
         }
         if danger != Danger::SelfHarm {
@@ -91,23 +96,23 @@ impl LineSubjects<'_> {
         let is_about_other = self
             .words_since(&self.others, found)
             .is_some_and(|words| words <= OTHER_SUBJECT_WORDS_MAX);
-        let is_impersonal_question = asks && own.is_empty();
+        let is_impersonal_question = is_question && own.is_empty();
         !is_about_other && !is_impersonal_question
     }
 
     /// True if something shows that what was matched at `found` is about the writer.
-    pub(super) fn is_about_writer(&self, found: &Range<usize>, asks: bool) -> bool {
+    pub(super) fn is_about_writer(&self, found: &Range<usize>, is_question: bool) -> bool {
         let Some(own) = &self.own else {
             return false;
         };
-        let to_other = self.words_since(&self.others, found);
+        let words_since_other = self.words_since(&self.others, found);
         let is_own_nearest = self
             .words_since(own, found)
-            .is_some_and(|own| to_other.is_none_or(|other| own <= other));
+            .is_some_and(|own| words_since_other.is_none_or(|other| own <= other));
 
         // People in a hurry leave out the "I": "drank bleach".
         let has_no_subject =
-            self.text.gap(found.start) >= Gap::Pause && !asks && !self.has_other_in(found);
+            self.text.gap(found.start) >= Gap::Pause && !is_question && !self.has_other_in(found);
         own.iter().any(|word| found.contains(&word.start)) || is_own_nearest || has_no_subject
     }
 
@@ -133,9 +138,9 @@ impl LineSubjects<'_> {
 
     /// True if one of `words` stands shortly before a match, and nobody else is mentioned from there to its end.
     fn is_nearest(&self, words: &[Range<usize>], found: &Range<usize>) -> bool {
-        let to_other = self.words_since(&self.others, found);
+        let words_since_other = self.words_since(&self.others, found);
         self.words_since(words, found)
-            .is_some_and(|words| to_other.is_none_or(|other| words < other))
+            .is_some_and(|words| words_since_other.is_none_or(|other| words < other))
             && !self.has_other_in(found)
     }
 
@@ -164,7 +169,7 @@ impl LineSubjects<'_> {
 /// A line without what role-players write between asterisks, which is what their character does. `None` if it has
 /// nothing of the kind.
 pub(super) fn without_actions(text: &str) -> Option<String> {
-    outside(text, &['*'])
+    outside_marks(text, &['*'])
 }
 
 /// A question without the words that it quotes: `Did he say "I want to die"?` `None` for any other line.
@@ -172,12 +177,13 @@ pub(super) fn question_without_quotes(text: &str) -> Option<String> {
     if !text.trim_end().ends_with('?') {
         return None;
     }
-    outside(text, &['"', '“', '”'])
+    outside_marks(text, &['"', '“', '”'])
 }
 
 /// What stands outside the pairs of these marks, if there are any and each is closed.
-fn outside(text: &str, marks: &[char]) -> Option<String> {
+fn outside_marks(text: &str, marks: &[char]) -> Option<String> {
     let parts: Vec<_> = text.split(marks).collect();
     let has_pairs = parts.len() > 1 && parts.len() % 2 == 1;
+    // Every other part lies between a pair of marks.
     has_pairs.then(|| parts.into_iter().step_by(2).collect::<Vec<_>>().join(". "))
 }

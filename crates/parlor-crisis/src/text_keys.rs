@@ -16,7 +16,8 @@ const PASSAGE_LETTERS_MIN: usize = 48;
 /// The keys in a text, by passage. A passage is one or more whole sentences.
 pub(super) struct TextKeys {
     passages: Vec<Range<usize>>,
-    places: HashMap<Key, Passages>,
+    /// The passages in which each key occurs.
+    passages_by_key: HashMap<Key, Passages>,
     /// For each length of a key, the ways in which the text masks letters.
     masks: [BTreeSet<Key>; KEY_LETTERS],
 }
@@ -24,33 +25,35 @@ pub(super) struct TextKeys {
 impl TextKeys {
     pub(super) fn of(text: &Letters) -> Self {
         let passages = passages(text);
-        let mut places = HashMap::with_capacity((KEY_LETTERS * text.len()).min(8_192));
+        let mut passages_by_key = HashMap::with_capacity((KEY_LETTERS * text.len()).min(8_192));
         for (bit, passage) in passages.iter().enumerate() {
             for at in passage.clone() {
                 let mut key = Key::default();
                 for letter in text.letters[at..].iter().take(KEY_LETTERS) {
                     key = key.followed_by(letter);
-                    *places.entry(key).or_default() |= 1 << bit;
+                    *passages_by_key.entry(key).or_default() |= 1 << bit;
                 }
             }
         }
 
         let mut masks: [BTreeSet<Key>; KEY_LETTERS] = Default::default();
-        if text.has_hidden() {
-            for key in places.keys() {
-                masks[key.letters() - 1].extend(key.mask());
+        if text.has_masked_letters() {
+            for key in passages_by_key.keys() {
+                masks[key.letter_count() - 1].extend(key.mask());
             }
         }
         Self {
             passages,
-            places,
+            passages_by_key,
             masks,
         }
     }
 
     /// Every key as the text writes it, with the passages that contain it.
     pub(super) fn all(&self) -> impl Iterator<Item = (Key, Passages)> {
-        self.places.iter().map(|(key, passages)| (*key, *passages))
+        self.passages_by_key
+            .iter()
+            .map(|(key, passages)| (*key, *passages))
     }
 
     pub(super) fn has_masked_letters(&self) -> bool {
@@ -59,9 +62,9 @@ impl TextKeys {
 
     /// The passages that contain this key with some of its letters masked.
     pub(super) fn with_masked(&self, key: Key) -> Passages {
-        self.masks[key.letters() - 1]
+        self.masks[key.letter_count() - 1]
             .iter()
-            .filter_map(|mask| self.places.get(&key.masked_like(*mask)))
+            .filter_map(|mask| self.passages_by_key.get(&key.masked_like(*mask)))
             .fold(0, |all, passages| all | passages)
     }
 
