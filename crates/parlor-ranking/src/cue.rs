@@ -65,20 +65,20 @@ impl RecallCue {
             .collect();
         let mut scores = vec![0.0; texts.len()];
         for term in &self.terms {
-            let with: Vec<_> = (0..texts.len())
-                .filter(|place| texts[*place].binary_search(term).is_ok())
+            let texts_with_term: Vec<_> = (0..texts.len())
+                .filter(|index| texts[*index].binary_search(term).is_ok())
                 .collect();
-            let weight = rarity(with.len(), texts.len());
-            for place in with {
-                scores[place] += weight;
+            let weight = rarity(texts_with_term.len(), texts.len());
+            for index in texts_with_term {
+                scores[index] += weight;
             }
         }
 
-        let mut places: Vec<_> = (0..texts.len())
-            .filter(|place| scores[*place] > 0.0)
+        let mut indexes: Vec<_> = (0..texts.len())
+            .filter(|index| scores[*index] > 0.0)
             .collect();
-        places.sort_by(|one, other| scores[*other].total_cmp(&scores[*one]));
-        places
+        indexes.sort_by(|one, other| scores[*other].total_cmp(&scores[*one]));
+        indexes
     }
 
     /// Returns true if the cue contains any part of `name`.

@@ -27,11 +27,11 @@ pub struct GivenWords(HashSet<Term>);
 
 impl GivenWords {
     pub fn of(texts: impl IntoIterator<Item = impl AsRef<str>>) -> Self {
-        let mut known = TermCache::default();
+        let mut cache = TermCache::default();
         Self(
             texts
                 .into_iter()
-                .flat_map(|text| known.distinct_terms(text.as_ref()))
+                .flat_map(|text| cache.distinct_terms(text.as_ref()))
                 .collect(),
         )
     }
@@ -57,6 +57,7 @@ pub struct EchoingAnswer {
 struct EchoSource {
     key: LineKey,
     at: DateTime<Utc>,
+    /// The words that the line loses.
     lost: HashMap<Term, LostWord>,
     is_deleted: bool,
 }
@@ -81,12 +82,13 @@ impl IntroducedWord<'_> {
         is_one_of_few: bool,
     ) -> bool {
         let at = answer.line.at;
+        // The answer can't have the word from this line if it is earlier, or if a person has used the word again since.
         if at < self.source.at || self.said_again_at.is_some_and(|again| again <= at) {
             return false;
         }
 
         let lost = &self.source.lost;
-        let shared = terms.iter().filter(|term| lost.contains_key(term)).count();
+        let lost_words_repeated = terms.iter().filter(|term| lost.contains_key(term)).count();
         match self.rarity {
             WordRarity::NameOrNumber => {
                 terms.contains(&self.term)
@@ -95,13 +97,15 @@ impl IntroducedWord<'_> {
                         .any(|word| is_inflection(word, &lost[&self.term].folded))
             }
             _ if !terms.contains(&self.term) => false,
-            WordRarity::Uncommon => is_one_of_few || 2 * shared >= lost.len(),
+            // Among many uncommon words, the answer must repeat at least half of what the line loses.
+            WordRarity::Uncommon => is_one_of_few || 2 * lost_words_repeated >= lost.len(),
             WordRarity::Everyday => {
                 // When an edit exchanges one such word, only the reply is likely to have it from that line.
                 let is_reply = answer
                     .origin
                     .is_some_and(|origin| origin.key == self.source.key);
-                2 * shared > lost.len() && (shared > 1 || is_reply || self.source.is_deleted)
+                2 * lost_words_repeated > lost.len()
+                    && (lost_words_repeated > 1 || is_reply || self.source.is_deleted)
             }
         }
     }
@@ -142,10 +146,10 @@ impl<'a> EchoSearch<'a> {
             by_root.entry(word.term.root).or_default().push(word);
         }
 
-        let mut known_terms = TermCache::default();
+        let mut term_cache = TermCache::default();
         let mut repeated_in = |answer: &IndexedLine| -> Vec<Term> {
             let words = folded_words(&answer.line.text);
-            let mut terms = known_terms.terms(&words);
+            let mut terms = term_cache.terms(&words);
             terms.dedup();
             terms
                 .iter()
@@ -274,17 +278,18 @@ impl<'a> EchoSearch<'a> {
         sources
     }
 
-    fn is_taken_back(&self, talk: ConversationId, one: &IndexedLine) -> bool {
+    fn is_taken_back(&self, talk: ConversationId, indexed: &IndexedLine) -> bool {
         match self.taken_back {
-            TakenBack::Lines(lines) => lines.iter().any(|line| line.key == one.key),
+            TakenBack::Lines(lines) => lines.iter().any(|line| line.key == indexed.key),
             TakenBack::Talk(deleted) => talk == *deleted,
-            TakenBack::Person(account) => one.line.account == Some(*account),
+            TakenBack::Person(account) => indexed.line.account == Some(*account),
             TakenBack::Persona { .. } => false,
         }
     }
 
-    fn remains(&self, talk: ConversationId, one: &IndexedLine) -> bool {
-        !self.is_taken_back(talk, one) && !one.line.changes.deleted
+    /// True if a line is neither taken back nor deleted.
+    fn remains(&self, talk: ConversationId, indexed: &IndexedLine) -> bool {
+        !self.is_taken_back(talk, indexed) && !indexed.line.changes.deleted
     }
 
     /// The lost terms that nobody had used before.
@@ -303,25 +308,32 @@ impl<'a> EchoSearch<'a> {
         }
 
         let mut words: Vec<_> = first_uses.into_values().collect();
-        words.retain_mut(|word| {
-            let mut is_new = !self.given.0.contains(&word.term);
-            for (talk, one) in self.lines_with(word.term) {
-                if !is_new {
-                    break;
-                }
-                if one.line.at < word.source.at {
-                    is_new &= (self.is_gone)(&one.line);
-                } else if one.line.role == SpeakerRole::User
-                    && self.remains(talk, one)
-                    && !(self.is_gone)(&one.line)
-                {
-                    let first = word.said_again_at.get_or_insert(one.line.at);
-                    *first = one.line.at.min(*first);
-                }
-            }
-            is_new
-        });
+        words.retain_mut(|word| self.trace_other_uses(word));
         words
+    }
+
+    /// Returns false if the word is given, or a line that prompts may still have used it before its source did. Otherwise
+    /// sets when a person first said it again.
+    fn trace_other_uses(&self, word: &mut IntroducedWord<'_>) -> bool {
+        if self.given.0.contains(&word.term) {
+            return false;
+        }
+
+        for (talk, indexed) in self.lines_with(word.term) {
+            let line = &indexed.line;
+            if line.at < word.source.at {
+                if !(self.is_gone)(line) {
+                    return false;
+                }
+            } else if line.role == SpeakerRole::User
+                && self.remains(talk, indexed)
+                && !(self.is_gone)(line)
+            {
+                let first = word.said_again_at.get_or_insert(line.at);
+                *first = line.at.min(*first);
+            }
+        }
+        true
     }
 
     fn lines_with(

@@ -32,6 +32,7 @@ const ROOTS_MAX: usize = 200_000;
 /// A line's position in its index. Slots are never reused.
 pub(super) type Slot = u32;
 
+/// An occurrence of a root in a line.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Posting {
     pub(super) slot: Slot,
@@ -51,10 +52,11 @@ pub struct IndexedLine {
     pub(super) is_painful: bool,
     /// False if it is painful, answers a painful line, has no words or was a fallback.
     pub(super) is_recallable: bool,
+    /// The position of its talk in [`LineIndex::talks`].
     pub(super) talk: usize,
     /// The line's position in [`IndexedTalk::slots`], and the position of the first line of its
     /// sitting.
-    pub(super) place: u32,
+    pub(super) position: u32,
     pub(super) sitting: u32,
     pub(super) traits: LineTraits,
     /// How rare the line's words were when it was said. Later lines don't change this, so that the
@@ -79,9 +81,9 @@ pub(super) struct LineTerms {
 impl IndexedLine {
     pub(super) fn terms(&self) -> &LineTerms {
         self.terms.get_or_init(|| {
-            let mut known = TermCache::default();
+            let mut cache = TermCache::default();
             let mut by_passage: Vec<_> = passages(&self.line.text)
-                .map(|passage| known.distinct_terms(passage))
+                .map(|passage| cache.distinct_terms(passage))
                 .collect();
 
             let mut all = by_passage.concat();
@@ -143,14 +145,12 @@ impl LineIndex {
 
     /// Estimates the memory that a line with this text adds to an index, without splitting it into words.
     pub fn bytes_for_line(text: &str) -> usize {
-        // In the scripts whose letters take three bytes, each may be a term.
-        LINE_BYTES
-            + text.len()
-            + text
-                .bytes()
-                .filter(|byte| *byte >= 0xe0 || byte.is_ascii() && !byte.is_ascii_alphanumeric())
-                .count()
-                * size_of::<Posting>()
+        // A term is counted for each ASCII separator, and for each letter of three bytes or more, which may be a term.
+        let estimated_terms = text
+            .bytes()
+            .filter(|byte| *byte >= 0xe0 || byte.is_ascii() && !byte.is_ascii_alphanumeric())
+            .count();
+        LINE_BYTES + text.len() + estimated_terms * size_of::<Posting>()
     }
 
     /// Returns the number of lines ever added, including those that were removed.
@@ -210,19 +210,20 @@ impl LineIndex {
         phrases: &CrisisHelp,
         lines: impl IntoIterator<Item = (ConversationId, TalkLine)>,
     ) {
-        let mut known_terms = TermCache::default();
-        let sorted = self.by_time.len().saturating_sub(1);
-        let is_first = self.lines.is_empty();
+        let mut term_cache = TermCache::default();
+        let last_old_entry = self.by_time.len().saturating_sub(1);
+        let is_first_batch = self.lines.is_empty();
         for (talk, line) in lines {
             if let Some(&talk) = self.talk_numbers.get(&talk) {
-                self.push(phrases, &mut known_terms, talk, line);
+                self.push(phrases, &mut term_cache, talk, line);
             }
         }
 
-        if !self.by_time[sorted..].is_sorted() {
+        // The old entries are sorted, so only the new ones and the last old one have to be checked.
+        if !self.by_time[last_old_entry..].is_sorted() {
             self.by_time.sort();
         }
-        if is_first {
+        if is_first_batch {
             self.postings.values_mut().for_each(Vec::shrink_to_fit);
         }
     }
@@ -230,20 +231,22 @@ impl LineIndex {
     fn push(
         &mut self,
         phrases: &CrisisHelp,
-        known_terms: &mut TermCache,
+        term_cache: &mut TermCache,
         talk: usize,
         line: TalkLine,
     ) {
         let slot = self.lines.len() as Slot;
-        let place = self.talks[talk].slots.len() as u32;
+        let position = self.talks[talk].slots.len() as u32;
+        // The line continues the previous line's sitting, or begins a new one.
         let sitting = self.talks[talk]
             .slots
             .last()
             .and_then(|last| self.line(*last))
             .filter(|last| {
-                line.at - last.line.at < SITTING_PAUSE && place - last.sitting < SITTING_LINES_MAX
+                line.at - last.line.at < SITTING_PAUSE
+                    && position - last.sitting < SITTING_LINES_MAX
             })
-            .map_or(place, |last| last.sitting);
+            .map_or(position, |last| last.sitting);
 
         let is_painful = tells_of_crisis(phrases, &line);
         self.withhold_earlier_parts(talk, &line);
@@ -251,8 +254,9 @@ impl LineIndex {
             Some(passed_on) => self.origin_of_gossip(talk, passed_on),
             None => self.talks[talk].so_far.answered_by(&line),
         };
-        let is_plain =
-            self.note(talk, &line, is_painful) && (line.passes_on.is_none() || origin.is_some());
+        // Gossip may be recalled only if the line that it passes on may be.
+        let is_unprotected = self.note(talk, &line, is_painful);
+        let is_plain = is_unprotected && (line.passes_on.is_none() || origin.is_some());
         // A doubtful line of a story raises no alarm, but it may have been meant, so it isn't brought up again.
         let may_be_meant =
             line.changes.in_story == Some(true) && !recallable::is_recallable(phrases, &line.text);
@@ -263,7 +267,7 @@ impl LineIndex {
         } else {
             Vec::new()
         };
-        let terms = known_terms.terms(&words);
+        let terms = term_cache.terms(&words);
         let traits = LineTraits::of(&line.text, &words);
         let novelty = self.add_postings(slot, &terms);
 
@@ -290,7 +294,7 @@ impl LineIndex {
             is_painful,
             is_recallable,
             talk,
-            place,
+            position,
             sitting,
             traits,
             novelty,
@@ -303,15 +307,16 @@ impl LineIndex {
     /// If `last` completes a sentence about a crisis that spans several lines, excludes the
     /// sentence's first line and everything after it from recall.
     fn withhold_earlier_parts(&mut self, talk: usize, last: &TalkLine) {
-        let mut parts = last.crisis_care().map_or(0, |care| care.parts);
+        let mut parts_left = last.crisis_care().map_or(0, |care| care.parts);
         for slot in self.talks[talk].slots.iter().rev() {
-            if parts <= 1 {
+            if parts_left <= 1 {
                 return;
             }
             let Some(earlier) = &mut self.lines[*slot as usize] else {
                 return;
             };
-            parts -= usize::from(earlier.line.seat == last.seat);
+            // Only the speaker's own lines are parts of the sentence, but the lines between them are withheld too.
+            parts_left -= usize::from(earlier.line.seat == last.seat);
             Arc::make_mut(earlier).is_recallable = false;
         }
     }
@@ -346,23 +351,25 @@ impl LineIndex {
 
     /// Adds the postings of a line, and returns the novelty of its terms.
     fn add_postings(&mut self, slot: Slot, terms: &[Term]) -> f32 {
-        let mut earlier = Vec::new();
-        for same in terms.chunk_by(Term::eq) {
-            if self.postings.len() >= ROOTS_MAX && !self.postings.contains_key(&same[0].root) {
+        let mut earlier_line_counts = Vec::new();
+        for occurrences in terms.chunk_by(Term::eq) {
+            if self.postings.len() >= ROOTS_MAX && !self.postings.contains_key(&occurrences[0].root)
+            {
                 self.has_left_out_roots = true;
                 continue;
             }
-            let postings = self.postings.entry(same[0].root).or_default();
-            earlier.push(postings.len());
+            let postings = self.postings.entry(occurrences[0].root).or_default();
+            earlier_line_counts.push(postings.len());
             postings.push(Posting {
                 slot,
-                stem: same[0].stem,
-                count: u16::try_from(same.len()).unwrap_or(u16::MAX),
+                stem: occurrences[0].stem,
+                count: u16::try_from(occurrences.len()).unwrap_or(u16::MAX),
             });
         }
 
-        earlier.sort_unstable();
-        earlier
+        // A term that fewer earlier lines have adds more novelty.
+        earlier_line_counts.sort_unstable();
+        earlier_line_counts
             .into_iter()
             .take(RAREST_WORDS)
             .map(|lines| (1.0 + lines as f32).sqrt().recip())
@@ -376,14 +383,14 @@ impl LineIndex {
         let Some(&number) = self.talk_numbers.get(&talk) else {
             return;
         };
-        let kept = self
+        let unchanged_count = self
             .lines_of(talk)
             .zip(lines.iter())
-            .take_while(|(known, line)| known.line == **line)
+            .take_while(|(indexed, line)| indexed.line == **line)
             .count();
-        lines.drain(..kept);
+        lines.drain(..unchanged_count);
 
-        let dropped = self.talks[number].slots.split_off(kept);
+        let dropped = self.talks[number].slots.split_off(unchanged_count);
         for slot in &dropped {
             self.remove(*slot);
         }
@@ -396,15 +403,15 @@ impl LineIndex {
 
         let talk = &mut self.talks[number];
         talk.so_far = TalkSoFar::default();
-        if kept == 0 {
+        if unchanged_count == 0 {
             talk.first_said = None;
         }
         let remaining = talk
             .slots
             .iter()
             .flat_map(|slot| &self.lines[*slot as usize]);
-        for known in remaining {
-            talk.so_far.note(&known.line, known.is_painful);
+        for indexed in remaining {
+            talk.so_far.note(&indexed.line, indexed.is_painful);
         }
     }
 
@@ -448,8 +455,8 @@ impl LineIndex {
         let found = slots.binary_search_by_key(&Some(order), |slot| {
             self.line(*slot).map(|indexed| indexed.line.order)
         });
-        if let Ok(place) = found {
-            let slot = slots[place] as usize;
+        if let Ok(position) = found {
+            let slot = slots[position] as usize;
             let bytes: usize = embeddings.iter().map(Embedding::dimensions).sum();
             if self.embeddings[slot].replace(embeddings.into()).is_none() {
                 self.embedding_bytes += bytes;

@@ -26,6 +26,13 @@ const PLAIN_CHANGES_MAX: usize = 3;
 /// The weight of a link to a line that signals a change.
 const CHANGE_WEIGHT: f32 = 3.0;
 
+/// Which later lines a link by words may lead to.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum LaterLineKind {
+    Any,
+    SignalsChange,
+}
+
 impl<'a> Past<'a> {
     /// Returns the lines in order, each preceded by the later lines that may update it. Wherever
     /// the list is truncated, it never contains an earlier line without its update.
@@ -47,15 +54,16 @@ impl<'a> Past<'a> {
                 } else if rank < CLOSELY_FOLLOWED {
                     group.extend(self.later_on_subject(found));
                     group.extend(self.plainest_changes(found));
-                    group.extend(self.later_by_words(found, false));
+                    group.extend(self.later_by_words(found, LaterLineKind::Any));
                     group.extend(self.later_by_meaning(found));
                 } else {
                     group.extend(self.later_on_subject(found));
                     if later_bytes * LATER_SHARE <= bytes {
-                        group.extend(self.later_by_words(found, true));
+                        group.extend(self.later_by_words(found, LaterLineKind::SignalsChange));
                     }
                 }
 
+                // A line that an earlier group already has is left out.
                 group.retain(|later| seen.insert(later.indexed.key));
                 later_bytes += group
                     .iter()
@@ -74,7 +82,7 @@ impl<'a> Past<'a> {
 
     /// Returns the statements that the same speaker made after `found`, among the latest of
     /// `slots`.
-    fn later<'s>(
+    fn later_statements<'s>(
         &'s self,
         found: FoundLine<'a>,
         source: usize,
@@ -95,7 +103,7 @@ impl<'a> Past<'a> {
         source: usize,
         subject: usize,
     ) -> impl Iterator<Item = FoundLine<'a>> + use<'a, '_> {
-        self.later(
+        self.later_statements(
             found,
             source,
             self.indexes[source].changes_of[subject].iter().copied(),
@@ -142,7 +150,7 @@ impl<'a> Past<'a> {
     }
 
     /// Returns the later line that shares the rarest words with `found`.
-    fn later_by_words(&self, found: FoundLine<'a>, needs_change: bool) -> Option<FoundLine<'a>> {
+    fn later_by_words(&self, found: FoundLine<'a>, kind: LaterLineKind) -> Option<FoundLine<'a>> {
         let lines_max = LINK_LINES.max(self.line_count() / LINK_SHARE);
         let mut links: HashMap<_, (f32, FoundLine<'a>)> = HashMap::default();
         for &term in &found.indexed.terms().all {
@@ -151,18 +159,20 @@ impl<'a> Past<'a> {
                 continue;
             }
             for (source, index) in self.indexes.iter().enumerate() {
-                let same = index
+                let with_stem = index
                     .postings(term)
                     .iter()
                     .filter(|posting| posting.stem == term.stem);
-                for later in self.later(found, source, same.map(|posting| posting.slot)) {
-                    let weight = match later.indexed.traits.has_change {
-                        true => CHANGE_WEIGHT,
-                        false if needs_change => continue,
-                        false => 1.0,
-                    };
-                    links.entry(later.indexed.key).or_insert((0.0, later)).0 +=
-                        weight * self.rarity(lines_with_root);
+                for later in
+                    self.later_statements(found, source, with_stem.map(|posting| posting.slot))
+                {
+                    let has_change = later.indexed.traits.has_change;
+                    if kind == LaterLineKind::SignalsChange && !has_change {
+                        continue;
+                    }
+                    let weight = if has_change { CHANGE_WEIGHT } else { 1.0 };
+                    let (score, _) = links.entry(later.indexed.key).or_insert((0.0, later));
+                    *score += weight * self.rarity(lines_with_root);
                 }
             }
         }
@@ -175,11 +185,13 @@ impl<'a> Past<'a> {
             self.indexes[line.source].embeddings[line.slot as usize].as_deref()
         };
         let meaning = embeddings(found)?.first()?;
-        let later =
-            self.indexes.iter().enumerate().flat_map(|(source, index)| {
-                self.later(found, source, index.changes.iter().copied())
-            });
-        strongest(later.filter_map(|later| Some((closest(embeddings(later)?, meaning).1, later))))
+        let later = self.indexes.iter().enumerate().flat_map(|(source, index)| {
+            self.later_statements(found, source, index.changes.iter().copied())
+        });
+        strongest(later.filter_map(|later| {
+            let (_, similarity) = closest(embeddings(later)?, meaning);
+            Some((similarity, later))
+        }))
     }
 }
 
@@ -196,12 +208,12 @@ fn strongest<'a>(links: impl Iterator<Item = (f32, FoundLine<'a>)>) -> Option<Fo
 
 /// True if `other` is a statement that the speaker of `found` made after it.
 fn is_later_statement(other: FoundLine<'_>, found: FoundLine<'_>) -> bool {
-    let said = &found.indexed.line;
+    let earlier = &found.indexed.line;
     let line = &other.indexed.line;
-    let is_same_speaker = match said.role {
-        SpeakerRole::User => line.account == said.account,
-        SpeakerRole::Ai => other.source == found.source && line.seat == said.seat,
+    let is_same_speaker = match earlier.role {
+        SpeakerRole::User => line.account == earlier.account,
+        SpeakerRole::Ai => other.source == found.source && line.seat == earlier.seat,
     };
     let is_statement = !other.indexed.traits.is_request;
-    line.role == said.role && is_same_speaker && line.at > said.at && is_statement
+    line.role == earlier.role && is_same_speaker && line.at > earlier.at && is_statement
 }

@@ -23,17 +23,18 @@ fn end_of_passage(text: &str) -> usize {
         return text.len();
     }
 
-    let most = &text[..text.floor_char_boundary(PASSAGE_BYTES_MAX)];
-    let last_sentence = most
+    let head = &text[..text.floor_char_boundary(PASSAGE_BYTES_MAX)];
+    let last_sentence = head
         .split_sentence_bound_indices()
         .last()
         .map(|(start, _)| start);
-    let last_word = most.rfind(' ').map(|space| space + 1);
+    let last_word = head.rfind(' ').map(|space| space + 1);
+    // A boundary in the first third would make the passage too short.
     [last_sentence, last_word]
         .into_iter()
         .flatten()
         .find(|end| *end > PASSAGE_BYTES_MAX / 3)
-        .unwrap_or(most.len())
+        .unwrap_or(head.len())
 }
 
 /// The passages with these numbers, in order, with an ellipsis for each gap.
@@ -65,16 +66,16 @@ pub fn text_to_embed(passage: &str, names: &[Name]) -> String {
     let names: Vec<_> = names.iter().flat_map(|name| words::query(name)).collect();
 
     let mut text = String::new();
-    let mut from = 0;
+    let mut copied_until = 0;
     for word in words::words(passage) {
         let is_name =
             names.contains(&word.text) && passage[word.start..].starts_with(char::is_uppercase);
         if is_name {
-            text.push_str(&passage[from.min(word.start)..word.start]);
-            from = word.end;
+            text.push_str(&passage[copied_until.min(word.start)..word.start]);
+            copied_until = word.end;
         }
     }
-    text.push_str(&passage[from..]);
+    text.push_str(&passage[copied_until..]);
 
     let has_words = text.contains(char::is_alphanumeric);
     if has_words { text } else { passage.to_owned() }

@@ -150,6 +150,7 @@ impl<'a> Past<'a> {
 
     /// Returns all recallable lines, newest first. A line that has copies is returned once.
     pub fn latest(&self) -> impl Iterator<Item = FoundLine<'a>> + use<'a, '_> {
+        // The indexes' lists are merged with a heap that holds the newest remaining entry of each.
         let mut heads: BinaryHeap<_> = self
             .indexes
             .iter()
@@ -157,8 +158,8 @@ impl<'a> Past<'a> {
             .filter_map(|(source, index)| self.entry_before(source, index.by_time.len()))
             .collect();
         let merged = std::iter::from_fn(move || {
-            let (_, source, place, slot) = heads.pop()?;
-            heads.extend(self.entry_before(source, place));
+            let (_, source, position, slot) = heads.pop()?;
+            heads.extend(self.entry_before(source, position));
             Some((source, slot))
         });
 
@@ -168,15 +169,15 @@ impl<'a> Past<'a> {
             .filter(move |found| seen.insert(found.indexed.key))
     }
 
-    /// Returns the entry before `end` in an index's lines by time, as its time, source, place and slot.
+    /// Returns the entry before `end` in an index's lines by time, as its time, source, position and slot.
     fn entry_before(
         &self,
         source: usize,
         end: usize,
     ) -> Option<(DateTime<Utc>, usize, usize, Slot)> {
-        let place = end.checked_sub(1)?;
-        let (at, slot) = self.indexes[source].by_time[place];
-        Some((at, source, place, slot))
+        let position = end.checked_sub(1)?;
+        let (at, slot) = self.indexes[source].by_time[position];
+        Some((at, source, position, slot))
     }
 
     /// Finds the line with this key, which was said at this time.
@@ -202,13 +203,13 @@ impl<'a> Past<'a> {
         person: Uuid,
         count: usize,
     ) -> Vec<FoundLine<'a>> {
-        let mut theirs: Vec<_> = lines
+        let mut disclosing: Vec<_> = lines
             .into_iter()
             .filter(|found| found.is_by(person) && found.disclosure() > 0.0)
             .collect();
-        theirs.sort_by(|one, other| other.disclosure().total_cmp(&one.disclosure()));
+        disclosing.sort_by(|one, other| other.disclosure().total_cmp(&one.disclosure()));
         let mut texts = HashSet::new();
-        theirs
+        disclosing
             .into_iter()
             .filter(|found| texts.insert(&found.indexed.line.text))
             .take(count)

@@ -21,7 +21,7 @@ const RELATIVE_LENGTH_MAX: f32 = 3.0;
 const RELATED_STEM: f32 = 0.5;
 /// The number of matches in each list before their neighbours are added.
 const MATCHES_MAX: usize = 200;
-/// The share of a line's score that is added to the lines one and two places away, because an
+/// The share of a line's score that is added to the lines one and two positions away, because an
 /// answer seldom repeats the words of its question.
 const NEIGHBOURS: [f32; 2] = [0.4, 0.2];
 /// The share of a sitting's best score that is added to each of its lines in the list.
@@ -50,13 +50,13 @@ impl<'a> Past<'a> {
         let baseline = by_meaning
             .get(MATCHES_MAX - 1)
             .map_or(0.0, |(score, _)| *score);
-        by_meaning
-            .iter_mut()
-            .for_each(|(score, _)| *score -= baseline);
+        for (score, _) in &mut by_meaning {
+            *score -= baseline;
+        }
         let by_meaning = self.in_context(&by_meaning);
 
-        let places = 0..by_words.len().max(by_meaning.len());
-        let interleaved = places.flat_map(|place| [by_words.get(place), by_meaning.get(place)]);
+        let ranks = 0..by_words.len().max(by_meaning.len());
+        let interleaved = ranks.flat_map(|rank| [by_words.get(rank), by_meaning.get(rank)]);
         let mut texts = HashSet::default();
         interleaved
             .flatten()
@@ -65,9 +65,9 @@ impl<'a> Past<'a> {
             .collect()
     }
 
-    /// Returns the inverse document frequency of a word that occurs in `with` lines.
-    pub(super) fn rarity(&self, with: usize) -> f32 {
-        rarity(with, self.line_count())
+    /// Returns the inverse document frequency of a word that occurs in `matching_lines` lines.
+    pub(super) fn rarity(&self, matching_lines: usize) -> f32 {
+        rarity(matching_lines, self.line_count())
     }
 
     pub(super) fn line_count(&self) -> usize {
@@ -81,9 +81,10 @@ impl<'a> Past<'a> {
             .sum()
     }
 
+    /// Scores every line that shares a root with the cue, by BM25.
     fn word_scores(&self, cue: &RecallCue) -> Vec<ScoredSlot> {
-        let length: usize = self.indexes.iter().map(|index| index.length).sum();
-        let average = (length as f32 / self.line_count().max(1) as f32).max(1.0);
+        let total_length: usize = self.indexes.iter().map(|index| index.length).sum();
+        let average_length = (total_length as f32 / self.line_count().max(1) as f32).max(1.0);
         let mut scores: Vec<_> = self
             .indexes
             .iter()
@@ -93,18 +94,20 @@ impl<'a> Past<'a> {
 
         for term in &cue.terms {
             let postings = self.indexes.iter().flat_map(|index| index.postings(*term));
-            let same = self.rarity(postings.filter(|posting| posting.stem == term.stem).count());
-            let related = RELATED_STEM * self.rarity(self.lines_with_root(*term));
+            let same_stem_rarity =
+                self.rarity(postings.filter(|posting| posting.stem == term.stem).count());
+            let related_stem_rarity = RELATED_STEM * self.rarity(self.lines_with_root(*term));
             for (index, scores) in self.indexes.iter().zip(&mut scores) {
                 for posting in index.postings(*term) {
                     let rarity = if posting.stem == term.stem {
-                        same
+                        same_stem_rarity
                     } else {
-                        related
+                        related_stem_rarity
                     };
-                    let length = f32::from(index.lengths[posting.slot as usize]) / average;
-                    let damping =
-                        1.0 - LENGTH_WEIGHT + LENGTH_WEIGHT * length.min(RELATIVE_LENGTH_MAX);
+                    let relative_length =
+                        f32::from(index.lengths[posting.slot as usize]) / average_length;
+                    let damping = 1.0 - LENGTH_WEIGHT
+                        + LENGTH_WEIGHT * relative_length.min(RELATIVE_LENGTH_MAX);
                     let count = f32::from(posting.count);
                     scores[posting.slot as usize] +=
                         rarity * count / (count + SATURATION * damping);
@@ -115,7 +118,7 @@ impl<'a> Past<'a> {
         scores
             .into_iter()
             .enumerate()
-            .flat_map(|(source, scores)| positive(source, scores.into_iter()))
+            .flat_map(|(source, scores)| positive_scores(source, scores.into_iter()))
             .collect()
     }
 
@@ -131,7 +134,11 @@ impl<'a> Past<'a> {
                     .embeddings
                     .iter()
                     .map(|line| line.as_deref().unwrap_or_default());
-                positive(source, lines.map(|passages| closest(passages, meaning).1))
+                let similarities = lines.map(|passages| {
+                    let (_, similarity) = closest(passages, meaning);
+                    similarity
+                });
+                positive_scores(source, similarities)
             })
             .collect()
     }
@@ -157,23 +164,25 @@ impl<'a> Past<'a> {
     /// Returns the matches and their neighbours, best first. The later line wins a tie.
     fn in_context(&self, matches: &[(f32, FoundLine<'a>)]) -> Vec<FoundLine<'a>> {
         let mut scores: HashMap<(usize, Slot), f32> = HashMap::default();
-        let mut sittings = HashMap::default();
+        let mut best_by_sitting = HashMap::default();
         for (score, found) in matches {
-            sittings
+            // The matches are best first, so a sitting keeps its best score.
+            best_by_sitting
                 .entry((found.talk.id, found.indexed.sitting))
                 .or_insert(*score);
-            let own = if found.indexed.traits.is_request {
+            let own_weight = if found.indexed.traits.is_request {
                 REQUEST
             } else {
                 1.0
             };
-            *scores.entry((found.source, found.slot)).or_default() += own * score;
-            let place = found.indexed.place as usize;
+            *scores.entry((found.source, found.slot)).or_default() += own_weight * score;
+
+            let position = found.indexed.position as usize;
             for (distance, share) in (1..).zip(NEIGHBOURS) {
-                let places = [place.checked_sub(distance), Some(place + distance)];
-                for slot in places
+                let neighbours = [position.checked_sub(distance), Some(position + distance)];
+                for slot in neighbours
                     .into_iter()
-                    .filter_map(|place| found.talk.slots.get(place?))
+                    .filter_map(|neighbour| found.talk.slots.get(neighbour?))
                 {
                     *scores.entry((found.source, *slot)).or_default() += share * score;
                 }
@@ -182,7 +191,7 @@ impl<'a> Past<'a> {
 
         let weighed = scores.into_iter().filter_map(|((source, slot), score)| {
             let found = self.recallable(source, slot)?;
-            let around = sittings
+            let sitting_bonus = best_by_sitting
                 .get(&(found.talk.id, found.indexed.sitting))
                 .map_or(0.0, |best| SAME_SITTING * best);
             let weight = if self.scope.is_by_somebody_named(found) {
@@ -190,7 +199,7 @@ impl<'a> Past<'a> {
             } else {
                 1.0
             };
-            Some((weight * (score + around), found))
+            Some((weight * (score + sitting_bonus), found))
         });
 
         let mut weighed: Vec<_> = weighed.collect();
@@ -223,17 +232,19 @@ impl<'a> Past<'a> {
             })
             .enumerate()
             .collect();
-        scored.sort_by(|one, other| other.1.total_cmp(&one.1));
+        scored.sort_by(|(_, one), (_, other)| other.total_cmp(one));
         let by_words = scored.into_iter().filter(|(_, score)| *score > 0.0);
 
+        // The passage that is closest in meaning comes first, then those that match by words.
         let embeddings = &self.indexes[found.source].embeddings[found.slot as usize];
-        let mut numbers: Vec<_> = embeddings
-            .as_deref()
-            .zip(cue.meaning.as_ref())
-            .map(|(passages, meaning)| closest(passages, meaning).0)
-            .into_iter()
-            .chain(by_words.map(|(number, _)| number))
-            .collect();
+        let mut numbers = Vec::new();
+        if let Some(passages) = embeddings
+            && let Some(meaning) = &cue.meaning
+        {
+            let (number, _) = closest(passages, meaning);
+            numbers.push(number);
+        }
+        numbers.extend(by_words.map(|(number, _)| number));
         numbers.dedup();
         numbers.truncate(QUOTED_PASSAGES);
 
@@ -245,7 +256,11 @@ impl<'a> Past<'a> {
     }
 }
 
-fn positive(source: usize, scores: impl Iterator<Item = f32>) -> impl Iterator<Item = ScoredSlot> {
+/// The slots of one index that have a positive score, given the scores of all its slots in order.
+fn positive_scores(
+    source: usize,
+    scores: impl Iterator<Item = f32>,
+) -> impl Iterator<Item = ScoredSlot> {
     (0..)
         .zip(scores)
         .filter(|(_, score)| *score > 0.0)
@@ -262,6 +277,6 @@ pub(super) fn closest(passages: &[Embedding], meaning: &Embedding) -> (usize, f3
         .iter()
         .map(|passage| passage.similarity(meaning))
         .enumerate()
-        .max_by(|one, other| one.1.total_cmp(&other.1))
+        .max_by(|(_, one), (_, other)| one.total_cmp(other))
         .unwrap_or_default()
 }

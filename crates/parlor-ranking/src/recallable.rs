@@ -33,7 +33,7 @@ pub(crate) fn tells_of_crisis(phrases: &CrisisHelp, line: &TalkLine) -> bool {
 #[derive(Debug, Clone, Default)]
 pub(crate) struct TalkSoFar {
     /// The people whose latest line may be recalled, each with that line.
-    plain: Vec<(Uuid, LineOrigin)>,
+    recallable_lines: Vec<(Uuid, LineOrigin)>,
     /// How many more lines from people are protected because they follow a crisis. Not all of them are marked: they may
     /// be somebody else's, or follow a line that became painful through an edit.
     protected_for: usize,
@@ -55,11 +55,12 @@ impl TalkSoFar {
             self.reaction = (!is_marked && !line.changes.deleted).then(|| line.reaction_id());
         }
         if line.role == SpeakerRole::Ai {
-            let answered = self
+            // An answer without a mark of care shows that the doubtful line was harmless.
+            let answered_doubt = self
                 .doubted
                 .take_if(|(doubted, _)| Some(*doubted) == person);
             if line.care.is_none()
-                && let Some((_, protected_for)) = answered
+                && let Some((_, protected_for)) = answered_doubt
             {
                 self.protected_for = protected_for;
             }
@@ -84,9 +85,11 @@ impl TalkSoFar {
             self.protected_for.saturating_sub(1)
         };
 
-        self.plain.retain(|(other, _)| Some(*other) != person);
+        // This line replaces the person's previous one as the line that answers refer to.
+        self.recallable_lines
+            .retain(|(other, _)| Some(*other) != person);
         if !self.is_protected && !line.changes.deleted {
-            self.plain
+            self.recallable_lines
                 .extend(person.map(|person| (person, LineOrigin::of(line))));
         }
         !self.is_protected
@@ -99,7 +102,7 @@ impl TalkSoFar {
         }
 
         let person = person_of(line)?;
-        self.plain
+        self.recallable_lines
             .iter()
             .find(|(other, _)| *other == person)
             .map(|(_, line)| *line)

@@ -19,14 +19,14 @@ pub(super) fn respelt_words(before: &str, after: &str) -> HashSet<String> {
         return HashSet::default();
     }
 
-    let split: HashSet<_> = after.windows(2).map(<[String]>::concat).collect();
+    let adjacent_pairs: HashSet<_> = after.windows(2).map(<[String]>::concat).collect();
     let joined = before
         .windows(2)
         .filter(|pair| added.contains(&pair.concat()))
         .flatten();
     surplus(&before, &after)
         .into_iter()
-        .filter(|old| split.contains(*old) || added.iter().any(|new| is_slip(old, new)))
+        .filter(|old| adjacent_pairs.contains(*old) || added.iter().any(|new| is_slip(old, new)))
         .chain(joined)
         .cloned()
         .collect()
@@ -51,21 +51,24 @@ fn is_same_word(old: &str, new: &str) -> bool {
 
 /// The words that occur more often in `words` than in `others`.
 fn surplus<'a>(words: &'a [String], others: &[String]) -> HashSet<&'a String> {
-    let mut left: HashMap<&String, isize> = HashMap::default();
+    let mut unmatched_counts: HashMap<&String, isize> = HashMap::default();
     for word in others {
-        *left.entry(word).or_default() += 1;
+        *unmatched_counts.entry(word).or_default() += 1;
     }
 
-    let mut found = HashSet::default();
+    let mut surplus = HashSet::default();
     for word in words {
-        match left.get_mut(word) {
+        match unmatched_counts.get_mut(word) {
             Some(count) if *count > 0 => *count -= 1,
-            _ => found.extend([word]),
+            _ => {
+                surplus.insert(word);
+            }
         }
     }
-    found
+    surplus
 }
 
+/// True if two words differ by no more than a typing error. Numbers, and scripts without spelling, have none.
 fn is_slip(old: &str, new: &str) -> bool {
     let is_spelt = !old.contains(|c: char| c.is_numeric() || is_dense(c));
     let slips_max = if old.chars().count() < LONG_WORD_CHARS {

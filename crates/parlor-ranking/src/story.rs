@@ -17,6 +17,7 @@ impl LineIndex {
     pub fn story_lines(&self, talk: ConversationId, is_roleplay: bool) -> Vec<&IndexedLine> {
         let lines: Vec<_> = self.lines_of(talk).collect();
         let has_crisis = lines.iter().any(|indexed| is_crisis(indexed, is_roleplay));
+        // A crisis makes a run of lines unrecallable, and that whole run is dropped.
         lines
             .chunk_by(|indexed, next| indexed.is_recallable == next.is_recallable)
             .filter(|run| !run.iter().any(|indexed| is_crisis(indexed, is_roleplay)))
@@ -56,15 +57,18 @@ impl StoryDigest {
         }
     }
 
-    pub fn add_line(&mut self, one: &IndexedLine, speaker: &str) {
-        let text = match one.line.changes.amended {
+    pub fn add_line(&mut self, indexed: &IndexedLine, speaker: &str) {
+        // An amended line keeps the digest that `amendment` chose for it.
+        let text = match indexed.line.changes.amended {
             Some(digest) => digest.as_u128(),
-            None => *one.text_digest.get_or_init(|| text_digest(&one.line.text)),
+            None => *indexed
+                .text_digest
+                .get_or_init(|| text_digest(&indexed.line.text)),
         };
-        self.exact.write(one.key.0.as_bytes());
+        self.exact.write(indexed.key.0.as_bytes());
         self.exact.write(&text.to_le_bytes());
         self.exact.write(speaker.as_bytes());
-        self.outline.write(one.key.0.as_bytes());
+        self.outline.write(indexed.key.0.as_bytes());
         self.outline.write(speaker.as_bytes());
     }
 

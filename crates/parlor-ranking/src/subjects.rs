@@ -110,6 +110,7 @@ impl LineTraits {
         for found in PHRASES.finder.find_overlapping_iter(&spaced) {
             match PHRASES.kinds[found.pattern()] {
                 PhraseKind::FirstPerson => traits.is_personal = true,
+                // A request phrase counts only at the start of a line of one sentence.
                 PhraseKind::Request => traits.is_request |= has_one_sentence && found.start() == 0,
                 PhraseKind::Change => traits.has_change = true,
                 PhraseKind::About(subject) => traits.about |= subject,

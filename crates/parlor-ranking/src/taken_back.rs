@@ -108,7 +108,7 @@ impl TakenBackLine {
 
     /// The terms that the replacement lacks, in any spelling.
     pub(super) fn lost_terms(&self) -> HashMap<Term, LostWord> {
-        let kept = distinct_terms(&self.replacement);
+        let replacement_terms = distinct_terms(&self.replacement);
         let respelt = respelt_words(&self.text, &self.replacement);
         let mut lost = HashMap::default();
         for passage in passages(&self.text) {
@@ -118,18 +118,18 @@ impl TakenBackLine {
                 let term = Term::of(&word.text);
                 if is_filler(&word.text)
                     || is_single_sign
-                    || kept.contains(&term)
+                    || replacement_terms.contains(&term)
                     || respelt.contains(&word.text)
                 {
                     continue;
                 }
 
                 let rarity = WordRarity::of(&word, term, passage);
-                let known = lost.entry(term).or_insert(LostWord {
+                let lost_word = lost.entry(term).or_insert(LostWord {
                     folded: word.text,
                     rarity,
                 });
-                known.rarity = rarity.max(known.rarity);
+                lost_word.rarity = rarity.max(lost_word.rarity);
             }
         }
         lost

@@ -94,8 +94,8 @@ pub(super) fn distinct_terms(text: &str) -> Vec<Term> {
     TermCache::default().distinct_terms(text)
 }
 
-/// Returns the inverse document frequency of a word that occurs in `with` of `all` lines.
-pub(super) fn rarity(with: usize, all: usize) -> f32 {
-    let others = all.saturating_sub(with);
-    libm::logf(1.0 + (others as f32 + 0.5) / (with as f32 + 0.5))
+/// Returns the inverse document frequency of a word that occurs in `matching_lines` of `all_lines` lines.
+pub(super) fn rarity(matching_lines: usize, all_lines: usize) -> f32 {
+    let others = all_lines.saturating_sub(matching_lines);
+    libm::logf(1.0 + (others as f32 + 0.5) / (matching_lines as f32 + 0.5))
 }

@@ -14,16 +14,17 @@ impl Embedding {
 
     /// Returns `None` if the vector has no direction, or too many dimensions.
     pub fn of(values: &[f32]) -> Option<Self> {
-        let largest = values.iter().fold(0.0, |most, value| value.abs().max(most));
-        let is_usable = values.len() <= Self::DIMENSIONS_MAX && largest.is_normal();
-        is_usable.then(|| {
-            Self::of_values(
-                values
-                    .iter()
-                    .map(|value| (value / largest * f32::from(i8::MAX)).round() as i8)
-                    .collect(),
-            )
-        })
+        let largest = values.iter().fold(0.0, |max, value| value.abs().max(max));
+        if values.len() > Self::DIMENSIONS_MAX || !largest.is_normal() {
+            return None;
+        }
+
+        // The largest value is scaled to the limit of a byte.
+        let quantised = values
+            .iter()
+            .map(|value| (value / largest * f32::from(i8::MAX)).round() as i8)
+            .collect();
+        Some(Self::of_values(quantised))
     }
 
     fn of_values(values: Box<[i8]>) -> Self {

@@ -82,9 +82,9 @@ impl TermRun {
             .position(|run| run == phrase.0)
     }
 
-    /// The words before the one at `place`, and those from there on.
-    pub fn split_at(&self, place: usize) -> (Self, Self) {
-        let (before, after) = self.0.split_at(place);
+    /// The words before the one at `position`, and those from there on.
+    pub fn split_at(&self, position: usize) -> (Self, Self) {
+        let (before, after) = self.0.split_at(position);
         (Self(before.to_vec()), Self(after.to_vec()))
     }
 
@@ -96,7 +96,8 @@ impl TermRun {
             .filter(|phrase| self.0.starts_with(&phrase.0))
             .map(Self::word_count)
             .max()?;
-        Some(self.split_at(words).1)
+        let (_, remainder) = self.split_at(words);
+        Some(remainder)
     }
 
     /// Returns the number of words in the longest of `phrases` that the text contains.
