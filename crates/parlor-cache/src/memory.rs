@@ -18,7 +18,9 @@ const LINE_BYTES: usize = 2 * size_of::<SessionLine>();
 /// An in-process cache. Its lines count against the server's budget for people's data.
 pub struct MemoryCache {
     lines: CachedMap<ConversationId, Mutex<History>>,
+    /// The holders of each session, with the ends of their leases.
     holders: Mutex<HashMap<ConversationId, BTreeMap<SessionHolder, Instant>>>,
+    /// Each counter's value, and the end of its window.
     counters: Mutex<HashMap<String, (u64, Instant)>>,
 }
 
@@ -42,7 +44,7 @@ impl Default for MemoryCache {
 struct History {
     lines: BTreeMap<u32, SessionLine>,
     bytes: usize,
-    /// `None` before it has any lines.
+    /// When the lines expire. `None` before there are any.
     until: Option<Instant>,
 }
 
@@ -58,15 +60,15 @@ impl History {
         self.until = Some(now + LINES_KEPT);
 
         for line in lines {
-            self.bytes += weight(line);
-            if let Some(before) = self.lines.insert(line.order, line.clone()) {
-                self.bytes -= weight(&before);
+            self.bytes += line_bytes(line);
+            if let Some(replaced) = self.lines.insert(line.order, line.clone()) {
+                self.bytes -= line_bytes(&replaced);
             }
         }
         while self.lines.len() > LINES_MAX as usize
             && let Some((_, oldest)) = self.lines.pop_first()
         {
-            self.bytes -= weight(&oldest);
+            self.bytes -= line_bytes(&oldest);
         }
     }
 }
@@ -86,11 +88,12 @@ impl Cache for MemoryCache {
     ) -> PortResult<()> {
         let now = Instant::now();
         for (session, lines) in lines {
-            let place = self.lines.place(*session);
-            let shared = place.get_or(|| (Mutex::default(), 0));
+            let entry = self.lines.place(*session);
+            let shared = entry.get_or(|| (Mutex::default(), 0));
             let mut history = shared.lock();
             history.add(lines, now);
-            place.set(&shared, history.bytes);
+            // This reports the history's new size to the budget.
+            entry.set(&shared, history.bytes);
         }
         Ok(())
     }
@@ -113,8 +116,12 @@ impl Cache for MemoryCache {
         };
         let first = through - count + 1;
         let lines: Vec<_> = history.lines.range(first..=through).collect();
-        Ok((lines.len() == count as usize)
-            .then(|| lines.into_iter().map(|(_, line)| line.clone()).collect()))
+        if lines.len() != count as usize {
+            return Ok(None);
+        }
+        Ok(Some(
+            lines.into_iter().map(|(_, line)| line.clone()).collect(),
+        ))
     }
 
     async fn forget(&self, sessions: &[ConversationId]) -> PortResult<()> {
@@ -135,8 +142,8 @@ impl Cache for MemoryCache {
         let until = Instant::now() + lease;
         let mut holders = self.holders.lock();
         for session in sessions {
-            let of_session = holders.entry(*session).or_default();
-            of_session.insert(holder.clone(), until);
+            let leases = holders.entry(*session).or_default();
+            leases.insert(holder.clone(), until);
         }
         Ok(())
     }
@@ -144,11 +151,11 @@ impl Cache for MemoryCache {
     async fn release(&self, holder: &SessionHolder, session: ConversationId) -> PortResult<u32> {
         let now = Instant::now();
         let mut holders = self.holders.lock();
-        let Some(of_session) = holders.get_mut(&session) else {
+        let Some(leases) = holders.get_mut(&session) else {
             return Ok(0);
         };
-        of_session.retain(|known, until| known != holder && *until > now);
-        let others = of_session.len();
+        leases.retain(|other, until| other != holder && *until > now);
+        let others = leases.len();
         if others == 0 {
             holders.remove(&session);
         }
@@ -175,6 +182,7 @@ impl Cache for MemoryCache {
     async fn count(&self, key: &str, by: u64, window: Duration) -> PortResult<CounterValue> {
         let now = Instant::now();
         let mut counters = self.counters.lock();
+        // To make space, expired counters are dropped first, and then arbitrary ones.
         if counters.len() >= COUNTERS_MAX && !counters.contains_key(key) {
             counters.retain(|_, (_, ends)| *ends > now);
             while counters.len() >= COUNTERS_MAX
@@ -184,14 +192,15 @@ impl Cache for MemoryCache {
             }
         }
 
-        let begun = counters.entry(key.to_owned()).or_insert((0, now + window));
-        if begun.1 <= now {
-            *begun = (0, now + window);
+        let (count, ends_at) = counters.entry(key.to_owned()).or_insert((0, now + window));
+        if *ends_at <= now {
+            *count = 0;
+            *ends_at = now + window;
         }
-        begun.0 = begun.0.saturating_add(by);
+        *count = count.saturating_add(by);
         Ok(CounterValue {
-            count: begun.0,
-            ends_in: begun.1 - now,
+            count: *count,
+            ends_in: *ends_at - now,
         })
     }
 
@@ -200,7 +209,7 @@ impl Cache for MemoryCache {
     }
 }
 
-fn weight(line: &SessionLine) -> usize {
+fn line_bytes(line: &SessionLine) -> usize {
     let texts = line.changes.versions.iter().chain([&line.text]);
     LINE_BYTES + texts.map(String::len).sum::<usize>()
 }

@@ -103,17 +103,17 @@ impl RedisCache {
     }
 
     /// Sends all items in as few requests as the server allows, and returns the replies in order.
-    async fn ask<T, C: RedisRequest, R: FromRedisValue + Send>(
+    async fn call_in_batches<T, C: RedisRequest, R: FromRedisValue + Send>(
         &self,
         what: &str,
-        all: &[T],
-        call: impl Fn(&[T]) -> C,
+        items: &[T],
+        request_for: impl Fn(&[T]) -> C,
     ) -> PortResult<Vec<R>> {
-        if all.is_empty() {
+        if items.is_empty() {
             return Ok(Vec::new());
         }
         let batch_size = self.link.batch_size(what).await?;
-        let calls: Vec<C> = all.chunks(batch_size).map(call).collect();
+        let calls: Vec<C> = items.chunks(batch_size).map(request_for).collect();
         stream::iter(calls)
             .map(async |call| self.link.call::<R>(what, &call).await)
             .buffered(REQUESTS_MAX)
@@ -139,17 +139,17 @@ impl Cache for RedisCache {
         &self,
         lines: &BTreeMap<ConversationId, Vec<SessionLine>>,
     ) -> PortResult<()> {
-        let mut all = Vec::with_capacity(lines.len());
+        let mut sessions = Vec::with_capacity(lines.len());
         for (session, lines) in lines {
-            let written: Result<Vec<_>, serde_json::Error> = lines
+            let encoded: Result<Vec<_>, serde_json::Error> = lines
                 .iter()
                 .map(|line| Ok((line.order, serde_json::to_vec(line)?)))
                 .collect();
-            let written =
-                written.map_err(|error| PortError::terminal("a line can't be written", error))?;
-            all.push((self.key('l', session), written));
+            let encoded =
+                encoded.map_err(|error| PortError::terminal("a line can't be written", error))?;
+            sessions.push((self.key('l', session), encoded));
         }
-        self.ask::<_, _, ()>("keep lines", &all, keep)
+        self.call_in_batches::<_, _, ()>("keep lines", &sessions, store_lines_pipeline)
             .await
             .map(drop)
     }
@@ -179,7 +179,7 @@ impl Cache for RedisCache {
             .iter()
             .flat_map(|session| ['l', 'h'].map(|kind| self.key(kind, session)))
             .collect();
-        self.ask::<_, _, ()>("forget sessions", &keys, |some| Cmd::del(some))
+        self.call_in_batches::<_, _, ()>("forget sessions", &keys, |batch| Cmd::del(batch))
             .await
             .map(drop)
     }
@@ -190,10 +190,10 @@ impl Cache for RedisCache {
         sessions: &[ConversationId],
         lease: Duration,
     ) -> PortResult<()> {
-        self.ask::<_, _, i64>("hold sessions", sessions, |some| {
+        self.call_in_batches::<_, _, i64>("hold sessions", sessions, |batch| {
             let mut call = HOLD.arg(name_of(holder));
             call.arg(millis(lease));
-            for session in some {
+            for session in batch {
                 call.key(self.key('h', session));
             }
             call
@@ -209,10 +209,11 @@ impl Cache for RedisCache {
     }
 
     async fn holders(&self, sessions: &[ConversationId]) -> PortResult<Vec<Vec<SessionHolder>>> {
+        // There is a reply for each batch, with a list of names for each session.
         let found: Vec<Vec<Vec<String>>> = self
-            .ask("find who holds sessions", sessions, |some| {
+            .call_in_batches("find who holds sessions", sessions, |batch| {
                 let mut call = HOLDERS.prepare_invoke();
-                for session in some {
+                for session in batch {
                     call.key(self.key('h', session));
                 }
                 call
@@ -232,10 +233,10 @@ impl Cache for RedisCache {
     async fn count(&self, key: &str, by: u64, window: Duration) -> PortResult<CounterValue> {
         let mut call = COUNT.key(self.key('c', key));
         call.arg(millis(window)).arg(by);
-        let (count, left): (u64, u64) = self.link.call("count", &call).await?;
+        let (count, millis_left): (u64, u64) = self.link.call("count", &call).await?;
         Ok(CounterValue {
             count,
-            ends_in: Duration::from_millis(left),
+            ends_in: Duration::from_millis(millis_left),
         })
     }
 
@@ -267,6 +268,7 @@ impl Cache for RedisCache {
     }
 }
 
+/// A duration in milliseconds, at least one.
 fn millis(duration: Duration) -> u64 {
     u64::try_from(duration.as_millis())
         .unwrap_or(u64::MAX)
@@ -310,17 +312,19 @@ fn reply_text(reply: &HashMap<String, Value>, name: &str) -> String {
 type SessionLines = (String, Vec<(u32, Vec<u8>)>);
 
 /// Builds the pipeline that stores these sessions' lines.
-fn keep(sessions: &[SessionLines]) -> Pipeline {
+fn store_lines_pipeline(sessions: &[SessionLines]) -> Pipeline {
     let mut call = redis::pipe();
     // Atomic, or a set could be left without an expiry.
     call.atomic();
     for (key, lines) in sessions {
         for (order, json) in lines {
+            // A line replaces the one with the same order.
             call.zrembyscore(key, order, order).ignore();
             call.zadd(key, json, order).ignore();
         }
-        let surplus = -1 - LINES_MAX as isize;
-        call.zremrangebyrank(key, 0, surplus).ignore();
+        // A negative rank counts from the newest line, so this keeps the latest `LINES_MAX`.
+        let last_surplus_rank = -1 - LINES_MAX as isize;
+        call.zremrangebyrank(key, 0, last_surplus_rank).ignore();
         call.pexpire(key, millis(LINES_KEPT) as i64).ignore();
     }
     call

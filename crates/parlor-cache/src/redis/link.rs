@@ -49,6 +49,7 @@ impl RedisLink {
 
     /// How many sessions one request may cover. In a cluster each may be on a different node.
     pub(super) async fn batch_size(&self, what: &str) -> PortResult<usize> {
+        // Only a connection shows whether the server is a cluster.
         if self.connected().is_none() {
             self.call::<()>(what, &redis::cmd("PING")).await?;
         }
@@ -67,15 +68,15 @@ impl RedisLink {
             return Err(call_failed(what, "it was unavailable a moment ago"));
         }
 
-        let mut used = None;
-        let called = timeout(CALL_TIME_MAX, async {
+        let mut used_epoch = None;
+        let result = timeout(CALL_TIME_MAX, async {
             let (mut connection, epoch) = self.connection().await?;
-            used = Some(epoch);
+            used_epoch = Some(epoch);
             call.on(&mut connection).await
         })
         .await;
 
-        let error = match called {
+        let error = match result {
             Ok(Ok(value)) => {
                 self.note_success();
                 return Ok(value);
@@ -85,7 +86,7 @@ impl RedisLink {
             Ok(Err(error)) => call_failed(what, error),
             Err(_) => call_failed(what, "it does not answer"),
         };
-        self.note_failure(used, &error);
+        self.note_failure(used_epoch, &error);
         Err(error)
     }
 
@@ -95,6 +96,7 @@ impl RedisLink {
             return Ok(connected);
         }
         let guard = Arc::clone(&self.connecting).lock_owned().await;
+        // The task that held the lock before may have connected.
         if let Some(connected) = self.connected() {
             return Ok(connected);
         }
@@ -126,22 +128,24 @@ impl RedisLink {
         fail_fast_until.is_some_and(|until| Instant::now() < until)
     }
 
-    /// Handles a failure of connection `used`. `None` means that connecting itself failed.
-    fn note_failure(&self, used: Option<u64>, error: &PortError) {
+    /// Handles a failure of the connection with this epoch. `None` means that connecting itself failed.
+    fn note_failure(&self, used_epoch: Option<u64>, error: &PortError) {
         let mut state = self.state.lock();
-        if used.is_some_and(|used| used != state.epoch) {
+        if used_epoch.is_some_and(|used| used != state.epoch) {
             return;
         }
         state.connection = None;
         state.fail_fast_until = Some(Instant::now() + FAIL_FAST_FOR);
-        if !std::mem::replace(&mut state.is_down, true) {
+        let was_down = std::mem::replace(&mut state.is_down, true);
+        if !was_down {
             tracing::warn!(%error, "the cache is unavailable; using the store instead");
         }
     }
 
     fn note_success(&self) {
         let mut state = self.state.lock();
-        if std::mem::replace(&mut state.is_down, false) {
+        let was_down = std::mem::replace(&mut state.is_down, false);
+        if was_down {
             tracing::info!("the cache is back");
         }
     }

@@ -33,19 +33,19 @@ impl RedisAddress {
         let (start, query) = url.split_once('?').unwrap_or((url, ""));
         let mut prefix = PREFIX.to_owned();
         let mut authorities = None;
-        let mut rest = Vec::new();
+        let mut other_parameters = Vec::new();
         for pair in query.split('&').filter(|pair| !pair.is_empty()) {
             match pair.split_once('=') {
                 Some(("prefix", name)) if !name.is_empty() => prefix = decoded(name),
                 Some(("sslrootcert", file)) => authorities = Some(decoded(file)),
-                _ => rest.push(pair),
+                _ => other_parameters.push(pair),
             }
         }
 
-        let address = if rest.is_empty() {
+        let address = if other_parameters.is_empty() {
             start.to_owned()
         } else {
-            format!("{start}?{}", rest.join("&"))
+            format!("{start}?{}", other_parameters.join("&"))
         };
         // The library's error may contain the address, and with it the password.
         let info = address.into_connection_info().map_err(|_| {
@@ -72,9 +72,9 @@ impl RedisAddress {
             Some(certificates) => Client::build_with_tls(self.info.clone(), certificates.clone())?,
             None => Client::open(self.info.clone())?,
         };
-        let mut one = client.get_multiplexed_async_connection().await?;
-        if !is_in_cluster(&mut one).await {
-            return Ok(RedisConnection::One(one));
+        let mut node = client.get_multiplexed_async_connection().await?;
+        if !is_in_cluster(&mut node).await {
+            return Ok(RedisConnection::One(node));
         }
 
         let mut cluster = ClusterClientBuilder::new([self.info.clone()])
