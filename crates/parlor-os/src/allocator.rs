@@ -37,12 +37,13 @@ fn return_large_blocks_of_c_libraries() {
     #[expect(unsafe_code, reason = "glibc has no safe way to set its options")]
     // SAFETY: `mallopt` takes two numbers, and no other thread runs yet.
     unsafe {
+        // Blocks from 512 KiB on are mapped separately, and a heap is trimmed once 2 MiB at its top are free.
         libc::mallopt(libc::M_MMAP_THRESHOLD, 512 << 10);
         libc::mallopt(libc::M_TRIM_THRESHOLD, 2 << 20);
     }
 }
 
-/// A huge page stays whole while any part of it is used.
+/// Turns huge pages off, unless the environment decides on them. A huge page stays whole while any part of it is used.
 #[cfg(target_os = "linux")]
 fn avoid_huge_pages() {
     let is_chosen = ["MIMALLOC_ALLOW_THP", "MIMALLOC_ALLOW_LARGE_OS_PAGES"]

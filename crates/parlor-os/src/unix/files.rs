@@ -45,10 +45,11 @@ pub fn check_writable(dir: &Path) -> io::Result<()> {
 /// # Errors
 /// The same as `OpenOptions::open`.
 pub fn open_locked(path: &Path, options: &mut OpenOptions) -> io::Result<Option<File>> {
-    options.open(path).map(locked)
+    options.open(path).map(lock_file)
 }
 
-fn locked(file: File) -> Option<File> {
+/// Locks a file. Returns `None` if somebody else holds the lock.
+fn lock_file(file: File) -> Option<File> {
     match file.try_lock() {
         Err(TryLockError::WouldBlock) => None,
         // Some network file systems have no locks, which is no reason to refuse.
@@ -91,7 +92,7 @@ impl DirectoryLock {
     /// # Errors
     /// Fails if the directory can't be opened.
     pub fn take(dir: &Path) -> io::Result<Option<Self>> {
-        Ok(locked(File::open(dir)?).map(Self))
+        Ok(lock_file(File::open(dir)?).map(Self))
     }
 
     /// Writes the directory's list of names to disk, so that a rename in it survives a power failure.

@@ -75,13 +75,16 @@ pub fn restrict(path: &Path) -> io::Result<bool> {
     }
 
     let mode = metadata.mode() & PERMISSION_BITS;
-    let wanted = wanted(path, &metadata)?;
-    if mode == wanted {
+    let wanted_mode = wanted_permissions(path, &metadata)?;
+    if mode == wanted_mode {
         return Ok(true);
     }
 
-    match fs::set_permissions(path, Permissions::from_mode(wanted)) {
-        Err(error) if error.kind() == io::ErrorKind::PermissionDenied => Ok(mode & !wanted == 0),
+    match fs::set_permissions(path, Permissions::from_mode(wanted_mode)) {
+        // The mode can't be changed, so the file is private only if it has no bits beyond the wanted ones.
+        Err(error) if error.kind() == io::ErrorKind::PermissionDenied => {
+            Ok(mode & !wanted_mode == 0)
+        }
         changed => changed.map(|()| true),
     }
 }
@@ -91,23 +94,25 @@ pub fn restrict(path: &Path) -> io::Result<bool> {
 /// # Errors
 /// Fails if its directory's metadata can't be read.
 pub fn is_open_to_others(path: &Path, metadata: &Metadata) -> io::Result<bool> {
-    Ok(metadata.mode() & PERMISSION_BITS & !wanted(path, metadata)? & !OWNER_READ_WRITE != 0)
+    let allowed = wanted_permissions(path, metadata)? | OWNER_READ_WRITE;
+    Ok(metadata.mode() & PERMISSION_BITS & !allowed != 0)
 }
 
 /// The permissions that a file at this path should have.
-fn wanted(path: &Path, metadata: &Metadata) -> io::Result<u32> {
+fn wanted_permissions(path: &Path, metadata: &Metadata) -> io::Result<u32> {
     let parent = path
         .parent()
         .filter(|parent| !parent.as_os_str().is_empty())
         .unwrap_or(Path::new("."))
         .metadata()?;
-    let owners = metadata.mode() & OWNER_READ_WRITE;
+    let owner_bits = metadata.mode() & OWNER_READ_WRITE;
     let is_shared_with_group =
         parent.mode() & GROUP_DIRECTORY == GROUP_DIRECTORY && parent.uid() != metadata.uid();
     Ok(if is_shared_with_group {
-        owners | owners >> 3
+        // The group gets the same permissions as the owner.
+        owner_bits | owner_bits >> 3
     } else {
-        owners
+        owner_bits
     })
 }
 
@@ -148,7 +153,7 @@ fn was_made_by_parlor(dir: &Path, metadata: &Metadata, own_prefixes: &[&str]) ->
         return Ok(false);
     }
 
-    let mut is_old = false;
+    let mut has_open_file = false;
     for file in fs::read_dir(dir)? {
         let file = file?;
         let name = file.file_name();
@@ -158,10 +163,11 @@ fn was_made_by_parlor(dir: &Path, metadata: &Metadata, own_prefixes: &[&str]) ->
         if !is_ours {
             return Ok(false);
         }
-        let file = file.metadata()?;
-        is_old |= file.mode() & GROUP_AND_OTHER_BITS != 0 && file.uid() == metadata.uid();
+        let file_metadata = file.metadata()?;
+        has_open_file |= file_metadata.mode() & GROUP_AND_OTHER_BITS != 0
+            && file_metadata.uid() == metadata.uid();
     }
-    Ok(is_old)
+    Ok(has_open_file)
 }
 
 /// The process's umask, read from `/proc` because the system call would change it for a moment.

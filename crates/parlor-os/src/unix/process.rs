@@ -60,12 +60,15 @@ pub fn lower_priority(steps: i32) -> io::Result<()> {
 pub fn raise_open_files_limit() -> io::Result<()> {
     let mut limit = getrlimit(Resource::Nofile);
     let wanted = limit.maximum.unwrap_or(FILES_WITHOUT_HARD_LIMIT);
-    let Some(files) = limit.current.filter(|files| *files < wanted) else {
+    let Some(current_limit) = limit
+        .current
+        .filter(|current_limit| *current_limit < wanted)
+    else {
         return Ok(());
     };
     limit.current = Some(wanted);
     setrlimit(Resource::Nofile, limit)
-        .map_err(|error| io::Error::other(format!("{error}, so the limit is {files}")))
+        .map_err(|error| io::Error::other(format!("{error}, so the limit is {current_limit}")))
 }
 
 /// Asks this process to stop, as another process would.

@@ -41,11 +41,11 @@ impl HiddenInput {
     /// # Errors
     /// Fails if standard input is not a terminal.
     pub fn new() -> io::Result<Self> {
-        let shown = tcgetattr(io::stdin())?;
-        let mut hidden = shown.clone();
+        let original = tcgetattr(io::stdin())?;
+        let mut hidden = original.clone();
         hidden.local_modes.remove(LocalModes::ECHO);
         tcsetattr(io::stdin(), OptionalActions::Flush, &hidden)?;
-        Ok(Self(shown))
+        Ok(Self(original))
     }
 }
 
