@@ -955,6 +955,13 @@ mod tests {
         );
         assert_eq!(redact("amqp://a:p@ss@h"), "amqp://a:***@h");
         assert_eq!(redact("amqp://h/%2f"), "amqp://h/%2f");
+        for password in ["pa/ss", "pa?ss", "pa#ss", "/pass"] {
+            let url = format!("postgres://a:{password}@h:1/d");
+            assert_eq!(redact(&url), "postgres://a:***@h:1/d");
+        }
+        for url in ["https://h/@me", "https://h:1/a:b@c", "https://[::1]/@me"] {
+            assert_eq!(redact(url), url);
+        }
         assert_eq!(redact("embedded"), "embedded");
         assert_eq!(
             redact("kafka://a:b@h:1,i:2?sasl.password=x&ssl.key.password=y&partitions=3"),

@@ -2,11 +2,13 @@
 
 /// Redacts a URL's passwords: the user's, and any in its query.
 pub fn redact(text: &str) -> String {
-    let (address, query) = text.split_once('?').unwrap_or((text, ""));
-    let address = redact_user(address);
+    // The user's password goes first, because it may contain a question mark.
+    let text = redact_user(text);
+    let (address, query) = text.split_once('?').unwrap_or((&text, ""));
     if query.is_empty() {
-        return address;
+        return address.to_owned();
     }
+
     let parameters = query.split('&').map(|pair| match pair.split_once('=') {
         Some((name, _)) if is_secret(name) => format!("{name}=***"),
         _ => pair.to_owned(),
@@ -25,13 +27,33 @@ fn redact_user(text: &str) -> String {
     let Some((scheme, rest)) = text.split_once("://") else {
         return text.to_owned();
     };
-    let authority_end = rest.find(['/', '?', '#']).unwrap_or(rest.len());
-    let (authority, path) = rest.split_at(authority_end);
-    let Some((user, host)) = authority.rsplit_once('@') else {
+    let Some((credentials, from_host)) = split_credentials(rest) else {
         return text.to_owned();
     };
-    let user = user
-        .split_once(':')
-        .map_or(user.to_owned(), |(name, _)| format!("{name}:***"));
-    format!("{scheme}://{user}@{host}{path}")
+    match credentials.split_once(':') {
+        Some((user, _)) => format!("{scheme}://{user}:***@{from_host}"),
+        None => text.to_owned(),
+    }
+}
+
+/// Splits what follows a URL's `://` at the `@` that ends `user:password`.
+fn split_credentials(rest: &str) -> Option<(&str, &str)> {
+    let authority = rest.split(['/', '?', '#']).next()?;
+    let separator = match authority.rfind('@') {
+        Some(index) => index,
+        None if has_valid_port(authority) => return None,
+        // The authority was cut short by a password with an unescaped `/`, `?` or `#`. Such a URL is invalid, so it is
+        // likely to be quoted in an error message.
+        None => rest.rfind('@')?,
+    };
+    Some((&rest[..separator], &rest[separator + 1..]))
+}
+
+/// True if an authority has no port, or a number as its port.
+fn has_valid_port(authority: &str) -> bool {
+    // The colons of an IPv6 address stand before its closing bracket.
+    let after_address = authority.rsplit(']').next().unwrap_or(authority);
+    after_address
+        .rsplit_once(':')
+        .is_none_or(|(_, port)| port.parse::<u16>().is_ok())
 }
