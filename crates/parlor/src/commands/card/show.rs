@@ -152,7 +152,7 @@ fn shortened(text: &str, chars_max: usize) -> String {
         .map(|c| if steers(c) { '\u{fffd}' } else { c })
         .take(chars_max)
         .collect();
-    if shown.len() < line.len() {
+    if line.chars().count() > chars_max {
         format!("{shown} ..")
     } else {
         shown
