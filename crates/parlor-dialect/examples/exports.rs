@@ -46,8 +46,9 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
     Ok(())
 }
 
-type Write1 = fn(&mut BufWriter<File>, &MadeUpMessage) -> io::Result<()>;
+type WriteMessage = fn(&mut BufWriter<File>, &MadeUpMessage) -> io::Result<()>;
 
+/// For each format: the file's name, its header, the function that writes a message, and its footer.
 const FORMATS: [(&str, &str, Write1, &str); 5] = [
     (
         "sms.xml",
@@ -107,6 +108,7 @@ impl Chat {
             if n > 0 {
                 text.push(' ');
             }
+            // A power with a uniform exponent gives each rank a probability of about 1/rank.
             let rank = libm::pow(WORDS as f64, self.roll.unit()) as usize - 1;
             text.push_str(&self.words[rank.min(WORDS - 1)]);
         }

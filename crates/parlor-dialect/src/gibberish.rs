@@ -31,9 +31,9 @@ const COMMA_WORDS_MIN: usize = 6;
 /// Minimum and maximum syllables in a word.
 const SYLLABLES: (usize, usize) = (1, 3);
 /// The probabilities of a function word, of a comma in a long sentence, and of echoing a heard word.
-const SMALL: f64 = 0.3;
-const COMMA: f64 = 0.6;
-const ECHO: f64 = 0.4;
+const SMALL_WORD_CHANCE: f64 = 0.3;
+const COMMA_CHANCE: f64 = 0.6;
+const ECHO_CHANCE: f64 = 0.4;
 /// The allowed length of an echoed word.
 const ECHO_LETTERS: RangeInclusive<usize> = 4..=12;
 /// How many bytes of the heard line are searched.
@@ -56,14 +56,15 @@ impl Gibberish {
     pub fn line(prompt: &Prompt) -> String {
         let mut roll = prompt.dice.roll("dialect.gibberish");
         let (end, length) = FORMS[roll.below(FORMS.len())];
-        let words = between(&mut roll, length);
-        let comma =
-            (words >= COMMA_WORDS_MIN && roll.chance(COMMA)).then(|| 1 + roll.below(words - 2));
-        let echo = echo(prompt).filter(|_| roll.chance(ECHO));
-        let echo_at = roll.below(words);
+        let word_count = between(&mut roll, length);
+        let has_comma = word_count >= COMMA_WORDS_MIN && roll.chance(COMMA_CHANCE);
+        // The comma follows neither the first word nor the last.
+        let comma_after = has_comma.then(|| 1 + roll.below(word_count - 2));
+        let echo = echo(prompt).filter(|_| roll.chance(ECHO_CHANCE));
+        let echo_at = roll.below(word_count);
         let mut line = String::with_capacity(96);
         let mut was_small = false;
-        for n in 0..words {
+        for n in 0..word_count {
             if n > 0 {
                 line.push(' ');
             }
@@ -71,9 +72,12 @@ impl Gibberish {
                 Some(word) if n == echo_at => {
                     line.extend(word.chars().map(|c| c.to_ascii_lowercase()))
                 }
-                _ => was_small = push_word(&mut line, !was_small && n + 1 < words, &mut roll),
+                _ => {
+                    let may_be_small = !was_small && n + 1 < word_count;
+                    was_small = push_word(&mut line, may_be_small, &mut roll);
+                }
             }
-            if comma == Some(n) {
+            if comma_after == Some(n) {
                 line.push(',');
             }
         }
@@ -100,15 +104,15 @@ fn echo(prompt: &Prompt) -> Option<&str> {
 
 /// Returns true if it added a function word. Those never follow each other or end a sentence.
 fn push_word(line: &mut String, may_be_small: bool, roll: &mut Roll) -> bool {
-    if may_be_small && roll.chance(SMALL) {
-        line.push_str(part(roll, &SMALL_WORDS));
+    if may_be_small && roll.chance(SMALL_WORD_CHANCE) {
+        line.push_str(pick_part(roll, &SMALL_WORDS));
         return true;
     }
     for _ in 0..between(roll, SYLLABLES) {
-        line.push_str(part(roll, &ONSETS));
-        line.push_str(part(roll, &VOWELS));
+        line.push_str(pick_part(roll, &ONSETS));
+        line.push_str(pick_part(roll, &VOWELS));
     }
-    line.push_str(part(roll, &CODAS));
+    line.push_str(pick_part(roll, &CODAS));
     false
 }
 
@@ -116,7 +120,7 @@ fn between(roll: &mut Roll, (least, most): (usize, usize)) -> usize {
     least + roll.below(most - least + 1)
 }
 
-fn part(roll: &mut Roll, parts: &[&'static str]) -> &'static str {
+fn pick_part(roll: &mut Roll, parts: &[&'static str]) -> &'static str {
     roll.pick(parts).copied().unwrap_or_default()
 }
 

@@ -47,24 +47,27 @@ pub(crate) fn quotable(text: &str) -> Option<&str> {
     }
 
     let mut runs = Vec::new();
-    let mut starts = Vec::new();
-    let mut is_inside = false;
+    let mut run_starts = Vec::new();
+    let mut is_inside_quotation = false;
     let mut follows_quotation = false;
     for (at, sentence) in text.split_sentence_bound_indices() {
         let marks = sentence.matches(QUOTE_MARKS).count();
         // After "…!" the same sentence may go on, in lower case.
-        let goes_on = follows_quotation && sentence.starts_with(char::is_lowercase);
-        follows_quotation = is_inside || marks > 0;
-        is_inside ^= marks % 2 == 1;
-        if follows_quotation || goes_on {
-            starts.clear();
+        let continues_quoting_sentence =
+            follows_quotation && sentence.starts_with(char::is_lowercase);
+        follows_quotation = is_inside_quotation || marks > 0;
+        // An odd number of marks opens or closes a quotation.
+        is_inside_quotation ^= marks % 2 == 1;
+        if follows_quotation || continues_quoting_sentence {
+            run_starts.clear();
             continue;
         }
 
         let end = at + sentence.len();
-        starts.retain(|start| text[*start..end].trim().chars().count() <= QUOTE_CHARS_MAX);
-        starts.push(at);
-        runs.push(text[starts[0]..end].trim());
+        // The first start that is left gives the longest run that ends here and is short enough.
+        run_starts.retain(|start| text[*start..end].trim().chars().count() <= QUOTE_CHARS_MAX);
+        run_starts.push(at);
+        runs.push(text[run_starts[0]..end].trim());
     }
 
     runs.retain(|run| {

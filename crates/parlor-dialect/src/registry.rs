@@ -68,13 +68,13 @@ fn check_llm(spec: &DialectSpec) -> Vec<String> {
     let has_rules = spec.source.is_some() || spec.rules.is_some();
     let problem = "a language model takes no rules: put them into a dialect of kind \"grammar\" and name that as 'fallback'";
     let no_rules = has_rules.then(|| problem.to_owned());
-    let wrong = spec
+    let bad_model = spec
         .model
         .as_deref()
         .map(str::parse::<ModelSpec>)
         .and_then(Result::err)
         .map(|error| error.to_string());
-    no_rules.into_iter().chain(wrong).collect()
+    no_rules.into_iter().chain(bad_model).collect()
 }
 
 /// Why a world's dialects can't be built. None of these occurs for a world that passed the check.
@@ -104,22 +104,27 @@ pub type BuiltDialects = foldhash::HashMap<String, Arc<dyn Dialect>>;
 /// Builds the dialects of a world. Without `models`, the fallbacks of those of kind `llm` speak.
 pub fn build(world: &World, models: Option<&Models>) -> Result<BuiltDialects, BuildError> {
     let book = AnswerBook::of(world).map(Arc::new);
-    let mut bare = BTreeMap::new();
+    // The scripted dialects are built first, because the others name them as fallbacks. A model's entry is `None`.
+    let mut scripts = BTreeMap::new();
     for (name, spec) in &world.dialects {
-        let dialect =
-            build_one(world, name, spec, book.clone()).map_err(|cause| unusable(name, cause))?;
-        bare.insert(name.as_str(), dialect);
+        let dialect = build_scripted(world, name, spec, book.clone())
+            .map_err(|cause| unusable(name, cause))?;
+        scripts.insert(name.as_str(), dialect);
     }
     let mut by_name = BuiltDialects::default();
     for (name, spec) in &world.dialects {
-        let fallback = fallback_of(name, spec, &bare)?;
-        let (first, fallback) = match bare.get(name.as_str()).cloned().flatten() {
+        let fallback = fallback_of(name, spec, &scripts)?;
+        let (first, fallback) = match scripts.get(name.as_str()).cloned().flatten() {
+            // A built-in dialect gives way to a language model if there is one, and becomes its fallback.
             Some(scripted) if spec.is_built_in && models.is_some() => (
-                FirstChoice::Llm(llm(world, name, spec, models)?),
+                FirstChoice::Llm(build_llm(world, name, spec, models)?),
                 Some(scripted),
             ),
             Some(scripted) => (FirstChoice::Scripted(scripted), fallback),
-            None => (FirstChoice::Llm(llm(world, name, spec, models)?), fallback),
+            None => (
+                FirstChoice::Llm(build_llm(world, name, spec, models)?),
+                fallback,
+            ),
         };
         let dialect = DialectWithFallback::new(name.clone(), first, fallback);
         by_name.insert(name.clone(), Arc::new(dialect));
@@ -158,7 +163,7 @@ pub fn mind(
             user: "a mind".to_owned(),
             name: name.to_owned(),
         })?;
-    let decider = llm(world, name, spec, models)?.decider(DECISION_TOKENS_MAX);
+    let decider = build_llm(world, name, spec, models)?.decider(DECISION_TOKENS_MAX);
     Ok(decider.map(|decider| Arc::new(decider) as Arc<dyn DecisionModel>))
 }
 
@@ -174,7 +179,7 @@ pub fn authors(
     let mut authors: BTreeMap<String, Arc<dyn DecisionModel>> = BTreeMap::new();
     for (name, spec) in &world.dialects {
         if spec.kind == DialectKind::Llm
-            && let Some(author) = llm(world, name, spec, models)?.decider(PAGE_TOKENS_MAX)
+            && let Some(author) = build_llm(world, name, spec, models)?.decider(PAGE_TOKENS_MAX)
         {
             authors.insert(name.clone(), Arc::new(author));
         }
@@ -182,7 +187,7 @@ pub fn authors(
     Ok(authors)
 }
 
-fn llm(
+fn build_llm(
     world: &World,
     name: &str,
     spec: &DialectSpec,
@@ -194,7 +199,7 @@ fn llm(
 }
 
 /// `None` for a language model: it is never another dialect's fallback.
-fn build_one(
+fn build_scripted(
     world: &World,
     name: &str,
     spec: &DialectSpec,
@@ -247,14 +252,14 @@ fn warn_of_unknown_slugs(world: &World, name: &str, grammar: &Grammar) {
 fn fallback_of(
     name: &str,
     spec: &DialectSpec,
-    bare: &BTreeMap<&str, Option<Arc<dyn Dialect>>>,
+    scripts: &BTreeMap<&str, Option<Arc<dyn Dialect>>>,
 ) -> Result<Option<Arc<dyn Dialect>>, BuildError> {
     let last_resort =
         || (spec.kind == DialectKind::Llm).then(|| Arc::new(Gibberish) as Arc<dyn Dialect>);
     let Some(fallback) = &spec.fallback else {
         return Ok(last_resort());
     };
-    let dialect = bare
+    let dialect = scripts
         .get(fallback.as_str())
         .ok_or_else(|| BuildError::UnknownDialect {
             user: format!("the fallback of dialect '{name}'"),

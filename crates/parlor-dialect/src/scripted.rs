@@ -40,11 +40,16 @@ fn lines(spec: &DialectSpec) -> Result<ReplayLines, String> {
     ReplayLines::read(bytes).map_err(|error| error.to_string())
 }
 
-fn file_of<'a>(spec: &'a DialectSpec, what: &str, maker: &str) -> Result<&'a [u8], String> {
+/// The content of the dialect's file. The error says what the file should hold, and which `command` makes one.
+fn file_of<'a>(
+    spec: &'a DialectSpec,
+    content_description: &str,
+    command: &str,
+) -> Result<&'a [u8], String> {
     match (&spec.source, &spec.rules) {
         (Some(bytes), None) => Ok(bytes),
         _ => Err(format!(
-            "it needs 'file' with {what}, as made by '{maker}', and no 'rules'"
+            "it needs 'file' with {content_description}, as made by '{command}', and no 'rules'"
         )),
     }
 }

@@ -54,18 +54,23 @@ impl DialectWithFallback {
     }
 
     /// The fallback's line. It is marked as a fallback if another dialect should have spoken and failed.
-    async fn fall_back(&self, prompt: &Prompt, marked: bool) -> PortResult<Utterance> {
-        let gentle = match (gentle(prompt), &self.fallback) {
+    async fn fall_back(
+        &self,
+        prompt: &Prompt,
+        is_marked_as_fallback: bool,
+    ) -> PortResult<Utterance> {
+        // A fallback that has a gentle line of its own says that instead of the standard one.
+        let gentle = match (gentle_reply(prompt), &self.fallback) {
             (Some(_), Some(fallback)) if is_fit(&**fallback, prompt) => None,
             (gentle, _) => gentle,
         };
-        let said = match (gentle.or_else(|| discreet_gossip(prompt)), &self.fallback) {
+        let utterance = match (gentle.or_else(|| discreet_gossip(prompt)), &self.fallback) {
             (Some(said), _) => said,
             (None, Some(fallback)) => fallback.speak(prompt).await?,
             (None, None) => Gibberish.speak(prompt).await?,
         };
-        let mut line = scripted_line(prompt, said);
-        line.marks.fallback = marked;
+        let mut line = scripted_line(prompt, utterance);
+        line.marks.fallback = is_marked_as_fallback;
         line.misses_turn = prompt.quarrels.turn.is_some()
             && !self
                 .fallback
@@ -74,8 +79,13 @@ impl DialectWithFallback {
         Ok(line)
     }
 
-    async fn settle(&self, prompt: &Prompt, said: PortResult<Utterance>) -> PortResult<Utterance> {
-        match said {
+    /// Tidies the first dialect's line, or replaces it by the fallback's if it was filtered or the dialect failed.
+    async fn settle(
+        &self,
+        prompt: &Prompt,
+        outcome: PortResult<Utterance>,
+    ) -> PortResult<Utterance> {
+        match outcome {
             Ok(said) if said.is_filtered && self.may_fall_back(prompt) => Ok(Utterance {
                 is_filtered: true,
                 tokens: said.tokens,
@@ -92,6 +102,7 @@ impl DialectWithFallback {
                 Ok(Utterance { text, ..said })
             }
             Err(error) if is_for_client(&error, prompt) => Err(error),
+            // The caller can retry, or has to do without a line. A person in crisis always gets an answer.
             Err(error)
                 if !prompt.crisis.is_mentioned()
                     && (error.is_retryable() || self.fallback.is_none()) =>
@@ -99,7 +110,7 @@ impl DialectWithFallback {
                 Err(error)
             }
             Err(error) => {
-                self.warn(&error);
+                self.log_failure(&error);
                 Ok(Utterance {
                     trouble: Some(error.state()),
                     ..self.fall_back(prompt, true).await?
@@ -115,7 +126,7 @@ impl DialectWithFallback {
 
     /// A provider that is down fails every line, so only the first, second, fourth, eighth failure and so on are
     /// logged. The metrics count them all.
-    fn warn(&self, error: &PortError) {
+    fn log_failure(&self, error: &PortError) {
         let failures = 1 + self.failures.fetch_add(1, Ordering::Relaxed);
         if failures.is_power_of_two() {
             tracing::warn!(dialect.name = self.name, failures, %error,
@@ -125,7 +136,7 @@ impl DialectWithFallback {
 
     /// True if the first dialect is skipped: no model is named for the speaker or allowed in this conversation, or a
     /// scripted line would not suit what a person has said.
-    fn is_silent(&self, prompt: &Prompt) -> bool {
+    fn skips_first_choice(&self, prompt: &Prompt) -> bool {
         match &self.first {
             FirstChoice::Scripted(dialect) => {
                 discreet_gossip(prompt).is_some() || !is_fit(&**dialect, prompt)
@@ -142,11 +153,11 @@ impl DialectWithFallback {
     fn script(&self) -> &dyn Dialect {
         match (&self.first, &self.fallback) {
             (FirstChoice::Llm(_), Some(fallback)) => &**fallback,
-            _ => self.dialect(),
+            _ => self.first_dialect(),
         }
     }
 
-    fn dialect(&self) -> &dyn Dialect {
+    fn first_dialect(&self) -> &dyn Dialect {
         match &self.first {
             FirstChoice::Scripted(dialect) => &**dialect,
             FirstChoice::Llm(llm) => &**llm,
@@ -156,12 +167,16 @@ impl DialectWithFallback {
 
 /// A script's line as it is said, with what the world's facts and actions make of it.
 fn scripted_line(prompt: &Prompt, mut said: Utterance) -> Utterance {
-    let own = said_to(&prompt.to, tidy(said.text));
+    let script_text = said_to(&prompt.to, tidy(said.text));
     let Some(plot) = &prompt.plot else {
-        return Utterance { text: own, ..said };
+        return Utterance {
+            text: script_text,
+            ..said
+        };
     };
+    // A line counts as matched if the plot has words for it.
     said.marks.is_unmatched &= plot.scripted_words.is_none();
-    let words = plot.scripted_words.clone().unwrap_or(own);
+    let words = plot.scripted_words.clone().unwrap_or(script_text);
     Utterance {
         text: match &plot.remark {
             Some(remark) => format!("{remark} {words}"),
@@ -178,15 +193,15 @@ fn is_fit(dialect: &dyn Dialect, prompt: &Prompt) -> bool {
 }
 
 /// The reply that replaces a scripted line when a person talks about a danger or other pain.
-fn gentle(prompt: &Prompt) -> Option<Utterance> {
+fn gentle_reply(prompt: &Prompt) -> Option<Utterance> {
     if !prompt.is_gentle() {
         return None;
     }
-    let said: Vec<_> = prompt.memory.iter().map(|line| &*line.text).collect();
+    let earlier_lines: Vec<_> = prompt.memory.iter().map(|line| &*line.text).collect();
     prompt
         .crisis
-        .answer(&said, &prompt.dice)
-        .or_else(|| prompt.tact.answer(&said, &prompt.dice))
+        .answer(&earlier_lines, &prompt.dice)
+        .or_else(|| prompt.tact.answer(&earlier_lines, &prompt.dice))
         .map(Utterance::new)
 }
 
@@ -202,7 +217,7 @@ fn discreet_gossip(prompt: &Prompt) -> Option<Utterance> {
 }
 
 /// Awaits the line, with a timeout if the person is in crisis.
-async fn in_time(
+async fn with_crisis_timeout(
     prompt: &Prompt,
     speaking: impl Future<Output = PortResult<Utterance>>,
 ) -> PortResult<Utterance> {
@@ -215,16 +230,16 @@ async fn in_time(
         .unwrap_or_else(|_| Err(too_slow_for_crisis()))
 }
 
-/// The same for a person in crisis who reads along: words that keep coming are not cut.
-async fn in_time_by_pieces(
+/// Streams the line to a person in crisis. The timeout applies to each piece, so words that keep coming are not cut.
+async fn stream_with_crisis_timeout(
     dialect: &dyn Dialect,
     prompt: &Prompt,
     pieces: &mpsc::Sender<String>,
 ) -> PortResult<Utterance> {
-    let (sender, mut written) = mpsc::channel(pieces.max_capacity());
+    let (sender, mut receiver) = mpsc::channel(pieces.max_capacity());
     let speaking = async move { Ok(dialect.speak_in_pieces(prompt, &sender).await) };
     let passing_on = async {
-        while let Some(piece) = timeout(CRISIS_PATIENCE, written.recv()).await? {
+        while let Some(piece) = timeout(CRISIS_PATIENCE, receiver.recv()).await? {
             // This fails only if the reader has gone, and the whole utterance is returned anyway.
             let _ = pieces.send(piece).await;
         }
@@ -242,11 +257,11 @@ fn too_slow_for_crisis() -> PortError {
 #[async_trait]
 impl Dialect for DialectWithFallback {
     async fn speak(&self, prompt: &Prompt) -> PortResult<Utterance> {
-        if self.is_silent(prompt) {
+        if self.skips_first_choice(prompt) {
             return self.fall_back(prompt, false).await;
         }
         let is_scripted = matches!(self.first, FirstChoice::Scripted(_));
-        match in_time(prompt, self.dialect().speak(prompt)).await {
+        match with_crisis_timeout(prompt, self.first_dialect().speak(prompt)).await {
             Ok(said) if is_scripted && !said.is_filtered => Ok(scripted_line(prompt, said)),
             // Boxed, or the future of every scripted line would be several times as large.
             said => Box::pin(self.settle(prompt, said)).await,
@@ -254,29 +269,30 @@ impl Dialect for DialectWithFallback {
     }
 
     fn is_slow(&self) -> bool {
-        self.dialect().is_slow()
+        self.first_dialect().is_slow()
     }
 
     fn keeps_own_life_scripted(&self) -> bool {
-        self.dialect().keeps_own_life_scripted()
+        self.first_dialect().keeps_own_life_scripted()
     }
 
     fn chat_model(&self, speaker: &Character) -> Option<&dyn ChatModel> {
-        self.dialect().chat_model(speaker)
+        self.first_dialect().chat_model(speaker)
     }
 
     fn consoles(&self, prompt: &Prompt) -> bool {
-        self.dialect().consoles(prompt)
+        self.first_dialect().consoles(prompt)
     }
 
     fn shows_feelings(&self) -> bool {
         let fallback = self.fallback.as_ref();
-        self.dialect().shows_feelings() || fallback.is_some_and(|other| other.shows_feelings())
+        self.first_dialect().shows_feelings()
+            || fallback.is_some_and(|other| other.shows_feelings())
     }
 
     fn needs_memories(&self, speaker: &Character, line: &str) -> bool {
         let fallback = self.fallback.as_ref();
-        self.dialect().needs_memories(speaker, line)
+        self.first_dialect().needs_memories(speaker, line)
             || fallback.is_some_and(|other| other.needs_memories(speaker, line))
     }
 
@@ -284,7 +300,7 @@ impl Dialect for DialectWithFallback {
         self.fallback
             .as_deref()
             .into_iter()
-            .chain([self.dialect()])
+            .chain([self.first_dialect()])
             .all(|dialect| dialect.understands(prompt, person))
     }
 
@@ -297,7 +313,7 @@ impl Dialect for DialectWithFallback {
     }
 
     fn looks_back(&self) -> Option<u32> {
-        let own = self.dialect().looks_back()?;
+        let own = self.first_dialect().looks_back()?;
         match &self.fallback {
             Some(fallback) => fallback.looks_back().map(|other| other.max(own)),
             None => Some(own),
@@ -310,16 +326,21 @@ impl Dialect for DialectWithFallback {
         pieces: &mpsc::Sender<String>,
     ) -> PortResult<Utterance> {
         let is_scripted = matches!(self.first, FirstChoice::Scripted(_));
-        if is_scripted || self.is_silent(prompt) {
+        if is_scripted || self.skips_first_choice(prompt) {
             let said = self.speak(prompt).await?;
             // This fails only if the reader has gone, and the whole utterance is returned anyway.
             let _ = pieces.send(said.text.clone()).await;
             return Ok(said);
         }
         let said = if prompt.crisis.is_mentioned() {
-            Box::pin(in_time_by_pieces(self.dialect(), prompt, pieces)).await
+            Box::pin(stream_with_crisis_timeout(
+                self.first_dialect(),
+                prompt,
+                pieces,
+            ))
+            .await
         } else {
-            self.dialect().speak_in_pieces(prompt, pieces).await
+            self.first_dialect().speak_in_pieces(prompt, pieces).await
         };
         self.settle(prompt, said).await
     }

@@ -31,7 +31,7 @@ fn is_plain_word(word: &TypedWord) -> bool {
     word.plain != "to" && !ENGLISH.plan_words.contains(&word.plain) && !is_dark(word)
 }
 
-/// "I live in fear" names no home.
+/// True if the word has a clearly negative sentiment. It keeps "I live in fear" from being taken to name a home.
 pub(super) fn is_dark(word: &TypedWord) -> bool {
     SentimentIntensityAnalyzer::new()
         .polarity_scores(&word.plain)

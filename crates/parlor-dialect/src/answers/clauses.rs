@@ -44,51 +44,52 @@ pub(super) struct TypedClause {
     /// True if the line has greeted up to here.
     pub(super) follows_greeting: bool,
     pub(super) kind: ClauseKind,
-    /// The first other character that it names.
+    /// The first other character that the clause names.
     pub(super) other: Option<String>,
 }
 
 /// The names that a line may contain.
 pub(super) struct NamesAround<'a> {
-    /// Of the character who is spoken to.
+    /// The name of the character who is spoken to.
     pub(super) own: &'a str,
     /// The name of another character, given a word of it.
     pub(super) other: &'a dyn Fn(&str) -> Option<String>,
 }
 
+/// Cuts a line into clauses, without fillers and without the name of the character who is addressed.
 pub(super) fn clauses(line: &str, names: &NamesAround<'_>) -> Vec<TypedClause> {
-    let own = words_of(names.own);
+    let addressee_words = words_of(names.own);
     let line = tail(line, READ_BYTES_MAX);
-    let all: Vec<_> = tokens(line).collect();
-    let parts: Vec<_> = all
+    let all_tokens: Vec<_> = tokens(line).collect();
+    let parts: Vec<_> = all_tokens
         .split_inclusive(|token| token.kind.ends_clause())
-        .map(|part| (typed_words(line, part), asks(part)))
+        .map(|part| (typed_words(line, part), ends_with_question_mark(part)))
         .collect();
 
     // In "Oh, really?" the filler is all that is said.
-    let said = parts
+    let content_words = parts
         .iter()
         .flat_map(|(words, _)| words)
         .filter(|word| !is_filler(word));
-    let is_all_filler = without_address(said.cloned().collect(), &own)
+    let is_all_filler = without_address(content_words.cloned().collect(), &addressee_words)
         .iter()
-        .all(opens);
+        .all(is_opener);
 
     let mut clauses = Vec::new();
     for (mut words, is_asked) in parts {
         words.retain(|word| is_all_filler || !is_filler(word));
-        let words = without_address(words, &own);
+        let words = without_address(words, &addressee_words);
         if words.is_empty() {
-            // "You like jazz, Ross?"
+            // The question mark after a name belongs to the clause before it: "You like jazz, Ross?"
             if is_asked && let Some(TypedClause { kind, .. }) = clauses.last_mut() {
                 *kind = ClauseKind::Asked;
             }
             continue;
         }
-        let pieces = split(words);
+        let pieces = split_unpunctuated(words);
         let last = pieces.len() - 1;
-        for (at, words) in pieces.into_iter().enumerate() {
-            clauses.push(clause(words, at == last && is_asked, names));
+        for (index, words) in pieces.into_iter().enumerate() {
+            clauses.push(build_clause(words, index == last && is_asked, names));
         }
     }
 
@@ -103,7 +104,7 @@ pub(super) fn clauses(line: &str, names: &NamesAround<'_>) -> Vec<TypedClause> {
     clauses
 }
 
-fn asks(part: &[TextToken<'_>]) -> bool {
+fn ends_with_question_mark(part: &[TextToken<'_>]) -> bool {
     part.last()
         .is_some_and(|token| token.kind == TextTokenKind::QuestionMark)
 }
@@ -135,7 +136,10 @@ fn typed_words(line: &str, tokens: &[TextToken<'_>]) -> Vec<TypedWord> {
         if let Some(spelled) = spellings.get(&lower).or_else(|| spellings.get(&plain)) {
             words.extend(spelled.split(' ').map(TypedWord::plain));
         } else if !plain.is_empty() {
-            let plain = ENGLISH.meant_by(&plain).unwrap_or(&plain).to_owned();
+            let plain = ENGLISH
+                .corrected_spelling(&plain)
+                .unwrap_or(&plain)
+                .to_owned();
             let written = written.to_owned();
             words.push(TypedWord { plain, written });
         }
@@ -149,11 +153,11 @@ pub(super) fn text_of(words: &[TypedWord]) -> String {
 }
 
 /// Leaves out the name of whoever is addressed, unless the person says that it is theirs, too.
-fn without_address(words: Vec<TypedWord>, own: &[TypedWord]) -> Vec<TypedWord> {
+fn without_address(words: Vec<TypedWord>, addressee_words: &[TypedWord]) -> Vec<TypedWord> {
     let mut kept: Vec<TypedWord> = Vec::with_capacity(words.len());
     for word in words {
-        let is_theirs = matches!(kept.last().map(|last| &*last.plain), Some("is" | "am"));
-        if is_theirs || !own.iter().any(|part| part.plain == word.plain) {
+        let introduces_name = matches!(kept.last().map(|last| &*last.plain), Some("is" | "am"));
+        if introduces_name || !addressee_words.iter().any(|part| part.plain == word.plain) {
             kept.push(word);
         }
     }
@@ -161,32 +165,35 @@ fn without_address(words: Vec<TypedWord>, own: &[TypedWord]) -> Vec<TypedWord> {
 }
 
 /// Splits where a new clause begins without punctuation: "i am nora whats yours".
-fn split(words: Vec<TypedWord>) -> Vec<Vec<TypedWord>> {
+fn split_unpunctuated(words: Vec<TypedWord>) -> Vec<Vec<TypedWord>> {
     let mut pieces = Vec::new();
     let mut piece: Vec<TypedWord> = Vec::new();
     for (at, word) in words.iter().enumerate() {
         let before = piece.last().map_or("", |word| word.plain.as_str());
         let this = word.plain.as_str();
         let next = words.get(at + 1).map_or("", |word| word.plain.as_str());
-        let is_linked = is_asking(before) || LINKS.contains(&before);
+        let is_linked = can_begin_question(before) || LINKS.contains(&before);
+        // "I am Nora from Lisbon" is read as "I am Nora" and "I am from Lisbon".
         let is_origin = this == "from" && is_introduction(&piece);
-        let begins = match this {
+        let begins_clause = match this {
             "and" | "but" => {
-                is_asking(next)
+                can_begin_question(next)
                     || matches!(next, "i" | "my" | "we")
                     || (matches!(next, "you" | "yours") && at + 2 == words.len())
             }
             _ if matches!(before, "and" | "but") || is_linked => false,
             "i" => true,
             "my" => matches!(next, "name" | "names"),
-            "do" | "are" => next == "you" && !piece.iter().any(|word| is_asking(&word.plain)),
+            "do" | "are" => {
+                next == "you" && !piece.iter().any(|word| can_begin_question(&word.plain))
+            }
             _ => {
                 QUESTION_WORDS.contains(&this)
                     && (HELPING_VERBS.contains(&next) || matches!(next, "about" | "old"))
             }
         };
 
-        if (begins || is_origin) && !piece.is_empty() {
+        if (begins_clause || is_origin) && !piece.is_empty() {
             pieces.push(std::mem::take(&mut piece));
         }
         if is_origin {
@@ -199,7 +206,7 @@ fn split(words: Vec<TypedWord>) -> Vec<Vec<TypedWord>> {
     pieces
 }
 
-fn is_asking(word: &str) -> bool {
+fn can_begin_question(word: &str) -> bool {
     QUESTION_WORDS.contains(&word) || HELPING_VERBS.contains(&word)
 }
 
@@ -212,26 +219,30 @@ fn is_introduction(words: &[TypedWord]) -> bool {
     })
 }
 
-fn opens(word: &TypedWord) -> bool {
+fn is_opener(word: &TypedWord) -> bool {
     ENGLISH.openers.contains(&word.plain) || ENGLISH.greetings.contains(&word.plain)
 }
 
-fn clause(mut words: Vec<TypedWord>, has_mark: bool, names: &NamesAround<'_>) -> TypedClause {
-    let count = words.iter().take_while(|word| opens(word)).count();
+fn build_clause(
+    mut words: Vec<TypedWord>,
+    has_question_mark: bool,
+    names: &NamesAround<'_>,
+) -> TypedClause {
+    let count = words.iter().take_while(|word| is_opener(word)).count();
     let openers = words.drain(..count).map(|word| word.plain).collect();
     let mut other = None;
-    let mut seen = Vec::with_capacity(words.len());
+    let mut pattern_words = Vec::with_capacity(words.len());
     for word in &words {
         let name = (names.other)(&word.plain);
-        seen.push(if name.is_some() {
+        pattern_words.push(if name.is_some() {
             SOMEBODY
         } else {
             &word.plain
         });
         other = other.or(name);
     }
-    let text = seen.join(" ");
-    let kind = if has_mark || ENGLISH.asks.is_match(&text) {
+    let text = pattern_words.join(" ");
+    let kind = if has_question_mark || ENGLISH.asks.is_match(&text) {
         ClauseKind::Asked
     } else {
         ClauseKind::Stated

@@ -21,10 +21,14 @@ pub(super) struct English {
     pub(super) greetings: HashSet<String>,
     pub(super) openers: HashSet<String>,
     pub(super) not_names: HashSet<String>,
+    /// Words by which a person refers to themselves.
     pub(super) own_words: HashSet<String>,
+    /// Words that speak of what is to come.
     pub(super) plan_words: HashSet<String>,
+    /// Matches a clause that is a question even without a question mark.
     #[serde(deserialize_with = "one_pattern")]
     pub(super) asks: ClausePattern,
+    /// The questions that are offered as buttons: each one's key and its text.
     pub(super) offers: Vec<(String, String)>,
     pub(super) further_offers: Vec<(String, String)>,
     pub(super) spellings: HashMap<String, String>,
@@ -34,13 +38,14 @@ pub(super) struct English {
     pub(super) pets: HashSet<String>,
     pub(super) pastimes: HashSet<String>,
     pub(super) subject_words: HashMap<String, HashSet<String>>,
+    /// Maps a word to the synonym that stands for it.
     pub(super) same: HashMap<String, String>,
     pub(super) forms: Vec<ClauseForm>,
 }
 
 impl English {
-    /// The word that `typed` is a slip for.
-    pub(super) fn meant_by(&self, typed: &str) -> Option<&str> {
+    /// The word of which `typed` is a misspelling, if any.
+    pub(super) fn corrected_spelling(&self, typed: &str) -> Option<&str> {
         let words = self.often_mistyped.iter().map(String::as_str);
         if words.clone().any(|word| word == typed) {
             return None;
@@ -54,11 +59,20 @@ impl English {
 /// True if two neighbouring letters are swapped, or a long word has one letter wrong, missing or too many.
 fn is_slip(typed: &[u8], word: &[u8]) -> bool {
     let is_long = word.len() >= LONG_WORD_BYTES_MIN;
-    let same = typed.iter().zip(word).take_while(|(a, b)| a == b).count();
-    match (&typed[same..], &word[same..]) {
-        ([a, b, rest @ ..], [c, d, end @ ..]) if a == d && b == c && rest == end => true,
-        ([_, rest @ ..], right @ [_, end @ ..]) if is_long => {
-            rest == end || rest == right || typed[same..] == *end
+    let prefix_len = typed.iter().zip(word).take_while(|(a, b)| a == b).count();
+    let typed_rest = &typed[prefix_len..];
+    let word_rest = &word[prefix_len..];
+    match (typed_rest, word_rest) {
+        ([a, b, typed_tail @ ..], [c, d, word_tail @ ..])
+            if a == d && b == c && typed_tail == word_tail =>
+        {
+            true
+        }
+        ([_, typed_tail @ ..], [_, word_tail @ ..]) if is_long => {
+            let has_wrong_letter = typed_tail == word_tail;
+            let has_extra_letter = typed_tail == word_rest;
+            let lacks_letter = typed_rest == word_tail;
+            has_wrong_letter || has_extra_letter || lacks_letter
         }
         _ => false,
     }
@@ -72,7 +86,7 @@ pub(super) struct ClauseForm {
     pub(super) means: String,
     /// The wider question that is answered by a speaker who has no answer to `means`.
     pub(super) otherwise: Option<String>,
-    /// `None`: as a question or as a statement.
+    /// The kind of clause that the form applies to. `None` for both questions and statements.
     pub(super) when: Option<ClauseKind>,
     /// What about the person is told or asked for.
     #[serde(default)]

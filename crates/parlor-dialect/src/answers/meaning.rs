@@ -67,6 +67,7 @@ pub(super) fn meaning(
         return by_words;
     }
 
+    // The clause has hardly any words of its own, so its openers carry the meaning: "oh hi".
     forms
         .filter(|form| form.when != Some(ClauseKind::Asked) || clause.kind == ClauseKind::Asked)
         .find(|form| {
@@ -81,8 +82,8 @@ pub(super) fn meaning(
 /// What a clause means if its words have this form, and say little more.
 fn meaning_in_form(clause: &TypedClause, form: &'static ClauseForm) -> Option<ClauseMeaning> {
     let end = form.patterns.end_in(&clause.text)?;
-    let before = clause.text[..end].split_whitespace().count();
-    let after = clause.words.get(before..)?;
+    let form_word_count = clause.text[..end].split_whitespace().count();
+    let rest = clause.words.get(form_word_count..)?;
 
     let is_stated = clause.kind == ClauseKind::Stated;
     // "Will you miss me when I am gone?" asks more than "Will you miss me?"
@@ -91,20 +92,21 @@ fn meaning_in_form(clause: &TypedClause, form: &'static ClauseForm) -> Option<Cl
     let says_more = form
         .rest_max
         .or(may_say_more.then_some(REST_WORDS_MAX))
-        .is_some_and(|most| !is_plain_rest(after, most));
-    if (says_more && (is_stated || is_personal(clause))) || (is_stated && before > FORM_WORDS_MAX) {
+        .is_some_and(|words_max| !is_plain_rest(rest, words_max));
+    let is_lead_too_long = is_stated && form_word_count > FORM_WORDS_MAX;
+    if (says_more && (is_stated || is_personal(clause))) || is_lead_too_long {
         return None;
     }
 
     let mut meant = ClauseMeaning::of(form);
-    meant.form_words = before;
+    meant.form_words = form_word_count;
     match form.means.as_str() {
         "introduced" if form.is_unsure => {
             let is_greeting = clause.follows_greeting && clause.text.starts_with("i am ");
-            meant.name = Some(likely_name(after, is_greeting)?);
+            meant.name = Some(likely_name(rest, is_greeting)?);
         }
-        "introduced" => meant.name = Some(name_in(after)?),
-        "taste" | "favourite" => meant.topic = Some(topic_in(after)?),
+        "introduced" => meant.name = Some(name_in(rest)?),
+        "taste" | "favourite" => meant.topic = Some(topic_in(rest)?),
         _ => {}
     }
     Some(meant)
@@ -144,6 +146,7 @@ fn likely_name(words: &[TypedWord], is_greeting: bool) -> Option<String> {
         .iter()
         .any(|end| first.plain.ends_with(end));
     let is_alone = is_greeting && words.len() == 1 && !is_adjective;
+    // A word in "-ing" is taken for a verb, unless it is as short as the name Ming.
     let is_other_word = ENGLISH.not_names.contains(&first.plain)
         || is_dark(first)
         || (first.plain.ends_with("ing") && first.plain.len() > "Ming".len())
@@ -154,6 +157,7 @@ fn likely_name(words: &[TypedWord], is_greeting: bool) -> Option<String> {
     name_in(words)
 }
 
+/// True for a word that is capitalised like a name. A word that is all in capitals is not.
 pub(super) fn has_capital(word: &TypedWord) -> bool {
     word.written.starts_with(char::is_uppercase) && word.written.contains(char::is_lowercase)
 }

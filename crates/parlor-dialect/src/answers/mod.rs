@@ -43,7 +43,7 @@ use told::{ToldByLine, stems};
 use uuid::Uuid;
 
 /// A sentence is said this often in a talk, and no more while there is another.
-const SAID_MAX: usize = 2;
+const TIMES_SAID_MAX: usize = 2;
 /// Sentences with fewer words may come as often as they like: "And you?"
 const SENTENCE_WORDS_MIN: usize = 3;
 /// Lines that ask nothing about the speaker, so that everybody's answers suit them when their own are used up.
@@ -71,11 +71,11 @@ pub(crate) struct AnswerBook {
     /// The cast of the world's file. Characters that people made may be private.
     cast: HashMap<Slug, Arc<Character>>,
     /// Who has this word in their name; `None` if several have.
-    by_word: HashMap<String, Option<Arc<Character>>>,
+    cast_by_name_word: HashMap<String, Option<Arc<Character>>>,
     /// The names of the places, by slug.
     places: HashMap<Slug, String>,
     /// The stems of what the cast likes. A person who likes one of these says nothing grave.
-    liked: HashSet<String>,
+    liked_stems: HashSet<String>,
     /// Found out when it is first needed, because it would delay the start.
     is_english: OnceLock<bool>,
     offer_list: OnceLock<OfferList>,
@@ -111,14 +111,15 @@ impl AnswerBook {
         let mut by_word = HashMap::default();
         for character in cast.clone() {
             // A surname that the briefing gives to somebody else, who is usually the victim, names no suspect.
-            let of_others = words_of(&briefing.replace(character.name.as_str(), ""));
+            let briefing_words = words_of(&briefing.replace(character.name.as_str(), ""));
             for word in searchable(&character.name).split_whitespace() {
-                if of_others.iter().any(|other| other.plain == word) {
+                if briefing_words.iter().any(|other| other.plain == word) {
                     continue;
                 }
                 by_word
                     .entry(word.replace('\'', ""))
-                    .and_modify(|taken| *taken = None)
+                    // A word that is in several names identifies nobody.
+                    .and_modify(|owner| *owner = None)
                     .or_insert_with(|| Some(character.clone()));
             }
         }
@@ -146,11 +147,11 @@ impl AnswerBook {
             cast: cast
                 .map(|character| (character.slug.clone(), character.clone()))
                 .collect(),
-            by_word,
+            cast_by_name_word: by_word,
             places: places
                 .map(|place| (place.slug.clone(), place.name.to_string()))
                 .collect(),
-            liked: stems(&liked).map(str::to_owned).collect(),
+            liked_stems: stems(&liked).map(str::to_owned).collect(),
             is_english: OnceLock::new(),
             offer_list: OnceLock::new(),
             told_by_lines: TextCache::new(TOLD_BYTES_MAX, |told| told.bytes()),
@@ -193,13 +194,13 @@ impl AnswerBook {
 
     /// The name of somebody else who has `word` in their name: in the cast, or in the room.
     fn name_with(&self, word: &str, prompt: &Prompt) -> Option<String> {
-        let of_cast = self
-            .by_word
+        let cast_member = self
+            .cast_by_name_word
             .get(word)
             .and_then(Option::as_ref)
             .filter(|member| member.slug != prompt.speaker.slug);
         let mut present = prompt.present.iter();
-        let name = of_cast.map(|member| &member.name).or_else(|| {
+        let name = cast_member.map(|member| &member.name).or_else(|| {
             present.find(|name| name.eq_ignore_ascii_case(word) && !prompt.to.contains(name))
         })?;
         (*name != prompt.speaker.name).then(|| name.to_string())
@@ -213,7 +214,7 @@ impl AnswerBook {
     }
 
     /// The first of the world's own questions that a clause asks and the speaker can answer.
-    fn own_question(&self, clause: &TypedClause, me: &Character) -> Option<&str> {
+    fn own_question(&self, clause: &TypedClause, speaker: &Character) -> Option<&str> {
         let written = clause.words.iter().map(|word| searchable(&word.written));
         let written: Vec<_> = clause.openers.iter().cloned().chain(written).collect();
         let texts = [written.join(" "), text_of(&clause.words)];
@@ -221,20 +222,21 @@ impl AnswerBook {
             .iter()
             .flat_map(|text| self.questions.find(text).cues)
             .filter_map(|cue| self.answers.questions.keys().nth(cue.0.into()))
-            .find(|name| self.has(name, me))
+            .find(|name| self.has_answer(name, speaker))
             .map(String::as_str)
     }
 
-    fn has(&self, question: &str, me: &Character) -> bool {
+    fn has_answer(&self, question: &str, me: &Character) -> bool {
         self.answers.has(question, me)
     }
 
-    fn own(&self, question: &str, me: &Character) -> &[String] {
+    fn own_answers(&self, question: &str, me: &Character) -> &[String] {
         self.answers.own(question, me)
     }
 
-    /// The words of the symbols that every answer may use, as far as they have any.
-    fn values(&self, prompt: &Prompt, name: Option<&str>) -> Vec<(&'static str, String)> {
+    /// The symbols that every answer may use, each with its words. Symbols without words here are left out. `name` is
+    /// the name that the person has given in the talk.
+    fn symbol_values(&self, prompt: &Prompt, name: Option<&str>) -> Vec<(&'static str, String)> {
         let me = &prompt.speaker;
         let home = me.place.as_ref().and_then(|slug| self.places.get(slug));
         let friend = prompt
@@ -242,11 +244,11 @@ impl AnswerBook {
             .roll("answers.friend")
             .pick(&me.friends)
             .and_then(|slug| self.cast.get(slug));
-        let own_name = prompt.to.first().filter(|name| !name.starts_with(NAMELESS));
+        let addressee = prompt.to.first().filter(|name| !name.starts_with(NAMELESS));
         // Nobody is called by a name that is somebody else's here.
         let you = name
             .filter(|name| !self.is_name_taken(name, prompt))
-            .or(own_name.map(|name| name.as_str()))
+            .or(addressee.map(|name| name.as_str()))
             .unwrap_or(NAMELESS);
         let values = [
             ("you", Some(you.to_owned())),
@@ -269,7 +271,7 @@ impl AnswerBook {
 
     /// The answer to a point that was said least often. `None` if the speaker has none.
     fn answer(&self, point: &LinePoint, prompt: &Prompt, name: Option<&str>) -> Option<String> {
-        let mut values = self.values(prompt, name);
+        let mut values = self.symbol_values(prompt, name);
         values.extend(point.given.clone());
         if let Some((_, other)) = &point.given
             && let Some(grudge) = prompt.quarrels.against(other)
@@ -283,12 +285,14 @@ impl AnswerBook {
 
         let mut roll = prompt.dice.roll(&format!("answers/{}", point.question));
         let is_about_speaker = ABOUT_THE_SPEAKER.contains(&point.question.as_str());
-        let lifelong = Dice::new(0, Uuid::nil());
+        let fixed_dice = Dice::new(0, Uuid::nil());
 
         let mut best = None;
-        for (rank, (rules, delay)) in self.choices(point, prompt).into_iter().enumerate() {
-            let whole = rules.iter().filter(|rule| is_whole(rule, &values, prompt));
-            for (place, rule) in (0..).zip(whole) {
+        for (rank, (rules, delay)) in self.answer_lists(point, prompt).into_iter().enumerate() {
+            let usable_rules = rules
+                .iter()
+                .filter(|rule| can_be_filled(rule, &values, prompt));
+            for (position, rule) in (0..).zip(usable_rules) {
                 let Some(text) = Grammar::fill(rule, prompt, &values, &mut roll) else {
                     continue;
                 };
@@ -298,17 +302,19 @@ impl AnswerBook {
                     text
                 };
                 let times = times_said(&text, prompt);
-                let turn = match (is_about_speaker, rank) {
+                let tie_breaker = match (is_about_speaker, rank) {
                     // The first answer is the plain one, and the others add to it.
-                    (true, 0) if place == 0 && point.is_further => u64::MAX,
-                    (true, 0) => place,
-                    // Who has no answers of their own keeps to one life, and their neighbour to another.
-                    (true, _) => lifelong
+                    (true, 0) if position == 0 && point.is_further => u64::MAX,
+                    (true, 0) => position,
+                    // Fixed dice give a speaker without answers of their own the same common answer in every talk,
+                    // and different speakers different ones.
+                    (true, _) => fixed_dice
                         .roll(&format!("{}/{rule}", prompt.speaker.slug))
                         .bits(),
                     (false, _) => roll.bits(),
                 };
-                let order = (times >= SAID_MAX, times + delay, rank, turn);
+                // The least key wins: not yet worn out, then said least often, then from the better list.
+                let order = (times >= TIMES_SAID_MAX, times + delay, rank, tie_breaker);
                 if best.as_ref().is_none_or(|(least, _)| order < *least) {
                     best = Some((order, text));
                 }
@@ -341,16 +347,16 @@ impl AnswerBook {
                 .or_else(|| self.answer(&LinePoint::of("goodbye"), prompt, name));
         }
 
-        let noted = defaults::noted(question)
+        let acknowledgement = defaults::noted(question)
             .iter()
             .min_by_key(|text| times_said(text, prompt))?;
-        if question != "noted" && self.has("noted", me) {
+        if question != "noted" && self.has_answer("noted", me) {
             return self.answer(&LinePoint::of("noted"), prompt, name);
         }
         // A world without `listening` leaves all statements to its dialect.
         let listening = self.answer(&LinePoint::of("listening"), prompt, name)?;
         Some(if self.is_english() {
-            (*noted).to_owned()
+            (*acknowledgement).to_owned()
         } else {
             listening
         })
@@ -366,11 +372,12 @@ impl AnswerBook {
         self.answer(&point, prompt, None)
     }
 
-    /// The lists to choose an answer from, best first, each with how often those before it are said first.
-    fn choices(&self, point: &LinePoint, prompt: &Prompt) -> Vec<(&[String], usize)> {
+    /// The lists to choose an answer from, best first. Each comes with a delay, which is added to the number of times
+    /// that its answers were said, so that the lists before it are used that often first.
+    fn answer_lists(&self, point: &LinePoint, prompt: &Prompt) -> Vec<(&[String], usize)> {
         let question = point.question.as_str();
         let me = &*prompt.speaker;
-        let own = self.own(question, me);
+        let own = self.own_answers(question, me);
         let common = self.answers.everybody.to(question);
         if prompt
             .reaction()
@@ -383,16 +390,17 @@ impl AnswerBook {
             return vec![(own, 0), (common, 0)];
         }
         if SMALL_TALK.contains(&question) {
-            return vec![(own, 0), (common, SAID_MAX)];
+            return vec![(own, 0), (common, TIMES_SAID_MAX)];
         }
         let common = if own.is_empty() { common } else { &[] };
-        let again = [self.own("again", me), self.answers.everybody.to("again")];
-        vec![(own, 0), (common, 0), (again[0], 1), (again[1], 1)]
+        let own_again = self.own_answers("again", me);
+        let common_again = self.answers.everybody.to("again");
+        vec![(own, 0), (common, 0), (own_again, 1), (common_again, 1)]
     }
 }
 
 /// False for an answer with a symbol that has no words here.
-fn is_whole(rule: &str, values: &[(&str, &str)], prompt: &Prompt) -> bool {
+fn can_be_filled(rule: &str, values: &[(&str, &str)], prompt: &Prompt) -> bool {
     let me = &prompt.speaker;
     let symbols = ["home", "here", "friend", "told", "like", "catchphrase"];
     symbols.into_iter().all(|symbol| {
@@ -471,20 +479,22 @@ impl AnsweringDialect {
         }
 
         let line = prompt.heard()?;
-        let goes_on = *task != ChatTask::Answer || line.from == prompt.speaker.name;
-        let is_further_line = goes_on || !prompt.to.contains(&line.from);
+        let is_speaking_on = *task != ChatTask::Answer || line.from == prompt.speaker.name;
+        let is_further_line = is_speaking_on || !prompt.to.contains(&line.from);
+        // If the person's last line was not understood, a further line is only attentive as well.
         if is_further_line && !prompt.to.iter().all(|to| self.understands(prompt, to)) {
             return self
                 .book
                 .answer(&LinePoint::of("listening"), prompt, None)
                 .map(Utterance::new);
         }
-        if goes_on {
+        if is_speaking_on {
             return None;
         }
 
         let grammar = self.grammar.as_deref();
         let heard = HeardLine::of(&self.book, prompt, &line.from)?;
+        // The grammar has lines for grief, and only an exact question takes precedence over them.
         if heard.exact_point().is_none()
             && grammar.is_some_and(|grammar| grammar.hears_grief(prompt))
         {
@@ -493,14 +503,14 @@ impl AnsweringDialect {
 
         let mut points = heard.points();
         // What a grammar says on a subject is about the speaker, so it answers no other kind of question.
-        let is_open = points == [LinePoint::of("unknown")] && heard.is_about_speaker();
-        if (points.is_empty() || is_open) && !heard.needs_caution() {
+        let is_open_question = points == [LinePoint::of("unknown")] && heard.is_about_speaker();
+        if (points.is_empty() || is_open_question) && !heard.needs_caution() {
             let slug = prompt.speaker.slug.as_str();
-            let own = grammar
+            let grammar_line = grammar
                 .filter(|grammar| grammar.has_reply_to(&line.text, slug))
                 .and_then(|grammar| grammar.line(prompt));
-            if let Some(own) = own.filter(|own| times_said(own, prompt) == 0) {
-                return Some(Utterance::new(own));
+            if let Some(text) = grammar_line.filter(|text| times_said(text, prompt) == 0) {
+                return Some(Utterance::new(text));
             }
         }
         if points.is_empty() {
@@ -508,18 +518,18 @@ impl AnsweringDialect {
         }
 
         let name = heard.told.name.as_deref();
-        let mut said: Vec<_> = points
+        let mut answers: Vec<_> = points
             .iter()
             .filter_map(|point| self.book.answer(point, prompt, name))
             .collect();
-        said.dedup();
-        if said.is_empty() {
+        answers.dedup();
+        if answers.is_empty() {
             return None;
         }
 
-        let mut said = Utterance::new(said.join(" "));
-        said.marks.is_unmatched = points.iter().any(LinePoint::is_unmatched);
-        Some(said)
+        let mut utterance = Utterance::new(answers.join(" "));
+        utterance.marks.is_unmatched = points.iter().any(LinePoint::is_unmatched);
+        Some(utterance)
     }
 }
 

@@ -13,11 +13,11 @@ use parlor_world::Prompt;
 use parlor_world::answers::ABOUT;
 
 /// How many questions are offered at a time.
-const OFFERED: usize = 3;
+const OFFERS_MAX: usize = 3;
 /// A talk's first questions are drawn from this many at the top of the list. Each line of the person adds as many.
 const CHOICE_PER_LINE: usize = 5;
 /// How many of the usual questions come before the world's own.
-const FOR_STRANGERS: usize = 8;
+const LEADING_USUAL_OFFERS: usize = 8;
 
 pub(super) struct Offer {
     text: String,
@@ -34,7 +34,7 @@ pub(super) struct OfferList {
 impl OfferList {
     /// A phrase of the world's `[questions]` is offered if it ends with a question mark. It replaces the usual wording.
     pub(super) fn of(book: &AnswerBook) -> Self {
-        let mut own: Vec<_> = book
+        let mut world_offers: Vec<_> = book
             .answers
             .questions
             .iter()
@@ -62,7 +62,7 @@ impl OfferList {
             all.extend(
                 usual
                     .chain(further)
-                    .filter(|offer| own.iter().all(|other| other.point != offer.point)),
+                    .filter(|offer| world_offers.iter().all(|other| other.point != offer.point)),
             );
 
             let mut cast: Vec<_> = book.cast.values().collect();
@@ -71,14 +71,14 @@ impl OfferList {
                 let point = LinePoint::with(QUARREL_QUESTION, "other", other.name.to_string());
                 Offer::new(&format!("Why are you cross with {}?", other.name), point)
             }));
-            own.extend(cast.into_iter().map(|other| {
+            world_offers.extend(cast.into_iter().map(|other| {
                 let question = format!("{ABOUT}{}", other.slug);
                 let point = LinePoint::with(&question, "other", other.name.to_string());
                 Offer::new(&format!("What do you think of {}?", other.name), point)
             }));
         }
-        let place = FOR_STRANGERS.min(all.len());
-        all.splice(place..place, own);
+        let insert_at = LEADING_USUAL_OFFERS.min(all.len());
+        all.splice(insert_at..insert_at, world_offers);
 
         let texts = all.iter().map(|offer| offer.text.clone());
         Self {
@@ -103,6 +103,8 @@ impl Offer {
         })
     }
 
+    /// True if `point`, from one of the person's lines, already covers this offer. Any question about a character
+    /// covers all offers about that character.
     fn is_asked_by(&self, point: &LinePoint) -> bool {
         match &self.point.given {
             Some(other) => point.given.as_ref() == Some(other),
@@ -132,8 +134,9 @@ impl AnswerBook {
             "talking-about" if prompt.topic.is_none() => false,
             QUARREL_QUESTION if !offer.is_about_grudge(prompt) => false,
             _ if question.strip_prefix(ABOUT) == Some(me.slug.as_str()) => false,
-            _ if offer.point.is_further => self.own(question, me).len() > 1,
-            _ => self.has(question, me),
+            // A further question needs an answer beyond the first, plain one.
+            _ if offer.point.is_further => self.own_answers(question, me).len() > 1,
+            _ => self.has_answer(question, me),
         }
     }
 
@@ -147,54 +150,57 @@ impl AnswerBook {
             .map(|line| HeardLine::alone(self, prompt, line))
             .collect();
         let asked: Vec<_> = heard.iter().map(HeardLine::own_points).collect();
-        let latest = asked.last().copied().unwrap_or_default();
+        let latest_points = asked.last().copied().unwrap_or_default();
         let latest_answer = latest_answer(prompt).map_or_else(String::new, searchable);
 
-        // What the script has missed may have been grave.
+        // A line that the script did not understand may have been grave, so no joke is offered after one.
         let may_joke =
             matches!(prompt.tact, Tact::Usual) && !heard.iter().any(HeardLine::is_guessed);
 
-        let mut open = Vec::new();
+        let mut candidates = Vec::new();
         for offer in &self.offer_list().all {
-            let is_due =
-                !offer.point.is_further || latest.contains(&LinePoint::of(&offer.point.question));
+            // A further question is offered only right after its plain one.
+            let is_due = !offer.point.is_further
+                || latest_points.contains(&LinePoint::of(&offer.point.question));
             let mut asked_points = asked.iter().copied().flatten();
             if is_due
                 && (may_joke || offer.point.question != "joke")
                 && self.can_answer(offer, prompt)
                 && !asked_points.any(|point| offer.is_asked_by(point))
             {
-                open.push(offer);
+                candidates.push(offer);
             }
         }
-        open.sort_by_key(|offer| self.has_shared_answer(offer, prompt));
+        candidates.sort_by_key(|offer| self.has_shared_answer(offer, prompt));
 
         // While they have a quarrel with somebody, every question about that one gets the same answer.
-        let quarrel = open
+        let quarrel = candidates
             .iter()
             .copied()
             .find(|offer| offer.point.question == QUARREL_QUESTION);
-        open.retain(|offer| quarrel.is_none() || !offer.is_about_grudge(prompt));
-        let follow_up = open
+        candidates.retain(|offer| quarrel.is_none() || !offer.is_about_grudge(prompt));
+        let follow_up = candidates
             .iter()
             .position(|offer| {
                 self.takes_up(offer, &latest_answer) && self.has_new_answer(offer, prompt)
             })
-            .map(|place| open.remove(place));
+            .map(|index| candidates.remove(index));
 
-        let choice = (CHOICE_PER_LINE * (asked.len() + 1)).min(open.len());
+        // Only the top of the list is shuffled, and that part grows with each line of the person.
+        let shuffled_count = (CHOICE_PER_LINE * (asked.len() + 1)).min(candidates.len());
         let mut roll = prompt.dice.roll(&format!("offers/{}", prompt.speaker.slug));
-        open[..choice]
+        candidates[..shuffled_count]
             .sort_by_cached_key(|offer| (self.has_shared_answer(offer, prompt), roll.bits()));
 
         quarrel
             .into_iter()
             .chain(follow_up)
             .chain(
-                open.into_iter()
+                candidates
+                    .into_iter()
                     .filter(|offer| self.has_new_answer(offer, prompt)),
             )
-            .take(OFFERED)
+            .take(OFFERS_MAX)
             .map(|offer| offer.text.clone())
             .collect()
     }
@@ -208,7 +214,7 @@ impl AnswerBook {
     /// True if the speaker has no answer of their own to the offer.
     fn has_shared_answer(&self, offer: &Offer, prompt: &Prompt) -> bool {
         let question = &offer.point.question;
-        question != "talking-about" && self.own(question, &prompt.speaker).is_empty()
+        question != "talking-about" && self.own_answers(question, &prompt.speaker).is_empty()
     }
 
     /// True if an offer goes on from the latest answer, or asks about somebody or something that it mentions.
@@ -231,11 +237,11 @@ impl AnswerBook {
 
 /// What the speaker said first after the person's latest line.
 fn latest_answer(prompt: &Prompt) -> Option<&str> {
-    let asked = prompt
+    let question_index = prompt
         .memory
         .iter()
         .rposition(|line| prompt.to.contains(&line.from))?;
-    let answer = prompt.memory[asked..]
+    let answer = prompt.memory[question_index..]
         .iter()
         .find(|line| line.from == prompt.speaker.name)?;
     Some(&answer.text)

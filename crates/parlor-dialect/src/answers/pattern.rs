@@ -37,7 +37,7 @@ impl ClausePattern {
     }
 }
 
-/// Over bytes: classes of all Unicode take longest to compile, and words end at a blank anyway.
+/// Compiles for bytes, because Unicode classes take longest to compile, and words end at a blank anyway.
 fn compile(source: &str) -> DFA {
     let bytes = syntax::Config::new().unicode(false).utf8(false);
     DFA::builder()

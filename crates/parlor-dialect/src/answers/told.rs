@@ -126,7 +126,7 @@ impl ToldByLine {
         }
     }
 
-    /// About how much memory it takes.
+    /// An estimate of its size in memory, for the cache.
     pub(super) fn bytes(&self) -> usize {
         let bytes = self.statements.iter().map(|statement| match statement {
             ToldByClause::Name(name) => name.len(),
@@ -160,7 +160,7 @@ impl ToldSoFar {
         for statement in &line.statements {
             match statement {
                 ToldByClause::Name(name) => self.set_name(name.clone()),
-                ToldByClause::Detail(detail) => self.keep(PersonDetail::clone(detail)),
+                ToldByClause::Detail(detail) => self.store_detail(PersonDetail::clone(detail)),
                 ToldByClause::Other { words, may_tell } => {
                     self.doubt_what_is_touched(words);
                     self.may_have_missed |= may_tell;
@@ -178,12 +178,12 @@ impl ToldSoFar {
 
     pub(super) fn set_name(&mut self, name: String) {
         let wording = format!("your name is {name}");
-        self.keep(PersonDetail::new("name", wording, Vec::new()));
+        self.store_detail(PersonDetail::new("name", wording, Vec::new()));
         self.name = Some(name);
     }
 
     /// A detail replaces the earlier one of its subject. A person may have pets of several kinds.
-    fn keep(&mut self, detail: PersonDetail) {
+    fn store_detail(&mut self, detail: PersonDetail) {
         self.details.retain(|old| {
             let is_other_pet = old.subject == "pets" && old.stems.first() != detail.stems.first();
             old.subject != detail.subject || is_other_pet
@@ -191,6 +191,7 @@ impl ToldSoFar {
         self.details.push(detail);
     }
 
+    /// Puts in doubt each detail that has a cue among `words`, which are sorted hashes.
     fn doubt_what_is_touched(&mut self, words: &[u64]) {
         for detail in &mut self.details {
             let mut cues = detail.cues.iter();
@@ -202,7 +203,8 @@ impl ToldSoFar {
     pub(super) fn recall(&self, form: &ClauseForm, question: &TypedClause) -> RememberedDetail {
         let wanted: Vec<_> = stems(&question.words).collect();
 
-        let found = if !form.subjects.is_empty() {
+        // A question asks for a subject, for everything that is known, or for whatever has its words.
+        let matching = if !form.subjects.is_empty() {
             Vec::from_iter(form.subjects.iter().find_map(|subject| {
                 self.details
                     .iter()
@@ -221,13 +223,16 @@ impl ToldSoFar {
             )
         };
 
-        // The answer for a missing name asks for it, and claims nothing.
-        if found.is_empty() && (!self.may_have_missed || form.subjects == ["name"]) {
+        // A missing name never counts as in doubt, because its answer only asks for the name and claims nothing.
+        if matching.is_empty() && (!self.may_have_missed || form.subjects == ["name"]) {
             RememberedDetail::NotTold
-        } else if found.is_empty() || found.iter().any(|detail| detail.is_in_doubt) {
+        } else if matching.is_empty() || matching.iter().any(|detail| detail.is_in_doubt) {
             RememberedDetail::InDoubt
         } else {
-            let wordings: Vec<_> = found.iter().map(|detail| detail.wording.as_str()).collect();
+            let wordings: Vec<_> = matching
+                .iter()
+                .map(|detail| detail.wording.as_str())
+                .collect();
             RememberedDetail::Known(wordings.join(" and "))
         }
     }
@@ -263,17 +268,26 @@ fn detail_in(
             format!("a {kind} called {}", name_in(value)?)
         }
         "work" if matches!(link.as_str(), "a" | "an") => {
-            let is_job = ENGLISH.jobs.contains(&last.plain);
-            is_job.then(|| format!("{link} {}", written(value)))?
+            if !ENGLISH.jobs.contains(&last.plain) {
+                return None;
+            }
+            format!("{link} {}", join_as_written(value))
         }
         "work" => {
             let is_workplace = ENGLISH.workplaces.contains(&last.plain) || is_proper_name(value);
-            is_workplace.then(|| format!("{link} {}", written(value)))?
+            if !is_workplace {
+                return None;
+            }
+            format!("{link} {}", join_as_written(value))
         }
         _ => {
             // Somebody who writes "i" does not capitalise their town either.
-            let is_bare = value.len() == 1 && lead[0].written == "i" && !is_stop_word(&last.plain);
-            (is_proper_name(value) || is_bare).then(|| written(value))?
+            let is_lowercase_name =
+                value.len() == 1 && lead[0].written == "i" && !is_stop_word(&last.plain);
+            if !is_proper_name(value) && !is_lowercase_name {
+                return None;
+            }
+            join_as_written(value)
         }
     };
 
@@ -301,7 +315,7 @@ fn is_abbreviation(word: &TypedWord) -> bool {
     word.written.len() <= 3 && word.written.chars().all(|c| c.is_ascii_uppercase())
 }
 
-fn written(words: &[TypedWord]) -> String {
+fn join_as_written(words: &[TypedWord]) -> String {
     let words: Vec<_> = words.iter().map(|word| word.written.as_str()).collect();
     words.join(" ")
 }

@@ -20,13 +20,13 @@ pub(super) fn problems(grammar: &Grammar) -> Vec<String> {
             ));
         }
         for (number, rule) in symbol.rules.iter().enumerate() {
-            let place = format!("symbol '{name}', rule {}", number + 1);
+            let location = format!("symbol '{name}', rule {}", number + 1);
             each_node(rule, &mut |node| {
                 let symbol = node
                     .symbol()
                     .and_then(|id| unknown_symbol(grammar, id, &pushed));
                 let found = symbol.into_iter().chain(unknown_modifiers(node));
-                problems.extend(found.map(|problem| format!("{place}: {problem}")));
+                problems.extend(found.map(|problem| format!("{location}: {problem}")));
             });
         }
         problems.extend(unknown_cue(grammar, name));
@@ -37,7 +37,7 @@ pub(super) fn problems(grammar: &Grammar) -> Vec<String> {
                 .to_owned(),
         );
     }
-    problems.extend(endless(grammar, &pushed));
+    problems.extend(endless_symbols(grammar, &pushed));
     problems.truncate(PROBLEMS_MAX);
     problems
 }
@@ -80,7 +80,7 @@ fn unknown_symbol(grammar: &Grammar, id: SymbolId, pushed: &HashSet<SymbolId>) -
     let known = grammar
         .defined()
         .map(|(id, _)| grammar.name(id))
-        .chain(given::ALL.iter().map(|g| g.0));
+        .chain(given::ALL.iter().map(|(name, ..)| *name));
     let name = grammar.name(id);
     let help = nearest(name, known).map_or_else(
         || "give it rules, or write \\# for the character".to_owned(),
@@ -105,23 +105,28 @@ pub(super) fn pushed_symbols(grammar: &Grammar) -> HashSet<SymbolId> {
 }
 
 /// Reports symbols that never terminate, because each of their rules leads to such a symbol.
-fn endless(grammar: &Grammar, pushed: &HashSet<SymbolId>) -> Vec<String> {
-    let mut ending: HashSet<SymbolId> = pushed.clone();
+fn endless_symbols(grammar: &Grammar, pushed: &HashSet<SymbolId>) -> Vec<String> {
+    let mut terminating: HashSet<SymbolId> = pushed.clone();
+    // Adds the symbols that have a terminating rule, until a pass finds no new one.
     loop {
-        let before = ending.len();
+        let before = terminating.len();
         for (id, symbol) in grammar.defined() {
-            if !ending.contains(&id) && symbol.rules.iter().any(|rule| ends(grammar, rule, &ending))
+            if !terminating.contains(&id)
+                && symbol
+                    .rules
+                    .iter()
+                    .any(|rule| rule_terminates(grammar, rule, &terminating))
             {
-                ending.insert(id);
+                terminating.insert(id);
             }
         }
-        if ending.len() == before {
+        if terminating.len() == before {
             break;
         }
     }
     grammar
         .defined()
-        .filter(|(id, symbol)| !ending.contains(id) && !symbol.rules.is_empty())
+        .filter(|(id, symbol)| !terminating.contains(id) && !symbol.rules.is_empty())
         .map(|(id, _)| {
             let name = grammar.name(id);
             format!("the symbol '{name}' can never end: every rule of it leads back to itself (add one that does not)")
@@ -129,25 +134,26 @@ fn endless(grammar: &Grammar, pushed: &HashSet<SymbolId>) -> Vec<String> {
         .collect()
 }
 
-fn ends(grammar: &Grammar, rule: &Rule, ending: &HashSet<SymbolId>) -> bool {
+/// True if every symbol that the rule uses is known to terminate.
+fn rule_terminates(grammar: &Grammar, rule: &Rule, terminating: &HashSet<SymbolId>) -> bool {
     let mut all_end = true;
     each_node(rule, &mut |node| {
         if let Some(id) = node.symbol() {
             // An unknown symbol or an empty list is reported separately, so treat it as terminating.
-            all_end &= ending.contains(&id) || grammar.symbol(id).rules.is_empty();
+            all_end &= terminating.contains(&id) || grammar.symbol(id).rules.is_empty();
         }
     });
     all_end
 }
 
 /// Visits every node of a rule, including those inside actions. The parser bounds the depth.
-pub(super) fn each_node<'a>(rule: &'a [RuleNode], see: &mut dyn FnMut(&'a RuleNode)) {
+pub(super) fn each_node<'a>(rule: &'a [RuleNode], visit: &mut dyn FnMut(&'a RuleNode)) {
     for node in rule {
-        see(node);
+        visit(node);
         for action in node.actions() {
             match action {
-                Action::Push(_, rules) => rules.iter().for_each(|rule| each_node(rule, see)),
-                Action::Run(rule) => each_node(rule, see),
+                Action::Push(_, rules) => rules.iter().for_each(|rule| each_node(rule, visit)),
+                Action::Run(rule) => each_node(rule, visit),
                 Action::Pop(_) => {}
             }
         }

@@ -2,7 +2,7 @@
 
 use super::Grammar;
 use super::given::Facts;
-use super::modifier::{BYTES_MAX, add};
+use super::modifier::{BYTES_MAX, push_limited};
 use super::parse::{Action, RuleNode, SymbolId, Tag};
 use parlor_model::process::dice::Roll;
 
@@ -36,7 +36,7 @@ impl<'a> Expansion<'a> {
     }
 
     pub(super) fn run(mut self, origin: SymbolId) -> String {
-        self.symbol(origin, 0);
+        self.expand_symbol(origin, 0);
         self.out
     }
 
@@ -45,7 +45,8 @@ impl<'a> Expansion<'a> {
         self.saved.push((symbol, vec![words.to_owned()]));
     }
 
-    fn exhausted(&mut self, depth: u32) -> bool {
+    /// Counts a step, and returns true if the expansion has reached one of its limits.
+    fn step_exceeds_limits(&mut self, depth: u32) -> bool {
         self.steps += 1;
         depth > DEPTH_MAX || self.steps > STEPS_MAX || self.out.len() >= BYTES_MAX
     }
@@ -53,26 +54,26 @@ impl<'a> Expansion<'a> {
     /// Appends words, up to the line's length limit.
     fn say(&mut self, words: &str) {
         let start = self.out.len();
-        add(&mut self.out, words);
+        push_limited(&mut self.out, words);
         self.steps += (self.out.len() - start) / STEP_BYTES;
     }
 
-    fn rule(&mut self, nodes: &'a [RuleNode], depth: u32) {
+    fn expand_rule(&mut self, nodes: &'a [RuleNode], depth: u32) {
         for node in nodes {
             match node {
                 RuleNode::Text(text) => self.say(text),
-                RuleNode::Symbol(symbol) => self.symbol(*symbol, depth + 1),
-                RuleNode::Tag(tag) => self.tag(tag, depth + 1),
+                RuleNode::Symbol(symbol) => self.expand_symbol(*symbol, depth + 1),
+                RuleNode::Tag(tag) => self.expand_tag(tag, depth + 1),
                 RuleNode::Act(action) => {
-                    self.act(action, depth + 1);
+                    self.run_action(action, depth + 1);
                 }
             }
         }
     }
 
     /// Pushed values take priority, then the prompt's, then the grammar's own rules.
-    fn symbol(&mut self, id: SymbolId, depth: u32) {
-        if self.exhausted(depth) {
+    fn expand_symbol(&mut self, id: SymbolId, depth: u32) {
+        if self.step_exceeds_limits(depth) {
             return;
         }
         if let Some((_, words)) = self.saved.iter().rev().find(|(saved, _)| *saved == id) {
@@ -89,10 +90,10 @@ impl<'a> Expansion<'a> {
         }
         match symbol.rules.as_slice() {
             [] => self.without_rules(id),
-            [only] => self.rule(only, depth),
+            [only] => self.expand_rule(only, depth),
             many => {
                 let rule = &many[self.roll.below(many.len())];
-                self.rule(rule, depth);
+                self.expand_rule(rule, depth);
             }
         }
     }
@@ -108,20 +109,22 @@ impl<'a> Expansion<'a> {
         }
     }
 
-    fn tag(&mut self, tag: &'a Tag, depth: u32) {
-        let pushed: Vec<_> = tag
-            .actions
-            .iter()
-            .filter_map(|action| self.act(action, depth))
-            .collect();
+    fn expand_tag(&mut self, tag: &'a Tag, depth: u32) {
+        // What a tag's actions push lasts only until the end of the tag.
+        let mut pushed = Vec::new();
+        for action in &tag.actions {
+            if let Some(symbol) = self.run_action(action, depth) {
+                pushed.push(symbol);
+            }
+        }
         let start = self.out.len();
         if let Some(symbol) = tag.symbol {
-            self.symbol(symbol, depth);
+            self.expand_symbol(symbol, depth);
         }
         if !tag.modifiers.is_empty() {
             let mut words = self.out.split_off(start);
             for modifier in &tag.modifiers {
-                if self.exhausted(depth) {
+                if self.step_exceeds_limits(depth) {
                     break;
                 }
                 words = modifier.apply(&words);
@@ -134,15 +137,15 @@ impl<'a> Expansion<'a> {
     }
 
     /// Runs an action and returns the symbol it pushed, if any.
-    fn act(&mut self, action: &'a Action, depth: u32) -> Option<SymbolId> {
-        if self.exhausted(depth) {
+    fn run_action(&mut self, action: &'a Action, depth: u32) -> Option<SymbolId> {
+        if self.step_exceeds_limits(depth) {
             return None;
         }
         match action {
             Action::Push(symbol, rules) => {
                 let mut words = Vec::new();
                 for rule in rules {
-                    if self.exhausted(depth) {
+                    if self.step_exceeds_limits(depth) {
                         break;
                     }
                     words.push(self.expand_apart(rule, depth));
@@ -167,7 +170,7 @@ impl<'a> Expansion<'a> {
     /// Expands a rule without adding it to the line.
     fn expand_apart(&mut self, rule: &'a [RuleNode], depth: u32) -> String {
         let start = self.out.len();
-        self.rule(rule, depth);
+        self.expand_rule(rule, depth);
         self.out.split_off(start)
     }
 }

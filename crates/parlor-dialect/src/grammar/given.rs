@@ -104,7 +104,7 @@ impl<'a> Facts<'a> {
     /// skipped.
     pub(super) fn before(&self) -> Option<String> {
         let (last, earlier) = self.prompt.memory.split_last()?;
-        let now = self.keyword();
+        let current_keyword = self.keyword();
         earlier
             .iter()
             .filter(|line| {
@@ -112,7 +112,7 @@ impl<'a> Facts<'a> {
             })
             .filter(|line| self.prompt.may_bring_up(line))
             .filter_map(|line| self.keyword_in(&line.text))
-            .find(|word| Some(word) != now.as_ref())
+            .find(|word| Some(word) != current_keyword.as_ref())
     }
 
     /// The grudge that the line is about, if it is part of a quarrel.
@@ -127,15 +127,17 @@ impl<'a> Facts<'a> {
     }
 
     /// True if the recalled line was angry and came from the addressee.
-    pub(super) fn has_grudge(&self, angry: f64) -> bool {
-        self.recalled()
-            .is_some_and(|line| line.sentiment <= angry && self.prompt.to.contains(&line.from))
+    pub(super) fn has_grudge(&self, angry_sentiment: f64) -> bool {
+        self.recalled().is_some_and(|line| {
+            line.sentiment <= angry_sentiment && self.prompt.to.contains(&line.from)
+        })
     }
 
     fn keyword(&self) -> Option<String> {
         self.keyword_in(heard(self.prompt)?)
     }
 
+    /// The most distinctive word of a line. In a talk with a person, it must look like a noun.
     fn keyword_in(&self, line: &str) -> Option<String> {
         if self.prompt.chat.is_some() {
             noun_of(line, &self.names())
@@ -156,21 +158,23 @@ impl<'a> Facts<'a> {
         let here = self.prompt.present.iter().map(Name::as_str);
         let quoted = self.quote().map(|quote| quote.who.as_str());
         here.chain(quoted)
-            .find(|name| self.is_other(name))
+            .find(|name| self.is_third_person(name))
             .or_else(|| self.mentioned())
     }
 
+    /// The third person of the latest line that has one: somebody whom it names, or else its speaker.
     fn mentioned(&self) -> Option<&'a str> {
         self.prompt.memory.iter().rev().find_map(|line| {
             let named = self.grammar.cast.iter().map(Name::as_str).find(|name| {
-                self.is_other(name)
+                self.is_third_person(name)
                     && super::words::words(&line.text).any(|word| word.text == *name)
             });
-            named.or_else(|| Some(line.from.as_str()).filter(|from| self.is_other(from)))
+            named.or_else(|| Some(line.from.as_str()).filter(|from| self.is_third_person(from)))
         })
     }
 
-    fn is_other(&self, name: &str) -> bool {
+    /// True if `name` is neither the speaker nor an addressee.
+    fn is_third_person(&self, name: &str) -> bool {
         let addressed = match self.prompt.to.as_slice() {
             [] => self.prompt.heard().is_some_and(|line| line.from == name),
             to => to.iter().any(|you| you == name),
@@ -178,6 +182,7 @@ impl<'a> Facts<'a> {
         name != self.prompt.speaker.name && !addressed
     }
 
+    /// All the names that may occur in a line, which are never keywords.
     fn names(&self) -> Vec<&'a str> {
         let prompt = self.prompt;
         let here = prompt.to.iter().chain(&prompt.present);

@@ -115,6 +115,7 @@ struct Symbol {
     rules: Vec<Rule>,
     /// The grammar lists this symbol, with or without rules.
     defined: bool,
+    /// Set if the symbol has the name of one that the prompt provides.
     given: Option<PromptSymbol>,
 }
 
@@ -171,7 +172,7 @@ impl Grammar {
         };
         let origin = self
             .consolation(prompt)
-            .or_else(|| self.origin(prompt, &facts))?;
+            .or_else(|| self.start_symbol(prompt, &facts))?;
         let mut roll = prompt.dice.roll("dialect.grammar");
         let mut draw = || tidy(Expansion::new(self, Some(facts), &mut roll).run(origin));
         let mut line = draw();
@@ -212,23 +213,27 @@ impl Grammar {
         let without_cues = self
             .entrances
             .find(&[Occasion::Reply], &[], slug, &|_| true);
+        // The results differ only if one of the cues has an entrance of its own.
         with_cues != without_cues
     }
 
-    fn origin(&self, prompt: &Prompt, facts: &Facts<'_>) -> Option<SymbolId> {
+    /// The symbol at which the line for a prompt begins.
+    fn start_symbol(&self, prompt: &Prompt, facts: &Facts<'_>) -> Option<SymbolId> {
         let occasions = occasions_of(prompt);
         if let Some(entrance) = self.quarrel_entrance(prompt, occasions) {
             return Some(entrance);
         }
 
-        let found = self.cues_heard(prompt);
+        let analysis = self.cues_heard(prompt);
         let slug = prompt.speaker.slug.as_str();
+        let is_cue_on = |cue: CueId| {
+            // The built-in cues have the first ids.
+            let built_in = BUILT_IN_CUES.get(usize::from(cue.0));
+            analysis.cues.contains(&cue)
+                || built_in.is_some_and(|(_, built_in)| is_on(*built_in, prompt, facts))
+        };
         self.entrances
-            .find(occasions, &with_built_in(&found), slug, &|cue| {
-                let built_in = BUILT_IN_CUES.get(usize::from(cue.0));
-                found.cues.contains(&cue)
-                    || built_in.is_some_and(|(_, built_in)| is_on(*built_in, prompt, facts))
-            })
+            .find(occasions, &with_built_in(&analysis), slug, &is_cue_on)
     }
 
     fn compile(sheet: &[(String, Vec<String>)]) -> Result<Self, InvalidGrammar> {
@@ -248,7 +253,7 @@ impl Grammar {
             symbol.rules = rules;
             symbol.defined = true;
         }
-        if published::is_published(&grammar) {
+        if published::is_plain_tracery(&grammar) {
             grammar.keep_to_tracery();
             return Ok(grammar);
         }
@@ -277,7 +282,7 @@ impl Grammar {
         let mut faults = Vec::new();
         let mut compiled = Vec::with_capacity(sheet.len());
         for (name, rules) in sheet {
-            let id = self.names.id(name);
+            let id = self.names.intern(name);
             let mut trees = Vec::with_capacity(rules.len());
             for (number, rule) in rules.iter().enumerate() {
                 match parse::parse_rule(rule, &mut self.names) {
@@ -304,7 +309,10 @@ impl Grammar {
             let Some(cue) = name.strip_prefix("cue:") else {
                 continue;
             };
-            let id = self.cue(cue).map_or_else(|| self.new_cue(cue), Ok)?;
+            let id = match self.cue(cue) {
+                Some(id) => id,
+                None => self.new_cue(cue)?,
+            };
             for phrase in phrases {
                 self.cue_index.add(phrase, id);
             }
@@ -326,12 +334,16 @@ impl Grammar {
             if name == ORIGIN {
                 self.entrances.origin = Some(id);
             } else if let Some(entrance) = EntranceName::read(name) {
-                let cue = entrance.cue.map(|cue| self.cue(cue));
-                // An unknown cue is never on. The grammar check reports it.
-                if cue != Some(None) {
-                    self.entrances
-                        .add(entrance.occasion, cue.flatten(), entrance.slug, id);
-                }
+                let cue = match entrance.cue {
+                    Some(cue_name) => match self.cue(cue_name) {
+                        Some(cue) => Some(cue),
+                        // An unknown cue is never on. The grammar check reports it.
+                        None => continue,
+                    },
+                    None => None,
+                };
+                self.entrances
+                    .add(entrance.occasion, cue, entrance.slug, id);
             }
         }
     }
@@ -370,14 +382,13 @@ fn occasions_of(prompt: &Prompt) -> &'static [Occasion] {
 }
 
 /// The cues matched in the line plus all built-in ones, in priority order.
-fn with_built_in(found: &LineAnalysis) -> Vec<CueId> {
-    let mut cues = found.cues.clone();
+fn with_built_in(analysis: &LineAnalysis) -> Vec<CueId> {
+    let mut cues = analysis.cues.clone();
     for (number, (_, built_in)) in (0..).zip(BUILT_IN_CUES) {
-        let first = usize::from(found.phrase_last);
         let at = match built_in {
             BuiltInCue::Grudge => 0,
-            // After the grudge.
-            BuiltInCue::Angry => first + 1,
+            // Anger ranks after the grudge, and after a phrase in the last sentence if there is one.
+            BuiltInCue::Angry => usize::from(analysis.has_final_phrase) + 1,
             _ => cues.len(),
         };
         cues.insert(at, CueId(number));

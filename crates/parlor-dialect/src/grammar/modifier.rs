@@ -51,7 +51,7 @@ impl Modifier {
             Self::Replace(old, new) => replace(text, old, new),
             Self::Unknown(name) => {
                 let mut words = format!("{text}((.");
-                add(&mut words, name);
+                push_limited(&mut words, name);
                 words + "))"
             }
         };
@@ -61,7 +61,7 @@ impl Modifier {
 }
 
 /// Appends words to a line, up to its length limit.
-pub(super) fn add(line: &mut String, words: &str) {
+pub(super) fn push_limited(line: &mut String, words: &str) {
     let bytes_left = BYTES_MAX.saturating_sub(line.len());
     line.push_str(&words[..words.floor_char_boundary(bytes_left)]);
 }
@@ -73,9 +73,9 @@ fn replace(text: &str, old: &str, new: &str) -> String {
     let mut words = String::with_capacity(text.len());
     for (index, part) in text.split(old).enumerate() {
         if index > 0 {
-            add(&mut words, new);
+            push_limited(&mut words, new);
         }
-        add(&mut words, part);
+        push_limited(&mut words, part);
     }
     words
 }
@@ -98,15 +98,15 @@ fn capitalize(text: &str) -> String {
 
 /// An apostrophe belongs to its word: `don't` becomes `Don't`.
 fn capitalize_all(text: &str) -> String {
-    let mut inside = false;
+    let mut is_inside_word = false;
     let mut out = String::with_capacity(text.len());
     for c in text.chars() {
-        if inside {
+        if is_inside_word {
             out.push(c)
         } else {
             out.extend(c.to_uppercase())
         }
-        inside = c.is_alphanumeric() || (inside && matches!(c, '\'' | '’'));
+        is_inside_word = c.is_alphanumeric() || (is_inside_word && matches!(c, '\'' | '’'));
     }
     out
 }
@@ -114,6 +114,7 @@ fn capitalize_all(text: &str) -> String {
 /// Chooses by the first letter, except that `u?i` (as in "unicorn") sounds like "you" and gets "a".
 fn with_article(text: &str) -> String {
     let mut chars = text.chars().filter(|c| c.is_alphanumeric());
+    // A missing letter counts as a consonant.
     let first = chars.next().unwrap_or('x');
     let third = chars.nth(1).unwrap_or('x');
     let sounds_like_you = first.eq_ignore_ascii_case(&'u') && third.eq_ignore_ascii_case(&'i');

@@ -76,7 +76,7 @@ pub(super) struct SymbolTable {
 
 impl SymbolTable {
     /// Returns the id of `name`, assigning one if the name is new.
-    pub(super) fn id(&mut self, name: &str) -> SymbolId {
+    pub(super) fn intern(&mut self, name: &str) -> SymbolId {
         if let Some(id) = self.by_name.get(name) {
             return *id;
         }
@@ -106,33 +106,41 @@ const NESTING_MAX: usize = 32;
 pub(super) fn parse_rule(text: &str, names: &mut SymbolTable) -> Result<Rule, SyntaxError> {
     let mut parser = RuleParser {
         text,
-        at: 0,
+        offset: 0,
         names,
         nesting: 0,
     };
-    let rule = parser.nodes(false)?;
+    let rule = parser.nodes(NodesEnd::AtBracket)?;
     match parser.peek() {
         None => Ok(rule),
-        Some(_) => Err(parser.fault(parser.at, "']' without '[': write \\] for a bracket")),
+        Some(_) => Err(parser.fault(parser.offset, "']' without '[': write \\] for a bracket")),
     }
 }
 
 struct RuleParser<'a> {
     text: &'a str,
     /// A byte offset, always on a character boundary.
-    at: usize,
+    offset: usize,
     names: &'a mut SymbolTable,
     nesting: usize,
 }
 
+/// What ends a list of nodes, besides the end of the text.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum NodesEnd {
+    AtBracket,
+    /// In the values of an action, which commas separate.
+    AtBracketOrComma,
+}
+
 impl RuleParser<'_> {
     fn peek(&self) -> Option<char> {
-        self.text[self.at..].chars().next()
+        self.text[self.offset..].chars().next()
     }
 
     fn next(&mut self) -> Option<char> {
         let c = self.peek()?;
-        self.at += c.len_utf8();
+        self.offset += c.len_utf8();
         Some(c)
     }
 
@@ -154,19 +162,19 @@ impl RuleParser<'_> {
     ) -> Result<T, SyntaxError> {
         self.nesting += 1;
         if self.nesting > NESTING_MAX {
-            return Err(self.fault(self.at, format!("nested more than {NESTING_MAX} deep")));
+            return Err(self.fault(self.offset, format!("nested more than {NESTING_MAX} deep")));
         }
         let result = inner(self);
         self.nesting -= 1;
         result
     }
 
-    /// Parses up to the end of the text, a `]`, or a `,` inside an action. The delimiter is not consumed.
-    fn nodes(&mut self, in_action: bool) -> Result<Rule, SyntaxError> {
+    /// Parses up to the end of the text or a delimiter. The delimiter is not consumed.
+    fn nodes(&mut self, end: NodesEnd) -> Result<Rule, SyntaxError> {
         let mut nodes = Vec::new();
         let mut words = String::new();
         while let Some(c) = self.peek() {
-            if c == ']' || (in_action && c == ',') {
+            if c == ']' || (end == NodesEnd::AtBracketOrComma && c == ',') {
                 break;
             }
             if c != '#' && c != '[' {
@@ -199,25 +207,27 @@ impl RuleParser<'_> {
     }
 
     fn tag(&mut self) -> Result<RuleNode, SyntaxError> {
-        let start = self.at;
+        let start = self.offset;
         self.next();
         let mut actions = Vec::new();
         while self.peek() == Some('[') {
             actions.push(self.nested(Self::action)?);
         }
-        let name = self.until(&['.', '#', '[', ']']);
+        let name = self.read_until(&['.', '#', '[', ']']);
         if name.is_empty() && actions.is_empty() {
             let help = "a tag without a name: write #symbol#, or \\# for the character";
             return Err(self.fault(start, help));
         }
-        let symbol = (!name.is_empty()).then(|| self.names.id(&name));
+        let symbol = (!name.is_empty()).then(|| self.names.intern(&name));
         let mut modifiers = Vec::new();
         loop {
             match self.next() {
                 Some('#') => break,
                 Some('.') => modifiers.push(self.modifier()?),
                 Some(c) => {
-                    return Err(self.fault(self.at - c.len_utf8(), format!("'{c}' inside a tag")));
+                    return Err(
+                        self.fault(self.offset - c.len_utf8(), format!("'{c}' inside a tag"))
+                    );
                 }
                 None => {
                     let help = "this # is not closed: write #symbol#, or \\# for the character";
@@ -225,8 +235,9 @@ impl RuleParser<'_> {
                 }
             }
         }
-        Ok(match (symbol, actions.is_empty() && modifiers.is_empty()) {
-            (Some(symbol), true) => RuleNode::Symbol(symbol),
+        let is_plain = actions.is_empty() && modifiers.is_empty();
+        Ok(match symbol {
+            Some(symbol) if is_plain => RuleNode::Symbol(symbol),
             _ => RuleNode::Tag(Box::new(Tag {
                 actions,
                 symbol,
@@ -236,11 +247,11 @@ impl RuleParser<'_> {
     }
 
     fn modifier(&mut self) -> Result<Modifier, SyntaxError> {
-        let start = self.at;
-        let name = self.until(&['.', '#', '(']);
+        let start = self.offset;
+        let name = self.read_until(&['.', '#', '(']);
         let mut parameters = Vec::new();
         if self.eat('(') {
-            let inside = self.until(&[')']);
+            let inside = self.read_until(&[')']);
             if self.next().is_none() {
                 return Err(self.fault(start, "this modifier's ( is not closed"));
             }
@@ -253,14 +264,14 @@ impl RuleParser<'_> {
     }
 
     fn action(&mut self) -> Result<Action, SyntaxError> {
-        let start = self.at;
+        let start = self.offset;
         self.next();
         if self.peek() == Some('#') {
-            let rule = self.nodes(false)?;
+            let rule = self.nodes(NodesEnd::AtBracket)?;
             self.close_action(start)?;
             return Ok(Action::Run(rule));
         }
-        let key = self.until(&[':', ']', '#', '[']);
+        let key = self.read_until(&[':', ']', '#', '[']);
         if !key.is_empty() && self.eat(']') {
             // Tracery treats this as a function call, but has no functions.
             return Ok(Action::Run(Rule::default()));
@@ -269,10 +280,10 @@ impl RuleParser<'_> {
             let help = "is not an action: write [key:value], or \\[ for a bracket";
             return Err(self.fault(start, format!("'[{key}' {help}")));
         }
-        let symbol = self.names.id(&key);
-        let mut rules = vec![self.nodes(true)?];
+        let symbol = self.names.intern(&key);
+        let mut rules = vec![self.nodes(NodesEnd::AtBracketOrComma)?];
         while self.eat(',') {
-            rules.push(self.nodes(true)?);
+            rules.push(self.nodes(NodesEnd::AtBracketOrComma)?);
         }
         self.close_action(start)?;
         Ok(match rules.as_slice() {
@@ -292,7 +303,7 @@ impl RuleParser<'_> {
     }
 
     /// Reads up to one of `stops`, without consuming it. A backslash escapes the next character.
-    fn until(&mut self, stops: &[char]) -> String {
+    fn read_until(&mut self, stops: &[char]) -> String {
         let mut text = String::new();
         while let Some(c) = self.peek().filter(|c| !stops.contains(c)) {
             text.push(self.literal(c));

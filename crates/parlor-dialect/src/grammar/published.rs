@@ -9,7 +9,7 @@ use std::collections::HashSet;
 /// True for a grammar that starts at `origin` and uses no conversation features: no cues, no speakers, and no symbol
 /// that only the prompt provides. It may still have symbols named `open` or `reply` if other rules use them, whereas
 /// a symbol for an occasion is not used by other rules.
-pub(super) fn is_published(grammar: &Grammar) -> bool {
+pub(super) fn is_plain_tracery(grammar: &Grammar) -> bool {
     let mut has_origin = false;
     let mut occasions = Vec::new();
     for (id, symbol) in grammar.defined() {

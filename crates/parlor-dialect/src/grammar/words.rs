@@ -20,21 +20,27 @@ pub(super) struct LineWord<'a> {
     /// The index of its sentence.
     pub(super) sentence: u32,
     /// Whether it is the first word of its sentence.
-    pub(super) first: bool,
+    pub(super) starts_sentence: bool,
 }
 
 pub(super) fn words(line: &str) -> impl Iterator<Item = LineWord<'_>> {
     let mut sentence = 0;
-    let mut first = true;
+    let mut is_sentence_empty = true;
     tokens(line).filter_map(move |token| {
-        if token.kind.ends_sentence() && !first {
+        if token.kind.ends_sentence() && !is_sentence_empty {
             sentence += 1;
-            first = true;
+            is_sentence_empty = true;
         }
-        token.kind.is_word().then(|| LineWord {
+        if !token.kind.is_word() {
+            return None;
+        }
+
+        let starts_sentence = is_sentence_empty;
+        is_sentence_empty = false;
+        Some(LineWord {
             text: token.text,
             sentence,
-            first: std::mem::take(&mut first),
+            starts_sentence,
         })
     })
 }
@@ -44,6 +50,7 @@ pub(super) fn words(line: &str) -> impl Iterator<Item = LineWord<'_>> {
 struct CuePhrase {
     rest: Vec<Box<str>>,
     cue: CueId,
+    /// The length of the whole phrase, by which matches are ranked.
     chars: usize,
 }
 
@@ -53,12 +60,12 @@ pub(crate) struct LineAnalysis {
     /// Strongest first.
     pub(crate) cues: Vec<CueId>,
     /// The first cue matched a multi-word phrase in the last sentence, the strongest kind of match.
-    pub(super) phrase_last: bool,
+    pub(super) has_final_phrase: bool,
 }
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct CueIndex {
-    by_first: HashMap<Box<str>, Vec<CuePhrase>>,
+    by_first_word: HashMap<Box<str>, Vec<CuePhrase>>,
 }
 
 impl CueIndex {
@@ -75,19 +82,19 @@ impl CueIndex {
             cue,
             chars: lower.chars().count(),
         };
-        self.by_first.entry(first).or_default().push(phrase);
+        self.by_first_word.entry(first).or_default().push(phrase);
         true
     }
 
     /// The cues in `line`, strongest first: those in its last sentence (which is what people answer), then by phrase
     /// length, then by position.
     pub(crate) fn find(&self, line: &str) -> LineAnalysis {
-        if self.by_first.is_empty() {
+        if self.by_first_word.is_empty() {
             return LineAnalysis::default();
         }
         let lower = tail(line, HEARD_BYTES_MAX).to_lowercase();
         let words: Vec<_> = words(&lower).collect();
-        let last = words.last().map_or(0, |word| word.sentence);
+        let last_sentence = words.last().map_or(0, |word| word.sentence);
 
         let mut hits = Vec::new();
         for (at, word) in words.iter().enumerate() {
@@ -95,11 +102,11 @@ impl CueIndex {
                 let rest = &words[at + 1..];
                 let mut pairs = phrase.rest.iter().zip(rest);
                 if rest.len() >= phrase.rest.len()
-                    && pairs.all(|(own, said)| is_word(own, said.text))
+                    && pairs.all(|(cue_word, heard)| matches_word(cue_word, heard.text))
                 {
                     hits.push(CueHit {
                         phrase,
-                        is_in_last_sentence: word.sentence == last,
+                        is_in_last_sentence: word.sentence == last_sentence,
                     });
                 }
             }
@@ -113,17 +120,21 @@ impl CueIndex {
                 cues.push(hit.phrase.cue);
             }
         }
-        let phrase_last = hits
+        let has_final_phrase = hits
             .first()
             .is_some_and(|hit| hit.is_in_last_sentence && !hit.phrase.rest.is_empty());
-        LineAnalysis { cues, phrase_last }
+        LineAnalysis {
+            cues,
+            has_final_phrase,
+        }
     }
 
+    /// The phrases that begin with `word`, or else with the word without its possessive ending.
     fn starting_with(&self, word: &str) -> &[CuePhrase] {
-        let stem = Some(bare(word)).filter(|stem| stem.len() < word.len());
-        self.by_first
+        let stem = Some(without_possessive(word)).filter(|stem| stem.len() < word.len());
+        self.by_first_word
             .get(word)
-            .or_else(|| self.by_first.get(stem?))
+            .or_else(|| self.by_first_word.get(stem?))
             .map_or(&[], Vec::as_slice)
     }
 }
@@ -134,12 +145,12 @@ struct CueHit<'a> {
     is_in_last_sentence: bool,
 }
 
-fn is_word(mine: &str, theirs: &str) -> bool {
-    mine == theirs || mine == bare(theirs)
+fn matches_word(cue_word: &str, heard_word: &str) -> bool {
+    cue_word == heard_word || cue_word == without_possessive(heard_word)
 }
 
 /// A word without the possessive `'s`.
-fn bare(word: &str) -> &str {
+fn without_possessive(word: &str) -> &str {
     word.strip_suffix('s')
         .and_then(|rest| rest.strip_suffix(is_apostrophe))
         .unwrap_or(word)
@@ -152,7 +163,7 @@ pub(super) fn keyword_of(line: &str, names: &[&str]) -> Option<String> {
 }
 
 /// Like [`keyword_of`], among the words that look like nouns: names, and words between a determiner and a stop word
-/// or the end of the sentence. "Tell me more about live" is no answer to "Where do you live?".
+/// or the end of the sentence. That avoids answering "Where do you live?" with "Tell me more about live".
 pub(super) fn noun_of(line: &str, names: &[&str]) -> Option<String> {
     let all: Vec<_> = words(tail(line, HEARD_BYTES_MAX)).collect();
     let nouns = (0..all.len())
@@ -164,7 +175,7 @@ pub(super) fn noun_of(line: &str, names: &[&str]) -> Option<String> {
 fn looks_like_noun(words: &[LineWord<'_>], at: usize) -> bool {
     const DETERMINERS: [&str; 8] = ["a", "an", "the", "my", "your", "his", "our", "their"];
     let word = &words[at];
-    if word.first {
+    if word.starts_sentence {
         return false;
     }
 
@@ -177,7 +188,7 @@ fn looks_like_noun(words: &[LineWord<'_>], at: usize) -> bool {
     follows_determiner
         && words
             .get(at + 1)
-            .is_none_or(|next| next.first || is_stop_word(&next.text.to_lowercase()))
+            .is_none_or(|next| next.starts_sentence || is_stop_word(&next.text.to_lowercase()))
 }
 
 /// True for a word, in lower case, that says nothing about a line's subject.
@@ -191,7 +202,7 @@ fn most_distinctive<'a>(
 ) -> Option<String> {
     let mut best: Option<(usize, LineWord<'_>)> = None;
     for word in words {
-        let text = bare(word.text);
+        let text = without_possessive(word.text);
         let chars = text.chars().count();
         let longer = best.as_ref().is_none_or(|(most, _)| chars > *most);
         if longer && KEYWORD_CHARS.contains(&chars) && is_distinctive(text, names) {
@@ -199,8 +210,9 @@ fn most_distinctive<'a>(
         }
     }
     let (chars, word) = best?;
+    // A short word in capitals may be an abbreviation, so it keeps them.
     let shouted = chars > 4 && !word.text.chars().any(char::is_lowercase);
-    Some(if word.first || shouted {
+    Some(if word.starts_sentence || shouted {
         word.text.to_lowercase()
     } else {
         word.text.to_owned()

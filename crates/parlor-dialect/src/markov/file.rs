@@ -50,9 +50,9 @@ pub enum InvalidModel {
 }
 
 pub(super) fn write_words(bytes: &mut Vec<u8>, texts: &[Box<str>]) {
-    write(bytes, texts.len() as u64);
+    write_number(bytes, texts.len() as u64);
     for text in texts {
-        write(bytes, text.len() as u64);
+        write_number(bytes, text.len() as u64);
         bytes.extend(text.as_bytes());
     }
 }
@@ -67,29 +67,32 @@ pub(super) fn write_trie(bytes: &mut Vec<u8>, grams: &[(NGram, u32)], order: u8)
 /// Writes the nodes at `depth`, grouped by parent.
 fn write_level(bytes: &mut Vec<u8>, grams: &[(NGram, u32)], depth: u32) {
     for siblings in group_by_prefix(grams, depth) {
-        // Nothing follows the end of a sentence.
-        let ended = (1..depth).find(|place| siblings[0].0.token(*place) == EDGE);
-        if let Some(place) = ended {
-            if place == depth - 1 {
-                write(bytes, 0);
+        // Nothing follows the end of a sentence. The node of the edge itself is written with zero children, and has no
+        // nodes below it.
+        let (first_gram, _) = siblings[0];
+        let edge_position = (1..depth).find(|position| first_gram.token(*position) == EDGE);
+        if let Some(position) = edge_position {
+            if position == depth - 1 {
+                write_number(bytes, 0);
             }
             continue;
         }
 
-        write(bytes, group_by_prefix(siblings, depth + 1).count() as u64);
+        write_number(bytes, group_by_prefix(siblings, depth + 1).count() as u64);
         let mut previous = 0;
         for child in group_by_prefix(siblings, depth + 1) {
-            let token = child[0].0.token(depth);
+            let (first_gram, _) = child[0];
+            let token = first_gram.token(depth);
             let count = child
                 .iter()
                 .fold(0u32, |sum, (_, n)| sum.saturating_add(*n));
             // The low bit marks a count above one, since most n-grams are seen only once.
             let distance = u64::from(token - previous) << 1;
             if count <= 1 {
-                write(bytes, distance);
+                write_number(bytes, distance);
             } else {
-                write(bytes, distance | 1);
-                write(bytes, u64::from(count));
+                write_number(bytes, distance | 1);
+                write_number(bytes, u64::from(count));
             }
             previous = token;
         }
@@ -98,10 +101,13 @@ fn write_level(bytes: &mut Vec<u8>, grams: &[(NGram, u32)], depth: u32) {
 
 /// The runs of n-grams whose first `length` tokens are the same.
 fn group_by_prefix(grams: &[(NGram, u32)], length: u32) -> impl Iterator<Item = &[(NGram, u32)]> {
-    grams.chunk_by(move |(a, _), (b, _)| (0..length).all(|place| a.token(place) == b.token(place)))
+    grams.chunk_by(move |(a, _), (b, _)| {
+        (0..length).all(|position| a.token(position) == b.token(position))
+    })
 }
 
-fn write(bytes: &mut Vec<u8>, mut number: u64) {
+/// Appends a number in LEB128: seven bits to a byte, with the high bit set on all but the last.
+fn write_number(bytes: &mut Vec<u8>, mut number: u64) {
     while number >= 0x80 {
         bytes.push((number & 0x7f) as u8 | 0x80);
         number >>= 7;
@@ -113,14 +119,14 @@ fn write(bytes: &mut Vec<u8>, mut number: u64) {
 /// and memory use stays in proportion to the input. Its words are not indexed yet.
 pub(super) fn read(bytes: &[u8]) -> Result<Markov, InvalidModel> {
     let rest = bytes.strip_prefix(MAGIC).ok_or(InvalidModel::NotAModel)?;
-    let [version, order, form, ..] = *rest else {
+    let [version, order, encoding, ..] = *rest else {
         return Err(InvalidModel::CutShort(bytes.len()));
     };
     if version != VERSION {
         return Err(InvalidModel::Version(version));
     }
     let order = MarkovOrder::new(order).ok_or(InvalidModel::Order(order))?;
-    match form {
+    match encoding {
         PLAIN => read_plain(bytes, order),
         PACKED => read_plain(&unpack(bytes)?, order),
         _ => Err(InvalidModel::Packing("unknown encoding")),
@@ -161,11 +167,12 @@ fn unpack(packed: &[u8]) -> Result<Vec<u8>, InvalidModel> {
         .ok_or(InvalidModel::CutShort(packed.len()))?;
     let mut plain = head.to_vec();
     let mut decoder = ZlibDecoder::new(body);
-    let most = PLAIN_BYTES_MAX as u64;
-    let read = decoder.by_ref().take(most + 1).read_to_end(&mut plain);
+    let bytes_max = PLAIN_BYTES_MAX as u64;
+    // Reading one byte more shows whether the limit is exceeded.
+    let read = decoder.by_ref().take(bytes_max + 1).read_to_end(&mut plain);
     match read {
         Err(_) => Err(InvalidModel::Packing("damaged, or cut short")),
-        Ok(read) if read as u64 > most => Err(InvalidModel::Packing("too large")),
+        Ok(read) if read as u64 > bytes_max => Err(InvalidModel::Packing("too large")),
         Ok(_) if decoder.total_in() < body.len() as u64 => {
             Err(InvalidModel::Packing("there is data after its end"))
         }
@@ -211,12 +218,13 @@ impl<'a> ModelFileReader<'a> {
             .ok_or(InvalidModel::CutShort(self.bytes.len()))
     }
 
+    /// Reads a number in LEB128. A `u32` takes at most five bytes.
     fn number(&mut self) -> Result<u32, InvalidModel> {
         let mut number = 0u64;
-        for place in 0..5 {
+        for byte_index in 0..5 {
             let byte = self.peek(1)?[0];
             self.at += 1;
-            number |= u64::from(byte & 0x7f) << (7 * place);
+            number |= u64::from(byte & 0x7f) << (7 * byte_index);
             if byte < 0x80 {
                 return u32::try_from(number).map_err(|_| self.damaged("a number is too large"));
             }
@@ -224,6 +232,7 @@ impl<'a> ModelFileReader<'a> {
         Err(self.damaged("a number is too long"))
     }
 
+    /// Reads the tokens, and returns their concatenated text and where each one ends.
     fn words(&mut self) -> Result<(String, Vec<u32>), InvalidModel> {
         let count = self.number()? as usize;
         if count == 0 || count >= WORDS_MAX {
@@ -251,16 +260,17 @@ impl<'a> ModelFileReader<'a> {
         Ok((text, ends))
     }
 
-    fn trie(&mut self, order: u8, words: usize) -> Result<Trie, InvalidModel> {
+    fn trie(&mut self, order: u8, token_count: usize) -> Result<Trie, InvalidModel> {
         let mut trie = Trie::new();
         let mut parents = 0..1;
         for _ in 0..=order {
             let first = trie.len();
             for parent in parents {
-                self.children(&mut trie, parent, words)?;
+                self.children(&mut trie, parent, token_count)?;
             }
             parents = first..trie.len();
         }
+        // The trie has only its root.
         if trie.len() == 1 {
             return Err(self.damaged("it has no sentences"));
         }
@@ -272,7 +282,7 @@ impl<'a> ModelFileReader<'a> {
         &mut self,
         trie: &mut Trie,
         parent: usize,
-        words: usize,
+        token_count: usize,
     ) -> Result<(), InvalidModel> {
         let count = self.number()? as usize;
         // Each child takes at least one byte.
@@ -280,6 +290,7 @@ impl<'a> ModelFileReader<'a> {
         if trie.len() + count > NODES_MAX {
             return Err(self.damaged("it has too many nodes"));
         }
+        // An edge on the first level is the start of a sentence. Any deeper one is an end.
         if count > 0 && trie.depth(parent) > 1 && trie.token(parent) == EDGE {
             return Err(self.damaged("something follows the end of a sentence"));
         }
@@ -288,17 +299,18 @@ impl<'a> ModelFileReader<'a> {
         let mut total = 0u32;
         for n in 0..count {
             let distance = self.number()?;
-            let seen = if distance & 1 == 1 { self.number()? } else { 1 };
+            // The low bit says that a count follows. The other bits are the distance from the previous sibling's token.
+            let times_seen = if distance & 1 == 1 { self.number()? } else { 1 };
             let step = distance >> 1;
             if n > 0 && step == 0 {
                 return Err(self.damaged("a token follows twice"));
             }
             token = token.saturating_add(step);
-            if token as usize > words {
+            if token as usize > token_count {
                 return Err(self.damaged("a token has no text"));
             }
-            total = match total.checked_add(seen) {
-                Some(total) if seen > 0 => total,
+            total = match total.checked_add(times_seen) {
+                Some(total) if times_seen > 0 => total,
                 _ => return Err(self.damaged("a count is out of range")),
             };
             trie.push(token, total);

@@ -43,7 +43,7 @@ const HEARD_BYTES_MAX: usize = 240;
 /// A word that makes up more than this share of the training text is too common to be distinctive.
 const SEED_SHARE_MAX: f64 = 0.01;
 /// The probability that a line is seeded with a heard word, if there is one.
-const ANSWERS: f64 = 0.8;
+const SEEDING_CHANCE: f64 = 0.8;
 /// How many candidate seed words are kept. The rarest are the most distinctive.
 const SEED_WORDS_MAX: usize = 3;
 
@@ -53,6 +53,7 @@ pub struct Markov {
     order: u8,
     /// All tokens, concatenated. A space before a token is stored as its first character.
     text: String,
+    /// Where each token ends in `text`. Ids start at 1, so token `id` ends at `ends[id - 1]`.
     ends: Vec<u32>,
     /// Maps each lower-case word to its most common token.
     by_word: HashMap<Box<str>, u32>,
@@ -110,13 +111,17 @@ impl Markov {
         let mut line = String::new();
         for draw in 0..DRAWS_MAX {
             // After two draws, give up on the seed word.
-            let is_seeded = !seeds.is_empty() && draw < 2 && roll.chance(ANSWERS);
-            let start = is_seeded.then(|| roll.pick(&seeds).copied()).flatten();
+            let is_seeded = !seeds.is_empty() && draw < 2 && roll.chance(SEEDING_CHANCE);
+            let start = if is_seeded {
+                roll.pick(&seeds).copied()
+            } else {
+                None
+            };
             let MarkovSentence {
                 tokens,
                 is_complete,
             } = self.sentence(start, &mut roll);
-            line = self.written(&tokens, is_complete);
+            line = self.join_tokens(&tokens, is_complete);
             if is_complete && !prompt.memory.iter().any(|said| said.text == line) {
                 break;
             }
@@ -126,19 +131,21 @@ impl Markov {
 
     /// The rarest words of a line that the model knows.
     fn seed_words(&self, heard: &str) -> Vec<u32> {
-        let most = f64::from(self.forward.total()) * SEED_SHARE_MAX + 3.0;
-        let mut found: Vec<(u32, u32)> = tail(heard, HEARD_BYTES_MAX)
+        // The added constant leaves some seed words in a very small training text.
+        let count_max = f64::from(self.forward.total()) * SEED_SHARE_MAX + 3.0;
+        let mut by_count: Vec<(u32, u32)> = tail(heard, HEARD_BYTES_MAX)
             .unicode_words()
             .filter_map(|word| self.by_word.get(word.to_lowercase().as_str()).copied())
             .map(|id| (self.forward.count(id), id))
-            .filter(|(count, _)| f64::from(*count) <= most)
+            .filter(|(count, _)| f64::from(*count) <= count_max)
             .collect();
-        found.sort_unstable();
-        found.dedup();
-        found.truncate(SEED_WORDS_MAX);
-        found.into_iter().map(|(_, id)| id).collect()
+        by_count.sort_unstable();
+        by_count.dedup();
+        by_count.truncate(SEED_WORDS_MAX);
+        by_count.into_iter().map(|(_, id)| id).collect()
     }
 
+    /// Draws a sentence. With a `start` token, it first grows backward from that token, and then forward.
     fn sentence(&self, start: Option<u32>, roll: &mut Roll) -> MarkovSentence {
         let mut tokens = Vec::with_capacity(TOKENS_MAX);
         if let Some(start) = start {
@@ -175,12 +182,12 @@ impl Markov {
         }
     }
 
-    fn written(&self, tokens: &[u32], ended: bool) -> String {
+    fn join_tokens(&self, tokens: &[u32], is_complete: bool) -> String {
         let mut line = String::with_capacity(tokens.len() * 8);
         for token in tokens {
             line.push_str(self.word(*token));
         }
-        if !ended {
+        if !is_complete {
             line.push('…');
         }
         tidy(balance(line.trim_start()))

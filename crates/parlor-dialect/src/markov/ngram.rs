@@ -37,21 +37,21 @@ pub(super) struct NGram(u128);
 impl NGram {
     pub(super) fn of(tokens: impl Iterator<Item = u32>) -> Self {
         let mut key = 0u128;
-        for (place, token) in (0..5).zip(tokens) {
-            key |= u128::from(token) << (TOKEN_BITS * (4 - place));
+        for (position, token) in (0..5).zip(tokens) {
+            key |= u128::from(token) << (TOKEN_BITS * (4 - position));
         }
         Self(key)
     }
 
     /// The token at a position from 0 to 4.
-    pub(super) fn token(self, place: u32) -> u32 {
-        let field = self.0 >> (TOKEN_BITS * (4 - place));
+    pub(super) fn token(self, position: u32) -> u32 {
+        let field = self.0 >> (TOKEN_BITS * (4 - position));
         u32::try_from(field & ((1 << TOKEN_BITS) - 1)).unwrap_or(EDGE)
     }
 
     pub(super) fn renumbered(self, new_ids: &[u32]) -> Self {
-        Self::of((0..5).map(|place| {
-            let token = self.token(place) as usize;
+        Self::of((0..5).map(|position| {
+            let token = self.token(position) as usize;
             new_ids.get(token).copied().unwrap_or(EDGE)
         }))
     }

@@ -45,6 +45,7 @@ pub(super) fn tokens(sentence: &str) -> Vec<MarkovToken<'_>> {
     tokens
 }
 
+/// True if `piece` is a mark that repeats the end of the `last` token, and fits into that token.
 fn is_repeated(last: &str, piece: &str) -> bool {
     !piece.contains(char::is_alphanumeric)
         && last.ends_with(piece)
@@ -87,9 +88,9 @@ pub(super) fn balance(line: &str) -> String {
     let kept: String = line
         .chars()
         .filter(|c| {
-            let is_face = matches!(last, ':' | ';' | '=' | '-' | '(' | ')');
+            let is_emoticon = matches!(last, ':' | ';' | '=' | '-' | '(' | ')');
             last = *c;
-            is_face || !unmatched.contains(c)
+            is_emoticon || !unmatched.contains(c)
         })
         .collect();
     kept.split(' ')

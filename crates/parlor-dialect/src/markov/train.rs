@@ -39,8 +39,8 @@ pub enum TrainError {
 pub struct Trainer {
     words: TokenTable,
     /// Counts of letters in scripts without spaces, and of all letters. They determine the default order.
-    unspaced: u64,
-    lettered: u64,
+    unspaced_letters: u64,
+    all_letters: u64,
     /// The sentences' tokens, each sentence preceded by an [`EDGE`]. Buffered until the order is chosen.
     waiting: Vec<u32>,
     order: Option<MarkovOrder>,
@@ -82,14 +82,15 @@ impl Trainer {
         }
     }
 
+    /// Counts a sentence's n-grams, or buffers the sentence while the order is not chosen yet.
     fn learn(&mut self, ids: &[u32], sentence: &str) {
         if let Some(order) = self.order {
             self.count(ids, order);
             return;
         }
         let letters = sentence.chars().filter(|c| c.is_alphabetic());
-        self.lettered += letters.clone().count() as u64;
-        self.unspaced += letters.filter(|c| is_unspaced(*c)).count() as u64;
+        self.all_letters += letters.clone().count() as u64;
+        self.unspaced_letters += letters.filter(|c| is_unspaced(*c)).count() as u64;
         self.waiting.push(EDGE);
         self.waiting.extend(ids);
         if self.waiting.len() > WAITING_MAX {
@@ -97,11 +98,12 @@ impl Trainer {
         }
     }
 
+    /// Returns the order. If it is not chosen yet, chooses it and counts the buffered sentences.
     fn settle_order(&mut self) -> MarkovOrder {
         if let Some(order) = self.order {
             return order;
         }
-        let is_unspaced = self.unspaced * 2 > self.lettered;
+        let is_unspaced = self.unspaced_letters * 2 > self.all_letters;
         let order = MarkovOrder(if is_unspaced { 4 } else { 2 });
         self.order = Some(order);
         let waiting = std::mem::take(&mut self.waiting);
@@ -154,7 +156,7 @@ struct TokenTable {
 }
 
 impl TokenTable {
-    /// `None` for a token that can't be learned.
+    /// Counts an occurrence of a token, and returns its id. `None` for a token that can't be learned.
     fn id(&mut self, spaced: bool, text: &str) -> Option<u32> {
         if text.len() > TOKEN_BYTES_MAX {
             return None;
@@ -187,7 +189,9 @@ impl TokenTable {
             .into_iter()
             .map(|(text, id)| (counts[id as usize - 1], text, id))
             .collect();
-        texts.sort_unstable_by(|a, b| b.0.cmp(&a.0).then_with(|| a.1.cmp(&b.1)));
+        texts.sort_unstable_by(|(count_a, text_a, _), (count_b, text_b, _)| {
+            count_b.cmp(count_a).then_with(|| text_a.cmp(text_b))
+        });
         let mut new_ids = vec![EDGE; texts.len() + 1];
         for (new, (_, _, old)) in (1..).zip(&texts) {
             new_ids[*old as usize] = new;
@@ -223,9 +227,9 @@ impl Grams {
     /// Merges the chunk into the counts.
     fn count_chunk(&mut self) {
         self.chunk.sort_unstable();
-        let most = self.keys.len() + self.chunk.len();
-        let mut keys = Vec::with_capacity(most);
-        let mut counts = Vec::<u32>::with_capacity(most);
+        let len_max = self.keys.len() + self.chunk.len();
+        let mut keys = Vec::with_capacity(len_max);
+        let mut counts = Vec::<u32>::with_capacity(len_max);
         let mut push = |key: NGram, count: u32| match (keys.last(), counts.last_mut()) {
             (Some(last), Some(sum)) if *last == key => *sum = sum.saturating_add(count),
             _ => {
@@ -254,26 +258,32 @@ impl Grams {
     /// evenly spread sample, so that a text without repetitions stays usable.
     fn thin(&mut self) {
         let target = GRAMS_MAX / 4 * 3;
-        let mut rare = 1;
+        let mut rare_count = 1;
         while self.keys.len() > GRAMS_MAX {
             self.thinned = true;
             let excess = (self.keys.len() - target) as u64;
-            let candidates = self.counts.iter().filter(|count| **count == rare).count() as u64;
+            let candidates = self
+                .counts
+                .iter()
+                .filter(|count| **count == rare_count)
+                .count() as u64;
             let mut kept = 0;
             for at in 0..self.keys.len() {
                 let key = self.keys[at];
                 let count = self.counts[at];
-                if count != rare || key.sampling_hash() % candidates.max(1) >= excess {
+                // The hash drops each candidate with a probability of `excess / candidates`.
+                if count != rare_count || key.sampling_hash() % candidates.max(1) >= excess {
                     (self.keys[kept], self.counts[kept]) = (key, count);
                     kept += 1;
                 }
             }
             self.keys.truncate(kept);
             self.counts.truncate(kept);
-            rare += 1;
+            rare_count += 1;
         }
     }
 
+    /// Returns the sorted n-grams with their counts, and whether any were dropped.
     fn finish(mut self, new_ids: &[u32]) -> (Vec<(NGram, u32)>, bool) {
         self.count_chunk();
         let mut grams: Vec<(NGram, u32)> = self

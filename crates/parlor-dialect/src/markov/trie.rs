@@ -15,7 +15,7 @@ pub(super) type Node = u32;
 pub(super) const ROOT: Node = 0;
 /// The probability of dropping the oldest token when only one continuation was ever seen. Without this, the chain
 /// would recite its training text.
-const FORGETS: f64 = 0.3;
+const FORGET_CHANCE: f64 = 0.3;
 
 /// A trie stored level by level, with each node's children adjacent.
 #[derive(Debug, Clone)]
@@ -50,6 +50,7 @@ impl Trie {
     /// Starts the children of `parent`. Parents must come in index order.
     pub(super) fn begin_children(&mut self, parent: usize) {
         let next = self.tokens.len() as u32;
+        // The children of a level's first node start the next level.
         if self.levels.last() == Some(&(parent as u32)) {
             self.levels.push(next);
         }
@@ -92,6 +93,7 @@ impl Trie {
     pub(super) fn count(&self, token: u32) -> u32 {
         self.child(ROOT, token).map_or(0, |node| {
             let before = match node {
+                // Node 1 is the root's first child, so it has no preceding sibling.
                 1 => 0,
                 _ => self.totals[node as usize - 1],
             };
@@ -132,8 +134,8 @@ impl Trie {
 
     /// Draws the token that follows `node`, and returns it with the new node. [`EDGE`] means the end.
     pub(super) fn step(&self, mut node: Node, roll: &mut Roll) -> (u32, Node) {
-        let is_long = node >= self.levels.get(2).copied().unwrap_or(Node::MAX);
-        if is_long && self.children(node).len() == 1 && roll.chance(FORGETS) {
+        let has_several_tokens = node >= self.levels.get(2).copied().unwrap_or(Node::MAX);
+        if has_several_tokens && self.children(node).len() == 1 && roll.chance(FORGET_CHANCE) {
             node = self.suffix[node as usize];
         }
         // Every hop shortens the sequence, so the loop terminates.
@@ -142,10 +144,10 @@ impl Trie {
         }
         let range = self.children(node);
         let totals = &self.totals[range.start as usize..range.end as usize];
-        let Some(most) = totals.last() else {
+        let Some(total_count) = totals.last() else {
             return (EDGE, ROOT);
         };
-        let drawn = roll.below(*most as usize) as u32;
+        let drawn = roll.below(*total_count as usize) as u32;
         let at = totals.partition_point(|total| *total <= drawn) as u32;
         let child = range.start + at;
         (self.tokens[child as usize], child)

@@ -17,7 +17,7 @@ const TERMS_MAX: usize = 32;
 /// How many bytes at the end of a heard line are analyzed.
 const HEARD_BYTES_MAX: usize = 500;
 /// Only this many of a heard line's terms are scored: the rarest, which best indicate its subject.
-const RAREST: usize = 8;
+const RAREST_TERMS_MAX: usize = 8;
 /// Maximum number of lines scored against a heard one.
 const CANDIDATES_MAX: usize = 256;
 const FOUND_MAX: usize = 64;
@@ -45,7 +45,7 @@ impl ReplayIndex {
         for (number, text) in lines {
             let start = terms.len();
             each_term(text, &mut |term| {
-                let id = index.id(term);
+                let id = index.intern(term);
                 if !terms[start..].contains(&id) {
                     terms.push(id);
                 }
@@ -55,11 +55,11 @@ impl ReplayIndex {
             index.count += 1;
         }
         index.mean_length = terms.len() as f32 / index.count.max(1) as f32;
-        index.group(&terms);
+        index.group_lines_by_term(&terms);
         index
     }
 
-    fn id(&mut self, term: &str) -> u32 {
+    fn intern(&mut self, term: &str) -> u32 {
         if let Some(id) = self.terms.get(term) {
             return *id;
         }
@@ -69,7 +69,7 @@ impl ReplayIndex {
     }
 
     /// Counting sort by term. It is stable, so each term's lines stay in order.
-    fn group(&mut self, terms: &[u32]) {
+    fn group_lines_by_term(&mut self, terms: &[u32]) {
         let mut starts = vec![0u32; self.terms.len() + 1];
         for term in terms {
             starts[*term as usize + 1] += 1;
@@ -99,9 +99,9 @@ impl ReplayIndex {
 
     /// The lines most similar to `heard`, best first, with their scores.
     pub(super) fn find(&self, heard: &str, roll: &mut Roll) -> Vec<(f32, u32)> {
-        let mut lists = self.lists(heard);
+        let mut lists = self.posting_lists(heard);
         lists.sort_by_key(|lines| lines.len());
-        lists.truncate(RAREST);
+        lists.truncate(RAREST_TERMS_MAX);
         let weights: Vec<f32> = lists.iter().map(|lines| self.rarity(lines.len())).collect();
 
         let scored = candidates(&lists, roll).into_iter().map(|line| {
@@ -117,7 +117,7 @@ impl ReplayIndex {
     }
 
     /// For each known term in `heard`, the lines that contain it.
-    fn lists(&self, heard: &str) -> Vec<&[u32]> {
+    fn posting_lists(&self, heard: &str) -> Vec<&[u32]> {
         let mut terms = Vec::new();
         each_term(tail(heard, HEARD_BYTES_MAX), &mut |term| {
             if let Some(id) = self.terms.get(term)
@@ -134,9 +134,9 @@ impl ReplayIndex {
 
     /// BM25's weight for a term that occurs in this many lines.
     fn rarity(&self, lines: usize) -> f32 {
-        let all = self.count as f32;
-        let with = lines as f32;
-        libm::logf(1.0 + (all - with + 0.5) / (with + 0.5))
+        let all_lines = self.count as f32;
+        let lines_with_term = lines as f32;
+        libm::logf(1.0 + (all_lines - lines_with_term + 0.5) / (lines_with_term + 0.5))
     }
 
     /// BM25's factor for a term that occurs once in this line, given the line's length.
@@ -155,10 +155,10 @@ fn candidates(lists: &[&[u32]], roll: &mut Roll) -> Vec<u32> {
         if free_slots == 0 {
             break;
         }
-        let start = lines
-            .len()
-            .checked_sub(free_slots)
-            .map_or(0, |spare| roll.below(spare + 1));
+        let start = match lines.len().checked_sub(free_slots) {
+            Some(surplus) => roll.below(surplus + 1),
+            None => 0,
+        };
         candidates.extend(lines[start..].iter().take(free_slots));
     }
     candidates.sort_unstable();
@@ -177,12 +177,15 @@ fn best(likeness: impl Iterator<Item = (f32, u32)>) -> Vec<(f32, u32)> {
     found
 }
 
-fn best_first(a: &(f32, u32), b: &(f32, u32)) -> std::cmp::Ordering {
-    b.0.total_cmp(&a.0).then(a.1.cmp(&b.1))
+fn best_first(
+    (score_a, line_a): &(f32, u32),
+    (score_b, line_b): &(f32, u32),
+) -> std::cmp::Ordering {
+    score_b.total_cmp(score_a).then(line_a.cmp(line_b))
 }
 
-/// Calls `see` with the first [`TERMS_MAX`] terms of a text.
-fn each_term(text: &str, see: &mut dyn FnMut(&str)) {
+/// Calls `visit` with the first [`TERMS_MAX`] terms of a text.
+fn each_term(text: &str, visit: &mut dyn FnMut(&str)) {
     let mut lower = String::new();
     if text.is_ascii() {
         // Unicode segmentation gives about the same result, and takes ten times as long.
@@ -191,11 +194,13 @@ fn each_term(text: &str, see: &mut dyn FnMut(&str)) {
             lower.clear();
             lower.push_str(word);
             lower.make_ascii_lowercase();
-            see(&lower);
+            visit(&lower);
         }
         return;
     }
-    let mut before: Option<(usize, char)> = None;
+    // In a script without spaces each character is a word, and two adjacent ones make a term. This holds the end
+    // offset and the character of the previous word, if it was such a character.
+    let mut previous_single: Option<(usize, char)> = None;
     for (at, word) in text.unicode_word_indices().take(TERMS_MAX) {
         let mut chars = word.chars();
         let single = match (chars.next(), chars.next()) {
@@ -204,18 +209,18 @@ fn each_term(text: &str, see: &mut dyn FnMut(&str)) {
         };
         lower.clear();
         if let Some(c) = single.filter(|c| !c.is_ascii()) {
-            if let Some((end, last)) = before
+            if let Some((end, last)) = previous_single
                 && end == at
             {
                 lower.extend([last, c]);
-                see(&lower);
+                visit(&lower);
             }
-            before = Some((at + word.len(), c));
+            previous_single = Some((at + word.len(), c));
             continue;
         }
-        before = None;
+        previous_single = None;
         lower.extend(word.chars().flat_map(char::to_lowercase));
-        see(&lower);
+        visit(&lower);
     }
 }
 

@@ -27,7 +27,7 @@ const LINES_MAX: usize = 2_000_000;
 /// How many candidates are tried to find a line that was not just said.
 const TRIES_MAX: usize = 32;
 /// The dice choose among lines that score at least this fraction of the best score.
-const ALIKE: f32 = 0.8;
+const SCORE_SHARE_MIN: f32 = 0.8;
 /// Maximum number of names listed in an error.
 const NAMES_LISTED: usize = 8;
 
@@ -46,9 +46,12 @@ pub enum InvalidReplay {
 
 #[derive(Debug, Clone, Copy)]
 struct ReplayLine {
+    /// Where the line starts in the export's joined text, in bytes.
     start: u32,
     length: u32,
+    /// The sender's index in `people`.
     from: u32,
+    /// The number of its conversation.
     thread: u32,
 }
 
@@ -80,7 +83,7 @@ impl ReplayLines {
             if !is_in_order {
                 moments.push(message.at);
             }
-            let from = lines.person(message.from);
+            let from = lines.intern_person(message.from);
             let start = u32::try_from(lines.text.len()).map_err(|_| InvalidReplay::TooLarge)?;
             lines.text.push_str(&message.text);
             lines.lines.push(ReplayLine {
@@ -110,7 +113,8 @@ impl ReplayLines {
         Ok(lines)
     }
 
-    fn person(&mut self, name: String) -> u32 {
+    /// The id of the person with this name, whatever its case. A new name gets the next id.
+    fn intern_person(&mut self, name: String) -> u32 {
         let lower = name.to_lowercase();
         if let Some(id) = self.by_name.get(&lower) {
             return *id;
@@ -164,7 +168,7 @@ pub struct Replay {
     /// The person whose lines are used, whichever character speaks.
     who: Option<u32>,
     /// Each person's range in `by_person`, which lists the lines by speaker.
-    parts: Vec<Range<usize>>,
+    person_ranges: Vec<Range<usize>>,
     by_person: Vec<u32>,
 }
 
@@ -190,7 +194,7 @@ impl Replay {
         Ok(Self {
             index,
             who,
-            parts,
+            person_ranges: parts,
             by_person,
             lines,
         })
@@ -205,8 +209,8 @@ impl Replay {
             !prompt.memory.iter().any(|said| said.text == text)
         };
         let line = self
-            .fitting(prompt, who, &is_new, &mut roll)
-            .unwrap_or_else(|| self.any(who, &is_new, &mut roll));
+            .fitting_line(prompt, who, &is_new, &mut roll)
+            .unwrap_or_else(|| self.random_line(who, &is_new, &mut roll));
         tidy(self.lines.text(line).to_owned())
     }
 
@@ -220,7 +224,7 @@ impl Replay {
 
     /// Picks a reply to one of the lines most similar to the heard one. For an opening, picks a line about the topic
     /// itself.
-    fn fitting(
+    fn fitting_line(
         &self,
         prompt: &Prompt,
         who: Option<u32>,
@@ -231,25 +235,29 @@ impl Replay {
         let is_theirs =
             |line: &u32| who.is_none_or(|who| self.lines.lines[*line as usize].from == who);
         let mut fitting: Vec<(f32, u32)> = Vec::new();
-        for (likeness, like) in self.index.find(heard(prompt)?, roll) {
-            let said = Some(like)
-                .filter(|line| is_opening && is_theirs(line))
-                .or_else(|| self.lines.answer(like).filter(is_theirs));
-            let Some(said) = said.filter(|line| is_new(*line)) else {
+        for (score, similar) in self.index.find(heard(prompt)?, roll) {
+            let candidate = if is_opening && is_theirs(&similar) {
+                Some(similar)
+            } else {
+                self.lines.answer(similar).filter(is_theirs)
+            };
+            let Some(line) = candidate.filter(|line| is_new(*line)) else {
                 continue;
             };
-            let best = fitting.first().map_or(likeness, |(best, _)| *best);
-            if likeness < best * ALIKE || fitting.len() >= TRIES_MAX {
+            let best = fitting.first().map_or(score, |(best, _)| *best);
+            if score < best * SCORE_SHARE_MIN || fitting.len() >= TRIES_MAX {
                 break;
             }
-            fitting.push((likeness, said));
+            fitting.push((score, line));
         }
         roll.pick(&fitting).map(|(_, line)| *line)
     }
 
     /// A random line by `who`. Tries a few to avoid one that was just said.
-    fn any(&self, who: Option<u32>, is_new: &dyn Fn(u32) -> bool, roll: &mut Roll) -> u32 {
-        let part = who.and_then(|who| self.parts.get(who as usize)).cloned();
+    fn random_line(&self, who: Option<u32>, is_new: &dyn Fn(u32) -> bool, roll: &mut Roll) -> u32 {
+        let part = who
+            .and_then(|who| self.person_ranges.get(who as usize))
+            .cloned();
         let theirs = &self.by_person[part.unwrap_or(0..self.by_person.len())];
         let start = roll.below(theirs.len());
         let from_start = theirs[start..].iter().chain(&theirs[..start]).copied();
@@ -269,7 +277,7 @@ impl Dialect for Replay {
 
     fn matches_subject(&self, prompt: &Prompt) -> bool {
         let mut roll = prompt.dice.roll("dialect.replay");
-        self.fitting(prompt, self.person_for(prompt), &|_| true, &mut roll)
+        self.fitting_line(prompt, self.person_for(prompt), &|_| true, &mut roll)
             .is_some()
     }
 }

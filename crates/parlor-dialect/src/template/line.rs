@@ -71,7 +71,7 @@ impl LineTemplate {
     }
 
     /// True if every placeholder has a value.
-    pub(super) fn is_whole(&self, words: &VariableValues<'_>) -> bool {
+    pub(super) fn has_all_values(&self, words: &VariableValues<'_>) -> bool {
         self.0.iter().all(|piece| match piece {
             TemplatePiece::Text(_) => true,
             TemplatePiece::Variable(variable) => words.get(*variable).is_some(),
@@ -137,6 +137,7 @@ fn variable(name: &str) -> Result<Variable, String> {
         let near = VARIABLES
             .iter()
             .map(|(known, ..)| *known)
+            // A name of two letters would be within this distance of any other short one.
             .find(|known| strsim::damerau_levenshtein(known, name) <= 2 && known.len() > 2);
         let help = near.map_or_else(
             || "there are [topic], [other], [me] and [like], in gossip also [who] and [quote]; [[ is a bracket".to_owned(),

@@ -25,8 +25,8 @@
 //! `"against when unhappy"` names the side and the speaker's mood separately, in both kinds of conversation.
 //!
 //! # Adding a dialect like it
-//! What this one shows: `sheet` reads a form that people write, with every mistake named by its
-//! place; `stance` is the whole rule, a pure function of the prompt; this file puts them together.
+//! This one shows a division into three parts. `sheet` reads a form that people write, and reports every mistake with
+//! its location. `stance` holds the whole rule, as a pure function of the prompt. This file puts them together.
 
 mod condition;
 mod line;
@@ -89,29 +89,30 @@ impl Templates {
             .as_ref()
             .and_then(|topic| self.feelings.get(topic))
             .copied();
-        let special = match prompt.purpose {
+        let special_stance = match prompt.purpose {
             Purpose::Gossip(_) => Some(Stance::Gossip),
             Purpose::Reply if prompt.chat.is_some() => Some(Stance::Person),
             _ => None,
         };
-        let own = self.sheet.own.get(prompt.speaker.slug.as_str());
-        let stance = special
+        let repertoire = self.sheet.own.get(prompt.speaker.slug.as_str());
+        // A special stance applies only if the file has lines for it.
+        let stance = special_stance
             .filter(|stance| {
-                self.sheet.shared.has(*stance) || own.is_some_and(|own| own.has(*stance))
+                self.sheet.shared.has(*stance) || repertoire.is_some_and(|own| own.has(*stance))
             })
             .unwrap_or_else(|| stance::of(prompt, feeling, &mut roll));
 
         let occasion = stance::occasion(prompt, stance, feeling);
-        let own = own.map_or_else(Vec::new, |own| own.suitable(stance, occasion));
-        let shared = if own.is_empty() {
+        let own_lines = repertoire.map_or_else(Vec::new, |own| own.suitable(stance, occasion));
+        let shared_lines = if own_lines.is_empty() {
             self.sheet.shared.closest(stance, occasion)
         } else {
             self.sheet.shared.suitable(stance, occasion)
         };
 
         let words = VariableValues::of(prompt, &mut roll);
-        let lines =
-            in_order(&own, &shared, &mut roll).map(|number| &self.sheet.lines[number as usize]);
+        let lines = in_order(&own_lines, &shared_lines, &mut roll)
+            .map(|number| &self.sheet.lines[number as usize]);
         pick_line(&lines, &words, prompt)
     }
 
@@ -147,7 +148,7 @@ fn pick_line<'a>(
 ) -> String {
     lines
         .clone()
-        .filter(|line| line.is_whole(words))
+        .filter(|line| line.has_all_values(words))
         .chain(lines.clone())
         .map(|line| line.fill(words))
         .find(|text| !was_just_said(text, prompt))

@@ -3,7 +3,7 @@
 use parlor_model::text::shorten;
 
 /// The value that `table` has for `name`, or a sentence that suggests another name.
-pub(super) fn look_up<T: Copy>(what: &str, name: &str, table: &[(&str, T)]) -> Result<T, String> {
+pub(super) fn look_up<T: Copy>(kind: &str, name: &str, table: &[(&str, T)]) -> Result<T, String> {
     if let Some((_, value)) = table.iter().find(|(known, _)| *known == name) {
         return Ok(*value);
     }
@@ -16,5 +16,5 @@ pub(super) fn look_up<T: Copy>(what: &str, name: &str, table: &[(&str, T)]) -> R
         None => format!("there are {}", known.join(", ")),
     };
     let name = shorten(name, 40);
-    Err(format!("there is no {what} '{name}' ({help})"))
+    Err(format!("there is no {kind} '{name}' ({help})"))
 }

@@ -28,17 +28,20 @@ impl Phrasebook {
     pub fn new(templates: &Templates) -> Self {
         let shared = &templates.sheet.shared;
         let own = templates.sheet.own.iter().map(|(slug, own)| {
-            let lines =
-                index(|stance, occasion| own.suitable(instead(&[own, shared], stance), occasion));
+            let lines = build_index(|stance, occasion| {
+                own.suitable(available_stance(&[own, shared], stance), occasion)
+            });
             (slug.clone(), lines)
         });
         Self {
             lines: templates.sheet.lines.clone(),
             own: own.collect(),
-            suitable: index(|stance, occasion| {
-                shared.suitable(instead(&[shared], stance), occasion)
+            suitable: build_index(|stance, occasion| {
+                shared.suitable(available_stance(&[shared], stance), occasion)
             }),
-            closest: index(|stance, occasion| shared.closest(instead(&[shared], stance), occasion)),
+            closest: build_index(|stance, occasion| {
+                shared.closest(available_stance(&[shared], stance), occasion)
+            }),
         }
     }
 }
@@ -64,13 +67,13 @@ impl Phrasing for Phrasebook {
 
         let words = VariableValues::given(phrase.topic, phrase.other, phrase.me, phrase.like);
         let mut order = in_order(own, shared, roll);
-        let whole = order
+        let fillable = order
             .clone()
-            .filter(|number| self.lines[*number as usize].is_whole(&words));
-        let number = whole
+            .filter(|number| self.lines[*number as usize].has_all_values(&words));
+        let number = fillable
             .clone()
             .find(|number| !used.contains(number))
-            .or_else(|| whole.min_by_key(|number| used.iter().rposition(|said| said == number)))
+            .or_else(|| fillable.min_by_key(|number| used.iter().rposition(|said| said == number)))
             .or_else(|| order.next());
         match number {
             Some(number) => (number, self.lines[number as usize].fill(&words)),
@@ -79,7 +82,8 @@ impl Phrasing for Phrasebook {
     }
 }
 
-fn index(lines: impl Fn(Stance, LineOccasion) -> Vec<u32>) -> TemplateIndex {
+/// Builds an index from the lines for every stance, tone and mood, in the order that [`position`] expects.
+fn build_index(lines: impl Fn(Stance, LineOccasion) -> Vec<u32>) -> TemplateIndex {
     let mut index = Vec::new();
     for (_, stance) in STANCES {
         for tone in Mood::ALL {
@@ -105,7 +109,7 @@ fn position(phrase: &PhraseRequest<'_>) -> usize {
 }
 
 /// The stance to use, falling back to a similar one if none of the repertoires has lines for `stance`.
-fn instead(repertoires: &[&Repertoire], stance: Stance) -> Stance {
+fn available_stance(repertoires: &[&Repertoire], stance: Stance) -> Stance {
     let others: &[SpeechAct] = match stance {
         Stance::Act(SpeechAct::Answer | SpeechAct::Friend) => &[SpeechAct::Agree],
         Stance::Act(SpeechAct::Rival) => &[SpeechAct::Disagree],

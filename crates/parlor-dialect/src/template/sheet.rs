@@ -179,22 +179,22 @@ impl<'a> TableName<'a> {
 }
 
 impl SheetReader {
-    fn table(&mut self, place: &str, name: &TableName<'_>, table: &Value) {
+    fn table(&mut self, location: &str, name: &TableName<'_>, table: &Value) {
         let Some(groups) = table.as_object() else {
-            self.group(place, name, LineCondition::ANY, table);
+            self.group(location, name, LineCondition::ANY, table);
             return;
         };
         for (key, lines) in groups {
             match LineCondition::parse(key) {
-                Ok(condition) => self.group(&format!("{place}.{key}"), name, condition, lines),
-                Err(fault) => self.faults.push(format!("{place}: {fault}")),
+                Ok(condition) => self.group(&format!("{location}.{key}"), name, condition, lines),
+                Err(fault) => self.faults.push(format!("{location}: {fault}")),
             }
         }
     }
 
     fn group(
         &mut self,
-        place: &str,
+        location: &str,
         name: &TableName<'_>,
         condition: LineCondition,
         value: &Value,
@@ -216,8 +216,10 @@ impl SheetReader {
             match parsed {
                 Ok(line) => self.sheet.lines.push(line),
                 Err(fault) if self.faults.len() < FAULTS_MAX => {
-                    self.faults.push(format!("{place}, line {number}: {fault}"));
+                    self.faults
+                        .push(format!("{location}, line {number}: {fault}"));
                 }
+                // Enough mistakes are recorded already.
                 Err(_) => return,
             }
         }

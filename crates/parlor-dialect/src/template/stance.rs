@@ -10,7 +10,7 @@ const STRONG_MOOD: f64 = 0.3;
 /// An opinion at or above this agrees; at or below its negative, disagrees.
 const FIRM_OPINION: f64 = 0.15;
 /// The probability of asking a question back, for a quiet speaker and a lively one (extraversion 1).
-const ASKS: (f64, f64) = (0.05, 0.2);
+const QUESTION_CHANCES: (f64, f64) = (0.05, 0.2);
 /// The weight of the speaker's whim in an opinion. The whim is fixed for a speaker and topic.
 const WHIM: f64 = 0.5;
 /// How much an opinion varies from line to line.
@@ -79,9 +79,9 @@ pub(super) fn of(prompt: &Prompt, feeling: Option<f64>, roll: &mut Roll) -> Stan
         Purpose::Reply | Purpose::Aside if prompt.last => return Stance::Act(SpeechAct::Closing),
         Purpose::Reply | Purpose::Aside => {}
     }
-    let lively = trait_of(prompt, "extraversion");
-    let (quiet, most) = ASKS;
-    let asks = roll.chance(quiet + (most - quiet) * lively);
+    let extraversion = trait_of(prompt, "extraversion");
+    let (quiet_chance, lively_chance) = QUESTION_CHANCES;
+    let asks = roll.chance(quiet_chance + (lively_chance - quiet_chance) * extraversion);
     let wavering = WAVERING * (2.0 * roll.unit() - 1.0);
     if asks && matches!(prompt.purpose, Purpose::Reply) {
         return Stance::Act(SpeechAct::Question);
@@ -108,6 +108,7 @@ fn opinion(prompt: &Prompt, feeling: Option<f64>) -> f64 {
         + 0.3 * bond
 }
 
+/// A trait of the speaker, from 0 to 1. A missing one is average.
 fn trait_of(prompt: &Prompt, name: &str) -> f64 {
     prompt.speaker.traits.get(name).copied().unwrap_or(0.5)
 }
@@ -130,7 +131,7 @@ fn long_words(text: &str) -> Vec<String> {
         .collect()
 }
 
-/// -1 to 1, the same for the same speaker and topic in every conversation: FNV-1a.
+/// A number from -1 to 1, from the FNV-1a hash of the speaker and topic. It is the same in every conversation.
 fn whim(speaker: &str, topic: &str) -> f64 {
     let hash = speaker
         .bytes()

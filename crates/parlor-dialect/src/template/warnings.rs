@@ -17,9 +17,10 @@ const LINKING_WORDS: [&str; 24] = [
 ];
 
 pub(super) fn of(sheet: &TemplateSheet, world: &World) -> Vec<String> {
-    let mut warnings = strangers(sheet, world);
+    let mut warnings = unknown_speaker_warnings(sheet, world);
 
     let mut topics = world.topics.iter().map(|topic| topic.text.as_str());
+    // Only a topic that has an article of its own, such as "the moon", clashes with a word before it.
     if let Some(topic) = topics.find(|topic| topic.split(' ').next().is_some_and(is_determiner)) {
         let broken = sheet
             .lines
@@ -38,7 +39,7 @@ pub(super) fn of(sheet: &TemplateSheet, world: &World) -> Vec<String> {
 }
 
 /// Warns about lines that are never said, because their speaker is not in the cast.
-fn strangers(sheet: &TemplateSheet, world: &World) -> Vec<String> {
+fn unknown_speaker_warnings(sheet: &TemplateSheet, world: &World) -> Vec<String> {
     let mut warnings: Vec<String> = sheet
         .own
         .keys()

@@ -15,20 +15,24 @@ impl HeardLine<'_> {
         let first = self.clauses.first()?;
         let is_greeted = first.follows_greeting || means(first, "hello");
         let is_usual = matches!(self.prompt.tact, Tact::Usual);
-        if !is_greeted || !is_usual || !self.has("hello") || self.has_dark_word() {
+        if !is_greeted || !is_usual || !self.can_answer("hello") || self.has_dark_word() {
             return None;
         }
 
-        let rest: Vec<_> = self
+        let other_clauses: Vec<_> = self
             .clauses
             .iter()
             .filter(|clause| !means(clause, "hello"))
             .collect();
-        if rest.is_empty() || !rest.iter().all(|clause| self.is_polite_question(clause)) {
+        if other_clauses.is_empty()
+            || !other_clauses
+                .iter()
+                .all(|clause| self.is_polite_question(clause))
+        {
             return None;
         }
 
-        let has_question_word = rest
+        let has_question_word = other_clauses
             .iter()
             .flat_map(|clause| &clause.words)
             .any(|word| QUESTION_WORDS.contains(&word.plain.as_str()));
@@ -42,7 +46,7 @@ impl HeardLine<'_> {
     fn is_polite_question(&self, clause: &TypedClause) -> bool {
         let has_own_answer = self
             .point(clause)
-            .is_some_and(|point| point.question != "offer" && self.has(&point.question));
+            .is_some_and(|point| point.question != "offer" && self.can_answer(&point.question));
         let may_be_plea = clause
             .words
             .iter()
@@ -54,15 +58,15 @@ impl HeardLine<'_> {
     }
 
     /// The point of laughter with no more than a comment on what the speaker has said: "Haha, that's terrible."
-    pub(super) fn laughter(&self) -> Option<Vec<LinePoint>> {
+    pub(super) fn laughter_points(&self) -> Option<Vec<LinePoint>> {
         let has_only_comments = self.clauses.iter().all(|clause| {
             !is_personal(clause) && (clause.words.is_empty() || means(clause, "okay"))
         });
-        if self.clauses.is_empty() || !has_only_comments || !self.has("laugh") {
+        if self.clauses.is_empty() || !has_only_comments || !self.can_answer("laugh") {
             return None;
         }
 
-        // The clauses have lost these words, which are fillers there.
+        // Laughter is a filler, which the clauses no longer have, so the line's own words are searched.
         let mut forms = ENGLISH.forms.iter().filter(|form| form.means == "laugh");
         let words = words(&self.line.text);
         let laughs = forms.any(|form| words.iter().any(|word| form.patterns.is_match(&word.text)));
@@ -72,7 +76,7 @@ impl HeardLine<'_> {
     /// True if even a few words after a greeting may be serious: "Hi, feeling hopeless."
     pub(super) fn has_dark_word(&self) -> bool {
         let mut words = self.clauses.iter().flat_map(|clause| &clause.words);
-        self.is_hinted() || words.any(is_dark)
+        self.hints_at_pain() || words.any(is_dark)
     }
 }
 

@@ -21,14 +21,18 @@ impl LinePoint {
 impl HeardLine<'_> {
     /// What to answer. Empty for a remark that no answer is about.
     pub(in crate::answers) fn points(&self) -> Vec<LinePoint> {
-        let plain = match self.own_points() {
+        let cautious_question = match self.own_points() {
             points if is_follow_up(points) => "listening",
             points if is_farewell(points) => "take-care",
             points => return points.to_vec(),
         };
-        match self.exact_point().is_none() && self.has("listening") && self.follows_guess() {
-            true => vec![LinePoint::of(plain)],
-            false => self.own_points().to_vec(),
+        // After a line that was not understood, a follow-up or a farewell gets a cautious answer too.
+        let needs_caution =
+            self.exact_point().is_none() && self.can_answer("listening") && self.follows_guess();
+        if needs_caution {
+            vec![LinePoint::of(cautious_question)]
+        } else {
+            self.own_points().to_vec()
         }
     }
 
@@ -40,6 +44,7 @@ impl HeardLine<'_> {
         !(self.is_guessed() || (carries_on && self.follows_guess()))
     }
 
+    /// True if the script can only guess at what the line, or a part of it, means.
     pub(in crate::answers) fn is_guessed(&self) -> bool {
         let points = self.own_points();
         let has_guess = GUESSES.iter().any(|guess| includes(points, guess));
@@ -49,7 +54,7 @@ impl HeardLine<'_> {
 
     /// True if the person's latest line that said more than "ok" or "thanks" was not understood.
     fn follows_guess(&self) -> bool {
-        self.earlier()
+        self.earlier_lines()
             .find(|line| {
                 let points = line.own_points();
                 !is_follow_up(points) && points != [LinePoint::of("thanks")]
@@ -58,7 +63,7 @@ impl HeardLine<'_> {
     }
 
     /// The person's lines before this one, newest first.
-    fn earlier(&self) -> impl Iterator<Item = Self> {
+    fn earlier_lines(&self) -> impl Iterator<Item = Self> {
         self.prompt
             .memory
             .iter()

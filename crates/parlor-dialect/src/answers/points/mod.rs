@@ -24,11 +24,11 @@ pub(super) const QUARREL_QUESTION: &str = "cross-with";
 /// How many points of one line are answered.
 const POINTS_MAX: usize = 3;
 /// What is answered only in a line that says nothing else.
-const PASSING: [&str; 5] = ["hello", "laugh", "okay", "same", "really"];
+const PASSING_QUESTIONS: [&str; 5] = ["hello", "laugh", "okay", "same", "really"];
 /// What a world's own question never replaces.
 const ABOUT_THE_PERSON: [&str; 2] = ["introduced", "remembered"];
 /// The answers that have no joke in them. Only these are given beside a statement that was not understood.
-const PLAIN: [&str; 5] = ["listening", "unknown", "decision", "remembered", "not-sure"];
+const PLAIN_QUESTIONS: [&str; 5] = ["listening", "unknown", "decision", "remembered", "not-sure"];
 /// A longer question may ask about anything, whichever of its words are known.
 const PLAIN_QUESTION_WORDS_MAX: usize = 7;
 /// A longer statement says more than a word of a world's own question, or of a grammar's cue, can tell.
@@ -83,7 +83,7 @@ pub(super) struct HeardLine<'a> {
     /// Empty if the line is painful.
     clauses: Vec<TypedClause>,
     /// The person's line before this one.
-    before: Option<&'a String>,
+    previous_line: Option<&'a String>,
     /// The name that the whole line consists of, in answer to the speaker's question.
     bare_name: Option<String>,
     pub(super) told: ToldSoFar,
@@ -120,7 +120,8 @@ impl<'a> HeardLine<'a> {
         // How a line is read depends on which of its words are names.
         let names_key = (&me.name, &me.slug, &prompt.present, &prompt.to);
         let mut is_name_wanted = false;
-        let mut last_two = [None; 2];
+        let mut previous_text = None;
+        let mut latest_text = None;
         for (from, text) in recalled.chain(latest) {
             if *from == me.name {
                 is_name_wanted = text.ends_with("your name?");
@@ -131,11 +132,12 @@ impl<'a> HeardLine<'a> {
                 });
                 heard.bare_name = heard.told.add(&told, is_name_wanted);
                 is_name_wanted = false;
-                last_two = [last_two[1], Some(text)];
+                previous_text = latest_text;
+                latest_text = Some(text);
             }
         }
 
-        heard.before = last_two[0];
+        heard.previous_line = previous_text;
         Some(heard)
     }
 
@@ -146,7 +148,7 @@ impl<'a> HeardLine<'a> {
             prompt,
             line,
             clauses: book.clauses_of(&line.text, prompt),
-            before: None,
+            previous_line: None,
             bare_name: None,
             told: ToldSoFar::default(),
             own_points: OnceCell::new(),
@@ -193,7 +195,10 @@ impl<'a> HeardLine<'a> {
         if let Some(name) = &self.bare_name {
             return vec![LinePoint::with("introduced", "you", name.clone())];
         }
-        if let Some(points) = self.greeting_before_question().or_else(|| self.laughter()) {
+        if let Some(points) = self
+            .greeting_before_question()
+            .or_else(|| self.laughter_points())
+        {
             return points;
         }
         let is_unclear = self.has_unclear_statement() || self.clauses.is_empty();
@@ -202,36 +207,49 @@ impl<'a> HeardLine<'a> {
         }
 
         let mut points: Vec<LinePoint> = Vec::new();
-        let mut left = Vec::new();
-        let mut is_question_met = false;
+        let mut unanswered = Vec::new();
+        let mut has_answered_question = false;
         for clause in &self.clauses {
-            match self.point(clause).filter(|point| self.has(&point.question)) {
-                Some(point) if is_unclear && !PLAIN.contains(&point.question.as_str()) => {}
+            match self
+                .point(clause)
+                .filter(|point| self.can_answer(&point.question))
+            {
+                // Beside a statement that was not understood, an answer that may joke is dropped.
+                Some(point)
+                    if is_unclear && !PLAIN_QUESTIONS.contains(&point.question.as_str()) => {}
                 Some(point) => {
-                    is_question_met |= clause.kind == ClauseKind::Asked;
-                    add(&mut points, point);
+                    has_answered_question |= clause.kind == ClauseKind::Asked;
+                    add_point(&mut points, point);
                 }
-                None => left.push(clause),
+                None => unanswered.push(clause),
             }
         }
 
         // "I don't know" would be a cold answer to somebody who has told something and then asks.
-        if !is_question_met
-            && !left.iter().any(|clause| self.tells_something(clause))
-            && left.iter().any(|clause| clause.kind == ClauseKind::Asked)
+        if !has_answered_question
+            && !unanswered
+                .iter()
+                .any(|clause| self.is_unclear_statement(clause))
+            && unanswered
+                .iter()
+                .any(|clause| clause.kind == ClauseKind::Asked)
         {
-            points.push(LinePoint::of(self.for_unknown_question(&left, is_unclear)));
+            points.push(LinePoint::of(
+                self.for_unknown_question(&unanswered, is_unclear),
+            ));
         }
 
-        let says_more = left
+        let says_more = unanswered
             .iter()
             .any(|clause| clause.words.len() > PASSING_WORDS_MAX)
             || (points == [LinePoint::of("hello")] && self.has_dark_word());
+        // A passing word, such as a greeting, is answered only if it is all that the line says, and then only one is.
         if says_more || !points.iter().all(is_passing) {
             points.retain(|point| !is_passing(point));
         } else {
             points.truncate(1);
         }
+        // The same holds for statements that are merely acknowledged.
         if points.iter().all(is_noted) {
             points.truncate(1);
         } else {
@@ -248,29 +266,30 @@ impl<'a> HeardLine<'a> {
         if points.is_empty() && self.line.sentiment >= STRONG_FEELING && !is_unclear {
             points.push(LinePoint::of("praise"));
         }
+        // Of too many points, the last ones are answered.
         points.split_off(points.len().saturating_sub(POINTS_MAX))
     }
 
-    /// What answers a question that no form has matched, among the clauses that are `left`.
-    fn for_unknown_question(&self, left: &[&TypedClause], is_unclear: bool) -> &'static str {
-        let mut words = left.iter().flat_map(|clause| &clause.words);
-        let may_be_plea = self.is_hinted() || words.any(|word| word.plain == "my");
-        if may_be_plea && self.has("listening") {
+    /// The key of the answers to a question among the `unanswered` clauses, which no form has matched.
+    fn for_unknown_question(&self, unanswered: &[&TypedClause], is_unclear: bool) -> &'static str {
+        let mut words = unanswered.iter().flat_map(|clause| &clause.words);
+        let may_be_plea = self.hints_at_pain() || words.any(|word| word.plain == "my");
+        if may_be_plea && self.can_answer("listening") {
             return "listening";
         }
 
         let is_harmless = !may_be_plea
             && !is_unclear
-            && left
+            && unanswered
                 .iter()
                 .all(|clause| is_plain_rest(&clause.words, PLAIN_QUESTION_WORDS_MAX));
-        match is_harmless && self.is_about_speaker() && self.has("unwritten") {
+        match is_harmless && self.is_about_speaker() && self.can_answer("unwritten") {
             true => "unwritten",
             false => "unknown",
         }
     }
 
-    fn tells_something(&self, clause: &TypedClause) -> bool {
+    fn is_unclear_statement(&self, clause: &TypedClause) -> bool {
         clause.kind == ClauseKind::Stated && self.is_unclear(clause)
     }
 
@@ -296,35 +315,39 @@ impl<'a> HeardLine<'a> {
             .any(|clause| says_you(clause) && !is_personal(clause) && !asks_for_view(clause))
     }
 
-    fn has(&self, question: &str) -> bool {
+    /// True if the speaker has an answer to `question`, or there is a default one.
+    fn can_answer(&self, question: &str) -> bool {
         let has_default = question == "not-sure" || question.starts_with("noted");
-        has_default || self.book.has(question, &self.prompt.speaker)
+        has_default || self.book.has_answer(question, &self.prompt.speaker)
     }
 
     /// True if the line has a word that often belongs to something painful.
-    fn is_hinted(&self) -> bool {
+    fn hints_at_pain(&self) -> bool {
         self.book.crisis.pain(&self.line.text).is_some()
     }
 
     /// What a clause calls for. One about the person's own life gets no answer about the speaker's, whatever words it
     /// has: "Tell my family that I am sorry".
     fn point(&self, clause: &TypedClause) -> Option<LinePoint> {
-        let is_own = clause.words.iter().any(|word| word.plain == "my") && !says_you(clause);
+        let is_about_own_life =
+            clause.words.iter().any(|word| word.plain == "my") && !says_you(clause);
         let point = self.matching_point(clause)?;
         let question = point.question.as_str();
         // "What do you do when you can't breathe?" asks for no hobby.
         let may_be_grave = clause.kind == ClauseKind::Asked
             && clause.words.len() > CUED_WORDS_MAX
-            && !PLAIN.contains(&question)
-            && self.is_hinted();
-        let is_misplaced = is_own && ABOUT_THE_SPEAKER.contains(&question);
+            && !PLAIN_QUESTIONS.contains(&question)
+            && self.hints_at_pain();
+        let is_misplaced = is_about_own_life && ABOUT_THE_SPEAKER.contains(&question);
         (!is_misplaced && !may_be_grave).then_some(point)
     }
 
+    /// The point of a clause: one of the world's own questions, else the meaning of a known form, else whatever answer
+    /// shares a word with it.
     fn matching_point(&self, clause: &TypedClause) -> Option<LinePoint> {
         let meant = meaning(clause, |_| true);
         let means = meant.as_ref().map_or("", |meant| &meant.form.means);
-        let own = self.book.own_question(clause, &self.prompt.speaker);
+        let world_question = self.book.own_question(clause, &self.prompt.speaker);
         let says_more = match clause.kind {
             ClauseKind::Stated => {
                 (is_personal(clause) || !matches!(self.prompt.tact, Tact::Usual))
@@ -334,11 +357,11 @@ impl<'a> HeardLine<'a> {
                 is_about_person(clause) && clause.words.len() > PLAIN_QUESTION_WORDS_MAX
             }
         };
-        if let Some(own) = own
+        if let Some(world_question) = world_question
             && !says_more
             && !ABOUT_THE_PERSON.contains(&means)
         {
-            return Some(LinePoint::of(own));
+            return Some(LinePoint::of(world_question));
         }
 
         let Some(ClauseMeaning {
@@ -348,7 +371,7 @@ impl<'a> HeardLine<'a> {
             form_words,
         }) = meant
         else {
-            return self.by_words(clause);
+            return self.point_by_shared_word(clause);
         };
         if let Some(topic) = topic {
             return self.about_topic(form, clause, &topic);
@@ -357,12 +380,12 @@ impl<'a> HeardLine<'a> {
         Some(match form.means.as_str() {
             "listening" if clause.kind == ClauseKind::Asked => LinePoint::of("listening"),
             "listening" => return None,
-            TOLD => noted(detail_subject(clause)?),
+            TOLD => noted_point(detail_subject(clause)?),
             "noted" => self.with_known_value(form, &clause.words[form_words..])?,
             // A complaint that hints at something painful may be more than a bad day.
             "bad-day" if !matches!(self.prompt.tact, Tact::Usual) => return None,
             "talking-about" if self.prompt.topic.is_none() => LinePoint::of("doing"),
-            "and-you" => LinePoint::of(self.handed_back()),
+            "and-you" => LinePoint::of(self.question_handed_back()),
             "introduced" => LinePoint::with("introduced", "you", name?),
             "opinion" => self.opinion(clause.other.clone()?),
             "remembered" => match self.told.recall(form, clause) {
@@ -370,8 +393,12 @@ impl<'a> HeardLine<'a> {
                 RememberedDetail::InDoubt => LinePoint::of("not-sure"),
                 RememberedDetail::NotTold => self.not_told(form),
             },
-            "more" => self.continued().or_else(|| self.answerable(form))?,
-            _ => self.answerable(form).or_else(|| self.by_words(clause))?,
+            "more" => self
+                .continued_point()
+                .or_else(|| self.answerable_point(form))?,
+            _ => self
+                .answerable_point(form)
+                .or_else(|| self.point_by_shared_word(clause))?,
         })
     }
 
@@ -385,37 +412,37 @@ impl<'a> HeardLine<'a> {
             "likes" => {
                 stems(value).next().is_some()
                     && stems(value).all(|stem| {
-                        self.book.liked.contains(stem) || ENGLISH.pastimes.contains(stem)
+                        self.book.liked_stems.contains(stem) || ENGLISH.pastimes.contains(stem)
                     })
-                    && !self.is_hinted()
+                    && !self.hints_at_pain()
             }
             _ => value.is_empty(),
         };
-        is_known.then(|| noted(subject))
+        is_known.then(|| noted_point(subject))
     }
 
     /// What a form means, or else the wider question, if the speaker can answer it.
-    fn answerable(&self, form: &ClauseForm) -> Option<LinePoint> {
+    fn answerable_point(&self, form: &ClauseForm) -> Option<LinePoint> {
         let mut questions = std::iter::once(&form.means).chain(&form.otherwise);
         Some(LinePoint {
             is_further: form.is_further,
-            ..LinePoint::of(questions.find(|question| self.has(question))?)
+            ..LinePoint::of(questions.find(|question| self.can_answer(question))?)
         })
     }
 
     /// The question of the person's line before, if the speaker has more to say to it.
-    fn continued(&self) -> Option<LinePoint> {
+    fn continued_point(&self) -> Option<LinePoint> {
         let before = self.clauses_before();
         let asked = before
             .iter()
             .rfind(|clause| clause.kind == ClauseKind::Asked)?;
         let question = &meaning(asked, |_| true)?.form.means;
-        let answers = self.book.own(question, &self.prompt.speaker);
+        let answers = self.book.own_answers(question, &self.prompt.speaker);
         let has_more = answers
             .iter()
             .any(|answer| times_said(answer, self.prompt) == 0);
-        let goes_on = has_more && ABOUT_THE_SPEAKER.contains(&question.as_str());
-        goes_on.then(|| LinePoint::of(question))
+        let can_continue = has_more && ABOUT_THE_SPEAKER.contains(&question.as_str());
+        can_continue.then(|| LinePoint::of(question))
     }
 
     /// "Do you like jazz?" gets an answer that mentions jazz, before one that admits to having no view.
@@ -427,17 +454,19 @@ impl<'a> HeardLine<'a> {
     ) -> Option<LinePoint> {
         if form.means == "taste" {
             let thing = stems(topic).last();
-            let known = self
+            let specific_point = self
                 .answer_with(&ABOUT_TASTES, |stem| Some(stem) == thing)
-                .or_else(|| self.liked(clause));
-            if known.is_some() {
-                return known;
+                .or_else(|| self.point_of_named_like(clause));
+            if specific_point.is_some() {
+                return specific_point;
             }
         }
-        if !self.has(&form.means) {
-            return self.answerable(form).or_else(|| self.by_words(clause));
+        if !self.can_answer(&form.means) {
+            return self
+                .answerable_point(form)
+                .or_else(|| self.point_by_shared_word(clause));
         }
-        // The thing is not named, since it is in the person's own words.
+        // A person's words are never repeated, so the answer has a pronoun for the thing.
         let pronoun = if form.means == "taste" { "that" } else { "one" };
         Some(LinePoint::with(&form.means, "topic", pronoun.to_owned()))
     }
@@ -451,7 +480,7 @@ impl<'a> HeardLine<'a> {
         questions
             .iter()
             .find(|question| {
-                let answers = self.book.own(question, &self.prompt.speaker);
+                let answers = self.book.own_answers(question, &self.prompt.speaker);
                 answers
                     .first()
                     .is_some_and(|answer| stems(&words_of(answer)).any(&is_wanted))
@@ -460,26 +489,30 @@ impl<'a> HeardLine<'a> {
     }
 
     fn not_told(&self, form: &ClauseForm) -> LinePoint {
-        let is_name = form.subjects == ["name"] && self.has("no-name");
+        let is_name = form.subjects == ["name"] && self.can_answer("no-name");
         LinePoint::of(if is_name { "no-name" } else { "not-told" })
     }
 
     fn opinion(&self, other: String) -> LinePoint {
-        if self.prompt.quarrels.against(&other).is_some() && self.has(QUARREL_QUESTION) {
+        if self.prompt.quarrels.against(&other).is_some() && self.can_answer(QUARREL_QUESTION) {
             return LinePoint::with(QUARREL_QUESTION, "other", other);
         }
 
-        let own = self
+        let specific_question = self
             .book
             .slug_of(&other)
             .map(|slug| format!("{ABOUT}{slug}"))
-            .filter(|question| self.has(question));
-        LinePoint::with(own.as_deref().unwrap_or("opinion"), "other", other)
+            .filter(|question| self.can_answer(question));
+        LinePoint::with(
+            specific_question.as_deref().unwrap_or("opinion"),
+            "other",
+            other,
+        )
     }
 
     /// A question of no known form that is about the speaker, or asks about one word: "Who is Pepper?" It gets an
     /// answer in which the speaker uses one of its words.
-    fn by_words(&self, clause: &TypedClause) -> Option<LinePoint> {
+    fn point_by_shared_word(&self, clause: &TypedClause) -> Option<LinePoint> {
         let wanted: Vec<_> = stems(&clause.words).collect();
         if clause.kind != ClauseKind::Asked {
             return None;
@@ -497,11 +530,11 @@ impl<'a> HeardLine<'a> {
         self.answer_with(&ABOUT_THE_SPEAKER, |stem| {
             stem.len() >= TELLING_BYTES_MIN && wanted.contains(&stem)
         })
-        .or_else(|| self.liked(clause))
+        .or_else(|| self.point_of_named_like(clause))
     }
 
     /// A question that names something the speaker likes.
-    fn liked(&self, clause: &TypedClause) -> Option<LinePoint> {
+    fn point_of_named_like(&self, clause: &TypedClause) -> Option<LinePoint> {
         let like = self.prompt.speaker.likes.iter().find(|like| {
             let words = words_of(like);
             let last = stems(&words).last();
@@ -511,12 +544,12 @@ impl<'a> HeardLine<'a> {
     }
 
     fn clauses_before(&self) -> Vec<TypedClause> {
-        self.before
+        self.previous_line
             .map_or_else(Vec::new, |text| self.book.clauses_of(text, self.prompt))
     }
 
     /// The question that "And you?" stands for: that which the person has just answered.
-    fn handed_back(&self) -> &'static str {
+    fn question_handed_back(&self) -> &'static str {
         let before = self.clauses_before();
         let question = before.iter().chain(&self.clauses).rev().find_map(|clause| {
             let form = meaning(clause, |form| form.when == Some(ClauseKind::Stated))?.form;
@@ -535,7 +568,7 @@ impl<'a> HeardLine<'a> {
 }
 
 fn is_passing(point: &LinePoint) -> bool {
-    PASSING.contains(&point.question.as_str())
+    PASSING_QUESTIONS.contains(&point.question.as_str())
 }
 
 fn is_noted(point: &LinePoint) -> bool {
@@ -550,7 +583,7 @@ fn asks_for_view(clause: &TypedClause) -> bool {
 }
 
 /// The point of a statement about the person that was understood.
-fn noted(subject: &str) -> LinePoint {
+fn noted_point(subject: &str) -> LinePoint {
     LinePoint::of(match subject {
         "home" | "origin" => "noted-home",
         "work" => "noted-work",
@@ -568,7 +601,7 @@ fn says_you(clause: &TypedClause) -> bool {
 }
 
 /// Adds a point. Several details that are asked for are given in one answer.
-fn add(points: &mut Vec<LinePoint>, point: LinePoint) {
+fn add_point(points: &mut Vec<LinePoint>, point: LinePoint) {
     let Some(same) = points
         .iter_mut()
         .find(|earlier| earlier.question == point.question)
