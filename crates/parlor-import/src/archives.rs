@@ -24,6 +24,7 @@ pub fn has_more_files_than(zip: &[u8], max: usize) -> bool {
 
 /// The number of files that a ZIP64 end record declares; `None` if its signature is there only by chance.
 fn claimed_files(record: &[u8]) -> Option<u64> {
+    // The record has its own size at offset 4, and the total number of files at offset 32.
     let record_bytes = u64_at(record, 4)?;
     if record_bytes > record.len() as u64 {
         return None;

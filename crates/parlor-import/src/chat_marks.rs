@@ -1,4 +1,4 @@
-//! Recognises the file of one chat by its first JSON object. The reader of cards does so too, to say what it was given.
+//! Recognises the file of one chat by its first JSON object. The card reader uses this too, to explain its error.
 
 use parlor_cards::Members;
 

@@ -6,7 +6,7 @@ use std::collections::HashMap;
 use std::sync::LazyLock;
 
 /// The code points of HTML 4's entities.
-static NAMED: LazyLock<HashMap<&str, u32>> = LazyLock::new(|| {
+static NAMED_ENTITIES: LazyLock<HashMap<&str, u32>> = LazyLock::new(|| {
     include_str!("entities.txt")
         .split_whitespace()
         .filter_map(|pair| pair.split_once('='))
@@ -62,26 +62,29 @@ pub fn unescaped(text: &str) -> Cow<'_, str> {
     let mut rest = text;
     let mut high_surrogate: Option<u16> = None;
     while let Some(at) = rest.find('&') {
+        // The halves of a surrogate pair must be adjacent.
         if at > 0 {
             high_surrogate = None;
         }
         out.push_str(&rest[..at]);
         rest = &rest[at..];
 
+        // The search for the `;` is bounded, because no known entity is longer.
         let end = rest.bytes().take(12).position(|b| b == b';');
-        let Some((c, width)) = end.and_then(|end| Some((entity(&rest[1..end])?, end + 1))) else {
+        let Some((code_point, width)) = end.and_then(|end| Some((entity(&rest[1..end])?, end + 1)))
+        else {
             out.push('&');
             rest = &rest[1..];
             high_surrogate = None;
             continue;
         };
         rest = &rest[width..];
-        match (high_surrogate.take(), u16::try_from(c)) {
+        match (high_surrogate.take(), u16::try_from(code_point)) {
             (Some(high), Ok(low @ 0xdc00..=0xdfff)) => {
                 out.extend(char::decode_utf16([high, low]).filter_map(Result::ok));
             }
             (_, Ok(high @ 0xd800..=0xdbff)) => high_surrogate = Some(high),
-            _ => out.extend(char::from_u32(c)),
+            _ => out.extend(char::from_u32(code_point)),
         }
     }
     out.push_str(rest);
@@ -98,7 +101,7 @@ pub(crate) fn entity(name: &str) -> Option<u32> {
         "apos" => '\''.into(),
         _ => {
             let Some(number) = name.strip_prefix('#') else {
-                return NAMED.get(name).copied();
+                return NAMED_ENTITIES.get(name).copied();
             };
             match number.strip_prefix(['x', 'X']) {
                 Some(hex) => u32::from_str_radix(hex, 16).ok()?,

@@ -8,7 +8,7 @@ use std::io::Cursor;
 
 /// The side of a thumbnail in pixels, which is sharp on the page's largest face.
 const THUMBNAIL_SIDE: u32 = 256;
-/// A thumbnail gets the first of these JPEG qualities with which it is small.
+/// A thumbnail gets the first of these JPEG qualities at which it fits [`SMALL_PICTURE_BYTES_MAX`].
 const THUMBNAIL_QUALITIES: [u8; 5] = [78, 60, 40, 20, 8];
 /// A file up to this size serves as its own thumbnail.
 pub const SMALL_PICTURE_BYTES_MAX: usize = 24 << 10;
@@ -82,6 +82,7 @@ fn decoder_of(file: &[u8]) -> Option<impl ImageDecoder> {
         .then_some(decoder)
 }
 
+/// Blends a pixel with [`BACKGROUND`] by its alpha.
 fn over_background(Rgba(pixel): Rgba<u8>) -> Rgb<u8> {
     let alpha = u16::from(pixel[3]);
     Rgb([0, 1, 2].map(|channel| {

@@ -24,6 +24,7 @@ const STARTS_MAX: usize = 8;
 type Charx<'a> = ZipArchive<Cursor<&'a [u8]>>;
 
 pub(super) fn is_zip(bytes: &[u8]) -> bool {
+    // The second signature starts an empty archive.
     bytes.starts_with(FILE_SIGNATURE) || bytes.starts_with(b"PK\x05\x06")
 }
 
@@ -33,7 +34,7 @@ pub(super) fn read_appended(
     media: Media,
     unpacked_max: usize,
 ) -> Result<Card, CardError> {
-    check_count(bytes)?;
+    check_file_count(bytes)?;
     let Some(start) = memchr::memmem::find_iter(bytes, FILE_SIGNATURE)
         .take(STARTS_MAX)
         .find(|start| ZipArchive::new(Cursor::new(&bytes[*start..])).is_ok())
@@ -59,6 +60,7 @@ pub(super) fn read_appended(
 /// True if the bytes contain EXIF data and a card's JSON, whether as plain text, decimal bytes or base64.
 fn has_card_in_exif(bytes: &[u8]) -> bool {
     contains_any(bytes, &["EXIF", "Exif"])
+        // These are a `name` key in plain text, `{"` in decimal, and `{"name` and `{"spec` in base64.
         && contains_any(bytes, &["name\":", "123,34,", "eyJuYW1l", "eyJzcGVj"])
 }
 
@@ -69,7 +71,7 @@ fn contains_any(bytes: &[u8], parts: &[&str]) -> bool {
 }
 
 pub(super) fn read(bytes: &[u8], unpacked_max: usize) -> Result<Card, CardError> {
-    check_count(bytes)?;
+    check_file_count(bytes)?;
     let mut archive =
         ZipArchive::new(Cursor::new(bytes)).map_err(|e| CardError::Charx(e.to_string()))?;
     if archive.has_duplicate_names() {
@@ -99,15 +101,16 @@ pub(super) fn read(bytes: &[u8], unpacked_max: usize) -> Result<Card, CardError>
         }
     }
 
-    let used = 1 + usize::from(card.picture().is_some());
+    // The card's JSON was used, and perhaps a picture.
+    let used_files = 1 + usize::from(card.picture().is_some());
     let files = archive
         .file_names_raw()
         .filter(|name| !name.ends_with(b"/"))
         .count();
-    if files > used {
+    if files > used_files {
         card.warn(format!(
             "other files in the archive, which are not kept: {}",
-            files - used
+            files - used_files
         ));
     }
     Ok(card)
@@ -120,7 +123,7 @@ fn has_path(archive: &Charx<'_>, prefix: &str) -> bool {
         .any(|name| name.starts_with(prefix.as_bytes()))
 }
 
-fn check_count(bytes: &[u8]) -> Result<(), CardError> {
+fn check_file_count(bytes: &[u8]) -> Result<(), CardError> {
     if has_more_files_than(bytes, ARCHIVE_FILES_MAX) {
         return Err(CardError::Charx(format!(
             "it has more than {ARCHIVE_FILES_MAX} files: export the card as PNG or JSON"
@@ -133,7 +136,7 @@ fn check_count(bytes: &[u8]) -> Result<(), CardError> {
 fn unpack(
     archive: &mut Charx<'_>,
     path: &str,
-    max: usize,
+    file_bytes_max: usize,
     unpacked_max: usize,
 ) -> Result<Vec<u8>, CardError> {
     let shown: String = path.chars().filter(|c| !c.is_control()).take(100).collect();
@@ -155,7 +158,7 @@ fn unpack(
     }
 
     let size = usize::try_from(file.size()).unwrap_or(usize::MAX);
-    limits::check("a file of the CHARX archive", size, max)?;
+    limits::check("a file of the CHARX archive", size, file_bytes_max)?;
     if size > unpacked_max {
         return Err(CardError::TooCompressed(unpacked_max));
     }

@@ -42,6 +42,7 @@ fn archive(card: &Card, picture: &Picture) -> Result<Vec<u8>, CardError> {
         .cloned()
         .unwrap_or_default();
     assets.retain(|asset| asset["type"] != "icon" || asset["name"] != "main");
+    // The card format itself spells the scheme like this.
     let uri = format!("embeded://{path}");
     assets.push(json!({ "type": "icon", "name": "main", "ext": ending, "uri": uri }));
     json["data"]["assets"] = assets.into();

@@ -29,7 +29,7 @@ const CARD_FIELDS: [&str; 9] = [
 
 struct ForeignFormat {
     /// What the file is: "a character of Agnai".
-    what: &'static str,
+    description: &'static str,
     /// The key in `extensions` under which the rest of the file is kept.
     key: &'static str,
     /// Recognises the format by its fields.
@@ -37,12 +37,12 @@ struct ForeignFormat {
     /// Pairs of a card field and the text field in the file that fills it.
     texts: &'static [(&'static str, &'static str)],
     /// Moves any other supported fields from the file into the card.
-    rest: fn(&mut Members, &mut Members),
+    move_other_fields: fn(&mut Members, &mut Members),
 }
 
 const FORMATS: [ForeignFormat; 7] = [
     ForeignFormat {
-        what: "a character of Agnai",
+        description: "a character of Agnai",
         key: "agnai",
         matches: |file| {
             let persona = file.object("persona");
@@ -58,20 +58,20 @@ const FORMATS: [ForeignFormat; 7] = [
             ("creator", "creator"),
             ("character_version", "characterVersion"),
         ],
-        rest: agnai,
+        move_other_fields: move_agnai_fields,
     },
     ForeignFormat {
-        what: "a character of Eliza",
+        description: "a character of Eliza",
         key: "eliza",
         matches: |file| {
             let marks = ["system", "lore", "messageExamples", "style", "adjectives"];
             file.has("bio") && marks.iter().any(|key| file.has(key))
         },
         texts: &[("system_prompt", "system")],
-        rest: eliza,
+        move_other_fields: move_eliza_fields,
     },
     ForeignFormat {
-        what: "a character of Pygmalion",
+        description: "a character of Pygmalion",
         key: "pygmalion",
         matches: |file| file.has("char_name"),
         texts: &[
@@ -81,10 +81,10 @@ const FORMATS: [ForeignFormat; 7] = [
             ("scenario", "world_scenario"),
             ("mes_example", "example_dialogue"),
         ],
-        rest: |_, _| {},
+        move_other_fields: |_, _| {},
     },
     ForeignFormat {
-        what: "a character of Chub",
+        description: "a character of Chub",
         key: "chub",
         matches: |file| file.has("first_message"),
         texts: &[
@@ -97,13 +97,13 @@ const FORMATS: [ForeignFormat; 7] = [
             ("system_prompt", "system_prompt"),
             ("post_history_instructions", "post_history_instructions"),
         ],
-        rest: |file, data| {
+        move_other_fields: |file, data| {
             move_field(file, "alternate_greetings", data, "alternate_greetings");
             move_field(file, "embedded_lorebook", data, "character_book");
         },
     },
     ForeignFormat {
-        what: "a profile",
+        description: "a profile",
         key: "profile",
         matches: |file| file.has("persona") || file.has("bio") || file.has("user_char"),
         texts: &[
@@ -111,10 +111,10 @@ const FORMATS: [ForeignFormat; 7] = [
             ("scenario", "scenario"),
             ("system_prompt", "system_prompt"),
         ],
-        rest: profile,
+        move_other_fields: move_profile_fields,
     },
     ForeignFormat {
-        what: "a character of Character.AI",
+        description: "a character of Character.AI",
         key: "character_ai",
         matches: |file| file.has("greeting") && file.has("definition"),
         texts: &[
@@ -122,10 +122,10 @@ const FORMATS: [ForeignFormat; 7] = [
             ("description", "description"),
             ("mes_example", "definition"),
         ],
-        rest: |_, _| {},
+        move_other_fields: |_, _| {},
     },
     ForeignFormat {
-        what: "a character of text-generation-webui",
+        description: "a character of text-generation-webui",
         key: "text-generation-webui",
         matches: |file| file.has("context") || file.has("greeting"),
         texts: &[
@@ -133,7 +133,7 @@ const FORMATS: [ForeignFormat; 7] = [
             ("first_mes", "greeting"),
             ("mes_example", "example_dialogue"),
         ],
-        rest: examples_in_context,
+        move_other_fields: examples_in_context,
     },
 ];
 
@@ -174,12 +174,13 @@ pub(super) fn read(file: &Members) -> Result<Option<Card>, CardError> {
     if let Some(format) = FORMATS.iter().find(|format| (format.matches)(file)) {
         let (data, warnings) = format.read(file.clone());
         if ESSENTIAL_TEXTS.iter().any(|key| !data.text(key).is_empty()) {
-            return Card::from_foreign(format.what, data, warnings).map(Some);
+            return Card::from_foreign(format.description, data, warnings).map(Some);
         }
     }
 
-    let texts = TEXTS_V1.iter().filter(|key| file.has(key)).count();
-    if texts < 2
+    let card_text_count = TEXTS_V1.iter().filter(|key| file.has(key)).count();
+    // A file with two or more of a card's texts is taken for a card, whatever else it has.
+    if card_text_count < 2
         && let Some((_, what)) = OTHER_FILE_KINDS
             .iter()
             .find(|(marks, _)| marks.iter().all(|key| file.has(key)))
@@ -187,26 +188,30 @@ pub(super) fn read(file: &Members) -> Result<Option<Card>, CardError> {
         return Err(CardError::NoCharacter((*what).to_owned()));
     }
 
-    let others: Vec<&str> = file
+    let other_fields: Vec<&str> = file
         .names()
         .filter(|name| !CARD_FIELDS.contains(name))
         .collect();
-    if texts > 0 || others.is_empty() {
+    if card_text_count > 0 || other_fields.is_empty() {
         return Ok(None);
     }
     Err(CardError::NoCharacter(format!(
         "a file with {}: no field in it describes a character (description, personality, first_mes ..)",
-        listed(&others)
+        listed(&other_fields)
     )))
 }
 
 /// The error for a file that begins with this object, if that is a chat.
-pub(super) fn chat(first: &Members) -> Option<CardError> {
-    let program = match first {
-        _ if first.has("first_mes") || first.has("data") => return None,
-        _ if is_of_silly_tavern(first) => "SillyTavern",
-        _ if is_of_parlor(first) => "Parlor",
-        _ => return None,
+pub(super) fn chat_error(first: &Members) -> Option<CardError> {
+    if first.has("first_mes") || first.has("data") {
+        return None;
+    }
+    let program = if is_of_silly_tavern(first) {
+        "SillyTavern"
+    } else if is_of_parlor(first) {
+        "Parlor"
+    } else {
+        return None;
     };
     Some(CardError::NoCharacter(format!(
         "a chat of {program}: open a talk with its character on the page, and choose 'Import a chat' in the talk's menu"
@@ -214,7 +219,7 @@ pub(super) fn chat(first: &Members) -> Option<CardError> {
 }
 
 /// The error for a lorebook given in place of a character, with advice on how to use it.
-pub(super) fn lorebook() -> CardError {
+pub(super) fn lorebook_error() -> CardError {
     CardError::NoCharacter(
         "a lorebook: attach it in a character's editor (without the page, use '--lorebook' of \
          'parlor card import', or 'lorebooks' in a world file)"
@@ -226,7 +231,7 @@ impl ForeignFormat {
     /// The fields of the card, and a warning that names the unused ones.
     fn read(&self, mut file: Members) -> (Members, Vec<String>) {
         let mut data = Members::default();
-        data.put("name", &name(&mut file));
+        data.put("name", &take_name(&mut file));
         for (to, from) in self.texts {
             let text = file.text(from);
             if !text.is_empty() {
@@ -240,7 +245,7 @@ impl ForeignFormat {
                 move_field(&mut file, shared, &mut data, shared);
             }
         }
-        (self.rest)(&mut file, &mut data);
+        (self.move_other_fields)(&mut file, &mut data);
 
         let examples = data.text("mes_example");
         if !examples.is_empty() {
@@ -252,7 +257,7 @@ impl ForeignFormat {
         if !unused.is_empty() {
             warnings.push(format!(
                 "these fields of {} are kept, but not used: {}",
-                self.what,
+                self.description,
                 listed(&unused)
             ));
         }
@@ -276,7 +281,7 @@ fn with_macros(examples: &str) -> String {
 }
 
 /// Removes and returns the name; lists of profiles use several different keys for it.
-fn name(file: &mut Members) -> String {
+fn take_name(file: &mut Members) -> String {
     for key in [
         "name",
         "realname",
@@ -323,7 +328,7 @@ fn move_field(file: &mut Members, from: &str, data: &mut Members, to: &str) {
 }
 
 /// Removes the texts under `key` and returns them, one per line.
-fn lines(file: &mut Members, key: &str) -> String {
+fn take_lines(file: &mut Members, key: &str) -> String {
     let texts = file.text_or_texts(key, TEXTS_MAX);
     if !texts.is_empty() {
         file.remove(key);
@@ -331,7 +336,7 @@ fn lines(file: &mut Members, key: &str) -> String {
     texts.join("\n")
 }
 
-fn agnai(file: &mut Members, data: &mut Members) {
+fn move_agnai_fields(file: &mut Members, data: &mut Members) {
     let persona = file.object("persona").unwrap_or_default();
     let attributes = persona.object("attributes").unwrap_or_default();
     let is_text = matches!(persona.text("kind").as_str(), "text" | "");
@@ -354,37 +359,41 @@ fn agnai(file: &mut Members, data: &mut Members) {
     data.put("extensions", &extensions);
 }
 
-fn eliza(file: &mut Members, data: &mut Members) {
-    let mut parts = vec![lines(file, "bio"), lines(file, "lore")];
+fn move_eliza_fields(file: &mut Members, data: &mut Members) {
+    let mut parts = vec![take_lines(file, "bio"), take_lines(file, "lore")];
     let adjectives = file.text_or_texts("adjectives", TEXTS_MAX);
     if !adjectives.is_empty() {
         parts.push(format!("{{{{char}}}} is {}.", adjectives.join(", ")));
         file.remove("adjectives");
     }
     if let Some(mut style) = file.object("style") {
-        parts.push(lines(&mut style, "all"));
-        parts.push(lines(&mut style, "chat"));
+        parts.push(take_lines(&mut style, "all"));
+        parts.push(take_lines(&mut style, "chat"));
         file.put("style", &style);
     }
     parts.retain(|text| !text.is_empty());
     data.put("description", &parts.join("\n"));
 
     eliza_examples(file, data);
-    likes(file, data, "topics");
+    move_likes(file, data, "topics");
 }
 
 /// Converts Eliza's `messageExamples` to the card's example dialogues.
 fn eliza_examples(file: &mut Members, data: &mut Members) {
-    let me = data.text("name");
+    let character_name = data.text("name");
     let mut examples = String::new();
     let talks: Vec<Vec<Members>> = file.get("messageExamples").unwrap_or_default();
     for talk in talks {
         examples.push_str("<START>\n");
-        for said in talk {
-            let who = said.text("user") + &said.text("name");
-            let is_me = who == me || matches!(who.as_str(), "{{agentName}}" | "{{char}}");
+        for message in talk {
+            // The speaker is under one of two keys, and a missing key gives an empty text.
+            let who = message.text("user") + &message.text("name");
+            let is_me =
+                who == character_name || matches!(who.as_str(), "{{agentName}}" | "{{char}}");
             let who = if is_me { "{{char}}" } else { "{{user}}" };
-            let words = said.object("content").map(|content| content.text("text"));
+            let words = message
+                .object("content")
+                .map(|content| content.text("text"));
             examples.push_str(&format!("{who}: {}\n", words.unwrap_or_default()));
         }
     }
@@ -395,7 +404,7 @@ fn eliza_examples(file: &mut Members, data: &mut Members) {
 }
 
 /// Moves favourite topics into Parlor's own extension of the card.
-fn likes(file: &mut Members, data: &mut Members, key: &str) {
+fn move_likes(file: &mut Members, data: &mut Members, key: &str) {
     let topics = file.text_or_texts(key, TEXTS_MAX);
     if !topics.is_empty() {
         data.put("extensions", &json!({ "parlor": { "likes": topics } }));
@@ -415,10 +424,10 @@ fn examples_in_context(_: &mut Members, data: &mut Members) {
 }
 
 /// Converts the profile of a member of a simulated crowd.
-fn profile(file: &mut Members, data: &mut Members) {
-    let mut parts = vec![lines(file, "persona")];
+fn move_profile_fields(file: &mut Members, data: &mut Members) {
+    let mut parts = vec![take_lines(file, "persona")];
     for key in ["user_char", "bio", "description"] {
-        let text = lines(file, key);
+        let text = take_lines(file, key);
         if !parts.contains(&text) {
             parts.push(text);
         }
@@ -443,6 +452,6 @@ fn profile(file: &mut Members, data: &mut Members) {
     data.put("description", &parts.join("\n"));
     let topics = ["interested_topics", "interests", "topics"];
     if let Some(key) = topics.into_iter().find(|key| file.has(key)) {
-        likes(file, data, key);
+        move_likes(file, data, key);
     }
 }

@@ -97,15 +97,19 @@ fn objects(json: &str) -> Result<impl Iterator<Item = Members>, CardError> {
     let mut objects = Members::parse_all(json)?.peekable();
     let first = objects.peek().ok_or(CardError::Unknown)?;
     if lorebook::is_entry(first) {
-        return Err(foreign::lorebook());
+        return Err(foreign::lorebook_error());
     }
-    foreign::chat(first).map_or(Ok(objects), Err)
+    match foreign::chat_error(first) {
+        Some(error) => Err(error),
+        None => Ok(objects),
+    }
 }
 
 fn card_of(object: Members) -> Result<Card, CardError> {
     if lorebook::is_lorebook(&object) {
-        return Err(foreign::lorebook());
+        return Err(foreign::lorebook_error());
     }
+    // A card of version 2 or 3 has its fields under `data`. Any other object may be another program's format.
     if object.object("data").is_none()
         && let Some(card) = foreign::read(&object)?
     {

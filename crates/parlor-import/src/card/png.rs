@@ -27,6 +27,7 @@ pub(super) fn read(bytes: &[u8], unpacked_max: usize) -> Result<Card, CardError>
                     card.warn(format!("{reason}; the older 'chara' was read instead"));
                 }
                 warn_of_assets(&chunks, &mut card);
+                // `ccdefault:` is the card format's name for the picture that contains the card.
                 let uses_own_file = card
                     .fields()
                     .icon()
@@ -88,6 +89,7 @@ fn text_of(chunk: &Chunk<'_>, unpacked_max: usize) -> Result<Vec<u8>, CardError>
     let (_, rest) = split_nul(chunk.data).ok_or_else(truncated_text)?;
     match &chunk.kind {
         b"tEXt" => Ok(rest.to_vec()),
+        // The skipped byte names the compression method.
         b"zTXt" => inflate(rest.get(1..).ok_or_else(truncated_text)?, unpacked_max),
         _ => {
             // In iTXt, a compression flag, a method, a language and a translated keyword come before the text.

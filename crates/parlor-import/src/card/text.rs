@@ -38,6 +38,7 @@ fn utf16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Result<String, CardError> {
 
 /// True if the bytes start like JSON in any of these encodings.
 pub(super) fn is_json(bytes: &[u8]) -> bool {
+    // Zero bytes of UTF-16 and the bytes of byte order marks are skipped.
     let begin = bytes
         .iter()
         .filter(|byte| !matches!(byte, 0 | 0xff | 0xfe | 0xef | 0xbb | 0xbf))

@@ -62,6 +62,7 @@ pub(super) fn to_json(bytes: &[u8]) -> Result<String, CardError> {
             Event::Scalar(text, ..) => Value::String(text),
             _ => Value::Null,
         };
+        // At the top level, keys and values alternate.
         if depth == 1 {
             match key.take() {
                 None => key = Some(value),

@@ -60,7 +60,7 @@ impl Collection {
         if self.entries.len() >= MESSAGES_MAX || self.bytes > TEXT_BYTES_MAX {
             return Err(Full);
         }
-        let from = self.person(&message.from)?;
+        let from = self.count_message_by(&message.from)?;
         let thread = self.threads_before.saturating_add(message.thread);
         self.threads = self.threads.max(thread.saturating_add(1));
 
@@ -78,7 +78,8 @@ impl Collection {
         Ok(())
     }
 
-    fn person(&mut self, name: &str) -> Result<u32, Full> {
+    /// Counts a message by the person with this name, and returns their index.
+    fn count_message_by(&mut self, name: &str) -> Result<u32, Full> {
         let id = match self.people.get_index_of(name) {
             Some(id) => id,
             None if self.people.len() >= PEOPLE_MAX => return Err(Full),
@@ -88,6 +89,7 @@ impl Collection {
         Ok(id as u32)
     }
 
+    /// Appends a text to the pages, and returns the number of its page and its offset there.
     fn store(&mut self, text: &str) -> (u32, u32) {
         let fits_last_page = self
             .pages
@@ -107,7 +109,7 @@ impl Collection {
     /// Ends the current file; later messages belong to new conversations.
     pub fn end_file(&mut self, format: ChatFormat, skips: &Skips) {
         if format.is_in_order() {
-            self.trust_order();
+            self.align_times_with_order();
         }
         self.entries_before = self.entries.len();
         self.threads_before = self.threads;
@@ -116,10 +118,10 @@ impl Collection {
     }
 
     /// Makes the current file's timestamps follow its message order, whatever the clock showed.
-    fn trust_order(&mut self) {
-        let mut last: HashMap<u32, Option<NaiveDateTime>> = HashMap::new();
+    fn align_times_with_order(&mut self) {
+        let mut latest_by_thread: HashMap<u32, Option<NaiveDateTime>> = HashMap::new();
         for entry in self.entries.iter_mut().skip(self.entries_before) {
-            let last = last.entry(entry.thread).or_default();
+            let last = latest_by_thread.entry(entry.thread).or_default();
             entry.at = entry.at.max(*last);
             *last = entry.at;
         }
@@ -267,6 +269,8 @@ impl Collection {
         Ok(written)
     }
 
+    /// The time and index of the oldest message to write, so that it and all newer ones fit into `bytes_max`. If none
+    /// fits, the result is greater than any message's.
     fn oldest_that_fits(
         &self,
         names: &[String],
@@ -282,15 +286,17 @@ impl Collection {
         let mut order: Vec<usize> = (0..self.entries.len()).collect();
         order.sort_unstable_by_key(|number| (self.entries[*number].at, *number));
         let mut bytes_left = bytes_max;
-        let fits = order.iter().rev().take_while(|number| {
-            let rest = bytes_left.checked_sub(size(&self.entries[**number]));
-            bytes_left = rest.unwrap_or(0);
-            rest.is_some()
-        });
-        match fits.last() {
-            Some(number) => (self.entries[*number].at, *number),
-            None => (Some(NaiveDateTime::MAX), usize::MAX),
+        // This sorts after every message, for the case that not even the newest fits.
+        let mut oldest = (Some(NaiveDateTime::MAX), usize::MAX);
+        for &number in order.iter().rev() {
+            let entry = &self.entries[number];
+            let Some(remaining) = bytes_left.checked_sub(size(entry)) else {
+                break;
+            };
+            bytes_left = remaining;
+            oldest = (entry.at, number);
         }
+        oldest
     }
 }
 

@@ -36,7 +36,7 @@ pub(super) struct Stamp {
     time: (u32, u32, u32),
     /// The stamp's format, which is the same throughout an export.
     pub(super) form: StampFormat,
-    clock: DayPeriod,
+    day_period: DayPeriod,
     /// The first number begins with a zero.
     is_padded: bool,
 }
@@ -90,6 +90,7 @@ impl Stamp {
             text.into()
         };
 
+        // Each gap is the text before the number of the same index. Three numbers are the date, and the rest the time.
         let mut numbers = [0u32; 6];
         let mut gaps = [""; 6];
         let mut count = 0;
@@ -104,7 +105,7 @@ impl Stamp {
             if count == numbers.len() || width > 4 {
                 return None;
             }
-            gaps[count] = bare(&text[end..start]);
+            gaps[count] = trim_gap(&text[end..start]);
             numbers[count] = bytes[start..start + width]
                 .iter()
                 .fold(0, |number: u32, digit: &u8| {
@@ -123,7 +124,7 @@ impl Stamp {
             return None;
         }
 
-        let (hour, clock) = hour_of(numbers[3], gaps[3], bare(&text[end..]))?;
+        let (hour, day_period) = hour_of(numbers[3], gaps[3], trim_gap(&text[end..]))?;
         Some(Self {
             numbers: [numbers[0], numbers[1], numbers[2]],
             time: (hour, numbers[4], if has_seconds { numbers[5] } else { 0 }),
@@ -131,7 +132,7 @@ impl Stamp {
                 separator,
                 has_seconds,
             },
-            clock,
+            day_period,
             is_padded: text.starts_with('0'),
         })
     }
@@ -145,6 +146,7 @@ impl Stamp {
 
 fn date([a, b, c]: [u32; 3], order: DateOrder) -> Option<NaiveDate> {
     let (year, month, day) = match order {
+        // A year of four digits comes first, whatever the order.
         _ if a > 99 => (a, b, c),
         DateOrder::DayMonthYear => (c, b, a),
         DateOrder::MonthDayYear => (c, a, b),
@@ -171,10 +173,11 @@ pub(super) fn digit(c: char) -> Option<char> {
         .find_map(|value| char::from_digit(value, 10))
 }
 
-fn bare(gap: &str) -> &str {
+fn trim_gap(gap: &str) -> &str {
     gap.trim_matches(|c: char| is_space_or_mark(c) || ",،、;".contains(c))
 }
 
+/// The date separator that a gap consists of, with its variants unified.
 fn separator(gap: &str) -> Option<char> {
     let mut chars = gap.chars();
     let separator = chars.next().filter(|c| "/.-‐‑–年月".contains(*c))?;
@@ -196,35 +199,36 @@ fn is_between_times(gap: &str) -> bool {
 fn hour_of(hour: u32, before: &str, after: &str) -> Option<(u32, DayPeriod)> {
     // Strip the date's suffix ("2023. 12. 31.", "31.12.2023 г."), which comes before those words.
     let before = before.trim_start_matches(['.', '日', '일', 'г']);
-    let mut from = None;
-    let mut clock = DayPeriod::Plain;
+    let mut period_start = None;
+    let mut period = DayPeriod::Plain;
     for (words, is_after) in [(before, false), (after, true)] {
-        let words = bare(words);
+        let words = trim_gap(words);
         if words.is_empty() {
             continue;
         }
-        if let Some(known) = day_period(words) {
-            from = Some(known);
-            clock = match words {
+        if let Some(start_hour) = day_period_start(words) {
+            period_start = Some(start_hour);
+            period = match words {
                 "AM" | "PM" if is_after => DayPeriod::American,
                 _ => DayPeriod::Plain,
             };
         } else if words.chars().filter(|c| c.is_alphabetic()).count() > WORD_CHARS_MAX {
             return None;
         } else if is_after && !is_word_for_hours(words) {
-            clock = DayPeriod::Unknown;
+            period = DayPeriod::Unknown;
         }
     }
 
-    let hour = match from {
-        // The first hour at or after `from` that a twelve-hour clock shows as `hour`.
-        Some(from) if hour <= 12 => (from + (12 + hour % 12 - from % 12) % 12) % 24,
+    let hour = match period_start {
+        // The first hour at or after `start` that a twelve-hour clock shows as `hour`.
+        Some(start) if hour <= 12 => (start + (12 + hour % 12 - start % 12) % 12) % 24,
         _ => hour,
     };
-    Some((hour, clock))
+    Some((hour, period))
 }
 
-fn day_period(words: &str) -> Option<u32> {
+/// The hour at which the part of the day that `words` name starts.
+fn day_period_start(words: &str) -> Option<u32> {
     if words.eq_ignore_ascii_case("am") {
         return Some(0);
     }
@@ -250,8 +254,10 @@ fn is_word_for_hours(words: &str) -> bool {
 /// Infers the date order from successive dates: time moves forward, and mostly in small steps.
 #[derive(Debug, Default)]
 pub(super) struct DateOrderGuess {
-    last: Option<[u32; 3]>,
+    last_numbers: Option<[u32; 3]>,
+    /// How many times the date has changed, counting the first.
     dates: u32,
+    /// The evidence against each of [`ORDERS`].
     evidence: [Evidence; 3],
     is_american: bool,
     has_unknown_clock: bool,
@@ -263,7 +269,7 @@ struct Evidence {
     /// The number of invalid dates.
     impossible: u32,
     /// The number of steps back in time.
-    back: u32,
+    steps_back: u32,
     /// The total number of days between consecutive dates.
     days: u64,
     last: Option<NaiveDate>,
@@ -272,59 +278,62 @@ struct Evidence {
 impl Evidence {
     /// Lower is likelier.
     fn weight(self) -> (u32, u32, u64) {
-        (self.impossible, self.back, self.days)
+        (self.impossible, self.steps_back, self.days)
     }
 
-    fn see(&mut self, date: Option<NaiveDate>) {
+    fn observe(&mut self, date: Option<NaiveDate>) {
         let Some(date) = date else {
             self.impossible += 1;
             return;
         };
         if let Some(last) = self.last.replace(date) {
             let days = (date - last).num_days();
-            self.back += u32::from(days < 0);
+            self.steps_back += u32::from(days < 0);
             self.days += days.unsigned_abs();
         }
     }
 }
 
 impl DateOrderGuess {
-    pub(super) fn see(&mut self, stamp: &Stamp) {
-        self.is_american |= stamp.clock == DayPeriod::American && !stamp.is_padded;
-        self.has_unknown_clock |= stamp.clock == DayPeriod::Unknown;
-        if self.last == Some(stamp.numbers) {
+    pub(super) fn observe_stamp(&mut self, stamp: &Stamp) {
+        self.is_american |= stamp.day_period == DayPeriod::American && !stamp.is_padded;
+        self.has_unknown_clock |= stamp.day_period == DayPeriod::Unknown;
+        if self.last_numbers == Some(stamp.numbers) {
             return;
         }
-        self.last = Some(stamp.numbers);
+        self.last_numbers = Some(stamp.numbers);
         self.dates = self.dates.saturating_add(1);
         for (evidence, order) in self.evidence.iter_mut().zip(ORDERS) {
-            evidence.see(date(stamp.numbers, order));
+            evidence.observe(date(stamp.numbers, order));
         }
     }
 
     /// Whether the dates have left no doubt about their order.
     pub(super) fn is_certain(&self) -> bool {
-        let [day, month, year] = self.evidence.map(|evidence| evidence.impossible == 0);
-        let is_written_out = self.last.is_some_and(|numbers| numbers[0] > 99);
-        // A leading year can be distinguished from a leading day by the second date at the latest.
-        let is_clear = match (day, month, year) {
-            (true, true, _) => false,
-            (false, false, _) => year,
-            _ => !year || self.dates > 1,
+        let [may_be_day_first, may_be_month_first, may_be_year_first] =
+            self.evidence.map(|evidence| evidence.impossible == 0);
+        let is_written_out = self.last_numbers.is_some_and(|numbers| numbers[0] > 99);
+        let is_clear = if may_be_day_first && may_be_month_first {
+            false
+        } else if may_be_day_first || may_be_month_first {
+            // A leading year can be distinguished from a leading day by the second date at the latest.
+            !may_be_year_first || self.dates > 1
+        } else {
+            may_be_year_first
         };
         is_written_out || is_clear
     }
 
     pub(super) fn likeliest(&self) -> DateOrder {
         (0..ORDERS.len())
-            .min_by_key(|&place| {
+            .min_by_key(|&index| {
                 (
-                    self.evidence[place].weight(),
-                    self.is_unusual(ORDERS[place]),
-                    place,
+                    self.evidence[index].weight(),
+                    self.is_unusual(ORDERS[index]),
+                    index,
                 )
             })
-            .map_or(DateOrder::DayMonthYear, |place| ORDERS[place])
+            .map_or(DateOrder::DayMonthYear, |index| ORDERS[index])
     }
 
     fn is_unusual(&self, order: DateOrder) -> bool {
@@ -338,8 +347,10 @@ impl DateOrderGuess {
     /// Notes for the user about ambiguous dates and times.
     pub(super) fn notes(&self) -> Vec<String> {
         let mut notes = Vec::new();
-        let [day, month, _] = self.evidence.map(Evidence::weight);
-        if day == month && self.dates > 0 && self.last.is_some_and(|[a, b, _]| a <= 12 && a != b) {
+        let [day_first_weight, month_first_weight, _] = self.evidence.map(Evidence::weight);
+        // The order matters only if the first number could be a month, and differs from the second.
+        let is_ambiguous = self.last_numbers.is_some_and(|[a, b, _]| a <= 12 && a != b);
+        if day_first_weight == month_first_weight && self.dates > 0 && is_ambiguous {
             let first = if self.likeliest() == DateOrder::MonthDayYear {
                 "month"
             } else {
@@ -461,7 +472,7 @@ mod tests {
     fn guess(texts: &[&str]) -> DateOrderGuess {
         let mut guess = DateOrderGuess::default();
         for text in texts {
-            guess.see(&Stamp::read(text).unwrap());
+            guess.observe_stamp(&Stamp::read(text).unwrap());
         }
         guess
     }

@@ -30,19 +30,24 @@ pub(super) fn format_of(head: &str) -> Result<ChatFormat, ImportError> {
         ));
     }
 
-    let found = match head.as_bytes().first() {
-        Some(b'<') => markup(head),
-        Some(b'{' | b'[') => match json(head) {
-            // Telegram is recognised only by keys that other programs also use.
-            found @ (None | Some(ChatFormat::Telegram)) => {
-                unsupported_json(head).map(Err).or(found.map(Ok))
+    match head.as_bytes().first() {
+        Some(b'<') => {
+            if let Some(format) = markup_format(head) {
+                return format.map_err(ImportError::Unknown);
             }
-            found => found.map(Ok),
-        },
-        _ => None,
-    };
-    if let Some(found) = found {
-        return found.map_err(ImportError::Unknown);
+        }
+        Some(b'{' | b'[') => {
+            let format = json_format(head);
+            // Telegram is recognised only by keys that other programs also use.
+            let is_uncertain = matches!(format, None | Some(ChatFormat::Telegram));
+            if is_uncertain && let Some(message) = unsupported_json(head) {
+                return Err(ImportError::Unknown(message));
+            }
+            if let Some(format) = format {
+                return Ok(format);
+            }
+        }
+        _ => {}
     }
 
     let is_exporters_text = head.starts_with("====") && head.contains("\nGuild: ");
@@ -67,7 +72,8 @@ pub(super) fn format_of(head: &str) -> Result<ChatFormat, ImportError> {
     }
 }
 
-fn markup(head: &str) -> Option<Result<ChatFormat, &'static str>> {
+/// The format of an XML or HTML file, or an error message for a page of an unknown program.
+fn markup_format(head: &str) -> Option<Result<ChatFormat, &'static str>> {
     if head.contains("<smses") {
         Some(Ok(ChatFormat::Sms))
     } else if head.contains("chatlog__") || head.contains("DiscordChatExporter") {
@@ -93,6 +99,7 @@ fn markup(head: &str) -> Option<Result<ChatFormat, &'static str>> {
 fn unsupported_json(head: &str) -> Option<&'static str> {
     let has = |key: &str| head.contains(&format!("\"{key}\":"));
     if has("from_id") {
+        // This key belongs to Telegram, which is supported.
         None
     } else if has("mapping") && has("create_time") {
         Some(
@@ -116,7 +123,7 @@ fn unsupported_json(head: &str) -> Option<&'static str> {
 }
 
 /// Checks the keys unique to one program before those that several use.
-fn json(head: &str) -> Option<ChatFormat> {
+fn json_format(head: &str) -> Option<ChatFormat> {
     const KEYS: [(&[&str], ChatFormat); 13] = [
         (&["conversationId", "createdAt"], ChatFormat::Parlor),
         (&["chat_metadata"], ChatFormat::SillyTavern),

@@ -1,7 +1,7 @@
 //! The JSON of DiscordChatExporter.
 
 use super::json::MessageLocation;
-use super::objects::{JsonFormat, ObjectContent, RichText, moment, name_or};
+use super::objects::{JsonFormat, ObjectContent, RichText, name_or, parse_timestamp};
 use super::{ChatPeople, ExportMessage};
 
 pub(super) struct Discord(pub(super) ChatPeople);
@@ -32,9 +32,10 @@ impl JsonFormat for Discord {
 
     fn read(&mut self, json: &[u8], array: u32) -> serde_json::Result<ObjectContent> {
         let raw: DiscordMessage = serde_json::from_slice(json)?;
-        for one in raw.mentions.iter().chain([&raw.author]) {
-            self.0.note_names([&*one.nickname.0, &*one.name.0]);
+        for person in raw.mentions.iter().chain([&raw.author]) {
+            self.0.note_names([&*person.nickname.0, &*person.name.0]);
         }
+        // 0 and 19 are Discord's numbers for a default message and a reply.
         if !matches!(raw.kind.0.as_str(), "" | "Default" | "Reply" | "0" | "19") {
             return Ok(ObjectContent::Notice);
         }
@@ -48,7 +49,7 @@ impl JsonFormat for Discord {
             thread: array,
             from: self.0.name_of(&id, name),
             text: raw.content.0,
-            at: moment(&raw.timestamp.0),
+            at: parse_timestamp(&raw.timestamp.0),
         }))
     }
 }

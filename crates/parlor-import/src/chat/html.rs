@@ -83,11 +83,11 @@ pub(super) struct HtmlReader<R: Read> {
     buffer: Vec<u8>,
     layout: Layout,
     people: ChatPeople,
-    open: Vec<OpenElement>,
+    open_elements: Vec<OpenElement>,
     draft: Option<PartialMessage>,
     /// The previous message's author: consecutive messages by one person show the name only once.
     last_name: String,
-    done: Option<ExportMessage>,
+    finished_message: Option<ExportMessage>,
 }
 
 impl<R: Read> HtmlReader<R> {
@@ -99,10 +99,10 @@ impl<R: Read> HtmlReader<R> {
             buffer: Vec::new(),
             layout,
             people,
-            open: Vec::new(),
+            open_elements: Vec::new(),
             draft: None,
             last_name: String::new(),
-            done: None,
+            finished_message: None,
         }
     }
 
@@ -110,7 +110,7 @@ impl<R: Read> HtmlReader<R> {
     fn step(&mut self, skips: &mut Skips) -> Result<bool, ImportError> {
         let mut buffer = std::mem::take(&mut self.buffer);
         buffer.clear();
-        self.reader.get_mut().begin();
+        self.reader.get_mut().reset_limit();
         let event = self.reader.read_event_into(&mut buffer);
         let input = self.reader.get_ref();
         let event = event.map_err(|error| input.fault(format!("malformed page: {error}")))?;
@@ -118,24 +118,24 @@ impl<R: Read> HtmlReader<R> {
         match event {
             Event::Start(element) => {
                 let tag = element.name().as_ref().to_lowercase();
-                self.begin(&element, &tag, skips);
+                self.start_element(&element, &tag, skips);
                 if matches!(tag.as_str(), "script" | "style") {
                     self.skip_raw_text(&format!("</{tag}>"))?;
                 }
             }
             Event::Empty(element) => {
                 let tag = element.name().as_ref().to_lowercase();
-                self.begin(&element, &tag, skips);
-                self.end(&tag);
+                self.start_element(&element, &tag, skips);
+                self.end_element(&tag);
             }
-            Event::End(element) => self.end(&element.name().as_ref().to_lowercase()),
-            Event::Text(text) => self.add(&text),
-            Event::CData(text) => self.add(&text),
+            Event::End(element) => self.end_element(&element.name().as_ref().to_lowercase()),
+            Event::Text(text) => self.append_text(&text),
+            Event::CData(text) => self.append_text(&text),
             Event::GeneralRef(name) => match &*name {
-                "nbsp" => self.add(" "),
+                "nbsp" => self.append_text(" "),
                 name => match entity(name).and_then(char::from_u32) {
-                    Some(c) => self.add(c.encode_utf8(&mut [0; 4])),
-                    None => self.add(&format!("&{name};")),
+                    Some(c) => self.append_text(c.encode_utf8(&mut [0; 4])),
+                    None => self.append_text(&format!("&{name};")),
                 },
             },
             Event::Eof => {
@@ -161,12 +161,12 @@ impl<R: Read> HtmlReader<R> {
         }
     }
 
-    fn begin(&mut self, element: &BytesStart<'_>, tag: &str, skips: &mut Skips) {
+    fn start_element(&mut self, element: &BytesStart<'_>, tag: &str, skips: &mut Skips) {
         let classes = html_attribute(element, "class");
         let has_class = |wanted: &str| classes.split_whitespace().any(|class| class == wanted);
         if has_class(self.layout.message) {
             self.finish(skips);
-            self.open.clear();
+            self.open_elements.clear();
             self.draft = Some(PartialMessage::default());
         }
 
@@ -179,12 +179,12 @@ impl<R: Read> HtmlReader<R> {
             draft.at = moment(&html_attribute(element, "title"));
         }
 
-        let part = match self.open.last_mut() {
+        let part = match self.open_elements.last_mut() {
             Some(open) => {
                 open.depth += usize::from(open.tag == tag);
                 match tag {
-                    "br" | "p" | "li" => self.add(" "),
-                    "img" => self.add(&html_attribute(element, "alt")),
+                    "br" | "p" | "li" => self.append_text(" "),
+                    "img" => self.append_text(&html_attribute(element, "alt")),
                     _ => {}
                 }
                 has_class(self.layout.aside).then_some(MessagePart::Aside)
@@ -200,7 +200,7 @@ impl<R: Read> HtmlReader<R> {
         };
 
         if let Some(part) = part {
-            self.open.push(OpenElement {
+            self.open_elements.push(OpenElement {
                 part,
                 tag: tag.to_owned(),
                 depth: 1,
@@ -208,23 +208,23 @@ impl<R: Read> HtmlReader<R> {
         }
     }
 
-    fn end(&mut self, tag: &str) {
-        let Some(open) = self.open.last_mut().filter(|open| open.tag == tag) else {
+    fn end_element(&mut self, tag: &str) {
+        let Some(open) = self.open_elements.last_mut().filter(|open| open.tag == tag) else {
             return;
         };
         open.depth -= 1;
         if open.depth == 0 {
             let is_aside = open.part == MessagePart::Aside;
-            self.open.pop();
+            self.open_elements.pop();
             // An aside was also counted in the depth of the enclosing element.
             if is_aside {
-                self.end(tag);
+                self.end_element(tag);
             }
         }
     }
 
-    fn add(&mut self, words: &str) {
-        let (Some(open), Some(draft)) = (self.open.last(), &mut self.draft) else {
+    fn append_text(&mut self, words: &str) {
+        let (Some(open), Some(draft)) = (self.open_elements.last(), &mut self.draft) else {
             return;
         };
         let into = match open.part {
@@ -247,7 +247,7 @@ impl<R: Read> HtmlReader<R> {
             return;
         }
 
-        // "Ann via @gif"
+        // Telegram adds the bot through which a message was sent: "Ann via @gif".
         let name = draft.name.split(" via @").next().unwrap_or_default();
         let name = clean_name(name);
         if !name.is_empty() {
@@ -259,7 +259,7 @@ impl<R: Read> HtmlReader<R> {
             skips.media += 1;
             return;
         }
-        self.done = Some(ExportMessage {
+        self.finished_message = Some(ExportMessage {
             thread: 0,
             from: self.last_name.clone(),
             text,
@@ -280,7 +280,7 @@ fn html_attribute(element: &BytesStart<'_>, name: &str) -> String {
         })
 }
 
-/// `31.12.2023 23:59:58 UTC+01:00`
+/// Parses a time such as `31.12.2023 23:59:58 UTC+01:00`, ignoring its zone.
 fn moment(title: &str) -> Option<NaiveDateTime> {
     let end = title
         .match_indices(' ')
@@ -291,8 +291,8 @@ fn moment(title: &str) -> Option<NaiveDateTime> {
 
 impl<R: Read> FormatReader for HtmlReader<R> {
     fn next(&mut self, skips: &mut Skips) -> Result<Option<ExportMessage>, ImportError> {
-        while self.done.is_none() && self.step(skips)? {}
-        Ok(self.done.take())
+        while self.finished_message.is_none() && self.step(skips)? {}
+        Ok(self.finished_message.take())
     }
 
     fn notes(&self) -> Vec<String> {

@@ -43,7 +43,7 @@ impl<R: Read> LineReader<R> {
     /// Reads the next line into `line`, without its line ending; returns false at the end. Code fences and terminal
     /// colours, which a copied text may contain, are removed.
     pub(super) fn read(&mut self, line: &mut String, skips: &mut Skips) -> io::Result<bool> {
-        while self.read_any(line, skips)? {
+        while self.read_raw_line(line, skips)? {
             let is_fence = line.starts_with("```") && (self.line == 1 || self.is_fenced);
             self.is_fenced |= is_fence;
             if !is_fence {
@@ -56,7 +56,7 @@ impl<R: Read> LineReader<R> {
         Ok(false)
     }
 
-    fn read_any(&mut self, line: &mut String, skips: &mut Skips) -> io::Result<bool> {
+    fn read_raw_line(&mut self, line: &mut String, skips: &mut Skips) -> io::Result<bool> {
         line.clear();
         let mut is_cut = false;
         let mut has_line = false;
@@ -93,7 +93,7 @@ impl<R: Read> LineReader<R> {
 }
 
 /// Lines shorter than this many bytes are assumed not to be wrapped.
-const BROKEN_BYTES_MIN: usize = 40;
+const WRAPPED_BYTES_MIN: usize = 40;
 
 /// The paragraphs of a text that is not an export, each on one line. A line that breaks in the middle of a sentence
 /// is joined with the next.
@@ -127,7 +127,7 @@ pub fn paragraphs(input: impl Read) -> impl Iterator<Item = io::Result<String>> 
 /// True if a sentence continues on the next line: this line is long and has no closing punctuation, and the next
 /// starts in lower case.
 fn continues_sentence(open: &str, next: &str) -> bool {
-    let is_long = open.len() >= BROKEN_BYTES_MIN;
+    let is_long = open.len() >= WRAPPED_BYTES_MIN;
     let ends = open
         .trim_end()
         .ends_with(|c| ends_sentence(c) || matches!(c, '"' | '”' | ':'));
@@ -169,7 +169,7 @@ impl<R: Read> BoundedReader<R> {
     }
 
     /// Resets the count, allowing another `limit` bytes.
-    pub(super) fn begin(&mut self) {
+    pub(super) fn reset_limit(&mut self) {
         self.consumed = 0;
     }
 

@@ -44,13 +44,14 @@ enum OpenContainer {
 pub(super) struct Scanner<R> {
     input: ByteReader<R>,
     location: MessageLocation,
-    open: Vec<OpenContainer>,
+    open_containers: Vec<OpenContainer>,
     /// The last key read, whose value comes next.
     key: Vec<u8>,
     /// The next token in the object is a value.
     is_value: bool,
-    arrays: u32,
+    message_arrays: u32,
     object: Vec<u8>,
+    /// True once the first object or array has begun.
     started: bool,
 }
 
@@ -59,10 +60,10 @@ impl<R: Read> Scanner<R> {
         Self {
             input: ByteReader::new(input),
             location,
-            open: Vec::new(),
+            open_containers: Vec::new(),
             key: Vec::new(),
             is_value: false,
-            arrays: 0,
+            message_arrays: 0,
             object: Vec::new(),
             started: false,
         }
@@ -75,8 +76,12 @@ impl<R: Read> Scanner<R> {
     /// True if an object that starts here is a message.
     fn is_at_message(&self) -> bool {
         match self.location {
-            MessageLocation::Messages => self.open.last() == Some(&OpenContainer::Messages),
-            MessageLocation::Root => matches!(self.open.as_slice(), [] | [OpenContainer::Array]),
+            MessageLocation::Messages => {
+                self.open_containers.last() == Some(&OpenContainer::Messages)
+            }
+            MessageLocation::Root => {
+                matches!(self.open_containers.as_slice(), [] | [OpenContainer::Array])
+            }
         }
     }
 
@@ -92,25 +97,30 @@ impl<R: Read> Scanner<R> {
                     return Ok(Some(Object {
                         json: is_whole.then_some(self.object.as_slice()),
                         line,
-                        array: self.arrays.saturating_sub(1),
+                        array: self.message_arrays.saturating_sub(1),
                     }));
                 }
-                b'{' => self.begin(OpenContainer::Object)?,
+                b'{' => self.open_container(OpenContainer::Object)?,
                 b'[' if self.is_value && self.key == MESSAGES => {
-                    self.arrays = self.arrays.saturating_add(1);
-                    self.begin(OpenContainer::Messages)?;
+                    self.message_arrays = self.message_arrays.saturating_add(1);
+                    self.open_container(OpenContainer::Messages)?;
                 }
-                b'[' => self.begin(OpenContainer::Array)?,
+                b'[' => self.open_container(OpenContainer::Array)?,
                 b'}' | b']' => self.close(byte)?,
                 b'"' => self.string()?,
                 b':' => self.is_value = true,
                 b',' => self.is_value = false,
+                // Numbers, `true`, `false` and `null` are skipped without being checked.
                 b'-' | b'+' | b'.' | b'0'..=b'9' | b'a'..=b'z' | b'E' if self.started => {}
-                _ => return Err(self.fault(format!("'{}' is not valid here in JSON", show(byte)))),
+                _ => {
+                    return Err(
+                        self.fault(format!("'{}' is not valid here in JSON", printable(byte)))
+                    );
+                }
             }
         }
 
-        if self.started && self.open.is_empty() {
+        if self.started && self.open_containers.is_empty() {
             return Ok(None);
         }
         Err(self.fault(TRUNCATED))
@@ -128,31 +138,34 @@ impl<R: Read> Scanner<R> {
         ImportError::Malformed { line, what }
     }
 
-    fn begin(&mut self, what: OpenContainer) -> Result<(), ImportError> {
-        if self.started && self.open.is_empty() && self.location == MessageLocation::Messages {
+    fn open_container(&mut self, container: OpenContainer) -> Result<(), ImportError> {
+        if self.started
+            && self.open_containers.is_empty()
+            && self.location == MessageLocation::Messages
+        {
             return Err(self.fault("there is more text after the end of the document"));
         }
-        if self.open.len() >= DEPTH_MAX {
+        if self.open_containers.len() >= DEPTH_MAX {
             return Err(self.fault(format!("nested more than {DEPTH_MAX} deep")));
         }
         self.started = true;
         self.is_value = false;
-        self.open.push(what);
+        self.open_containers.push(container);
         Ok(())
     }
 
     fn close(&mut self, byte: u8) -> Result<(), ImportError> {
         self.is_value = false;
-        match (self.open.pop(), byte) {
+        match (self.open_containers.pop(), byte) {
             (Some(OpenContainer::Object), b'}')
             | (Some(OpenContainer::Array | OpenContainer::Messages), b']') => Ok(()),
-            _ => Err(self.fault(format!("'{}' closes nothing", show(byte)))),
+            _ => Err(self.fault(format!("'{}' closes nothing", printable(byte)))),
         }
     }
 
     /// Reads a string, keeping it only if it is a key.
     fn string(&mut self) -> Result<(), ImportError> {
-        let is_key = self.open.last() == Some(&OpenContainer::Object) && !self.is_value;
+        let is_key = self.open_containers.last() == Some(&OpenContainer::Object) && !self.is_value;
         if is_key {
             self.key.clear();
         }
@@ -201,7 +214,7 @@ impl<R: Read> Scanner<R> {
     }
 }
 
-fn show(byte: u8) -> char {
+fn printable(byte: u8) -> char {
     if byte.is_ascii_graphic() {
         char::from(byte)
     } else {

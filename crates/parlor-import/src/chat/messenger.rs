@@ -41,7 +41,7 @@ impl JsonFormat for Messenger {
             return Ok(ObjectContent::Notice);
         }
 
-        // "Ann sent an attachment."
+        // The app's own text for a share looks like "Ann sent an attachment."
         let is_about_sender = !from.is_empty() && text.starts_with(&from) && text.ends_with('.');
         if raw.share.is_some() && is_about_sender {
             text.clear();

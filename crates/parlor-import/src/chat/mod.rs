@@ -16,7 +16,7 @@
 //! # Adding a format
 //! 1. Add a module with a reader that implements `FormatReader`, which returns the next message or an error.
 //!    For JSON, a `JsonFormat` that interprets one object is enough.
-//! 2. Add a variant to [`ChatFormat`], an arm to `source`, and a way to recognise the format to `detect.rs`.
+//! 2. Add a variant to [`ChatFormat`], an arm to `reader_for`, and a way to recognise the format to `detect.rs`.
 //!
 //! # Guarantees
 //!
@@ -251,7 +251,7 @@ impl<'a> Messages<'a> {
             None => detect::format_of(&head)?,
         };
         Ok(Self {
-            source: source(input, &head, format, options),
+            source: reader_for(input, &head, format, options),
             format,
             skips: Skips::default(),
             has_ended: false,
@@ -274,7 +274,7 @@ impl<'a> Messages<'a> {
 }
 
 /// Creates the reader for a format. `head` is the beginning of the text.
-fn source<'a, R: Read + 'a>(
+fn reader_for<'a, R: Read + 'a>(
     mut input: Utf8Reader<R>,
     head: &str,
     format: ChatFormat,
@@ -323,7 +323,7 @@ impl Iterator for Messages<'_> {
         let mut next = self.source.next(&mut self.skips).transpose();
         match &mut next {
             Some(Ok(message)) if message.from.is_empty() => {
-                message.from = objects::NOBODY.to_owned()
+                message.from = objects::NOBODY.to_owned();
             }
             Some(Ok(_)) => {}
             Some(Err(_)) | None => self.has_ended = true,
@@ -334,7 +334,7 @@ impl Iterator for Messages<'_> {
 
 /// Collapses `text` to one line, truncating it if it is too long.
 fn in_one_line(text: &str, skips: &mut Skips) -> String {
-    if is_line(text.as_bytes()) {
+    if is_clean_line(text.as_bytes()) {
         return text.to_owned();
     }
     let mut line = String::with_capacity(text.len().min(TEXT_BYTES_MAX));
@@ -358,7 +358,8 @@ fn in_one_line(text: &str, skips: &mut Skips) -> String {
 }
 
 /// True for a short text that is already a clean single line, as most messages are.
-fn is_line(text: &[u8]) -> bool {
+fn is_clean_line(text: &[u8]) -> bool {
+    // Starting as if after a space rejects a leading space, and an empty text.
     let mut is_after_space = true;
     let mut is_plain = text.len() < TEXT_BYTES_MAX;
     for byte in text {
@@ -377,6 +378,7 @@ fn clean_name(name: &str) -> String {
     } else {
         &name.nfc().collect::<String>()
     };
+    // WhatsApp puts a `~` before the name of somebody who is not a contact.
     let words = name
         .split(|c: char| is_space_or_mark(c) || c.is_control())
         .filter(|word| !word.is_empty() && *word != "~");

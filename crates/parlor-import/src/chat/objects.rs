@@ -94,7 +94,7 @@ impl Threads {
 }
 
 /// Parses an RFC 3339 timestamp, with or without a zone, as the local time it shows.
-pub(super) fn moment(text: &str) -> Option<NaiveDateTime> {
+pub(super) fn parse_timestamp(text: &str) -> Option<NaiveDateTime> {
     DateTime::parse_from_rfc3339(text)
         .map(|at| at.naive_local())
         .or_else(|_| NaiveDateTime::parse_from_str(text, "%Y-%m-%dT%H:%M:%S%.f"))

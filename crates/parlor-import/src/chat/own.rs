@@ -2,7 +2,7 @@
 
 use super::input::LineReader;
 use super::json::MessageLocation;
-use super::objects::{JsonFormat, ObjectContent, RichText, Threads, moment};
+use super::objects::{JsonFormat, ObjectContent, RichText, Threads, parse_timestamp};
 use super::{ExportMessage, FormatReader, ImportError, Skips, clean_name, in_one_line};
 use parlor_model::files::encoding::Utf8Reader;
 use std::io::Read;
@@ -39,7 +39,7 @@ impl JsonFormat for ParlorJson {
             thread: self.threads.number(id),
             from: clean_name(&raw.from.0),
             text: raw.text.0,
-            at: moment(&raw.created_at.0),
+            at: parse_timestamp(&raw.created_at.0),
         }))
     }
 }
@@ -90,12 +90,16 @@ impl<R: Read> FormatReader for ParlorMarkdown<R> {
     fn next(&mut self, skips: &mut Skips) -> Result<Option<ExportMessage>, ImportError> {
         while self.lines.read(&mut self.line, skips)? {
             if self.line.starts_with("## ") {
-                self.thread += u32::from(std::mem::replace(&mut self.has_begun, true));
+                // The first heading starts thread 0, and each further one the next thread.
+                if self.has_begun {
+                    self.thread += 1;
+                }
+                self.has_begun = true;
                 continue;
             }
 
             let Some((name, text)) = split_line(&self.line) else {
-                // An aside, or a scene.
+                // A quoted line is an aside or a scene, and counts as a system message.
                 skips.system += u64::from(self.line.starts_with("> "));
                 continue;
             };

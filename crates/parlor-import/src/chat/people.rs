@@ -38,15 +38,15 @@ impl ChatPeople {
 
         let count = register.bearers.entry(name.to_lowercase()).or_default();
         *count += 1;
-        let mut own = name;
+        let mut unique_name = name;
         if *count > 1 {
-            own = format!("{own} ({count})");
+            unique_name = format!("{unique_name} ({count})");
             register.notes.push(format!(
-                "two people have the same name: the later one is called '{own}'"
+                "two people have the same name: the later one is called '{unique_name}'"
             ));
         }
-        register.by_id.insert(id.to_owned(), own.clone());
-        own
+        register.by_id.insert(id.to_owned(), unique_name.clone());
+        unique_name
     }
 
     pub(super) fn note_names<'n>(&self, names: impl IntoIterator<Item = &'n str>) {

@@ -22,8 +22,8 @@ static PHRASES: LazyLock<WhatsAppPhrases> = LazyLock::new(WhatsAppPhrases::read)
 #[derive(Default)]
 struct WhatsAppPhrases {
     /// Phrases that replace a message.
-    said: HashSet<String>,
-    /// The two-letter prefixes of those phrases, which rule out most messages.
+    placeholders: HashSet<String>,
+    /// For each index that [`beginning`] gives, whether one of those phrases starts so. This rules out most messages.
     beginnings: Vec<bool>,
     /// Phrases that follow a file name.
     attached: HashSet<String>,
@@ -42,16 +42,16 @@ impl WhatsAppPhrases {
                 continue;
             };
             match kind.trim_start_matches('?') {
-                "said" => phrases.said.extend([plain(phrase)]),
-                "attached" => phrases.attached.extend([plain(phrase)]),
-                "opening" => phrases.openings.push(plain(phrase)),
+                "said" => phrases.placeholders.extend([normalised(phrase)]),
+                "attached" => phrases.attached.extend([normalised(phrase)]),
+                "opening" => phrases.openings.push(normalised(phrase)),
                 _ => notices.push(phrase),
             }
         }
 
         phrases.beginnings = vec![false; BEGINNINGS];
-        for said in &phrases.said {
-            phrases.beginnings[beginning(said)] = true;
+        for placeholder in &phrases.placeholders {
+            phrases.beginnings[beginning(placeholder)] = true;
         }
 
         let mut finder = AhoCorasick::builder();
@@ -62,7 +62,7 @@ impl WhatsAppPhrases {
 }
 
 /// Normalises a phrase for comparison.
-fn plain(text: &str) -> String {
+fn normalised(text: &str) -> String {
     let mut plain = String::with_capacity(text.len());
     for c in text.chars().filter(|c| !is_mark(*c)) {
         match c {
@@ -96,7 +96,7 @@ fn has_notice(text: &str) -> bool {
 /// True for the sentence that opens every chat; some phones attribute it to the group itself.
 pub(super) fn is_opening(text: &str) -> bool {
     let end = text.floor_char_boundary(text.len().min(PHRASE_BYTES_MAX));
-    let text = plain(&text[..end]);
+    let text = normalised(&text[..end]);
     PHRASES
         .openings
         .iter()
@@ -110,11 +110,11 @@ pub(super) fn is_about_group(text: &str) -> bool {
 
 /// Extracts what the author actually wrote from the text after their name, dropping the "edited" remark and the name
 /// of a captioned file. Empty for a picture, a missed call, or a deleted message.
-pub(super) fn words(text: &str) -> &str {
+pub(super) fn authored_text(text: &str) -> &str {
     let text = without_remark(text.trim());
     let (first, rest) = text.split_once('\n').unwrap_or((text, ""));
     if is_file(first) {
-        return words(rest);
+        return authored_text(rest);
     }
     // The caption comes before the app's placeholder for the picture.
     if let Some(at) = text.rfind(MARK).filter(|at| *at > 0)
@@ -123,7 +123,7 @@ pub(super) fn words(text: &str) -> &str {
         let caption = text[..at].trim_end_matches(|c: char| is_space_or_mark(c) || c == '•');
         return if is_document(caption) { "" } else { caption };
     }
-    if text.starts_with(MARK) || is_placeholder(text) || is_place(text) {
+    if text.starts_with(MARK) || is_placeholder(text) || is_shared_location(text) {
         return "";
     }
     text
@@ -137,17 +137,18 @@ fn without_remark(text: &str) -> &str {
     let before = &text[..at];
     let remark = &text[at + 1..text.len() - 1];
     let is_marked = before.ends_with(MARK);
+    // A remark outside ASCII may be in a script without spaces, so four characters are enough there.
     let is_sentence = remark.contains(' ') || !remark.is_ascii() && remark.chars().nth(3).is_some();
-    let is_like_it = remark.len() < REMARK_BYTES_MAX
+    let looks_like_remark = remark.len() < REMARK_BYTES_MAX
         && remark.starts_with(char::is_alphabetic)
         && is_sentence
         && !remark.contains('=')
         && before.ends_with(is_space_or_mark);
     let before = before.trim_end_matches(is_space_or_mark);
-    if before.is_empty() || !(is_marked || is_like_it) {
+    if before.is_empty() || !(is_marked || looks_like_remark) {
         return text;
     }
-    // "Report.pdf • 4 pages <attached: 0001-Report.pdf>"
+    // What precedes the remark is only the file's title: "Report.pdf • 4 pages <attached: 0001-Report.pdf>".
     if is_attached(remark) && is_document(before) {
         return "";
     }
@@ -172,23 +173,23 @@ fn is_file(line: &str) -> bool {
         return false;
     };
     let has_ending = ends_as_file(name);
-    has_ending && (!name.contains(' ') || PHRASES.attached.contains(&plain(remark)))
+    has_ending && (!name.contains(' ') || PHRASES.attached.contains(&normalised(remark)))
 }
 
-/// `attached: 0001-Report.pdf`
+/// True for a remark such as `attached: 0001-Report.pdf`.
 fn is_attached(remark: &str) -> bool {
     remark
         .split_once(": ")
         .is_some_and(|(_, file)| ends_as_file(file))
 }
 
-/// `Report.pdf`, `Report.pdf • 4 pages`
+/// True for the title of a file, such as `Report.pdf` or `Report.pdf • 4 pages`.
 fn is_document(text: &str) -> bool {
     let name = text.split(" •").next().unwrap_or(text);
     !text.contains('\n') && ends_as_file(name.trim_matches(is_space_or_mark))
 }
 
-/// `IMG-20231231-WA0001.jpg`
+/// True if the text ends with a file extension, as `IMG-20231231-WA0001.jpg` does.
 fn ends_as_file(text: &str) -> bool {
     text.rsplit_once('.').is_some_and(|(stem, ending)| {
         !stem.is_empty()
@@ -202,7 +203,7 @@ fn is_placeholder(text: &str) -> bool {
     let text = text.trim_start_matches(is_space_or_mark);
     text.len() < PHRASE_BYTES_MAX
         && PHRASES.beginnings[beginning(text)]
-        && PHRASES.said.contains(plain(text).trim())
+        && PHRASES.placeholders.contains(normalised(text).trim())
 }
 
 /// A case-insensitive index for the first two letters. All non-ASCII beginnings share one index.
@@ -216,8 +217,8 @@ fn beginning(text: &str) -> usize {
     }
 }
 
-/// `Location: https://maps.google.com/?q=48.1,11.5`
-fn is_place(text: &str) -> bool {
+/// True for a shared location, such as `Location: https://maps.google.com/?q=48.1,11.5`.
+fn is_shared_location(text: &str) -> bool {
     let link = text.rsplit(' ').next().unwrap_or(text);
     text.len() < PHRASE_BYTES_MAX && link.starts_with("https://maps.google.com/?q=")
 }
@@ -249,7 +250,7 @@ mod tests {
             "Location: https://maps.google.com/?q=48.1,11.5",
             "موقع: https://maps.google.com/?q=48.1,11.5",
         ] {
-            assert_eq!(words(text), "", "{text}");
+            assert_eq!(authored_text(text), "", "{text}");
         }
     }
 
@@ -267,7 +268,7 @@ mod tests {
             "he said: \"no\" (and left)",
             "The lake: https://example.com/?q=1",
         ] {
-            assert_eq!(words(text), text);
+            assert_eq!(authored_text(text), text);
         }
     }
 
@@ -286,7 +287,7 @@ mod tests {
             ("The lake \u{200e}image omitted", "The lake"),
             ("The lake \u{200e}<attached: 0001-PHOTO.jpg>", "The lake"),
         ] {
-            assert_eq!(words(text), right, "{text}");
+            assert_eq!(authored_text(text), right, "{text}");
         }
     }
 

@@ -26,12 +26,12 @@ pub(super) struct PlainReader<R> {
     lines: LineReader<R>,
     line: String,
     /// Names that do not look like names, collected from the start of the file.
-    unusual: HashSet<String>,
+    unusual_names: HashSet<String>,
     /// The first line that may begin with a name, but was joined to the message before it.
     doubtful_line: Option<u64>,
     thread: u32,
     /// The message that the next line may continue.
-    open: Option<ExportMessage>,
+    open_message: Option<ExportMessage>,
 }
 
 impl<R: Read> PlainReader<R> {
@@ -40,10 +40,10 @@ impl<R: Read> PlainReader<R> {
         Self {
             lines: LineReader::new(input),
             line: String::new(),
-            unusual: unusual_names(head),
+            unusual_names: unusual_names(head),
             doubtful_line: None,
             thread: 0,
-            open: None,
+            open_message: None,
         }
     }
 }
@@ -52,17 +52,17 @@ impl<R: Read> FormatReader for PlainReader<R> {
     fn next(&mut self, skips: &mut Skips) -> Result<Option<ExportMessage>, ImportError> {
         while self.lines.read(&mut self.line, skips)? {
             if self.line.trim().is_empty() {
-                if let Some(done) = self.open.take() {
+                if let Some(done) = self.open_message.take() {
                     self.thread = self.thread.saturating_add(1);
                     return Ok(Some(done));
                 }
                 continue;
             }
 
-            let Some((name, text)) = split(&self.line, &self.unusual) else {
-                match &mut self.open {
+            let Some((name, text)) = split(&self.line, &self.unusual_names) else {
+                match &mut self.open_message {
                     Some(open) if open.text.len() < TEXT_BYTES_MAX => {
-                        if halves(&self.line).is_some_and(|(name, _)| can_be_name(name)) {
+                        if split_at_colon(&self.line).is_some_and(|(name, _)| can_be_name(name)) {
                             self.doubtful_line.get_or_insert(self.lines.line);
                         }
                         open.text.push(' ');
@@ -84,11 +84,11 @@ impl<R: Read> FormatReader for PlainReader<R> {
                 skips.media += 1;
                 continue;
             }
-            if let Some(done) = self.open.replace(message) {
+            if let Some(done) = self.open_message.replace(message) {
                 return Ok(Some(done));
             }
         }
-        Ok(self.open.take())
+        Ok(self.open_message.take())
     }
 
     fn notes(&self) -> Vec<String> {
@@ -110,10 +110,10 @@ pub fn written_name(name: &str) -> String {
     if parses_back(&name) {
         return name;
     }
-    let kept =
+    let simplified =
         clean_name(&name.replace(|c| NOT_IN_NAMES.contains(&c) || ".#<{[：".contains(c), " "));
-    if parses_back(&kept) {
-        kept
+    if parses_back(&simplified) {
+        simplified
     } else {
         "somebody".to_owned()
     }
@@ -125,7 +125,7 @@ fn parses_back(name: &str) -> bool {
 }
 
 /// Splits a line at the first colon that is full-width or followed by a space.
-fn halves(line: &str) -> Option<(&str, &str)> {
+fn split_at_colon(line: &str) -> Option<(&str, &str)> {
     let (at, c) = line.char_indices().find(|&(at, c)| {
         c == '：' || c == ':' && line[at + 1..].starts_with(char::is_whitespace)
     })?;
@@ -134,17 +134,17 @@ fn halves(line: &str) -> Option<(&str, &str)> {
 
 /// The name and the text of a line.
 fn split<'a>(line: &'a str, unusual: &HashSet<String>) -> Option<(&'a str, &'a str)> {
-    let (name, text) = halves(line)?;
+    let (name, text) = split_at_colon(line)?;
     (is_name(name) || unusual.contains(name)).then_some((name, text))
 }
 
 fn is_name(name: &str) -> bool {
-    // "Sammy Davis, Jr."
+    // A suffix after a comma is allowed, as in "Sammy Davis, Jr."
     let name = match name.rsplit_once(", ") {
         Some((name, suffix)) if is_title(&suffix.replace('.', "")) => name,
         _ => name,
     };
-    // "ann.lee"
+    // A handle such as "ann.lee" may have dots between any words.
     let is_handle = !name.contains(char::is_whitespace) && !name.split('.').any(str::is_empty);
     can_be_name(name)
         && !name.contains(NOT_IN_NAMES)
@@ -178,13 +178,13 @@ fn is_initial_or_title(word: &str) -> bool {
 
 /// Names that look like a sentence but repeatedly appear before a colon.
 fn unusual_names(head: &str) -> HashSet<String> {
-    let mut often: HashMap<&str, usize> = HashMap::new();
-    for (name, _) in head.split(['\n', '\r']).filter_map(halves) {
+    let mut counts: HashMap<&str, usize> = HashMap::new();
+    for (name, _) in head.split(['\n', '\r']).filter_map(split_at_colon) {
         if can_be_name(name) && !is_name(name) {
-            *often.entry(name).or_default() += 1;
+            *counts.entry(name).or_default() += 1;
         }
     }
-    often
+    counts
         .into_iter()
         .filter(|(_, count)| *count >= NAME_OCCURRENCES_MIN)
         .map(|(name, _)| name.to_owned())
@@ -198,14 +198,16 @@ pub(super) fn looks_plain(head: &str) -> bool {
         .split(['\n', '\r'])
         .filter(|line| !line.trim().is_empty())
         .take(SAMPLE_LINES);
-    let all = lines.clone().count();
+    let line_count = lines.clone().count();
     let names: Vec<&str> = lines
         .filter_map(|line| split(line, &unusual))
         .map(|(name, _)| name)
         .collect();
-    let fitting = names.len();
+    let named_lines = names.len();
     let people = HashSet::<&str>::from_iter(names).len();
-    fitting > 0 && fitting * 3 >= all * 2 && (people < 5 || people * 2 <= fitting)
+    let has_mostly_names = named_lines > 0 && named_lines * 3 >= line_count * 2;
+    let has_few_speakers = people < 5 || people * 2 <= named_lines;
+    has_mostly_names && has_few_speakers
 }
 
 #[cfg(test)]

@@ -7,7 +7,7 @@ use aho_corasick::{AhoCorasick, AhoCorasickBuilder, MatchKind};
 use std::collections::{HashMap, HashSet};
 
 /// Name parts that are also ordinary words; they are not replaced in message text.
-const WORDS: [&str; 24] = [
+const ORDINARY_WORDS: [&str; 24] = [
     "the", "and", "of", "de", "la", "le", "del", "da", "di", "van", "von", "der", "den", "ter",
     "bin", "ibn", "al", "el", "my", "me", "dr", "mr", "mrs", "ms",
 ];
@@ -57,7 +57,7 @@ impl Pseudonyms {
             let is_distinctive = part.chars().nth(1).is_some() || part.contains(is_wide);
             // Neither is the number that distinguishes people with the same name.
             let is_count = part.parse::<u8>().is_ok();
-            if is_distinctive && !is_count && !WORDS.contains(&lower.as_str()) {
+            if is_distinctive && !is_count && !ORDINARY_WORDS.contains(&lower.as_str()) {
                 let mut forms = vec![part.to_owned(), lower.clone(), part.to_uppercase()];
                 forms.sort_unstable();
                 forms.dedup();
@@ -104,7 +104,7 @@ impl Pseudonyms {
             return text.to_owned();
         };
         let mut out = String::with_capacity(text.len());
-        let mut from = 0;
+        let mut copied_to = 0;
         for found in finder.find_iter(text) {
             let word = &text[found.range()];
             let before = text[..found.start()].chars().next_back();
@@ -114,11 +114,11 @@ impl Pseudonyms {
             if !word.contains(is_wide) && is_inside_word {
                 continue;
             }
-            out.push_str(&text[from..found.start()]);
+            out.push_str(&text[copied_to..found.start()]);
             out.push_str(&self.by_pattern[found.pattern().as_usize()]);
-            from = found.end();
+            copied_to = found.end();
         }
-        out.push_str(&text[from..]);
+        out.push_str(&text[copied_to..]);
         out
     }
 }
@@ -143,18 +143,18 @@ fn is_wide(c: char) -> bool {
 
 /// The n-th made-up name. Consecutive names do not look alike.
 fn made_up(n: usize) -> String {
-    let all = ONSETS.len() * VOWELS.len() * MIDDLES.len() * ENDS.len();
+    let name_count = ONSETS.len() * VOWELS.len() * MIDDLES.len() * ENDS.len();
     // 1,009 is coprime to the number of names, so every name occurs once.
-    let mut at = n.wrapping_mul(1_009) % all;
+    let mut digits = n.wrapping_mul(1_009) % name_count;
     let mut name = String::new();
     for parts in [&ONSETS[..], &VOWELS, &MIDDLES, &ENDS] {
-        name += parts[at % parts.len()];
-        at /= parts.len();
+        name += parts[digits % parts.len()];
+        digits /= parts.len();
     }
     name[..1].make_ascii_uppercase();
-    match n / all {
+    match n / name_count {
         0 => name,
-        again => format!("{name} {}", again + 1),
+        round => format!("{name} {}", round + 1),
     }
 }
 

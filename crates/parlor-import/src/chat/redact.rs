@@ -97,35 +97,39 @@ fn has_digit(word: &str) -> bool {
 }
 
 /// Drops the words of a street around its number: `12 Old Mill Road`, `Lange Gasse 7`, `12 rue X`.
-fn drop_street(words: &[&str], number: usize, drops: &mut [bool]) {
+fn drop_street(words: &[&str], number_at: usize, drops: &mut [bool]) {
     let is_name = |at: &usize| words[*at].starts_with(char::is_uppercase);
-    let limit = words.len().min(number + 1 + STREET_WORDS_MAX);
-    if let Some(end) = (number + 1..limit).find(|at| is_street(words[*at])) {
+    let limit = words.len().min(number_at + 1 + STREET_WORDS_MAX);
+    if let Some(end) = (number_at + 1..limit).find(|at| is_street(words[*at])) {
         // "12 Old Mill Road" or "12 rue Mozart": the capitalised name is in between or follows.
-        let is_first = end == number + 1;
-        let last = if is_first {
+        let follows_number = end == number_at + 1;
+        let last = if follows_number {
             (end + 1..limit).take_while(is_name).last().unwrap_or(end)
         } else {
             end
         };
-        if is_first || (number + 1..end).all(|at| is_name(&at)) {
-            drops[number..=last].fill(true);
+        if follows_number || (number_at + 1..end).all(|at| is_name(&at)) {
+            drops[number_at..=last].fill(true);
         }
     }
 
-    let before = number.saturating_sub(2);
-    if let Some(start) = (before..number).rev().find(|at| is_street(words[*at])) {
+    // The street may also come first: "Lange Gasse 7", "Hauptstraße 7".
+    let before = number_at.saturating_sub(2);
+    if let Some(start) = (before..number_at).rev().find(|at| is_street(words[*at])) {
         let is_word = STREETS.contains(&bare(words[start]).as_str());
         let with_name = start > 0 && is_word && is_name(&(start - 1));
         let first = start - usize::from(with_name);
-        drops[first..=number].fill(true);
+        drops[first..=number_at].fill(true);
     }
 
     // "10115 Berlin": the town after a postal code.
-    let digits = words[number].chars().filter(|c| c.is_ascii_digit()).count();
-    let is_code = (4..=6).contains(&digits) && bare(words[number]).len() == digits;
-    if is_code && number + 1 < words.len() && is_name(&(number + 1)) {
-        drops[number + 1] = true;
+    let digits = words[number_at]
+        .chars()
+        .filter(|c| c.is_ascii_digit())
+        .count();
+    let is_code = (4..=6).contains(&digits) && bare(words[number_at]).len() == digits;
+    if is_code && number_at + 1 < words.len() && is_name(&(number_at + 1)) {
+        drops[number_at + 1] = true;
     }
 }
 

@@ -2,15 +2,15 @@
 
 use super::json::MessageLocation;
 use super::objects::{
-    JsonFormat, ObjectContent, RichText, Threads, from_milliseconds, moment, name_or,
+    JsonFormat, ObjectContent, RichText, Threads, from_milliseconds, name_or, parse_timestamp,
 };
 use super::{ChatPeople, ExportMessage, clean_name};
 use std::collections::HashMap;
 
 pub(super) struct Signal {
     me: String,
-    people: HashMap<String, String>,
-    known: ChatPeople,
+    names_by_id: HashMap<String, String>,
+    people: ChatPeople,
     threads: Threads,
 }
 
@@ -54,7 +54,8 @@ struct Nickname {
 }
 
 impl SignalContact {
-    fn name(self, known: &ChatPeople) -> Option<String> {
+    /// The contact's preferred name. All their names are recorded in `people`.
+    fn name(self, people: &ChatPeople) -> Option<String> {
         let names = [
             [self.nickname.given, self.nickname.family],
             [self.system_given_name, self.system_family_name],
@@ -64,7 +65,7 @@ impl SignalContact {
         ];
         let whole =
             names.map(|[given, family]| format!("{} {}", given.0, family.0).trim().to_owned());
-        known.note_names(whole.iter().map(String::as_str));
+        people.note_names(whole.iter().map(String::as_str));
         whole.into_iter().find(|name| !name.is_empty())
     }
 }
@@ -92,11 +93,11 @@ struct Body {
 
 impl Signal {
     /// `me` is the name of the person who made the export, which the file does not contain.
-    pub(super) fn new(me: &str, known: ChatPeople) -> Self {
+    pub(super) fn new(me: &str, people: ChatPeople) -> Self {
         Self {
-            known,
+            people,
             me: me.to_owned(),
-            people: HashMap::new(),
+            names_by_id: HashMap::new(),
             threads: Threads::default(),
         }
     }
@@ -111,19 +112,22 @@ impl JsonFormat for Signal {
             let name = if recipient.me.is_some() {
                 Some(self.me.clone())
             } else {
-                recipient.contact.name(&self.known)
+                recipient.contact.name(&self.people)
             };
-            self.people.extend(name.map(|name| (recipient.id.0, name)));
+            if let Some(name) = name {
+                self.names_by_id.insert(recipient.id.0, name);
+            }
             return Ok(ObjectContent::Nothing);
         }
 
+        // Only signal-export's records have a `sender`.
         if let Some(RichText(sender)) = raw.sender {
             let from = if sender == "Me" { &self.me } else { &sender };
             return Ok(ObjectContent::Words(ExportMessage {
                 thread: 0,
                 from: clean_name(from),
                 text: raw.body.0,
-                at: moment(&raw.date.0),
+                at: parse_timestamp(&raw.date.0),
             }));
         }
 
@@ -134,11 +138,11 @@ impl JsonFormat for Signal {
             return Ok(ObjectContent::Notice);
         };
         let author = item.author_id.0;
-        let name = name_or(self.people.get(&author).unwrap_or(&author), &author);
+        let name = name_or(self.names_by_id.get(&author).unwrap_or(&author), &author);
         Ok(ObjectContent::Words(ExportMessage {
             thread: self.threads.number(item.chat_id.0),
             // Ids are unique only within one file, so the name is part of the key.
-            from: self.known.name_of(&format!("{author} {name}"), name),
+            from: self.people.name_of(&format!("{author} {name}"), name),
             text: message.text.body.0,
             at: from_milliseconds(&item.date_sent.0),
         }))

@@ -1,7 +1,9 @@
 //! A SillyTavern chat (`.jsonl`): a header line naming the two speakers, then one message per line.
 
 use super::json::MessageLocation;
-use super::objects::{JsonFormat, ObjectContent, RichText, from_milliseconds, moment, name_or};
+use super::objects::{
+    JsonFormat, ObjectContent, RichText, from_milliseconds, name_or, parse_timestamp,
+};
 use super::{ExportMessage, clean_name};
 use chrono::NaiveDateTime;
 
@@ -47,6 +49,7 @@ impl JsonFormat for SillyTavern {
     fn read(&mut self, json: &[u8], _: u32) -> serde_json::Result<ObjectContent> {
         let raw: SillyTavernMessage = serde_json::from_slice(json)?;
         let Some(RichText(words)) = raw.mes else {
+            // An object without a message is the header.
             for (known, named) in [
                 (&mut self.user, raw.user_name),
                 (&mut self.character, raw.character_name),
@@ -73,14 +76,14 @@ impl JsonFormat for SillyTavern {
             text: words
                 .replace("{{user}}", &self.user)
                 .replace("{{char}}", &self.character),
-            at: sent(&raw.send_date.0),
+            at: parse_send_date(&raw.send_date.0),
         }))
     }
 }
 
 /// SillyTavern has used four date formats.
-pub(crate) fn sent(text: &str) -> Option<NaiveDateTime> {
-    moment(text)
+pub(crate) fn parse_send_date(text: &str) -> Option<NaiveDateTime> {
+    parse_timestamp(text)
         .or_else(|| from_milliseconds(text))
         .or_else(|| NaiveDateTime::parse_from_str(text, "%B %d, %Y %I:%M%P").ok())
         .or_else(|| NaiveDateTime::parse_from_str(text, "%Y-%m-%d@%Hh%Mm%Ss").ok())
@@ -103,7 +106,7 @@ mod tests {
             ("2024-06-05T15:12:07.000Z", "2024-06-05 15:12:07"),
             ("1717600327000", "2024-06-05 15:12:07"),
         ] {
-            let at = sent(text).unwrap_or_else(|| panic!("{text}"));
+            let at = parse_send_date(text).unwrap_or_else(|| panic!("{text}"));
             assert_eq!(at.to_string(), right, "{text}");
         }
     }

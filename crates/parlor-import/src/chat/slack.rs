@@ -37,7 +37,8 @@ struct SlackProfile {
 }
 
 impl SlackProfile {
-    fn best(self, people: &ChatPeople) -> Option<String> {
+    /// The user's preferred name. All their names are recorded in `people`.
+    fn preferred_name(self, people: &ChatPeople) -> Option<String> {
         let names = [self.display_name, self.real_name, self.name];
         people.note_names(names.iter().map(|name| name.0.as_str()));
         names
@@ -104,7 +105,7 @@ impl JsonFormat for Slack {
         if raw.kind.0 != "message" || !is_words {
             return Ok(ObjectContent::Notice);
         }
-        if let Some(name) = raw.user_profile.best(&self.people) {
+        if let Some(name) = raw.user_profile.preferred_name(&self.people) {
             self.names.entry(raw.user.0.clone()).or_insert(name);
         }
         Ok(ObjectContent::Words(ExportMessage {
@@ -114,13 +115,13 @@ impl JsonFormat for Slack {
                 name_or(&self.name(&raw.user.0), &raw.username.0),
             ),
             text: self.plain(&raw.text.0),
-            at: seconds(&raw.ts.0),
+            at: parse_ts(&raw.ts.0),
         }))
     }
 }
 
 /// `1704103200.000100`: seconds since 1970, and a suffix that distinguishes messages within one second.
-fn seconds(text: &str) -> Option<NaiveDateTime> {
+fn parse_ts(text: &str) -> Option<NaiveDateTime> {
     let (seconds, order) = text.split_once('.').unwrap_or((text, "0"));
     let order: u32 = format!("{order:0<6}").get(..6)?.parse().ok()?;
     let at = DateTime::from_timestamp(seconds.parse().ok()?, order * 1_000)?;
@@ -147,7 +148,7 @@ pub fn slack_users(
         let others = [user.real_name.0, user.name.0];
         people.note_names(others.iter().map(String::as_str));
         let other = others.into_iter().find(|name| !name.is_empty());
-        Some((user.id, user.profile.best(people).or(other)?))
+        Some((user.id, user.profile.preferred_name(people).or(other)?))
     });
     Ok(names.collect())
 }

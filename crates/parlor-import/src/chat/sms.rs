@@ -31,7 +31,7 @@ pub(super) struct Sms<R: Read> {
     /// Conversations, keyed by their participants.
     threads: HashMap<Vec<u32>, u32>,
     /// The MMS that is being read.
-    open: Option<Mms>,
+    open_mms: Option<Mms>,
     depth: u32,
     /// Whether the root element has been seen.
     started: bool,
@@ -63,19 +63,22 @@ struct SmsContact {
 
 impl Contacts {
     /// Finds or adds the contact with this number and returns its index.
-    fn find(&mut self, address: &str, name: &str) -> u32 {
+    fn find_or_add(&mut self, address: &str, name: &str) -> u32 {
         let name = known_name(name);
         let digits: String = address.chars().filter_map(digit).collect();
         let is_number = digits.len() >= SAME_DIGITS && !address.contains(char::is_alphabetic);
-        let (number, key) = if is_number {
+        let (number, key_start) = if is_number {
             let number = digits.trim_start_matches('0');
             (number.to_owned(), number.len().saturating_sub(SAME_DIGITS))
         } else {
             (address.trim().to_lowercase(), 0)
         };
-        let same = self.by_digits.entry(number[key..].to_owned()).or_default();
+        let candidates = self
+            .by_digits
+            .entry(number[key_start..].to_owned())
+            .or_default();
 
-        let found = same.iter().find(|index| {
+        let found = candidates.iter().find(|index| {
             let known = &self.known[**index as usize];
             let is_spelling = is_same_number(&known.number, &number);
             // The name distinguishes two contacts whose trailing digits match.
@@ -92,7 +95,7 @@ impl Contacts {
 
         let index = u32::try_from(self.known.len()).unwrap_or(u32::MAX);
         if self.known.len() < THREADS_MAX {
-            same.push(index);
+            candidates.push(index);
             self.known.push(SmsContact {
                 number,
                 name,
@@ -136,7 +139,7 @@ impl<R: Read> Sms<R> {
             me: name_of(me, "Me"),
             contacts: Contacts::default(),
             threads: HashMap::new(),
-            open: None,
+            open_mms: None,
             depth: 0,
             started: false,
             has_ended: false,
@@ -149,7 +152,7 @@ impl<R: Read> Sms<R> {
 
     /// Returns the message that this element completes, if any.
     fn element(&mut self, element: &BytesStart<'_>, skips: &mut Skips) -> Option<ExportMessage> {
-        match (element.name().as_ref(), &mut self.open) {
+        match (element.name().as_ref(), &mut self.open_mms) {
             ("sms", _) => return self.sms(&Attributes::read(element), skips),
             ("mms", open) => {
                 *open = Some(Mms {
@@ -180,7 +183,9 @@ impl<R: Read> Sms<R> {
     fn sms(&mut self, attributes: &Attributes, skips: &mut Skips) -> Option<ExportMessage> {
         let sent = is_sent(attributes.get("type"), skips)?;
         let address = attributes.get("address");
-        let contact = self.contacts.find(address, attributes.get("contact_name"));
+        let contact = self
+            .contacts
+            .find_or_add(address, attributes.get("contact_name"));
         let from = if sent {
             self.me.clone()
         } else {
@@ -191,7 +196,7 @@ impl<R: Read> Sms<R> {
     }
 
     fn close_mms(&mut self, skips: &mut Skips) -> Option<ExportMessage> {
-        let mms = self.open.take()?;
+        let mms = self.open_mms.take()?;
         let sent = is_sent(mms.attributes.get("msg_box"), skips)?;
         // A group's address lists several numbers; the sender is one of them.
         let address = mms.attributes.get("address");
@@ -203,13 +208,13 @@ impl<R: Read> Sms<R> {
         };
         let mut people: Vec<u32> = address
             .split('~')
-            .map(|number| self.contacts.find(number, name))
+            .map(|number| self.contacts.find_or_add(number, name))
             .collect();
 
         let from = match &mms.sender {
             _ if sent => self.me.clone(),
             Some(sender) if is_group => {
-                let sender = self.contacts.find(sender, "");
+                let sender = self.contacts.find_or_add(sender, "");
                 self.contacts.name(sender)
             }
             _ => self.contacts.name(*people.first()?),
@@ -241,6 +246,7 @@ impl<R: Read> Sms<R> {
                 self.threads.insert(people, next);
                 next
             }
+            // Beyond the limit, all further conversations share one number.
             None => next,
         };
         Some(ExportMessage {
@@ -255,7 +261,7 @@ impl<R: Read> Sms<R> {
     fn next_event(&mut self, skips: &mut Skips) -> Result<Option<ExportMessage>, ImportError> {
         let mut buffer = std::mem::take(&mut self.buffer);
         buffer.clear();
-        self.reader.get_mut().begin();
+        self.reader.get_mut().reset_limit();
         let event = match self.reader.read_event_into(&mut buffer) {
             Ok(event) => event,
             Err(_) if self.reader.get_ref().is_over() => {
@@ -322,6 +328,7 @@ impl<R: Read> FormatReader for Sms<R> {
 
 /// Whether a message in this box was sent or received. Drafts and the like are counted as skipped.
 fn is_sent(message_box: &str, skips: &mut Skips) -> Option<bool> {
+    // Box 1 is the inbox, and box 2 holds the sent messages.
     let is_message = matches!(message_box, "1" | "2");
     skips.system += u64::from(!is_message);
     is_message.then_some(message_box == "2")

@@ -1,11 +1,11 @@
 //! The `result.json` of Telegram Desktop: one chat, or all chats of an account.
 
 use super::json::MessageLocation;
-use super::objects::{JsonFormat, ObjectContent, RichText, moment, name_or};
+use super::objects::{JsonFormat, ObjectContent, RichText, name_or, parse_timestamp};
 use super::{ChatPeople, ExportMessage};
 
 /// The name used for a sender whose account was deleted.
-const GONE: &str = "Deleted account";
+const DELETED_ACCOUNT: &str = "Deleted account";
 
 pub(super) struct Telegram(pub(super) ChatPeople);
 
@@ -34,14 +34,14 @@ impl JsonFormat for Telegram {
             return Ok(ObjectContent::Notice);
         }
         let id = match raw.from_id.0.as_str() {
-            "" => GONE,
+            "" => DELETED_ACCOUNT,
             id => id,
         };
         Ok(ObjectContent::Words(ExportMessage {
             thread: array,
             from: self.0.name_of(&raw.from_id.0, name_or(&raw.from.0, id)),
             text: raw.text.0,
-            at: moment(&raw.date.0),
+            at: parse_timestamp(&raw.date.0),
         }))
     }
 }

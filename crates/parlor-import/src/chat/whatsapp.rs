@@ -4,7 +4,7 @@
 
 use super::date::{DateOrder, DateOrderGuess, Stamp, StampFormat};
 use super::input::LineReader;
-use super::phrases::{is_about_group, is_notice, is_opening, words};
+use super::phrases::{authored_text, is_about_group, is_notice, is_opening};
 use super::{
     ExportMessage, FormatReader, ImportError, NAME_CHARS_MAX, Skips, TEXT_BYTES_MAX, clean_name,
     in_one_line, is_space_or_mark,
@@ -22,10 +22,10 @@ pub(super) struct WhatsApp<R> {
     /// How messages begin in this file.
     style: Option<MessageStyle>,
     /// Number of lines that start in another chat's style: they were quoted inside a message.
-    quoted: u64,
+    quoted_lines: u64,
     senders: SenderCache,
     /// The message that the next line may continue.
-    open: Option<PendingMessage>,
+    open_message: Option<PendingMessage>,
     /// Messages buffered until the dates reveal whether the day or the month comes first.
     waiting: VecDeque<PendingMessage>,
     guess: DateOrderGuess,
@@ -80,7 +80,7 @@ impl<'a> MessageHead<'a> {
         if let Some(inside) = line.strip_prefix('[') {
             let end = inside.find(']').filter(|end| *end < STAMP_END_MAX)?;
             return Some(Self {
-                stamp: Stamp::read(bare(&inside[..end]))?,
+                stamp: Stamp::read(trim_marks(&inside[..end]))?,
                 bracket: StampDelimiter::Square,
                 rest: inside[end + 1..].trim_start(),
             });
@@ -92,7 +92,7 @@ impl<'a> MessageHead<'a> {
         let head = &line[..line.floor_char_boundary(STAMP_END_MAX)];
         let (at, width, bracket) = end_of_stamp(head)?;
         Some(Self {
-            stamp: Stamp::read(bare(&line[..at]))?,
+            stamp: Stamp::read(trim_marks(&line[..at]))?,
             bracket,
             rest: line[at + width..].trim_start(),
         })
@@ -133,7 +133,7 @@ fn end_of_stamp(head: &str) -> Option<(usize, usize, StampDelimiter)> {
         let after = chars.peek().map_or(' ', |(_, c)| *c);
         let is_apart = is_space_or_mark(after);
         if matches!(c, '-' | '–' | '—' | '‑' | '−') && is_apart && before.is_whitespace() {
-            // "31/12/13 23:59:58: Ann: back - at last"
+            // An earlier colon ends the stamp, and the dash is then text: "31/12/13 23:59:58: Ann: back - at last".
             return Some(colon.unwrap_or((at, c.len_utf8(), StampDelimiter::Dash)));
         }
         if c == ':' && is_apart && colon.is_none() {
@@ -144,7 +144,7 @@ fn end_of_stamp(head: &str) -> Option<(usize, usize, StampDelimiter)> {
     colon
 }
 
-fn bare(text: &str) -> &str {
+fn trim_marks(text: &str) -> &str {
     text.trim_matches(is_space_or_mark)
 }
 
@@ -159,9 +159,9 @@ impl<R: Read> WhatsApp<R> {
             lines: LineReader::new(input),
             line: String::new(),
             style: None,
-            quoted: 0,
+            quoted_lines: 0,
             senders: SenderCache::new(),
-            open: None,
+            open_message: None,
             waiting: VecDeque::new(),
             guess: DateOrderGuess::default(),
             order: None,
@@ -169,19 +169,19 @@ impl<R: Read> WhatsApp<R> {
     }
 
     /// The next message with all its lines.
-    fn pending(&mut self, skips: &mut Skips) -> Result<Option<PendingMessage>, ImportError> {
+    fn read_message(&mut self, skips: &mut Skips) -> Result<Option<PendingMessage>, ImportError> {
         while self.lines.read(&mut self.line, skips)? {
             let head = MessageHead::read(&self.line);
             let style = head.as_ref().map(MessageHead::style);
             let is_quoted = self.style.is_some() && style != self.style;
             let Some(head) = head.filter(|_| !is_quoted) else {
-                self.quoted += u64::from(style.is_some());
-                append_line(&mut self.open, &self.line, self.lines.line, skips);
+                self.quoted_lines += u64::from(style.is_some());
+                append_line(&mut self.open_message, &self.line, self.lines.line, skips);
                 continue;
             };
 
             self.style = style;
-            self.guess.see(&head.stamp);
+            self.guess.observe_stamp(&head.stamp);
             let next = head.message().and_then(|(name, text)| {
                 Some(PendingMessage {
                     stamp: head.stamp,
@@ -193,17 +193,17 @@ impl<R: Read> WhatsApp<R> {
                 skips.system += 1;
             }
 
-            if let Some(done) = std::mem::replace(&mut self.open, next) {
+            if let Some(done) = std::mem::replace(&mut self.open_message, next) {
                 return Ok(Some(done));
             }
         }
-        Ok(self.open.take())
+        Ok(self.open_message.take())
     }
 
     /// Reads ahead until the date order is clear, through the whole file if necessary.
     fn look_ahead(&mut self, skips: &mut Skips) -> Result<DateOrder, ImportError> {
         while !self.guess.is_certain()
-            && let Some(pending) = self.pending(skips)?
+            && let Some(pending) = self.read_message(skips)?
         {
             self.waiting.push_back(pending);
         }
@@ -256,7 +256,7 @@ impl<R: Read> FormatReader for WhatsApp<R> {
         loop {
             let pending = match self.waiting.pop_front() {
                 Some(pending) => pending,
-                None => match self.pending(skips)? {
+                None => match self.read_message(skips)? {
                     Some(pending) => pending,
                     None => return Ok(None),
                 },
@@ -266,12 +266,12 @@ impl<R: Read> FormatReader for WhatsApp<R> {
                 .style
                 .is_some_and(|style| style.bracket == StampDelimiter::Dash);
             let text = if is_android {
-                bare(&pending.text)
+                trim_marks(&pending.text)
             } else {
                 &pending.text
             };
 
-            let text = in_one_line(words(text), skips);
+            let text = in_one_line(authored_text(text), skips);
             if text.is_empty() || pending.from.is_empty() {
                 skips.media += 1;
                 continue;
@@ -288,10 +288,10 @@ impl<R: Read> FormatReader for WhatsApp<R> {
     fn notes(&self) -> Vec<String> {
         let mut notes = super::notes_of(&self.lines.input);
         notes.extend(self.guess.notes());
-        if self.quoted > 0 {
+        if self.quoted_lines > 0 {
             notes.push(format!(
                 "{} lines look quoted from another chat: they were kept as part of the messages around them",
-                self.quoted
+                self.quoted_lines
             ));
         }
         notes

@@ -5,7 +5,7 @@ use parlor_model::talks::transcript::TranscriptSpeaker;
 use parlor_model::text::likeness::look_alike;
 
 impl ReadTranscript {
-    /// Makes the talk a table with exactly these characters, whether or not they have spoken. The lines of any other
+    /// Makes the talk a room with exactly these characters, whether or not they have spoken. The lines of any other
     /// character become narration under that one's name.
     pub fn with_members(mut self, members: Vec<String>) -> Result<Self, TranscriptError> {
         let seats: Vec<_> = self
@@ -36,7 +36,7 @@ impl ReadTranscript {
 
         self.chat.characters = members;
         self.chat.is_table = true;
-        self.count(
+        self.note_count(
             "Messages by characters who are not in the group, which become narration",
             narrated,
         );

@@ -57,10 +57,10 @@ pub struct PiecePlace {
 
 impl TranscriptFile {
     /// Writes the part of a file that has this piece of a chat. Only the last piece may have no lines.
-    pub fn write(self, piece: &ChatTranscript, place: PiecePlace) -> String {
+    pub fn write(self, piece: &ChatTranscript, position: PiecePlace) -> String {
         match self {
-            Self::Parlor => own::write(piece, place),
-            Self::SillyTavern => silly_tavern::write(piece, place),
+            Self::Parlor => own::write(piece, position),
+            Self::SillyTavern => silly_tavern::write(piece, position),
         }
     }
 
@@ -161,18 +161,20 @@ fn refusal(bytes: &[u8]) -> TranscriptError {
 struct CollectedLines {
     lines: Vec<TranscriptLine>,
     bytes: usize,
-    empty: usize,
+    empty_count: usize,
+    /// How many lines have lost some of their versions.
     shortened: usize,
 }
 
 impl CollectedLines {
     fn push(&mut self, mut line: TranscriptLine) -> Result<(), TranscriptError> {
         if line.text.trim().is_empty() {
-            self.empty += 1;
+            self.empty_count += 1;
             return Ok(());
         }
 
-        self.shortened += usize::from(fit_versions(&mut line));
+        let lost_versions = fit_versions(&mut line);
+        self.shortened += usize::from(lost_versions);
         line.versions.shrink_to_fit();
         self.bytes += line.bytes();
         if self.lines.len() == LINES_MAX || self.bytes > TEXTS_BYTES_MAX {
@@ -186,14 +188,14 @@ impl CollectedLines {
 impl ReadTranscript {
     /// Adds the lines, and leaves out what a chat has no place for.
     fn with_lines(mut self, mut collected: CollectedLines) -> Result<Self, TranscriptError> {
-        let read = collected.lines.len();
+        let count_before = collected.lines.len();
         collected.lines.retain(|line| {
             let is_unheard = line.audience.characters.as_ref().is_some_and(Vec::is_empty);
             !(line.audience.is_whisper && (is_unheard || line.by == TranscriptSpeaker::Narrator))
         });
-        self.count(
+        self.note_count(
             "Whispers by or to somebody who is not at the new table, which are left out",
-            read - collected.lines.len(),
+            count_before - collected.lines.len(),
         );
         if !self.chat.is_group() {
             // In a chat, the character hears every line that isn't hidden.
@@ -207,12 +209,15 @@ impl ReadTranscript {
         }
         self.chat.lines = collected.lines;
 
-        self.count(
+        self.note_count(
             "Hidden messages, which you can read, but no character sees until you restore them",
             self.chat.lines.iter().filter(|line| line.is_hidden).count(),
         );
-        self.count("Messages without text, which are left out", collected.empty);
-        self.count(
+        self.note_count(
+            "Messages without text, which are left out",
+            collected.empty_count,
+        );
+        self.note_count(
             &format!("Messages that keep only their latest versions (at most {VERSIONS_MAX}, with {} KiB)", VERSIONS_BYTES_MAX >> 10),
             collected.shortened,
         );
@@ -237,17 +242,18 @@ impl ReadTranscript {
             early += usize::from(line.at.is_some() && line.at < latest);
             latest = latest.max(line.at);
         }
-        self.count(
+        self.note_count(
             "Messages without a readable date, which get that of a neighbour or today's",
             undated,
         );
-        self.count(
+        self.note_count(
             "Messages that are dated before an earlier one, and get its date",
             early,
         );
     }
 
-    fn count(&mut self, what: &str, count: usize) {
+    /// Adds a note with a count, unless the count is zero.
+    fn note_count(&mut self, what: &str, count: usize) {
         if count > 0 {
             self.notes.push(format!("{what}: {count}."));
         }
@@ -274,13 +280,16 @@ fn fit_versions(line: &mut TranscriptLine) -> bool {
             bytes += text.len();
             bytes <= VERSIONS_BYTES_MAX
         });
-    let too_many = line.versions.len() - fitting.count().max(1).min(line.versions.len());
+    // The latest version stays even if it is too large.
+    let kept_count = fitting.count().max(1).min(line.versions.len());
+    let too_many = line.versions.len() - kept_count;
     line.versions.drain(..too_many);
     let chosen = line.versions.iter().position(|text| *text == line.text);
     line.chosen = chosen.unwrap_or_default();
     if line.versions.len() < 2 {
         line.versions.clear();
     } else if chosen.is_none() {
+        // The chosen version was among those dropped, so it replaces the oldest that is left.
         line.versions[0].clone_from(&line.text);
     }
     too_many > 0
@@ -315,21 +324,22 @@ fn line_of(
     message: &Members,
     number: usize,
     by: TranscriptSpeaker,
-    [text, versions, chosen]: [&str; 3],
+    [text_key, versions_key, chosen_key]: [&str; 3],
 ) -> Result<TranscriptLine, TranscriptError> {
     let problem = "has no readable text";
     let text = message
-        .string(text)
-        .or_else(|| message.object(text)?.string(WRAPPED_TEXT))
+        .string(text_key)
+        .or_else(|| message.object(text_key)?.string(WRAPPED_TEXT))
         .ok_or(TranscriptError::Line { number, problem })?;
-    let versions = message.list(versions).unwrap_or_default();
+    let versions = message.list(versions_key).unwrap_or_default();
     let line = TranscriptLine {
         by,
         name: name_in(message, "name"),
         audience: TranscriptAudience::default(),
         text,
         versions: versions.into_iter().map(text_of_version).collect(),
-        chosen: message.get(chosen).unwrap_or(usize::MAX),
+        // An index beyond the versions means that none is chosen yet. `fit_versions` corrects it.
+        chosen: message.get(chosen_key).unwrap_or(usize::MAX),
         at: None,
         is_hidden: false,
     };

@@ -9,24 +9,24 @@ use parlor_model::talks::transcript::{ChatTranscript, TranscriptLine, Transcript
 use serde_json::{Value, json};
 
 const CHAT_VERSION: u32 = 1;
-/// Earlier releases would give all lines of a table to one character, so they must refuse its file.
-const TABLE_VERSION: u32 = 2;
+/// Earlier releases would give all lines of a room to one character, so they must refuse its file.
+const ROOM_VERSION: u32 = 2;
 
-pub(super) fn write(piece: &ChatTranscript, place: PiecePlace) -> String {
-    let mut text = if place.is_first {
+pub(super) fn write(piece: &ChatTranscript, position: PiecePlace) -> String {
+    let mut text = if position.is_first {
         opening(piece)
     } else {
         String::new()
     };
     for (index, line) in piece.lines.iter().enumerate() {
-        if index > 0 || !place.is_first {
+        if index > 0 || !position.is_first {
             text.push(',');
         }
         let indented = format!("\n{:#}", message(piece, line)).replace('\n', "\n    ");
         text.push_str(&indented);
     }
 
-    if place.is_last {
+    if position.is_last {
         text.push_str("\n  ]\n}\n");
     }
     text
@@ -45,7 +45,7 @@ fn opening(chat: &ChatTranscript) -> String {
         "separate": chat.is_separate,
     });
     if chat.is_table {
-        file["version"] = json!(TABLE_VERSION);
+        file["version"] = json!(ROOM_VERSION);
         file["characters"] = json!(chat.characters);
     }
     let object = format!("{file:#}");
@@ -82,7 +82,7 @@ fn message(chat: &ChatTranscript, line: &TranscriptLine) -> Value {
 pub(super) fn read(file: &Members) -> Result<ReadTranscript, TranscriptError> {
     if file
         .get::<u32>("version")
-        .is_some_and(|version| version > TABLE_VERSION)
+        .is_some_and(|version| version > ROOM_VERSION)
     {
         return Err(TranscriptError::Newer);
     }
@@ -131,7 +131,7 @@ pub(super) fn read(file: &Members) -> Result<ReadTranscript, TranscriptError> {
         chat,
         notes: Vec::new(),
     };
-    read.count(
+    read.note_count(
         "Messages by other people, or by characters who had left, which become narration under their names",
         by_others,
     );

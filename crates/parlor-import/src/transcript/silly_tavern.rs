@@ -5,7 +5,7 @@ use super::{
     CollectedLines, PiecePlace, ReadTranscript, TEXT_CHARS_MAX, TEXTS_BYTES_MAX, TranscriptError,
     audience, line_of, name_in, narrate,
 };
-use crate::chat::silly_tavern::{UNUSED, sent};
+use crate::chat::silly_tavern::{UNUSED, parse_send_date};
 use chrono::{DateTime, SecondsFormat, Utc};
 use parlor_cards::{Members, with_names};
 use parlor_model::talks::transcript::{ChatTranscript, TranscriptLine, TranscriptSpeaker};
@@ -34,7 +34,7 @@ const CHAT_SETTINGS: [(&str, &str); 6] = [
 /// The keys in `extra` that hold an attachment, or a model's reasoning.
 const ATTACHED: [&str; 6] = ["image", "video", "media", "file", "files", "reasoning"];
 
-pub(super) fn write(chat: &ChatTranscript, place: PiecePlace) -> String {
+pub(super) fn write(chat: &ChatTranscript, position: PiecePlace) -> String {
     let began = chat
         .lines
         .first()
@@ -50,9 +50,8 @@ pub(super) fn write(chat: &ChatTranscript, place: PiecePlace) -> String {
         header["chat_metadata"][OWN_FIELDS] = json!({ "characters": chat.characters });
     }
     let messages = chat.lines.iter().map(|line| message(chat, line));
-    place
-        .is_first
-        .then_some(header)
+    let header = position.is_first.then_some(header);
+    header
         .into_iter()
         .chain(messages)
         .map(|row| row.to_string() + "\n")
@@ -123,7 +122,7 @@ struct MessageReader {
     /// Until the whole file is read, a character's index in these lines refers to `speakers`.
     lines: CollectedLines,
     speakers: SpeakerTally,
-    /// The characters of a table that Parlor has exported. Audiences refer to these.
+    /// The characters of a room that Parlor has exported. Audiences refer to these.
     seated: Vec<String>,
     notices: usize,
     without_zone: usize,
@@ -142,7 +141,8 @@ impl MessageReader {
         let extra = message.object("extra").unwrap_or_default();
         let date = message.text("send_date");
         let exact = exact_time(&date);
-        let at = exact.or_else(|| Some(sent(&date)?.and_utc()));
+        let at = exact.or_else(|| Some(parse_send_date(&date)?.and_utc()));
+        // The two differ only if the time was read from a format without a zone.
         self.without_zone += usize::from(at != exact);
         self.with_attachment += usize::from(extra.names().any(|key| ATTACHED.contains(&key)));
 
@@ -151,6 +151,7 @@ impl MessageReader {
         line.at = at;
         let own_fields = extra.object(OWN_FIELDS).unwrap_or_default();
         line.audience = audience::read(&own_fields, &self.seated);
+        // A whisper is always exported as hidden, so Parlor's own field says whether it really is.
         line.is_hidden = is_hidden && (!line.audience.is_whisper || own_fields.has("hidden"));
         if line.text.trim().is_empty() {
             return self.lines.push(line);
@@ -234,19 +235,19 @@ impl MessageReader {
             chat,
             notes: cast.notes,
         };
-        read.count(
+        read.note_count(
             "A narrator's messages and comments, which become narration",
             narrated,
         );
-        read.count(
+        read.note_count(
             "SillyTavern's own notices, which are left out",
             self.notices,
         );
-        read.count(
+        read.note_count(
             "Messages whose time has no zone, and is taken as UTC",
             self.without_zone,
         );
-        read.count(
+        read.note_count(
             "Messages whose attached picture, file or reasoning is left out",
             self.with_attachment,
         );
@@ -255,7 +256,8 @@ impl MessageReader {
     }
 }
 
-/// The index of a character among `characters`, to which it is added if it is new. A table has no nameless one.
+/// The index of a character among `characters`, to which it is added if it is new. `None` for a nameless character
+/// beside others, since a room can't have one.
 fn seat_of(name: String, characters: &mut Vec<String>) -> Option<usize> {
     if let Some(index) = characters.iter().position(|character| *character == name) {
         return Some(index);
@@ -313,6 +315,7 @@ fn fill_in_names(
 
     let name_bytes = person.len().max(greeter.len());
     for text in greeting.versions.iter_mut().chain([&mut greeting.text]) {
+        // The size is checked before the names are filled in, because they can make a text much longer.
         if text.matches("{{").count() * name_bytes > TEXT_CHARS_MAX {
             let problem = "has macros for more than 262,144 characters";
             return Err(TranscriptError::Line { number: 1, problem });

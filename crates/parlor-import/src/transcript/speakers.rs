@@ -48,6 +48,7 @@ pub(super) struct SpeakerTally {
 struct Speaker {
     name: String,
     lines: usize,
+    /// How many of the lines the person wrote under this name.
     typed: usize,
     hidden: usize,
     /// How many of the lines that were not typed name an avatar.
@@ -140,6 +141,7 @@ impl SpeakerTally {
                 !speaker.name.is_empty()
                     && (speaker.typed < speaker.lines || speaker.is_expected(hints))
             })
+            // A speaker is marked if most of their lines that were not typed name an avatar.
             .partition(|speaker| 2 * speaker.with_avatar > speaker.lines - speaker.typed);
 
         // A card may be called Narrator too, but then it has most of the lines.
@@ -150,6 +152,7 @@ impl SpeakerTally {
                 || 2 * speaker.lines > all_lines
         });
 
+        // An expected character who speaks without an avatar shows that the marked speakers are only visitors.
         let has_host = unmarked
             .iter()
             .any(|speaker| speaker.typed < speaker.lines && speaker.is_expected(hints));
@@ -168,6 +171,7 @@ impl Speaker {
         self.name.to_lowercase() == name.to_lowercase()
     }
 
+    /// True if the speaker has the name of the import's partner, or the name in the header.
     fn is_expected(&self, hints: CastHints<'_>) -> bool {
         self.is_called(hints.partner) || self.is_called(hints.in_header)
     }
@@ -249,8 +253,8 @@ fn only_character<'a>(
 
     let mut aliases = vec![main];
     for &other in others {
-        let holds_the_part = other.first_round < other.last_round || other.is_expected(hints);
-        if holds_the_part && other.is_apart_from(&aliases) {
+        let may_be_alias = other.first_round < other.last_round || other.is_expected(hints);
+        if may_be_alias && other.is_apart_from(&aliases) {
             aliases.push(other);
         } else if !other.is_stray(lines_of(&aliases), hints) {
             return None;
