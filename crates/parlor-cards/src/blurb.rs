@@ -42,13 +42,14 @@ fn compiled(pattern: &str) -> Regex {
 pub(super) fn blurb(notes: &str, name: &str) -> String {
     let mut text = with_names(cut(notes, NOTES_BYTES_MAX), Some(name), "you");
     text.truncate(text.floor_char_boundary(NOTES_BYTES_MAX));
+    // Text without any of these characters has no markup, which saves running the patterns.
     if text.contains(['<', '[', '*', '`', '_', '~', '#', '>', '&']) {
         for (pattern, replacement) in &*MARKUP {
             text = pattern.replace_all(&text, *replacement).into_owned();
         }
         text = ENTITY
             .replace_all(&text, |found: &Captures<'_>| {
-                character(&found[1]).map_or_else(|| found[0].to_owned(), String::from)
+                entity_char(&found[1]).map_or_else(|| found[0].to_owned(), String::from)
             })
             .into_owned();
     }
@@ -69,7 +70,7 @@ pub(super) fn blurb(notes: &str, name: &str) -> String {
 }
 
 /// The character that an HTML entity stands for.
-fn character(entity: &str) -> Option<char> {
+fn entity_char(entity: &str) -> Option<char> {
     Some(match entity {
         "amp" => '&',
         "lt" => '<',

@@ -23,12 +23,12 @@ const TEXTS: [&str; 11] = [
     "character_version",
 ];
 /// The notice for version 2 readers when the card uses newer features.
-const NEWER: &str = "This character card is of version 3 of the format. A program that reads version 2 does not show all of it.";
+const NEWER_VERSION_NOTICE: &str = "This character card is of version 3 of the format. A program that reads version 2 does not show all of it.";
 
 impl Card {
     /// A card of version 3 with these fields, which Parlor has written itself.
     pub fn of_fields(mut data: Members) -> Self {
-        complete(&mut data);
+        add_required_fields(&mut data);
         Self {
             version: Version::V3,
             foreign: None,
@@ -77,7 +77,7 @@ impl Card {
             whole.put("data", &data);
             return whole;
         }
-        complete(&mut data);
+        add_required_fields(&mut data);
         edit_book(&mut data, |entry| entry.put_missing("use_regex", &false));
         self.enveloped("chara_card_v3", "3.0", &data)
     }
@@ -87,7 +87,7 @@ impl Card {
     /// only those.
     pub fn to_v2_json(&self) -> String {
         let mut data = self.data.clone();
-        complete(&mut data);
+        add_required_fields(&mut data);
         if self.version == Version::V3 && self.is_more_than_v2() {
             edit_book(&mut data, |entry| {
                 let content = entry.text("content");
@@ -95,7 +95,8 @@ impl Card {
             });
             let fields = self.fields();
             let notes = fields.creator_notes.trim();
-            let notes = [notes, NEWER].join(if notes.is_empty() { "" } else { "\n\n" });
+            let notes =
+                [notes, NEWER_VERSION_NOTICE].join(if notes.is_empty() { "" } else { "\n\n" });
             data.put("creator_notes", &notes);
         }
 
@@ -125,7 +126,7 @@ impl Card {
 }
 
 /// Adds the fields that the format requires and the card lacks.
-fn complete(data: &mut Members) {
+fn add_required_fields(data: &mut Members) {
     for key in TEXTS {
         data.put_missing(key, &"");
     }

@@ -44,9 +44,15 @@ pub enum Visibility {
 impl Visibility {
     /// Ignores case and surrounding space. An unknown value counts as private, so that a typo never publishes a
     /// character.
-    fn read(own: &Members) -> Self {
-        match own.text("visibility").trim().to_ascii_lowercase().as_str() {
-            "" if !own.has_items("visibility") => Self::default(),
+    fn read(extension: &Members) -> Self {
+        match extension
+            .text("visibility")
+            .trim()
+            .to_ascii_lowercase()
+            .as_str()
+        {
+            // A missing value is the default. A list or an object also reads as empty text, but is invalid.
+            "" if !extension.has_items("visibility") => Self::default(),
             "public" => Self::Public,
             "unlisted" => Self::Unlisted,
             _ => Self::Private,
@@ -88,7 +94,7 @@ impl Card {
     /// The card as a person's own. It loses its dialect, because only the operator chooses one.
     #[must_use]
     pub fn owned_by(mut self, owner: Uuid, visibility: Visibility) -> Self {
-        self.change_own(|own| {
+        self.edit_parlor_extension(|own| {
             own.remove("dialect");
             own.put("owner", &owner);
             own.put("visibility", &visibility);
@@ -96,8 +102,8 @@ impl Card {
         self
     }
 
-    pub(super) fn change_own(&mut self, change: impl FnOnce(&mut Members)) {
-        let mut own = self.own_members();
+    pub(super) fn edit_parlor_extension(&mut self, change: impl FnOnce(&mut Members)) {
+        let mut own = self.parlor_members();
         change(&mut own);
         let mut extensions = self.data.object("extensions").unwrap_or_default();
         extensions.put(PARLOR, &own);
@@ -106,10 +112,12 @@ impl Card {
 
     /// How its character writes to people: role-play, unless the card says otherwise.
     pub fn style(&self) -> Style {
-        self.own_members().get("style").unwrap_or(Style::Roleplay)
+        self.parlor_members()
+            .get("style")
+            .unwrap_or(Style::Roleplay)
     }
 
-    fn own_members(&self) -> Members {
+    fn parlor_members(&self) -> Members {
         let extensions = self.data.object("extensions").unwrap_or_default();
         extensions.object(PARLOR).unwrap_or_default()
     }
@@ -117,18 +125,18 @@ impl Card {
     /// The card's Parlor-specific data; missing or invalid values are left out, except for an invalid
     /// visibility, which is private.
     pub fn own(&self) -> ParlorExtension {
-        let own = self.own_members();
-        let mut traits: BTreeMap<String, f64> = own.get("traits").unwrap_or_default();
+        let extension = self.parlor_members();
+        let mut traits: BTreeMap<String, f64> = extension.get("traits").unwrap_or_default();
         traits.retain(|name, value| TRAITS.contains(&name.as_str()) && (0.0..=1.0).contains(value));
-        let dialect = own.text("dialect");
+        let dialect = extension.text("dialect");
         ParlorExtension {
-            about: own.text("about"),
+            about: extension.text("about"),
             traits,
-            likes: own.texts("likes", ENTRIES_MAX),
-            catchphrases: own.texts("catchphrases", ENTRIES_MAX),
+            likes: extension.texts("likes", ENTRIES_MAX),
+            catchphrases: extension.texts("catchphrases", ENTRIES_MAX),
             dialect: (!dialect.is_empty()).then_some(dialect),
-            owner: own.get("owner"),
-            visibility: Visibility::read(&own),
+            owner: extension.get("owner"),
+            visibility: Visibility::read(&extension),
         }
     }
 }

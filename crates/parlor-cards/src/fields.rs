@@ -55,14 +55,14 @@ pub struct DepthPrompt {
 }
 
 impl DepthPrompt {
-    const DEPTH: u32 = 4;
+    const DEFAULT_DEPTH: u32 = 4;
 
     fn read(data: &Members) -> Option<Self> {
         let prompt = data.object("extensions")?.object("depth_prompt")?;
         let text = prompt.text("prompt");
         (!text.trim().is_empty()).then(|| Self {
             text,
-            depth: prompt.count("depth").unwrap_or(Self::DEPTH),
+            depth: prompt.count("depth").unwrap_or(Self::DEFAULT_DEPTH),
             role: LoreRole::read(&prompt.text("role")).unwrap_or_default(),
         })
     }
@@ -121,7 +121,7 @@ impl CardFields {
 
     /// Every text that is spoken or sent to a model, except for lore.
     pub fn spoken_texts(&self) -> impl Iterator<Item = &str> {
-        let own = [
+        let single_texts = [
             &self.description,
             &self.personality,
             &self.scenario,
@@ -130,7 +130,8 @@ impl CardFields {
             &self.system_prompt,
             &self.post_history_instructions,
         ];
-        own.into_iter()
+        single_texts
+            .into_iter()
             .chain(&self.alternate_greetings)
             .chain(&self.group_only_greetings)
             .chain(self.depth_prompt.iter().map(|note| &note.text))

@@ -106,7 +106,7 @@ impl Card {
         match objects.len() {
             0 => Err(CardError::Unknown),
             1 => Self::from_trusted(objects.remove(0)),
-            several => Err(CardError::Several(several)),
+            count => Err(CardError::Several(count)),
         }
     }
 
@@ -119,6 +119,7 @@ impl Card {
             return Self::from_json(json.as_bytes());
         };
         complete_from_outside(&mut data, &outer);
+        // Anything but a valid card of version 3 takes the full path, which also reports the errors.
         if outer.text("spec") != "chara_card_v3" || display_name(&data.text("name")).is_empty() {
             return Self::from_json(json.as_bytes());
         }
@@ -140,6 +141,7 @@ impl Card {
         Self::from_trusted(outer)
     }
 
+    /// Like [`Self::from_members`], but without checking how many keys the lorebook lists.
     fn from_trusted(mut outer: Members) -> Result<Self, CardError> {
         let Some(mut data) = outer.take_object("data") else {
             return Self::new(Version::V1, Members::default(), outer, Vec::new());
@@ -147,8 +149,12 @@ impl Card {
 
         complete_from_outside(&mut data, &outer);
         let spec = outer.text("spec");
-        let is_new = spec.starts_with("chara_card_v") && spec != "chara_card_v2";
-        let version = if is_new { Version::V3 } else { Version::V2 };
+        let is_v3_or_newer = spec.starts_with("chara_card_v") && spec != "chara_card_v2";
+        let version = if is_v3_or_newer {
+            Version::V3
+        } else {
+            Version::V2
+        };
         let mut warnings = Vec::new();
 
         if version == Version::V3
@@ -194,11 +200,12 @@ impl Card {
             picture: None,
             warnings,
         };
-        let mut of_parts = Vec::from_iter(card.fields().warning_of_remote_assets());
+        let mut part_warnings = Vec::from_iter(card.fields().warning_of_remote_assets());
+        // The book is compiled here only for its warnings.
         if card.has_book() {
-            card.read_book(&mut of_parts);
+            card.read_book(&mut part_warnings);
         }
-        card.warnings.append(&mut of_parts);
+        card.warnings.append(&mut part_warnings);
 
         card.take_inline_picture();
         card.warn_of_texts();

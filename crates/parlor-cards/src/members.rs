@@ -17,21 +17,21 @@ pub struct Members(IndexMap<String, Box<RawValue>>);
 
 impl PartialEq for Members {
     fn eq(&self, other: &Self) -> bool {
-        self.written().eq(other.written())
+        self.raw_entries().eq(other.raw_entries())
     }
 }
 
 impl Members {
     /// Each key, with its value as it is written.
-    fn written(&self) -> impl Iterator<Item = (&str, &str)> {
+    fn raw_entries(&self) -> impl Iterator<Item = (&str, &str)> {
         self.0.iter().map(|(key, raw)| (key.as_str(), raw.get()))
     }
 
-    /// True if both have the same values under all keys but one, however those are spaced or escaped.
+    /// True if both have the same values under all keys but `ignored`, however those are spaced or escaped.
     pub(super) fn is_like(&self, other: &Self, ignored: &str) -> bool {
         let [own, theirs] = [self, other].map(|members| {
             members
-                .written()
+                .raw_entries()
                 .filter(|(key, _)| *key != ignored)
                 .collect::<Vec<_>>()
         });
@@ -39,7 +39,9 @@ impl Members {
             && own
                 .iter()
                 .zip(&theirs)
-                .all(|(one, other)| one.0 == other.0 && is_same_json(one.1, other.1))
+                .all(|((key, json), (other_key, other_json))| {
+                    key == other_key && is_same_json(json, other_json)
+                })
     }
 
     /// The outer object of a card, without its `data` yet.
@@ -101,7 +103,10 @@ impl Members {
     /// parsed, so long strings, lists and objects have methods of their own.
     pub fn get<T: DeserializeOwned>(&self, key: &str) -> Option<T> {
         let json = self.0.get(key)?.get();
-        (json.len() <= TEXT_BYTES_MAX).then(|| serde_json::from_str(json).ok())?
+        if json.len() > TEXT_BYTES_MAX {
+            return None;
+        }
+        serde_json::from_str(json).ok()
     }
 
     /// The value under this key, if it is a string.
@@ -173,7 +178,7 @@ impl Members {
 
     /// A boolean, which may be written as a number.
     pub(super) fn flag(&self, key: &str) -> Option<bool> {
-        truth(&self.text(key))
+        parse_flag(&self.text(key))
     }
 
     /// True if the value under this key is a list or an object.
@@ -202,7 +207,7 @@ impl Members {
 
     /// The names of all members whose value is not null, empty, false or zero.
     pub fn names(&self) -> impl Iterator<Item = &str> {
-        self.written()
+        self.raw_entries()
             .filter(|(_, raw)| !matches!(*raw, "null" | "\"\"" | "[]" | "{}" | "false" | "0"))
             .map(|(name, _)| name)
     }
@@ -234,7 +239,7 @@ impl Members {
     /// written, parsed, and in its persona.
     pub(super) fn memory_bytes(&self) -> usize {
         const MEMBER_BYTES: usize = 100;
-        self.written()
+        self.raw_entries()
             .map(|(key, json)| MEMBER_BYTES + key.len() + 3 * json.len())
             .sum()
     }
@@ -312,8 +317,12 @@ impl<'de> Visitor<'de> for EnvelopeVisitor {
 }
 
 fn is_same_json(one: &str, other: &str) -> bool {
-    one == other
-        || matches!([one, other].map(serde_json::from_str::<serde_json::Value>), [Ok(one), Ok(other)] if one == other)
+    if one == other {
+        return true;
+    }
+
+    let [one, other] = [one, other].map(serde_json::from_str::<serde_json::Value>);
+    matches!((one, other), (Ok(one), Ok(other)) if one == other)
 }
 
 fn raw_json(value: &impl Serialize) -> Box<RawValue> {
@@ -323,12 +332,14 @@ fn raw_json(value: &impl Serialize) -> Box<RawValue> {
 /// Parses a value if it begins with `first`. The parser's error about a string of the wrong type would quote all of it.
 fn parse_if<'a, T: serde::Deserialize<'a>>(raw: &'a RawValue, first: char) -> Option<T> {
     let json = raw.get();
-    json.starts_with(first)
-        .then(|| serde_json::from_str(json).ok())?
+    if !json.starts_with(first) {
+        return None;
+    }
+    serde_json::from_str(json).ok()
 }
 
 /// A boolean, which may be written as a number.
-pub(super) fn truth(text: &str) -> Option<bool> {
+pub(super) fn parse_flag(text: &str) -> Option<bool> {
     match text {
         "true" => Some(true),
         "false" => Some(false),

@@ -49,7 +49,8 @@ impl Card {
         notes
     }
 
-    /// Other programs' files are left out, because their readers list the unused fields themselves.
+    /// Notes on the extensions that Parlor ignores. There are none for another program's file, because its reader lists
+    /// the unused fields itself.
     fn unused_extensions(&self) -> Vec<String> {
         if self.foreign.is_some() {
             return Vec::new();
@@ -65,18 +66,25 @@ impl Card {
             .filter(|name| !HARMLESS_EXTENSIONS.contains(name))
         {
             match name {
-     "regex_scripts" => notes.push("the card's regex scripts (regex_scripts) are kept, but not run: text that they would hide or restyle stays as it is".to_owned()),
-     "world" if self.has_book() => {}
-     "world" => notes.push(format!("the card refers to the lorebook '{}', which is not in the file: add it to the character", shown(&extensions.text(name)))),
-     "talkativeness" if extensions.number(name) == Some(USUAL_TALKATIVENESS) => {}
-     _ => others.push(name),
-   }
+                "regex_scripts" => {
+                    let note = "the card's regex scripts (regex_scripts) are kept, but not run: text that they would hide or restyle stays as it is";
+                    notes.push(note.to_owned());
+                }
+                // `world` names the card's lorebook, which matters only if that is missing.
+                "world" if self.has_book() => {}
+                "world" => notes.push(format!(
+                    "the card refers to the lorebook '{}', which is not in the file: add it to the character",
+                    printable_name(&extensions.text(name))
+                )),
+                "talkativeness" if extensions.number(name) == Some(USUAL_TALKATIVENESS) => {}
+                _ => others.push(name),
+            }
         }
 
         let mut named: Vec<_> = others
             .iter()
             .take(EXTENSIONS_NAMED_MAX)
-            .map(|name| shown(name))
+            .map(|name| printable_name(name))
             .collect();
         if others.len() > named.len() {
             named.push(format!("and {} more", others.len() - named.len()));
@@ -124,8 +132,8 @@ impl Card {
                 self.name()
             ));
         }
-        let of_macros = IgnoredMacros::warnings(texts.iter().copied());
-        self.warnings.extend(of_macros);
+        let macro_warnings = IgnoredMacros::warnings(texts.iter().copied());
+        self.warnings.extend(macro_warnings);
         self.warnings.extend(self.warning_of_allowance(&texts));
         if texts.iter().all(|text| text.trim().is_empty()) {
             self.warnings
@@ -136,16 +144,16 @@ impl Card {
     fn warning_of_allowance(&self, texts: &[&str]) -> Option<String> {
         let macros = self.macros_for_nobody();
         let kib = macros.allowance.bytes_left() >> 10;
-        let is_spent = texts
-            .iter()
-            .filter(|text| text.contains(['{', '<']))
-            .any(|text| {
-                macros.fill("any", text);
-                macros.allowance.bytes_left() == 0
-            });
-        is_spent.then(|| {
-            format!("the card's macros insert more than the {kib} KiB that a card of its size may; beyond that, they insert nothing")
-        })
+        for text in texts.iter().filter(|text| text.contains(['{', '<'])) {
+            // The text is expanded only to see how much of the allowance that spends.
+            macros.fill("any", text);
+            if macros.allowance.bytes_left() == 0 {
+                return Some(format!(
+                    "the card's macros insert more than the {kib} KiB that a card of its size may; beyond that, they insert nothing"
+                ));
+            }
+        }
+        None
     }
 }
 
@@ -159,7 +167,7 @@ fn used_texts<'a>(fields: &'a CardFields, book: Option<&'a Book>) -> Vec<&'a str
     fields.spoken_texts().chain(lore).collect()
 }
 
-fn shown(name: &str) -> String {
+fn printable_name(name: &str) -> String {
     shorten(name, EXTENSION_CHARS_MAX).replace(char::is_control, " ")
 }
 

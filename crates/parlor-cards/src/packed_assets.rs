@@ -36,17 +36,21 @@ impl Card {
     fn unpacked_assets(&self) -> Vec<Members> {
         let fields = self.fields();
         let mut icon = fields.icon();
-        self.data
-            .objects("assets")
-            .filter_map(|mut asset| {
-                let uri = asset.text("uri");
-                if is_packed(&uri) {
-                    icon.take_if(|icon| icon.uri == uri && asset.text("type") == icon.kind)?;
-                    asset.put("uri", &"ccdefault:");
+        let mut assets = Vec::new();
+        for mut asset in self.data.objects("assets") {
+            let uri = asset.text("uri");
+            if is_packed(&uri) {
+                // Of the packed assets only the icon stays, and only once.
+                let packed_icon =
+                    icon.take_if(|icon| icon.uri == uri && asset.text("type") == icon.kind);
+                if packed_icon.is_none() {
+                    continue;
                 }
-                Some(asset)
-            })
-            .collect()
+                asset.put("uri", &"ccdefault:");
+            }
+            assets.push(asset);
+        }
+        assets
     }
 }
 

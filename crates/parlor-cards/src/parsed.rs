@@ -159,8 +159,8 @@ impl Card {
     }
 }
 
-fn cached_text(place: &Cached<String>, make: impl FnOnce() -> String) -> String {
-    let text = place.get_or(|| {
+fn cached_text(cached: &Cached<String>, make: impl FnOnce() -> String) -> String {
+    let text = cached.get_or(|| {
         let text = make();
         let bytes = text.capacity();
         (text, bytes)

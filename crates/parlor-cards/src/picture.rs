@@ -32,12 +32,12 @@ impl Media {
 
     /// Rejects a picture that is too wide or too high. One whose header gives no size can't be drawn, and passes.
     pub fn check_sides(self, bytes: &[u8]) -> Result<(), String> {
-        let found = match self {
+        let size = match self {
             Self::Png => sides::of_png(bytes),
             Self::Jpeg => sides::of_jpeg(bytes),
             Self::Webp => sides::of_webp(bytes),
         };
-        found.map_or(Ok(()), sides::check)
+        size.map_or(Ok(()), sides::check)
     }
 
     /// The media type.

@@ -38,20 +38,20 @@ pub(super) fn picture(bytes: &[u8]) -> Result<Vec<u8>, String> {
 pub fn into_png(picture: &[u8], card: &Card) -> Result<Vec<u8>, CardError> {
     let texts = [("chara", card.to_v2_json()), ("ccv3", card.to_v3_json())];
     let bodies = texts.map(|(keyword, json)| format!("{keyword}\0{}", BASE64.encode(json)));
-    let mut all = chunks(picture).map_err(CardError::Png)?;
-    all.retain(|chunk| !chunk.is_of_card());
+    let mut all_chunks = chunks(picture).map_err(CardError::Png)?;
+    all_chunks.retain(|chunk| !chunk.is_of_card());
 
-    // Before the pixels: some readers look no further.
-    let index = all
+    // The card goes before the pixels, because some readers look no further.
+    let index = all_chunks
         .iter()
         .position(|chunk| &chunk.kind == b"IDAT")
-        .unwrap_or(all.len() - 1);
+        .unwrap_or(all_chunks.len() - 1);
     let added = bodies.iter().map(|body| Chunk {
         kind: *b"tEXt",
         data: body.as_bytes(),
     });
-    all.splice(index..index, added);
-    Ok(assemble(&all))
+    all_chunks.splice(index..index, added);
+    Ok(assemble(&all_chunks))
 }
 
 /// A solid-colour picture to carry a card that has no picture of its own.
@@ -65,6 +65,7 @@ pub fn plain_picture() -> Vec<u8> {
     // 8 bits a channel, colour type 2 (RGB), deflate, adaptive filters, not interlaced.
     header.extend([8, 2, 0, 0, 0]);
 
+    // Each row starts with its filter type, and 0 means none.
     let row: Vec<u8> = std::iter::once(0)
         .chain((0..width).flat_map(|_| colour))
         .collect();
@@ -95,7 +96,10 @@ impl Chunk<'_> {
     /// The keyword of a text chunk of any form.
     fn keyword(&self) -> Option<&[u8]> {
         let is_text = matches!(&self.kind, b"tEXt" | b"zTXt" | b"iTXt");
-        is_text.then(|| self.data.split(|byte| *byte == 0).next())?
+        if !is_text {
+            return None;
+        }
+        self.data.split(|byte| *byte == 0).next()
     }
 
     /// True for a text of any form under this keyword.
@@ -147,10 +151,10 @@ pub fn chunks(bytes: &[u8]) -> Result<Vec<Chunk<'_>>, String> {
 
 /// Parses the chunk at the start of `rest` (file offset `at`); returns it and the remaining bytes.
 fn chunk(rest: &[u8], at: usize) -> Result<(Chunk<'_>, &[u8]), String> {
-    let cut = || format!("it is cut off at byte {at}, before its end (IEND)");
-    let (length, rest) = rest.split_first_chunk::<4>().ok_or_else(cut)?;
+    let cut_off = || format!("it is cut off at byte {at}, before its end (IEND)");
+    let (length, rest) = rest.split_first_chunk::<4>().ok_or_else(cut_off)?;
     let length = u32::from_be_bytes(*length) as usize;
-    let (kind, _) = rest.split_first_chunk::<4>().ok_or_else(cut)?;
+    let (kind, _) = rest.split_first_chunk::<4>().ok_or_else(cut_off)?;
     if !kind.iter().all(u8::is_ascii_alphabetic) {
         return Err(format!("there is no chunk at byte {at}"));
     }
@@ -170,6 +174,7 @@ fn chunk(rest: &[u8], at: usize) -> Result<(Chunk<'_>, &[u8]), String> {
 }
 
 fn assemble(chunks: &[Chunk<'_>]) -> Vec<u8> {
+    // A chunk's length, kind and checksum take four bytes each.
     let size: usize = chunks.iter().map(|chunk| chunk.data.len() + 12).sum();
     let mut bytes = Vec::with_capacity(SIGNATURE.len() + size);
     bytes.extend(SIGNATURE);

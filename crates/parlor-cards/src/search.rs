@@ -69,12 +69,13 @@ impl Card {
             })
     }
 
-    /// The start of the first message as plain words. Without one, it is that of the description if that `may_be_read`.
-    pub fn opening_words(&self, may_be_read: bool) -> String {
+    /// The start of the first message as plain words. Without one, it is the start of the description, if
+    /// `may_read_description`.
+    pub fn opening_words(&self, may_read_description: bool) -> String {
         let name = self.name();
         ["first_mes"]
             .into_iter()
-            .chain(may_be_read.then_some("description"))
+            .chain(may_read_description.then_some("description"))
             .map(|key| super::blurb::blurb(&self.data.text(key), &name))
             .find(|words| !words.is_empty())
             .unwrap_or_default()

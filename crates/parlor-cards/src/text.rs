@@ -138,7 +138,7 @@ impl Card {
             && let Some(about) = &text.about
         {
             check_length("public introduction", about)?;
-            card.change_own(|own| own.put("about", about));
+            card.edit_parlor_extension(|own| own.put("about", about));
         }
         if text.tags != before.tags
             && let Some(tags) = &text.tags
@@ -156,6 +156,7 @@ impl Card {
         if !keeps_lore {
             card.put_lore(&text.lore)?;
         }
+        // Reading the card again checks its limits and renews its parsed parts.
         Self::from_json(card.to_v3_json().as_bytes()).map(|read| read.with_picture(card.picture))
     }
 
@@ -163,7 +164,7 @@ impl Card {
         check_count("lorebook entries", lore.len(), LORE_ENTRIES_MAX)?;
         let mut entries: Vec<_> = lore
             .iter()
-            .map(|entry| Ok(entry.written()?.to_raw()))
+            .map(|entry| Ok(entry.to_members()?.to_raw()))
             .collect::<Result<_, CardError>>()?;
         let mut book = self.data.object("character_book").unwrap_or_default();
         entries.extend(

@@ -68,6 +68,7 @@ impl Card {
 
         let mut examples = Vec::new();
         let mut at = 0;
+        // Lowercasing ASCII keeps all offsets, so each part is cut from the original text.
         for part in text.to_ascii_lowercase().split(EXAMPLE_START) {
             examples.extend(trimmed(&text[at..at + part.len()]));
             at += part.len() + EXAMPLE_START.len();
@@ -76,6 +77,7 @@ impl Card {
     }
 }
 
+/// A text with its macros expanded, trimmed. `None` if nothing is left.
 fn filled(filling: &MacroValues, part: &str, text: &str, original: Option<&str>) -> Option<String> {
     if text.trim().is_empty() {
         return None;

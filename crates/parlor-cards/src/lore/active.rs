@@ -16,10 +16,10 @@ pub struct ActiveEntry<'b> {
 
 /// Returns the active entries in prompt order. The prompt decides how many of them fit.
 pub fn active<'b>(book: &'b Book, talk: &LoreContext<'_>) -> Vec<ActiveEntry<'b>> {
-    let mut found = LoreSearch::run(book, talk);
+    let mut activations = LoreSearch::run(book, talk);
     // People often add a lorebook that the card already contains.
     let mut seen = HashSet::new();
-    found.retain(|&Activation { entry, .. }| {
+    activations.retain(|&Activation { entry, .. }| {
         seen.insert((
             &entry.content,
             &entry.keys,
@@ -28,14 +28,14 @@ pub fn active<'b>(book: &'b Book, talk: &LoreContext<'_>) -> Vec<ActiveEntry<'b>
         ))
     });
 
-    let has_priorities = found
+    let has_priorities = activations
         .iter()
         .any(|candidate| candidate.entry.priority.is_some());
-    found.sort_by(|a, b| {
-        by_worth(a, b, has_priorities).then_with(|| by_position(a.entry, b.entry, book))
+    activations.sort_by(|a, b| {
+        by_drop_order(a, b, has_priorities).then_with(|| by_position(a.entry, b.entry, book))
     });
 
-    let mut entries: Vec<_> = found
+    let mut entries: Vec<_> = activations
         .iter()
         .zip(0_u32..)
         .map(|(candidate, rank)| ActiveEntry {
@@ -49,7 +49,7 @@ pub fn active<'b>(book: &'b Book, talk: &LoreContext<'_>) -> Vec<ActiveEntry<'b>
 
 /// Sorts first what is dropped first. An author's priorities always count. The order of insertion counts only among the
 /// matches in the latest exchange, so that it never keeps an old subject in place of a new one.
-fn by_worth(a: &Activation<'_>, b: &Activation<'_>, has_priorities: bool) -> Ordering {
+fn by_drop_order(a: &Activation<'_>, b: &Activation<'_>, has_priorities: bool) -> Ordering {
     let importance = a.entry.importance().total_cmp(&b.entry.importance());
     let is_explicit =
         has_priorities || a.entry.decorators.dispensable != b.entry.decorators.dispensable;
@@ -59,6 +59,7 @@ fn by_worth(a: &Activation<'_>, b: &Activation<'_>, has_priorities: bool) -> Ord
         Ordering::Equal
     };
 
+    // All ages within the latest exchange count as equal at first. Older matches sort first.
     explicit
         .then(b.age.max(SCAN_DEPTH).cmp(&a.age.max(SCAN_DEPTH)))
         .then(importance)

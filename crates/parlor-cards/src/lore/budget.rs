@@ -68,25 +68,27 @@ pub fn share(requests: &[TokenRequest], budget: LoreBudget) -> Vec<Option<usize>
     }
     // Shortest first, so that the unused part of their share goes to the others.
     constant.sort_by_key(|index| requests[*index].tokens);
-    let mut left = budget.constant_tokens;
-    let mut count = constant.len();
+    let mut constant_tokens_left = budget.constant_tokens;
+    let mut entries_left = constant.len();
     for index in constant {
-        let tokens = requests[index].tokens.min(left / count);
+        let tokens = requests[index]
+            .tokens
+            .min(constant_tokens_left / entries_left);
         shares[index] = Some(tokens);
-        left -= tokens;
-        count -= 1;
+        constant_tokens_left -= tokens;
+        entries_left -= 1;
     }
 
-    let used = budget.constant_tokens - left;
-    let mut left = budget
+    let used = budget.constant_tokens - constant_tokens_left;
+    let mut keyed_tokens_left = budget
         .tokens
         .saturating_sub(used)
         .max(budget.tokens / KEYED_SHARE);
     for index in others {
         let tokens = requests[index].tokens;
-        if tokens <= left {
+        if tokens <= keyed_tokens_left {
             shares[index] = Some(tokens);
-            left -= tokens;
+            keyed_tokens_left -= tokens;
         }
     }
     shares

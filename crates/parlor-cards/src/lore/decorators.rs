@@ -38,10 +38,12 @@ pub struct Decorators {
 }
 
 pub fn without_decorators(content: &str) -> String {
-    Decorators::split(content).1
+    let (_, text) = Decorators::split(content);
+    text
 }
 
 impl Decorators {
+    /// Splits an entry's content into its decorators and the remaining text.
     pub fn split(content: &str) -> (Self, String) {
         let mut parser = DecoratorParser::default();
         let mut rest = String::new();
@@ -50,10 +52,12 @@ impl Decorators {
         for line in content.split_inclusive('\n') {
             let trimmed = line.trim();
             if let Some(fallback) = trimmed.strip_prefix("@@@") {
-                understood = understood || parser.take(fallback);
+                if !understood {
+                    understood = parser.apply(fallback);
+                }
             } else if let Some(decorator) = trimmed.strip_prefix("@@") {
                 parser.decorators.has_unknown |= !understood;
-                understood = parser.take(decorator);
+                understood = parser.apply(decorator);
             } else {
                 rest.push_str(line);
                 continue;
@@ -80,30 +84,34 @@ struct DecoratorParser {
 
 impl DecoratorParser {
     /// Applies one decorator; returns false if it is unknown or its value is invalid.
-    fn take(&mut self, line: &str) -> bool {
+    fn apply(&mut self, line: &str) -> bool {
         let (name, value) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
         let value = value.trim();
         let number = value.parse::<u32>().ok();
-        let known = &mut self.decorators;
+        let decorators = &mut self.decorators;
         match name {
-            "activate" => known.activate = true,
-            "dont_activate" => known.dont_activate = true,
-            "ignore_on_max_context" => known.dispensable = true,
+            "activate" => decorators.activate = true,
+            "dont_activate" => decorators.dont_activate = true,
+            "ignore_on_max_context" => decorators.dispensable = true,
             // These three are Risu's.
-            "match_full_word" => return first(&mut known.whole_words, Some(true)),
-            "match_partial_word" => return first(&mut known.whole_words, Some(false)),
-            "probability" => return first(&mut known.probability, number.map(|n| n.min(100))),
-            "activate_only_after" => return first(&mut known.only_after, number),
-            "activate_only_every" => {
-                return first(&mut known.only_every, number.filter(|n| *n > 0));
+            "match_full_word" => return set_if_unset(&mut decorators.whole_words, Some(true)),
+            "match_partial_word" => return set_if_unset(&mut decorators.whole_words, Some(false)),
+            "probability" => {
+                return set_if_unset(&mut decorators.probability, number.map(|n| n.min(100)));
             }
-            "scan_depth" => return first(&mut known.scan_depth, number),
-            "is_greeting" => return first(&mut known.greeting, number.map(|n| n as usize)),
-            "depth" => return first(&mut self.depth, depth(value)),
-            "role" => return first(&mut known.role, LoreRole::read(value)),
-            "position" => return first(&mut self.position, position(value)),
-            "additional_keys" => return first_keys(&mut known.additional_keys, value),
-            "exclude_keys" => return first_keys(&mut known.exclude_keys, value),
+            "activate_only_after" => return set_if_unset(&mut decorators.only_after, number),
+            "activate_only_every" => {
+                return set_if_unset(&mut decorators.only_every, number.filter(|n| *n > 0));
+            }
+            "scan_depth" => return set_if_unset(&mut decorators.scan_depth, number),
+            "is_greeting" => {
+                return set_if_unset(&mut decorators.greeting, number.map(|n| n as usize));
+            }
+            "depth" => return set_if_unset(&mut self.depth, depth(value)),
+            "role" => return set_if_unset(&mut decorators.role, LoreRole::read(value)),
+            "position" => return set_if_unset(&mut self.position, position(value)),
+            "additional_keys" => return set_keys_if_unset(&mut decorators.additional_keys, value),
+            "exclude_keys" => return set_keys_if_unset(&mut decorators.exclude_keys, value),
             _ => return false,
         }
         true
@@ -111,19 +119,21 @@ impl DecoratorParser {
 }
 
 /// Keeps the first value; returns true if `value` is `Some`.
-fn first<T>(kept: &mut Option<T>, value: Option<T>) -> bool {
+fn set_if_unset<T>(slot: &mut Option<T>, value: Option<T>) -> bool {
     let is_good = value.is_some();
-    if kept.is_none() {
-        *kept = value;
+    if slot.is_none() {
+        *slot = value;
     }
     is_good
 }
 
-fn first_keys(kept: &mut Vec<String>, value: &str) -> bool {
+/// Like [`set_if_unset`], for a list of keys.
+fn set_keys_if_unset(slot: &mut Vec<String>, value: &str) -> bool {
+    // One key more than the limit is read, so that `check_keys` can see that it is exceeded.
     let keys = comma_separated(value, LORE_WRITTEN_KEYS_MAX + 1);
     let is_good = !keys.is_empty();
-    if kept.is_empty() {
-        *kept = keys;
+    if slot.is_empty() {
+        *slot = keys;
     }
     is_good
 }

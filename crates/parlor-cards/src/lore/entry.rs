@@ -5,12 +5,12 @@ use super::forms::{SILLYTAVERN, is_of_sillytavern};
 use super::keys::{KeyId, KeyStyle, KeysBuilder, Patterns, WholeWords};
 use super::{LorePlace, LoreRole};
 use crate::limits::{LORE_ENTRIES_MAX, LORE_WRITTEN_KEYS_MAX};
-use crate::members::{Members, count, number, truth};
+use crate::members::{Members, count, number, parse_flag};
 
 /// SillyTavern's default depth for an entry that specifies none.
-pub(super) const DEPTH: u32 = 4;
+pub(super) const DEFAULT_DEPTH: u32 = 4;
 /// Default weight of an entry in its group.
-const WEIGHT: f64 = 100.0;
+const DEFAULT_WEIGHT: f64 = 100.0;
 const OUTLET_POSITION: &str = "7";
 const TRIGGERS_MAX: usize = 16;
 const GROUPS_MAX: usize = 8;
@@ -108,7 +108,7 @@ pub struct LoreEntry {
     /// Inactive until this many lines have been said.
     pub delay: u32,
     /// The content of other entries can activate it.
-    pub found_in_lore: bool,
+    pub can_be_activated_by_lore: bool,
     /// It is considered only once another entry is active.
     pub waits_for_recursion: bool,
     /// Its content can activate other entries.
@@ -137,7 +137,7 @@ impl<'a> EntrySettings<'a> {
         }
     }
 
-    /// The value set under `key`, or under the name that SillyTavern's own files use for it.
+    /// The value of a setting: from the entry's extensions, or else from the entry itself.
     pub(super) fn text(&self, key: &str) -> String {
         let value = self.extension(key);
         if value.is_empty() {
@@ -147,22 +147,23 @@ impl<'a> EntrySettings<'a> {
         }
     }
 
+    /// The value in the extensions under `key`, or under the name that SillyTavern's own files use for it.
     pub(super) fn extension(&self, key: &str) -> String {
         if self.extensions.is_empty() {
             return String::new();
         }
         let value = self.extensions.text(key);
-        let own = SILLYTAVERN
+        let alias = SILLYTAVERN
             .iter()
-            .find(|(own, inside)| *inside == key && own != inside);
-        match own {
-            Some((own, _)) if value.is_empty() => self.extensions.text(own),
+            .find(|(file_key, card_key)| *card_key == key && file_key != card_key);
+        match alias {
+            Some((file_key, _)) if value.is_empty() => self.extensions.text(file_key),
             _ => value,
         }
     }
 
     pub(super) fn flag(&self, key: &str) -> Option<bool> {
-        truth(&self.text(key))
+        parse_flag(&self.text(key))
     }
 
     fn number(&self, key: &str) -> Option<f64> {
@@ -198,8 +199,8 @@ impl<'a> EntrySettings<'a> {
         match self.text("position").as_str() {
             "1" | "5" | "6" | "after_char" => LorePlace::AfterDescription,
             // Next to the author's note, which is at this depth.
-            "2" | "3" => LorePlace::Depth(DEPTH),
-            "4" | "at_depth" => LorePlace::Depth(self.count("depth").unwrap_or(DEPTH)),
+            "2" | "3" => LorePlace::Depth(DEFAULT_DEPTH),
+            "4" | "at_depth" => LorePlace::Depth(self.count("depth").unwrap_or(DEFAULT_DEPTH)),
             _ => LorePlace::BeforeDescription,
         }
     }
@@ -219,10 +220,12 @@ impl<'a> EntrySettings<'a> {
             .or(self.flag("match_whole_words"))
             .or(whole_words);
         KeyStyle {
-            patterns: match (is_sillytavern, is_regex) {
-                (true, _) => Patterns::Delimited,
-                (false, true) => Patterns::All,
-                (false, false) => Patterns::None,
+            patterns: if is_sillytavern {
+                Patterns::Delimited
+            } else if is_regex {
+                Patterns::All
+            } else {
+                Patterns::None
             },
             exact: self.flag("case_sensitive").unwrap_or(false),
             whole: match whole.unwrap_or(is_sillytavern) {
@@ -244,8 +247,12 @@ impl<'a> EntrySettings<'a> {
     }
 
     fn weight(&self) -> Option<f64> {
-        let wins = self.flag("group_override").unwrap_or(false);
-        (!wins).then(|| self.number("group_weight").unwrap_or(WEIGHT).max(0.0))
+        let is_override = self.flag("group_override").unwrap_or(false);
+        (!is_override).then(|| {
+            self.number("group_weight")
+                .unwrap_or(DEFAULT_WEIGHT)
+                .max(0.0)
+        })
     }
 }
 
@@ -265,8 +272,8 @@ impl LoreEntry {
 
         let mut key_style = settings.key_style(&decorators, whole_words);
         let primary = keys.add(&name, &texts(object, "keys"), key_style);
-        let wanted = texts(object, "secondary_keys");
-        let secondary = keys.add(&name, &wanted, key_style);
+        let secondary_texts = texts(object, "secondary_keys");
+        let secondary = keys.add(&name, &secondary_texts, key_style);
         let additional = keys.add(&name, &decorators.additional_keys, key_style);
         if key_style.patterns == Patterns::All {
             // The format does not allow patterns as excluded keys.
@@ -274,11 +281,11 @@ impl LoreEntry {
         }
         let excluded = keys.add(&name, &decorators.exclude_keys, key_style);
 
-        let written = wanted.iter().filter(|key| !key.trim().is_empty());
+        let non_blank_secondary = secondary_texts.iter().filter(|key| !key.trim().is_empty());
         Self {
             number,
             keys: primary,
-            lacks_secondary: secondary.len() < written.count(),
+            lacks_secondary: secondary.len() < non_blank_secondary.count(),
             secondary,
             additional,
             excluded,
@@ -307,7 +314,7 @@ impl LoreEntry {
             sources: SOURCES.map(|key| settings.is_on(key)),
             is_of_sillytavern: is_of_sillytavern(&settings.extensions),
             delay: settings.count("delay").unwrap_or(0),
-            found_in_lore: !settings.is_on("exclude_recursion"),
+            can_be_activated_by_lore: !settings.is_on("exclude_recursion"),
             waits_for_recursion: settings.is_on("delay_until_recursion"),
             brings_up: !settings.is_on("prevent_recursion"),
             ignores_budget: settings.is_on("ignore_budget"),

@@ -1,7 +1,7 @@
 //! The settings of a lorebook's entry that an editor shows, in SillyTavern's terms.
 
 use super::Decorators;
-use super::entry::{DEPTH, EntrySettings, texts};
+use super::entry::{DEFAULT_DEPTH, EntrySettings, texts};
 use super::keys::{Patterns, WholeWords};
 use crate::Members;
 use serde_json::{Value, json};
@@ -61,7 +61,8 @@ impl LoreEntryOptions {
                 "at_depth" => 4,
                 number => number.parse().unwrap_or(0),
             },
-            depth: settings.count("depth").unwrap_or(DEPTH),
+            depth: settings.count("depth").unwrap_or(DEFAULT_DEPTH),
+            // A percentage, rounded to two decimals.
             probability: (settings.probability() * 10_000.0).round() / 100.0,
             case_sensitive: style.exact,
             whole_words: style.whole != WholeWords::No,
@@ -82,8 +83,8 @@ impl LoreEntryOptions {
             entry.put("secondary_keys", &self.secondary_keys);
             entry.put("selective", &!self.secondary_keys.is_empty());
         }
-        if number(self.order) != number(before.order) {
-            entry.put("insertion_order", &number(self.order));
+        if json_number(self.order) != json_number(before.order) {
+            entry.put("insertion_order", &json_number(self.order));
         }
         if self.position != before.position {
             entry.put(
@@ -102,7 +103,7 @@ impl LoreEntryOptions {
             .zip(before.extensions())
             .filter_map(|(new, old)| (new != old).then_some(new))
             .collect();
-        if number(self.probability) != number(before.probability) {
+        if json_number(self.probability) != json_number(before.probability) {
             changes.push(("useProbability", json!(true)));
         }
         let patterns = EntrySettings::of(entry)
@@ -120,6 +121,7 @@ impl LoreEntryOptions {
                 entry.put(key, &value);
                 continue;
             }
+            // A copy at the entry's top level is kept up to date, except `position`, which is a name there.
             if key != "position" && entry.has(key) {
                 entry.put(key, &value);
             }
@@ -132,7 +134,7 @@ impl LoreEntryOptions {
     fn extensions(&self) -> [(&'static str, Value); 13] {
         [
             ("selectiveLogic", json!(self.logic)),
-            ("probability", number(self.probability)),
+            ("probability", json_number(self.probability)),
             ("match_whole_words", json!(self.whole_words)),
             ("position", json!(self.position)),
             ("depth", json!(self.depth)),
@@ -149,7 +151,7 @@ impl LoreEntryOptions {
 }
 
 /// Other programs expect a whole number without a fraction.
-fn number(value: f64) -> Value {
+fn json_number(value: f64) -> Value {
     if value.fract() == 0.0 {
         json!(value as i64)
     } else {

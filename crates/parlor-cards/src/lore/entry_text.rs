@@ -5,8 +5,8 @@ use super::entry_options::LoreEntryOptions;
 use crate::{CardError, Members};
 use serde_json::json;
 
-/// The place of a new entry in a prompt, which is also SillyTavern's default.
-const ORDER: u32 = 100;
+/// The insertion order of a new entry, which is also SillyTavern's default.
+const DEFAULT_ORDER: u32 = 100;
 
 #[derive(Debug, Clone, PartialEq)]
 pub struct LoreEntryText {
@@ -40,7 +40,7 @@ impl LoreEntryText {
     }
 
     /// The entry in the card format.
-    pub(crate) fn written(&self) -> Result<Members, CardError> {
+    pub(crate) fn to_members(&self) -> Result<Members, CardError> {
         let mut entry = Members::parse_all(&self.settings)?
             .last()
             .unwrap_or_else(new_entry);
@@ -68,6 +68,7 @@ impl LoreEntryText {
         Ok(entry)
     }
 
+    /// True if writing this entry in place of `old` would change nothing.
     pub(crate) fn leaves_unchanged(&self, old: &Self) -> bool {
         let options = self.options.clone().or_else(|| old.options.clone());
         *old == Self {
@@ -100,7 +101,7 @@ fn new_entry() -> Members {
     entry.put("keys", &json!([]));
     entry.put("content", &"");
     entry.put("enabled", &true);
-    entry.put("insertion_order", &ORDER);
+    entry.put("insertion_order", &DEFAULT_ORDER);
     entry.put("use_regex", &false);
     entry.put("extensions", &json!({}));
     entry

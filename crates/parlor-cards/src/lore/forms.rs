@@ -101,10 +101,10 @@ fn of_sillytavern(entry: Members) -> Members {
 
     out.put("enabled", &!out.flag("disable").unwrap_or(false));
     out.remove("disable");
-    let before = out.number("position").unwrap_or(0.0) == 0.0;
-    for (own, inside) in SILLYTAVERN {
-        extensions.put_from(inside, &out, own);
-        out.remove(own);
+    let is_before_character = out.number("position").unwrap_or(0.0) == 0.0;
+    for (file_key, card_key) in SILLYTAVERN {
+        extensions.put_from(card_key, &out, file_key);
+        out.remove(file_key);
     }
     // Marks the entry as SillyTavern's, even if it has no settings.
     extensions.put_missing("selectiveLogic", &0);
@@ -115,8 +115,12 @@ fn of_sillytavern(entry: Members) -> Members {
     }
     out.remove("characterFilter");
 
-    let place = if before { "before_char" } else { "after_char" };
-    out.put("position", &place);
+    let position = if is_before_character {
+        "before_char"
+    } else {
+        "after_char"
+    };
+    out.put("position", &position);
     out.put("extensions", &extensions);
     out
 }
@@ -124,6 +128,7 @@ fn of_sillytavern(entry: Members) -> Members {
 /// An entry of Risu's own lorebook. Its keys are one comma-separated string, split when keys are read.
 fn of_risu(entry: Members) -> Members {
     let is_folder = entry.text("mode") == "folder";
+    // The spelling is Risu's.
     let mut extensions = entry.object("extentions").unwrap_or_default();
     extensions.put_from("risu_activationPercent", &entry, "activationPercent");
     extensions.put_from("case_sensitive", &extensions.clone(), "risu_case_sensitive");

@@ -41,7 +41,7 @@ pub(super) struct LoreKeys {
 /// Keys that are matched in the same way.
 #[derive(Debug, Clone)]
 struct PlainKeys {
-    how: PlainMatch,
+    matching: PlainMatch,
     automaton: AhoCorasick,
     ids: Vec<KeyId>,
 }
@@ -56,20 +56,20 @@ struct PlainMatch {
 /// A key with name macros, which [`LoreKeys::named`] replaces with the speakers' names.
 #[derive(Debug, Clone)]
 pub(super) struct NamedKey {
-    how: PlainMatch,
+    matching: PlainMatch,
     text: String,
     pub(super) id: KeyId,
 }
 
 impl NamedKey {
     pub(super) fn is_in(&self, text: &str) -> bool {
-        let text = if self.how.exact {
+        let text = if self.matching.exact {
             text
         } else {
             &text.to_lowercase()
         };
         text.match_indices(&self.text)
-            .any(|(at, found)| self.how.whole.allows(text, at, at + found.len()))
+            .any(|(at, found)| self.matching.whole.allows(text, at, at + found.len()))
     }
 }
 
@@ -101,7 +101,7 @@ impl LoreKeys {
             .iter()
             .map(|key| {
                 let mut text = filling.fill("lore/key", &key.text);
-                if !key.how.exact {
+                if !key.matching.exact {
                     text = text.to_lowercase();
                 }
                 NamedKey { text, ..*key }
@@ -110,25 +110,25 @@ impl LoreKeys {
             .collect()
     }
 
-    /// Calls `hit` for each key found in `text`, possibly more than once. Patterns are matched only against the last
+    /// Calls `on_match` for each key found in `text`, possibly repeatedly. Patterns are matched only against the last
     /// `pattern_bytes` bytes.
     pub(super) fn find(
         &self,
         text: &str,
         pattern_bytes: usize,
         caches: &mut [Cache],
-        mut hit: impl FnMut(KeyId),
+        mut on_match: impl FnMut(KeyId),
     ) {
         let mut folded = None;
         for keys in &self.plain {
-            let text = if keys.how.exact {
+            let text = if keys.matching.exact {
                 text
             } else {
                 folded.get_or_insert_with(|| text.to_lowercase())
             };
             for found in keys.automaton.find_overlapping_iter(text) {
-                if keys.how.whole.allows(text, found.start(), found.end()) {
-                    hit(keys.ids[found.pattern().as_usize()]);
+                if keys.matching.whole.allows(text, found.start(), found.end()) {
+                    on_match(keys.ids[found.pattern().as_usize()]);
                 }
             }
         }
@@ -137,7 +137,7 @@ impl LoreKeys {
         let input = Input::new(end).earliest(true);
         for ((pattern, id), cache) in self.patterns.iter().zip(caches) {
             if pattern.search_half_with(cache, &input).is_some() {
-                hit(*id);
+                on_match(*id);
             }
         }
     }
@@ -153,6 +153,7 @@ pub(super) enum WholeWords {
 }
 
 impl WholeWords {
+    /// True if the characters on both sides of a match allow it.
     fn allows(self, text: &str, start: usize, end: usize) -> bool {
         let before = text[..start].chars().next_back();
         let after = text[end..].chars().next();
@@ -198,13 +199,13 @@ impl KeyStyle {
     fn form(self, text: &str) -> KeyForm {
         let is_pattern = match self.patterns {
             Patterns::None => false,
-            Patterns::Delimited => is_literal(text),
+            Patterns::Delimited => is_regex_literal(text),
             Patterns::All => true,
         };
         if is_pattern {
             return KeyForm::Pattern { exact: self.exact };
         }
-        let how = PlainMatch {
+        let matching = PlainMatch {
             exact: self.exact,
             // As in SillyTavern, a key of several words matches anywhere.
             whole: if text.trim().contains(char::is_whitespace) {
@@ -215,9 +216,9 @@ impl KeyStyle {
         };
         let lower = text.to_ascii_lowercase();
         if NAMES.iter().any(|name| lower.contains(name)) {
-            KeyForm::Named(how)
+            KeyForm::Named(matching)
         } else {
-            KeyForm::Plain(how)
+            KeyForm::Plain(matching)
         }
     }
 }
@@ -234,9 +235,9 @@ pub(super) struct KeysBuilder {
     keys: IndexSet<(KeyForm, String)>,
     bytes: usize,
     /// How many regular expressions were compiled, including those that failed.
-    patterns: usize,
+    pattern_count: usize,
     compiled: Vec<(Regex, KeyId)>,
-    named: usize,
+    named_count: usize,
     dropped_keys: usize,
     /// The names of the entries whose keys were dropped.
     dropped: Vec<String>,
@@ -260,7 +261,7 @@ impl KeysBuilder {
 
     fn add_one(&mut self, name: &str, text: &str, form: KeyForm) -> Option<KeyId> {
         let key = match form {
-            KeyForm::Plain(how) if !how.exact => text.trim().to_lowercase(),
+            KeyForm::Plain(matching) if !matching.exact => text.trim().to_lowercase(),
             KeyForm::Plain(_) | KeyForm::Named(_) => text.trim().to_owned(),
             KeyForm::Pattern { .. } => text.to_owned(),
         };
@@ -268,33 +269,34 @@ impl KeysBuilder {
             return None;
         }
 
-        let key = (form, key);
-        if let Some(known) = self.keys.get_index_of(&key) {
+        let entry = (form, key);
+        if let Some(known) = self.keys.get_index_of(&entry) {
             return Some(known);
         }
+        let (_, key) = entry;
 
         let is_pattern = matches!(form, KeyForm::Pattern { .. });
         let is_named = matches!(form, KeyForm::Named(_));
-        let bytes = key.1.len();
+        let bytes = key.len();
         if bytes > LORE_KEY_BYTES_MAX
             || self.bytes + bytes > LORE_KEYS_BYTES_MAX
             || self.keys.len() == LORE_KEYS_MAX
-            || (is_pattern && self.patterns == LORE_PATTERNS_MAX)
-            || (is_named && self.named == LORE_NAMED_KEYS_MAX)
+            || (is_pattern && self.pattern_count == LORE_PATTERNS_MAX)
+            || (is_named && self.named_count == LORE_NAMED_KEYS_MAX)
         {
             self.dropped_keys += 1;
             return None;
         }
 
-        self.named += usize::from(is_named);
+        self.named_count += usize::from(is_named);
         // An unusable pattern still took time to compile, so it counts too.
-        self.patterns += usize::from(is_pattern);
+        self.pattern_count += usize::from(is_pattern);
         if let KeyForm::Pattern { exact } = form {
-            match compile(&key.1, exact) {
+            match compile(&key, exact) {
                 Ok(pattern) => self.compiled.push((pattern, self.keys.len())),
                 Err(reason) => {
                     let name = excerpt(name);
-                    let pattern = excerpt(&key.1);
+                    let pattern = excerpt(&key);
                     self.unusable.push(format!(
                         "the lore entry '{name}' has a pattern '{pattern}' that can't be used: {reason}"
                     ));
@@ -304,7 +306,8 @@ impl KeysBuilder {
         }
 
         self.bytes += bytes;
-        Some(self.keys.insert_full(key).0)
+        let (id, _) = self.keys.insert_full((form, key));
+        Some(id)
     }
 
     /// Compiles the keys for searching.
@@ -330,27 +333,27 @@ impl KeysBuilder {
         let mut named = Vec::new();
         for (id, (form, text)) in self.keys.iter().enumerate() {
             match form {
-                KeyForm::Plain(how) => {
-                    let (ids, texts) = plain.entry(*how).or_default();
+                KeyForm::Plain(matching) => {
+                    let (ids, texts) = plain.entry(*matching).or_default();
                     ids.push(id);
                     texts.push(text);
                 }
-                KeyForm::Named(how) => {
-                    let how = *how;
-                    let text = text.clone();
-                    named.push(NamedKey { how, text, id });
-                }
+                KeyForm::Named(matching) => named.push(NamedKey {
+                    matching: *matching,
+                    text: text.clone(),
+                    id,
+                }),
                 KeyForm::Pattern { .. } => {}
             }
         }
 
         let mut builder = AhoCorasick::builder();
         builder.kind(Some(AhoCorasickKind::ContiguousNFA));
-        let plain = plain.into_iter().filter_map(|(how, (ids, texts))| {
+        let plain = plain.into_iter().filter_map(|(matching, (ids, texts))| {
             // This fails only if there are too many keys.
             let automaton = builder.build(texts).ok()?;
             Some(PlainKeys {
-                how,
+                matching,
                 automaton,
                 ids,
             })
@@ -377,7 +380,7 @@ fn delimited(text: &str) -> Option<(&str, &str)> {
 }
 
 /// True for a pattern between slashes with no other unescaped slash, which rules out paths.
-fn is_literal(text: &str) -> bool {
+fn is_regex_literal(text: &str) -> bool {
     let mut is_escaped = false;
     delimited(text).is_some_and(|(pattern, _)| {
         pattern.chars().all(|c| {

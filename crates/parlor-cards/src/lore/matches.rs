@@ -24,7 +24,7 @@ impl ScanBudget {
         }
     }
 
-    fn take(&mut self, bytes: usize) {
+    fn spend(&mut self, bytes: usize) {
         self.bytes -= bytes;
         self.pattern_bytes = self.pattern_bytes.saturating_sub(bytes);
     }
@@ -74,7 +74,7 @@ impl<'b> KeyFinder<'b> {
                 line
             };
             lines.push(self.find(text, speaker, budget.pattern_bytes));
-            budget.take(line.len());
+            budget.spend(line.len());
         }
 
         lines.reverse();
@@ -98,7 +98,7 @@ impl<'b> KeyFinder<'b> {
             let content = searchable(&entry.content);
             let text = cut(&content, self.contents_budget.bytes);
             let keys = self.find(text, "", self.contents_budget.pattern_bytes);
-            self.contents_budget.take(text.len());
+            self.contents_budget.spend(text.len());
             self.contents.insert(entry.number, keys);
         }
         &self.contents[&entry.number]

@@ -14,9 +14,9 @@ use std::collections::{BTreeMap, BTreeSet};
 const REPLAYED_LINES_MAX: u32 = 256;
 const REPLAYED_ROUNDS_MAX: usize = 4;
 /// The age of a match outside the lines: in the topic, in the card or in another entry.
-const INDIRECT: u32 = u32::MAX;
+const INDIRECT_AGE: u32 = u32::MAX;
 /// The age of an entry that is active because it is sticky. It counts as part of the latest exchange.
-const STICKING: u32 = 2;
+const STICKY_AGE: u32 = 2;
 
 pub(super) struct Activation<'b> {
     pub(super) entry: &'b LoreEntry,
@@ -42,10 +42,10 @@ pub(super) struct LoreSearch<'a, 'b> {
     lines: u32,
     is_replay: bool,
     /// For each key, how many lines came before the latest one that has it.
-    last_said: Vec<Option<u32>>,
+    last_mention: Vec<Option<u32>>,
     /// Which keys were found in the content of active entries.
     in_lore: Vec<bool>,
-    /// For each entry.
+    /// The running effect of each entry, by its number.
     effects: Vec<TimedEffect>,
 }
 
@@ -63,29 +63,30 @@ impl<'a, 'b> LoreSearch<'a, 'b> {
             .max()
             .unwrap_or(0);
         let finder = KeyFinder::new(book, talk);
-        let found = finder.in_lines(talk, depth.saturating_add(replayed));
+        let keys_by_line = finder.in_lines(talk, depth.saturating_add(replayed));
 
-        let all = talk.all_said.max(talk.lines.len() as u32);
-        let first_replayed = replay_start(all, replayed.min(found.len() as u32));
+        let total_lines = talk.all_said.max(talk.lines.len() as u32);
+        let first_replayed = replay_start(total_lines, replayed.min(keys_by_line.len() as u32));
         let mut search = Self {
             book,
             talk,
             in_topic: finder.in_text(talk.topic),
             in_sources: finder.in_sources(talk),
             finder,
-            lines: all - found.len() as u32,
+            lines: total_lines - keys_by_line.len() as u32,
             is_replay: true,
-            last_said: vec![None; book.keys.count],
+            last_mention: vec![None; book.keys.count],
             in_lore: vec![false; book.keys.count],
             effects: vec![TimedEffect::None; book.entries.len()],
         };
 
-        for (index, keys) in (talk.lines.len() - found.len()..).zip(found) {
+        for (index, keys) in (talk.lines.len() - keys_by_line.len()..).zip(keys_by_line) {
+            // Each of the character's own lines had a prompt. Its search is repeated only for the timed effects.
             if search.lines >= first_replayed && talk.speakers.get(index) == Some(&talk.me) {
                 search.activate(REPLAYED_ROUNDS_MAX);
             }
             for key in keys {
-                search.last_said[key] = Some(search.lines);
+                search.last_mention[key] = Some(search.lines);
             }
             search.lines += 1;
         }
@@ -109,30 +110,30 @@ impl<'a, 'b> LoreSearch<'a, 'b> {
         let mut groups = BTreeSet::new();
 
         for round in 0..rounds_max {
-            let mut fresh: Vec<_> = waiting
-                .extract_if(.., |entry| self.fires(entry, round > 0))
+            let mut newly_active: Vec<_> = waiting
+                .extract_if(.., |entry| self.is_triggered(entry, round > 0))
                 .collect();
-            self.keep_one_of_each_group(&mut fresh, &groups);
-            fresh.retain(|entry| self.is_lucky(entry));
-            groups.extend(fresh.iter().flat_map(|entry| &entry.groups));
-            active.extend(fresh.iter().map(|entry| Activation {
+            self.keep_one_of_each_group(&mut newly_active, &groups);
+            newly_active.retain(|entry| self.is_lucky(entry));
+            groups.extend(newly_active.iter().flat_map(|entry| &entry.groups));
+            active.extend(newly_active.iter().map(|entry| Activation {
                 entry,
                 age: self.age(entry),
             }));
 
-            fresh.retain(|entry| self.book.recursive && entry.brings_up);
-            if fresh.is_empty() {
+            newly_active.retain(|entry| self.book.recursive && entry.brings_up);
+            if newly_active.is_empty() {
                 break;
             }
-            for entry in fresh {
+            for entry in newly_active {
                 for key in self.finder.in_entry(entry) {
                     self.in_lore[*key] = true;
                 }
             }
         }
 
-        for one in &active {
-            self.start_effect(one.entry);
+        for activation in &active {
+            self.start_effect(activation.entry);
         }
         active
     }
@@ -203,37 +204,39 @@ impl<'a, 'b> LoreSearch<'a, 'b> {
                 .is_none_or(|n| self.talk.said.is_multiple_of(n))
     }
 
-    fn fires(&self, entry: &LoreEntry, is_recursion: bool) -> bool {
+    /// True if the entry's conditions on keys are met in this round.
+    fn is_triggered(&self, entry: &LoreEntry, is_recursion: bool) -> bool {
         if entry.decorators.activate || self.is_sticking(entry) {
             return true;
         }
 
         let is_found = |key: &KeyId| self.age_of_key(*key, entry).is_some();
-        (is_recursion || !entry.waits_for_recursion)
-            && (entry.decorators.additional_keys.is_empty()
-                || entry.additional.iter().any(is_found))
-            && !entry.excluded.iter().any(is_found)
-            && (entry.constant
-                || (entry.keys.iter().any(is_found) && has_secondary(entry, is_found)))
+        let is_due = is_recursion || !entry.waits_for_recursion;
+        let has_additional_key =
+            || entry.decorators.additional_keys.is_empty() || entry.additional.iter().any(is_found);
+        if !is_due || !has_additional_key() || entry.excluded.iter().any(is_found) {
+            return false;
+        }
+        entry.constant || (entry.keys.iter().any(is_found) && has_secondary(entry, is_found))
     }
 
     /// `None` if the key is in none of the texts that this entry searches.
     fn age_of_key(&self, key: KeyId, entry: &LoreEntry) -> Option<u32> {
         let depth = self.talk.depth_for(entry);
-        if let Some(before) = self.last_said[key]
-            && self.lines - before <= depth
+        if let Some(mentioned_at) = self.last_mention[key]
+            && self.lines - mentioned_at <= depth
         {
-            return Some(self.lines - before);
+            return Some(self.lines - mentioned_at);
         }
 
-        let is_elsewhere = (entry.found_in_lore && self.in_lore[key])
+        let is_elsewhere = (entry.can_be_activated_by_lore && self.in_lore[key])
             || (depth > 0 && self.in_topic.binary_search(&key).is_ok())
             || entry
                 .sources
                 .iter()
                 .zip(&self.in_sources)
                 .any(|(is_searched, keys)| *is_searched && keys.binary_search(&key).is_ok());
-        is_elsewhere.then_some(INDIRECT)
+        is_elsewhere.then_some(INDIRECT_AGE)
     }
 
     fn age(&self, entry: &LoreEntry) -> u32 {
@@ -244,11 +247,12 @@ impl<'a, 'b> LoreSearch<'a, 'b> {
             .keys
             .iter()
             .filter_map(|key| self.age_of_key(*key, entry))
-            .chain(self.is_sticking(entry).then_some(STICKING))
+            .chain(self.is_sticking(entry).then_some(STICKY_AGE))
             .min()
-            .unwrap_or(INDIRECT)
+            .unwrap_or(INDIRECT_AGE)
     }
 
+    /// True if the entry passes the roll for its probability.
     fn is_lucky(&self, entry: &LoreEntry) -> bool {
         entry.probability >= 1.0
             || self.is_sticking(entry)
@@ -268,9 +272,13 @@ impl<'a, 'b> LoreSearch<'a, 'b> {
     }
 
     /// Drops entries that are in one of the `taken` groups, or in one from which another entry is chosen.
-    fn keep_one_of_each_group(&self, fresh: &mut Vec<&LoreEntry>, taken: &BTreeSet<&String>) {
+    fn keep_one_of_each_group(
+        &self,
+        newly_active: &mut Vec<&LoreEntry>,
+        taken: &BTreeSet<&String>,
+    ) {
         let mut groups: BTreeMap<&String, Vec<&LoreEntry>> = BTreeMap::new();
-        for entry in fresh.iter() {
+        for entry in newly_active.iter() {
             for group in &entry.groups {
                 groups.entry(group).or_default().push(entry);
             }
@@ -280,7 +288,7 @@ impl<'a, 'b> LoreSearch<'a, 'b> {
         for (group, mut members) in groups {
             members.retain(|entry| !dropped.contains(&entry.number));
             let chosen = self
-                .chosen(group, members.clone())
+                .choose_from_group(group, members.clone())
                 .filter(|_| !taken.contains(group));
             dropped.extend(
                 members
@@ -289,11 +297,11 @@ impl<'a, 'b> LoreSearch<'a, 'b> {
                     .filter(|number| Some(*number) != chosen),
             );
         }
-        fresh.retain(|entry| !dropped.contains(&entry.number));
+        newly_active.retain(|entry| !dropped.contains(&entry.number));
     }
 
     /// Picks a group's entry: the one that sticks, the override with the highest order, or else by a weighted roll.
-    fn chosen(&self, group: &str, mut members: Vec<&LoreEntry>) -> Option<usize> {
+    fn choose_from_group(&self, group: &str, mut members: Vec<&LoreEntry>) -> Option<usize> {
         if let Some(entry) = members.iter().find(|entry| self.is_sticking(entry)) {
             return Some(entry.number);
         }
@@ -308,11 +316,8 @@ impl<'a, 'b> LoreSearch<'a, 'b> {
         let weights = members.iter().map(|entry| entry.weight.unwrap_or_default());
         let is_timed = members.iter().any(|entry| entry.timed_lines() > 0);
         let point = self.roll(&format!("group/{group}"), is_timed) * weights.clone().sum::<f64>();
-        Some(
-            members
-                .get(weighted_index(point, weights).unwrap_or(0))?
-                .number,
-        )
+        let index = weighted_index(point, weights).unwrap_or(0);
+        Some(members.get(index)?.number)
     }
 
     /// How many of the keys that an entry asks for are there.
@@ -338,6 +343,7 @@ fn replay_start(all: u32, known: u32) -> u32 {
     (all - known).next_multiple_of(step).max(1)
 }
 
+/// True if the entry's condition on its secondary keys holds. An unusable key counts as not found.
 fn has_secondary(entry: &LoreEntry, is_found: impl Fn(&KeyId) -> bool) -> bool {
     if !entry.selective || (entry.secondary.is_empty() && !entry.lacks_secondary) {
         return true;

@@ -15,7 +15,7 @@ const UNUSED: [(&str, &str); 3] = [
 #[derive(Debug, Default)]
 pub(super) struct UnusedSettings {
     /// Entries without a usable key.
-    silent: Vec<String>,
+    keyless: Vec<String>,
     /// Entries for kinds of request that Parlor doesn't make.
     untriggered: Vec<String>,
     /// Settings, and how many entries have them.
@@ -28,7 +28,7 @@ impl UnusedSettings {
             return;
         }
         if !entry.can_be_activated() {
-            self.silent.push(entry.title());
+            self.keyless.push(entry.title());
         }
 
         if entry.decorators.has_unknown {
@@ -55,11 +55,15 @@ impl UnusedSettings {
     }
 
     pub(super) fn report(self, book: &Book, warnings: &mut Vec<String>) {
-        if !self.silent.is_empty() {
+        if !self.keyless.is_empty() {
             warnings.push(format!(
                 "{} without a usable key: nothing activates {}",
-                named_entries(&self.silent),
-                if self.silent.len() == 1 { "it" } else { "them" }
+                named_entries(&self.keyless),
+                if self.keyless.len() == 1 {
+                    "it"
+                } else {
+                    "them"
+                }
             ));
         }
         if !self.untriggered.is_empty() {

@@ -1,7 +1,7 @@
 //! Replaces the macros of one text with their values.
 
 use super::MacroValues;
-use super::meaning::{Macro, VariableUse, dice};
+use super::meaning::{Macro, VariableUse, parse_dice};
 use super::syntax::{MacroSpan, MacroTag, MacroText};
 use super::variables::{PartVariables, is_true};
 use chrono::FixedOffset;
@@ -22,7 +22,7 @@ pub(super) struct MacroExpansion<'a> {
     roll: Roll,
     depth: usize,
     /// Whether line endings are dropped until other text follows.
-    trims: bool,
+    is_trimming: bool,
     pub(super) variables: PartVariables<'a>,
     pub(super) out: String,
 }
@@ -41,7 +41,7 @@ impl<'a> MacroExpansion<'a> {
             source,
             roll: values.dice.roll(&format!("card/{part}")),
             depth: 0,
-            trims: false,
+            is_trimming: false,
             variables: PartVariables::new(
                 values.shared.as_ref().map(|shared| &shared.variables),
                 part,
@@ -83,9 +83,9 @@ impl<'a> MacroExpansion<'a> {
     }
 
     fn push(&mut self, mut text: &str) {
-        if self.trims {
+        if self.is_trimming {
             text = text.trim_start_matches(LINE_ENDS);
-            self.trims = text.is_empty();
+            self.is_trimming = text.is_empty();
         }
         self.out.push_str(text);
     }
@@ -93,9 +93,9 @@ impl<'a> MacroExpansion<'a> {
     /// Returns what `write` writes, instead of adding it to the result.
     fn capture(&mut self, write: impl FnOnce(&mut Self)) -> String {
         let outer = std::mem::take(&mut self.out);
-        let trims = std::mem::take(&mut self.trims);
+        let trims = std::mem::take(&mut self.is_trimming);
         write(self);
-        self.trims = trims;
+        self.is_trimming = trims;
 
         let captured = std::mem::replace(&mut self.out, outer);
         if self.depth <= FREE_DEPTH || self.values.allowance.spend(captured.len()) {
@@ -159,6 +159,7 @@ impl<'a> MacroExpansion<'a> {
             Macro::Person => &values.other,
             Macro::Persona => &values.persona,
             Macro::Original => self.original.unwrap_or_default(),
+            // A part that quotes itself gets nothing.
             Macro::Part(part) if part == self.part => "",
             Macro::Part(part) => shared
                 .and_then(|shared| shared.parts.get(part))
@@ -174,13 +175,13 @@ impl<'a> MacroExpansion<'a> {
             Macro::Trim => {
                 self.out
                     .truncate(self.out.trim_end_matches(LINE_ENDS).len());
-                self.trims = true;
+                self.is_trimming = true;
                 ""
             }
             Macro::Trimmed(text) => &self.block(&text, tag),
 
-            Macro::Time { format, offset } => &self.moment(format, offset, "now"),
-            Macro::Date { format } => &self.moment(format, None, "today"),
+            Macro::Time { format, offset } => &self.format_time(format, offset, "now"),
+            Macro::Date { format } => &self.format_time(format, None, "today"),
 
             Macro::Random(options) => {
                 let index = self.roll.below(options.len());
@@ -211,7 +212,8 @@ impl<'a> MacroExpansion<'a> {
         self.push(if is_free { text } else { self.allowed(text) });
     }
 
-    fn moment(&self, format: &str, offset: Option<FixedOffset>, unknown: &str) -> String {
+    /// Formats the time of the line, in the zone `offset` or else the person's. Returns `unknown` if there is no time.
+    fn format_time(&self, format: &str, offset: Option<FixedOffset>, unknown: &str) -> String {
         match self.values.at {
             Some(at) => at
                 .with_timezone(&offset.unwrap_or(*at.offset()))
@@ -227,12 +229,13 @@ impl<'a> MacroExpansion<'a> {
 
     /// `6` or `d6` is one six-sided die, `2d6+3` the sum of two plus three.
     fn roll_dice(&mut self, formula: &MacroSpan) -> Option<String> {
-        let (count, sides, more) = dice(&self.argument(formula))?;
+        let (count, sides, modifier) = parse_dice(&self.argument(formula))?;
         let rolls = (0..count).map(|_| self.roll.below(sides as usize) as u64 + 1);
         let sum = i64::try_from(rolls.sum::<u64>()).unwrap_or(i64::MAX);
-        Some(sum.saturating_add(more).to_string())
+        Some(sum.saturating_add(modifier).to_string())
     }
 
+    /// True if the condition of an `{{if}}` holds. One with an unknown macro never does.
     fn holds(&mut self, condition: &MacroSpan, tag: &MacroTag) -> bool {
         if self.source.unknown_in(condition).next().is_some() {
             return false;

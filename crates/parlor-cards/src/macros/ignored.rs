@@ -47,16 +47,16 @@ impl IgnoredMacros {
 
     fn look_at(&mut self, source: &MacroText<'_>) {
         // The offsets of `{{else}}` and of closing tags that belong to a block.
-        let mut of_blocks = BTreeSet::new();
+        let mut block_tags = BTreeSet::new();
         let mut comment_end = 0;
         let mut condition_end = 0;
 
         for tag in source.tags() {
-            if tag.span.start < comment_end || of_blocks.remove(&tag.span.start) {
+            if tag.span.start < comment_end || block_tags.remove(&tag.span.start) {
                 continue;
             }
             if let Some(block) = source.block_of(&tag) {
-                of_blocks.extend([block.body.end, block.closing.start]);
+                block_tags.extend([block.body.end, block.closing.start]);
             }
 
             let written = source.get(&tag.inner);
@@ -83,6 +83,7 @@ impl IgnoredMacros {
 }
 
 fn add(names: &mut BTreeSet<String>, name: &str) {
+    // One name more than the limit is kept, so that the warning can say that there are more.
     if names.len() <= NAMES_MAX && !name.is_empty() {
         names.insert(name.replace(char::is_control, " "));
     }

@@ -86,7 +86,7 @@ impl MacroText<'_> {
         Some(match tag.name.as_str() {
             "random" => Macro::Random(self.options(&argument)),
             "pick" => Macro::Pick(self.options(&argument)),
-            "roll" if text.contains("{{") || dice(text).is_some() => Macro::Roll(argument),
+            "roll" if text.contains("{{") || parse_dice(text).is_some() => Macro::Roll(argument),
             "reverse" => Macro::Reverse(argument),
             "trim" => Macro::Trimmed(argument),
             "outlet" => Macro::Outlet(argument),
@@ -216,9 +216,9 @@ fn time_at(zone: &str) -> Option<Macro> {
 }
 
 /// Parses the number of dice, their sides and the modifier.
-pub(super) fn dice(argument: &str) -> Option<(u32, u32, i64)> {
+pub(super) fn parse_dice(argument: &str) -> Option<(u32, u32, i64)> {
     let argument = argument.to_ascii_lowercase();
-    let (argument, more) = match argument.find(['+', '-']) {
+    let (argument, modifier) = match argument.find(['+', '-']) {
         Some(at) => (argument[..at].trim(), argument[at..].parse::<i32>().ok()?),
         None => (argument.as_str(), 0),
     };
@@ -231,5 +231,5 @@ pub(super) fn dice(argument: &str) -> Option<(u32, u32, i64)> {
     };
     let sides: u32 = sides.parse().ok()?;
     let is_good = (1..=DICE_MAX).contains(&count) && sides > 0;
-    is_good.then_some((count, sides, more.into()))
+    is_good.then_some((count, sides, modifier.into()))
 }

@@ -20,7 +20,7 @@ use expansion::MacroExpansion;
 use parlor_model::process::dice::Dice;
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use syntax::{MacroText, ends};
+use syntax::{MacroText, find_brace_pairs};
 use variables::PromptVariables;
 
 #[derive(Debug, Clone)]
@@ -91,7 +91,7 @@ impl MacroValues {
 pub fn with_names(text: &str, character: Option<&str>, person: &str) -> String {
     let mut filled = String::with_capacity(text.len());
     let mut at = 0;
-    for (start, end) in ends(text) {
+    for (start, end) in find_brace_pairs(text) {
         let name = match text[start + 2..end].trim() {
             name if name.eq_ignore_ascii_case("char") => character,
             name if name.eq_ignore_ascii_case("user") => Some(person),
@@ -116,7 +116,7 @@ pub(super) fn searchable(text: &str) -> String {
     let text = cut(text, TEXT_BYTES_MAX);
     let mut out = String::with_capacity(text.len());
     let mut at = 0;
-    for (start, end) in ends(text) {
+    for (start, end) in find_brace_pairs(text) {
         if start < at {
             continue;
         }

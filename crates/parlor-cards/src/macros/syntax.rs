@@ -14,7 +14,8 @@ pub(super) type MacroSpan = Range<usize>;
 
 pub(super) struct MacroText<'a> {
     pub(super) text: &'a str,
-    ends: Vec<(usize, usize)>,
+    /// The offsets of each `{{` and its matching `}}`.
+    brace_pairs: Vec<(usize, usize)>,
     /// By the offset of the opening tag.
     blocks: BTreeMap<usize, MacroBlock>,
 }
@@ -53,7 +54,7 @@ impl<'a> MacroText<'a> {
         let text = cut(text, TEXT_BYTES_MAX);
         let mut parsed = Self {
             text,
-            ends: ends(text),
+            brace_pairs: find_brace_pairs(text),
             blocks: BTreeMap::new(),
         };
         parsed.blocks = parsed.find_blocks();
@@ -66,15 +67,17 @@ impl<'a> MacroText<'a> {
 
     /// All tags, including those inside others.
     pub(super) fn tags(&self) -> impl Iterator<Item = MacroTag> {
-        self.ends
+        self.brace_pairs
             .iter()
             .map(|(start, close)| self.tag(*start, *close))
     }
 
     /// The macros within `span` that Parlor doesn't know.
     pub(super) fn unknown_in(&self, span: &MacroSpan) -> impl Iterator<Item = MacroTag> {
-        let first = self.ends.partition_point(|(start, _)| *start < span.start);
-        self.ends[first..]
+        let first = self
+            .brace_pairs
+            .partition_point(|(start, _)| *start < span.start);
+        self.brace_pairs[first..]
             .iter()
             .take_while(|(start, _)| *start < span.end)
             .map(|(start, close)| self.tag(*start, *close))
@@ -82,7 +85,7 @@ impl<'a> MacroText<'a> {
     }
 
     pub(super) fn tag_at(&self, start: usize) -> Option<MacroTag> {
-        Some(self.tag(start, self.close(start)?))
+        Some(self.tag(start, self.closing_offset(start)?))
     }
 
     pub(super) fn block_of(&self, tag: &MacroTag) -> Option<&MacroBlock> {
@@ -110,7 +113,7 @@ impl<'a> MacroText<'a> {
 
         while at < span.end {
             match bytes[at] {
-                b'{' if let Some(close) = self.close(at) => at = close + 2,
+                b'{' if let Some(close) = self.closing_offset(at) => at = close + 2,
                 b'\\' if bytes.get(at + 1) != Some(&b'{') => at += 2,
                 _ if bytes[at..].starts_with(separator.as_bytes()) => {
                     parts.push(start..at);
@@ -133,11 +136,12 @@ impl<'a> MacroText<'a> {
         )
     }
 
-    fn close(&self, start: usize) -> Option<usize> {
-        self.ends
+    /// The offset of the `}}` that matches the `{{` at `start`.
+    fn closing_offset(&self, start: usize) -> Option<usize> {
+        self.brace_pairs
             .binary_search_by_key(&start, |(start, _)| *start)
             .ok()
-            .map(|index| self.ends[index].1)
+            .map(|index| self.brace_pairs[index].1)
     }
 
     fn tag(&self, start: usize, close: usize) -> MacroTag {
@@ -148,6 +152,7 @@ impl<'a> MacroText<'a> {
 
         // Search only the first few bytes: a text of nothing but braces has many macro starts.
         let name = match text.strip_prefix(COMMENT) {
+            // `{{///}}` closes a block comment.
             Some("/") => text,
             Some(_) => COMMENT,
             None => cut(text, NAME_BYTES_MAX)
@@ -175,7 +180,8 @@ impl<'a> MacroText<'a> {
         match (tag.name.as_str(), &tag.argument) {
             (COMMENT | "trim" | "reverse", None) => true,
             ("if" | "setvar" | "addvar" | "setglobalvar" | "addglobalvar", Some(argument)) => {
-                self.split_first(argument).1.is_none()
+                let (_, later_arguments) = self.split_first(argument);
+                later_arguments.is_none()
             }
             _ => false,
         }
@@ -230,7 +236,7 @@ impl OpenBlock {
 }
 
 /// The offsets of each `{{` and its matching `}}`, sorted by start; one pass over the text.
-pub(super) fn ends(text: &str) -> Vec<(usize, usize)> {
+pub(super) fn find_brace_pairs(text: &str) -> Vec<(usize, usize)> {
     let bytes = text.as_bytes();
     let mut open = Vec::new();
     let mut pairs = Vec::new();

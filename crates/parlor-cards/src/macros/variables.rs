@@ -43,7 +43,7 @@ pub(super) enum VariableOperation {
 }
 
 impl VariableOperation {
-    /// A sign comes before those that it begins with.
+    /// Longer signs come first, so that `||=` is not read as `||`.
     const SIGNS: [(&str, Self); 15] = [
         ("||=", Self::SetIfFalse),
         ("??=", Self::SetIfUnset),
@@ -147,7 +147,8 @@ impl<'a> PartVariables<'a> {
 
     /// The value that an operation starts from. An update doesn't see later parts, whose values already include it.
     fn value(&self, key: &VariableKey, operation: VariableOperation) -> Option<&str> {
-        if let Some(fixed) = self.prompt.and_then(|prompt| prompt.fixed.get(&key.1)) {
+        let (_, name) = key;
+        if let Some(fixed) = self.prompt.and_then(|prompt| prompt.fixed.get(name)) {
             return Some(fixed);
         }
         if let Some(value) = self.changes.get(key) {
@@ -181,11 +182,12 @@ impl<'a> PartVariables<'a> {
         operand: &str,
     ) -> String {
         use VariableOperation as Op;
+        // A value that is too long to be a number is appended to in place, without copying it.
         if operation == Op::Add
-            && let Some(Some(own)) = self.changes.get_mut(&key)
-            && own.len() > NUMBER_BYTES_MAX
+            && let Some(Some(value)) = self.changes.get_mut(&key)
+            && value.len() > NUMBER_BYTES_MAX
         {
-            own.push_str(operand);
+            value.push_str(operand);
             return String::new();
         }
 
