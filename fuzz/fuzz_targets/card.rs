@@ -56,7 +56,10 @@ fn speak(card: &Arc<Card>) {
     let filling = prompt.macro_values();
     let once = lore_for(&prompt);
     assert_eq!(once, lore_for(&prompt), "the same dice say the same");
-    let _ = (card.system(&filling, "x"), card.after(&filling, "x"));
+    let _ = (
+        card.system(&filling, "x"),
+        card.post_history_instructions(&filling, "x"),
+    );
     let _ = (card.examples(&filling), card.scenario(&filling));
     for in_group in [false, true] {
         let has_greetings = if in_group {

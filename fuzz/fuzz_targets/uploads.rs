@@ -3,7 +3,7 @@
 use parlor_cards::limits::LORE_ENTRIES_MAX;
 use parlor_drafting::DraftBrief;
 use parlor_import::card::read_uploaded_lorebook;
-use parlor_import::transcript::{PiecePlace, TranscriptFile, read_transcript};
+use parlor_import::transcript::{PiecePosition, TranscriptFile, read_transcript};
 use parlor_model::files::json_extent::JsonExtent;
 use parlor_ports::playthroughs::SaveContent;
 use parlor_services::world_drafter::DraftOptions;
@@ -24,7 +24,7 @@ pub(crate) fn lorebooks(bytes: &[u8]) {
 
 pub(crate) fn chats(bytes: &[u8]) {
     if let Ok(read) = read_transcript(bytes, "Orla") {
-        let whole = PiecePlace {
+        let whole = PiecePosition {
             is_first: true,
             is_last: true,
         };
@@ -70,7 +70,7 @@ pub(crate) fn saves(bytes: &[u8]) {
 pub(crate) fn bodies(bytes: &[u8]) {
     let extent = JsonExtent {
         values_max: 30,
-        ..JsonExtent::of_tree(bytes.len())
+        ..JsonExtent::for_text_size(bytes.len())
     };
     if extent.check(bytes).is_ok()
         && let Ok(json) = serde_json::from_slice(bytes)

@@ -234,7 +234,7 @@ struct FirstWordWatch {
 }
 
 impl ReplySink for FirstWordWatch {
-    fn take(&mut self, _: &str) -> ControlFlow<()> {
+    fn receive(&mut self, _: &str) -> ControlFlow<()> {
         self.first_word.get_or_insert_with(|| self.began.elapsed());
         ControlFlow::Continue(())
     }

@@ -133,7 +133,7 @@ impl FiveWorlds {
         let store = self.runner.store();
         let chats = SessionFilter {
             owner: Uuid::from_u128(PEOPLE),
-            with: None,
+            character: None,
         };
         Ok(match number % 5 {
             0 => store
@@ -245,7 +245,7 @@ impl FiveWorlds {
             username: person.to_string(),
             title: None,
             status: ConversationStatus::Active,
-            lines: 0,
+            line_count: 0,
             created_at: now,
             updated_at: now,
             ended_at: None,
@@ -312,7 +312,7 @@ async fn with_owners(
             created_at: now,
             last_login_at: Some(now),
             suspended_at: None,
-            gossip: true,
+            allows_gossip: true,
         };
         store
             .create_account(&account, &PasswordHash(String::new()))

@@ -14,10 +14,10 @@ impl Auth {
             .key(key.prefix())
             .await?
             .ok_or_else(invalid_key)?;
-        if !digest.matches(&key.digest()) || !record.is_good(now) {
+        if !digest.matches(&key.digest()) || !record.is_valid_at(now) {
             return Err(invalid_key());
         }
-        if record.use_is_news(now) {
+        if record.should_record_use(now) {
             self.store.use_key(&record.prefix, now).await?;
         }
         Ok(record)

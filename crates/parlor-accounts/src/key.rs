@@ -160,7 +160,8 @@ fn new_key() -> io::Result<Document> {
         .map_err(|_| io::Error::other("the system provides no random bytes"))
 }
 
-/// Writes a new key to a temporary file, and calls `install` to give it its name. So the file is either complete or absent.
+/// Writes a new key to a temporary file, and calls `install` to give it its name. So the file is either complete or
+/// absent.
 fn write_new_key(
     directory: &Path,
     generation: u64,

@@ -114,7 +114,7 @@ impl Auth {
     }
 
     /// Verifies an access token, and that its sign-in has not ended.
-    pub async fn checked(&self, token: &str) -> Result<VerifiedToken, AccountError> {
+    pub async fn verify_token(&self, token: &str) -> Result<VerifiedToken, AccountError> {
         let verified = self.verify_ignoring_sign_out(token).await?;
         self.refuse_if_ended(verified.person.sign_in).await?;
         Ok(verified)
@@ -127,7 +127,7 @@ impl Auth {
     }
 
     /// Rechecks with the store that a person is still signed in, before an irreversible action.
-    pub async fn is_still(&self, person: &SignedInPerson) -> Result<(), AccountError> {
+    pub async fn check_still_signed_in(&self, person: &SignedInPerson) -> Result<(), AccountError> {
         self.ended.refresh_now().await;
         if is_revoked(person.key_generation, self.ended.key_generation()) {
             return Err(error::expired_token());
@@ -221,7 +221,7 @@ fn new_account(id: AccountId, username: Username, name: String, at: DateTime<Utc
         created_at: at,
         last_login_at: None,
         suspended_at: None,
-        gossip: true,
+        allows_gossip: true,
     }
 }
 

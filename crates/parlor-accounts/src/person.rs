@@ -73,7 +73,7 @@ impl Auth {
         });
         Ok(valid_grant.map(|(grant, _, account)| SignedInPerson {
             account: account.id,
-            name: account.called(),
+            name: account.chosen_name(),
             username: account.username,
             role: account.role,
             sign_in: grant.id,
@@ -136,7 +136,7 @@ impl Auth {
         person: &SignedInPerson,
         deletion: impl Future<Output = Result<bool, E>>,
     ) -> Result<(), E> {
-        self.is_still(person).await?;
+        self.check_still_signed_in(person).await?;
         if !deletion.await? {
             return Err(signed_out().into());
         }

@@ -129,7 +129,7 @@ impl Accounts {
         let name = if request.name.is_empty() {
             guest
                 .as_ref()
-                .and_then(Account::called)
+                .and_then(Account::chosen_name)
                 .unwrap_or_else(|| request.username.clone())
         } else {
             request.name
@@ -172,7 +172,7 @@ impl Accounts {
         let hash = self.passwords.hash(password).await?;
         let account = match &guest {
             Some(guest) => Account {
-                gossip: guest.gossip,
+                allows_gossip: guest.allows_gossip,
                 ..new_account(guest.id, username, name, guest.created_at)
             },
             None => new_account(AccountId((self.ids)()), username, name, now),
@@ -258,7 +258,7 @@ impl Accounts {
         if let Some(guest) = self.guest_with(old).await? {
             self.hand_over(guest.id, &account).await?;
             // Return the account as it is now stored: if the guest refused gossip, so does the account.
-            account.gossip &= guest.gossip;
+            account.allows_gossip &= guest.allows_gossip;
         }
         if let Some(old) = old {
             self.end(old).await?;

@@ -6,7 +6,7 @@ use parlor_model::process::cached::{CachedMap, DataCache};
 use parlor_model::{ConversationId, SessionLine};
 use parlor_ports::PortResult;
 use parlor_ports::cache::{
-    Cache, CacheCapabilities, CounterValue, LINES_KEPT, LINES_MAX, SessionHolder,
+    Cache, CacheCapabilities, CounterValue, LINES_MAX, LINES_TTL, SessionHolder,
 };
 use std::collections::{BTreeMap, HashMap};
 use std::time::{Duration, Instant};
@@ -27,7 +27,7 @@ pub struct MemoryCache {
 impl MemoryCache {
     pub fn new(data_cache: &DataCache) -> Self {
         Self {
-            lines: data_cache.map(),
+            lines: data_cache.new_map(),
             holders: Mutex::default(),
             counters: Mutex::default(),
         }
@@ -57,7 +57,7 @@ impl History {
         if !self.is_current(now) {
             *self = Self::default();
         }
-        self.until = Some(now + LINES_KEPT);
+        self.until = Some(now + LINES_TTL);
 
         for line in lines {
             self.bytes += line_bytes(line);
@@ -88,8 +88,8 @@ impl Cache for MemoryCache {
     ) -> PortResult<()> {
         let now = Instant::now();
         for (session, lines) in lines {
-            let entry = self.lines.place(*session);
-            let shared = entry.get_or(|| (Mutex::default(), 0));
+            let entry = self.lines.slot(*session);
+            let shared = entry.get_or_insert_with(|| (Mutex::default(), 0));
             let mut history = shared.lock();
             history.add(lines, now);
             // This reports the history's new size to the budget.

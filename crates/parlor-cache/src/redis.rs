@@ -14,7 +14,7 @@ use async_trait::async_trait;
 use futures::{StreamExt, TryStreamExt, stream};
 use parlor_model::{ConversationId, SessionLine};
 use parlor_ports::cache::{
-    Cache, CacheCapabilities, CounterValue, LINES_KEPT, LINES_MAX, SessionHolder,
+    Cache, CacheCapabilities, CounterValue, LINES_MAX, LINES_TTL, SessionHolder,
 };
 use parlor_ports::server::ServerReport;
 use parlor_ports::{PortError, PortResult};
@@ -325,7 +325,7 @@ fn store_lines_pipeline(sessions: &[SessionLines]) -> Pipeline {
         // A negative rank counts from the newest line, so this keeps the latest `LINES_MAX`.
         let last_surplus_rank = -1 - LINES_MAX as isize;
         call.zremrangebyrank(key, 0, last_surplus_rank).ignore();
-        call.pexpire(key, millis(LINES_KEPT) as i64).ignore();
+        call.pexpire(key, millis(LINES_TTL) as i64).ignore();
     }
     call
 }

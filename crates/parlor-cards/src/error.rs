@@ -1,7 +1,7 @@
 //! Why a file is not a card.
 
 use parlor_model::files::json_extent::JsonExcess;
-use parlor_model::text::{byte_size, grouped};
+use parlor_model::text::{byte_size, with_thousands_separators};
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum CardError {
@@ -31,7 +31,7 @@ pub enum CardError {
         label: &'static str,
         bytes_max: usize,
     },
-    #[error("a card can have at most {} {what}: remove some", grouped(*max))]
+    #[error("a card can have at most {} {what}: remove some", with_thousands_separators(*max))]
     TooMany { what: &'static str, max: usize },
     #[error(
         "the file can't be read, because {0}: remove what isn't needed, such as lorebook entries after the first 2,000"

@@ -124,7 +124,7 @@ impl Card {
 
     /// The card's Parlor-specific data; missing or invalid values are left out, except for an invalid
     /// visibility, which is private.
-    pub fn own(&self) -> ParlorExtension {
+    pub fn parlor_extension(&self) -> ParlorExtension {
         let extension = self.parlor_members();
         let mut traits: BTreeMap<String, f64> = extension.get("traits").unwrap_or_default();
         traits.retain(|name, value| TRAITS.contains(&name.as_str()) && (0.0..=1.0).contains(value));
@@ -149,7 +149,7 @@ mod tests {
     fn visibility_of(own: &Value) -> Visibility {
         let card = json!({ "name": "Ada", "extensions": { "parlor": own } });
         let card = Card::from_json(card.to_string().as_bytes()).unwrap();
-        card.own().visibility
+        card.parlor_extension().visibility
     }
 
     #[test]

@@ -278,7 +278,7 @@ impl Card {
 
     /// A copy of the card with this display name. Its texts still call the character by the old name.
     #[must_use]
-    pub fn called(&self, name: &str) -> Self {
+    pub fn renamed_to(&self, name: &str) -> Self {
         let mut card = self.clone();
         if card.name() == name {
             return card;

@@ -40,10 +40,10 @@ impl Default for ParsedParts {
     fn default() -> Self {
         let cache = DataCache::default();
         Self {
-            fields: cache.place(),
-            book: cache.place(),
-            persona: cache.place(),
-            blurb: cache.place(),
+            fields: cache.new_slot(),
+            book: cache.new_slot(),
+            persona: cache.new_slot(),
+            blurb: cache.new_slot(),
         }
     }
 }
@@ -58,7 +58,7 @@ impl Card {
     }
 
     pub fn fields(&self) -> Arc<CardFields> {
-        self.parsed.fields.get_or(|| {
+        self.parsed.fields.get_or_insert_with(|| {
             let fields = CardFields::read(&self.data);
             let bytes = fields.memory_bytes();
             (fields, bytes)
@@ -73,7 +73,7 @@ impl Card {
     /// The lore that the character recalls when the conversation touches on it.
     pub fn book(&self) -> Option<Arc<Book>> {
         self.has_book().then(|| {
-            self.parsed.book.get_or(|| {
+            self.parsed.book.get_or_insert_with(|| {
                 let book = self.read_book(&mut Vec::new());
                 let bytes = book.text_bytes() + book.overhead_bytes();
                 (book, bytes)
@@ -160,7 +160,7 @@ impl Card {
 }
 
 fn cached_text(cached: &Cached<String>, make: impl FnOnce() -> String) -> String {
-    let text = cached.get_or(|| {
+    let text = cached.get_or_insert_with(|| {
         let text = make();
         let bytes = text.capacity();
         (text, bytes)

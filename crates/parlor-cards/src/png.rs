@@ -5,7 +5,7 @@ use super::{Card, CardError};
 use base64::Engine as _;
 use base64::engine::DecodePaddingMode;
 use base64::engine::general_purpose::{GeneralPurpose, GeneralPurposeConfig};
-use parlor_model::text::grouped;
+use parlor_model::text::with_thousands_separators;
 use std::io::Read;
 
 const SIGNATURE: &[u8; 8] = b"\x89PNG\r\n\x1a\n";
@@ -135,7 +135,7 @@ pub fn chunks(bytes: &[u8]) -> Result<Vec<Chunk<'_>>, String> {
             return Err("it does not begin with its size (IHDR)".to_owned());
         }
         if chunks.len() == PNG_CHUNKS_MAX {
-            let max = grouped(PNG_CHUNKS_MAX);
+            let max = with_thousands_separators(PNG_CHUNKS_MAX);
             return Err(format!(
                 "it has more than {max} chunks: save it again with another program"
             ));

@@ -93,7 +93,7 @@ impl Card {
             tags: Some(self.tags()),
             note: Some(self.note_members().text("prompt")),
             creator: Some(self.creator()),
-            about: Some(self.own().about),
+            about: Some(self.parlor_extension().about),
             lore: entries.map(LoreEntryText::of).collect(),
         }
     }

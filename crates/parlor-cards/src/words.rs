@@ -2,7 +2,7 @@
 
 use super::{Card, CardFields, MacroValues};
 use parlor_model::process::dice::Dice;
-use parlor_model::text::trimmed;
+use parlor_model::text::trim_blank_rows;
 
 /// What separates example dialogues, in lower case.
 const EXAMPLE_START: &str = "<start>";
@@ -29,7 +29,11 @@ impl Card {
     }
 
     /// Instructions for a model that come after the conversation history.
-    pub fn after(&self, filling: &MacroValues, original: &str) -> Option<String> {
+    pub fn post_history_instructions(
+        &self,
+        filling: &MacroValues,
+        original: &str,
+    ) -> Option<String> {
         let text = &self.fields().post_history_instructions;
         filled(filling, "post_history_instructions", text, Some(original))
     }
@@ -70,7 +74,7 @@ impl Card {
         let mut at = 0;
         // Lowercasing ASCII keeps all offsets, so each part is cut from the original text.
         for part in text.to_ascii_lowercase().split(EXAMPLE_START) {
-            examples.extend(trimmed(&text[at..at + part.len()]));
+            examples.extend(trim_blank_rows(&text[at..at + part.len()]));
             at += part.len() + EXAMPLE_START.len();
         }
         examples
@@ -82,5 +86,5 @@ fn filled(filling: &MacroValues, part: &str, text: &str, original: Option<&str>)
     if text.trim().is_empty() {
         return None;
     }
-    trimmed(&filling.fill_over(part, text, original))
+    trim_blank_rows(&filling.fill_over(part, text, original))
 }

@@ -32,7 +32,7 @@ pub enum CardExport {
 /// Says which parts of a card are not used if a person adds it in this world.
 pub fn card_warnings(world: &World, card: &Card) -> Vec<String> {
     let mut warnings = card.left_out(world.llm.context_tokens_max.unwrap_or(Llm::TALK_TOKENS));
-    if card.own().dialect.is_some() {
+    if card.parlor_extension().dialect.is_some() {
         warnings.push("its dialect is left out: only the operator chooses one".to_owned());
     }
     warnings

@@ -23,20 +23,20 @@ pub fn entry_of(
         return Err(format!("its JSON has more than {mib} MiB: shorten it"));
     }
 
-    let parlor_fields = card.own();
+    let parlor_fields = card.parlor_extension();
     Ok(CatalogueEntry {
         world: world.name.clone(),
         slug,
         address,
         name: card.name(),
         owner: parlor_fields.owner,
-        is_apart: is_apart(world, parlor_fields.owner, parlor_fields.visibility),
+        is_owner_scoped: is_owner_scoped(world, parlor_fields.owner, parlor_fields.visibility),
         card: json,
         picture: card.picture().map(|picture| picture.bytes().to_vec()),
     })
 }
 
-/// See [`CatalogueEntry::is_apart`].
-pub(crate) fn is_apart(world: &World, owner: Option<Uuid>, visibility: Visibility) -> bool {
+/// See [`CatalogueEntry::is_owner_scoped`].
+pub(crate) fn is_owner_scoped(world: &World, owner: Option<Uuid>, visibility: Visibility) -> bool {
     world.has_chat() && owner.is_some() && visibility != Visibility::Public
 }

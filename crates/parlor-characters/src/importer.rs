@@ -1,7 +1,7 @@
 //! Imports cards into a catalogue: chooses the slug, the name, and which character to replace.
 
 use crate::Requester;
-use crate::entry::{entry_of, is_apart};
+use crate::entry::{entry_of, is_owner_scoped};
 use chrono::{DateTime, Utc};
 use parlor_cards::Card;
 use parlor_model::Slug;
@@ -168,11 +168,11 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
         options: &ImportOptions,
         now: DateTime<Utc>,
     ) -> Result<Option<ImportedCharacter>, CardImportError> {
-        let parlor_fields = card.own();
+        let parlor_fields = card.parlor_extension();
         let is_ownerless = parlor_fields.owner.is_none();
         let is_plain_addition = options.slug == SlugChoice::FromName
             && options.requester != Requester::Operator
-            && is_apart(self.world, parlor_fields.owner, parlor_fields.visibility);
+            && is_owner_scoped(self.world, parlor_fields.owner, parlor_fields.visibility);
         // The cached names are only valid for an ownerless card.
         let mut taken = match (self.taken.take(), parlor_fields.owner) {
             (Some(taken), None) => taken,
@@ -203,7 +203,7 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
         let slug = replaced_slug.or_else(|| self.world.has_chat().then_some(id));
         let candidates = candidates(&card.name(), &options.slug, address);
         let character = self.first_free(&taken, slug.as_ref(), candidates)?;
-        let card = &card.called(&character.name);
+        let card = &card.renamed_to(&character.name);
         let slug = character.slug.clone();
         let address = character.address().clone();
         let entry = entry_of(self.world, slug, address, card).map_err(CardImportError::TooLarge)?;
@@ -217,10 +217,10 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
             PutResult::Replaced { dropped } => (true, dropped),
             PutResult::Full(why) => return Err(CardImportError::Full(why)),
             PutResult::NotTheirs => return Err(CardImportError::NotTheirs(entry.address)),
-            PutResult::NoAccount if policy == ReplacePolicy::Nobody => {
+            PutResult::StaleOrNoAccount if policy == ReplacePolicy::Nobody => {
                 return Err(CardImportError::NoAccount);
             }
-            PutResult::NoAccount | PutResult::NameTaken(_) | PutResult::SlugTaken => {
+            PutResult::StaleOrNoAccount | PutResult::NameTaken(_) | PutResult::SlugTaken => {
                 return Ok(None);
             }
         };
@@ -245,22 +245,24 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
         card: &Card,
         without: Option<&Slug>,
     ) -> Result<TakenNames, PortError> {
-        let parlor_fields = card.own();
-        let is_apart = is_apart(self.world, parlor_fields.owner, parlor_fields.visibility);
-        let mut taken = if is_apart {
+        let parlor_fields = card.parlor_extension();
+        let is_owner_scoped =
+            is_owner_scoped(self.world, parlor_fields.owner, parlor_fields.visibility);
+        let mut taken = if is_owner_scoped {
             TakenNames::default()
         } else {
             self.world.taken_names()
         };
 
         let is_bound = |listed: &CatalogueListing| {
-            !self.world.has_chat() || listed.binds(parlor_fields.owner, is_apart)
+            !self.world.has_chat()
+                || listed.blocks_address_for(parlor_fields.owner, is_owner_scoped)
         };
         for listed in self.catalogue.catalogue(&self.world.name).await? {
             if Some(&listed.slug) == without || !is_bound(&listed) {
                 continue;
             }
-            if self.world.has_chat() && (is_apart || listed.is_apart) {
+            if self.world.has_chat() && (is_owner_scoped || listed.is_owner_scoped) {
                 taken.add_address(listed.slug, listed.address);
             } else {
                 let character = self.stub_character(listed.slug, listed.address, &listed.name);
@@ -292,7 +294,7 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
 
             let has_free_address = batch
                 .iter()
-                .any(|address| taken.addressed(address).is_none());
+                .any(|address| taken.slug_at_address(address).is_none());
             if batch.is_empty() || has_free_address {
                 return Ok(taken);
             }
@@ -308,15 +310,15 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
         card: &Card,
         options: &ImportOptions,
     ) -> Option<Slug> {
-        let parlor_fields = card.own();
+        let parlor_fields = card.parlor_extension();
         match &options.slug {
-            SlugChoice::Given(address) => taken.addressed(address),
-            _ if !is_apart(self.world, parlor_fields.owner, parlor_fields.visibility) => {
+            SlugChoice::Given(address) => taken.slug_at_address(address),
+            _ if !is_owner_scoped(self.world, parlor_fields.owner, parlor_fields.visibility) => {
                 taken.owner_of(&card.name())
             }
             _ if options.requester != Requester::Operator => None,
-            SlugChoice::Preferred(address) => taken.addressed(address),
-            SlugChoice::FromName => taken.addressed(&card.slug()),
+            SlugChoice::Preferred(address) => taken.slug_at_address(address),
+            SlugChoice::FromName => taken.slug_at_address(&card.slug()),
         }
         .cloned()
     }

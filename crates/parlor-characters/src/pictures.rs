@@ -120,7 +120,7 @@ impl PictureConverter {
     pub fn new(cache: &DataCache) -> Self {
         Self {
             cache: cache.clone(),
-            thumbnails: cache.map(),
+            thumbnails: cache.new_map(),
             decoding: Arc::new(Semaphore::new(1)),
             waiting: Semaphore::new(2),
         }
@@ -132,7 +132,7 @@ impl PictureConverter {
         }
         let cache_entry = self
             .thumbnails
-            .place(digest(&SHA256, file).as_ref().to_vec());
+            .slot(digest(&SHA256, file).as_ref().to_vec());
         if let Some(cached) = cache_entry.get() {
             return Option::clone(&cached);
         }
@@ -152,11 +152,11 @@ impl PictureConverter {
         conversion: fn(&[u8]) -> Option<Vec<u8>>,
     ) -> Option<Vec<u8>> {
         let permit = self.decoding.clone().acquire_owned().await;
-        let reservation = self.cache.place();
+        let reservation = self.cache.new_slot();
         tokio::task::spawn_blocking(move || {
             let _permit = permit;
             // Reserve the memory for the decoded pixels in the cache, which evicts other entries to make space.
-            reservation.get_or(|| ((), pictures::decoding_bytes(&file)));
+            reservation.get_or_insert_with(|| ((), pictures::decoding_bytes(&file)));
             let converted = conversion(&file);
             // The reservation must end before the permit does.
             drop(reservation);

@@ -1,7 +1,7 @@
 //! The name and the address that a character needs in order to be public, and how an operator takes it off the lists.
 
 use crate::edit::parse_stored_card;
-use crate::entry::is_apart;
+use crate::entry::is_owner_scoped;
 use crate::importer::CardImporter;
 use crate::{CharacterError, Characters};
 use parlor_cards::{Card, Visibility};
@@ -20,10 +20,10 @@ impl Characters {
         before: &Card,
         card: &Card,
     ) -> Result<Slug, CharacterError> {
-        let visibility = card.own().visibility;
+        let visibility = card.parlor_extension().visibility;
         let becomes_public =
-            visibility == Visibility::Public && before.own().visibility != visibility;
-        let stays_apart = is_apart(world, card.own().owner, visibility);
+            visibility == Visibility::Public && before.parlor_extension().visibility != visibility;
+        let stays_apart = is_owner_scoped(world, card.parlor_extension().owner, visibility);
         if stays_apart || (!becomes_public && card.name() == before.name()) {
             return Ok(address);
         }
@@ -53,7 +53,7 @@ pub async fn unlist<C: Catalogue + ?Sized>(
         .await?
         .ok_or_else(|| CharacterError::UnknownCharacter(slug.clone()))?;
     let card = parse_stored_card(&record.card)?;
-    let parlor_fields = card.own();
+    let parlor_fields = card.parlor_extension();
     let owner = parlor_fields.owner.ok_or(CharacterError::Ownerless)?;
     if parlor_fields.visibility != Visibility::Public {
         return Ok(());
@@ -81,7 +81,7 @@ pub(crate) fn check_likeness(
     let mut others = world
         .public_cast()
         .filter(|other| Some(&other.slug) != own_slug);
-    let is_public = card.own().visibility == Visibility::Public;
+    let is_public = card.parlor_extension().visibility == Visibility::Public;
     if is_public && others.any(|other| look.is_like(&NameLook::of(&other.name))) {
         return Err(CharacterError::NameTaken);
     }

@@ -88,8 +88,8 @@ impl QuotaRule for Requester {
         let Self::Owner(quota) = self else {
             return None;
         };
-        let free_for_account = quota.each_account.minus(catalogue.theirs);
-        let free_for_all = quota.all_accounts.minus(catalogue.counted);
+        let free_for_account = quota.each_account.minus(catalogue.owner_total);
+        let free_for_all = quota.all_accounts.minus(catalogue.quota_total);
         Some(free_for_account.at_most(free_for_all).minus(size))
     }
 }
@@ -100,7 +100,12 @@ fn refusal_for_owner(
     quota: CatalogueQuota,
     growth: CatalogueGrowth,
 ) -> Option<String> {
-    if let Some(why) = limit_exceeded(quota.each_account, "an account", catalogue.theirs, growth) {
+    if let Some(why) = limit_exceeded(
+        quota.each_account,
+        "an account",
+        catalogue.owner_total,
+        growth,
+    ) {
         return Some(format!(
             "{why}, or ask whoever runs the server for more room (the settings characters_per_person, \
              card_mib_per_person and picture_mib_per_person under [limits])"
@@ -120,12 +125,12 @@ fn refusal_for_owner(
     };
 
     let remedy = if is_over(WORLD_MAX, catalogue.others)
-        || is_over(only_character_limit, catalogue.counted)
+        || is_over(only_character_limit, catalogue.quota_total)
     {
         "to remove some characters"
-    } else if is_over(without_picture_limit, catalogue.counted) {
+    } else if is_over(without_picture_limit, catalogue.quota_total) {
         "for more room for cards (the setting card_mib_for_everybody under [limits])"
-    } else if is_over(quota.all_accounts, catalogue.counted) {
+    } else if is_over(quota.all_accounts, catalogue.quota_total) {
         "for more room for pictures (the setting picture_mib_for_everybody under [limits])"
     } else {
         return None;

@@ -148,7 +148,7 @@ impl Characters {
     ) -> Result<Option<(Character, usize)>, CharacterError> {
         let record = self.kept_card(world, slug).await?;
         let before = parse_stored_card(&record.card)?;
-        if before.own().owner != Some(owner.account) {
+        if before.parlor_extension().owner != Some(owner.account) {
             return Err(CharacterError::UnknownCharacter(slug.clone()));
         }
         if edit
@@ -163,7 +163,7 @@ impl Characters {
                 // It gets the present visibility, so that bringing a version back never publishes a character.
                 let earlier = self.earlier_card(world, slug, version).await?;
                 let card = parse_stored_card(&earlier.card)?
-                    .owned_by(owner.account, before.own().visibility);
+                    .owned_by(owner.account, before.parlor_extension().visibility);
                 EarlierCard {
                     card: card.to_v3_json(),
                     ..earlier
@@ -212,7 +212,7 @@ impl Characters {
             }
             PutResult::NameTaken(_) | PutResult::NotTheirs => Err(CharacterError::NameTaken),
             PutResult::Full(why) => Err(CharacterError::Full(why)),
-            PutResult::NoAccount | PutResult::SlugTaken => Ok(None),
+            PutResult::StaleOrNoAccount | PutResult::SlugTaken => Ok(None),
         }
     }
 

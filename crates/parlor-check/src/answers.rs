@@ -5,7 +5,8 @@ use super::context::CheckContext;
 use parlor_model::files::json_schema::escape;
 use parlor_model::text::spelling::{nearest, shorten, suggest};
 use parlor_world::answers::{
-    ABOUT, ANSWER_SYMBOLS, AnswersTable, SHARED_QUESTIONS, ScriptedAnswers, TOLD, WITH_TOLD,
+    ABOUT_PREFIX, ANSWER_SYMBOLS, AnswersTable, QUESTIONS_WITH_TOLD, SHARED_QUESTIONS,
+    ScriptedAnswers, TOLD_SYMBOL,
 };
 use parlor_world::file::WorldFile;
 use parlor_world::{DialectKind, DialectSpec};
@@ -120,7 +121,8 @@ impl AnswersCheck<'_> {
         }
     }
 
-    /// Checks that a key in a table of answers names a shared question, one of the world's own, or a member of the cast.
+    /// Checks that a key in a table of answers names a shared question, one of the world's own, or a member of the
+    /// cast.
     fn check_question_key(&self, question: &str, at: &str) {
         if shared_question_names().any(|name| name == question)
             || self.file.questions.contains_key(question)
@@ -128,7 +130,7 @@ impl AnswersCheck<'_> {
             return;
         }
         let short_name = shorten(question);
-        match question.strip_prefix(ABOUT) {
+        match question.strip_prefix(ABOUT_PREFIX) {
             Some(slug) if self.cast.has(slug) || !self.cast.complete => {}
             Some(slug) => self.context.report_lazily(at, || {
                 let message = format!("'{short_name}' is about nobody in the cast");
@@ -161,7 +163,9 @@ impl AnswersCheck<'_> {
         }
 
         let mut rules = json!({ "origin": answer });
-        let told_symbol = WITH_TOLD.contains(&question).then_some(TOLD);
+        let told_symbol = QUESTIONS_WITH_TOLD
+            .contains(&question)
+            .then_some(TOLD_SYMBOL);
         // Each symbol that an answer may use gets a placeholder rule, so that only other symbols are reported.
         for symbol in ANSWER_SYMBOLS.into_iter().chain(told_symbol) {
             rules[symbol] = json!(symbol);

@@ -13,9 +13,10 @@ const BYTES_MAX: usize = 1 << 20;
 /// Returns Parlor's phrases and help, extended by the world's own files.
 pub(super) fn check(context: &CheckContext<'_>, file: &WorldFile) -> Arc<CrisisHelp> {
     let table = &file.crisis;
-    let mut help = match table.story.unwrap_or(file.mystery.is_some()) {
-        true => CrisisHelp::for_story(),
-        false => CrisisHelp::default(),
+    let mut help = if table.story.unwrap_or(file.mystery.is_some()) {
+        CrisisHelp::for_story()
+    } else {
+        CrisisHelp::default()
     };
 
     for (index, path) in table.files.iter().enumerate() {

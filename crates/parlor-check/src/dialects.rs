@@ -67,8 +67,8 @@ impl DialectCheck<'_> {
         self.context.report(&self.at(key), message);
     }
 
-    /// Checks the dialect and returns it, or `None` if it has no kind. `bytes_left` is what remains of the limit for all
-    /// dialect files together.
+    /// Checks the dialect and returns it, or `None` if it has no kind. `bytes_left` is what remains of the limit for
+    /// all dialect files together.
     fn check(&self, bytes_left: &mut usize) -> Option<DialectSpec> {
         if let Some(problem) = name_problem(self.name) {
             self.report("", format!("a dialect's name {problem}"));
@@ -81,7 +81,7 @@ impl DialectCheck<'_> {
             rules: self.table.rules.clone(),
             fallback: self.table.fallback.clone(),
             model: self.table.model.clone(),
-            who: self.table.who.clone(),
+            speaker: self.table.who.clone(),
             is_built_in: false,
         };
         let is_readable = self.table.file.is_none() || spec.source.is_some();

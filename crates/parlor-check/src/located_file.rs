@@ -61,7 +61,7 @@ impl<'s> LocatedFile<'s> {
     }
 
     /// The problems that the file would have if it contained `json`, each as a message and its help.
-    pub fn rehearse(&self, mut json: Value, schema: &Value) -> Vec<(String, Option<String>)> {
+    pub fn problems_with(&self, mut json: Value, schema: &Value) -> Vec<(String, Option<String>)> {
         let Some(document) = &self.document else {
             return Vec::new();
         };

@@ -111,7 +111,8 @@ impl CheckContext<'_> {
         Some(world)
     }
 
-    /// Lets each mechanic check its settings against the world, unless an earlier problem has left the world incomplete.
+    /// Lets each mechanic check its settings against the world, unless an earlier problem has left the world
+    /// incomplete.
     fn check_mechanic_settings(&self, world: &World) {
         if !self.findings.borrow().is_empty() {
             return;
@@ -278,7 +279,7 @@ impl CheckContext<'_> {
         };
 
         let times = schedule.cron.iter().enumerate();
-        for (index, time) in times.filter(|(_, time)| !Schedule::is_time(time)) {
+        for (index, time) in times.filter(|(_, time)| !Schedule::is_valid_cron(time)) {
             let message = format!("'{}' is not a valid cron time", shorten(time));
             let help = "write minute, hour, day of month, month, day of week: 0 6 * * *";
             self.report_with_help(&format!("/schedule/cron/{index}"), message, help);

@@ -6,7 +6,7 @@ use super::slugs;
 use parlor_model::text::name::{Name, Slug};
 use parlor_model::text::spelling::{list, shorten, suggest};
 use parlor_world::file::{CharacterTable, PlaceTable, WorldFile};
-use parlor_world::vocabulary::Needs;
+use parlor_world::vocabulary::DialectRequirement;
 use parlor_world::{DialectKind, DialectSpec, InboxKind, Place};
 use std::collections::{BTreeMap, HashMap};
 
@@ -84,7 +84,13 @@ pub(super) fn check(
             }
         }
         if let Some(name) = table.dialect.as_deref() {
-            check_dialect(context, dialects, name, Needs::Script, &at("dialect"));
+            check_dialect(
+                context,
+                dialects,
+                name,
+                DialectRequirement::Script,
+                &at("dialect"),
+            );
         }
         if let Some(via) = &table.via {
             vias.push((places.list.len(), via.as_str(), at("via")));
@@ -142,7 +148,7 @@ pub(super) fn check_dialect(
     context: &CheckContext<'_>,
     dialects: &BTreeMap<String, DialectSpec>,
     name: &str,
-    needs: Needs,
+    needs: DialectRequirement,
     at: &str,
 ) {
     if !context.check_dialect_exists(name, at, "it") {
@@ -150,11 +156,11 @@ pub(super) fn check_dialect(
     }
     let is_model = dialects.get(name).map(|spec| spec.kind == DialectKind::Llm);
     let (problem, help) = match (is_model, needs) {
-        (Some(true), Needs::Script) => (
+        (Some(true), DialectRequirement::Script) => (
             "is a language model, which is too slow for this",
             "name a dialect of another kind, for example \"grammar\"",
         ),
-        (Some(false), Needs::Model) => {
+        (Some(false), DialectRequirement::Model) => {
             ("is not a language model", "name a dialect of kind \"llm\"")
         }
         _ => return,

@@ -241,7 +241,7 @@ pub(super) fn check_place_inboxes(
     owners.insert(dead_letters, "the dead letters");
 
     for place in places {
-        let (inbox, key) = routing.of_place(world, place);
+        let (inbox, key) = routing.inbox_and_key_of_place(world, place);
         let inbox = place.queue.clone().unwrap_or(inbox);
         let at = "/routing/queue";
         if inbox.len().max(key.len()) > NAME_BYTES_MAX {

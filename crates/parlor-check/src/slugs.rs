@@ -65,8 +65,7 @@ pub(super) fn derive<'a>(
                 return Some(derived);
             }
             // The first candidate that is still free is taken.
-            let distinct_slug =
-                Slug::of_this_name_alone(name).find(|slug| taken.insert(slug.clone()));
+            let distinct_slug = Slug::unique_to_name(name).find(|slug| taken.insert(slug.clone()));
             Some(distinct_slug.unwrap_or(derived))
         })
         .collect()
@@ -75,7 +74,7 @@ pub(super) fn derive<'a>(
 /// The slug that a name yields when there is no conflict.
 fn bare_slug(name: &str) -> Slug {
     Slug::of_name(name).unwrap_or_else(|| {
-        Slug::of_this_name_alone(name)
+        Slug::unique_to_name(name)
             .next()
             .expect("every name has some")
     })

@@ -17,8 +17,8 @@ pub struct ProgressBar {
 }
 
 impl ProgressBar {
-    /// `work` ranges from the number of items already done to the total number planned. `item_name` is what the items are
-    /// called.
+    /// `work` ranges from the number of items already done to the total number planned. `item_name` is what the items
+    /// are called.
     pub fn new(item_name: &'static str, work: Range<u64>, is_wanted: bool) -> Self {
         Self {
             item_name,

@@ -68,7 +68,7 @@ impl Terminal {
                 let scene = &movement.incident.text;
                 let heading = movement
                     .incident
-                    .part_of()
+                    .current_storyline()
                     .map_or_else(String::new, |story| {
                         self.storyline_heading(&story.title, story.part, story.parts)
                     });
@@ -129,7 +129,7 @@ impl Terminal {
     }
 
     fn closed(self, conversation: &Conversation) -> String {
-        let lines = conversation.lines();
+        let lines = conversation.line_count();
         let tag = tag(conversation.id);
         let s = plural(lines as usize);
         self.dim(&format!("{tag} ── the end, after {lines} line{s}"))
@@ -200,12 +200,12 @@ impl Terminal {
 
 /// Reduces text to one plain line: what a character says must not control the terminal.
 pub fn plain(text: &str) -> String {
-    text.replace(steers, " ")
+    text.replace(controls_terminal, " ")
 }
 
 /// True for characters that control a terminal instead of being displayed: control characters, and those that
 /// reverse the reading order (Unicode, "Explicit Directional Embeddings, Overrides and Isolates").
-pub fn steers(c: char) -> bool {
+pub fn controls_terminal(c: char) -> bool {
     c.is_control() || matches!(c, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
 }
 

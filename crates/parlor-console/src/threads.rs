@@ -111,7 +111,7 @@ impl ThreadOrder {
     }
 
     /// Returns all that is still held back, for the end of the transcript.
-    pub fn rest(&mut self) -> Vec<Happening> {
+    pub fn take_held(&mut self) -> Vec<Happening> {
         self.0
             .drain(..)
             .flat_map(Followed::into_happenings)

@@ -123,7 +123,7 @@ impl CrisisLanguage {
             let mut ranges = Vec::new();
             phrase.find(&search, passages, &mut ranges);
             ranges.retain(|words| !idioms.iter().any(|idiom| cancels(idiom, words, text)));
-            if ranges.is_empty() || is_about_others && *is_story {
+            if ranges.is_empty() || (is_about_others && *is_story) {
                 continue;
             }
 

@@ -3,7 +3,7 @@
 //! Case, accents, apostrophes, doubled letters, digits used as letters and Unicode encoding make no difference. Word
 //! and sentence boundaries are stored alongside the letters.
 
-use parlor_model::text::words::folding::{is_invisible, is_left_out, plain_letter};
+use parlor_model::text::words::folding::{is_invisible, is_optional_mark, plain_letter};
 use parlor_model::text::words::{TextTokenKind, is_apostrophe};
 use unicode_normalization::UnicodeNormalization;
 use unicode_normalization::char::is_combining_mark;
@@ -42,7 +42,8 @@ impl Letter {
     /// True if `self` could have been typed for `meant`: an accent may be missing, but not different.
     pub(super) fn may_be(self, meant: Self) -> bool {
         self.base == ANY
-            || self.base == meant.base && (meant.accents == 0 || self.accents & !meant.accents == 0)
+            || (self.base == meant.base
+                && (meant.accents == 0 || self.accents & !meant.accents == 0))
     }
 }
 
@@ -180,7 +181,7 @@ impl LetterReader {
             }
             return;
         }
-        if is_left_out(c) {
+        if is_optional_mark(c) {
             return;
         }
 

@@ -262,9 +262,10 @@ impl CrisisHelp {
             Some((letters, found))
         })?;
 
-        match self.is_story {
-            true => self.pain_in_story(&letters, found),
-            false => Some(found.pain),
+        if self.is_story {
+            self.pain_in_story(&letters, found)
+        } else {
+            Some(found.pain)
         }
     }
 

@@ -49,7 +49,7 @@ pub fn stretch_after(
     found: Option<&SentencePain>,
     now: DateTime<Utc>,
 ) -> Option<CareStretch> {
-    CareStretch::after(
+    CareStretch::after_line(
         before,
         line,
         found.and_then(SentencePain::care),

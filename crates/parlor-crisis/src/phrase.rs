@@ -506,12 +506,12 @@ impl<'a> PhraseSearch<'a> {
             .insert(key, next[start..].to_vec());
     }
 
-    /// A quick check of whether a word with this first letter could start at `at`, or at one of the neighbouring positions
-    /// that [`Self::end_of_word`] tries.
+    /// A quick check of whether a word with this first letter could start at `at`, or at one of the neighbouring
+    /// positions that [`Self::end_of_word`] tries.
     fn may_begin(&self, letter: char, at: usize) -> bool {
         self.has_letter(letter, at)
-            || self.is_joined(at) && self.has_letter(letter, at - 1)
-            || self.text.gap(at + 1) == Gap::Word && self.has_letter(letter, at + 1)
+            || (self.is_joined(at) && self.has_letter(letter, at - 1))
+            || (self.text.gap(at + 1) == Gap::Word && self.has_letter(letter, at + 1))
     }
 
     fn has_letter(&self, letter: char, at: usize) -> bool {
@@ -659,7 +659,7 @@ fn is_typo(typed: &[Letter], meant: &[Letter]) -> bool {
     is_same_rest(typed.get(1..), meant.get(1..))
         || is_same_rest(typed.get(1..), Some(meant))
         || is_same_rest(Some(typed), meant.get(1..))
-        || swapped && is_same_rest(typed.get(2..), meant.get(2..))
+        || (swapped && is_same_rest(typed.get(2..), meant.get(2..)))
 }
 
 /// True if both words have such a rest, and its letters agree.

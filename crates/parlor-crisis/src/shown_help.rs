@@ -60,7 +60,7 @@ impl ShownHelp {
 
         // No phrase matches, but the line may have been marked for another reason, or be said during an emergency.
         let mark = line
-            .unworded_alarm()
+            .implicit_alarm()
             .or(emergency.and(line.crisis_care()))?;
         let language = help.language(&mark.language);
         Some(Self::new(language, Danger::Unknown.during(emergency)))

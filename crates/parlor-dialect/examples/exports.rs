@@ -49,7 +49,7 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
 type WriteMessage = fn(&mut BufWriter<File>, &MadeUpMessage) -> io::Result<()>;
 
 /// For each format: the file's name, its header, the function that writes a message, and its footer.
-const FORMATS: [(&str, &str, Write1, &str); 5] = [
+const FORMATS: [(&str, &str, WriteMessage, &str); 5] = [
     (
         "sms.xml",
         "<?xml version='1.0' encoding='UTF-8' standalone='yes' ?>\n<smses count=\"1000000\">\n",

@@ -92,7 +92,7 @@ impl Gibberish {
 
 /// The longest word in the heard line that could pass for gibberish.
 fn echo(prompt: &Prompt) -> Option<&str> {
-    let heard = prompt.heard()?.text.as_bytes();
+    let heard = prompt.line_to_answer()?.text.as_bytes();
     let longest = heard[..heard.len().min(HEARD_BYTES_MAX)]
         .split(|byte| byte.is_ascii() && !byte.is_ascii_alphanumeric())
         .filter(|word| {

@@ -16,14 +16,16 @@ pub(crate) fn heard(prompt: &Prompt) -> Option<&str> {
     match &prompt.purpose {
         Purpose::Open => prompt.topic.as_deref(),
         Purpose::Gossip(quote) => Some(&quote.text),
-        Purpose::Reply | Purpose::Aside => prompt.heard().map(|line| line.text.as_str()),
+        Purpose::Reply | Purpose::Aside => prompt.line_to_answer().map(|line| line.text.as_str()),
     }
 }
 
 /// Who is spoken to: "Ross, Rachel and Joey". Without addressees, whoever spoke last.
 pub(crate) fn addressees(prompt: &Prompt) -> Option<Cow<'_, str>> {
     match prompt.to.as_slice() {
-        [] => prompt.heard().map(|line| Cow::Borrowed(line.from.as_str())),
+        [] => prompt
+            .line_to_answer()
+            .map(|line| Cow::Borrowed(line.from.as_str())),
         [one] => Some(Cow::Borrowed(one.as_str())),
         [many @ .., last] => Some(Cow::Owned(format!("{} and {last}", many.join(", ")))),
     }

@@ -23,13 +23,13 @@ pub(crate) fn markov(spec: &DialectSpec) -> Result<Markov, String> {
 }
 
 pub(crate) fn replay(spec: &DialectSpec) -> Result<Replay, String> {
-    Replay::new(lines(spec)?, spec.who.as_deref()).map_err(|error| error.to_string())
+    Replay::new(lines(spec)?, spec.speaker.as_deref()).map_err(|error| error.to_string())
 }
 
 /// Fails as [`replay`] would, but skips building the index, which is slow.
 pub(crate) fn check_replay(spec: &DialectSpec) -> Result<(), String> {
     let lines = lines(spec)?;
-    if let Some(who) = &spec.who {
+    if let Some(who) = &spec.speaker {
         lines.find(who).map_err(|error| error.to_string())?;
     }
     Ok(())

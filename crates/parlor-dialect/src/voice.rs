@@ -71,7 +71,7 @@ impl DialectWithFallback {
         };
         let mut line = scripted_line(prompt, utterance);
         line.marks.fallback = is_marked_as_fallback;
-        line.misses_turn = prompt.quarrels.turn.is_some()
+        line.skips_quarrel_turn = prompt.quarrels.turn.is_some()
             && !self
                 .fallback
                 .as_ref()
@@ -213,7 +213,7 @@ fn discreet_gossip(prompt: &Prompt) -> Option<Utterance> {
         return None;
     };
     (prompt.is_gossip_about_person || quotable(&quote.text).is_none())
-        .then(|| Utterance::new(format!("I have just been talking with {}.", quote.who)))
+        .then(|| Utterance::new(format!("I have just been talking with {}.", quote.speaker)))
 }
 
 /// Awaits the line, with a timeout if the person is in crisis.

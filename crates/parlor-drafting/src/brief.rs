@@ -5,7 +5,7 @@ use crate::phrasebook::DraftPhrases;
 use crate::story::{self, PASSAGES_MAX};
 use parlor_llm::prompt::data;
 use parlor_model::Slug;
-use parlor_model::text::{grouped, words};
+use parlor_model::text::{with_thousands_separators, words};
 use parlor_services::world_drafter::DraftOptions;
 use serde::{Deserialize, Serialize};
 use std::ops::RangeInclusive;
@@ -170,11 +170,16 @@ fn derived_size(source: &str, language: &str, is_mystery: bool) -> usize {
 fn too_long_message(story: &str, readable_chars: Option<usize>) -> String {
     let limit = readable_chars.map_or_else(
         || "about 50,000 of English".to_owned(),
-        |count| format!("about {} of this text", grouped(count / 100 * 100)),
+        |count| {
+            format!(
+                "about {} of this text",
+                with_thousands_separators(count / 100 * 100)
+            )
+        },
     );
     format!(
         "the story has {} characters, and a draft reads {limit} at most: shorten it, or use its first chapters",
-        grouped(story.chars().count())
+        with_thousands_separators(story.chars().count())
     )
 }
 

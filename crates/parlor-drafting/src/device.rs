@@ -146,13 +146,13 @@ pub(crate) struct DeviceNote {
     /// `None` if a bystander tells it.
     pub(crate) teller: Option<DeviceRole>,
     pub(crate) topic: Option<NoteTopic>,
-    /// For a note without a topic of its own: the topics among which the seed chooses one. The note is then told after the
-    /// teller's own answer on that topic.
+    /// For a note without a topic of its own: the topics among which the seed chooses one. The note is then told after
+    /// the teller's own answer on that topic.
     pub(crate) aside_on: Vec<NoteTopic>,
     pub(crate) after: Option<String>,
     pub(crate) covers: Option<String>,
-    /// The note, or the two contradicting notes, that a player must show to be told this one. If the list is empty, this
-    /// note is no secret.
+    /// The note, or the two contradicting notes, that a player must show to be told this one. If the list is empty,
+    /// this note is no secret.
     pub(crate) opened_by: Vec<String>,
     pub(crate) clears: Vec<DeviceRole>,
 }

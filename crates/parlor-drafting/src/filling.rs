@@ -167,7 +167,7 @@ impl DraftFiller {
     fn add_cost(&self, cost: &mut DraftCost, calls: u32, tokens: TokenCount) {
         cost.calls = cost.calls.saturating_add(calls.into());
         cost.tokens = cost.tokens.saturating_add(tokens.total());
-        if let Some(micros) = TokenPrice::charged(self.price, tokens) {
+        if let Some(micros) = TokenPrice::charged_micros(self.price, tokens) {
             *cost.money.get_or_insert_default() += micros / 1e6;
         }
     }

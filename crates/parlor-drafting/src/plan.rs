@@ -82,9 +82,10 @@ impl DraftPlan {
         Self {
             cast: plan_cast(size, &mut dice.roll("cast")),
             culprit,
-            rings: match brief.is_mystery {
-                true => rings(&innocents, brief, &mut roll),
-                false => Vec::new(),
+            rings: if brief.is_mystery {
+                rings(&innocents, brief, &mut roll)
+            } else {
+                Vec::new()
             },
             informers,
             scene_finder: roll.below(size),
@@ -148,8 +149,8 @@ fn rings(innocents: &[usize], brief: &DraftBrief, roll: &mut Roll) -> Vec<AlibiR
         let (members, others) = rest.split_at(size);
         rest = others;
 
-        // The finder may be anybody but the first member. If the other members were excluded too, the finder would often have
-        // to be the culprit, which would give the case away.
+        // The finder may be anybody but the first member. If the other members were excluded too, the finder would
+        // often have to be the culprit, which would give the case away.
         let anybody = (members[0] + 1 + roll.below(brief.cast_size - 1)) % brief.cast_size;
         let previous_witness = rings.last().and_then(|ring| ring.members.last());
         // Trust is won with the compliments that the page offers, and those are English.

@@ -84,7 +84,8 @@ impl DraftedWorld {
     }
 }
 
-/// The keys as they are shown to people. Those of a hidden part are replaced, because even a key can hint at the solution.
+/// The keys as they are shown to people. Those of a hidden part are replaced, because even a key can hint at the
+/// solution.
 fn keys_to_show(keys: &[String], is_hidden: bool) -> Vec<String> {
     if is_hidden && !keys.is_empty() {
         vec!["some fields".to_owned()]

@@ -19,7 +19,8 @@ pub(crate) fn passages(text: &str) -> Vec<&str> {
     while !rest.is_empty() {
         let fitting = head(rest, PASSAGE_TOKENS_MAX);
         let sentences = whole_sentences(fitting);
-        // A passage is cut back to the end of a sentence, unless it is the last one or would lose a quarter of its text.
+        // A passage is cut back to the end of a sentence, unless it is the last one or would lose a quarter of its
+        // text.
         let is_last = fitting.len() >= rest.len();
         let passage = if !is_last && sentences.len() > fitting.len() * 3 / 4 {
             sentences

@@ -22,7 +22,7 @@ pub fn background_of(
     let addressees = prompt
         .to
         .iter()
-        .filter_map(|name| world.named(name))
+        .filter_map(|name| world.character_named(name))
         .map(|other| {
             let macros = other.macros(std::slice::from_ref(&scene.me.name), None, prompt.dice);
             PromptPersona {
@@ -48,7 +48,7 @@ pub fn background_of(
         .any(|topic| prompt.topic.as_ref() == Some(&topic.text));
     let chosen_topic = prompt.topic.as_deref().filter(|_| !is_topic_drawn);
     let subject = prompt
-        .heard()
+        .line_to_answer()
         .map(|line| line.text.as_str())
         .or(chosen_topic);
     let cue = RecallCue::new(subject.unwrap_or_default(), &prompt.present);
@@ -82,9 +82,10 @@ pub fn experience_of(line: &Message, me: &Name) -> PromptExperience {
             .filter(|name| *name != me)
             .cloned()
             .collect(),
-        kind: match took_part {
-            true => ExperienceKind::Exchanged { from },
-            false => ExperienceKind::Overheard { from },
+        kind: if took_part {
+            ExperienceKind::Exchanged { from }
+        } else {
+            ExperienceKind::Overheard { from }
         },
         text: line.text.clone(),
         at: line.created_at,

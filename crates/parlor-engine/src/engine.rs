@@ -158,12 +158,13 @@ impl Engine {
         effects: &mut Effects,
     ) {
         let closes = line.is_last(exchanges_max);
-        let misses_turn = words.misses_turn;
+        let misses_turn = words.skips_quarrel_turn;
         let mut message = message_of(&mut line, scene.envelope.id, words, now);
         if self.grudges.is_some() {
-            message.quarrel = Some(match misses_turn {
-                true => QuarrelEffect::Neutral,
-                false => quarrels::effect_of(&message, line.prompt()),
+            message.quarrel = Some(if misses_turn {
+                QuarrelEffect::Neutral
+            } else {
+                quarrels::effect_of(&message, line.prompt())
             });
         }
         let message = Arc::new(message);
@@ -176,7 +177,11 @@ impl Engine {
         let sends = &mut effects.sends;
 
         if message.kind == MessageKind::Line {
-            for hearer in message.to.iter().filter_map(|name| self.world.named(name)) {
+            for hearer in message
+                .to
+                .iter()
+                .filter_map(|name| self.world.character_named(name))
+            {
                 let envelope = Envelope::said(&self.world.name, &message, &hearer.slug, trace_id);
                 sends.push(OutboxRow {
                     inbox: self.world.inbox_in(&line.conversation, hearer),
@@ -199,7 +204,7 @@ impl Engine {
             sends,
         };
         for mechanic in &self.mechanics {
-            mechanic.said(&self.world, &mut settled_line);
+            mechanic.extend_effects(&self.world, &mut settled_line);
         }
 
         effects.messages.push(NewMessage {
@@ -222,7 +227,7 @@ impl Engine {
         line.to
             .iter()
             .map(Name::as_str)
-            .find(|name| self.world.named(name).is_none())
+            .find(|name| self.world.character_named(name).is_none())
     }
 
     fn dice(&self, scene: &Scene) -> Dice {
@@ -257,7 +262,7 @@ impl Engine {
             return Err(Decision::Refuse(why));
         }
         // The conversation is over, or its first line has been said already.
-        if !conversation.is_active() || conversation.lines() > 0 {
+        if !conversation.is_active() || conversation.line_count() > 0 {
             return Err(Decision::Nothing);
         }
 
@@ -278,7 +283,7 @@ impl Engine {
             let why = format!("message {} was not said to {}", heard.id, scene.me.slug);
             return Err(Decision::Refuse(why));
         }
-        let is_already_answered = scene.conversation.lines() > heard.order;
+        let is_already_answered = scene.conversation.line_count() > heard.order;
         if !scene.conversation.is_active() || is_already_answered {
             return Err(Decision::Nothing);
         }
@@ -292,7 +297,7 @@ impl Engine {
         Prompt {
             bond: scene.bond_with(&to),
             to,
-            order: scene.conversation.lines() + 1,
+            order: scene.conversation.line_count() + 1,
             ..scene.prompt(&self.world, purpose, self.dice(scene))
         }
     }
@@ -321,7 +326,7 @@ fn apply_exchange_limit(plan: &mut Plan) {
     for line in &mut plan.lines {
         let is_last = line.is_last(Some(max));
         if let WordSource::Prompt(prompt) = &mut line.words {
-            prompt.last = is_last;
+            prompt.is_last = is_last;
         }
     }
 }
@@ -332,7 +337,7 @@ fn guard_of(line: &PlannedLine, exchanges_max: Option<u32>, now: DateTime<Utc>) 
     match line.kind {
         MessageKind::Aside => Guard::Aside {
             conversation,
-            late: line.late,
+            allows_closed: line.late,
         },
         MessageKind::Line | MessageKind::Scene => Guard::Advance {
             conversation,
@@ -373,7 +378,7 @@ fn message_of(
         order: if line.kind == MessageKind::Aside {
             0
         } else {
-            conversation.lines() + 1
+            conversation.line_count() + 1
         },
         from: line.from.name.clone(),
         to: std::mem::take(&mut line.to),

@@ -20,7 +20,7 @@
 
 use crate::treatment::Treatment;
 use chrono::{DateTime, TimeDelta, Utc};
-use parlor_model::conversations::recall::nearness;
+use parlor_model::conversations::recall::recency;
 use parlor_model::{Message, Name};
 use std::collections::BTreeMap;
 
@@ -116,7 +116,7 @@ pub fn bond_treated(lines: impl IntoIterator<Item = Option<Treatment>>) -> Optio
 
 /// The bond after one more line with this treatment, said `gap` after the previous one.
 pub fn bond_after(bond: f64, gap: TimeDelta, treatment: Option<Treatment>) -> f64 {
-    let faded = bond * LEFT_OF_BOND * nearness(gap, BOND_HALF_LIFE);
+    let faded = bond * LEFT_OF_BOND * recency(gap, BOND_HALF_LIFE);
     feeling_after_line(faded, treatment, warmed)
 }
 
@@ -156,7 +156,7 @@ fn feeling_from(
     let lines = lines.into_iter().map(|line| {
         let gap = line.created_at - std::mem::replace(&mut previous_at, line.created_at);
         (
-            decay_per_line * nearness(gap, half_life),
+            decay_per_line * recency(gap, half_life),
             Treatment::of_line(line),
         )
     });

@@ -86,7 +86,9 @@ impl Engine {
     /// Opens a conversation that was first opened elsewhere, with the same conversation and the same envelope to its
     /// first speaker. `None` if that speaker is not in the cast.
     pub fn reopen(&self, conversation: Conversation, text: Option<String>) -> Option<Effects> {
-        let from = self.world().named(conversation.participants.first()?)?;
+        let from = self
+            .world()
+            .character_named(conversation.participants.first()?)?;
         Some(self.opening_effects(conversation, from, text))
     }
 

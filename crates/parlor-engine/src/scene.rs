@@ -81,9 +81,10 @@ impl Scene {
     }
 
     fn to_prompt_line(&self, message: &Message) -> PromptLine {
-        match self.shows_feelings {
-            true => prompt_line(message),
-            false => line_with_sentiment(message, message.sentiment),
+        if self.shows_feelings {
+            prompt_line(message)
+        } else {
+            line_with_sentiment(message, message.sentiment)
         }
     }
 }

@@ -9,8 +9,8 @@ use crate::questions::{
 /// Measures a text in tokens.
 type TextSize = fn(&str) -> usize;
 
-/// Returns a placeholder that is at least as large as a text of `tokens` tokens, however far both are shortened: each of
-/// its characters is a token, and it has no space at which it could end early.
+/// Returns a placeholder that is at least as large as a text of `tokens` tokens, however far both are shortened: each
+/// of its characters is a token, and it has no space at which it could end early.
 fn filler(tokens: Option<usize>) -> String {
     "9".repeat(tokens.unwrap_or(0))
 }

@@ -1,6 +1,6 @@
 //! Counts of replies that could not be used.
 
-use parlor_model::text::grouped;
+use parlor_model::text::with_thousands_separators;
 use serde::Serialize;
 
 /// Two conditions have lost different shares of their replies if the shares are this far apart.
@@ -39,7 +39,11 @@ impl ReplyTally {
 
     /// The missing replies out of all that were asked for, such as `73 of 160`.
     pub(crate) fn in_words(self) -> String {
-        format!("{} of {}", grouped(self.missing()), grouped(self.asked))
+        format!(
+            "{} of {}",
+            with_thousands_separators(self.missing()),
+            with_thousands_separators(self.asked)
+        )
     }
 
     /// Whether both tallies have replies, and their missing shares are at least [`SHARE_GAP_MIN`] apart.

@@ -63,7 +63,7 @@ pub(super) fn axes(
         }
         for (index, value) in values.iter().enumerate().take(CONDITIONS_MAX) {
             let changed_json = with_setting(json.clone(), &pointer, value);
-            for (message, help) in form.rehearse(changed_json, schema) {
+            for (message, help) in form.problems_with(changed_json, schema) {
                 form.blame(&format!("{sweep_pointer}/{index}"), message, help);
                 is_valid = false;
             }

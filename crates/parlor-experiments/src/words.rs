@@ -63,8 +63,8 @@ impl CrowdWords {
         self.settings.dialect.is_some() || self.texts_on(topic).is_some()
     }
 
-    /// Draws a text near the post's stance if possible, otherwise one of the `author_texts`, and otherwise any text on the
-    /// topic.
+    /// Draws a text near the post's stance if possible, otherwise one of the `author_texts`, and otherwise any text on
+    /// the topic.
     pub(crate) fn draw(
         &self,
         author_texts: &[Arc<str>],

@@ -29,7 +29,7 @@ use parlor_model::talks::plot::FactPoster;
 use parlor_model::talks::talk::Talk;
 use parlor_ports::accounts::AccountStore;
 use parlor_ports::catalogue::CatalogueListing;
-use parlor_ports::keys::{KEY_SIGN, KeyRecord};
+use parlor_ports::keys::{KEY_TAG, KeyRecord};
 use parlor_services::talk::error::TalkError;
 use parlor_talks::CastView;
 use parlor_world::{Access, Character, World};
@@ -131,11 +131,11 @@ impl Viewer {
         auth: &Auth,
         world: &World,
     ) -> Result<Self, Problem> {
-        let Some(secret) = bearer(headers).filter(|secret| secret.starts_with(KEY_SIGN)) else {
+        let Some(secret) = bearer(headers).filter(|secret| secret.starts_with(KEY_TAG)) else {
             return Ok(self);
         };
         let key = auth.key(secret).await?;
-        if key.signs_in && key.is_for(&world.name) {
+        if key.can_sign_people_in && key.opens_world(&world.name) {
             return Ok(Self {
                 identity: Identity::Key(key),
                 ..self
@@ -277,7 +277,7 @@ impl Viewer {
         world.access == Access::Open
             || match &self.identity {
                 Identity::Person { is_admin, .. } => *is_admin,
-                Identity::Key(key) => key.is_for(&world.name),
+                Identity::Key(key) => key.opens_world(&world.name),
                 Identity::Nobody(_) => false,
             }
     }
@@ -286,7 +286,7 @@ impl Viewer {
     pub(crate) fn as_poster(&self) -> FactPoster {
         match &self.identity {
             Identity::Person { is_admin: true, .. } => FactPoster::Game,
-            Identity::Key(key) if key.signs_in => FactPoster::Game,
+            Identity::Key(key) if key.can_sign_people_in => FactPoster::Game,
             _ if self.operator_check.is_ok() => FactPoster::Operator,
             _ => FactPoster::Visitor,
         }

@@ -72,7 +72,7 @@ pub(crate) fn header_text(headers: &HeaderMap, name: impl AsHeaderName) -> Optio
 }
 
 pub(crate) fn parse_json(bytes: &[u8]) -> Result<Value, Problem> {
-    JsonExtent::of_tree(bytes.len())
+    JsonExtent::for_text_size(bytes.len())
         .check(bytes)
         .map_err(|excess| {
             let detail =

@@ -559,11 +559,14 @@ pub(crate) struct StorylinePart {
 
 impl From<model::Move> for Move {
     fn from(movement: model::Move) -> Self {
-        let storyline = movement.incident.part_of().map(|storyline| StorylinePart {
-            title: storyline.title.clone(),
-            part: storyline.part,
-            parts: storyline.parts,
-        });
+        let storyline = movement
+            .incident
+            .current_storyline()
+            .map(|storyline| StorylinePart {
+                title: storyline.title.clone(),
+                part: storyline.part,
+                parts: storyline.parts,
+            });
         Self {
             id: movement.id.0,
             world: movement.world.to_string(),

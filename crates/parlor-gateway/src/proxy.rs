@@ -122,8 +122,8 @@ impl HttpProxy {
 
         let mut headers = copy_headers(&parts.headers, &REQUEST_HEADERS);
         headers.extend(extra_headers);
-        if let Some(span) = ActiveSpan::now()
-            && let Ok(traceparent) = HeaderValue::from_str(&span.place().to_string())
+        if let Some(span) = ActiveSpan::current()
+            && let Ok(traceparent) = HeaderValue::from_str(&span.context().to_string())
         {
             headers.insert(TRACEPARENT, traceparent);
         }

@@ -285,7 +285,10 @@ impl AppState {
             return Err(unknown());
         };
         // A store can hold the conversations of worlds that this server does not show.
-        let world = self.worlds.open(&conversation.world).ok_or_else(unknown)?;
+        let world = self
+            .worlds
+            .get_open(&conversation.world)
+            .ok_or_else(unknown)?;
 
         let may_look = match (conversation.kind, viewer.account()) {
             // Only companions talk in groups, and only their owner may read what they say.
@@ -311,7 +314,7 @@ impl AppState {
         may_know: impl Fn(&World) -> bool,
     ) -> Result<(), Problem> {
         if let Some((world_name, month)) = self.store.archived_in(id.0).await?
-            && let Some(world) = self.worlds.open(&world_name)
+            && let Some(world) = self.worlds.get_open(&world_name)
             && may_know(&world)
         {
             return Err(crate::removed::archived(id, month));

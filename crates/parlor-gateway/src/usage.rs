@@ -259,7 +259,7 @@ async fn read_budget(
         day,
     };
     let spent = store.spent(&key).await?;
-    let (calls_left, tokens_left) = limits.left(spent);
+    let (calls_left, tokens_left) = limits.remaining(spent);
     let calls = Share {
         spent: spent.calls,
         max: limits.calls_max,
@@ -309,7 +309,7 @@ pub async fn report(
     }
 
     let mut server_budget = None;
-    if !server_limits.is_none() {
+    if !server_limits.is_unlimited() {
         let (calls, tokens) =
             read_budget(store, None, BudgetPart::Lines, filter.today, server_limits).await?;
         server_budget = Some(ServerBudget { calls, tokens });
@@ -320,8 +320,8 @@ pub async fn report(
         .into_iter()
         .partition(|entry| !entry.model.is_empty());
     let crisis_help = crisis_entries.iter().map(|entry| CrisisHelpShown {
-        day: entry.of.day,
-        world: entry.of.world.to_string(),
+        day: entry.budget_day.day,
+        world: entry.budget_day.world.to_string(),
         times: entry.usage.crisis_help,
     });
 
@@ -348,13 +348,13 @@ impl DayUsage {
     fn of(entry: UsageEntry) -> Self {
         let usage = entry.usage;
         Self {
-            day: entry.of.day,
-            world: entry.of.world.to_string(),
+            day: entry.budget_day.day,
+            world: entry.budget_day.world.to_string(),
             model: entry.model,
             calls: usage.calls,
             replies: usage.latency.count(),
-            tokens_in: usage.tokens.read,
-            tokens_out: usage.tokens.written,
+            tokens_in: usage.tokens.input,
+            tokens_out: usage.tokens.output,
             tokens_cached: usage.tokens.cached,
             tokens_cache_written: usage.tokens.cache_written,
             tokens_reasoning: usage.tokens.reasoning,

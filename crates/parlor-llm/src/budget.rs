@@ -302,7 +302,7 @@ impl DailyBudget {
         let spent = self
             .with_retries("read what is spent", || self.store.spent(&key))
             .await?;
-        let (calls_left, _) = self.limits().left(spent);
+        let (calls_left, _) = self.limits().remaining(spent);
         let needed_now = UsageAmount {
             calls: missing.calls.min(calls_left.unwrap_or(u64::MAX)),
             tokens: missing.tokens,

@@ -219,7 +219,7 @@ struct CallSpan {
 impl CallSpan {
     fn begin(number: u64, request: &ModelRequest) -> Option<Self> {
         let tracer = trace::tracer()?;
-        let context = ActiveSpan::now()?.place();
+        let context = ActiveSpan::current()?.context();
         tracer.wants(context.trace).then(|| Self {
             tracer,
             context,
@@ -235,21 +235,21 @@ impl CallSpan {
 
     fn end(self, named: &NamedModel, result: &Result<Completion, ModelError>, took: Duration) {
         let model = named.model();
-        let id = trace::within_id(self.context.span, self.number);
+        let id = trace::child_span_id(self.context.span, self.number);
         let span = Span::new(
             self.context,
             id,
             SpanKind::Client,
             format!("{} {model}", self.operation),
         )
-        .at(self.began, took)
-        .with("gen_ai.operation.name", self.operation)
-        .with("gen_ai.provider.name", named.provider().convention())
-        .with("gen_ai.request.model", model);
+        .with_timing(self.began, took)
+        .with_attribute("gen_ai.operation.name", self.operation)
+        .with_attribute("gen_ai.provider.name", named.provider().telemetry_name())
+        .with_attribute("gen_ai.request.model", model);
         let span = match result {
             Ok(reply) => span
-                .with("gen_ai.usage.input_tokens", reply.spent.read)
-                .with("gen_ai.usage.output_tokens", reply.spent.written),
+                .with_attribute("gen_ai.usage.input_tokens", reply.spent.input)
+                .with_attribute("gen_ai.usage.output_tokens", reply.spent.output),
             Err(error) => span.failed(error.kind.as_str(), error.kind.as_str()),
         };
         self.tracer.record(span);

@@ -135,7 +135,7 @@ impl ReportedContext {
                 return ollama_context(&shown);
             }
             // OpenAI itself reports the size nowhere.
-            Provider::OpenAi if model.is_at_home() => None,
+            Provider::OpenAi if model.is_at_default_address() => None,
             Provider::OpenAi => self.ask_compatible(model, entry, http, options).await,
         };
         Some(ContextSize {

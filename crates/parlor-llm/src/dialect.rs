@@ -650,7 +650,7 @@ fn choose_model(
     models: &Models,
 ) -> Result<ModelChoice, ModelRefusal> {
     let spec = match model_name {
-        Some(model_name) => models.named(model_name)?,
+        Some(model_name) => models.parse_allowed(model_name)?,
         None => models.default_spec().clone(),
     };
     if spec.is_none() {

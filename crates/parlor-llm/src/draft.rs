@@ -85,7 +85,7 @@ impl<'a> LineDraft<'a> {
 }
 
 impl ReplySink for LineDraft<'_> {
-    fn take(&mut self, piece: &str) -> ControlFlow<()> {
+    fn receive(&mut self, piece: &str) -> ControlFlow<()> {
         let is_watcher_waiting = self.watcher.is_some() && self.stream.shown().is_empty();
         if is_watcher_waiting {
             let began = self.began.get_or_insert_with(Instant::now);

@@ -83,7 +83,7 @@ impl ProviderKey {
 
     /// Replaces every word of a provider's `text` that echoes this key with `***`, whether the word has the whole key,
     /// a part of it, or the key masked in the middle.
-    pub fn hidden_in(&self, text: &str) -> String {
+    pub fn redact_in(&self, text: &str) -> String {
         let length = ECHO_CHARS_MIN.min(self.0.len());
         // A key is ASCII, so it can be cut anywhere.
         let pieces = (0..=self.0.len() - length).map(|start| &self.0[start..start + length]);
@@ -290,7 +290,7 @@ impl ProviderKeys {
 
         let uses_default_workspace = model.provider() == Provider::Anthropic
             && self.of(model).is_some()
-            && (model.is_at_home() || !self.has_endpoint(model));
+            && (model.is_at_default_address() || !self.has_endpoint(model));
         if uses_default_workspace {
             self.workspace.as_ref()
         } else {
@@ -410,7 +410,7 @@ mod tests {
         for echo in ["'sk-proj-Zebra0123456789'.", "Zebra012…", "sk-***6789"] {
             let said = format!("Incorrect key: {echo} Try again.");
 
-            assert_eq!(key.hidden_in(&said), "Incorrect key: *** Try again.");
+            assert_eq!(key.redact_in(&said), "Incorrect key: *** Try again.");
         }
     }
 

@@ -45,7 +45,7 @@ impl ListEntry {
         age_max: Duration,
     ) -> Arc<Value> {
         // Only servers that imitate OpenAI's API put these details into their lists.
-        if model.provider() != Provider::OpenAi || model.is_at_home() {
+        if model.provider() != Provider::OpenAi || model.is_at_default_address() {
             return Arc::default();
         }
 

@@ -125,13 +125,19 @@ impl UsageMeter {
 
         let entries: Vec<_> = counts
             .into_iter()
-            .map(|((of, model), usage)| UsageEntry { of, model, usage })
+            .map(|((of, model), usage)| UsageEntry {
+                budget_day: of,
+                model,
+                usage,
+            })
             .collect();
         let result = self.store.add_usage(&entries).await;
         if result.is_err() {
             // Put the counts back, so that the next flush writes them.
             for entry in entries {
-                self.count(entry.of, &entry.model, |usage| usage.add(&entry.usage));
+                self.count(entry.budget_day, &entry.model, |usage| {
+                    usage.add(&entry.usage)
+                });
             }
         }
         result

@@ -267,10 +267,10 @@ struct CountingSink<'a> {
 }
 
 impl ReplySink for CountingSink<'_> {
-    fn take(&mut self, piece: &str) -> ControlFlow<()> {
+    fn receive(&mut self, piece: &str) -> ControlFlow<()> {
         let tokens = estimate(piece) as u64;
         self.progress.tokens.fetch_add(tokens, Ordering::Relaxed);
-        self.sink.take(piece)
+        self.sink.receive(piece)
     }
 
     fn restart(&mut self) -> bool {
@@ -340,7 +340,7 @@ impl MeteredCall<'_> {
         let spent = priced(price, calls, tokens);
         self.metered.count(day, |usage| {
             usage.calls += spent.calls;
-            if TokenPrice::charged(price, tokens).is_some() {
+            if TokenPrice::charged_micros(price, tokens).is_some() {
                 usage.priced_calls += spent.calls;
             }
             usage.tokens += spent.tokens;
@@ -388,14 +388,14 @@ impl Drop for MeteredCall<'_> {
 
 /// Caps each count at [`TOKENS_MAX`], and each partial count at the total that it is part of.
 fn capped(tokens: TokenCount) -> TokenCount {
-    let read = tokens.read.min(TOKENS_MAX);
-    let written = tokens.written.min(TOKENS_MAX);
+    let read = tokens.input.min(TOKENS_MAX);
+    let written = tokens.output.min(TOKENS_MAX);
     let cached = tokens.cached.min(read);
     TokenCount {
-        read,
+        input: read,
         cached,
         cache_written: tokens.cache_written.min(read - cached),
-        written,
+        output: written,
         reasoning: tokens.reasoning.min(written),
         ..tokens
     }

@@ -26,7 +26,7 @@ pub const OPENING: &str = "[The conversation so far:]";
 pub trait ReplySink: Send {
     /// Receives the next piece. [`ControlFlow::Break`] ends the call: the rest is not needed, so the provider can
     /// stop generating.
-    fn take(&mut self, piece: &str) -> ControlFlow<()>;
+    fn receive(&mut self, piece: &str) -> ControlFlow<()>;
 
     /// Called before the request is retried, which invalidates the pieces received so far. Returns false if someone
     /// has already seen some of them; the call then fails.
@@ -40,7 +40,7 @@ pub trait ReplySink: Send {
 pub(super) struct Unwatched;
 
 impl ReplySink for Unwatched {
-    fn take(&mut self, _: &str) -> ControlFlow<()> {
+    fn receive(&mut self, _: &str) -> ControlFlow<()> {
         ControlFlow::Continue(())
     }
 

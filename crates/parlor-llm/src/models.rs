@@ -172,7 +172,7 @@ impl Models {
     }
 
     /// Parses a model name from a world file and checks that the world may use it.
-    pub fn named(&self, text: &str) -> Result<ModelSpec, ModelRefusal> {
+    pub fn parse_allowed(&self, text: &str) -> Result<ModelSpec, ModelRefusal> {
         let spec: ModelSpec = text.parse()?;
         if let Some(named) = spec.named()
             && let Some(url) = named.url()

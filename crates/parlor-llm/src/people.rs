@@ -45,7 +45,11 @@ pub struct SpendingRules {
 impl SpendingRules {
     /// The most that a request for these tokens can cost.
     pub(super) fn spending_max(&self, model: &str, tokens: TokenCount) -> Spending {
-        priced(self.prices.get(model).map(TokenPrice::at_most), 1, tokens)
+        priced(
+            self.prices.get(model).map(TokenPrice::worst_case),
+            1,
+            tokens,
+        )
     }
 
     /// The longest reply that a person can pay for, after what is `taken` of their budget and a prompt of `tokens_in`.
@@ -83,7 +87,8 @@ pub(super) fn priced(price: Option<TokenPrice>, calls: u64, tokens: TokenCount) 
             ..tokens
         },
         // The cast loses no sign, because negative prices are refused.
-        cost_micros: TokenPrice::charged(price, tokens).map_or(0, |micros| micros.round() as u64),
+        cost_micros: TokenPrice::charged_micros(price, tokens)
+            .map_or(0, |micros| micros.round() as u64),
     }
 }
 
@@ -158,7 +163,7 @@ impl PersonLedger {
                 .person_usage(Some(account), day)
                 .await
                 .map_err(|error| ModelError::new(ModelFault::Unreachable, error))?;
-            if !limits.allow_memory(&usage) {
+            if !limits.allow_memory_calls(&usage) {
                 return Err(refusal(
                     "is spent for today (UTC) as far as summaries and embeddings go",
                 ));
@@ -209,7 +214,10 @@ impl PersonCall {
                 .reserve_for_person(wanted, ledger.rules.limits, now)
                 .await;
             match result.map_err(|error| ModelError::new(ModelFault::Unreachable, error))? {
-                ReserveResult::Reserved { id, taken } => {
+                ReserveResult::Reserved {
+                    id,
+                    already_committed: taken,
+                } => {
                     self.taken = taken;
                     self.reservation = Some(id);
                     return Ok(());

@@ -26,7 +26,7 @@ impl SaidBefore {
     /// The lines that the prompt's speaker remembers. With a person, only the speaker's own lines count.
     pub(super) fn of(prompt: &Prompt, speakers: &Speakers) -> Self {
         let mut addressees = prompt.to.iter().map(|name| name.as_str());
-        let last_speaker = prompt.heard().map(|line| line.from.as_str());
+        let last_speaker = prompt.line_to_answer().map(|line| line.from.as_str());
         let is_among_characters = addressees.all(|name| speakers.is_cast(name))
             && last_speaker.is_none_or(|name| speakers.is_cast(name));
 

@@ -57,7 +57,7 @@ impl Provider {
     }
 
     /// Its name in OpenTelemetry's conventions.
-    pub const fn convention(self) -> &'static str {
+    pub const fn telemetry_name(self) -> &'static str {
         match self {
             Self::Gemini => "gcp.gemini",
             other => other.as_str(),
@@ -201,7 +201,7 @@ impl NamedModel {
     }
 
     /// True at the provider's own address, whether or not the spec spells it out.
-    pub fn is_at_home(&self) -> bool {
+    pub fn is_at_default_address(&self) -> bool {
         self.base() == self.provider.default_base()
     }
 

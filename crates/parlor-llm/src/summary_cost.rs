@@ -52,7 +52,7 @@ pub(super) async fn estimate(
     SummaryCost {
         calls,
         tokens,
-        money: price.map(|price| price.tokens.micros(tokens) / 1e6),
+        money: price.map(|price| price.tokens.cost_in_micros(tokens) / 1e6),
         is_price_published: price.is_some_and(|price| price.is_published),
     }
 }

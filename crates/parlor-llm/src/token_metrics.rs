@@ -8,8 +8,8 @@ use parlor_telemetry::metric::{MODEL_TOKEN_PARTS, MODEL_TOKENS};
 pub(super) fn count(name: &str, spent: TokenCount) {
     let (provider, model) = name.split_once(':').unwrap_or_default();
     let counts = [
-        (MODEL_TOKENS, "direction", "in", spent.read),
-        (MODEL_TOKENS, "direction", "out", spent.written),
+        (MODEL_TOKENS, "direction", "in", spent.input),
+        (MODEL_TOKENS, "direction", "out", spent.output),
         (MODEL_TOKEN_PARTS, "part", "cached", spent.cached),
         (
             MODEL_TOKEN_PARTS,

@@ -40,9 +40,9 @@ pub(super) async fn estimate(
         tokens_in_max: limits.context_tokens_max,
         tokens_in,
         tokens_out,
-        cost: price.map(|price| price.tokens.micros(tokens) / 1e6),
+        cost: price.map(|price| price.tokens.cost_in_micros(tokens) / 1e6),
         check_tokens_in,
-        check_cost: price.map(|price| price.tokens.micros(check) / 1e6),
+        check_cost: price.map(|price| price.tokens.cost_in_micros(check) / 1e6),
         ignores_temperature: model.ignores_temperature().await
             || model.habits().refused_settings.contains(&"temperature"),
         is_price_published: price.is_some_and(|price| price.is_published),

@@ -101,8 +101,8 @@ impl MemoryChoice<'_> {
         // once.
         let relevant_tokens = self.budget.tokens.min(2 * self.budget.relevant_tokens);
         PromptMemories {
-            whole: self.whole_past(&past),
-            standing: self
+            all_lines: self.whole_past(&past),
+            constant_lines: self
                 .lines_within(standing, self.budget.tokens, |found| found.first_passage()),
             relevant: self.lines_within(relevant, relevant_tokens, |found| {
                 past.quote(found, self.cue)
@@ -138,7 +138,7 @@ impl MemoryChoice<'_> {
             );
 
         PromptMemories {
-            whole: self.lines_within(lines, usize::MAX / TOKEN_BYTES_MAX, |found| {
+            all_lines: self.lines_within(lines, usize::MAX / TOKEN_BYTES_MAX, |found| {
                 found.first_passage()
             }),
             ..self.chosen.take()
@@ -255,7 +255,7 @@ impl MemoryChoice<'_> {
             text,
             is_from_here: found.talk.id == self.in_sight.talk,
             is_narration: found.indexed.line.is_narration(),
-            deeds: found.indexed.line.changes.plot.deeds(),
+            deeds: found.indexed.line.changes.plot.describe_actions(),
         }
     }
 }

@@ -52,7 +52,7 @@ fn lines_with(character_index: usize, transcript: &ChatTranscript, name: &Name) 
     let between_them =
         latest_first(transcript)
             .take(SUMMARIZED_LINES_MAX)
-            .filter(|line| match line.by {
+            .filter(|line| match line.speaker {
                 TranscriptSpeaker::Character(speaker) => speaker == character_index,
                 TranscriptSpeaker::Person
                 | TranscriptSpeaker::Other

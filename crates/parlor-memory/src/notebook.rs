@@ -33,8 +33,8 @@ pub(crate) fn entries(
                 at: found.indexed.line.at,
                 talk: (!is_written).then_some(found.talk.id),
                 is_pinned: mark.is_some_and(|mark| mark.is_pinned),
-                is_by_them: found.is_by(person),
-                is_theirs: !is_written && found.indexed.line.account == Some(person),
+                is_by_person: found.is_by(person),
+                is_editable: !is_written && found.indexed.line.account == Some(person),
             })
     };
 
@@ -65,7 +65,7 @@ pub(crate) fn entries(
                 .into_iter()
                 .filter(|found| cue.is_in(&found.indexed.line.text))
                 .map(entry_of)
-                .filter(|entry| entry.is_theirs)
+                .filter(|entry| entry.is_editable)
                 .take(LISTED_LINES_MAX)
                 .collect()
         }

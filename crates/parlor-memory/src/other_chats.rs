@@ -40,7 +40,7 @@ impl OtherChats {
                 .await?
                 .into_iter()
                 .collect(),
-            own_name: account.and_then(|account| account.called()),
+            own_name: account.and_then(|account| account.chosen_name()),
         })
     }
 
@@ -64,7 +64,8 @@ impl OtherChats {
         time: DateTime<Utc>,
     ) -> (Option<Uuid>, Name) {
         let options = self.by_chat.get(&chat);
-        if let Some(earlier) = options.and_then(|options| options.earlier_personas.at(time)) {
+        if let Some(earlier) = options.and_then(|options| options.earlier_personas.persona_at(time))
+        {
             return (earlier.id, earlier.name.clone());
         }
         match options.and_then(|options| options.persona.as_ref()) {

@@ -200,7 +200,7 @@ impl<'a> MemoryReach<'a> {
                     .members
                     .iter()
                     .filter(|member| member.account != Some(account));
-                NamesInTalk::of(others.map(|member| member.name.as_str())).take(name)
+                NamesInTalk::of(others.map(|member| member.name.as_str())).reserve_name(name)
             });
         let is_current_name = here
             .person(account)

@@ -235,7 +235,7 @@ impl Summaries {
 
 /// The text of a line, followed by the actions that were taken with it.
 pub(crate) fn with_deeds(line: &TalkLine) -> String {
-    match line.changes.plot.deeds() {
+    match line.changes.plot.describe_actions() {
         Some(deeds) => format!("{} (Action taken: {deeds})", line.text),
         None => line.text.clone(),
     }

@@ -85,7 +85,10 @@ impl AnswerTrace {
 
         let mut keys = model.relevant_in_sight(prompt).await;
         keys.truncate(SHOWN_LINES_MAX);
-        let recall = AnswerRecall { of, keys };
+        let recall = AnswerRecall {
+            acquaintance: of,
+            keys,
+        };
         let result = self
             .parts
             .store()

@@ -40,7 +40,7 @@ pub struct TalkHistory {
     /// True if `lines` begin where the talk does, after its greeting.
     pub is_whole: bool,
     /// True if lines that were said aloud are left out, because a listener must not learn them.
-    pub lacks_unshared: bool,
+    pub omits_private_lines: bool,
     /// True if the prompt is only shown to somebody, so that no model must be asked to summarize for it.
     pub is_only_viewed: bool,
     /// The care that the answer must show, regardless of what `lines` contain.
@@ -111,7 +111,7 @@ impl TurnContext<'_> {
 
 /// A chat as its character sees it. `own_name` is the name of the owner's account.
 pub fn chat_for_prompts(mut chat: Talk, me: &Character, own_name: Option<&str>) -> Talk {
-    chat.name_owner(own_name);
+    chat.fill_in_owner_name(own_name);
     let name = me.name_in_talks();
     for member in &mut chat.members {
         if !member.is_person() {
@@ -135,7 +135,7 @@ pub fn character_at(
             .engine
             .rooms()?
             .character(room, member)?
-            .called(&member.name),
+            .with_name(&member.name),
     )
 }
 

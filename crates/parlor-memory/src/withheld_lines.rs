@@ -56,7 +56,7 @@ pub async fn withheld_reasons(
 
         for (reason, NamedTalkLine { line, .. }) in reasons.iter_mut().zip(lines) {
             if reason.is_none() && !line.changes.deleted && line.audience.contains(&member.seat) {
-                let is_private = has_model && hearers.lack_unshared(line);
+                let is_private = has_model && hearers.is_withheld_until_shared(line);
                 *reason = forgetting
                     .withholds(line, Some(reader), &playthrough)
                     .or(is_private.then_some(WithheldReason::Private));

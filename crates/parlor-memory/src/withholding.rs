@@ -149,9 +149,10 @@ impl<'a> EchoMarking<'a> {
                 could_see_words && !note.explain(answer)
             });
             for EchoingAnswer { line, .. } in &answers {
-                let mark = match stays_in_its_talk {
-                    true => NotebookMark::withholding_from_recall(line),
-                    false => NotebookMark::withholding(line),
+                let mark = if stays_in_its_talk {
+                    NotebookMark::withholding_from_recall(line)
+                } else {
+                    NotebookMark::withholding(line)
                 };
                 by_key.insert(mark.key, mark);
                 hearers.extend(

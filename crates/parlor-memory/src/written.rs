@@ -55,7 +55,7 @@ pub(crate) fn written_index(
 
 fn as_line(person: Uuid, key: LineKey, at: DateTime<Utc>, text: &str) -> TalkLine {
     TalkLine {
-        id: key.id_at(at),
+        id: key.line_id(at),
         order: 1,
         seat: PERSON_SEAT,
         role: SpeakerRole::User,

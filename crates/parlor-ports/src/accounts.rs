@@ -33,7 +33,7 @@ pub const GRANTS_MAX: u32 = 100;
 /// How many of a person's most recent sign-in networks are remembered.
 pub const NETWORKS_MAX: u32 = 20;
 /// Minimum time that a grant stays in the list of ended grants. No access token lives longer.
-pub const ENDED_FOR: TimeDelta = TimeDelta::hours(1);
+pub const ENDED_GRANT_RETENTION: TimeDelta = TimeDelta::hours(1);
 /// A key that has not been republished for this long is forgotten.
 pub const KEY_SILENCE_MAX: TimeDelta = TimeDelta::days(1);
 /// Maximum number of public keys read; the most recently published are returned.
@@ -253,7 +253,7 @@ pub trait AccountStore: Send + Sync {
     async fn revoke_grants(&self, id: AccountId, which: GrantFilter) -> PortResult<u64>;
 
     /// The grants that have ended, in any way and in any process, since the call that returned `after`; with 0, all
-    /// that ended in the last [`ENDED_FOR`]. Some may be repeated, but none is missed.
+    /// that ended in the last [`ENDED_GRANT_RETENTION`]. Some may be repeated, but none is missed.
     async fn ended_grants(&self, after: u64) -> PortResult<EndedGrants>;
 
     /// Publishes or republishes a key; keys not published for [`KEY_SILENCE_MAX`] are forgotten.

@@ -26,7 +26,7 @@ impl Month {
     }
 
     /// How many of these times are in each month.
-    pub fn counts(times: impl IntoIterator<Item = DateTime<Utc>>) -> BTreeMap<Self, i64> {
+    pub fn count_by_month(times: impl IntoIterator<Item = DateTime<Utc>>) -> BTreeMap<Self, i64> {
         let mut counts = BTreeMap::new();
         for time in times {
             *counts.entry(Self::of(time)).or_default() += 1;
@@ -112,7 +112,7 @@ impl HistoryKind {
     }
 
     /// True if people request such items by id, so that the id of an archived item is remembered.
-    pub fn is_asked_by_id(self) -> bool {
+    pub fn is_requested_by_id(self) -> bool {
         matches!(self, Self::Conversations | Self::Posts)
     }
 }
@@ -146,16 +146,16 @@ pub enum HistoryChange {
 
 impl HistoryChange {
     /// How much each item adds to the number of items that have been removed from the store.
-    pub fn removed(self) -> i64 {
+    pub fn removed_delta(self) -> i64 {
         if self == Self::Restored { -1 } else { 1 }
     }
 
     /// How much each item adds to the number of items that are in archives.
-    pub fn archived(self) -> i64 {
+    pub fn archived_delta(self) -> i64 {
         if self == Self::Expired {
             0
         } else {
-            self.removed()
+            self.removed_delta()
         }
     }
 }

@@ -82,8 +82,8 @@ impl<R: Send + Sync + 'static, O: Send + 'static> Batcher<R, O> {
         }
     }
 
-    /// Takes the next batch of requests, with the senders for their outcomes. Drops the requests of callers that are gone,
-    /// so that they don't pile up while the store is unavailable.
+    /// Takes the next batch of requests, with the senders for their outcomes. Drops the requests of callers that are
+    /// gone, so that they don't pile up while the store is unavailable.
     fn take_batch(&self) -> (Vec<R>, Vec<OutcomeSender<O>>) {
         let mut waiting = self.waiting.lock();
         std::iter::from_fn(|| waiting.pop_front())

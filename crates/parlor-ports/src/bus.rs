@@ -27,7 +27,7 @@ pub struct BusCapabilities {
     /// Several processes can share it, so that roles can run separately.
     pub shared: bool,
     /// Inboxes can be created and removed for each conversation.
-    pub passing: bool,
+    pub has_transient_inboxes: bool,
 }
 
 /// An envelope and where it goes.
@@ -169,7 +169,7 @@ pub struct StoreIdentity {
     /// Created with the store; a backup has the same id.
     pub id: Uuid,
     /// The store ends with its process, and the next one has another id.
-    pub passing: bool,
+    pub is_ephemeral: bool,
 }
 
 /// How envelopes reach inboxes.

@@ -18,7 +18,7 @@ pub const CALL_TIME_MAX: Duration = Duration::from_millis(500);
 /// How many of a session's newest lines are kept.
 pub const LINES_MAX: u32 = 256;
 /// How long the lines of a session are kept after the latest was added.
-pub const LINES_KEPT: Duration = Duration::from_secs(60 * 60);
+pub const LINES_TTL: Duration = Duration::from_secs(60 * 60);
 
 /// What a cache can do, asked once at start.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -52,7 +52,7 @@ pub trait Cache: Send + Sync {
     fn capabilities(&self) -> CacheCapabilities;
 
     /// Adds lines of sessions, in any order. A line replaces an existing one with the same order. Only the newest
-    /// [`LINES_MAX`] of a session stay; all are kept for [`LINES_KEPT`] from now.
+    /// [`LINES_MAX`] of a session stay; all are kept for [`LINES_TTL`] from now.
     async fn add_lines(&self, lines: &BTreeMap<ConversationId, Vec<SessionLine>>)
     -> PortResult<()>;
 
@@ -68,7 +68,7 @@ pub trait Cache: Send + Sync {
     /// Forgets the lines and holders of these sessions.
     ///
     /// # Errors
-    /// Retryable if the cache is unavailable; lines may then stay for [`LINES_KEPT`].
+    /// Retryable if the cache is unavailable; lines may then stay for [`LINES_TTL`].
     async fn forget(&self, sessions: &[ConversationId]) -> PortResult<()>;
 
     /// Records that `holder` holds connections of these sessions, for `lease` from now unless renewed. A session may

@@ -17,7 +17,7 @@ pub struct CareContext {
     /// The person's stretch of care, which may have expired.
     pub stretch: Option<CareStretch>,
     /// What they said among the talk's latest [`SENTENCE_LINES_MAX`] lines, newest first.
-    pub earlier: Vec<String>,
+    pub earlier_lines: Vec<String>,
     /// For a chat: its current [`parlor_model::talks::talk::TalkOptions::is_story`], which any process may have changed.
     pub is_story: Option<bool>,
 }

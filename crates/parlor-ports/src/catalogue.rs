@@ -30,7 +30,7 @@ pub struct CatalogueEntry {
     pub owner: Option<Uuid>,
     /// True if the name is not reserved, and the address only among the owner's characters. Otherwise both are unique
     /// in the world's catalogue, ignoring the name's case.
-    pub is_apart: bool,
+    pub is_owner_scoped: bool,
     /// The card, as version 3 JSON.
     pub card: String,
     /// The picture's file.
@@ -56,12 +56,12 @@ pub struct CatalogueListing {
     pub name: String,
     /// See [`CatalogueEntry::owner`].
     pub owner: Option<Uuid>,
-    /// See [`CatalogueEntry::is_apart`].
-    pub is_apart: bool,
+    /// See [`CatalogueEntry::is_owner_scoped`].
+    pub is_owner_scoped: bool,
     /// The catalogue version produced by its latest change.
     pub version: u64,
     /// True when there is a picture.
-    pub picture: bool,
+    pub has_picture: bool,
     pub added_at: DateTime<Utc>,
     pub changed_at: DateTime<Utc>,
     /// True if an operator stored it, or if its owner is an administrator.
@@ -70,9 +70,9 @@ pub struct CatalogueListing {
 }
 
 impl CatalogueListing {
-    /// True if this entry's address is unavailable to a character with this `owner` and `is_apart`.
-    pub fn binds(&self, owner: Option<Uuid>, is_apart: bool) -> bool {
-        let are_both_shared = !self.is_apart && !is_apart;
+    /// True if this entry's address is unavailable to a character with this `owner` and `is_owner_scoped`.
+    pub fn blocks_address_for(&self, owner: Option<Uuid>, is_owner_scoped: bool) -> bool {
+        let are_both_shared = !self.is_owner_scoped && !is_owner_scoped;
         let has_same_owner = owner.is_some() && self.owner == owner;
         are_both_shared || has_same_owner
     }
@@ -88,7 +88,7 @@ pub struct KeptCard {
     /// The card's JSON.
     pub card: String,
     /// True when there is a picture.
-    pub picture: bool,
+    pub has_picture: bool,
 }
 
 /// How many earlier versions of a person's own character are kept.
@@ -113,7 +113,7 @@ pub struct OwnedCharacter {
     pub address: Slug,
     pub name: String,
     /// True when there is a picture.
-    pub picture: bool,
+    pub has_picture: bool,
 }
 
 /// Which existing character a new one may replace.
@@ -140,7 +140,7 @@ pub enum PutResult {
     /// There is no space; the sentence says why. Nothing changed.
     Full(String),
     /// The character to be replaced is gone or has changed, or the owner has no account. Nothing changed.
-    NoAccount,
+    StaleOrNoAccount,
 }
 
 /// Stores the catalogue's characters. A change is on disk when its call returns.
@@ -275,31 +275,31 @@ pub struct SlugHolder {
     pub name: String,
     /// See [`CatalogueEntry::address`].
     pub address: Slug,
-    /// See [`CatalogueEntry::is_apart`].
-    pub is_apart: bool,
+    /// See [`CatalogueEntry::is_owner_scoped`].
+    pub is_owner_scoped: bool,
     /// See [`KeptCard::version`].
     pub version: u64,
     /// See [`CatalogueEntry::owner`].
     pub owner: Option<Uuid>,
-    pub amount: CatalogueSize,
+    pub size: CatalogueSize,
 }
 
 /// What a store knows about a world's catalogue when it is asked to store a character.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PutContext {
     /// The existing character with the same slug.
-    pub before: Option<SlugHolder>,
+    pub existing: Option<SlugHolder>,
     /// Another character with the same name (ignoring case), unless one of the two is scoped to its owner.
     pub namesake: Option<Slug>,
     /// Another character that holds the same address, in a scope that this one shares.
-    pub neighbour: Option<Slug>,
+    pub address_holder: Option<Slug>,
     /// The total size of the world's other characters.
     pub others: CatalogueSize,
     /// The total size of the other characters in all worlds that count against a quota, with their earlier versions. The
     /// owner's earlier versions are left out, because they are deleted to make space. Zero if the character is exempt.
-    pub counted: CatalogueSize,
+    pub quota_total: CatalogueSize,
     /// The owner's part of that.
-    pub theirs: CatalogueSize,
+    pub owner_total: CatalogueSize,
 }
 
 impl PutContext {
@@ -310,9 +310,10 @@ impl PutContext {
         policy: ReplacePolicy,
         quota: &dyn QuotaRule,
     ) -> PutResult {
-        let existing = self.before.as_ref();
+        let existing = self.existing.as_ref();
         // A character can keep a name and address that others now have too, but cannot make them public.
-        let name_holder = existing.filter(|existing| entry.is_apart || !existing.is_apart);
+        let name_holder =
+            existing.filter(|existing| entry.is_owner_scoped || !existing.is_owner_scoped);
         let keeps_name = name_holder
             .is_some_and(|existing| existing.name.to_lowercase() == entry.name.to_lowercase());
         let keeps_address = name_holder.is_some_and(|existing| existing.address == entry.address);
@@ -320,7 +321,7 @@ impl PutContext {
         match policy {
             ReplacePolicy::Version(version) => {
                 let Some(replaced) = existing.filter(|existing| existing.version == version) else {
-                    return PutResult::NoAccount;
+                    return PutResult::StaleOrNoAccount;
                 };
                 if replaced.owner != entry.owner {
                     return PutResult::NotTheirs;
@@ -337,12 +338,12 @@ impl PutContext {
             return PutResult::NameTaken(namesake.clone());
         }
         let is_new = policy == ReplacePolicy::Nobody;
-        if (is_new && existing.is_some()) || (self.neighbour.is_some() && !keeps_address) {
+        if (is_new && existing.is_some()) || (self.address_holder.is_some() && !keeps_address) {
             return PutResult::SlugTaken;
         }
 
         let growth = CatalogueGrowth {
-            old_size: existing.map(|existing| existing.amount).unwrap_or_default(),
+            old_size: existing.map(|existing| existing.size).unwrap_or_default(),
             new_size: entry.size(),
         };
         match (quota.refusal(self, growth), existing) {

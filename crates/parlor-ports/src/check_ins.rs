@@ -12,8 +12,8 @@ use uuid::Uuid;
 /// A check-in that a person allows, and when it is next due.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct KeptCheckIn {
-    pub of: Acquaintance,
-    pub allowed: CheckIn,
+    pub acquaintance: Acquaintance,
+    pub check_in: CheckIn,
     /// When the character next writes.
     pub due_at: DateTime<Utc>,
 }

@@ -40,8 +40,8 @@ pub struct ConversationParticipant {
     pub name: String,
     /// What it thinks of the topic, -1.0 to 1.0.
     pub opinion: f64,
-    pub before: Mood,
-    pub after: Mood,
+    pub mood_before: Mood,
+    pub mood_after: Mood,
 }
 
 /// The details of a conversation among companions, apart from its lines.

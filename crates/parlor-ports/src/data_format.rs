@@ -4,7 +4,7 @@
 pub const DATA_FORMAT: u32 = 36;
 
 /// Says that a store comes from a later version, and what this one can open.
-pub fn too_new() -> String {
+pub fn too_new_message() -> String {
     format!(
         "its data format is newer than format {DATA_FORMAT}, the latest that Parlor {} can open",
         env!("CARGO_PKG_VERSION")
@@ -12,7 +12,7 @@ pub fn too_new() -> String {
 }
 
 /// Says that a store comes from an earlier version, and what this one needs.
-pub fn too_old() -> String {
+pub fn too_old_message() -> String {
     format!(
         "its data format is older than format {DATA_FORMAT}, which Parlor {} uses",
         env!("CARGO_PKG_VERSION")

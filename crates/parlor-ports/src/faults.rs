@@ -33,12 +33,12 @@ impl FaultSwitches {
     }
 
     /// Adds a fault, which begins after its delay.
-    pub fn plan(&self, fault: InjectedFault) {
-        let from = self.clock.now() + fault.after;
+    pub fn schedule(&self, fault: InjectedFault) {
+        let from = self.clock.now() + fault.starts_after;
         self.periods.lock().push(FaultPeriod {
             fault,
             from,
-            until: from + fault.lasts,
+            until: from + fault.duration,
             accumulated_share: 0.0,
         });
     }
@@ -59,13 +59,13 @@ impl FaultSwitches {
     }
 
     /// The fault of this kind, while it is on.
-    pub fn on(&self, kind: FaultKind) -> Option<InjectedFault> {
+    pub fn active_fault(&self, kind: FaultKind) -> Option<InjectedFault> {
         self.with_current(kind, |period| Some(period.fault))
     }
 
     /// The fault of this kind, if it hits the next message. This is not random: a share of 0.25 hits every fourth
     /// message.
-    pub fn hits(&self, kind: FaultKind) -> Option<InjectedFault> {
+    pub fn hit_next_message(&self, kind: FaultKind) -> Option<InjectedFault> {
         self.with_current(kind, |period| {
             period.accumulated_share += period.fault.share.unwrap_or(1.0);
             if period.accumulated_share < 1.0 {
@@ -80,8 +80,8 @@ impl FaultSwitches {
     ///
     /// # Errors
     /// Retryable while the disk-full fault is on.
-    pub fn disk(&self) -> PortResult<()> {
-        match self.on(FaultKind::DiskFull) {
+    pub fn check_disk(&self) -> PortResult<()> {
+        match self.active_fault(FaultKind::DiskFull) {
             Some(_) => Err(PortError::retryable(
                 "can't write",
                 "the disk is full (the fault 'disk-full' is switched on)",

@@ -29,7 +29,7 @@ pub enum PostResult {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum PostFilter {
     /// On this feed.
-    Of(Slug),
+    ByAuthor(Slug),
     /// By everybody that this one follows.
     FollowedBy(Slug),
     /// By anybody.

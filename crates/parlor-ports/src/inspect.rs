@@ -35,7 +35,7 @@ pub struct AnswerTiming {
 impl AnswerTiming {
     /// When a role received the event that this line answers.
     pub fn received_at(&self) -> Option<DateTime<Utc>> {
-        let processing_time = TimeDelta::from_std(self.latency?.in_hand()).ok()?;
+        let processing_time = TimeDelta::from_std(self.latency?.processing_time()).ok()?;
         self.created_at.checked_sub_signed(processing_time)
     }
 }

@@ -14,7 +14,7 @@ use std::fmt::{self, Write};
 use std::hint::black_box;
 
 /// What every key begins with.
-pub const KEY_SIGN: &str = "pk-";
+pub const KEY_TAG: &str = "pk-";
 /// Number of random bytes in a key: first the prefix's, then the secret's.
 pub const KEY_BYTES: usize = PREFIX_BYTES + SECRET_BYTES;
 /// The granularity with which a key's last use is recorded.
@@ -27,7 +27,7 @@ pub const KEY_NAME_CHARS_MAX: usize = 100;
 const PREFIX_BYTES: usize = 4;
 const SECRET_BYTES: usize = 32;
 /// Length of a prefix in characters, including `pk-`.
-const PREFIX_CHARS: usize = KEY_SIGN.len() + 2 * PREFIX_BYTES;
+const PREFIX_CHARS: usize = KEY_TAG.len() + 2 * PREFIX_BYTES;
 const KEY_CHARS: usize = PREFIX_CHARS + 1 + 2 * SECRET_BYTES;
 
 /// A full key, as its owner holds it. Cannot be printed or compared by accident.
@@ -37,7 +37,7 @@ pub struct ApiKey(String);
 impl ApiKey {
     /// Builds a key from these bytes, which must come from the system's source of randomness.
     pub fn of_random(bytes: [u8; KEY_BYTES]) -> Self {
-        let mut text = KEY_SIGN.to_owned();
+        let mut text = KEY_TAG.to_owned();
         for (index, byte) in bytes.iter().enumerate() {
             if index == PREFIX_BYTES {
                 text.push('-');
@@ -50,7 +50,7 @@ impl ApiKey {
 
     /// Parses a key; `None` if the text is malformed.
     pub fn parse(text: &str) -> Option<Self> {
-        let (prefix, secret) = text.strip_prefix(KEY_SIGN)?.split_once('-')?;
+        let (prefix, secret) = text.strip_prefix(KEY_TAG)?.split_once('-')?;
         let is_well_formed = text.len() == KEY_CHARS
             && prefix.len() == 2 * PREFIX_BYTES
             && prefix
@@ -114,7 +114,7 @@ pub struct KeyRecord {
     /// The worlds that it opens; empty: all.
     pub worlds: Vec<Slug>,
     /// True if its holder may sign people in: it is the key of an app's backend.
-    pub signs_in: bool,
+    pub can_sign_people_in: bool,
     pub created_at: DateTime<Utc>,
     pub expires_at: Option<DateTime<Utc>>,
     pub revoked_at: Option<DateTime<Utc>>,
@@ -124,17 +124,17 @@ pub struct KeyRecord {
 
 impl KeyRecord {
     /// True if it is neither revoked nor expired at `now`.
-    pub fn is_good(&self, now: DateTime<Utc>) -> bool {
+    pub fn is_valid_at(&self, now: DateTime<Utc>) -> bool {
         self.revoked_at.is_none() && self.expires_at.is_none_or(|at| now < at)
     }
 
     /// True when it is for this world.
-    pub fn is_for(&self, world: &Slug) -> bool {
+    pub fn opens_world(&self, world: &Slug) -> bool {
         self.worlds.is_empty() || self.worlds.contains(world)
     }
 
     /// True if its use at `now` should be recorded.
-    pub fn use_is_news(&self, now: DateTime<Utc>) -> bool {
+    pub fn should_record_use(&self, now: DateTime<Utc>) -> bool {
         self.last_used_at
             .is_none_or(|at| now - at >= USE_RECORDING_INTERVAL)
     }

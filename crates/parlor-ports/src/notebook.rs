@@ -64,8 +64,8 @@ impl NotebookMark {
             at: self.at,
             talk: self.talk,
             is_pinned: self.is_pinned,
-            is_by_them: true,
-            is_theirs: true,
+            is_by_person: true,
+            is_editable: true,
         })
     }
 }
@@ -74,7 +74,7 @@ impl NotebookMark {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct AnswerRecall {
     /// The person who asked, and the character who answered.
-    pub of: Acquaintance,
+    pub acquaintance: Acquaintance,
     pub keys: Vec<LineKey>,
 }
 
@@ -94,10 +94,7 @@ impl AnswerRecall {
             .iter()
             .map(|key| LineKey(Uuid::from_bytes(*key)))
             .collect();
-        Self {
-            of: acquaintance,
-            keys,
-        }
+        Self { acquaintance, keys }
     }
 }
 
@@ -150,9 +147,9 @@ pub struct NotebookEntry {
     pub talk: Option<ConversationId>,
     pub is_pinned: bool,
     /// True if the person said or wrote it.
-    pub is_by_them: bool,
+    pub is_by_person: bool,
     /// False if it was not said by, to or about the person, who therefore may not change it.
-    pub is_theirs: bool,
+    pub is_editable: bool,
 }
 
 /// Which entries are wanted.

@@ -70,7 +70,7 @@ impl PersonLimits {
     }
 
     /// True if the day's `usage` leaves something for summaries and embeddings, which together get an extra tenth.
-    pub fn allow_memory(self, usage: &[PersonUsage]) -> bool {
+    pub fn allow_memory_calls(self, usage: &[PersonUsage]) -> bool {
         let tokens: u64 = usage.iter().map(|used| used.for_memory.tokens).sum();
         let cost: u64 = usage.iter().map(|used| used.for_memory.cost_micros).sum();
         self.tokens_max
@@ -119,7 +119,7 @@ pub enum ReserveResult {
     Reserved {
         id: Uuid,
         /// What had already been spent or reserved for other calls. Only the total of the tokens and the cost are set.
-        taken: Spending,
+        already_committed: Spending,
     },
     /// Calls under way may need all that is left.
     HeldByOthers,

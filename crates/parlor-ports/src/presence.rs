@@ -149,7 +149,7 @@ pub struct RoleRecord {
     pub ended: bool,
     /// When its supervisor last looked after it; `None`: it has none.
     pub supervised_at: Option<DateTime<Utc>>,
-    pub wanted: DesiredState,
+    pub desired_state: DesiredState,
 }
 
 impl RoleRecord {
@@ -158,7 +158,7 @@ impl RoleRecord {
         let silent_for = self.seen_at.map_or(TimeDelta::MAX, |at| now - at);
         if !self.ended && silent_for <= LATE_AFTER {
             RoleStatus::Up
-        } else if self.wanted == DesiredState::Stopped && self.is_supervised(now) {
+        } else if self.desired_state == DesiredState::Stopped && self.is_supervised(now) {
             RoleStatus::Stopped
         // A role that has never reported counts as late, not as gone.
         } else if !self.ended && (silent_for <= GONE_AFTER || self.seen_at.is_none()) {
@@ -219,7 +219,7 @@ mod tests {
             seen_at: Some(now - TimeDelta::seconds(silent_seconds)),
             ended: false,
             supervised_at: Some(now),
-            wanted: DesiredState::Running,
+            desired_state: DesiredState::Running,
         };
         (record, now)
     }
@@ -241,7 +241,7 @@ mod tests {
         let (mut record, now) = record(0);
         record.ended = true;
         assert_eq!(record.status(now), RoleStatus::Gone);
-        record.wanted = DesiredState::Stopped;
+        record.desired_state = DesiredState::Stopped;
         assert_eq!(record.status(now), RoleStatus::Stopped);
         record.supervised_at = None;
         assert_eq!(record.status(now), RoleStatus::Gone);

@@ -148,7 +148,7 @@ pub fn reminder(request: &SceneRequest, record: &SceneRecord) -> Option<Reminder
         .map(Name::as_str)
         .chain([request.viewer.as_str()])
         .collect();
-    let words = Reminder::words_of(text, &present);
+    let words = Reminder::informative_words(text, &present);
     let company = conversation.others(&request.viewer);
     if words.is_empty() || company.is_empty() {
         return None;
@@ -158,9 +158,9 @@ pub fn reminder(request: &SceneRequest, record: &SceneRecord) -> Option<Reminder
     Some(Reminder {
         world: conversation.world.clone(),
         viewer: request.viewer.clone(),
-        with: company,
+        company,
         words,
-        known: remembered.map(|message| message.id).collect(),
+        remembered_ids: remembered.map(|message| message.id).collect(),
         at: record
             .message
             .as_ref()

@@ -77,7 +77,7 @@ impl TalkLineFilter {
     }
 
     /// The latest lines that somebody heard.
-    pub fn latest_of(talk: ConversationId, seat: SeatNumber, limit: u32) -> Self {
+    pub fn latest_heard_by(talk: ConversationId, seat: SeatNumber, limit: u32) -> Self {
         Self {
             heard_by: Some(seat),
             latest: true,

@@ -12,7 +12,7 @@ pub struct ServerReport {
 /// Something about a server that should be changed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ServerWarning {
-    pub what: String,
+    pub problem: String,
     pub remedy: String,
 }
 
@@ -37,7 +37,7 @@ impl ServerReport {
 
     pub fn warn(&mut self, problem: impl Into<String>, remedy: impl Into<String>) {
         self.warnings.push(ServerWarning {
-            what: problem.into(),
+            problem: problem.into(),
             remedy: remedy.into(),
         });
     }

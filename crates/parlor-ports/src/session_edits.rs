@@ -85,7 +85,7 @@ impl LineReplacement {
                 Some(Self {
                     session: talk.id,
                     line: SessionLine {
-                        care: LineCare::graver(copy.care.clone(), line.care.clone()),
+                        care: LineCare::combine(copy.care.clone(), line.care.clone()),
                         ..copy.edited(&edit)?
                     },
                     taken_back: Some(copy.text.clone()),

@@ -62,7 +62,7 @@ impl AppendResult {
 pub struct SessionFilter {
     pub owner: Uuid,
     /// Only those with one character, given as the slugs of its world and of itself.
-    pub with: Option<(Slug, Slug)>,
+    pub character: Option<(Slug, Slug)>,
 }
 
 /// Stores sessions. A change is on disk when its call returns.

@@ -175,7 +175,7 @@ pub struct ConversationFilter {
     /// Side threads of this one.
     pub parent: Option<ConversationId>,
     /// Of one of these worlds.
-    pub among: Option<Vec<Slug>>,
+    pub worlds: Option<Vec<Slug>>,
     /// With a participant of this display name.
     pub participant: Option<String>,
 }
@@ -231,7 +231,7 @@ pub struct Change {
     /// Where it is in the log: later changes have greater cursors.
     pub cursor: Cursor,
     pub world: Slug,
-    pub what: Happening,
+    pub happening: Happening,
 }
 
 #[derive(Debug, Clone, PartialEq)]
@@ -281,7 +281,7 @@ pub trait Changes: Send + Sync {
 pub const LIVE_VIEW_PATIENCE: Duration = Duration::from_secs(10);
 
 /// How long an idempotency key is remembered.
-pub const KEY_LIFE: TimeDelta = TimeDelta::days(1);
+pub const IDEMPOTENCY_KEY_LIFETIME: TimeDelta = TimeDelta::days(1);
 
 /// Administration of a store: its identity, migrations and health, and the commands of operators.
 #[async_trait]
@@ -350,7 +350,7 @@ pub trait StoreAdmin: Send + Sync {
     async fn is_paused(&self, world: &Slug) -> PortResult<bool>;
 
     /// Records that `key` was used for a request with this digest. Returns the digest it was first used with, which
-    /// equals `digest` for a new key or a repeated request. Keys older than [`KEY_LIFE`] are forgotten.
+    /// equals `digest` for a new key or a repeated request. Keys older than [`IDEMPOTENCY_KEY_LIFETIME`] are forgotten.
     async fn remember_key(&self, key: &str, digest: &str, now: DateTime<Utc>)
     -> PortResult<String>;
 

@@ -81,11 +81,11 @@ pub async fn for_each_talk(
 }
 
 /// Looks up the name of a talk's owner, if the talk lacks it.
-pub async fn name_owner(store: &dyn AccountStore, talk: &mut Talk) -> PortResult<()> {
+pub async fn fill_in_owner_name(store: &dyn AccountStore, talk: &mut Talk) -> PortResult<()> {
     if talk.lacks_owner_name()
         && let Some(account) = store.account(AccountId(talk.owner)).await?
     {
-        talk.name_owner(account.called().as_deref());
+        talk.fill_in_owner_name(account.chosen_name().as_deref());
     }
     Ok(())
 }

@@ -19,7 +19,7 @@
 use crate::error::PortError;
 use chrono::{DateTime, Utc};
 use parlor_model::EventId;
-pub use parlor_model::steps::trace::{SpanContext, made_id};
+pub use parlor_model::steps::trace::{SpanContext, creation_span_id};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 use uuid::Uuid;
@@ -81,8 +81,8 @@ pub struct Span {
     pub kind: SpanKind,
     /// A human-readable name, the same for all work of this kind.
     pub name: String,
-    pub began: DateTime<Utc>,
-    pub took: Duration,
+    pub started_at: DateTime<Utc>,
+    pub duration: Duration,
     /// Details of the work. Never message text.
     pub attributes: Vec<(&'static str, Value)>,
     pub error: Option<String>,
@@ -99,8 +99,8 @@ impl Span {
             parent: parent.span,
             kind,
             name: name.into(),
-            began: DateTime::UNIX_EPOCH,
-            took: Duration::ZERO,
+            started_at: DateTime::UNIX_EPOCH,
+            duration: Duration::ZERO,
             attributes: Vec::new(),
             error: None,
             link: None,
@@ -108,8 +108,8 @@ impl Span {
     }
 
     #[must_use]
-    pub fn at(mut self, started_at: DateTime<Utc>, duration: Duration) -> Self {
-        (self.began, self.took) = (started_at, duration);
+    pub fn with_timing(mut self, started_at: DateTime<Utc>, duration: Duration) -> Self {
+        (self.started_at, self.duration) = (started_at, duration);
         self
     }
 
@@ -117,7 +117,7 @@ impl Span {
     #[must_use]
     pub fn failed(mut self, kind: impl Into<Value>, reason: impl Into<String>) -> Self {
         self.error = Some(reason.into());
-        self.with("error.type", kind)
+        self.with_attribute("error.type", kind)
     }
 
     /// Marks the span as failed with a port error.
@@ -132,7 +132,7 @@ impl Span {
     }
 
     #[must_use]
-    pub fn with(mut self, name: &'static str, value: impl Into<Value>) -> Self {
+    pub fn with_attribute(mut self, name: &'static str, value: impl Into<Value>) -> Self {
         self.attributes.push((name, value.into()));
         self
     }
@@ -169,12 +169,12 @@ pub fn tracer() -> Option<&'static dyn Tracer> {
 }
 
 /// The id of the span in which an event was handled and had its effect.
-pub fn handled_id(event: EventId) -> u64 {
+pub fn handling_span_id(event: EventId) -> u64 {
     event.0.as_u64_pair().1.max(1)
 }
 
 /// The id of the `n`-th child of a span, or of another span told apart from it by `n`.
-pub fn within_id(span: u64, n: u64) -> u64 {
+pub fn child_span_id(span: u64, n: u64) -> u64 {
     // The finaliser of splitmix64 (Steele, Lea and Flood 2014).
     let mut z = span.wrapping_add(n.wrapping_add(1).wrapping_mul(0x9e37_79b9_7f4a_7c15));
     z = (z ^ (z >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
@@ -201,7 +201,7 @@ tokio::task_local! {
 
 impl ActiveSpan {
     /// A span in a known trace.
-    pub fn at(context: SpanContext) -> Self {
+    pub fn in_context(context: SpanContext) -> Self {
         Self(Arc::new(SpanState {
             span: context.span,
             trace: OnceLock::from(context.trace),
@@ -211,16 +211,16 @@ impl ActiveSpan {
 
     /// A span whose trace is not decided yet: it joins the conversation it starts, or else becomes a trace of its
     /// own.
-    pub fn open(fresh_id: Uuid) -> Self {
+    pub fn undecided(fresh_id: Uuid) -> Self {
         Self(Arc::new(SpanState {
-            span: handled_id(EventId(fresh_id)),
+            span: handling_span_id(EventId(fresh_id)),
             trace: OnceLock::new(),
             fallback_trace: fresh_id,
         }))
     }
 
     /// This span's trace id and span id. A span whose trace is still undecided gets one of its own from now on.
-    pub fn place(&self) -> SpanContext {
+    pub fn context(&self) -> SpanContext {
         SpanContext {
             trace: *self.0.trace.get_or_init(|| self.0.fallback_trace),
             span: self.0.span,
@@ -233,12 +233,12 @@ impl ActiveSpan {
     }
 
     /// The current task's active span.
-    pub fn now() -> Option<Self> {
+    pub fn current() -> Option<Self> {
         CURRENT_SPAN.try_with(Clone::clone).ok()
     }
 
     /// Runs `work` inside this span.
-    pub async fn during<F: Future>(self, work: F) -> F::Output {
+    pub async fn scope<F: Future>(self, work: F) -> F::Output {
         CURRENT_SPAN.scope(self, work).await
     }
 }
@@ -250,23 +250,23 @@ mod tests {
     #[tokio::test]
     async fn an_open_span_joins_only_the_first_trace() {
         let fresh = Uuid::from_u128(1);
-        let here = ActiveSpan::open(fresh);
+        let here = ActiveSpan::undecided(fresh);
         let conversation = Uuid::from_u128(2);
         let joined = here
             .clone()
-            .during(async { ActiveSpan::now().unwrap().join(conversation) })
+            .scope(async { ActiveSpan::current().unwrap().join(conversation) })
             .await;
 
         assert!(joined);
         assert!(!here.join(Uuid::from_u128(3)));
-        assert_eq!(here.place().trace, conversation);
-        assert!(ActiveSpan::now().is_none());
-        assert_eq!(ActiveSpan::open(fresh).place().trace, fresh);
+        assert_eq!(here.context().trace, conversation);
+        assert!(ActiveSpan::current().is_none());
+        assert_eq!(ActiveSpan::undecided(fresh).context().trace, fresh);
     }
 
     #[test]
     fn ids_within_a_span_differ() {
-        let mut ids: Vec<_> = (0..100).map(|n| within_id(7, n)).collect();
+        let mut ids: Vec<_> = (0..100).map(|n| child_span_id(7, n)).collect();
         ids.sort_unstable();
         ids.dedup();
         assert_eq!(ids.len(), 100);

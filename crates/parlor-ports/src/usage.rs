@@ -109,7 +109,7 @@ impl DailyLimits {
 
     /// The lower of each pair of limits.
     #[must_use]
-    pub fn within(self, other: Self) -> Self {
+    pub fn min(self, other: Self) -> Self {
         Self {
             calls_max: self.calls_max.into_iter().chain(other.calls_max).min(),
             tokens_max: self.tokens_max.into_iter().chain(other.tokens_max).min(),
@@ -124,12 +124,12 @@ impl DailyLimits {
     }
 
     /// True when nothing is limited.
-    pub fn is_none(self) -> bool {
+    pub fn is_unlimited(self) -> bool {
         self == Self::default()
     }
 
     /// The calls and tokens left after `spent`; `None` where there is no limit.
-    pub fn left(self, spent: UsageAmount) -> (Option<u64>, Option<u64>) {
+    pub fn remaining(self, spent: UsageAmount) -> (Option<u64>, Option<u64>) {
         (
             self.calls_max.map(|max| max.saturating_sub(spent.calls)),
             self.tokens_max.map(|max| max.saturating_sub(spent.tokens)),
@@ -285,8 +285,8 @@ impl Usage {
     pub fn counters(&self) -> Vec<(String, u64)> {
         let mut counters = vec![
             ("calls".to_owned(), self.calls),
-            ("tokens_in".to_owned(), self.tokens.read),
-            ("tokens_out".to_owned(), self.tokens.written),
+            ("tokens_in".to_owned(), self.tokens.input),
+            ("tokens_out".to_owned(), self.tokens.output),
             ("tokens_cached".to_owned(), self.tokens.cached),
             ("tokens_cache_written".to_owned(), self.tokens.cache_written),
             ("tokens_reasoning".to_owned(), self.tokens.reasoning),
@@ -312,8 +312,8 @@ impl Usage {
     pub fn set_counter(&mut self, name: &str, value: u64) {
         match name {
             "calls" => self.calls = value,
-            "tokens_in" => self.tokens.read = value,
-            "tokens_out" => self.tokens.written = value,
+            "tokens_in" => self.tokens.input = value,
+            "tokens_out" => self.tokens.output = value,
             "tokens_cached" => self.tokens.cached = value,
             "tokens_cache_written" => self.tokens.cache_written = value,
             "tokens_reasoning" => self.tokens.reasoning = value,
@@ -348,7 +348,7 @@ fn bucket_name(bucket: usize) -> String {
 /// The usage of one model by one world on one day.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct UsageEntry {
-    pub of: BudgetDay,
+    pub budget_day: BudgetDay,
     /// Provider and model: `gemini:gemini-3.5-flash-lite`.
     pub model: String,
     pub usage: Usage,
@@ -416,10 +416,10 @@ pub fn entries_of(
     for (budget_day, model, counter, value) in counters {
         let is_same_entry = entries
             .last()
-            .is_some_and(|last| last.of == budget_day && last.model == model);
+            .is_some_and(|last| last.budget_day == budget_day && last.model == model);
         if !is_same_entry {
             entries.push(UsageEntry {
-                of: budget_day,
+                budget_day,
                 model,
                 usage: Usage::default(),
             });

@@ -23,8 +23,11 @@ pub struct RecallCue {
 impl RecallCue {
     /// Ignores the names of those present, which occur too often to identify a line.
     pub fn new(said: &str, present: &[Name]) -> Self {
-        let names: Vec<_> = present.iter().flat_map(|name| words::query(name)).collect();
-        let words: Vec<_> = passages(said).flat_map(words::query).collect();
+        let names: Vec<_> = present
+            .iter()
+            .flat_map(|name| words::query_terms(name))
+            .collect();
+        let words: Vec<_> = passages(said).flat_map(words::query_terms).collect();
         let informative = words
             .iter()
             .rev()
@@ -83,7 +86,7 @@ impl RecallCue {
 
     /// Returns true if the cue contains any part of `name`.
     pub fn mentions(&self, name: &str) -> bool {
-        words::query(name)
+        words::query_terms(name)
             .into_iter()
             .any(|part| !is_filler(&part) && self.words.contains(&part))
     }

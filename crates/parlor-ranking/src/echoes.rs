@@ -312,8 +312,8 @@ impl<'a> EchoSearch<'a> {
         words
     }
 
-    /// Returns false if the word is given, or a line that prompts may still have used it before its source did. Otherwise
-    /// sets when a person first said it again.
+    /// Returns false if the word is given, or a line that prompts may still have used it before its source did.
+    /// Otherwise sets when a person first said it again.
     fn trace_other_uses(&self, word: &mut IntroducedWord<'_>) -> bool {
         if self.given.0.contains(&word.term) {
             return false;

@@ -148,7 +148,7 @@ impl LineIndex {
         // A term is counted for each ASCII separator, and for each letter of three bytes or more, which may be a term.
         let estimated_terms = text
             .bytes()
-            .filter(|byte| *byte >= 0xe0 || byte.is_ascii() && !byte.is_ascii_alphanumeric())
+            .filter(|byte| *byte >= 0xe0 || (byte.is_ascii() && !byte.is_ascii_alphanumeric()))
             .count();
         LINE_BYTES + text.len() + estimated_terms * size_of::<Posting>()
     }

@@ -63,7 +63,10 @@ pub(super) fn excerpt(text: &str, numbers: &[usize]) -> String {
 /// Removes the speakers' names from a passage. Otherwise an embedding model would rate all lines
 /// that address somebody by name as similar.
 pub fn text_to_embed(passage: &str, names: &[Name]) -> String {
-    let names: Vec<_> = names.iter().flat_map(|name| words::query(name)).collect();
+    let names: Vec<_> = names
+        .iter()
+        .flat_map(|name| words::query_terms(name))
+        .collect();
 
     let mut text = String::new();
     let mut copied_until = 0;

@@ -38,15 +38,15 @@ pub(super) fn is_respelling(before: &str, after: &str) -> bool {
     let before = folded_words(before);
     let after = folded_words(after);
     before.concat() == after.concat()
-        || before.len() == after.len()
+        || (before.len() == after.len()
             && before
                 .iter()
                 .zip(&after)
-                .all(|(old, new)| is_same_word(old, new))
+                .all(|(old, new)| is_same_word(old, new)))
 }
 
 fn is_same_word(old: &str, new: &str) -> bool {
-    old == new || !is_common(old, Commonness::Everyday) && is_slip(old, new)
+    old == new || (!is_common(old, Commonness::Everyday) && is_slip(old, new))
 }
 
 /// The words that occur more often in `words` than in `others`.

@@ -82,9 +82,10 @@ static PHRASES: LazyLock<SubjectPhrases> = LazyLock::new(|| {
 
 /// Builds the pattern that finds a phrase in folded words which have a space on either side.
 fn pattern(phrase: &str) -> String {
-    let words = match phrase.starts_with(is_dense) {
-        true => words::query(phrase),
-        false => folded_words(phrase),
+    let words = if phrase.starts_with(is_dense) {
+        words::query_terms(phrase)
+    } else {
+        folded_words(phrase)
     };
     let end = if phrase.ends_with('*') { "" } else { " " };
     format!(" {}{end}", words.join(" "))

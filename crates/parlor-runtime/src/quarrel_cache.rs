@@ -147,7 +147,7 @@ impl QuarrelCache {
 fn is_remembered(world: &World, cause: &Message) -> bool {
     cause.to.iter().chain([&cause.from]).all(|name| {
         world
-            .named(name)
+            .character_named(name)
             .is_some_and(|character| world.may_remember(character, cause))
     })
 }

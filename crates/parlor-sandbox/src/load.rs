@@ -143,7 +143,7 @@ pub async fn count(store: &dyn Store, world: &Slug) -> anyhow::Result<Counts> {
         for conversation in &page.items {
             counts.conversations += 1;
             counts.active += u64::from(conversation.is_active());
-            counts.lines_counted += u64::from(conversation.lines());
+            counts.lines_counted += u64::from(conversation.line_count());
         }
         after = page.next;
         if after.is_none() {

@@ -116,7 +116,7 @@ fn characters(
     let mut inboxes = Vec::with_capacity(options.acts_for.len());
     for name in &options.acts_for {
         let character = world
-            .named(name)
+            .character_named(name)
             .with_context(|| format!("there is no '{name}' in the world '{}'", world.name))?;
         let inbox = world.inbox_of(character);
         if !inboxes.contains(&inbox) {

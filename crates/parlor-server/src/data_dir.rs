@@ -36,7 +36,7 @@ pub fn make(dir: &Path) -> anyhow::Result<()> {
     {
         let remedy = if is_shared {
             "choose one for Parlor alone with --data-dir".to_owned()
-        } else if container::is_inside() {
+        } else if container::is_in_container() {
             "on the host, run  chmod 700  on the directory that is mounted there, or for a volume  \
              docker run --rm -v VOLUME:/data busybox chmod 700 /data"
                 .to_owned()

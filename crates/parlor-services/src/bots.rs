@@ -238,7 +238,7 @@ impl From<Post> for ListedPost {
             author: post.author.to_string(),
             kind: post.kind,
             text: message.text,
-            about: post.about.map(|about| about.0),
+            about: post.target.map(|about| about.0),
             heard_from: message.heard_from.into_iter().next_back().map(Into::into),
             sentiment: message.sentiment,
             likes: post.likes,

@@ -70,14 +70,15 @@ pub struct JoinResult {
 /// What the summaries of an imported chat will take.
 #[derive(Debug, Clone, Copy, Default, PartialEq)]
 pub struct ImportCost {
-    /// The cost of summarizing what its characters know of the person, which is brought up to date in any talk with them.
+    /// The cost of summarizing what its characters know of the person, which is brought up to date in any talk with
+    /// them.
     pub memory: SummaryCost,
     /// The cost of summarizing its story so far, which happens only if the imported talk is continued.
     pub story: SummaryCost,
 }
 
-/// What chats need beyond [`TalkPort`]. Every process that accepts lines has this port, so it also counts lines for the rate
-/// limit.
+/// What chats need beyond [`TalkPort`]. Every process that accepts lines has this port, so it also counts lines for the
+/// rate limit.
 #[async_trait]
 pub trait Chat: TalkPort {
     /// Joins a session, which is active from then on.
@@ -125,5 +126,5 @@ pub trait Courier: Send + Sync {
     ///
     /// # Errors
     /// Retryable if the holder can't be reached; some updates may have been delivered.
-    async fn hand(&self, to: &SessionHolder, pushes: Vec<SessionPush>) -> PortResult<()>;
+    async fn deliver(&self, to: &SessionHolder, pushes: Vec<SessionPush>) -> PortResult<()>;
 }

@@ -249,8 +249,8 @@ pub trait ChatModel: Send + Sync {
         false
     }
 
-    /// For how much longer the speaker's model needs its cache for somebody's talk. A call that can wait would push that talk
-    /// out of the cache during this time.
+    /// For how much longer the speaker's model needs its cache for somebody's talk. A call that can wait would push
+    /// that talk out of the cache during this time.
     fn cache_needed_for(&self, _speaker: &Character) -> Option<Duration> {
         None
     }

@@ -39,7 +39,8 @@ pub struct JoinedTalk {
 /// A member's command about the seats of a room.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum RoomCommand {
-    /// A character (by name, slug or seat), or else the member themselves, becomes present in the room (`true`) or leaves it.
+    /// A character (by name, slug or seat), or else the member themselves, becomes present in the room (`true`) or
+    /// leaves it.
     SetPresent(Option<String>, bool),
     /// Adds a character; only for the owner.
     Bring(RoomCharacter, Name),

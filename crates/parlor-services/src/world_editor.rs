@@ -69,7 +69,8 @@ pub struct WorldUpload {
     pub bytes: Vec<u8>,
     /// If it is not given, the name is that of the world with the same uid, or else the one in the file.
     pub name: Option<String>,
-    /// If this is `None`, a world that the server has lost replaces its earlier self, and any other becomes a separate world.
+    /// If this is `None`, a world that the server has lost replaces its earlier self, and any other becomes a separate
+    /// world.
     pub if_taken: Option<IfNameTaken>,
 }
 
@@ -93,7 +94,7 @@ pub struct TakenWorldName {
     /// True if the upload has that world's uid.
     pub is_same: bool,
     /// What the store has for it, as a list in words.
-    pub waiting: String,
+    pub stored_data: String,
     /// What replacing it would do, or why it can't be replaced.
     pub replacing: Result<Vec<EditConsequence>, String>,
 }
@@ -226,7 +227,7 @@ pub enum EditorError {
     EditedSinceDraft,
     #[error(
         "this server has or had a world '{}', for which the store has {}: replace it, or put the upload beside it",
-        .0.name, .0.waiting
+        .0.name, .0.stored_data
     )]
     Taken(Box<TakenWorldName>),
     #[error("drafting needs a language model: connect one, or start from the template")]

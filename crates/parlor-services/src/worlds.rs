@@ -69,13 +69,13 @@ impl Worlds {
     }
 
     /// The world with this name if it is open, and not just a placeholder. This opens nothing.
-    pub fn open(&self, name: &Slug) -> Option<Arc<World>> {
+    pub fn get_open(&self, name: &Slug) -> Option<Arc<World>> {
         self.get(name).filter(|world| !world.is_placeholder())
     }
 
     /// The world in which this talk can go on, unless it has to wait for a closed one.
     pub fn hosting(&self, talk: &Talk) -> Option<Arc<World>> {
-        self.get(&talk.world).filter(|world| world.hosts(talk))
+        self.get(&talk.world).filter(|world| world.can_host(talk))
     }
 
     /// The home of people's characters that have no other.

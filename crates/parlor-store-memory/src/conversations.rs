@@ -126,8 +126,8 @@ impl EphemeralConversations {
         Some((entry.world, conversation.clone()))
     }
 
-    /// Adds a line at this log position. Returns `None` if its conversation is unknown, or if the placement is `Once` and
-    /// the line is already there.
+    /// Adds a line at this log position. Returns `None` if its conversation is unknown, or if the placement is `Once`
+    /// and the line is already there.
     pub(crate) fn add_line(
         &mut self,
         new: &NewMessage,

@@ -150,7 +150,7 @@ impl EphemeralStore {
             .filter(|(_, post)| post.world == world);
         let positions: Vec<u64> = match filter {
             PostFilter::All => in_world.map(|(seq, _)| *seq).take(limit_plus_one).collect(),
-            PostFilter::Of(author) => feeds
+            PostFilter::ByAuthor(author) => feeds
                 .positions_by_author(world, author, before)
                 .take(limit_plus_one)
                 .collect(),
@@ -241,7 +241,7 @@ impl EphemeralState {
             world,
             author: post.author,
             kind: post.kind,
-            about: post.about,
+            about: post.target,
             likes: HashSet::new(),
             replies: 0,
             reposts: 0,
@@ -259,7 +259,7 @@ impl EphemeralState {
             author: stored.author.clone(),
             message: stored.line.message.clone(),
             kind: stored.kind,
-            about: stored.about,
+            target: stored.about,
             likes: saturating_u32(source_of_counts.likes.len()),
             replies: source_of_counts.replies,
             reposts: source_of_counts.reposts,

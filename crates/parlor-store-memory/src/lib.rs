@@ -89,7 +89,7 @@ impl EphemeralStore {
             let mut outcomes = Vec::with_capacity(steps.len());
             for step in steps {
                 let follows_stale_step =
-                    step.follows && outcomes.last() == Some(&CommitOutcome::Stale);
+                    step.depends_on_previous && outcomes.last() == Some(&CommitOutcome::Stale);
                 outcomes.push(if follows_stale_step {
                     CommitOutcome::Stale
                 } else {
@@ -246,7 +246,10 @@ impl EphemeralState {
             } => self.conversations.get(conversation).is_some_and(|entry| {
                 entry.conversation.is_active() && entry.conversation.exchanges == exchanges
             }),
-            Guard::Aside { conversation, late } => {
+            Guard::Aside {
+                conversation,
+                allows_closed: late,
+            } => {
                 let Some(entry) = self.conversations.get(conversation) else {
                     return false;
                 };

@@ -277,7 +277,7 @@ impl EphemeralState {
         Change {
             cursor: cursor(entry.seq),
             world: self.worlds[entry.world].name.clone(),
-            what: match &entry.what {
+            happening: match &entry.what {
                 LogEvent::Said(line) => Happening::Message((*line.message).clone()),
                 LogEvent::Other(happening) => (**happening).clone(),
             },
@@ -319,7 +319,7 @@ impl LogEntry {
 
 fn matches_filter(conversation: &Conversation, filter: &ConversationFilter) -> bool {
     let world = filter.world.as_ref();
-    let among = filter.among.as_ref();
+    let among = filter.worlds.as_ref();
     let status = filter.status;
     let parent = filter.parent;
     let participant = filter.participant.as_ref();
@@ -328,7 +328,7 @@ fn matches_filter(conversation: &Conversation, filter: &ConversationFilter) -> b
         && filter.kind.is_none_or(|kind| kind == conversation.kind)
         && parent.is_none_or(|parent| Some(parent) == conversation.parent_id)
         && among.is_none_or(|among| among.contains(&conversation.world))
-        && participant.is_none_or(|name| conversation.has(name))
+        && participant.is_none_or(|name| conversation.has_participant(name))
 }
 
 fn page<'a>(lines: impl Iterator<Item = &'a SharedLine>, limit: u32) -> Page<Message> {

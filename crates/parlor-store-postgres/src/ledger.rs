@@ -150,7 +150,7 @@ impl<'a> Ledger<'a> {
         }
 
         // A step that follows a stale one in a chain is stale too.
-        self.is_stale = (step.follows && self.is_stale) || !self.guard_holds(step);
+        self.is_stale = (step.depends_on_previous && self.is_stale) || !self.guard_holds(step);
         if self.is_stale {
             return Ok(CommitOutcome::Stale);
         }
@@ -189,7 +189,10 @@ impl<'a> Ledger<'a> {
             } => self
                 .conversation(conversation)
                 .is_some_and(|found| found.is_active() && found.exchanges == *exchanges),
-            Guard::Aside { conversation, late } => {
+            Guard::Aside {
+                conversation,
+                allows_closed: late,
+            } => {
                 let found = self.conversation(conversation);
                 found.is_some_and(|found| *late || found.is_active())
                     && !step

@@ -50,7 +50,7 @@ impl Recent {
             let order = u32::try_from(said.order).unwrap_or(u32::MAX);
             CommittedMessage {
                 conversation,
-                message: said.message.numbered(order),
+                message: said.message.with_order(order),
                 audience: Arc::clone(said.audience),
                 position: prior_counts.get(&id).copied().unwrap_or(0) + said.offset,
                 ends: conversation.is_some_and(|known| known.status == ConversationStatus::Closed),

@@ -49,7 +49,7 @@ pub(crate) fn pace_from_micros(micros: i64) -> Option<Pace> {
 
 /// An envelope's data as it is stored.
 pub(crate) fn envelope_data(envelope: &Envelope) -> String {
-    String::from_utf8(envelope.record()).expect("serde_json writes UTF-8")
+    String::from_utf8(envelope.full_data()).expect("serde_json writes UTF-8")
 }
 
 pub(crate) fn json_text(value: &impl Serialize) -> String {

@@ -239,7 +239,7 @@ async fn read_applied_migrations(
 fn newer_schema_error(what: &str, version: i64) -> PortError {
     let cause = format!(
         "the schema is newer than this program (it has migration {version}), so {}; update the program",
-        parlor_ports::data_format::too_new()
+        parlor_ports::data_format::too_new_message()
     );
     PortError::terminal(what, cause)
 }

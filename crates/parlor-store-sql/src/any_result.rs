@@ -5,7 +5,8 @@
 
 use std::any::Any;
 
-/// The result of a query or transaction, with its type erased. The caller, who knows the type, gets it back with `take`.
+/// The result of a query or transaction, with its type erased. The caller, who knows the type, gets it back with
+/// `take`.
 pub struct AnyResult(Box<dyn Any + Send>);
 
 impl AnyResult {

@@ -64,8 +64,8 @@ impl dyn Database {
             .ok_or_else(|| port_error(doing, &SqlError::NoRow))
     }
 
-    /// Runs `body` in a transaction, which is committed unless `body` fails. The body may run twice and on another thread,
-    /// so it must own what it uses. It may await nothing but its own queries, one at a time.
+    /// Runs `body` in a transaction, which is committed unless `body` fails. The body may run twice and on another
+    /// thread, so it must own what it uses. It may await nothing but its own queries, one at a time.
     pub(crate) async fn transaction<T, F>(
         &self,
         doing: &str,

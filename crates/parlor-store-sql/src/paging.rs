@@ -18,8 +18,8 @@ pub(crate) fn time_of(cursor: Cursor) -> DateTime<Utc> {
 }
 
 impl dyn Database {
-    /// Reads the page that follows the cursor `after`. The statement gets the owner ($1), the latest time to include ($2),
-    /// how many rows of that time were already shown ($3), and a limit ($4).
+    /// Reads the page that follows the cursor `after`. The statement gets the owner ($1), the latest time to include
+    /// ($2), how many rows of that time were already shown ($3), and a limit ($4).
     pub(crate) async fn newest_first<T: DecodeRow>(
         &self,
         statement: &'static Statement,

@@ -112,7 +112,8 @@ pub(crate) struct WorldKey<'a>(pub(crate) &'a Slug);
 /// A value that is stored as JSON.
 pub(crate) struct AsJson<T>(pub(crate) T);
 
-/// Implements [`ToParameter`]. Each line has the variant with its stored type, then the source types and the conversion.
+/// Implements [`ToParameter`]. Each line has the variant with its stored type, then the source types and the
+/// conversion.
 macro_rules! stored_as {
     ($($variant:ident($stored:ty): |$value:ident: $($kind:ty),+| $convert:expr;)+) => {$($(
         impl ToParameter for $kind {

@@ -12,7 +12,8 @@ use crate::translate::DatabaseKind;
 pub struct Query {
     statement: &'static Statement,
     parameters: ParameterSet,
-    /// If the query changes or finds a row, SQLite erases from its files what the transaction has deleted or overwritten.
+    /// If the query changes or finds a row, SQLite erases from its files what the transaction has deleted or
+    /// overwritten.
     pub erases: bool,
     /// The query may run longer than PostgreSQL's usual timeout.
     pub is_slow: bool,

@@ -1,9 +1,9 @@
 //! Checkpoints the write-ahead log in the background.
 //!
-//! By default, SQLite has the committing connection run the checkpoint once the log is long, and all writers wait
-//! for the disk meanwhile. Here a thread does it while the writer continues. The log keeps growing only if the
-//! writer never pauses, because the log can't restart until it is fully checkpointed. SQLite's automatic checkpoint then
-//! does the rest, which is little by that point.
+//! By default, SQLite has the committing connection run the checkpoint once the log is long, and all writers wait for
+//! the disk meanwhile. Here a thread does it while the writer continues. The log keeps growing only if the writer never
+//! pauses, because the log can't restart until it is fully checkpointed. SQLite's automatic checkpoint then does the
+//! rest, which is little by that point.
 
 use crate::connect;
 use crate::fault::{Fault, Result};

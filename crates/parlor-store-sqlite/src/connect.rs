@@ -145,8 +145,8 @@ fn pragma(conn: &Connection, name: &str, value: u32) -> Result<()> {
     Ok(conn.pragma_update_and_check(None, name, value, |_| Ok(()))?)
 }
 
-/// Switches the database to WAL mode. It retries, because SQLite doesn't wait while another connection switches the same
-/// new file.
+/// Switches the database to WAL mode. It retries, because SQLite doesn't wait while another connection switches the
+/// same new file.
 fn enter_wal(conn: &Connection) -> Result<()> {
     let mut tries = 0;
     loop {

@@ -84,7 +84,7 @@ pub(crate) fn pending(conn: &Connection) -> Result<Vec<String>> {
             "the database has schema version {applied}, this program knows versions up to {}, so {}: \
              use a newer parlor, or another data directory",
             ALL.len(),
-            data_format::too_new()
+            data_format::too_new_message()
         ))),
     }
 }

@@ -276,7 +276,7 @@ fn feeds_are_read_from_the_latest_post_back() {
         "posts_by_world (world=? AND rowid<?)",
     );
     assert_indexed(
-        &feeds::posts_query(&PostFilter::Of(name.clone())),
+        &feeds::posts_query(&PostFilter::ByAuthor(name.clone())),
         "posts_by_author (world=? AND author=? AND rowid<?)",
     );
     assert_indexed(

@@ -9,8 +9,8 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use tokio::sync::Semaphore;
 
-/// The maximum number of concurrent reads. A gateway allows its reading requests fewer than this, so that handling a line
-/// always finds a connection.
+/// The maximum number of concurrent reads. A gateway allows its reading requests fewer than this, so that handling a
+/// line always finds a connection.
 const READERS_MAX: u32 = 8;
 
 /// Queries that run together, in one snapshot.

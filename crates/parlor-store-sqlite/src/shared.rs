@@ -121,8 +121,8 @@ fn run(
     Ok(output)
 }
 
-/// Runs a bound statement and copies its rows. With `bytes_max`, the last column must be a row's size, and reading stops
-/// once the sizes add up to the limit.
+/// Runs a bound statement and copies its rows. With `bytes_max`, the last column must be a row's size, and reading
+/// stops once the sizes add up to the limit.
 fn read_rows(
     statement: &mut Statement<'_>,
     bytes_max: Option<u32>,

@@ -83,7 +83,9 @@ impl SqliteStore {
 
     /// Fails while a full disk is being simulated.
     pub(crate) fn check_disk_space(&self) -> PortResult<()> {
-        self.faults.as_ref().map_or(Ok(()), |faults| faults.disk())
+        self.faults
+            .as_ref()
+            .map_or(Ok(()), |faults| faults.check_disk())
     }
 
     /// The store that holds role status reports.

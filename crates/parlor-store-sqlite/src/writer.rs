@@ -343,7 +343,8 @@ impl WriterThread {
             }
             Err(Rollback::Request(Fault::DiskFull) | Rollback::Whole(Fault::DiskFull)) => {
                 self.roll_back();
-                // The log file keeps the space that the failed transaction took. Truncating it may itself need space, so an error is ignored.
+                // The log file keeps the space that the failed transaction took. Truncating it may itself need space,
+                // so an error is ignored.
                 let _ = checkpoint(&self.conn, "TRUNCATE");
             }
             Err(_) => self.roll_back(),

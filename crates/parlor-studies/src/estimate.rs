@@ -12,7 +12,7 @@ use parlor_experiments::questions::{
 };
 use parlor_llm::tokens::estimate;
 use parlor_model::TokenCount;
-use parlor_model::text::grouped;
+use parlor_model::text::with_thousands_separators;
 use std::collections::HashSet;
 use std::sync::Arc;
 
@@ -139,9 +139,9 @@ pub(super) async fn print(
             "runs": runs,
             "models": models.names(),
             "calls": likely.calls,
-            "tokens_in": likely.tokens.read,
-            "tokens_out": likely.tokens.written,
-            "tokens_out_max": worst_case.tokens.written,
+            "tokens_in": likely.tokens.input,
+            "tokens_out": likely.tokens.output,
+            "tokens_out_max": worst_case.tokens.output,
             "cost": is_priced.then_some(likely.cost),
             "cost_max": is_priced.then_some(worst_case.cost),
             "prompts_shortened": forecast.shortened,
@@ -172,9 +172,9 @@ fn print_forecast(forecast: &CallForecast, is_priced: bool) -> anyhow::Result<()
     } = *forecast;
 
     let [calls, read, written] =
-        [likely.calls, likely.tokens.read, likely.tokens.written].map(grouped);
-    let read_each = likely.tokens.read / likely.calls.max(1);
-    let written_max = grouped(worst_case.tokens.written);
+        [likely.calls, likely.tokens.input, likely.tokens.output].map(with_thousands_separators);
+    let read_each = likely.tokens.input / likely.calls.max(1);
+    let written_max = with_thousands_separators(worst_case.tokens.output);
     say(&format!("calls       {calls}"))?;
     say(&format!("tokens in   {read} ({read_each} a call)"))?;
     say(&format!(
@@ -195,19 +195,19 @@ fn print_forecast(forecast: &CallForecast, is_priced: bool) -> anyhow::Result<()
     if shortened > 0 {
         say(&format!(
             "other posts or personas give way in {} prompts: raise 'prompt_tokens_max' under [thinking] to show more",
-            grouped(shortened)
+            with_thousands_separators(shortened)
         ))?;
     }
     if stored > 0 {
         say(&format!(
             "besides, {} replies are already stored and cost nothing",
-            grouped(stored)
+            with_thousands_separators(stored)
         ))?;
     }
     if for_people > 0 {
         say(&format!(
             "participants are asked {} times",
-            grouped(for_people)
+            with_thousands_separators(for_people)
         ))?;
     }
     Ok(())

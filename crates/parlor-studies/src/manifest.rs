@@ -61,7 +61,7 @@ pub(super) fn write(
         let types = table
             .columns(study)
             .into_iter()
-            .map(|column| (column.name, json!(column.holds)));
+            .map(|column| (column.name, json!(column.column_type)));
         columns.insert(table.name().to_owned(), Value::Object(types.collect()));
     }
 

@@ -9,7 +9,7 @@ mod thrift;
 use super::table_writer::{TableWriter, create};
 use flate2::Compression;
 use flate2::write::GzEncoder;
-use parlor_experiments::tables::{Cell, Column, Holds};
+use parlor_experiments::tables::{Cell, Column, ColumnType};
 use std::collections::HashMap;
 use std::fs::File;
 use std::io::{BufWriter, Write};
@@ -63,10 +63,10 @@ impl ColumnBuffer {
     }
 
     fn add(&mut self, cell: &Cell<'_>) {
-        match (self.column.holds, cell) {
-            (Holds::Whole, Cell::Whole(number)) => self.plain.extend(number.to_le_bytes()),
-            (Holds::Real, Cell::Real(number)) => self.plain.extend(number.to_le_bytes()),
-            (Holds::Text, Cell::Text(text)) => {
+        match (self.column.column_type, cell) {
+            (ColumnType::Whole, Cell::Whole(number)) => self.plain.extend(number.to_le_bytes()),
+            (ColumnType::Real, Cell::Real(number)) => self.plain.extend(number.to_le_bytes()),
+            (ColumnType::Text, Cell::Text(text)) => {
                 let index = self.index_of(text);
                 self.value_indexes.push(index);
             }
@@ -95,7 +95,7 @@ impl ColumnBuffer {
         page.extend(as_u32(encoded_levels.len()).to_le_bytes());
         page.extend(encoded_levels);
 
-        if self.column.holds == Holds::Text {
+        if self.column.column_type == ColumnType::Text {
             // This is the number of bits in the largest dictionary index.
             let bit_width =
                 32 - as_u32(self.dictionary_indexes.len().saturating_sub(1)).leading_zeros();
@@ -217,7 +217,7 @@ impl Parquet {
     fn write_chunk(&mut self, column: &ColumnBuffer, rows: i64) -> anyhow::Result<(Struct, i64)> {
         let chunk_offset = self.bytes_written;
         let mut size = 0;
-        let is_text = column.column.holds == Holds::Text;
+        let is_text = column.column.column_type == ColumnType::Text;
         if is_text {
             let header = Struct::new() // DictionaryPageHeader
     .int(1, as_i64(column.dictionary_indexes.len())) // num_values
@@ -239,7 +239,7 @@ impl Parquet {
         size += self.write_page(code::DATA_PAGE, 5, header, &column.page())?;
 
         let mut metadata = Struct::new() // ColumnMetaData
-    .int(1, physical_type(column.column.holds)) // type
+    .int(1, physical_type(column.column.column_type)) // type
     .ints(2, &[code::PLAIN, code::RLE, encoding]) // encodings
     .texts(3, &[&column.column.name]) // path_in_schema
     .int(4, code::GZIP) // codec
@@ -256,8 +256,8 @@ impl Parquet {
         Ok((chunk, size))
     }
 
-    /// Writes a page. Returns its uncompressed size, including the header. `header_field` is the field of the `PageHeader`
-    /// that holds `header`: 5 for a data page, and 7 for a dictionary page.
+    /// Writes a page. Returns its uncompressed size, including the header. `header_field` is the field of the
+    /// `PageHeader` that holds `header`: 5 for a data page, and 7 for a dictionary page.
     fn write_page(
         &mut self,
         kind: i64,
@@ -287,12 +287,12 @@ impl Parquet {
     .text(4, "schema") // name
     .int(5, as_i64(self.buffers.len())); // num_children
         let fields = self.buffers.iter().map(|buffer| {
-            let holds = buffer.column.holds;
+            let holds = buffer.column.column_type;
             let field = Struct::new() // SchemaElement
         .int(1, physical_type(holds)) // type
         .int(3, code::OPTIONAL) // repetition_type
         .text(4, &buffer.column.name); // name
-            if holds == Holds::Text {
+            if holds == ColumnType::Text {
                 field.int(6, code::UTF8) // converted_type
             } else {
                 field
@@ -331,11 +331,11 @@ impl TableWriter for Parquet {
     }
 }
 
-fn physical_type(holds: Holds) -> i64 {
+fn physical_type(holds: ColumnType) -> i64 {
     match holds {
-        Holds::Whole => code::INT64,
-        Holds::Real => code::DOUBLE,
-        Holds::Text => code::BYTE_ARRAY,
+        ColumnType::Whole => code::INT64,
+        ColumnType::Real => code::DOUBLE,
+        ColumnType::Text => code::BYTE_ARRAY,
     }
 }
 

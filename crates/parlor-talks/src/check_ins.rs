@@ -81,9 +81,9 @@ impl CheckInWatch {
             // A check-in that is too late is skipped, but still rescheduled.
             let is_in_time = now - due_at <= LATE_MAX;
             if is_in_time && self.ask_to_write(world, &due).await? {
-                due.allowed.note_sent(due_at);
+                due.check_in.record_sent(due_at);
             }
-            due.due_at = due.allowed.next_after(now);
+            due.due_at = due.check_in.next_after(now);
             store.keep_check_in(&due, Some(due_at)).await?;
         }
         Ok(())
@@ -92,8 +92,8 @@ impl CheckInWatch {
     /// Asks the character to write. Returns false if the character should not write.
     async fn ask_to_write(&self, world: &World, due: &KeptCheckIn) -> PortResult<bool> {
         let store = self.store();
-        let acquaintance = &due.of;
-        let me = world.partner(&acquaintance.character, acquaintance.owner);
+        let acquaintance = &due.acquaintance;
+        let me = world.chat_partner(&acquaintance.character, acquaintance.owner);
         let account = store
             .account(AccountId(acquaintance.owner))
             .await?
@@ -123,7 +123,7 @@ impl CheckInWatch {
         }
 
         let talk = shared.talk;
-        let reason = &due.allowed.reason;
+        let reason = &due.check_in.reason;
         match talk.kind {
             TalkKind::Chat => {
                 self.chats
@@ -193,7 +193,8 @@ impl SharedTalk {
 
     /// Counts the lines that the character has said to the person since the person's latest line.
     async fn count_unanswered(&self, store: &dyn TalkStore) -> PortResult<usize> {
-        let latest = TalkLineFilter::latest_of(self.talk.id, self.person, LINES_MAX).in_pieces();
+        let latest =
+            TalkLineFilter::latest_heard_by(self.talk.id, self.person, LINES_MAX).in_pieces();
         Ok(store
             .talk_lines(&self.talk, latest)
             .await?

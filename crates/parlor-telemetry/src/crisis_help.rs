@@ -18,7 +18,7 @@ pub async fn count_crisis_help(
 ) -> PortResult<()> {
     metrics::counter!(metric::CRISIS_HELP, "world" => world.to_string()).increment(1);
     let entry = UsageEntry {
-        of: BudgetDay {
+        budget_day: BudgetDay {
             world: world.clone(),
             day,
         },

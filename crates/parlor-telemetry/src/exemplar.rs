@@ -29,7 +29,10 @@ pub fn of<T>(trace: impl Into<Option<Uuid>>, measure: impl FnOnce() -> T) -> T {
 
 /// Attributes the values that `measure` records to this task's current trace.
 pub fn here<T>(measure: impl FnOnce() -> T) -> T {
-    of(ActiveSpan::now().map(|here| here.place().trace), measure)
+    of(
+        ActiveSpan::current().map(|here| here.context().trace),
+        measure,
+    )
 }
 
 /// The trace of the value that is being recorded on this thread.
@@ -57,7 +60,9 @@ mod tests {
             trace: Uuid::from_u128(1),
             span: 2,
         };
-        let seen = ActiveSpan::at(place).during(async { here(trace) }).await;
+        let seen = ActiveSpan::in_context(place)
+            .scope(async { here(trace) })
+            .await;
         assert_eq!((seen, here(trace)), (Some(place.trace), None));
     }
 }

@@ -1,4 +1,5 @@
-//! The metrics and log helpers with which every part of Parlor reports. The server installs what records and exports them.
+//! The metrics and log helpers with which every part of Parlor reports. The server installs what records and exports
+//! them.
 
 mod crisis_help;
 pub mod exemplar;

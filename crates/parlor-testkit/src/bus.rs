@@ -178,7 +178,7 @@ impl BusUnderTest {
             conversation,
             recipient: Slug::new("ross").expect("a slug"),
             time: DateTime::from_timestamp_micros(1_700_000_000_000_000).expect("in range"),
-            traceparent: SpanContext::made(conversation.0, id),
+            traceparent: SpanContext::of_event(conversation.0, id),
             body: EventBody::Opening(Opening {
                 text: Some(format!("line {n}, “ünïcode”")),
             }),
@@ -1115,7 +1115,7 @@ pub async fn a_world_belongs_to_one_store(stage: &BusUnderTest) {
     let mark = format!("{}.store", stage.world);
     let store = |n: usize| StoreIdentity {
         id: Uuid::from_u128(n as u128 + 1),
-        passing: false,
+        is_ephemeral: false,
     };
     let bus = &stage.bus;
     assert_eq!(bus.owner(&mark, &store(0)).await, Ok(Ownership::Nobodys));

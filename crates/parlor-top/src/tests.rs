@@ -305,7 +305,7 @@ fn no_terminal_size_or_text_breaks_the_screen() {
         press(&mut board, key);
         for (width, height) in [(1, 1), (5, 40), (60, 10), (80, 24), (200, 60), (300, 3)] {
             let screen = screen(&board, width, height);
-            let obeyed = |c: char| c != '\n' && parlor_console::render::steers(c);
+            let obeyed = |c: char| c != '\n' && parlor_console::render::controls_terminal(c);
             assert!(!screen.contains(obeyed), "{screen:?}");
         }
     }

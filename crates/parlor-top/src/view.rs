@@ -6,7 +6,7 @@ use super::panes::Tab;
 use super::table::{Highlight, PaneCell, PaneColumn, PaneRow, ago, bars, short_count};
 use super::transcript::LiveTranscript;
 use chrono::{DateTime, Utc};
-use parlor_console::render::{plain, steers};
+use parlor_console::render::{controls_terminal, plain};
 use ratatui::Frame;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Alignment, Constraint, Layout, Rect};
@@ -80,8 +80,12 @@ pub(super) fn draw(frame: &mut Frame<'_>, board: &Board, now: DateTime<Utc>) {
 /// Removes all terminal control characters from the screen, whatever their source.
 fn strip_controls(buffer: &mut Buffer) {
     for cell in &mut buffer.content {
-        if cell.symbol().contains(steers) {
-            let printable: String = cell.symbol().chars().filter(|c| !steers(*c)).collect();
+        if cell.symbol().contains(controls_terminal) {
+            let printable: String = cell
+                .symbol()
+                .chars()
+                .filter(|c| !controls_terminal(*c))
+                .collect();
             cell.set_symbol(if printable.is_empty() {
                 " "
             } else {

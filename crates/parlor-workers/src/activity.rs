@@ -41,7 +41,7 @@ impl ActivityLog {
             self.report(|| Happening::Message((*new.message).clone()));
         }
         for new in &effects.moves {
-            self.report(|| Happening::Moved(Box::new(new.made.clone())));
+            self.report(|| Happening::Moved(Box::new(new.journey.clone())));
         }
     }
 

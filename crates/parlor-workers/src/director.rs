@@ -68,8 +68,8 @@ impl WorldDirector {
         if is_new {
             // Each group of a run has its own trace, and the request that began the run belongs to none of them.
             // Asking for the request's span context fixes its trace, so that it can't join a group's.
-            if let Some(request) = ActiveSpan::now() {
-                request.place();
+            if let Some(request) = ActiveSpan::current() {
+                request.context();
             }
             for group in &sends {
                 let world = &group.envelope.world;
@@ -202,18 +202,18 @@ impl TravelParty {
 
         Ok(NewMove {
             capacity: self.to.capacity,
-            made: Move {
+            journey: Move {
                 id,
                 world: world.name.clone(),
                 run,
                 group: ConversationId::derive(id.0, "group"),
                 hop: 1,
                 left: Some(0),
-                from: Some(from.named()),
-                to: self.to.named(),
+                from: Some(from.name_and_slug()),
+                to: self.to.name_and_slug(),
                 bound_for: None,
                 inbox: world.inbox_of_place(&self.to),
-                characters: self.members.iter().map(|c| c.named()).collect(),
+                characters: self.members.iter().map(|c| c.name_and_slug()).collect(),
                 tired: travellers.iter().map(|who| who.tired).collect(),
                 incident: travel::incident_of(from, &departure, None),
                 by: MovedBy::Hand,
@@ -269,7 +269,7 @@ fn require_travel(engine: &Engine) -> Result<&Travel, DirectorError> {
 
 fn find_public_character(world: &World, name: &str) -> Result<Arc<Character>, DirectorError> {
     world
-        .find(name)
+        .find_character(name)
         .filter(|character| character.is_public())
         .cloned()
         .ok_or_else(|| DirectorError::UnknownCharacter {
@@ -427,16 +427,16 @@ impl Director for WorldDirector {
             Err(refusal) => return self.earlier_move(world, &group, id).await?.ok_or(refusal),
         };
 
-        let row = travel::row(&new_move.made, self.runner.pace_now(engine).await?);
+        let row = travel::arrival_row(&new_move.journey, self.runner.pace_now(engine).await?);
         let mut effects = Effects::none(id);
         effects.guard = Guard::Travel {
             world: world.name.clone(),
             run: run.id,
             arrives: None,
-            at: new_move.made.sent_at,
+            at: new_move.journey.sent_at,
         };
         effects.sends = vec![row.clone()];
-        let result = new_move.made.clone();
+        let result = new_move.journey.clone();
         effects.moves = vec![new_move];
 
         let span = RootSpan::begin(&self.runner);

@@ -40,7 +40,7 @@ impl FirstLines {
 
     /// Adds a line that was spoken from a recording.
     pub fn note(&self, change: &Change) {
-        if let Happening::Message(message) = &change.what {
+        if let Happening::Message(message) = &change.happening {
             self.add(&message.from, &message.text);
         }
     }
@@ -113,7 +113,7 @@ impl FreshDialect {
             // Each draw gets its own dice, derived from the prompt's.
             retry_prompt.dice = prompt
                 .dice
-                .about(Uuid::new_v5(&prompt.dice.event(), &[draw]));
+                .for_id(Uuid::new_v5(&prompt.dice.event(), &[draw]));
             if draw == DRAWS
                 && let Some(heard) = retry_prompt.memory.last_mut()
             {

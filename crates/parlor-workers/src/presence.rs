@@ -62,7 +62,7 @@ async fn keep_reporting(
                 .collect();
             report.routings = worlds
                 .iter()
-                .map(|world| (world.name.clone(), world.routing.by_key()))
+                .map(|world| (world.name.clone(), world.routing.comparable_values()))
                 .collect();
             reported_worlds = Some(worlds);
         }

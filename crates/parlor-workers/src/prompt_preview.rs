@@ -76,7 +76,7 @@ pub async fn rehearse(
         return Err(PreviewError::OtherWorld(id, world));
     }
 
-    let said = conversation.lines();
+    let said = conversation.line_count();
     // A conversation that is over has no next line, so its last one is the latest that can be previewed.
     let next = said + u32::from(conversation.is_active());
     let order = choice.line.unwrap_or(next);
@@ -162,7 +162,7 @@ fn first_named(engine: &Engine, names: &[Name]) -> Result<Arc<Character>, Previe
     let name = names.first().map_or("", Name::as_str);
     engine
         .world()
-        .named(name)
+        .character_named(name)
         .cloned()
         .ok_or_else(|| PreviewError::NotInCast(name.to_owned()))
 }

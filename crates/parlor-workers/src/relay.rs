@@ -215,7 +215,7 @@ impl Relay {
         let waiting = rows.extract_if(.., |row| {
             let event = &row.envelope;
             worlds.get(&event.world).is_some_and(|world| {
-                let is_for_chat = event.body.in_session().is_some()
+                let is_for_chat = event.body.session_event().is_some()
                     && world.character(&event.recipient).is_some();
                 world.is_closed() && !is_for_chat
             })
@@ -367,7 +367,7 @@ impl RelayState {
                 ),
             }
         }
-        self.runner.sent(clearable);
+        self.runner.mark_sent(clearable);
     }
 
     /// Delivers rows written before the prefix of bus names changed, whose inbox matches no current name.
@@ -519,9 +519,9 @@ impl RelayState {
 
             // An envelope may be sent more than once, so the span's id includes the time.
             let began_micros = began.timestamp_micros().unsigned_abs();
-            let id = trace::within_id(trace::made_id(envelope.id), began_micros);
-            let span =
-                Span::new(parent, id, SpanKind::Client, format!("send {inbox}")).at(began, took);
+            let id = trace::child_span_id(trace::creation_span_id(envelope.id), began_micros);
+            let span = Span::new(parent, id, SpanKind::Client, format!("send {inbox}"))
+                .with_timing(began, took);
             let mut span = with_messaging_attributes(span, "send", envelope, inbox);
             if let Err(error) = result {
                 span = span.failed_with(error);

@@ -88,7 +88,7 @@ impl StoreWatch {
         loop {
             sleep(DELAY_POLL_EVERY).await;
             if let Ok(Some(delay)) = self.store.live_view_delay(LIVE_VIEW_PATIENCE).await {
-                tracing::warn!("{}: {}", delay.what, delay.remedy);
+                tracing::warn!("{}: {}", delay.problem, delay.remedy);
                 sleep(WARN_EVERY).await;
             }
         }

@@ -109,7 +109,7 @@ pub async fn time_lapse(
         clock.advance(tick);
         // Show the posts that were made up to the new time.
         while let Some((_, post)) = next_post.take_if(|(at, _)| *at < clock.now()) {
-            tally_change(&post.what, &mut lapse.busy, &mut lapse.totals);
+            tally_change(&post.happening, &mut lapse.busy, &mut lapse.totals);
             show(&post);
             next_post = posts.recv().await;
         }
@@ -182,7 +182,7 @@ impl TimeLapse {
     async fn open_conversations(&mut self, span: Duration) -> Result<(), PlayError> {
         let chance = Bots::chance_within(self.rules.opens_per_minute, span);
         let mut steps = Vec::new();
-        for index in self.roll.which(self.cast.len(), chance) {
+        for index in self.roll.select_indices(self.cast.len(), chance) {
             let from = &self.cast[index];
             if self.busy.get(&from.name).copied().unwrap_or(0) >= self.rules.talks_max {
                 continue;
@@ -221,7 +221,7 @@ impl TimeLapse {
         for events in due.chunks(BATCH_MAX) {
             self.queue.perform(&self.runner, events).await?;
             self.cursor = show_changes(&self.runner, self.cursor, &mut |change| {
-                tally_change(&change.what, &mut self.busy, &mut self.totals);
+                tally_change(&change.happening, &mut self.busy, &mut self.totals);
                 show(change);
             })
             .await?;

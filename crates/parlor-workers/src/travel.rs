@@ -184,7 +184,7 @@ impl PlaceWatch {
             ) else {
                 continue;
             };
-            let row = travel::row(&start, pace);
+            let row = travel::arrival_row(&start, pace);
             let store = store.clone();
             let sends = row.clone();
             let write = async move { store.relieve(waiting_move.id, start, sends).await };

@@ -198,7 +198,8 @@ impl WorldBundle {
     }
 }
 
-/// The size to which an uploaded world may unpack. It is never less than one card's JSON, nor than twice the upload's size.
+/// The size to which an uploaded world may unpack. It is never less than one card's JSON, nor than twice the upload's
+/// size.
 fn unpacked_bytes_max_of_upload(zip: &[u8]) -> usize {
     unpacked_upload_bytes_max(zip.len())
         .clamp(JSON_BYTES_MAX, COMPRESSED_UPLOAD_BYTES_MAX)

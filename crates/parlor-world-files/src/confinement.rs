@@ -197,8 +197,8 @@ impl<'a> Confinement<'a> {
         self.is_own_path(path) && (self.exists)(path)
     }
 
-    /// Whether the check may read a file. It is asked for every file, so a key that has been forgotten in [`OUTSIDE_KEYS`]
-    /// still can't read anything.
+    /// Whether the check may read a file. It is asked for every file, so a key that has been forgotten in
+    /// [`OUTSIDE_KEYS`] still can't read anything.
     fn may_read(&self, path: &str) -> bool {
         let is_face = path.rsplit_once('/').is_some_and(|(dir, name)| {
             let extension = name.rsplit('.').next().unwrap_or_default();

@@ -9,7 +9,7 @@ use parlor_import::card::{from_json, read_card, read_lorebook};
 use parlor_model::files::encoding;
 use parlor_model::files::json_extent::JsonExtent;
 use parlor_model::text::spelling::shorten;
-use parlor_model::text::{byte_size, grouped};
+use parlor_model::text::{byte_size, with_thousands_separators};
 use serde_json::Value;
 use toml_parser::lexer::TokenKind;
 use toml_parser::parser::{Event, EventKind, RecursionGuard, parse_document};
@@ -50,7 +50,7 @@ pub fn check_toml(text: &str) -> anyhow::Result<()> {
             weight <= weight_max,
             "it has more than {} keys, values and separators, where a table or a list counts as {TABLE_WEIGHT}: \
              shorten it, or {REMEDY}",
-            grouped(weight_max)
+            with_thousands_separators(weight_max)
         );
     }
 
@@ -69,7 +69,7 @@ pub fn check_toml(text: &str) -> anyhow::Result<()> {
     ensure!(
         longest_key <= KEY_BYTES_MAX,
         "it has a key of more than {} bytes: shorten that key",
-        grouped(KEY_BYTES_MAX)
+        with_thousands_separators(KEY_BYTES_MAX)
     );
     Ok(())
 }
@@ -142,7 +142,7 @@ fn estimate_memory(document: &Value, pointer: &str, bytes: &[u8]) -> anyhow::Res
 /// Checks the structure of a grammar, or of a file of templates, topics or phrases.
 fn check_rules(text: &str) -> anyhow::Result<()> {
     match text.chars().next() {
-        Some('{') => JsonExtent::of_tree(text.len())
+        Some('{') => JsonExtent::for_text_size(text.len())
             .check(text.as_bytes())
             .map_err(|excess| anyhow!("{excess}: shorten it, or {REMEDY}")),
         // XML is read as a stream.

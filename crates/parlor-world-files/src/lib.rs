@@ -281,7 +281,8 @@ fn parse_with(
 /// Finds and checks a world's topics file. Returns its name and contents if it is one of the world's own files.
 ///
 /// The file is looked for beside the world file, then in the working directory, where earlier releases looked, and then
-/// among the bundled files. One that is found in the last two ways belongs to the server, unless the world is bundled too.
+/// among the bundled files. One that is found in the last two ways belongs to the server, unless the world is bundled
+/// too.
 fn find_topics(
     source: &WorldSource,
     world: &mut World,

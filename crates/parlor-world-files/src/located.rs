@@ -37,8 +37,8 @@ pub fn locate(text: &str, file: &str, problems: Vec<PointedProblem>) -> Vec<File
     located.into_problems(file).0
 }
 
-/// Adds to each problem the pointer of the innermost value or table that begins at its position. The pointer is empty if
-/// there is none, as for a mistake of syntax.
+/// Adds to each problem the pointer of the innermost value or table that begins at its position. The pointer is empty
+/// if there is none, as for a mistake of syntax.
 pub fn with_pointers(text: &str, problems: Vec<FileProblem>) -> Vec<WorldFinding> {
     if problems.is_empty() {
         return Vec::new();

@@ -51,7 +51,7 @@ pub async fn add_catalogue(
     let mut listings = store.catalogue(&world.name).await?;
     let mut packed = PackedCharacters::default();
     // Public characters come first and keep their names; people's own may have the same ones.
-    listings.sort_by_key(|listed| (listed.owner.is_some(), listed.is_apart));
+    listings.sort_by_key(|listed| (listed.owner.is_some(), listed.is_owner_scoped));
     let mut taken_names = world.taken_names();
 
     for listed in listings {
@@ -80,7 +80,7 @@ pub async fn add_catalogue(
                 packed.peoples += 1;
             }
             let character = tell_apart(world, &taken_names, as_listed);
-            let card = card.for_everybody().called(&character.name);
+            let card = card.for_everybody().renamed_to(&character.name);
             (character, card.to_v3_json())
         };
 

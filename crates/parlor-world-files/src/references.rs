@@ -54,7 +54,8 @@ pub fn apply_with_consequences(
             continue;
         }
 
-        // What this change brings with it depends on the text as it is by now, so the earlier changes are applied first.
+        // What this change brings with it depends on the text as it is by now, so the earlier changes are applied
+        // first.
         text = text_changes::apply(&text, &std::mem::take(&mut pending))?;
         if let Some(switched_text) = with_mechanic_switched(&text, &change) {
             text = switched_text;
@@ -187,8 +188,8 @@ fn changes_for_rename(
         return changes;
     }
 
-    // References are changed to the slug if there is one. It stays right while a name is being typed, even if that name is
-    // empty or somebody else's for a moment.
+    // References are changed to the slug if there is one. It stays right while a name is being typed, even if that name
+    // is empty or somebody else's for a moment.
     let reference = slug.unwrap_or(name);
     let references = NAMING_KEYS
         .iter()
@@ -198,8 +199,8 @@ fn changes_for_rename(
     changes
 }
 
-/// True if `slug` belongs to another entry of the same list than `entry`. If no entry has written it down, it belongs to
-/// the first one with this entry's name, because new entries are appended.
+/// True if `slug` belongs to another entry of the same list than `entry`. If no entry has written it down, it belongs
+/// to the first one with this entry's name, because new entries are appended.
 fn belongs_to_another(document: &Value, entry: &str, slug: &str) -> bool {
     let (list, _) = entry.rsplit_once('/').unwrap_or_default();
     let name = document.pointer(&format!("{entry}/name"));
@@ -222,7 +223,7 @@ fn saved_slug(saved: &dyn Fn() -> Option<Arc<World>>, entry: &str, name: &str) -
         let place = world.places.iter().find(|place| place.name == *name)?;
         return Some(place.slug.to_string());
     }
-    Some(world.named(name)?.slug.to_string())
+    Some(world.character_named(name)?.slug.to_string())
 }
 
 /// A slug for a new character whose name would give it that of another, who has been renamed or removed from the text.
@@ -240,7 +241,7 @@ fn slug_for_successor(
     let world = saved()?;
     let derived = Slug::of_name(name);
     let predecessor = world
-        .named(name)
+        .character_named(name)
         .or_else(|| world.character(derived.as_ref()?))
         .filter(|who| who.origin == Origin::World)?;
     let written_slugs = matching(document, "/characters/*/slug");
@@ -311,7 +312,8 @@ pub(crate) fn slug_change(
         .filter(|(_, value)| **value == old);
     changes.extend(references.map(|(pointer, _)| FormChange::Set(pointer, json!(new))));
 
-    // Here the slug is a key, or the end of one. Such an entry is written again under its new key, and the old one is removed.
+    // Here the slug is a key, or the end of one. Such an entry is written again under its new key, and the old one is
+    // removed.
     let replies = matching(document, &format!("/facts/*/replies/{old}"));
     let reply_pointers = replies.into_iter().map(|(pointer, _)| pointer);
     for pointer in reply_pointers.chain(opinions_about(document, old)) {

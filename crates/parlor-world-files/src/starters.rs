@@ -118,7 +118,7 @@ pub fn from_cards(
         }
 
         let path = attachment_path(name, &card.slug(), &bytes);
-        let extension = card.own();
+        let extension = card.parlor_extension();
         let mut character = json!({ "name": free_name, "card": path, "dialect": "voice" });
         for (key, list) in [
             ("likes", extension.likes),

@@ -17,8 +17,8 @@ pub const RESTORED_WORLDS_DIR: &str = "restored-worlds";
 /// The file that a server was last started with for this world, unless the world was made on the page.
 pub fn started_file<'a>(name: &Slug, outline: &'a WorldOutline) -> Option<&'a Path> {
     let file = outline.file.as_deref()?;
-    // A file at this path belongs to a world that was made on the page. Slashes are compared loosely, because the store may
-    // have moved between Windows and Unix.
+    // A file at this path belongs to a world that was made on the page. Slashes are compared loosely, because the store
+    // may have moved between Windows and Unix.
     let own_world_path = format!("/{OWN_WORLDS_DIR}/{name}/{name}.toml");
     (!file.replace('\\', "/").ends_with(&own_world_path)).then(|| Path::new(file))
 }
@@ -68,7 +68,8 @@ pub struct MissingWorld {
 }
 
 impl MissingWorld {
-    /// All such worlds in which people have something to lose. Those that the operator has removed on the page are left out.
+    /// All such worlds in which people have something to lose. Those that the operator has removed on the page are left
+    /// out.
     pub async fn all(store: &dyn WorldFileStore, data_dir: &Path) -> PortResult<Vec<Self>> {
         let stakes = store.world_stakes().await?;
         let outlines = store.world_outlines().await?;

@@ -105,13 +105,13 @@ const LIFE_QUESTIONS: [&str; 23] = [
 ];
 
 /// The start of the key that answers a question about another character: `about-ross`.
-pub const ABOUT: &str = "about-";
+pub const ABOUT_PREFIX: &str = "about-";
 /// The symbols that an answer may use besides those of every grammar.
 pub const ANSWER_SYMBOLS: [&str; 3] = ["home", "here", "friend"];
 /// The symbol for what the person said about themselves.
-pub const TOLD: &str = "told";
-/// The questions whose answers may use [`TOLD`].
-pub const WITH_TOLD: [&str; 2] = ["told", "remembered"];
+pub const TOLD_SYMBOL: &str = "told";
+/// The questions whose answers may use [`TOLD_SYMBOL`].
+pub const QUESTIONS_WITH_TOLD: [&str; 2] = ["told", "remembered"];
 
 /// Lists of answers, by the question that they answer.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
@@ -120,7 +120,7 @@ pub struct AnswersTable(pub BTreeMap<String, Vec<String>>);
 
 impl AnswersTable {
     /// The answers to a question; empty if there are none.
-    pub fn to(&self, question: &str) -> &[String] {
+    pub fn answers_to(&self, question: &str) -> &[String] {
         self.0.get(question).map_or(&[], Vec::as_slice)
     }
 }
@@ -187,9 +187,9 @@ impl ScriptedAnswers {
     }
 
     /// A character's own answers to a question. Only those of the world's file have any.
-    pub fn own(&self, question: &str, me: &Character) -> &[String] {
+    pub fn own_answers(&self, question: &str, me: &Character) -> &[String] {
         match self.by_character.get(&me.slug) {
-            Some(table) if me.origin == Origin::World => table.to(question),
+            Some(table) if me.origin == Origin::World => table.answers_to(question),
             _ => &[],
         }
     }
@@ -203,7 +203,7 @@ impl ScriptedAnswers {
             .into_iter()
             .flat_map(|table| table.0.keys())
             .map(String::as_str)
-            .filter(|key| key.starts_with(ABOUT) && *key != "about-me");
+            .filter(|key| key.starts_with(ABOUT_PREFIX) && *key != "about-me");
         LIFE_QUESTIONS
             .into_iter()
             .chain(opinion_keys)
@@ -224,7 +224,7 @@ impl ScriptedAnswers {
     /// A character's own answers to a question, after a label. `None` if none of them has fixed words.
     fn entry(&self, question: &str, label: &str, me: &Character) -> Option<String> {
         let answers: Vec<_> = self
-            .own(question, me)
+            .own_answers(question, me)
             .iter()
             .filter_map(|text| fixed_words(text, me))
             .collect();
@@ -232,12 +232,13 @@ impl ScriptedAnswers {
     }
 
     /// True if the world has an answer that this character may give.
-    pub fn has(&self, question: &str, me: &Character) -> bool {
-        !self.own(question, me).is_empty() || !self.everybody.to(question).is_empty()
+    pub fn has_answer(&self, question: &str, me: &Character) -> bool {
+        !self.own_answers(question, me).is_empty()
+            || !self.everybody.answers_to(question).is_empty()
     }
 
-    /// The world's own question for which `line` is exactly one of the phrases, if `me` can answer it. Case, accents and punctuation
-    /// make no difference, and neither does the character's name at either end.
+    /// The world's own question for which `line` is exactly one of the phrases, if `me` can answer it. Case, accents
+    /// and punctuation make no difference, and neither does the character's name at either end.
     pub fn exact_question(&self, line: &str, me: &Character) -> Option<&str> {
         if self.by_phrase.is_empty() {
             return None;
@@ -258,7 +259,7 @@ impl ScriptedAnswers {
             .chain(without_name.flatten())
             .filter_map(|phrase| self.by_phrase.get(phrase))
             .flatten()
-            .find(|question| self.has(question, me))
+            .find(|question| self.has_answer(question, me))
             .map(String::as_str)
     }
 
@@ -282,9 +283,9 @@ impl World {
 
         let answers = &self.visiting.answers;
         answers
-            .own("hello", me)
+            .own_answers("hello", me)
             .iter()
-            .chain(answers.everybody.to("hello"))
+            .chain(answers.everybody.answers_to("hello"))
             .map(|answer| {
                 answer
                     .replace("#you#", "{{user}}")

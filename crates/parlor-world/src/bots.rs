@@ -118,11 +118,11 @@ impl World {
     }
 
     /// The routing key of [`World::inbox_in`].
-    pub fn key_in(&self, conversation: &Conversation, character: &Character) -> String {
+    pub fn routing_key_in(&self, conversation: &Conversation, character: &Character) -> String {
         if self.routing.inbox == InboxKind::Conversation && character.inbox.is_none() {
             self.inbox_between(&conversation.participants)
         } else {
-            self.key_of(character)
+            self.routing_key_of(character)
         }
     }
 
@@ -132,7 +132,7 @@ impl World {
         let [opener, partner] = [0, 1].map(|index| {
             let name = participants.get(index).map_or("", Name::as_str);
             // A bot that has left can't be looked up, but its name is its slug.
-            self.named(name)
+            self.character_named(name)
                 .map_or(name, |character| character.slug.as_str())
         });
         let values = [("a", opener), ("b", partner), ("world", self.name.as_str())];

@@ -17,7 +17,7 @@ const INTRODUCTION_CHARS_MAX: usize = 240;
 impl Character {
     /// The catalogue character for a card. Its dialect is left unset.
     pub fn of_card(card: &Arc<Card>, slug: Slug) -> Self {
-        let parlor_fields = card.own();
+        let parlor_fields = card.parlor_extension();
         Self {
             about: parlor_fields.about,
             style: card.style(),
@@ -120,7 +120,7 @@ impl Character {
     }
 
     /// The first message of the character's card, which greets people it has not talked with yet.
-    pub fn first_words(&self, to: &[Name], moment: GreetingMoment) -> Option<String> {
+    pub fn first_greeting(&self, to: &[Name], moment: GreetingMoment) -> Option<String> {
         self.greeting(0, to, moment)
     }
 
@@ -165,7 +165,7 @@ impl Character {
     }
 
     /// The character under another name, for a prompt.
-    pub fn called(self: &Arc<Self>, name: &Name) -> Arc<Self> {
+    pub fn with_name(self: &Arc<Self>, name: &Name) -> Arc<Self> {
         let mut character = self.clone();
         if character.name != *name {
             Arc::make_mut(&mut character).name = name.clone();

@@ -97,7 +97,7 @@ fn greeting_by(
 
 impl World {
     /// The moment of a greeting that is shown before there is a talk, to somebody in the time zone of this name.
-    pub fn greeting_at(&self, now: DateTime<Utc>, zone: Option<&str>) -> GreetingMoment {
+    pub fn greeting_moment(&self, now: DateTime<Utc>, zone: Option<&str>) -> GreetingMoment {
         GreetingMoment {
             dice_id: Uuid::nil(),
             at: self
@@ -130,7 +130,7 @@ impl World {
             return None;
         }
         let slug = talk.first_character()?;
-        self.partner(slug, talk.owner).map(Arc::as_ref)
+        self.chat_partner(slug, talk.owner).map(Arc::as_ref)
     }
 
     /// The greeting that [`Self::greeter_in`] says to the owner, with the greeter's seat. It is not stored as a line.
@@ -215,7 +215,7 @@ pub(super) fn named_macros(
         persona: String::new(),
         group: String::new(),
         dice,
-        lasting: conversation.map_or(dice, |id| dice.about(id)),
+        lasting: conversation.map_or(dice, |id| dice.for_id(id)),
         at: None,
         shared: None,
         allowance: MacroAllowance::of(0),

@@ -34,7 +34,7 @@ impl CastIndex {
         };
 
         for (position, character) in cast.iter().enumerate() {
-            if character.is_apart() {
+            if character.is_owner_scoped() {
                 continue;
             }
             if let Some(address) = &character.address {
@@ -56,7 +56,7 @@ impl Character {
 
     /// True if `account` may see and talk with the character when they know its id. `None` stands
     /// for somebody without an account.
-    pub fn is_for(&self, account: Option<Uuid>) -> bool {
+    pub fn is_accessible_to(&self, account: Option<Uuid>) -> bool {
         self.visibility != Visibility::Private || self.is_owned_by(account)
     }
 
@@ -66,7 +66,7 @@ impl Character {
 
     /// True if other characters may have the same name and address: in a chat world, non-public characters are
     /// distinguished only by their owner.
-    pub fn is_apart(&self) -> bool {
+    pub fn is_owner_scoped(&self) -> bool {
         self.address.is_some() && self.owner.is_some() && !self.is_public()
     }
 }
@@ -112,7 +112,7 @@ impl World {
         };
 
         let public_namesake = self
-            .named(&character.name)
+            .character_named(&character.name)
             .filter(|other| other.is_public() && other.owner != account);
         let id = character_id(&self.name, &character.slug);
         let own_namesakes = self
@@ -131,7 +131,7 @@ impl World {
     }
 
     /// The character with this display name.
-    pub fn named(&self, name: &str) -> Option<&Arc<Character>> {
+    pub fn character_named(&self, name: &str) -> Option<&Arc<Character>> {
         let position = self.index.by_name.get(name);
         if let Some(character) = position.and_then(|i| self.cast.get(*i)) {
             return Some(character);
@@ -140,11 +140,11 @@ impl World {
         let index = self.index.by_slug.get(name)?;
         self.cast
             .get(*index)
-            .filter(|character| character.name == name && !character.is_apart())
+            .filter(|character| character.name == name && !character.is_owner_scoped())
     }
 
     /// The character with this public address.
-    pub fn addressed(&self, slug: &Slug) -> Option<&Arc<Character>> {
+    pub fn character_at_address(&self, slug: &Slug) -> Option<&Arc<Character>> {
         self.index
             .by_address
             .get(slug)
@@ -156,18 +156,18 @@ impl World {
     }
 
     /// Finds a character by public slug, or by display name ignoring case.
-    pub fn find(&self, text: &str) -> Option<&Arc<Character>> {
+    pub fn find_character(&self, text: &str) -> Option<&Arc<Character>> {
         Slug::new(text)
             .ok()
             .and_then(|slug| self.find_by_slug(&slug))
-            .or_else(|| self.named(text))
+            .or_else(|| self.character_named(text))
             .or_else(|| self.find_ignoring_case(text))
     }
 
     fn find_by_slug(&self, slug: &Slug) -> Option<&Arc<Character>> {
-        self.addressed(slug).or_else(|| {
+        self.character_at_address(slug).or_else(|| {
             self.cast_member(slug)
-                .filter(|character| !character.is_apart())
+                .filter(|character| !character.is_owner_scoped())
         })
     }
 
@@ -175,15 +175,19 @@ impl World {
         let name = name.to_lowercase();
         self.cast
             .iter()
-            .find(|character| !character.is_apart() && character.name.to_lowercase() == name)
+            .find(|character| !character.is_owner_scoped() && character.name.to_lowercase() == name)
     }
 
     /// The character at this address for `account`: its own character first, then the public one.
-    pub fn addressed_for(&self, account: Option<Uuid>, slug: &Slug) -> Option<&Arc<Character>> {
+    pub fn character_at_address_for(
+        &self,
+        account: Option<Uuid>,
+        slug: &Slug,
+    ) -> Option<&Arc<Character>> {
         let own_character = account.and_then(|owner| self.owned.addressed(owner, &self.name, slug));
         // It is looked up again by its slug, because the cast may have added a number to a public character's name.
         own_character
             .and_then(|character| self.character(&character.slug))
-            .or_else(|| self.addressed(slug))
+            .or_else(|| self.character_at_address(slug))
     }
 }

@@ -302,7 +302,7 @@ pub struct DialectSpec {
     /// For `llm`: which model.
     pub model: Option<String>,
     /// For `replay`: whose lines it speaks, by the name in its file.
-    pub who: Option<String>,
+    pub speaker: Option<String>,
     /// True for the dialect of a world that declares none. A model answers people in its place, if one is connected.
     pub is_built_in: bool,
 }
@@ -320,7 +320,7 @@ impl DialectSpec {
             rules: None,
             fallback: None,
             model: None,
-            who: None,
+            speaker: None,
             is_built_in: false,
         }
     }
@@ -414,10 +414,10 @@ impl World {
     }
 
     /// The routing key of a character's inbox.
-    pub fn key_of(&self, character: &Character) -> String {
+    pub fn routing_key_of(&self, character: &Character) -> String {
         match self.home_of(character) {
             Some(home) if self.routing.inbox == InboxKind::Place => {
-                let (_inbox, key) = self.routing.of_place(&self.name, home);
+                let (_inbox, key) = self.routing.inbox_and_key_of_place(&self.name, home);
                 key
             }
             _ => self.routing.key_of(&self.name, character),
@@ -435,7 +435,7 @@ impl World {
 
     /// The prefix of the world's own names on the bus: its dead letters and its groups.
     pub fn bus_name(&self) -> String {
-        self.routing.name_of(&self.name)
+        self.routing.prefixed_world_name(&self.name)
     }
 
     /// The current name of the inbox that was called `inbox` before the bus prefix changed. `None` if it is not an
@@ -463,15 +463,15 @@ impl World {
 
     /// Everything that must exist on the bus for this world.
     pub fn topology(&self) -> Topology {
-        self.topology_of_those(&self.cast)
+        self.topology_with_cast(&self.cast)
     }
 
     /// Like `topology`, as if `cast` were the whole cast.
-    pub fn topology_of_those(&self, cast: &[Arc<Character>]) -> Topology {
+    pub fn topology_with_cast(&self, cast: &[Arc<Character>]) -> Topology {
         let mut topology = self.topology_of_all(cast);
         let places = self.places.iter().map(|place| {
             let inbox = self.inbox_of_place(place);
-            let (_, key) = self.routing.of_place(&self.name, place);
+            let (_, key) = self.routing.inbox_and_key_of_place(&self.name, place);
             Binding { inbox, key }
         });
         topology.inboxes.extend(places);

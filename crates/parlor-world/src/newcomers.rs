@@ -12,7 +12,7 @@ use std::sync::Arc;
 impl Character {
     /// The character that a card becomes in a catalogue, found at `address`, before it has joined a cast.
     pub fn of_catalogue(slug: Slug, address: Slug, card: &Arc<Card>) -> Self {
-        let parlor_fields = card.own();
+        let parlor_fields = card.parlor_extension();
         Self {
             address: Some(address),
             dialect: parlor_fields.dialect.unwrap_or_default(),
@@ -76,8 +76,10 @@ impl World {
     pub fn may_remember(&self, me: &Character, line: &Message) -> bool {
         let mut others = std::iter::once(&line.from)
             .chain(&line.to)
-            .filter_map(|name| self.named(name));
-        !me.is_apart() && was_there_for(me, line) && others.all(|other| was_there_for(other, line))
+            .filter_map(|name| self.character_named(name));
+        !me.is_owner_scoped()
+            && was_there_for(me, line)
+            && others.all(|other| was_there_for(other, line))
     }
 
     /// Returns this world with its file's cast plus `newcomers`, and the rejected newcomers with the reason for
@@ -141,7 +143,7 @@ impl World {
             .flat_map(|number| namesakes(newcomer, number))
             .find(|candidate| taken.objection(self, candidate).is_none())?;
         Some(Character {
-            card: (newcomer.card.as_ref()).map(|card| Arc::new(card.called(&free.name))),
+            card: (newcomer.card.as_ref()).map(|card| Arc::new(card.renamed_to(&free.name))),
             name: free.name,
             address: free.address,
             ..newcomer.clone()

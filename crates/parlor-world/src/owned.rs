@@ -198,16 +198,17 @@ impl World {
     }
 
     /// The character with this slug, if `account` may have a chat with it. In a closed world, only its owner may.
-    pub fn partner(&self, slug: &Slug, account: Uuid) -> Option<&Arc<Character>> {
+    pub fn chat_partner(&self, slug: &Slug, account: Uuid) -> Option<&Arc<Character>> {
         let account = Some(account);
         self.character(slug).filter(|character| {
-            character.is_for(account) && (!self.is_closed() || character.is_owned_by(account))
+            character.is_accessible_to(account)
+                && (!self.is_closed() || character.is_owned_by(account))
         })
     }
 
     /// False if a talk has to wait until this world is open again. It goes on if its owner has a character in it, and
     /// nobody from the world's file is missing.
-    pub fn hosts(&self, talk: &Talk) -> bool {
+    pub fn can_host(&self, talk: &Talk) -> bool {
         if !self.is_closed() {
             return true;
         }
@@ -218,7 +219,7 @@ impl World {
             .collect();
         let has_own_character = slugs
             .iter()
-            .any(|slug| self.partner(slug, talk.owner).is_some());
+            .any(|slug| self.chat_partner(slug, talk.owner).is_some());
         // The slug of a character that is not from the world's file is an id.
         let is_missing =
             |slug: &Slug| self.character(slug).is_none() && slug.as_str().parse::<Uuid>().is_err();

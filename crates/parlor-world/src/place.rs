@@ -48,20 +48,20 @@ impl Place {
         }
     }
 
-    pub fn named(&self) -> NameAndSlug {
+    pub fn name_and_slug(&self) -> NameAndSlug {
         NameAndSlug::new(self.slug.clone(), self.name.clone())
     }
 }
 
 impl Character {
-    pub fn named(&self) -> NameAndSlug {
+    pub fn name_and_slug(&self) -> NameAndSlug {
         NameAndSlug::new(self.slug.clone(), self.name.clone())
     }
 }
 
 impl World {
     /// True when its characters go from place to place.
-    pub fn travels(&self) -> bool {
+    pub fn has_travel(&self) -> bool {
         self.mechanics.contains_key("travel")
     }
 
@@ -112,7 +112,7 @@ impl World {
         match &place.queue {
             Some(queue) => format!("{}{queue}", self.routing.prefix),
             None => {
-                let (inbox, _key) = self.routing.of_place(&self.name, place);
+                let (inbox, _key) = self.routing.inbox_and_key_of_place(&self.name, place);
                 inbox
             }
         }
@@ -121,7 +121,7 @@ impl World {
 
 impl super::Routing {
     /// The inbox and key of a place that does not name its own queue.
-    pub fn of_place(&self, world: &Slug, place: &Place) -> (String, String) {
+    pub fn inbox_and_key_of_place(&self, world: &Slug, place: &Place) -> (String, String) {
         if self.inbox == InboxKind::Place {
             let values = [("place", place.slug.as_str()), ("world", world.as_str())];
             (self.queue.fill(&values), self.key.fill(&values))

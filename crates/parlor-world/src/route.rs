@@ -48,7 +48,7 @@ pub struct Routing {
 impl Routing {
     /// The values on which the roles of a world must agree, by their keys under `[routing]`. Roles of different releases
     /// compare them, so their form must not change.
-    pub fn by_key(&self) -> BTreeMap<String, String> {
+    pub fn comparable_values(&self) -> BTreeMap<String, String> {
         let values = [
             ("inbox", format!("{:?}", self.inbox).to_lowercase()),
             ("exchange", self.exchange.clone()),
@@ -153,7 +153,7 @@ impl Template {
     }
 
     /// True if [`Template::fill`] would return `text`.
-    pub fn gives(&self, values: &[(&str, &str)], text: &str) -> bool {
+    pub fn expands_to(&self, values: &[(&str, &str)], text: &str) -> bool {
         let mut unmatched = Some(text);
         self.each_part(values, |part| {
             unmatched = unmatched.and_then(|unmatched| unmatched.strip_prefix(part));
@@ -194,7 +194,7 @@ impl Routing {
     }
 
     /// The prefix of the world's own names.
-    pub fn name_of(&self, world: &Slug) -> String {
+    pub fn prefixed_world_name(&self, world: &Slug) -> String {
         format!("{}{world}", self.prefix)
     }
 
@@ -219,7 +219,7 @@ impl Routing {
             Some(dedicated) => inbox.strip_prefix(&self.prefix) == Some(dedicated),
             None if self.shards <= 1 => self
                 .queue
-                .gives(&placeholder_values(world, character), inbox),
+                .expands_to(&placeholder_values(world, character), inbox),
             None => self.inbox_of(world, character) == inbox,
         }
     }
@@ -275,8 +275,8 @@ impl Routing {
             exchange: self.exchange.clone(),
             exchange_kind: self.exchange_kind,
             inboxes,
-            dead_letters: format!("{}-dead-letters", self.name_of(world)),
-            cast_group: format!("{}-cast", self.name_of(world)),
+            dead_letters: format!("{}-dead-letters", self.prefixed_world_name(world)),
+            cast_group: format!("{}-cast", self.prefixed_world_name(world)),
             passing: false,
         }
     }
@@ -326,7 +326,7 @@ mod tests {
     fn a_template_names_the_queue_of_a_character() {
         let template = Template::new("q-{Name}").unwrap();
         assert_eq!(template.fill(&[("Name", "Ross")]), "q-Ross");
-        let gives = |text| template.gives(&[("Name", "Ross")], text);
+        let gives = |text| template.expands_to(&[("Name", "Ross")], text);
         assert!(gives("q-Ross"));
         for other in ["q-Ros", "q-Rosso", "Ross", ""] {
             assert!(!gives(other), "{other}");

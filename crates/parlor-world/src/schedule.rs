@@ -33,7 +33,7 @@ pub enum ScheduleError {
 
 impl Schedule {
     /// True for a valid cron expression: minute, hour, day of month, month, day of week.
-    pub fn is_time(time: &str) -> bool {
+    pub fn is_valid_cron(time: &str) -> bool {
         parse_cron(time).is_some()
     }
 

@@ -28,7 +28,8 @@ impl World {
                 .any(|character| character.borrow().is_roleplay_card())
     }
 
-    /// What is stored with a person's line, as [`parlor_model::LineChanges::in_story`]: `None` if it is the world's default.
+    /// What is stored with a person's line, as [`parlor_model::LineChanges::in_story`]: `None` if it is the world's
+    /// default.
     pub fn story_mark(&self, is_story: bool) -> Option<bool> {
         (is_story != self.crisis_phrases.is_story()).then_some(is_story)
     }
@@ -47,6 +48,6 @@ impl World {
 
     /// True for a story that one person plays alone. Nobody else's words are in it, and theirs are fiction.
     pub fn is_solo_story(&self, talk: &Talk) -> bool {
-        talk.has_had_only(talk.owner) && self.is_story(talk)
+        talk.has_had_only_person(talk.owner) && self.is_story(talk)
     }
 }

@@ -13,7 +13,7 @@ pub const NAMESAKES_MAX: usize = 1_000;
 const NUMBERED_CHARS_MAX: usize = 55;
 
 /// The names, addresses, slugs and inboxes of a cast. Each belongs to one character; a character that is known only
-/// through its owner ([`Character::is_apart`]) reserves only its slug.
+/// through its owner ([`Character::is_owner_scoped`]) reserves only its slug.
 #[derive(Debug, Clone, Default)]
 pub struct TakenNames {
     /// Maps a name's [`name_key`] to its owner's slug.
@@ -47,7 +47,7 @@ impl TakenNames {
     }
 
     /// The slug of the character at this address.
-    pub fn addressed(&self, address: &Slug) -> Option<&Slug> {
+    pub fn slug_at_address(&self, address: &Slug) -> Option<&Slug> {
         self.addresses.get(address)
     }
 
@@ -61,7 +61,7 @@ impl TakenNames {
     pub fn add(&mut self, world: &World, character: &Character) {
         let slug = &character.slug;
         self.slugs.insert(slug.clone());
-        if character.is_apart() {
+        if character.is_owner_scoped() {
             return;
         }
         let name = name_key(&character.name);
@@ -80,7 +80,7 @@ impl TakenNames {
             world: world.name.clone(),
             slug: address.clone(),
         };
-        if newcomer.is_apart() {
+        if newcomer.is_owner_scoped() {
             return is_slug_taken.then(slug_clash);
         }
 
@@ -95,7 +95,7 @@ impl TakenNames {
         } else if world.routing.inbox == InboxKind::Character && self.inboxes.contains(&inbox) {
             Some(Objection::Inbox(inbox))
         } else {
-            let longest = inbox.len().max(world.key_of(newcomer).len());
+            let longest = inbox.len().max(world.routing_key_of(newcomer).len());
             (longest > INBOX_BYTES_MAX).then_some(Objection::TooLong)
         }
     }

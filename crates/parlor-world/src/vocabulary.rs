@@ -17,7 +17,7 @@ pub struct Vocabulary {
 
 /// The kind of dialect that a setting requires.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Needs {
+pub enum DialectRequirement {
     Any,
     /// Anything but a language model: it must answer immediately.
     Script,
@@ -35,7 +35,7 @@ pub struct MechanicEntry {
     /// Characters (slugs) that its settings name, each with its key: they must be in the cast.
     pub characters: fn(&serde_json::Value) -> Vec<(&'static str, String)>,
     /// Dialects that its settings name, each with its key and what it must be.
-    pub dialects: fn(&serde_json::Value) -> Vec<(&'static str, String, Needs)>,
+    pub dialects: fn(&serde_json::Value) -> Vec<(&'static str, String, DialectRequirement)>,
     /// The mistakes in its settings that only the whole world shows. It is asked if the file has no others.
     pub problems: fn(&World) -> Vec<SettingsProblem>,
     /// True if it needs places, and a home for every character.

@@ -20,7 +20,7 @@ async fn forge(api: &Api, victim: &Signed, data_dir: &Path) -> Signed {
         created_at: SystemClock.now(),
         last_login_at: None,
         suspended_at: None,
-        gossip: true,
+        allows_gossip: true,
     };
     let signer = Signer::new(SigningKey::load(data_dir).unwrap(), TimeDelta::days(365));
     let forged = Signed {

@@ -618,7 +618,7 @@ async fn an_expired_token_is_refused() {
         created_at: SystemClock.now(),
         last_login_at: None,
         suspended_at: None,
-        gossip: true,
+        allows_gossip: true,
     };
     let sign = |minutes: i64| {
         let then = SystemClock.now() - TimeDelta::minutes(minutes);

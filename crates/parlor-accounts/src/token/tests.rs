@@ -28,7 +28,7 @@ fn account() -> Account {
         created_at: now(),
         last_login_at: None,
         suspended_at: None,
-        gossip: true,
+        allows_gossip: true,
     }
 }
 

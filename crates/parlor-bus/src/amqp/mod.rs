@@ -102,7 +102,7 @@ impl Bus for AmqpBus {
             name: "amqp",
             durable: true,
             shared: true,
-            passing: true,
+            has_transient_inboxes: true,
         }
     }
 

@@ -30,8 +30,8 @@ pub(super) async fn claim(
     let mut arguments = FieldTable::default();
     arguments.insert(short(STORE_ARGUMENT), long(format!("{mark}.{}", store.id)));
     let options = ExchangeDeclareOptions {
-        durable: !store.passing,
-        auto_delete: store.passing,
+        durable: !store.is_ephemeral,
+        auto_delete: store.is_ephemeral,
         ..Default::default()
     };
     let declared = channel
@@ -46,7 +46,7 @@ pub(super) async fn claim(
         };
     }
 
-    if store.passing {
+    if store.is_ephemeral {
         // The broker deletes an exclusive queue with its connection, and then the auto-delete exchange too.
         let options = QueueDeclareOptions::exclusive();
         let queue = channel

@@ -55,7 +55,7 @@ impl Bus for EmbeddedBus {
             name: "embedded",
             durable: false,
             shared: false,
-            passing: true,
+            has_transient_inboxes: true,
         }
     }
 

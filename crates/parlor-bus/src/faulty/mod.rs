@@ -37,7 +37,7 @@ struct BrokerLink {
 
 impl BrokerLink {
     fn is_on(&self, kind: FaultKind) -> bool {
-        self.switches.on(kind).is_some()
+        self.switches.active_fault(kind).is_some()
     }
 
     fn is_down(&self) -> bool {
@@ -98,7 +98,12 @@ impl Bus for FaultyBus {
         // The fault `Double` sends some envelopes a second time. The results of the duplicates are ignored.
         let doubled: Vec<_> = batch
             .iter()
-            .filter(|_| self.link.switches.hits(FaultKind::Double).is_some())
+            .filter(|_| {
+                self.link
+                    .switches
+                    .hit_next_message(FaultKind::Double)
+                    .is_some()
+            })
             .cloned()
             .collect();
         if !doubled.is_empty() {

@@ -41,8 +41,13 @@ impl FaultySubscription {
         ];
         let delay = kinds
             .into_iter()
-            .find_map(|kind| self.link.switches.hits(kind))
-            .map(|fault| (fault.kind, Instant::now() + fault.by.unwrap_or_default()));
+            .find_map(|kind| self.link.switches.hit_next_message(kind))
+            .map(|fault| {
+                (
+                    fault.kind,
+                    Instant::now() + fault.hold_time.unwrap_or_default(),
+                )
+            });
         self.held.push(HeldDelivery { delivery, delay });
     }
 

@@ -78,7 +78,7 @@ impl Bus for KafkaBus {
             name: "kafka",
             durable: true,
             shared: true,
-            passing: false,
+            has_transient_inboxes: false,
         }
     }
 

@@ -22,7 +22,7 @@ pub(super) async fn claim(
     store: &StoreIdentity,
 ) -> PortResult<Ownership> {
     let owner = owner(core, mark, store).await?;
-    if owner != Ownership::Nobodys || store.passing {
+    if owner != Ownership::Nobodys || store.is_ephemeral {
         return Ok(owner);
     }
 

@@ -146,7 +146,7 @@ mod tests {
             conversation: ConversationId(Uuid::from_u128(2)),
             recipient: Slug::new("ross").unwrap(),
             time: chrono::DateTime::from_timestamp_micros(1_700_000_000_000_001).unwrap(),
-            traceparent: parlor_model::steps::trace::SpanContext::made(
+            traceparent: parlor_model::steps::trace::SpanContext::of_event(
                 Uuid::from_u128(2),
                 EventId(Uuid::from_u128(1)),
             ),

@@ -72,7 +72,7 @@ fn envelope(world: &Slug, n: u128) -> Arc<Envelope> {
         conversation: ConversationId(Uuid::from_u128(n)),
         recipient: Slug::new("ross").unwrap(),
         time: DateTime::UNIX_EPOCH,
-        traceparent: parlor_model::steps::trace::SpanContext::made(Uuid::from_u128(n), id),
+        traceparent: parlor_model::steps::trace::SpanContext::of_event(Uuid::from_u128(n), id),
         body: EventBody::Opening(Opening::default()),
     })
 }

@@ -99,7 +99,7 @@ pub(crate) fn envelope(world: &Slug, n: u128) -> Arc<Envelope> {
         conversation: ConversationId(Uuid::from_u128(n % 16)),
         recipient: Slug::new("ross").unwrap(),
         time: DateTime::from_timestamp_micros(1_700_000_000_000_000).unwrap(),
-        traceparent: parlor_model::steps::trace::SpanContext::made(Uuid::from_u128(7), id),
+        traceparent: parlor_model::steps::trace::SpanContext::of_event(Uuid::from_u128(7), id),
         body: EventBody::Opening(Opening {
             text: Some(format!("line {n}")),
         }),

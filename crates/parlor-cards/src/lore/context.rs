@@ -24,9 +24,9 @@ pub struct LoreContext<'a> {
     /// Replaces the default number of lines that are searched.
     pub scan_depth: Option<u32>,
     /// How many lines the character has said in the whole conversation.
-    pub said: u32,
+    pub own_line_count: u32,
     /// How many lines all speakers have said in total.
-    pub all_said: u32,
+    pub total_line_count: u32,
     /// Which greeting opened it, if that is known.
     pub greeting: Option<usize>,
     /// Values for name macros in keys, and the dice; without them, any non-zero chance succeeds.

@@ -112,7 +112,7 @@ pub struct LoreEntry {
     /// It is considered only once another entry is active.
     pub waits_for_recursion: bool,
     /// Its content can activate other entries.
-    pub brings_up: bool,
+    pub activates_others: bool,
     /// Included however small the budget is.
     pub ignores_budget: bool,
     pub(super) keys: Vec<KeyId>,
@@ -228,10 +228,12 @@ impl<'a> EntrySettings<'a> {
                 Patterns::None
             },
             exact: self.flag("case_sensitive").unwrap_or(false),
-            whole: match whole.unwrap_or(is_sillytavern) {
-                false => WholeWords::No,
-                true if is_sillytavern => WholeWords::InLatin,
-                true => WholeWords::Yes,
+            whole: if !whole.unwrap_or(is_sillytavern) {
+                WholeWords::No
+            } else if is_sillytavern {
+                WholeWords::InLatin
+            } else {
+                WholeWords::Yes
             },
         }
     }
@@ -316,7 +318,7 @@ impl LoreEntry {
             delay: settings.count("delay").unwrap_or(0),
             can_be_activated_by_lore: !settings.is_on("exclude_recursion"),
             waits_for_recursion: settings.is_on("delay_until_recursion"),
-            brings_up: !settings.is_on("prevent_recursion"),
+            activates_others: !settings.is_on("prevent_recursion"),
             ignores_budget: settings.is_on("ignore_budget"),
             decorators,
             name,

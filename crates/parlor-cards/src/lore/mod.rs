@@ -31,7 +31,7 @@ use super::members::Members;
 use super::{CardError, MacroValues};
 use entry::EntrySettings;
 use keys::{KeysBuilder, LoreKeys};
-use parlor_model::text::trimmed;
+use parlor_model::text::trim_blank_rows;
 use unused::UnusedSettings;
 
 /// Where the content of an entry goes in a prompt.
@@ -183,7 +183,7 @@ impl ActiveEntry<'_> {
         let entry = self.entry;
         let text = filling.fill(&self.part(), &entry.content);
         Some(Lore {
-            text: trimmed(&text)?,
+            text: trim_blank_rows(&text)?,
             place: entry.decorators.place.unwrap_or(entry.place),
             role: entry.decorators.role.unwrap_or(entry.role),
             constant: entry.is_constant(),

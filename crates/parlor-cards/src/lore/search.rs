@@ -65,7 +65,7 @@ impl<'a, 'b> LoreSearch<'a, 'b> {
         let finder = KeyFinder::new(book, talk);
         let keys_by_line = finder.in_lines(talk, depth.saturating_add(replayed));
 
-        let total_lines = talk.all_said.max(talk.lines.len() as u32);
+        let total_lines = talk.total_line_count.max(talk.lines.len() as u32);
         let first_replayed = replay_start(total_lines, replayed.min(keys_by_line.len() as u32));
         let mut search = Self {
             book,
@@ -121,7 +121,7 @@ impl<'a, 'b> LoreSearch<'a, 'b> {
                 age: self.age(entry),
             }));
 
-            newly_active.retain(|entry| self.book.recursive && entry.brings_up);
+            newly_active.retain(|entry| self.book.recursive && entry.activates_others);
             if newly_active.is_empty() {
                 break;
             }
@@ -198,10 +198,12 @@ impl<'a, 'b> LoreSearch<'a, 'b> {
                 .greeting
                 .zip(self.talk.greeting)
                 .is_none_or(|(wanted, greeting)| wanted == greeting)
-            && decorators.only_after.is_none_or(|n| self.talk.said >= n)
+            && decorators
+                .only_after
+                .is_none_or(|n| self.talk.own_line_count >= n)
             && decorators
                 .only_every
-                .is_none_or(|n| self.talk.said.is_multiple_of(n))
+                .is_none_or(|n| self.talk.own_line_count.is_multiple_of(n))
     }
 
     /// True if the entry's conditions on keys are met in this round.

@@ -56,7 +56,7 @@ impl PlotCheck<'_> {
             name: table.name.clone(),
             description: table.description.clone(),
             parameters,
-            by: self.resolve_circle(table.by.as_deref(), &format!("{at}/by")),
+            performers: self.resolve_circle(table.by.as_deref(), &format!("{at}/by")),
             only_if: only_if.unwrap_or_default(),
             change,
             rules: Vec::new(),
@@ -64,12 +64,12 @@ impl PlotCheck<'_> {
 
         for (index, rule) in table.rules.iter().enumerate() {
             let arguments = Value::Object(rule.arguments.clone());
-            if let Err(reason) = action.check(&arguments) {
+            if let Err(reason) = action.check_arguments(&arguments) {
                 self.context
                     .report(&format!("{at}/rules/{index}/arguments"), reason);
             }
             action.rules.push(ActionRule {
-                when: self.phrases(&rule.when, &format!("{at}/rules/{index}/when")),
+                trigger_phrases: self.phrases(&rule.when, &format!("{at}/rules/{index}/when")),
                 on_mention: rule.on_mention,
                 on_event: rule.on_event,
                 arguments,

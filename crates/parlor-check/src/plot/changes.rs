@@ -90,7 +90,7 @@ impl PlotCheck<'_> {
         };
         Some(ChangeAmount::OfArgument {
             argument,
-            times: times.unwrap_or(1),
+            factor: times.unwrap_or(1),
             smallest,
         })
     }

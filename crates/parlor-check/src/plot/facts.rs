@@ -145,7 +145,7 @@ impl PlotCheck<'_> {
                     .and_then(|_| derived_question(&table.text, &table.asked_by))
             }),
             is_authored: authored.is_some(),
-            after: self.fact_ids(&table.question_after, at),
+            prerequisites: self.fact_ids(&table.question_after, at),
         }
     }
 
@@ -163,10 +163,13 @@ impl PlotCheck<'_> {
 
 /// Returns the indexes of the facts that nobody can be told, in whatever order they ask.
 fn never_told(facts: &[Fact]) -> Vec<usize> {
-    let mut missing_counts: Vec<_> = facts.iter().map(|fact| fact.needs().len()).collect();
+    let mut missing_counts: Vec<_> = facts
+        .iter()
+        .map(|fact| fact.prerequisites().len())
+        .collect();
     let mut dependents: HashMap<FactId, Vec<usize>> = HashMap::new();
     for (index, fact) in facts.iter().enumerate() {
-        for needed in fact.needs() {
+        for needed in fact.prerequisites() {
             dependents.entry(*needed).or_default().push(index);
         }
     }

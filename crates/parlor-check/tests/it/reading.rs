@@ -170,7 +170,7 @@ fn every_key_of_a_world_file_is_read() {
     );
     assert_eq!(world.dialects["model"].fallback.as_deref(), Some("banter"));
     assert_eq!(world.topics[0].until.as_deref(), Some("2026-12-31"));
-    let ross = world.named("Ross").unwrap();
+    let ross = world.character_named("Ross").unwrap();
     assert_eq!(
         (ross.traits["openness"], ross.traits["neuroticism"]),
         (0.6, 1.0)

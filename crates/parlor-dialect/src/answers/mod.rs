@@ -130,9 +130,9 @@ impl AnswerBook {
                 character
                     .likes
                     .iter()
-                    .chain(answers.own("food", character))
-                    .chain(answers.own("drink", character))
-                    .chain(answers.own("music", character))
+                    .chain(answers.own_answers("food", character))
+                    .chain(answers.own_answers("drink", character))
+                    .chain(answers.own_answers("music", character))
             })
             .flat_map(|text| words_of(text))
             .filter(|word| !caution::is_dark(word))
@@ -186,9 +186,10 @@ impl AnswerBook {
             own: &prompt.speaker.name,
             other: &|word| self.name_with(word, prompt),
         };
-        match self.is_harmless(line) {
-            true => clauses::clauses(line, &names),
-            false => Vec::new(),
+        if self.is_harmless(line) {
+            clauses::clauses(line, &names)
+        } else {
+            Vec::new()
         }
     }
 
@@ -227,11 +228,11 @@ impl AnswerBook {
     }
 
     fn has_answer(&self, question: &str, me: &Character) -> bool {
-        self.answers.has(question, me)
+        self.answers.has_answer(question, me)
     }
 
     fn own_answers(&self, question: &str, me: &Character) -> &[String] {
-        self.answers.own(question, me)
+        self.answers.own_answers(question, me)
     }
 
     /// The symbols that every answer may use, each with its words. Symbols without words here are left out. `name` is
@@ -274,7 +275,7 @@ impl AnswerBook {
         let mut values = self.symbol_values(prompt, name);
         values.extend(point.given.clone());
         if let Some((_, other)) = &point.given
-            && let Some(grudge) = prompt.quarrels.against(other)
+            && let Some(grudge) = prompt.quarrels.grudge_against(other)
         {
             values.push(("recalled", in_quotes(&grudge.cause.text).into_owned()));
         }
@@ -378,7 +379,7 @@ impl AnswerBook {
         let question = point.question.as_str();
         let me = &*prompt.speaker;
         let own = self.own_answers(question, me);
-        let common = self.answers.everybody.to(question);
+        let common = self.answers.everybody.answers_to(question);
         if prompt
             .reaction()
             .is_some_and(|reaction| reaction.answers == Some(question))
@@ -394,7 +395,7 @@ impl AnswerBook {
         }
         let common = if own.is_empty() { common } else { &[] };
         let own_again = self.own_answers("again", me);
-        let common_again = self.answers.everybody.to("again");
+        let common_again = self.answers.everybody.answers_to("again");
         vec![(own, 0), (common, 0), (own_again, 1), (common_again, 1)]
     }
 }
@@ -478,7 +479,7 @@ impl AnsweringDialect {
             return Some(Utterance::new(answer));
         }
 
-        let line = prompt.heard()?;
+        let line = prompt.line_to_answer()?;
         let is_speaking_on = *task != ChatTask::Answer || line.from == prompt.speaker.name;
         let is_further_line = is_speaking_on || !prompt.to.contains(&line.from);
         // If the person's last line was not understood, a further line is only attentive as well.
@@ -551,11 +552,13 @@ impl Dialect for AnsweringDialect {
             own: &speaker.name,
             other: &|_| None,
         };
-        self.book.asks_back.get_or((&speaker.name, line), || {
-            clauses::clauses(line, &names)
-                .iter()
-                .any(|clause| meaning::meaning(clause, |form| form.means == "remembered").is_some())
-        })
+        self.book
+            .asks_back
+            .get_or_compute((&speaker.name, line), || {
+                clauses::clauses(line, &names).iter().any(|clause| {
+                    meaning::meaning(clause, |form| form.means == "remembered").is_some()
+                })
+            })
     }
 
     fn understands(&self, prompt: &Prompt, person: &Name) -> bool {

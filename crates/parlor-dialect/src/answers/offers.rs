@@ -10,7 +10,7 @@ use foldhash::HashMap;
 use parlor_crisis::Tact;
 use parlor_model::text::searchable;
 use parlor_world::Prompt;
-use parlor_world::answers::ABOUT;
+use parlor_world::answers::ABOUT_PREFIX;
 
 /// How many questions are offered at a time.
 const OFFERS_MAX: usize = 3;
@@ -72,7 +72,7 @@ impl OfferList {
                 Offer::new(&format!("Why are you cross with {}?", other.name), point)
             }));
             world_offers.extend(cast.into_iter().map(|other| {
-                let question = format!("{ABOUT}{}", other.slug);
+                let question = format!("{ABOUT_PREFIX}{}", other.slug);
                 let point = LinePoint::with(&question, "other", other.name.to_string());
                 Offer::new(&format!("What do you think of {}?", other.name), point)
             }));
@@ -99,7 +99,7 @@ impl Offer {
     /// True if it names somebody with whom the speaker is cross.
     fn is_about_grudge(&self, prompt: &Prompt) -> bool {
         self.point.given.as_ref().is_some_and(|(_, other)| {
-            *other != *prompt.speaker.name && prompt.quarrels.against(other).is_some()
+            *other != *prompt.speaker.name && prompt.quarrels.grudge_against(other).is_some()
         })
     }
 
@@ -133,7 +133,7 @@ impl AnswerBook {
         match question {
             "talking-about" if prompt.topic.is_none() => false,
             QUARREL_QUESTION if !offer.is_about_grudge(prompt) => false,
-            _ if question.strip_prefix(ABOUT) == Some(me.slug.as_str()) => false,
+            _ if question.strip_prefix(ABOUT_PREFIX) == Some(me.slug.as_str()) => false,
             // A further question needs an answer beyond the first, plain one.
             _ if offer.point.is_further => self.own_answers(question, me).len() > 1,
             _ => self.has_answer(question, me),

@@ -9,7 +9,7 @@ use super::english::{ClauseForm, ClauseKind, ENGLISH};
 use super::meaning::{PASSING_WORDS_MAX, has_capital, meaning, name_in};
 use crate::grammar::is_stop_word;
 use foldhash::quality::FixedState;
-use parlor_world::answers::TOLD;
+use parlor_world::answers::TOLD_SYMBOL;
 use std::hash::BuildHasher;
 
 /// Words of a question that are about the asking, not about what is asked for.
@@ -71,7 +71,7 @@ impl ToldByClause {
             if let Some(name) = meant.name {
                 return Self::Name(name);
             }
-            if meant.form.means == TOLD
+            if meant.form.means == TOLD_SYMBOL
                 && let Some(detail) = detail_in(meant.form, clause, meant.form_words)
             {
                 return Self::Detail(Box::new(detail));
@@ -244,7 +244,7 @@ fn is_about(detail: &PersonDetail, stem: &str) -> bool {
 
 /// The subject of the detail that a clause tells, if it tells one that is remembered, and nothing else.
 pub(super) fn detail_subject(clause: &TypedClause) -> Option<&'static str> {
-    let meant = meaning(clause, |form| form.means == TOLD)?;
+    let meant = meaning(clause, |form| form.means == TOLD_SYMBOL)?;
     Some(detail_in(meant.form, clause, meant.form_words)?.subject)
 }
 

@@ -76,7 +76,9 @@ impl<'a> Facts<'a> {
             PromptSymbol::Heard => heard(self.prompt).map(in_quotes),
             PromptSymbol::Keyword => self.keyword().map(Cow::Owned),
             PromptSymbol::Before => self.before().map(Cow::Owned),
-            PromptSymbol::Who => self.quote().map(|quote| Cow::Borrowed(quote.who.as_str())),
+            PromptSymbol::Who => self
+                .quote()
+                .map(|quote| Cow::Borrowed(quote.speaker.as_str())),
             PromptSymbol::Quote => self.quote().map(|quote| in_quotes(&quote.text)),
             PromptSymbol::Catchphrase => roll
                 .pick(&speaker.catchphrases)
@@ -156,7 +158,7 @@ impl<'a> Facts<'a> {
     /// A third person: someone who is present, is gossiped about, or was mentioned.
     fn other(&self) -> Option<&'a str> {
         let here = self.prompt.present.iter().map(Name::as_str);
-        let quoted = self.quote().map(|quote| quote.who.as_str());
+        let quoted = self.quote().map(|quote| quote.speaker.as_str());
         here.chain(quoted)
             .find(|name| self.is_third_person(name))
             .or_else(|| self.mentioned())
@@ -176,7 +178,10 @@ impl<'a> Facts<'a> {
     /// True if `name` is neither the speaker nor an addressee.
     fn is_third_person(&self, name: &str) -> bool {
         let addressed = match self.prompt.to.as_slice() {
-            [] => self.prompt.heard().is_some_and(|line| line.from == name),
+            [] => self
+                .prompt
+                .line_to_answer()
+                .is_some_and(|line| line.from == name),
             to => to.iter().any(|you| you == name),
         };
         name != self.prompt.speaker.name && !addressed

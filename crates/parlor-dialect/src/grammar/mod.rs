@@ -372,7 +372,7 @@ impl Grammar {
 
 /// The occasions whose rules fit a prompt, the best first.
 fn occasions_of(prompt: &Prompt) -> &'static [Occasion] {
-    match (&prompt.purpose, prompt.last) {
+    match (&prompt.purpose, prompt.is_last) {
         (Purpose::Reply, true) => &[Occasion::Last, Occasion::Reply],
         (Purpose::Reply, false) => &[Occasion::Reply],
         (Purpose::Open, _) => &[Occasion::Open],
@@ -403,7 +403,9 @@ fn is_alike(said: &str, line: &str) -> bool {
 
 fn is_on(built_in: BuiltInCue, prompt: &Prompt, facts: &Facts<'_>) -> bool {
     let feeling = match prompt.purpose {
-        Purpose::Reply | Purpose::Aside => prompt.heard().map_or(0.0, |line| line.sentiment),
+        Purpose::Reply | Purpose::Aside => {
+            prompt.line_to_answer().map_or(0.0, |line| line.sentiment)
+        }
         Purpose::Open | Purpose::Gossip(_) => 0.0,
     };
     match built_in {

@@ -168,7 +168,7 @@ impl<'a> VariableValues<'a> {
                 .and_then(|like| in_a_sentence(like)),
             gossip: match &prompt.purpose {
                 Purpose::Gossip(quote) => {
-                    in_a_sentence(&quote.text).map(|text| (quote.who.as_str(), text))
+                    in_a_sentence(&quote.text).map(|text| (quote.speaker.as_str(), text))
                 }
                 _ => None,
             },

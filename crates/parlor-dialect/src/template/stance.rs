@@ -76,7 +76,9 @@ fn mood(prompt: &Prompt) -> Mood {
 pub(super) fn of(prompt: &Prompt, feeling: Option<f64>, roll: &mut Roll) -> Stance {
     match prompt.purpose {
         Purpose::Open | Purpose::Gossip(_) => return Stance::Act(SpeechAct::Opening),
-        Purpose::Reply | Purpose::Aside if prompt.last => return Stance::Act(SpeechAct::Closing),
+        Purpose::Reply | Purpose::Aside if prompt.is_last => {
+            return Stance::Act(SpeechAct::Closing);
+        }
         Purpose::Reply | Purpose::Aside => {}
     }
     let extraversion = trait_of(prompt, "extraversion");

@@ -56,7 +56,7 @@ fn labelled(dialect: &str) -> World {
 
 /// The answers of `slug` to each of a nameless person's lines.
 fn talk(world: &World, slug: &str, lines: &[&str]) -> Vec<String> {
-    let me = world.find(slug).unwrap();
+    let me = world.find_character(slug).unwrap();
     talk_with(
         &*registry::build(world, None).unwrap()[&me.dialect],
         me,
@@ -332,7 +332,7 @@ fn a_statement_that_is_understood_gets_a_warm_answer() {
 fn an_answer_is_marked_if_the_script_has_not_understood_the_line() {
     let world = labelled("kind = \"gibberish\"");
     let dialect = &registry::build(&world, None).unwrap()["d"];
-    let mut prompt = first_prompt(world.find("ross").unwrap());
+    let mut prompt = first_prompt(world.find_character("ross").unwrap());
 
     for (text, answer, is_unmatched) in [
         ("Where do you live?", "<home>", false),
@@ -429,7 +429,7 @@ fn a_line_that_may_be_grave_gets_only_a_plain_answer() {
 fn a_character_goes_on_plainly_after_a_line_that_it_has_not_understood() {
     let world = labelled("kind = \"grammar\"\nrules = { origin = \"A joke.\" }");
     let dialect = &registry::build(&world, None).unwrap()["d"];
-    let me = world.find("ross").unwrap();
+    let me = world.find_character("ross").unwrap();
 
     for (said, expected) in [
         ("I emptied the cupboard.", "<listening>"),

@@ -43,7 +43,7 @@ fn talk(conversations: u64) -> Vec<(Purpose, PromptLine)> {
                 purposes.insert(
                     0,
                     Purpose::Gossip(Quote {
-                        who: heard.from.clone(),
+                        speaker: heard.from.clone(),
                         text: heard.text.clone(),
                     }),
                 );
@@ -51,7 +51,7 @@ fn talk(conversations: u64) -> Vec<(Purpose, PromptLine)> {
             }
             for purpose in purposes {
                 let (speaker, to) = match &purpose {
-                    Purpose::Aside => (world.find("chandler").unwrap(), vec![]),
+                    Purpose::Aside => (world.find_character("chandler").unwrap(), vec![]),
                     Purpose::Gossip(_) => (me, vec![cast[0].name.clone()]),
                     _ => (me, vec![you.name.clone()]),
                 };
@@ -61,7 +61,7 @@ fn talk(conversations: u64) -> Vec<(Purpose, PromptLine)> {
                     topic: topic.clone(),
                     memory: memory[memory.len().saturating_sub(5)..].to_vec(),
                     order,
-                    last: order == 10,
+                    is_last: order == 10,
                     ..Prompt::new(Arc::clone(speaker), purpose.clone(), dice)
                 };
                 let text = block_on(dialects.get("banter").unwrap().speak(&prompt))
@@ -157,7 +157,7 @@ fn gossip_names_and_quotes_the_source() {
     let mut gossip = 0;
     for (purpose, line) in &said {
         if let Purpose::Gossip(quote) = purpose {
-            assert!(line.text.contains(quote.who.as_str()), "{}", line.text);
+            assert!(line.text.contains(quote.speaker.as_str()), "{}", line.text);
             let quoted = line.text.split('"').nth(1).expect(&line.text);
             let (before, _) = quote.text.split_once(quoted).expect(&line.text);
             assert!(before.matches('"').count() % 2 == 0, "{}", line.text);
@@ -183,7 +183,7 @@ fn ross_greets_rachel() {
     let world = friends();
     let dialects = registry::build(&world, None).unwrap();
     for n in 0..50 {
-        let ross = Arc::clone(world.find("ross").unwrap());
+        let ross = Arc::clone(world.find_character("ross").unwrap());
         let prompt = Prompt {
             to: vec!["Rachel".into()],
             ..Prompt::new(ross, Purpose::Open, Dice::new(n, Uuid::nil()))
@@ -215,7 +215,7 @@ fn reminded(world: &World, slug: &str, line: &PromptLine, n: u64) -> Prompt {
             at: chrono::DateTime::UNIX_EPOCH,
         }],
         ..Prompt::new(
-            Arc::clone(world.find(slug).unwrap()),
+            Arc::clone(world.find_character(slug).unwrap()),
             Purpose::Reply,
             Dice::new(n, Uuid::nil()),
         )

@@ -140,12 +140,12 @@ fn a_conversation_opens_gossips_comments_and_closes_with_rules_of_its_own() {
     let grammar = grammar(json!({"open": "open", "reply": "reply", "last": "last",
         "gossip": "#who#: #quote#", "aside@joey": "aside to #you#"}));
     let mut prompt = reply("Well.");
-    prompt.last = true;
+    prompt.is_last = true;
     assert_eq!(grammar.line(&prompt).unwrap(), "last");
     prompt.purpose = Purpose::Open;
     assert_eq!(grammar.line(&prompt).unwrap(), "open");
     prompt.purpose = Purpose::Gossip(Quote {
-        who: "Rachel".into(),
+        speaker: "Rachel".into(),
         text: "I quit!".into(),
     });
     assert_eq!(grammar.line(&prompt).unwrap(), "Rachel: I quit!");
@@ -321,7 +321,7 @@ fn a_published_grammar_speaks_as_in_tracery_whatever_its_symbols_are_called() {
     let expected = "Unlock the answer, for the final door is like a hedgehog: prickly.";
     let mut prompt = reply("Is the door open?");
     for last in [false, true] {
-        prompt.last = last;
+        prompt.is_last = last;
         assert_eq!(grammar.line(&prompt).unwrap(), expected);
     }
     prompt.purpose = Purpose::Open;

@@ -39,7 +39,7 @@ fn offers_after(tables: &str, lines: &[&str]) -> Vec<String> {
     let cast = "[[characters]]\nname = \"Bo\"\n[[characters]]\nname = \"Ada\"";
     let source = format!("[world]\nname = \"w\"\n{cast}\n[characters.answers]\n{tables}");
     let world = load(&source).unwrap_or_else(|problems| panic!("{problems}"));
-    let me = world.find("ada").unwrap();
+    let me = world.find_character("ada").unwrap();
     let dialect = &*registry::build(&world, None).unwrap()[&me.dialect];
 
     let mut prompt = first_prompt(me);

@@ -218,7 +218,7 @@ fn the_starter_world_passes_the_check_and_speaks() {
     let world = load(&source).unwrap_or_else(|problems| panic!("{problems}"));
     let dialects = registry::build(&world, None).unwrap();
     let mut prompt = reply("Will it rain?");
-    prompt.speaker = Arc::clone(world.find("ada").unwrap());
+    prompt.speaker = Arc::clone(world.find_character("ada").unwrap());
     let said = block_on(dialects.get("small-talk").unwrap().speak(&prompt)).unwrap();
     assert!(
         !said.marks.fallback && !said.text.contains("(("),

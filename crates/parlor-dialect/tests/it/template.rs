@@ -144,7 +144,7 @@ neutral = "Hm.""#,
     );
     let mut prompt = reply("hm");
     assert_eq!(templates.line(&prompt), "Hm.");
-    prompt.last = true;
+    prompt.is_last = true;
     assert_eq!(templates.line(&prompt), "Bye.");
     prompt.purpose = Purpose::Open;
     assert_eq!(templates.line(&prompt), "Hello.");

@@ -15,8 +15,8 @@ const DEVICE_PHRASES_PER_PART: usize = 7;
 const SEEDS_COMPARED: u64 = 60;
 
 impl DraftedWorld {
-    /// A new draft whose seed was left to chance. Among the seeds near the brief's, it takes the one whose mystery repeats
-    /// the fewest twists of the `earlier` drafts.
+    /// A new draft whose seed was left to chance. Among the seeds near the brief's, it takes the one whose mystery
+    /// repeats the fewest twists of the `earlier` drafts.
     pub fn unlike(brief: &DraftBrief, earlier: &[Self]) -> Self {
         let mut best = Self::new(brief.clone());
         for step in 1..SEEDS_COMPARED {

@@ -39,7 +39,8 @@ pub struct DraftedWorld {
     /// What had been spent when parts were last redone.
     #[serde(default)]
     pub(crate) tokens_before_redo: u64,
-    /// The hashes of the world files that it has produced, the latest first. They tell its own output from a person's edits.
+    /// The hashes of the world files that it has produced, the latest first. They tell its own output from a person's
+    /// edits.
     texts: Vec<String>,
     /// True if the world's file has the latest of them.
     pub is_written: bool,
@@ -92,7 +93,8 @@ impl DraftedWorld {
         }
         draft.brief.check()?;
 
-        // Earlier releases didn't save the slugs, so they are derived from the names, as they were when the file was written.
+        // Earlier releases didn't save the slugs, so they are derived from the names, as they were when the file was
+        // written.
         if draft.is_written && draft.finished_part(DraftPart::Cast).is_some() {
             draft.pin_slugs();
         }
@@ -142,7 +144,8 @@ impl DraftedWorld {
         }
     }
 
-    /// The story as players read it. If the author's version [`Self::conflicts_with_frame`], this is the model's retelling.
+    /// The story as players read it. If the author's version [`Self::conflicts_with_frame`], this is the model's
+    /// retelling.
     pub(crate) fn premise(&self) -> &str {
         match self.value(DraftPart::Crime, "retold") {
             "" => self.value(DraftPart::Setting, "premise"),
@@ -150,7 +153,8 @@ impl DraftedWorld {
         }
     }
 
-    /// True if the author's story doesn't fit the frame of every drafted mystery, in which the crime happens unseen at night.
+    /// True if the author's story doesn't fit the frame of every drafted mystery, in which the crime happens unseen at
+    /// night.
     pub(crate) fn conflicts_with_frame(&self) -> bool {
         self.value(DraftPart::Setting, "fits") == "no"
     }
@@ -200,8 +204,8 @@ impl DraftedWorld {
             .then_some(value)
     }
 
-    /// The likeness keys of all values that a new value for `part` must differ from: its `accepted` ones, and those of the
-    /// other parts. The summaries of a story don't count, because its names are meant to be used again.
+    /// The likeness keys of all values that a new value for `part` must differ from: its `accepted` ones, and those of
+    /// the other parts. The summaries of a story don't count, because its names are meant to be used again.
     fn used_likeness_keys(&self, part: DraftPart, accepted: &FieldValues) -> HashSet<String> {
         let others = self
             .parts()

@@ -60,7 +60,8 @@ pub(crate) struct FormField {
     pub(crate) required: Vec<String>,
     /// Lower-case words that it must not have.
     pub(crate) forbidden: Vec<String>,
-    /// The value must have a word that is not among these, because a small model fills a list with the words of its prompt.
+    /// The value must have a word that is not among these, because a small model fills a list with the words of its
+    /// prompt.
     pub(crate) stale: TermSet,
     /// It must not have all of these words.
     pub(crate) avoided: TermSet,
@@ -175,9 +176,9 @@ impl FormField {
             return text;
         };
 
-        // The words around the quotation are only a report if they name the speaker or are like "she says". Nobody speaks of
-        // themselves in that way.
-        let surrounding_words = words::query(&text.replace(quoted, ""));
+        // The words around the quotation are only a report if they name the speaker or are like "she says". Nobody
+        // speaks of themselves in that way.
+        let surrounding_words = words::query_terms(&text.replace(quoted, ""));
         let is_reported = surrounding_words
             .iter()
             .any(|word| self.forbidden.contains(word))
@@ -201,7 +202,7 @@ impl FormField {
     }
 
     fn has_right_words(&self, value: &str) -> bool {
-        let value_words = words::query(value);
+        let value_words = words::query_terms(value);
         let value_terms = TermSet::of(value);
 
         let has_required_word = self.required.is_empty()
@@ -347,8 +348,8 @@ fn ends_with_title(text: &str) -> bool {
     last.len() <= "Prof.".len() && last.starts_with(char::is_uppercase)
 }
 
-/// Returns `text` if it can be a translation of `phrase`: it differs, has the same placeholders, is not far longer, and is
-/// otherwise plain prose.
+/// Returns `text` if it can be a translation of `phrase`: it differs, has the same placeholders, is not far longer, and
+/// is otherwise plain prose.
 fn accept_translation(phrase: &str, text: String) -> Option<String> {
     let wanted_placeholders = placeholders(phrase);
     let without_placeholders = wanted_placeholders
@@ -377,7 +378,7 @@ fn is_technical(word: &str) -> bool {
         .skip(1)
         .any(|rest| rest.starts_with(|c: char| c.is_alphabetic() || c == '('));
     let is_path =
-        word.len() > 1 && word.starts_with('/') || word.contains("./") || word.contains("~/");
+        (word.len() > 1 && word.starts_with('/')) || word.contains("./") || word.contains("~/");
     is_variable || is_path || word.contains(":/") || word.starts_with("www.")
 }
 

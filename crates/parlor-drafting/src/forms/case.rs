@@ -146,7 +146,7 @@ impl FormWriter<'_> {
         let ask = format!("one short sentence in the past tense: what {name} did with {object}");
         let field = FormField::new("how", FieldKind::Sentence, ask)
             .with_words(
-                words::query(bare_object),
+                words::query_terms(bare_object),
                 self.name_words_of_others(culprit),
             )
             .with_fallbacks(self.fallbacks("how", 0, &[("name", name)]));

@@ -29,7 +29,7 @@ impl FormWriter<'_> {
                  position there, and what they were like"
                 ),
             )
-            .with_words(words::query(victim), Vec::new()),
+            .with_words(words::query_terms(victim), Vec::new()),
             self.stock_field(
                 "sight",
                 FieldKind::Sentence,

@@ -263,8 +263,8 @@ impl FormWriter<'_> {
         }
     }
 
-    /// Adds to a request how the value is to begin. That keeps a small model to the form. In another language it would copy
-    /// the English words, so the form is described instead.
+    /// Adds to a request how the value is to begin. That keeps a small model to the form. In another language it would
+    /// copy the English words, so the form is described instead.
     fn with_beginning(&self, ask: &str, beginning: &str) -> String {
         if self.draft.brief.is_english() {
             return format!("{ask}, beginning with \"{beginning}\"");
@@ -289,7 +289,8 @@ impl FormWriter<'_> {
             .collect()
     }
 
-    /// Only the plain value at position `number`, whatever the seed. Questions and answers at the same position fit together.
+    /// Only the plain value at position `number`, whatever the seed. Questions and answers at the same position fit
+    /// together.
     fn aligned_fallback(&self, key: &str, number: usize) -> Vec<String> {
         let all = self.draft.brief.phrasebook().fallbacks(key);
         all.iter().skip(number).take(1).cloned().collect()

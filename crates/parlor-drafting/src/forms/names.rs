@@ -16,10 +16,10 @@ impl FormWriter<'_> {
             .filter(|other| *other != number)
             .map(|other| self.draft.name(other))
             .chain([self.victim()])
-            .flat_map(words::query)
+            .flat_map(words::query_terms)
             .collect();
 
-        let all_words = words::query(self.draft.name(number));
+        let all_words = words::query_terms(self.draft.name(number));
         let unique_words: Vec<_> = all_words
             .iter()
             .filter(|word| !shared.contains(word))
@@ -35,7 +35,8 @@ impl FormWriter<'_> {
 
     /// The words that identify the other characters, except those that this character's or the victim's name has too.
     pub(super) fn name_words_of_others(&self, number: usize) -> Vec<String> {
-        let allowed_words = words::query(&format!("{} {}", self.draft.name(number), self.victim()));
+        let allowed_words =
+            words::query_terms(&format!("{} {}", self.draft.name(number), self.victim()));
         self.character_numbers()
             .filter(|other| *other != number)
             .flat_map(|other| self.name_words(other))
@@ -59,11 +60,11 @@ impl FormWriter<'_> {
         // The victim is listed while names are merged, so that no form of that name becomes a character.
         let mut people: Vec<(&str, usize)> = vec![(self.victim(), 0)];
         for name in names {
-            let name_words = words::query(name);
+            let name_words = words::query_terms(name);
             let count = story.matches(name).count();
             let same_person = people
                 .iter_mut()
-                .find(|(other, _)| is_same_person(&name_words, &words::query(other)));
+                .find(|(other, _)| is_same_person(&name_words, &words::query_terms(other)));
             match same_person {
                 Some((_, mentions)) => *mentions = count.max(*mentions),
                 None => people.push((name, count)),
@@ -83,5 +84,5 @@ impl FormWriter<'_> {
 /// Compares two names by their words: "Ann" and "Ann Miller" are one person.
 fn is_same_person(name: &[String], other: &[String]) -> bool {
     name.iter().all(|word| other.contains(word))
-        || !other.is_empty() && other.iter().all(|word| name.contains(word))
+        || (!other.is_empty() && other.iter().all(|word| name.contains(word)))
 }

@@ -86,7 +86,7 @@ impl FormWriter<'_> {
         field.fallbacks.extend(field.accept(&idea, None));
 
         if self.passages.is_empty() && idea.chars().count() <= WHOLE_IDEA_CHARS_MAX {
-            field.required = words::query(&idea);
+            field.required = words::query_terms(&idea);
             // Only numbers of three or more digits, such as years, are required.
             field
                 .required

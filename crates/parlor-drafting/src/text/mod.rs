@@ -54,9 +54,9 @@ impl DraftedWorld {
         Ok(text)
     }
 
-    /// Copies of the draft in which parts are replaced by fallbacks, in the order in which they should be tried. First each
-    /// single part is replaced, with those that build on it, beginning with the last. Then the last two, the last three,
-    /// and so on.
+    /// Copies of the draft in which parts are replaced by fallbacks, in the order in which they should be tried. First
+    /// each single part is replaced, with those that build on it, beginning with the last. Then the last two, the last
+    /// three, and so on.
     fn plainer_versions(&self) -> impl Iterator<Item = Self> {
         let mut unlocked_parts = self.parts();
         unlocked_parts

@@ -204,7 +204,8 @@ impl<'a> CaseWriter<'a> {
         id_of("trace", first)
     }
 
-    /// A suspect's admission. It is a secret without a question: the player has to put the note `opening` to the suspect.
+    /// A suspect's admission. It is a secret without a question: the player has to put the note `opening` to the
+    /// suspect.
     fn admission(&self, number: usize, phrase: &str, opening: &str) -> DraftedFact {
         let wording = self.wording;
         let confession = wording.field(DraftPart::Secret(number), "confession");
@@ -217,7 +218,7 @@ impl<'a> CaseWriter<'a> {
 
         let book = wording.draft.brief.phrasebook();
         let mut subjects = [place.text, self.thing_of(number).text]
-            .map(|subject| words::query(book.bare(subject)))
+            .map(|subject| words::query_terms(book.bare(subject)))
             .concat();
         subjects.retain(|word| !is_filler(word) && (word.len() >= SUBJECT_BYTES_MIN));
         DraftedFact {
@@ -353,7 +354,8 @@ impl<'a> CaseWriter<'a> {
         out.list("asked_by", asked_by)
     }
 
-    /// A fact whose text and spoken words are the phrases `PHRASE-note` and `PHRASE-says`. `number` chooses their variant.
+    /// A fact whose text and spoken words are the phrases `PHRASE-note` and `PHRASE-says`. `number` chooses their
+    /// variant.
     fn fact_from_phrases(
         &self,
         phrase: &str,

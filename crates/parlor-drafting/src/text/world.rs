@@ -136,9 +136,10 @@ fn write_secrets(out: &mut TomlLines, wording: &DraftWording<'_>) {
             ("name", wording.name(number)),
             ("confession", confession.text),
         ];
-        let condition = match number == liar {
-            true => inline_table([("knows", Array::from_iter(["hint"]))]),
-            false => inline_table([("trust", TRUST)]),
+        let condition = if number == liar {
+            inline_table([("knows", Array::from_iter(["hint"]))])
+        } else {
+            inline_table([("trust", TRUST)])
         };
 
         wording.begin_fact(out, &format!("secret-{}", number + 1));

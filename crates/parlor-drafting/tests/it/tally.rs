@@ -45,7 +45,7 @@ pub(crate) fn devices_of(draft: &DraftedWorld) -> BTreeSet<String> {
 fn is_reached_by_clicking(world: &World, fact: &Fact) -> bool {
     fact.contradiction().is_none()
         && fact
-            .needs()
+            .prerequisites()
             .iter()
             .all(|id| is_reached_by_clicking(world, world.plot.facts.get(*id).unwrap()))
 }
@@ -53,7 +53,7 @@ fn is_reached_by_clicking(world: &World, fact: &Fact) -> bool {
 /// The button that gets a note. All follow-ups count as one, and so do the questions that name the victim.
 fn button_of(note: &Fact) -> String {
     let question = note.question.text.as_deref().unwrap();
-    match note.question.after.is_empty() {
+    match note.question.prerequisites.is_empty() {
         true => Vec::from_iter(question.split(' ').take(4)).join(" "),
         false => "a follow-up".to_owned(),
     }

@@ -73,7 +73,7 @@ fn new_companions<'a>(
             },
             mood,
             unhappy_count,
-            team_slot: (index < rules.team_places()).then_some(index + 1),
+            team_slot: (index < rules.team_slot_count()).then_some(index + 1),
         });
     }
     companions
@@ -86,7 +86,7 @@ impl CompanionRules {
     }
 
     /// The number of slots in a person's team.
-    pub fn team_places(&self) -> u8 {
+    pub fn team_slot_count(&self) -> u8 {
         self.synergy.unwrap_or_default().places
     }
 }

@@ -115,7 +115,7 @@ impl ConversationScript<'_> {
     /// Rolls whether the speaker remarks on being a friend or a rival of `to`. `None` if the two are neither.
     fn roll_bond_remark(&self, speaker: usize, to: usize, roll: &mut Roll) -> Option<SpeechAct> {
         let friendship = self.friendship?;
-        let are_friends = friendship.known((self.affinity)(speaker, to))?;
+        let are_friends = friendship.are_friends((self.affinity)(speaker, to))?;
         if !roll.chance(friendship.mention) {
             return None;
         }

@@ -331,7 +331,10 @@ impl Generator {
             .map(|position| candidates[position])
             .collect();
 
-        if let Some(debutant) = household.debutant().filter(|index| free.contains(index)) {
+        if let Some(debutant) = household
+            .silent_newcomer_index()
+            .filter(|index| free.contains(index))
+        {
             match drawn.iter().position(|index| *index == debutant) {
                 Some(position) => drawn.swap(0, position),
                 None => drawn[0] = debutant,
@@ -473,11 +476,11 @@ impl Generator {
                 };
                 // A tie stores its affinity in hundredths, from -100 to 100, so the cast is lossless.
                 let hundredths_before = (household.affinity(me, you) * 100.0).round() as i8;
-                Friendship::put(
+                Friendship::set_tie(
                     &mut ties,
                     me,
                     you,
-                    friendship.after(hundredths_before, agreed),
+                    friendship.affinity_after(hundredths_before, agreed),
                 );
             }
         }
@@ -494,11 +497,11 @@ fn past_conversations_after(
         .participants
         .iter()
         .map(|participant| household.companions[participant.companion].number);
-    household.remember(PastConversation {
+    household.past_conversations_with(PastConversation {
         topic: PastConversation::topic_number(&conversation.topic),
         day: PastConversation::day_of(now),
-        who: numbers.collect(),
-        said: Vec::new(),
+        participants: numbers.collect(),
+        used_templates: Vec::new(),
     })
 }
 

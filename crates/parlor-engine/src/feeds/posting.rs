@@ -4,7 +4,7 @@ use crate::engine::Engine;
 use crate::sentiment;
 use crate::treatment::Treatment;
 use chrono::{DateTime, Utc};
-use parlor_model::steps::feed::{NewPost, Post, PostKind, feed_of};
+use parlor_model::steps::feed::{NewPost, Post, PostKind, feed_id};
 use parlor_model::text::printable;
 use parlor_model::{
     Conversation, ConversationKind, ConversationStatus, Dice, Message, MessageId, MessageKind,
@@ -31,7 +31,7 @@ impl Engine {
         let mut post = self.plain_post(author, id, text, sentiment, now);
         if let Some(about) = about {
             post.kind = PostKind::Reply;
-            post.about = Some(about.original());
+            post.target = Some(about.original_id());
             post.message.to = vec![original_author(about).clone()];
         }
         post
@@ -39,12 +39,12 @@ impl Engine {
 
     /// A repost of `about` by `author`. The id is derived from both, so an author reposts a post only once.
     pub fn repost(&self, author: &Character, about: &Post, now: DateTime<Utc>) -> NewPost {
-        let original = about.original();
+        let original = about.original_id();
         let id = MessageId::derive(original.0, &format!("reposted by {}", author.slug));
         let message = &about.message;
         let mut post = self.plain_post(author, id, message.text.clone(), message.sentiment, now);
         post.kind = PostKind::Repost;
-        post.about = Some(original);
+        post.target = Some(original);
         post.message.heard_from = vec![original_author(about).clone()];
         post.message.fallback = message.fallback;
         post
@@ -86,7 +86,7 @@ impl Engine {
     ) -> NewPost {
         let world = &self.world().name;
         let feed = Conversation {
-            id: feed_of(world, &author.slug),
+            id: feed_id(world, &author.slug),
             world: world.clone(),
             kind: ConversationKind::Feed,
             parent_id: None,
@@ -123,7 +123,7 @@ impl Engine {
             author: author.slug.clone(),
             message,
             kind: PostKind::Post,
-            about: None,
+            target: None,
         }
     }
 }

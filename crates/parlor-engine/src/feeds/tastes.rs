@@ -38,7 +38,7 @@ impl ReaderTastes {
             if cache.len() >= TEXTS_MAX {
                 cache.clear();
             }
-            let mut words = words::query(text);
+            let mut words = words::query_terms(text);
             words.retain(|word| !words::is_filler(word));
             let interest = self.interest_in(&words);
             if text.len() <= TEXT_BYTES_MAX {

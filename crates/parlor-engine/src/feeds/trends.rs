@@ -126,7 +126,7 @@ impl<'a> WordCounts<'a> {
     }
 
     fn add_words(&mut self, author: &'a Slug, text: &str, authors: &HashSet<&str>) {
-        for word in words::query(text) {
+        for word in words::query_terms(text) {
             if is_subject(&word) && !authors.contains(word.as_str()) {
                 self.words.entry(word).or_default().add(author);
             }

@@ -48,16 +48,17 @@ impl MechanicSettings for Aside {
 impl Mechanic for Aside {
     fn may_overhear(&self, world: &World, conversation: &Conversation) -> bool {
         let commentator = Slug::new(&self.by).ok().and_then(|by| world.character(&by));
-        commentator.is_some_and(|commentator| !conversation.has(&commentator.name))
+        commentator.is_some_and(|commentator| !conversation.has_participant(&commentator.name))
             && (self.all || conversation.parent_id.is_none())
     }
 
-    fn said(&self, world: &World, line: &mut SettledLine<'_>) {
+    fn extend_effects(&self, world: &World, line: &mut SettledLine<'_>) {
         let Some(commentator) = Slug::new(&self.by).ok().and_then(|by| world.character(&by)) else {
             return;
         };
         let message = line.message;
-        if message.kind != MessageKind::Line || line.conversation.has(&commentator.name) {
+        if message.kind != MessageKind::Line || line.conversation.has_participant(&commentator.name)
+        {
             return;
         }
 

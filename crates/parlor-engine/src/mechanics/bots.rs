@@ -19,7 +19,7 @@ use crate::settings::{MechanicSettings, NamedDialect};
 use foldhash::HashMap;
 use parlor_model::process::dice::Roll;
 use parlor_model::{EventBody, Name, Slug};
-use parlor_world::vocabulary::Needs;
+use parlor_world::vocabulary::DialectRequirement;
 use parlor_world::{Character, World};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -136,7 +136,7 @@ impl MechanicSettings for Bots {
 
     fn dialects(&self) -> Vec<NamedDialect> {
         let dialect = self.dialect.clone();
-        Vec::from_iter(dialect.map(|name| ("dialect", name, Needs::Any)))
+        Vec::from_iter(dialect.map(|name| ("dialect", name, DialectRequirement::Any)))
     }
 }
 

@@ -93,7 +93,7 @@ impl Mechanic for Gossip {
         let strangers: Vec<_> = world
             .public_cast()
             .filter(|character| {
-                !scene.conversation.has(&character.name)
+                !scene.conversation.has_participant(&character.name)
                     && !scene.partners.contains(&character.name)
             })
             .collect();
@@ -123,7 +123,7 @@ fn side_thread(world: &World, scene: &Scene, heard: &Message, to: &str, dice: Di
     };
 
     let quote = Quote {
-        who: heard.from.clone(),
+        speaker: heard.from.clone(),
         text: heard.text.clone(),
     };
     let prompt = Prompt {

@@ -177,9 +177,10 @@ impl Grudges {
             && prompt.order < CONFRONTATION_LINES
             && let Some(own_grudge) = own_grudge
         {
-            Some(match own_grudge.began_with_accusation() {
-                true => QuarrelTurn::Remind,
-                false => QuarrelTurn::Reproach,
+            Some(if own_grudge.began_with_accusation() {
+                QuarrelTurn::Remind
+            } else {
+                QuarrelTurn::Reproach
             })
         } else if is_at_its_height {
             Some(cold_turn)

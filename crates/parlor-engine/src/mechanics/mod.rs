@@ -21,7 +21,7 @@ pub trait Mechanic: Send + Sync {
     fn decide(&self, _world: &World, _scene: &Scene, _plan: &mut Plan) {}
 
     /// Adds to a line's effects, once it has been put into words.
-    fn said(&self, _world: &World, _line: &mut SettledLine<'_>) {}
+    fn extend_effects(&self, _world: &World, _line: &mut SettledLine<'_>) {}
 
     /// True if it may let somebody outside hear a line of this conversation and remark on it.
     fn may_overhear(&self, _world: &World, _conversation: &Conversation) -> bool {

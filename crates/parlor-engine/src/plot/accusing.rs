@@ -20,7 +20,7 @@ impl PlayerCase {
             .as_ref()
             .ok_or(AccusationRefusal::NoMystery)?;
         let note_count = self.learned().len();
-        if !mystery.has_enough(note_count) {
+        if !mystery.has_enough_notes(note_count) {
             let notes_min = mystery.facts_min;
             return Err(AccusationRefusal::TooFewNotes {
                 notes: note_count,
@@ -38,9 +38,10 @@ impl PlayerCase {
                 .iter()
                 .map(|evidence_question| evidence_question.question.as_str())
                 .collect();
-            return Err(match questions.is_empty() {
-                true => AccusationRefusal::UnaskedEvidence,
-                false => AccusationRefusal::MissingEvidence(questions.join(" ")),
+            return Err(if questions.is_empty() {
+                AccusationRefusal::UnaskedEvidence
+            } else {
+                AccusationRefusal::MissingEvidence(questions.join(" "))
             });
         }
         if !evidence.iter().all(|note| self.knows(*note)) {

@@ -48,12 +48,13 @@ impl ActionOffer {
         offer.values = asker.values.clone();
 
         let own_actions = plot.actions.iter().filter(|action| {
-            mind.me.is_in(&action.by) && allowed.is_none_or(|names| names.contains(&action.name))
+            mind.me.is_in(&action.performers)
+                && allowed.is_none_or(|names| names.contains(&action.name))
         });
         for action in own_actions.cloned() {
             match plot
                 .values
-                .changed(&action.name, &asker.values, &action.change.smallest())
+                .apply_change(&action.name, &asker.values, &action.change.smallest())
             {
                 _ if !asker.meets(&action.only_if) => offer.unearned.push(action),
                 Ok(_) => offer.open.push(action),
@@ -73,7 +74,7 @@ impl ActionOffer {
         let change = action.change.with_arguments(&rule.arguments);
         match self
             .value_rules
-            .changed(&action.name, &self.values, &change)
+            .apply_change(&action.name, &self.values, &change)
         {
             Ok(_) => Some(RuleOutcome::Takes(action, rule)),
             Err(_) => rule.refuses.as_deref().map(RuleOutcome::Refuses),
@@ -109,11 +110,14 @@ impl ActionOffer {
 /// The word count of the rule's longest phrase that `line` matches, or `None` if it matches none.
 fn longest_match(rule: &ActionRule, line: &str, is_event: bool) -> Option<usize> {
     let is_mention_enough = rule.on_mention || is_event;
-    rule.when
+    rule.trigger_phrases
         .iter()
-        .filter(|phrase| match is_mention_enough {
-            true => is_mentioned(phrase, line),
-            false => is_requested(phrase, line),
+        .filter(|phrase| {
+            if is_mention_enough {
+                is_mentioned(phrase, line)
+            } else {
+                is_requested(phrase, line)
+            }
         })
         .map(TermRun::word_count)
         .max()

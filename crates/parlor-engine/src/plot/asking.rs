@@ -121,9 +121,10 @@ impl Inquiry {
             own_statement,
             shared_terms_min: if is_one_term_enough { 1 } else { 2 },
             retold: retold_in(text, mind.known_to_asker()).cloned(),
-            subjects: match mind.is_in_mystery() {
-                true => terms.without(&name_terms(mind.world)),
-                false => terms.clone(),
+            subjects: if mind.is_in_mystery() {
+                terms.without(&name_terms(mind.world))
+            } else {
+                terms.clone()
             },
             terms,
             run,
@@ -142,7 +143,7 @@ impl Inquiry {
             && answers
                 .questions
                 .iter()
-                .filter(|(name, _)| answers.has(name, mind.me))
+                .filter(|(name, _)| answers.has_answer(name, mind.me))
                 .flat_map(|(_, phrases)| phrases)
                 .filter(|phrase| phrase.contains(' '))
                 .any(|phrase| self.run.position(&TermRun::of(phrase)).is_some())
@@ -184,8 +185,10 @@ impl Inquiry {
         let mut candidates: Vec<_> = by_author
             .chain(by_words)
             .filter(|(_, known)| {
-                !matches!(known.kind, PromptFactKind::Kept | PromptFactKind::OwnDeed)
-                    && self.may_refer_to(&known.fact)
+                !matches!(
+                    known.kind,
+                    PromptFactKind::KeptSecret | PromptFactKind::OwnDeed
+                ) && self.may_refer_to(&known.fact)
             })
             .collect();
         candidates.sort_by_cached_key(|(way, known)| {
@@ -206,7 +209,7 @@ impl Inquiry {
         if self
             .retold
             .as_ref()
-            .is_some_and(|retold| fact.needs().contains(&retold.id))
+            .is_some_and(|retold| fact.prerequisites().contains(&retold.id))
         {
             return Some(AskingWay::Confronting);
         }

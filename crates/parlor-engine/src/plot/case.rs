@@ -14,7 +14,7 @@ pub struct FactHearing {
     /// The character who told it, or `None` if a person or the game did.
     pub by: Option<Slug>,
     /// The other characters who heard it.
-    pub before: Vec<Slug>,
+    pub other_hearers: Vec<Slug>,
     /// The absent character to whom the teller has passed the fact on.
     pub gossip_to: Option<Slug>,
 }
@@ -61,7 +61,7 @@ impl PlayerCase {
                         talk: Some(*talk),
                         at: line.at,
                         by: telling.by.clone(),
-                        before: hearers.map(|(_, slug)| slug.clone()).collect(),
+                        other_hearers: hearers.map(|(_, slug)| slug.clone()).collect(),
                         gossip_to: telling.gossip_to.clone(),
                     });
             }
@@ -85,7 +85,7 @@ impl PlayerCase {
                 talk: None,
                 at,
                 by: None,
-                before: Vec::new(),
+                other_hearers: Vec::new(),
                 gossip_to: None,
             };
             hearings.insert(position, given);
@@ -105,7 +105,7 @@ impl PlayerCase {
             talk: None,
             at: DateTime::UNIX_EPOCH,
             by: by.cloned(),
-            before: Vec::new(),
+            other_hearers: Vec::new(),
             gossip_to: None,
         });
     }
@@ -127,7 +127,8 @@ impl PlayerCase {
     /// The hearing by which a character got to know a fact.
     pub fn source_for(&self, character: &Slug, fact: FactId) -> Option<&FactHearing> {
         self.hearings(fact).iter().find(|hearing| {
-            hearing.before.contains(character) || hearing.gossip_to.as_ref() == Some(character)
+            hearing.other_hearers.contains(character)
+                || hearing.gossip_to.as_ref() == Some(character)
         })
     }
 

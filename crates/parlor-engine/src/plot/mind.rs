@@ -118,7 +118,7 @@ impl<'a> FactMind<'a> {
             listeners: &[],
         };
         let subject = prompt
-            .heard()
+            .line_to_answer()
             .map(|line| line.text.as_str())
             .or(prompt.topic.as_deref())
             .unwrap_or_default();
@@ -164,7 +164,7 @@ impl<'a> FactMind<'a> {
         match &fact.secrecy {
             FactSecrecy::None => Some(PromptFactKind::Witnessed),
             _ if self.is_known_to_all(fact.id) => Some(PromptFactKind::Admissible),
-            FactSecrecy::Kept => (!self.listeners.is_empty()).then_some(PromptFactKind::Kept),
+            FactSecrecy::Kept => (!self.listeners.is_empty()).then_some(PromptFactKind::KeptSecret),
             FactSecrecy::Until(condition) => {
                 let is_earned = self.all_listeners(|listener| {
                     listener.case.knows(fact.id) || listener.meets(condition)

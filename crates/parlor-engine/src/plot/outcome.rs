@@ -263,7 +263,7 @@ impl TellingScene {
     /// Rolls to whom the speaker passes a fact on: an absent friend who doesn't know it, or any such member of the cast
     /// if the speaker names no friends. A secret is never passed on.
     fn confidant(&self, fact: &Fact) -> Option<&Arc<Character>> {
-        let mut roll = self.dice.about(fact.id.0).roll("gossip");
+        let mut roll = self.dice.for_id(fact.id.0).roll("gossip");
         if fact.is_secret() || !roll.chance(self.gossip_chance) {
             return None;
         }

@@ -40,7 +40,7 @@ impl PlotTurn<'_> {
     /// Adds facts and actions to the prompt. Returns what is needed to work out afterwards what the answer has told.
     pub fn add_to(self, prompt: &mut Prompt) -> PlotOutlook {
         let mind = self.mind;
-        let heard_text = prompt.heard().map_or("", |line| &line.text);
+        let heard_text = prompt.line_to_answer().map_or("", |line| &line.text);
         let subject = self.event.unwrap_or(heard_text);
         let witnessed = mind.witnessed();
         let mut known_facts = self.facts_for_prompt(&witnessed, subject);
@@ -115,7 +115,7 @@ impl PlotTurn<'_> {
                 .iter()
                 .map(|known| known.in_prompt(Some(known.fact.id) == asked_id))
                 .collect(),
-            hides_more: witnessed.iter().any(|fact| {
+            omits_secrets: witnessed.iter().any(|fact| {
                 fact.is_secret() && mind.kind_of(fact).is_none() && Some(fact.id) != asked_id
             }),
             has_all_authored: witnessed
@@ -133,7 +133,7 @@ impl PlotTurn<'_> {
             owes_fact,
             values: self.values(),
             actions: offer.open,
-            barred: offer.barred,
+            barred_actions: offer.barred,
             event: self.event.map(str::to_owned),
         }));
 
@@ -175,7 +175,7 @@ impl PlotTurn<'_> {
             .rev()
             .map(|line| fact_of_line(line, line.text.clone(), PromptFactKind::HappenedHere));
         let mut own_deeds = self.deeds.iter().rev().filter_map(|line| {
-            let deeds = line.changes.plot.deeds()?;
+            let deeds = line.changes.plot.describe_actions()?;
             let text = format!(
                 "{deeds}, when you said: {}",
                 shorten(&line.text, DEED_WORDS_CHARS_MAX)

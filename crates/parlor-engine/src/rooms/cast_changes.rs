@@ -10,12 +10,12 @@ use uuid::Uuid;
 impl RoomRules {
     /// Gives the characters their current names. A character that has left the world leaves the room until it is back.
     pub fn follow_cast(room: &mut Talk, world: &World) {
-        if !world.hosts(room) {
+        if !world.can_host(room) {
             return;
         }
         if let Some(slug) = room.partner() {
             // A chat has no other seat, so its character is never numbered and never leaves.
-            if let Some(character) = world.partner(slug, room.owner)
+            if let Some(character) = world.chat_partner(slug, room.owner)
                 && let Some(member) = room.member_mut(CHARACTER_SEAT)
             {
                 member.name = character.name_in_talks();
@@ -44,7 +44,7 @@ fn follow_names(room: &mut Talk, world: &World) {
         .filter_map(|member| {
             let character = world.character(slug_of(member)?)?;
             let name = name_in(room, world, character);
-            (name != member.name && character.is_for(Some(room.owner))).then_some((
+            (name != member.name && character.is_accessible_to(Some(room.owner))).then_some((
                 member.seat,
                 character,
                 name,
@@ -62,7 +62,7 @@ fn follow_names(room: &mut Talk, world: &World) {
             .iter()
             .filter(|other| other.seat != *seat && !(other.is_person() && character.is_public()))
             .map(|other| other.name.as_str());
-        let name = NamesInTalk::of(taken).take(wanted);
+        let name = NamesInTalk::of(taken).reserve_name(wanted);
         room.rename(*seat, name);
     }
     RoomRules::tell_apart(room);
@@ -99,7 +99,7 @@ fn follow_departures(room: &mut Talk, world: &World) {
         };
         let is_gone = world
             .character(slug)
-            .is_none_or(|character| !character.is_for(Some(room.owner)));
+            .is_none_or(|character| !character.is_accessible_to(Some(room.owner)));
         let was_missing = missing.contains(&member.seat);
         // A character of the world's file keeps its seat, since an edit may bring it back. A character that a person
         // has made, whose slug is a UUID, gives its seat up.

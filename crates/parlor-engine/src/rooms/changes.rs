@@ -56,7 +56,7 @@ impl RoomRules {
             withhold_gossip(room, line.seat);
             for turn in &mut room.state.turns {
                 if is_answer_to(turn, line) {
-                    turn.care = Some(care.followed());
+                    turn.care = Some(care.for_following_line());
                 }
             }
         }
@@ -131,7 +131,7 @@ impl RoomRules {
     }
 
     /// Queues the turn in which `speaker` says a further line with this id after `last`, unless it is pending.
-    pub fn go_on(
+    pub fn queue_further_line(
         room: &mut Talk,
         id: MessageId,
         last: &TalkLine,

@@ -55,7 +55,7 @@ impl Hearers<'_> {
     }
 
     /// True for a line that was said aloud, and is kept from these hearers only because the owner hasn't shared it.
-    pub fn lack_unshared(self, line: &TalkLine) -> bool {
+    pub fn is_withheld_until_shared(self, line: &TalkLine) -> bool {
         let is_never_shared = line.whisper
             || line.crisis_care().is_some()
             || (self.room.state.options.shares_story && self.room.is_from_chat(line));

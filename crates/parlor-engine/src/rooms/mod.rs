@@ -99,7 +99,7 @@ impl RoomRules {
     pub fn character(&self, room: &Talk, member: &TalkMember) -> Option<&Arc<Character>> {
         self.world
             .character(&member.character.as_ref()?.slug)
-            .filter(|character| character.is_for(Some(room.owner)))
+            .filter(|character| character.is_accessible_to(Some(room.owner)))
     }
 
     /// Whom a person's line is for, if they have chosen nobody. If the list is empty, whoever is keenest answers.
@@ -250,7 +250,7 @@ impl RoomRules {
 
     /// Gives a pending turn, and the other answers to the same line, the mark that a model's verdict calls for. After a
     /// danger, nobody banters or gossips.
-    pub fn take_verdict(room: &mut Talk, turn_id: MessageId, verdict: &CareVerdict) {
+    pub fn apply_verdict(room: &mut Talk, turn_id: MessageId, verdict: &CareVerdict) {
         let Some(judged) = room
             .state
             .turns
@@ -268,9 +268,10 @@ impl RoomRules {
             .iter_mut()
             .filter(|pending| pending.cause == cause)
         {
-            answer.care = match answer.id == turn_id {
-                true => mark.clone(),
-                false => mark.as_ref().map(LineCare::followed),
+            answer.care = if answer.id == turn_id {
+                mark.clone()
+            } else {
+                mark.as_ref().map(LineCare::for_following_line)
             };
         }
 
@@ -372,9 +373,10 @@ impl RoomRules {
         if line.to.is_empty() || (is_crisis && speakers.is_empty()) {
             let people = line.audience.iter().filter_map(|seat| room.member(*seat));
             let is_alone = people.filter(|member| member.is_person()).count() == 1;
-            let stake_min = match is_alone || is_troubled || may_be_confided {
-                true => f64::MIN,
-                false => stake::TO_ANSWER,
+            let stake_min = if is_alone || is_troubled || may_be_confided {
+                f64::MIN
+            } else {
+                stake::TO_ANSWER
             };
             let dice = self.dice(room, line);
             speakers.extend(stake::keenest(room, line, &listeners, stake_min, dice));
@@ -475,7 +477,7 @@ impl RoomRules {
     }
 
     fn dice(&self, room: &Talk, line: &TalkLine) -> Dice {
-        Dice::new(self.seed, room.id.0).about(line.id.0)
+        Dice::new(self.seed, room.id.0).for_id(line.id.0)
     }
 }
 
@@ -513,7 +515,7 @@ fn turn_after(line: &TalkLine, kind: RoomTurnKind, speaker: SeatNumber, host: Uu
         restarts: 0,
         task: ChatTask::Answer,
         instruction: None,
-        care: line.care.as_ref().map(LineCare::followed),
+        care: line.care.as_ref().map(LineCare::for_following_line),
     }
 }
 

@@ -74,7 +74,7 @@ impl RoomRules {
             });
             member.name = match counterpart {
                 Some(counterpart) => counterpart.name.clone(),
-                None => taken_names.take(&member.name),
+                None => taken_names.reserve_name(&member.name),
             };
         }
     }
@@ -255,7 +255,7 @@ fn free_name(room: &Talk, seat: SeatNumber, wanted: &str, reserved: Vec<&str>) -
         .iter()
         .filter(|member| member.seat != seat)
         .map(|member| member.name.as_str());
-    NamesInTalk::of(others.chain(reserved)).take(wanted)
+    NamesInTalk::of(others.chain(reserved)).reserve_name(wanted)
 }
 
 /// The names under which others than the member in `seat` have spoken before.
@@ -286,14 +286,14 @@ fn namesakes(room: &Talk) -> Vec<(SeatNumber, Name)> {
     let mut taken = NamesInTalk::of([]);
     let mut names: Vec<_> = characters
         .into_iter()
-        .map(|member| (member, taken.take(&member.name)))
+        .map(|member| (member, taken.reserve_name(&member.name)))
         .collect();
     let character_names = names.iter().map(|(_, name)| name.as_str());
     let mut taken = NamesInTalk::of(character_names.chain(first_names(room)));
     names.extend(
         people
             .into_iter()
-            .map(|member| (member, taken.take(&member.name))),
+            .map(|member| (member, taken.reserve_name(&member.name))),
     );
     names
         .into_iter()

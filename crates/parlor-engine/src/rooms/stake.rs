@@ -67,7 +67,7 @@ pub(super) fn keenest(
 }
 
 fn stems(text: &str) -> impl Iterator<Item = String> {
-    words::query(text)
+    words::query_terms(text)
         .into_iter()
         .filter(|word| !is_filler(word))
         .map(|word| {

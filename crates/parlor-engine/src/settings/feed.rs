@@ -176,7 +176,7 @@ impl Feed {
     }
 
     /// How a reader reacts to a post, given their `interest` (-1 to 1). A single roll of the dice (see
-    /// [`of_reading`]) decides, so there is at most one reaction: reposting takes priority over replying, and
+    /// [`reading_dice`]) decides, so there is at most one reaction: reposting takes priority over replying, and
     /// replying over liking.
     #[inline]
     pub fn react(&self, dice: Dice, interest: f64) -> Reaction {
@@ -214,7 +214,7 @@ fn warmth(interest: f64) -> f64 {
 
 /// The dice for `reader` (a slug) reading `post`, in a world with this seed. They are the same every time, so seeing
 /// a post again does not change the reader's mind.
-pub fn of_reading(seed: u64, reader: &str, post: Uuid) -> Dice {
+pub fn reading_dice(seed: u64, reader: &str, post: Uuid) -> Dice {
     Dice::new(seed, EventId::derive(post, reader).0)
 }
 
@@ -306,7 +306,7 @@ mod tests {
             ..Feed::default()
         };
         for n in 0..200 {
-            let dice = of_reading(7, "abc123", Uuid::from_u128(n));
+            let dice = reading_dice(7, "abc123", Uuid::from_u128(n));
             assert!(feed.follows_after(dice, 1.0, false));
             assert!(feed.follows_after(dice, 1.0, true));
             assert!(!feed.follows_after(dice, -1.0, false));

@@ -49,7 +49,7 @@ impl MechanicSettings for Friendship {
 impl Friendship {
     /// The bond after one more conversation. `agreed` is whether they were on the same side, or `None` if at least
     /// one was neutral.
-    pub fn after(&self, affinity: i8, agreed: Option<bool>) -> i8 {
+    pub fn affinity_after(&self, affinity: i8, agreed: Option<bool>) -> i8 {
         let step = match agreed {
             Some(true) => self.grow,
             Some(false) => -self.shrink,
@@ -59,7 +59,7 @@ impl Friendship {
     }
 
     /// True for friends, false for rivals, `None` for neither. `affinity` is -1 to 1.
-    pub fn known(&self, affinity: f64) -> Option<bool> {
+    pub fn are_friends(&self, affinity: f64) -> Option<bool> {
         let threshold = f64::from(self.known_from) / 100.0;
         (affinity.abs() >= threshold).then_some(affinity > 0.0)
     }
@@ -70,7 +70,7 @@ impl Friendship {
     }
 
     /// Inserts or updates a bond in the sorted list.
-    pub fn put(ties: &mut Vec<Tie>, one: u8, other: u8, affinity: i8) {
+    pub fn set_tie(ties: &mut Vec<Tie>, one: u8, other: u8, affinity: i8) {
         let a = one.min(other);
         let b = one.max(other);
         match ties.binary_search_by_key(&(a, b), |tie| (tie.a, tie.b)) {
@@ -87,19 +87,19 @@ mod tests {
     #[test]
     fn bonds_grow_and_shrink_within_their_limits() {
         let friendship = Friendship::default();
-        assert_eq!(friendship.after(0, Some(true)), 6);
-        assert_eq!(friendship.after(0, Some(false)), -9);
-        assert_eq!(friendship.after(50, None), 50);
-        assert_eq!(friendship.after(98, Some(true)), 100);
-        assert_eq!(friendship.after(-98, Some(false)), -100);
+        assert_eq!(friendship.affinity_after(0, Some(true)), 6);
+        assert_eq!(friendship.affinity_after(0, Some(false)), -9);
+        assert_eq!(friendship.affinity_after(50, None), 50);
+        assert_eq!(friendship.affinity_after(98, Some(true)), 100);
+        assert_eq!(friendship.affinity_after(-98, Some(false)), -100);
     }
 
     #[test]
     fn friends_and_rivals_are_told_apart() {
         let friendship = Friendship::default();
-        assert_eq!(friendship.known(0.25), Some(true));
-        assert_eq!(friendship.known(-0.25), Some(false));
-        assert_eq!(friendship.known(0.24), None);
+        assert_eq!(friendship.are_friends(0.25), Some(true));
+        assert_eq!(friendship.are_friends(-0.25), Some(false));
+        assert_eq!(friendship.are_friends(0.24), None);
     }
 
     #[test]
@@ -115,9 +115,9 @@ mod tests {
     #[test]
     fn each_pair_has_one_bond_in_either_order() {
         let mut ties = Vec::new();
-        Friendship::put(&mut ties, 3, 1, 6);
-        Friendship::put(&mut ties, 0, 2, -9);
-        Friendship::put(&mut ties, 1, 3, 12);
+        Friendship::set_tie(&mut ties, 3, 1, 6);
+        Friendship::set_tie(&mut ties, 0, 2, -9);
+        Friendship::set_tie(&mut ties, 1, 3, 12);
         let tie = |a, b, affinity| Tie { a, b, affinity };
         assert_eq!(ties, [tie(0, 2, -9), tie(1, 3, 12)]);
     }

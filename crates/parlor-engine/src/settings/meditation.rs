@@ -40,7 +40,7 @@ impl Meditation {
     /// Mood and strikes after one more run.
     pub fn mended(&self, mood: Mood, unhappy_count: u32) -> (Mood, u32) {
         let strikes = unhappy_count.saturating_sub(self.forgive);
-        (mood.up(self.rise), strikes)
+        (mood.raised_by(self.rise), strikes)
     }
 }
 

@@ -23,10 +23,10 @@ pub mod travel;
 
 use crate::EngineError;
 use parlor_world::World;
-use parlor_world::vocabulary::{Needs, SettingsProblem};
+use parlor_world::vocabulary::{DialectRequirement, SettingsProblem};
 
 /// A dialect named in settings: the settings key, the dialect's name, and the requirement it must meet.
-pub(crate) type NamedDialect = (&'static str, String, Needs);
+pub(crate) type NamedDialect = (&'static str, String, DialectRequirement);
 
 /// What a mechanic's settings struct must provide to be registered.
 pub(crate) trait MechanicSettings:

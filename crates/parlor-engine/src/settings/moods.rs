@@ -83,7 +83,7 @@ impl Moods {
             return true;
         }
         for feeling in feelings {
-            feeling.mood = feeling.mood.up(self.rise);
+            feeling.mood = feeling.mood.raised_by(self.rise);
             if self.forgive && feeling.mood == Mood::Happy {
                 feeling.unhappy_count = 0;
             }
@@ -106,7 +106,7 @@ impl Moods {
                 feeling.unhappy_count = feeling.unhappy_count.saturating_add(1);
                 is_anyone_hurt = true;
             } else if loses(feeling.side) && roll.chance(self.hurt_chance(feeling.neuroticism)) {
-                feeling.mood = feeling.mood.down(self.fall);
+                feeling.mood = feeling.mood.lowered_by(self.fall);
                 is_anyone_hurt = true;
             }
         }
@@ -120,7 +120,7 @@ impl Moods {
             .filter(|feeling| loses(feeling.side))
             .max_by(|a, b| a.neuroticism.total_cmp(&b.neuroticism));
         if let Some(feeling) = most_anxious {
-            feeling.mood = feeling.mood.down(self.fall);
+            feeling.mood = feeling.mood.lowered_by(self.fall);
         }
     }
 

@@ -51,9 +51,10 @@ impl Synergy {
             .copied()
             .filter(|index| in_team(*index))
             .collect();
-        match team.len() >= size && dice.chance("team", self.together) {
-            true => team,
-            false => free.to_vec(),
+        if team.len() >= size && dice.chance("team", self.together) {
+            team
+        } else {
+            free.to_vec()
         }
     }
 

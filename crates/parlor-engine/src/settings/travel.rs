@@ -20,7 +20,7 @@ pub(crate) use script::{can_play, fill_line, happens_at};
 
 use super::{MechanicSettings, NamedDialect};
 use parlor_world::World;
-use parlor_world::vocabulary::{Needs, SettingsProblem};
+use parlor_world::vocabulary::{DialectRequirement, SettingsProblem};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -88,8 +88,11 @@ impl MechanicSettings for Travel {
         let scenes = self
             .scenes
             .clone()
-            .map(|name| ("scenes", name, Needs::Script));
-        let mind = self.mind.clone().map(|name| ("mind", name, Needs::Model));
+            .map(|name| ("scenes", name, DialectRequirement::Script));
+        let mind = self
+            .mind
+            .clone()
+            .map(|name| ("mind", name, DialectRequirement::Model));
         scenes.into_iter().chain(mind).collect()
     }
 

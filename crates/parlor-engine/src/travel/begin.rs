@@ -1,6 +1,6 @@
 //! Starts a run: everyone is at home, and groups start from the places where people are.
 
-use super::{deck, row};
+use super::{arrival_row, deck};
 use crate::settings::travel::Travel;
 use chrono::{DateTime, Utc};
 use parlor_model::process::dice::Roll;
@@ -41,7 +41,7 @@ pub fn begin(
             hop: 0,
             left: moves_left,
             from: None,
-            to: place.named(),
+            to: place.name_and_slug(),
             bound_for: None,
             inbox: world.inbox_of_place(place),
             characters: Vec::new(),
@@ -55,7 +55,7 @@ pub fn begin(
             sent_at: now,
             arrived_at: None,
         };
-        run.sends.push(row(&first_move, pace * n / groups));
+        run.sends.push(arrival_row(&first_move, pace * n / groups));
         run.starts.push(first_move);
     }
     run

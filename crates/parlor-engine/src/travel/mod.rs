@@ -102,8 +102,11 @@ impl Stop<'_> {
         if state == MoveState::Arrived || self.record.run != Some(self.arrival.run) {
             return ArrivalOutcome::Nothing;
         }
-        // `relieved` means that the group has already continued from another place.
-        if !self.arrival.leads_on() || self.record.relieved || self.world.places.len() < 2 {
+        // A group that has already moved on from another place must not be sent on a second time.
+        if !self.arrival.group_continues()
+            || self.record.group_has_moved_on
+            || self.world.places.len() < 2
+        {
             return ArrivalOutcome::Stay;
         }
 
@@ -135,7 +138,7 @@ impl Stop<'_> {
     /// The characters here, in the record's order, excluding any who have left the cast.
     pub(crate) fn people(&self) -> Vec<(&Occupant, &Arc<Character>)> {
         self.record
-            .here
+            .occupants
             .iter()
             .filter_map(|occupant| Some((occupant, self.world.character(&occupant.slug)?)))
             .collect()
@@ -187,7 +190,12 @@ impl Stop<'_> {
             .places
             .iter()
             .position(|other| other.slug == place.slug)?;
-        let crowd = self.record.crowds.get(place_index).copied().unwrap_or(0);
+        let crowd = self
+            .record
+            .crowd_sizes
+            .get(place_index)
+            .copied()
+            .unwrap_or(0);
         Some(usize::try_from(capacity.saturating_sub(crowd)).unwrap_or(usize::MAX))
     }
 
@@ -224,7 +232,7 @@ impl Stop<'_> {
             .map(|who| {
                 let tired = self
                     .record
-                    .here
+                    .occupants
                     .iter()
                     .find(|occupant| occupant.slug == who.slug)
                     .map_or(0, |occupant| occupant.tired);
@@ -238,14 +246,14 @@ impl Stop<'_> {
             group: arrival.group,
             hop: arrival.hop.saturating_add(1),
             left: arrival.left.map(|left| left.saturating_sub(1)),
-            from: Some(self.place.named()),
-            to: departure.to.named(),
-            bound_for: departure.bound_for.as_ref().map(|aim| aim.named()),
+            from: Some(self.place.name_and_slug()),
+            to: departure.to.name_and_slug(),
+            bound_for: departure.bound_for.as_ref().map(|aim| aim.name_and_slug()),
             inbox: self.world.inbox_of_place(&departure.to),
             characters: departure
                 .go
                 .iter()
-                .map(|character| character.named())
+                .map(|character| character.name_and_slug())
                 .collect(),
             tired: travellers.iter().map(|who| who.tired).collect(),
             incident,
@@ -255,9 +263,9 @@ impl Stop<'_> {
             arrived_at: None,
         };
 
-        effects.sends.push(row(&onward_move, pace));
+        effects.sends.push(arrival_row(&onward_move, pace));
         effects.moves.push(NewMove {
-            made: onward_move,
+            journey: onward_move,
             travellers,
             capacity: departure.to.capacity,
         });
@@ -279,7 +287,7 @@ fn is_home(world: &World, who: &Character, place: &Slug) -> bool {
 }
 
 /// The envelope of a move, on its way to the place, due one pace later.
-pub fn row(sent_move: &Move, pace: Duration) -> OutboxRow {
+pub fn arrival_row(sent_move: &Move, pace: Duration) -> OutboxRow {
     OutboxRow {
         inbox: sent_move.inbox.clone(),
         envelope: Arc::new(Envelope::arrival(sent_move)),

@@ -162,7 +162,7 @@ fn task(
 
 /// Tells the model which part of a storyline its scene is. `None` on a detour, where the scene is free.
 fn storyline_note(scene: &Incident) -> Option<String> {
-    let progress = scene.part_of()?;
+    let progress = scene.current_storyline()?;
     let duty = match progress.part {
         part if part == progress.parts => "It ends that story",
         1 => "It begins that story, which may grow out of what has happened",
@@ -291,7 +291,7 @@ impl TravelChoice {
 
     /// Applies the choice to the place's current state: those who are still there leave, up to the space at the next
     /// stop. `None` if nobody is left or the choice is invalid.
-    pub fn at(&self, stop: &Stop<'_>, travel: &Travel) -> Option<(Departure, Incident)> {
+    pub fn apply_at(&self, stop: &Stop<'_>, travel: &Travel) -> Option<(Departure, Incident)> {
         let aim = stop
             .world
             .places

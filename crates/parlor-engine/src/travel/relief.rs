@@ -29,7 +29,7 @@ pub fn relief(
         id: Move::onward_id(waiting.id),
         hop: waiting.hop.saturating_add(1),
         from: None,
-        to: place.named(),
+        to: place.name_and_slug(),
         bound_for: None,
         inbox: world.inbox_of_place(place),
         characters: Vec::new(),

@@ -43,11 +43,11 @@ proptest! {
             let parent = &stage.conversations[&side.parent_id.unwrap()];
             let teller = &side.participants[0];
             let confidant = &side.participants[1];
-            prop_assert!(parent.has(teller));
-            prop_assert!(!parent.has(confidant));
+            prop_assert!(parent.has_participant(teller));
+            prop_assert!(!parent.has_participant(confidant));
             for line in stage.lines_of(side.id, MessageKind::Line) {
                 prop_assert_eq!(line.parent_id, Some(parent.id));
-                prop_assert!(line.to.iter().all(|to| side.has(to)), "a side thread stays behind backs");
+                prop_assert!(line.to.iter().all(|to| side.has_participant(to)), "a side thread stays behind backs");
             }
         }
     }
@@ -176,7 +176,8 @@ fn a_commentator_with_all_set_remarks_on_every_line() {
     stage.start("ross", "rachel", 1);
     stage.run();
     let talks = stage.conversations.values();
-    let (with, without): (Vec<_>, Vec<_>) = talks.partition(|talk| talk.has("Chandler"));
+    let (with, without): (Vec<_>, Vec<_>) =
+        talks.partition(|talk| talk.has_participant("Chandler"));
     assert!(without.len() > 1, "there is gossip without him");
     for (talks, comments) in [(without, 1), (with, 0)] {
         for talk in talks {

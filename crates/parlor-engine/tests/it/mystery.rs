@@ -100,7 +100,7 @@ impl Player {
 
     fn turn(&mut self, who: &str, said: &str) -> (PromptPlot, PlotOutlook, TellingScene) {
         let world = self.world.clone();
-        let me = world.find(who).unwrap();
+        let me = world.find_character(who).unwrap();
         let dice = Dice::new(1, Uuid::nil());
         self.hear("Ann", said);
         let mut prompt = Prompt::new(me.clone(), Purpose::Reply, dice);
@@ -165,7 +165,7 @@ impl Player {
         let mind = FactMind {
             world: &self.world,
             posted: &FactBook::default(),
-            me: self.world.find(who).unwrap(),
+            me: self.world.find_character(who).unwrap(),
             listeners: &[self.listener()],
         };
         OpenTopics { mind }.list(0)

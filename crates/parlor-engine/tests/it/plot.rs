@@ -48,7 +48,7 @@ fn trusted(trust: f64) -> PlotListener {
 
 fn prompt(world: &World, who: &str, said: &str) -> Prompt {
     let mut prompt = Prompt::new(
-        world.find(who).unwrap().clone(),
+        world.find_character(who).unwrap().clone(),
         Purpose::Reply,
         Dice::new(1, Uuid::nil()),
     );
@@ -83,7 +83,7 @@ fn ask_after(
     let mind = FactMind {
         world,
         posted,
-        me: world.find(who).unwrap(),
+        me: world.find_character(who).unwrap(),
         listeners,
     };
     let outlook = PlotTurn {
@@ -102,7 +102,7 @@ fn ask_after(
 /// model confirms the likeliest.
 fn after(world: &Arc<World>, question: &str, answer: &str) -> PlotListener {
     let talk = ConversationId(Uuid::nil());
-    let me = world.find("aino").unwrap().clone();
+    let me = world.find_character("aino").unwrap().clone();
     let scene = TellingScene {
         world: world.clone(),
         talk,

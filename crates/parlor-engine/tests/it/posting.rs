@@ -2,7 +2,7 @@
 
 use crate::stage::{FRIENDS, now, world};
 use parlor_engine::Engine;
-use parlor_model::steps::feed::{NewPost, Post, PostKind, feed_of};
+use parlor_model::steps::feed::{NewPost, Post, PostKind, feed_id};
 use parlor_model::{ConversationKind, Dice, MessageId};
 use parlor_world::{Character, Purpose};
 use serde_json::json;
@@ -15,7 +15,7 @@ fn engine() -> Engine {
 }
 
 fn named(engine: &Engine, name: &str) -> Arc<Character> {
-    engine.world().named(name).unwrap().clone()
+    engine.world().character_named(name).unwrap().clone()
 }
 
 /// The post as a store would return it.
@@ -24,7 +24,7 @@ fn stored(post: NewPost) -> Post {
         author: post.author,
         message: post.message.into(),
         kind: post.kind,
-        about: post.about,
+        target: post.target,
         likes: 0,
         replies: 0,
         reposts: 0,
@@ -41,7 +41,7 @@ fn soup(engine: &Engine) -> Post {
 fn a_post_is_said_to_nobody_in_particular() {
     let engine = engine();
     let post = soup(&engine);
-    let feed = feed_of(&engine.world().name, &post.author);
+    let feed = feed_id(&engine.world().name, &post.author);
     assert_eq!(
         (post.kind, post.message.conversation_id),
         (PostKind::Post, feed)
@@ -60,7 +60,7 @@ fn a_repost_of_a_repost_credits_the_original_author() {
     let first = stored(engine.repost(&joey, &original, now()));
     let second = stored(engine.repost(&rachel, &first, now()));
     for post in [&first, &second] {
-        assert_eq!(post.about, Some(original.message.id));
+        assert_eq!(post.target, Some(original.message.id));
         assert_eq!(post.message.heard_from, ["Ross"]);
         assert_eq!(post.message.text, original.message.text);
     }
@@ -71,7 +71,7 @@ fn a_repost_of_a_repost_credits_the_original_author() {
     let text = "Where?".to_owned();
     let reply = engine.post(&joey, MessageId(Uuid::nil()), text, Some(&second), now());
     assert_eq!(
-        (reply.kind, reply.about),
+        (reply.kind, reply.target),
         (PostKind::Reply, Some(original.message.id))
     );
     assert_eq!(reply.message.to, ["Ross"]);
@@ -86,7 +86,7 @@ fn a_dialect_knows_the_post_that_it_replies_to_and_nothing_else() {
     let reply = engine.prompt_for_post(&joey, Some(&original), dice, now());
     assert_eq!(reply.purpose, Purpose::Reply);
     assert_eq!(reply.to, ["Ross"]);
-    assert_eq!(reply.heard().unwrap().text, original.message.text);
+    assert_eq!(reply.line_to_answer().unwrap().text, original.message.text);
     let own = engine.prompt_for_post(&joey, None, dice, now());
     assert_eq!(own.purpose, Purpose::Open);
     assert!(own.to.is_empty() && own.memory.is_empty() && own.recalled.is_empty());

@@ -130,8 +130,8 @@ impl Stage {
     pub(crate) fn start(&mut self, from: &str, to: &str, key: u128) -> ConversationId {
         let world = self.engine.world().clone();
         let request = OpeningRequest {
-            from: world.find(from).cloned(),
-            to: world.find(to).cloned(),
+            from: world.find_character(from).cloned(),
+            to: world.find_character(to).cloned(),
             ..OpeningRequest::default()
         };
         let opened = self
@@ -249,7 +249,10 @@ impl Stage {
                 }
                 holds
             }
-            Guard::Aside { conversation, late } => {
+            Guard::Aside {
+                conversation,
+                allows_closed: late,
+            } => {
                 let id = effects.messages[0].message.id;
                 Arc::make_mut(&mut effects.messages[0].message).order =
                     1 + u32::try_from(self.lines_of(*conversation, MessageKind::Aside).len())

@@ -78,7 +78,13 @@ fn a_line_delivered_to_the_wrong_character_is_refused_with_a_reason() {
     let opening = stage.queue.pop_front().unwrap();
     stage.deliver(&opening);
     let mut astray = (*stage.queue.pop_front().unwrap()).clone();
-    astray.recipient = stage.engine.world().find("joey").unwrap().slug.clone();
+    astray.recipient = stage
+        .engine
+        .world()
+        .find_character("joey")
+        .unwrap()
+        .slug
+        .clone();
     assert!(!stage.deliver(&Arc::new(astray)));
     assert!(
         stage.refused[0].ends_with("was not said to joey"),
@@ -90,7 +96,7 @@ fn a_line_delivered_to_the_wrong_character_is_refused_with_a_reason() {
 #[test]
 fn a_request_to_open_a_conversation_is_validated() {
     let engine = Engine::new(friends(0.0, 0.0), 1, Duration::ZERO).unwrap();
-    let ross = engine.world().find("Ross").cloned();
+    let ross = engine.world().find_character("Ross").cloned();
     let open = |request| {
         engine
             .open(request, Uuid::nil(), now())
@@ -121,7 +127,7 @@ fn an_unspecified_partner_is_drawn_evenly_from_the_others() {
     let mut seen = std::collections::BTreeMap::<parlor_model::Name, u32>::new();
     for key in 0..3000 {
         let request = OpeningRequest {
-            from: engine.world().find("ross").cloned(),
+            from: engine.world().find_character("ross").cloned(),
             ..OpeningRequest::default()
         };
         let opened = engine.open(request, Uuid::from_u128(key), now()).unwrap();

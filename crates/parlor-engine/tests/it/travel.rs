@@ -112,9 +112,9 @@ impl Map {
         PlaceRecord {
             run: Some(self.run),
             arrival: self.moves.get(&arrival.id).map(|m| m.state),
-            relieved: self.moves.contains_key(&Move::onward_id(arrival.id)),
-            here: self.whereabouts.iter().filter_map(here).collect(),
-            crowds: self.world.places.iter().map(crowd).collect(),
+            group_has_moved_on: self.moves.contains_key(&Move::onward_id(arrival.id)),
+            occupants: self.whereabouts.iter().filter_map(here).collect(),
+            crowd_sizes: self.world.places.iter().map(crowd).collect(),
             paused: false,
             pace: None,
         }
@@ -175,32 +175,32 @@ impl Map {
         }
         assert_eq!(effects.moves.len(), effects.sends.len());
         for new in effects.moves {
-            assert!(!new.made.characters.is_empty());
-            assert!(new.made.characters.len() <= self.travel.group_max as usize);
-            assert_ne!(new.made.from.as_ref(), Some(&new.made.to));
-            for (who, traveller) in new.made.characters.iter().zip(&new.travellers) {
+            assert!(!new.journey.characters.is_empty());
+            assert!(new.journey.characters.len() <= self.travel.group_max as usize);
+            assert_ne!(new.journey.from.as_ref(), Some(&new.journey.to));
+            for (who, traveller) in new.journey.characters.iter().zip(&new.travellers) {
                 let at = self.whereabouts.get_mut(&who.slug).unwrap();
                 assert_eq!(who.slug, traveller.slug);
                 assert_eq!(
                     (Some(&at.0), at.1),
                     (
-                        new.made.from.as_ref().map(|from| &from.slug),
+                        new.journey.from.as_ref().map(|from| &from.slug),
                         MoveState::Arrived
                     ),
                     "only who is there goes"
                 );
                 *at = (
-                    new.made.to.slug.clone(),
+                    new.journey.to.slug.clone(),
                     MoveState::Sent,
-                    Some(new.made.clone()),
+                    Some(new.journey.clone()),
                     traveller.tired,
                 );
                 self.journeys
                     .entry(who.slug.clone())
                     .or_default()
-                    .push(new.made.clone());
+                    .push(new.journey.clone());
             }
-            let to = &new.made.to.slug;
+            let to = &new.journey.to.slug;
             let there = self.whereabouts.values().filter(|(at, ..)| at == to);
             let capacity = self.world.place(to).unwrap().capacity;
             assert_eq!(new.capacity, capacity);
@@ -208,8 +208,8 @@ impl Map {
                 capacity.is_none_or(|capacity| there.count() <= capacity as usize),
                 "{to} is too full"
             );
-            self.moves.insert(new.made.id, new.made.clone());
-            self.queue.push_back(new.made);
+            self.moves.insert(new.journey.id, new.journey.clone());
+            self.queue.push_back(new.journey);
         }
     }
 
@@ -226,7 +226,7 @@ impl Map {
         let mut up: Vec<(Slug, u64)> = up.map(crowd).collect();
         let waiting = self.queue.iter().filter(|made| {
             let is_relieved = self.moves.contains_key(&Move::onward_id(made.id));
-            self.down.contains(&made.to.slug) && made.leads_on() && !is_relieved
+            self.down.contains(&made.to.slug) && made.group_continues() && !is_relieved
         });
         let group_max = self.travel.group_max;
         let starts =
@@ -295,7 +295,7 @@ proptest! {
         let map = Map::new(world(8), Travel::default(), seed);
         let arrival = map.queue[0].clone();
         let choice = TravelChoice { go: names, to: to.clone(), scene: "A toad escapes.".into(), consequence: "all run".into() };
-        let departure: Option<Departure> = map.with_stop(&arrival, |stop| choice.at(stop, &map.travel)).map(|(d, _)| d);
+        let departure: Option<Departure> = map.with_stop(&arrival, |stop| choice.apply_at(stop, &map.travel)).map(|(d, _)| d);
         if let Some(departure) = departure {
             prop_assert_eq!(&departure.to.name, &to);
             prop_assert_ne!(&departure.to.slug, &arrival.to.slug);
@@ -431,14 +431,17 @@ fn the_question_to_a_model_includes_friends_history_and_routes() {
     };
     let map = Map::new(Arc::new(world), travel, 7);
     let arrival = Move {
-        to: map.world.places[0].named(),
+        to: map.world.places[0].name_and_slug(),
         ..map.queue[0].clone()
     };
     let scene = |from: &str, to: &str, who: &str, text: &str| Move {
         id: parlor_model::EventId::derive(arrival.id.0, text),
-        from: map.world.find_place(from).map(|place| place.named()),
-        to: map.world.find_place(to).unwrap().named(),
-        characters: vec![map.world.find(who).unwrap().named()],
+        from: map
+            .world
+            .find_place(from)
+            .map(|place| place.name_and_slug()),
+        to: map.world.find_place(to).unwrap().name_and_slug(),
+        characters: vec![map.world.find_character(who).unwrap().name_and_slug()],
         incident: parlor_model::Incident {
             text: text.to_owned(),
             ..Default::default()
@@ -514,7 +517,7 @@ fn friends_travel_together() {
             at.0 = slug("Tower");
         }
         let arrival = Move {
-            to: map.world.places[0].named(),
+            to: map.world.places[0].name_and_slug(),
             ..map.queue[0].clone()
         };
         map.moves.insert(arrival.id, arrival.clone());

@@ -110,7 +110,7 @@ impl Purse {
         let deleted = line.edited(&LineEdit::Delete).unwrap();
         let refusal = self
             .values
-            .following([ValuedLine::of(TALK, &deleted)], &self.rules)
+            .after_lines([ValuedLine::of(TALK, &deleted)], &self.rules)
             .unwrap_err();
         assert_eq!(
             self.values
@@ -127,7 +127,7 @@ impl Purse {
 
     fn follow(&mut self, line: TalkLine) -> TalkLine {
         let lines = [ValuedLine::of(TALK, &line)];
-        self.values = self.values.following(lines, &self.rules).unwrap();
+        self.values = self.values.after_lines(lines, &self.rules).unwrap();
         line
     }
 
@@ -196,7 +196,7 @@ fn a_version_comes_back_only_while_the_values_meet_the_condition_of_its_action()
     let chosen = first.edited(&LineEdit::Choose(0)).unwrap();
     let refused = purse
         .values
-        .following([ValuedLine::of(TALK, &chosen)], &purse.rules);
+        .after_lines([ValuedLine::of(TALK, &chosen)], &purse.rules);
     assert_eq!(
         refused.unwrap_err().to_string(),
         "lit no longer allows the action sell"
@@ -239,7 +239,7 @@ fn a_value_that_a_changed_file_has_left_beyond_its_bound_can_only_move_towards_i
     assert_eq!(json!(values), json!({"coins": 26}));
 
     let add = |coins| {
-        rules.changed(
+        rules.apply_change(
             "sell",
             &values,
             &[("coins".to_owned(), StoryValue::Number(coins))].into(),
@@ -325,7 +325,7 @@ fn a_fine_can_take_all_that_is_left_of_the_money_with_which_a_purchase_is_refuse
     );
     let price = [("coins".to_owned(), StoryValue::Number(-7))].into();
     let values = purse.values.current(&purse.rules);
-    assert!(purse.rules.changed("sell", &values, &price).is_err());
+    assert!(purse.rules.apply_change("sell", &values, &price).is_err());
 
     purse.action = "fine";
     let fine = purse.say(json!({"coins": -40}));

@@ -80,7 +80,8 @@ impl RankTournament {
         unused.fill(0);
         for ((key, index), rank) in used.iter_mut().zip(0..).zip(ranks) {
             let bits = rank.to_bits();
-            // Flipping all bits of a negative float, and only the sign bit of any other, gives integers in the same order.
+            // Flipping all bits of a negative float, and only the sign bit of any other, gives integers in the same
+            // order.
             let ordered = bits ^ ((bits.cast_signed() >> 63).cast_unsigned() | 1 << 63);
             // The low bits hold the inverted index, so that the earlier index wins a tie.
             *key = (ordered | Self::INDEX_MASK) - index;

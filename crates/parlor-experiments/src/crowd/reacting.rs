@@ -175,8 +175,8 @@ impl Crowd<'_> {
         times_seen
     }
 
-    /// Counts a reader's exposure to a tracked post, and returns how often they have now seen it. Only the first exposure
-    /// adds to the post's reach.
+    /// Counts a reader's exposure to a tracked post, and returns how often they have now seen it. Only the first
+    /// exposure adds to the post's reach.
     fn count_exposure(&mut self, reader: u32, index: usize) -> u32 {
         if self.plan.behaviour.exposures_max() > 1 {
             let times = self.trackers[index].exposures.entry(reader).or_default();
@@ -236,8 +236,8 @@ impl Crowd<'_> {
                 dice_key(TRACKED, index_as_u16(correction_index).into(), 1, reader),
             );
             self.outcome.posts[correction_index].author == Some(reader)
-                || self.trackers[correction_index].has_seen(reader)
-                    && dice.chance("experiment.corrected", chance)
+                || (self.trackers[correction_index].has_seen(reader)
+                    && dice.chance("experiment.corrected", chance))
         })
     }
 

@@ -50,7 +50,8 @@ impl Crowd<'_> {
             if let Some(slot) = offered.slots.get(index) {
                 self.timelines.forget(reader, *slot);
             } else {
-                // The recommender's posts have not been checked yet. Those of followed accounts only count as unread posts.
+                // The recommender's posts have not been checked yet. Those of followed accounts only count as unread
+                // posts.
                 let is_recommendable = self.may_show(reader, act, OfferSource::Recommender)
                     && !self.graph.follows(reader, act.by);
                 if !is_recommendable {

@@ -4,8 +4,8 @@
 use super::AccountPair;
 use parlor_model::process::dice::Roll;
 
-/// Generates ties by adding one account at a time, each tied to `new_ties` others (m in the paper). The graph starts as a
-/// star of `new_ties + 1` accounts, like networkx's `barabasi_albert_graph`.
+/// Generates ties by adding one account at a time, each tied to `new_ties` others (m in the paper). The graph starts as
+/// a star of `new_ties + 1` accounts, like networkx's `barabasi_albert_graph`.
 ///
 /// Every account appears in a list once per tie, so a uniform draw from the list picks accounts in proportion to
 /// their degree (Batagelj and Brandes 2005, algorithm 5).

@@ -35,7 +35,8 @@ impl ChartAxis {
         // An axis needs some extent, even if all values are 0.
         let high = if high - low > 1e-9 { high } else { low + 1.0 };
 
-        // The step is the smallest of 1, 2, 5 or 10 times a power of ten that divides the range into at most five parts.
+        // The step is the smallest of 1, 2, 5 or 10 times a power of ten that divides the range into at most five
+        // parts.
         let rough_step = (high - low) / 5.0;
         let power_of_ten = libm::pow(10.0, libm::log10(rough_step).floor());
         let multiple = [1.0, 2.0, 5.0]

@@ -15,7 +15,7 @@ use crate::plan::{Experiment, Study};
 use crate::questions::timeline_posts_max;
 use indexmap::IndexSet;
 use parlor_engine::settings::feed::By;
-use parlor_model::text::grouped;
+use parlor_model::text::with_thousands_separators;
 
 /// More groups than this are only counted.
 const GROUPS_NAMED_MAX: usize = 8;
@@ -29,7 +29,7 @@ pub(super) fn paragraph(
     let mut sentences = Vec::from_iter(caveat(study, comparison).as_deref().map(sentence));
     sentences.push(format!(
         "We simulated {} accounts of a social network for {} with Parlor {} (seed {}).",
-        grouped(plan.accounts),
+        with_thousands_separators(plan.accounts),
         time_in_words(plan.length_ms),
         env!("CARGO_PKG_VERSION"),
         study.seed
@@ -207,7 +207,7 @@ fn prompts(study: &Study, uses: &[ConditionModelUse]) -> Option<String> {
     let sizes: IndexSet<_> = study
         .plans()
         .map(|plan| plan.thinking.prompt_tokens_max)
-        .map(grouped)
+        .map(with_thousands_separators)
         .collect();
     let cuts = cuts_in_words(study, uses);
     Some(format!(

@@ -6,7 +6,7 @@ use crate::comparison::Comparison;
 use crate::measures::outcome;
 use crate::plan::Study;
 use crate::reply_tally::ReplyTally;
-use parlor_model::text::grouped;
+use parlor_model::text::with_thousands_separators;
 
 /// Marks a difference that is [in doubt](Comparison::is_in_doubt).
 pub const IN_DOUBT: &str = "unusable replies could explain this";
@@ -76,6 +76,6 @@ pub(super) fn reply_tables(study: &Study, comparison: &Comparison) -> [String; 2
 }
 
 fn tally_row(study: &Study, condition: usize, tally: ReplyTally) -> Option<(String, Vec<String>)> {
-    let cells = [tally.unreadable, tally.refused, tally.asked].map(grouped);
+    let cells = [tally.unreadable, tally.refused, tally.asked].map(with_thousands_separators);
     (tally.asked > 0).then(|| (condition_name(study, condition), cells.to_vec()))
 }

@@ -4,7 +4,7 @@ use super::conditions::{by_condition, condition_name};
 use super::markup::table;
 use crate::plan::Study;
 use indexmap::{IndexMap, IndexSet};
-use parlor_model::text::grouped;
+use parlor_model::text::with_thousands_separators;
 use serde::{Deserialize, Serialize};
 
 const TEMPERATURE: &str = "thinking.temperature";
@@ -177,9 +177,10 @@ pub(super) fn idle_sweep(study: &Study, uses: &[ConditionModelUse]) -> Option<St
         .origins
         .iter()
         .any(|origin| origin.temperature_ignored);
-    let respect = match is_ignored {
-        true => "any setting that the model applies",
-        false => "what the model is sent",
+    let respect = if is_ignored {
+        "any setting that the model applies"
+    } else {
+        "what the model is sent"
     };
     Some(format!(
         "the conditions with {} and with {} don't differ in {respect}, so any difference between them is chance",
@@ -227,7 +228,7 @@ fn figures(cuts: PromptCuts) -> [String; 5] {
         cuts.posts_left_out,
         cuts.personas_shortened,
     ]
-    .map(grouped)
+    .map(with_thousands_separators)
 }
 
 /// Tables of what was shortened or left out under each condition.

@@ -5,7 +5,7 @@ use super::markup::{COLOURS, colour, figure};
 use crate::graph::Graph;
 use crate::outcome::FinishedRun;
 use foldhash::HashMap;
-use parlor_model::text::grouped;
+use parlor_model::text::with_thousands_separators;
 use quick_xml::escape::escape;
 use std::f64::consts::TAU;
 use std::iter::zip;
@@ -48,7 +48,7 @@ pub(super) fn follows(run: &FinishedRun<'_>) -> String {
     let part = if accounts.len() < count as usize {
         format!(
             "the {NODES_MAX} most followed of {} accounts",
-            grouped(count)
+            with_thousands_separators(count)
         )
     } else {
         format!("all {count} accounts")
@@ -189,7 +189,7 @@ pub(super) fn cascade(run: &FinishedRun<'_>, post: usize) -> String {
     let caption = format!(
         "in run {}{label}: {first}{} accounts, the author in the middle",
         run.number,
-        grouped(all_sharers.len())
+        with_thousands_separators(all_sharers.len())
     );
     let title = format!("How “{}” spread", run.plan.posts[post].name);
     draw(run, &drawn, &ties, &title, &caption)

@@ -10,7 +10,7 @@ use crate::measures::{questions, titles};
 use crate::plan::Study;
 use crate::statistics::MeanEstimate;
 use indexmap::IndexMap;
-use parlor_model::text::grouped;
+use parlor_model::text::with_thousands_separators;
 use quick_xml::escape::escape;
 
 /// Maximum number of charts in a section.
@@ -184,7 +184,12 @@ impl<'a> StudyResults<'a> {
                 .get(about)
                 .into_iter()
                 .flatten()
-                .map(|(condition, counts)| (self.name(*condition), counts.map(grouped).to_vec()));
+                .map(|(condition, counts)| {
+                    (
+                        self.name(*condition),
+                        counts.map(with_thousands_separators).to_vec(),
+                    )
+                });
             table(title, &["Condition", "Answered", "Asked"], rows)
         }))
     }

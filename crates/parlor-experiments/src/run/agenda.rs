@@ -75,7 +75,8 @@ impl RunAgenda {
         self.armed.push(index);
     }
 
-    /// Schedules the items whose triggers have fired, and disarms them. An item whose delay outlasts the run is dropped.
+    /// Schedules the items whose triggers have fired, and disarms them. An item whose delay outlasts the run is
+    /// dropped.
     pub(super) fn schedule_triggered(
         &mut self,
         now_ms: u64,

@@ -103,7 +103,8 @@ impl Simulation<'_> {
             (account_count - 1) as usize - self.crowd.graph.followers(account).len();
         let mut remaining = non_followers.min(followers as usize);
 
-        // Random draws seldom succeed if few non-followers are left, so after 20 draws for each, accounts are tried in order.
+        // Random draws seldom succeed if few non-followers are left, so after 20 draws for each, accounts are tried in
+        // order.
         let drawn = (0..remaining * 20)
             .map(|_| u32::try_from(roll.below(account_count as usize)).unwrap_or(0));
         for follower in drawn.chain(0..account_count) {
@@ -128,8 +129,8 @@ impl Simulation<'_> {
         }
     }
 
-    /// Selects accounts with dice named by `purpose` and `name`. Each selection has its own dice, so leaving one out does not
-    /// affect the others.
+    /// Selects accounts with dice named by `purpose` and `name`. Each selection has its own dice, so leaving one out
+    /// does not affect the others.
     fn pick(
         &self,
         who: &AccountSelection,

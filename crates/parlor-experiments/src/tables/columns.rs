@@ -1,6 +1,6 @@
 //! The columns of each table.
 
-use super::{Holds, Table};
+use super::{ColumnType, Table};
 
 /// The names of a table's leading columns, as in the first line of its CSV.
 pub(super) fn leading(table: Table) -> &'static str {
@@ -36,13 +36,13 @@ pub(super) fn after_settings(table: Table) -> Option<&'static [&'static str]> {
 }
 
 /// A column has the same type in every table. Those not listed here hold whole numbers.
-pub(super) fn type_of_column(name: &str) -> Holds {
+pub(super) fn type_of_column(name: &str) -> ColumnType {
     match name {
         "about" | "account" | "action" | "answer" | "author" | "by" | "corrects" | "event"
         | "group" | "measure" | "other" | "post" | "question" | "seed" | "status" | "survey"
-        | "text" | "topic" => Holds::Text,
+        | "text" | "topic" => ColumnType::Text,
         "ended_hours" | "high" | "hours" | "low" | "mean" | "opinion" | "opinion_end" | "p"
-        | "sd" | "seconds" | "value" | "virality" => Holds::Real,
-        _ => Holds::Whole,
+        | "sd" | "seconds" | "value" | "virality" => ColumnType::Real,
+        _ => ColumnType::Whole,
     }
 }

@@ -43,7 +43,7 @@ pub enum Table {
 /// The data type of a column.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Holds {
+pub enum ColumnType {
     Whole,
     Real,
     Text,
@@ -52,7 +52,7 @@ pub enum Holds {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Column {
     pub name: String,
-    pub holds: Holds,
+    pub column_type: ColumnType,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -64,7 +64,7 @@ pub enum Cell<'a> {
 }
 
 /// A callback that receives one row at a time.
-pub type Take<'t, E> = dyn FnMut(&[Cell<'_>]) -> Result<(), E> + 't;
+pub type RowSink<'t, E> = dyn FnMut(&[Cell<'_>]) -> Result<(), E> + 't;
 
 impl Table {
     pub const ALL: [Self; 12] = [
@@ -110,7 +110,7 @@ impl Table {
             for (index, path) in study.swept.iter().enumerate() {
                 all_columns.push(Column {
                     name: path.clone(),
-                    holds: swept_setting_type(study, index),
+                    column_type: swept_setting_type(study, index),
                 });
             }
             all_columns.extend(trailing.iter().copied().map(fixed_column));
@@ -130,7 +130,7 @@ impl Table {
     }
 
     /// Passes a run's rows to `emit_row`, in order.
-    pub fn rows<E>(self, run: &FinishedRun<'_>, emit_row: &mut Take<'_, E>) -> Result<(), E> {
+    pub fn rows<E>(self, run: &FinishedRun<'_>, emit_row: &mut RowSink<'_, E>) -> Result<(), E> {
         match self {
             Self::Runs => run.total(emit_row),
             Self::Posts => run.posts(emit_row),
@@ -151,7 +151,7 @@ impl Table {
         self,
         study: &Study,
         comparison: &Comparison,
-        emit_row: &mut Take<'_, E>,
+        emit_row: &mut RowSink<'_, E>,
     ) -> Result<(), E> {
         if self == Self::Summary {
             for (condition, measure, estimate) in comparison.means() {
@@ -194,7 +194,7 @@ fn with_settings<E>(
     condition: usize,
     before: &[Cell<'_>],
     after: &[Cell<'_>],
-    emit_row: &mut Take<'_, E>,
+    emit_row: &mut RowSink<'_, E>,
 ) -> Result<(), E> {
     let values = &study.conditions[condition].values;
     let texts: Vec<String> = values.iter().map(text_of).collect();
@@ -203,25 +203,25 @@ fn with_settings<E>(
             .iter()
             .enumerate()
             .map(|(index, value)| match swept_setting_type(study, index) {
-                Holds::Whole => whole(value.as_i64().unwrap_or_default()),
-                Holds::Real => Cell::Real(value.as_f64().unwrap_or_default()),
-                Holds::Text => Cell::Text(&texts[index]),
+                ColumnType::Whole => whole(value.as_i64().unwrap_or_default()),
+                ColumnType::Real => Cell::Real(value.as_f64().unwrap_or_default()),
+                ColumnType::Text => Cell::Text(&texts[index]),
             });
     emit_row(&[before, &settings.collect::<Vec<_>>(), after].concat())
 }
 
 /// The narrowest type that fits all values of a swept setting.
-fn swept_setting_type(study: &Study, index: usize) -> Holds {
+fn swept_setting_type(study: &Study, index: usize) -> ColumnType {
     let mut values = study
         .conditions
         .iter()
         .map(|condition| &condition.values[index]);
     if values.clone().all(Value::is_i64) {
-        Holds::Whole
+        ColumnType::Whole
     } else if values.all(Value::is_number) {
-        Holds::Real
+        ColumnType::Real
     } else {
-        Holds::Text
+        ColumnType::Text
     }
 }
 
@@ -229,7 +229,7 @@ fn swept_setting_type(study: &Study, index: usize) -> Holds {
 fn fixed_column(name: &str) -> Column {
     Column {
         name: name.to_owned(),
-        holds: columns::type_of_column(name),
+        column_type: columns::type_of_column(name),
     }
 }
 

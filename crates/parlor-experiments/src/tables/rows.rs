@@ -1,6 +1,6 @@
 //! The rows that a run adds to each table.
 
-use super::{Cell, Take, hours, real, seconds, whole, with_settings};
+use super::{Cell, RowSink, hours, real, seconds, whole, with_settings};
 use crate::outcome::{CrowdEventKind, FinishedRun};
 
 /// Opinions are stored with seven digits of precision, so no more are written.
@@ -21,7 +21,7 @@ fn name_or_empty(name: Option<&String>) -> Cell<'_> {
 }
 
 impl FinishedRun<'_> {
-    pub(super) fn total<E>(&self, emit_row: &mut Take<'_, E>) -> Result<(), E> {
+    pub(super) fn total<E>(&self, emit_row: &mut RowSink<'_, E>) -> Result<(), E> {
         let outcome = self.outcome;
         let seed = self.study.seed_of(self.repeat).to_string();
         let launched = outcome.posts.iter().filter(|post| post.author.is_some());
@@ -42,7 +42,7 @@ impl FinishedRun<'_> {
         with_settings(self.study, self.condition, &row, &after, emit_row)
     }
 
-    pub(super) fn posts<E>(&self, emit_row: &mut Take<'_, E>) -> Result<(), E> {
+    pub(super) fn posts<E>(&self, emit_row: &mut RowSink<'_, E>) -> Result<(), E> {
         for (post, result) in self.plan.posts.iter().zip(&self.outcome.posts) {
             let Some(author) = result.author else {
                 continue;
@@ -70,7 +70,7 @@ impl FinishedRun<'_> {
         Ok(())
     }
 
-    pub(super) fn spread<E>(&self, emit_row: &mut Take<'_, E>) -> Result<(), E> {
+    pub(super) fn spread<E>(&self, emit_row: &mut RowSink<'_, E>) -> Result<(), E> {
         for sample in &self.outcome.spread {
             emit_row(&[
                 whole(self.number),
@@ -89,7 +89,7 @@ impl FinishedRun<'_> {
         Ok(())
     }
 
-    pub(super) fn levels<E>(&self, emit_row: &mut Take<'_, E>) -> Result<(), E> {
+    pub(super) fn levels<E>(&self, emit_row: &mut RowSink<'_, E>) -> Result<(), E> {
         for sample in &self.outcome.spread {
             for (depth, accounts) in sample.levels.iter().enumerate() {
                 emit_row(&[
@@ -104,7 +104,7 @@ impl FinishedRun<'_> {
         Ok(())
     }
 
-    pub(super) fn accounts<E>(&self, emit_row: &mut Take<'_, E>) -> Result<(), E> {
+    pub(super) fn accounts<E>(&self, emit_row: &mut RowSink<'_, E>) -> Result<(), E> {
         let outcome = self.outcome;
         for account in 0..self.plan.accounts {
             let index = account as usize;
@@ -130,7 +130,7 @@ impl FinishedRun<'_> {
         Ok(())
     }
 
-    pub(super) fn events<E>(&self, emit_row: &mut Take<'_, E>) -> Result<(), E> {
+    pub(super) fn events<E>(&self, emit_row: &mut RowSink<'_, E>) -> Result<(), E> {
         for event in &self.outcome.events {
             let account = event.account.map(|account| self.plan.name_of(account));
             let other = event.other.map(|other| self.plan.name_of(other));
@@ -152,7 +152,7 @@ impl FinishedRun<'_> {
         Ok(())
     }
 
-    pub(super) fn diet<E>(&self, emit_row: &mut Take<'_, E>) -> Result<(), E> {
+    pub(super) fn diet<E>(&self, emit_row: &mut RowSink<'_, E>) -> Result<(), E> {
         // The exposures are ordered by group and then topic, so each group consumes its part.
         let mut exposures = self.outcome.exposure.iter();
         for group in &self.plan.groups {
@@ -172,7 +172,7 @@ impl FinishedRun<'_> {
         Ok(())
     }
 
-    pub(super) fn opinions<E>(&self, emit_row: &mut Take<'_, E>) -> Result<(), E> {
+    pub(super) fn opinions<E>(&self, emit_row: &mut RowSink<'_, E>) -> Result<(), E> {
         for sample in &self.outcome.climate {
             emit_row(&[
                 whole(self.number),
@@ -188,7 +188,7 @@ impl FinishedRun<'_> {
         Ok(())
     }
 
-    pub(super) fn decisions<E>(&self, emit_row: &mut Take<'_, E>) -> Result<(), E> {
+    pub(super) fn decisions<E>(&self, emit_row: &mut RowSink<'_, E>) -> Result<(), E> {
         for decision in &self.outcome.decisions {
             let author = decision.author.map(|author| self.plan.name_of(author));
             emit_row(&[
@@ -207,7 +207,7 @@ impl FinishedRun<'_> {
         Ok(())
     }
 
-    pub(super) fn answers<E>(&self, emit_row: &mut Take<'_, E>) -> Result<(), E> {
+    pub(super) fn answers<E>(&self, emit_row: &mut RowSink<'_, E>) -> Result<(), E> {
         for answer in &self.outcome.answers {
             let survey = &self.plan.surveys[answer.survey];
             let group = self.outcome.groups[answer.account as usize];

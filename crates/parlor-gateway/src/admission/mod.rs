@@ -21,7 +21,7 @@ use axum::middleware::Next;
 use axum::response::Response;
 use parlor_accounts::Auth;
 use parlor_model::people::account::AccountRole;
-use parlor_ports::keys::KEY_SIGN;
+use parlor_ports::keys::KEY_TAG;
 use parlor_services::talk::error::TalkError;
 use parlor_talks::Talks;
 use std::sync::Arc;
@@ -127,7 +127,7 @@ impl AccountGate {
 /// has slots of their own. The id is derived from the key too, because the key has not been checked yet, and nobody
 /// else may fill a player's queue.
 async fn player_of_backend(parts: &mut Parts) -> Option<Uuid> {
-    let key = bearer(&parts.headers).filter(|secret| secret.starts_with(KEY_SIGN))?;
+    let key = bearer(&parts.headers).filter(|secret| secret.starts_with(KEY_TAG))?;
     let key_namespace = Uuid::new_v5(&Uuid::nil(), key.as_bytes());
     let parameters = RawPathParams::from_request_parts(parts, &()).await.ok()?;
     let (_, player) = parameters.iter().find(|(name, _)| *name == "player")?;

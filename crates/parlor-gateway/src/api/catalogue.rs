@@ -215,12 +215,12 @@ async fn find_listing(
     candidates.retain(|listing| {
         let is_match = listing.address.as_str() == text
             || id == Some(character_id(&world.name, &listing.slug));
-        is_match && (viewer.is_admin() || !listing.is_apart)
+        is_match && (viewer.is_admin() || !listing.is_owner_scoped)
     });
 
     // A character in the shared cast comes before those that people keep to themselves.
-    candidates.sort_by_key(|listing| listing.is_apart);
-    if candidates.len() > 1 && candidates[0].is_apart {
+    candidates.sort_by_key(|listing| listing.is_owner_scoped);
+    if candidates.len() > 1 && candidates[0].is_owner_scoped {
         return Err(Problem::conflict(
             "several_characters",
             format!(

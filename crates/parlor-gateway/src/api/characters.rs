@@ -132,7 +132,7 @@ pub(crate) async fn character_moods(
         .collect();
     let moods = names.into_iter().filter_map(|name| {
         let character = world
-            .named(name)
+            .character_named(name)
             .filter(|character| viewer.may_list(character))?;
         Some(CharacterMood {
             character: character.slug.to_string(),

@@ -111,7 +111,7 @@ impl Aliases {
         if !viewer.may_enter(world) {
             return Err(viewer.entry_refusal(world));
         }
-        if world.travels() {
+        if world.has_travel() {
             let run = self.director.begin_run(&world.name, (self.ids)()).await?;
             return Ok((StatusCode::ACCEPTED, Json(RunBegun::of(world, run))).into_response());
         }

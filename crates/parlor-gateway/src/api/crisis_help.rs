@@ -94,7 +94,7 @@ async fn language_in(
     }
 
     let context = app.store.care_context(account, talk).await.ok()?;
-    let lines: Vec<_> = context.earlier.iter().map(String::as_str).collect();
+    let lines: Vec<_> = context.earlier_lines.iter().map(String::as_str).collect();
     phrases
         .language_for_help(&lines)
         .map(|language| language.tag.clone())

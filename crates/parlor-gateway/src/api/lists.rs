@@ -95,14 +95,14 @@ async fn list(
         .participant
         .as_deref()
         .map(|name| display_name(viewer, app, &worlds, name));
-    // The store's filter takes a single world as `world`, and any other number of them as `among`.
+    // The store's filter takes a single world as `world`, and any other number of them as `worlds`.
     let world = if worlds.len() == 1 {
         worlds.pop()
     } else {
         None
     };
     let filter = ConversationFilter {
-        among: world.is_none().then_some(worlds),
+        worlds: world.is_none().then_some(worlds),
         world,
         status: query.status.map(Into::into),
         kind: query.kind.map(Into::into),
@@ -112,7 +112,7 @@ async fn list(
 
     let after = query.cursor.as_deref().map(parse_cursor).transpose()?;
     let limit = page_limit(query.limit)?;
-    if filter.among.as_ref().is_some_and(Vec::is_empty) {
+    if filter.worlds.as_ref().is_some_and(Vec::is_empty) {
         return Ok(Json(List::whole(Vec::new())));
     }
 

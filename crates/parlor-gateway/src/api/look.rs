@@ -64,7 +64,7 @@ pub(crate) async fn look(
 
     let is_paused = app.store.is_paused(&world.name).await?;
     let may_begin = !is_paused && world.trigger.when_watched != WhenWatched::Replay;
-    if !world.travels() {
+    if !world.has_travel() {
         return start_or_replay(&app, &world, may_begin, is_paused)
             .await
             .map(Json);
@@ -151,8 +151,12 @@ async fn start_or_replay(
         .filter(|conversation| !conversation.is_active());
     let replay = ended
         .clone()
-        .find(|conversation| conversation.lines() >= GOOD_LINES)
-        .or_else(|| ended.clone().find(|conversation| conversation.lines() > 0));
+        .find(|conversation| conversation.line_count() >= GOOD_LINES)
+        .or_else(|| {
+            ended
+                .clone()
+                .find(|conversation| conversation.line_count() > 0)
+        });
     Ok(Sight {
         began: None,
         replay: replay.map(|conversation| conversation.id.0),

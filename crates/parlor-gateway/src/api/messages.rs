@@ -90,7 +90,7 @@ pub(crate) async fn conversation_messages(
     let page = app.store.messages(id, after, limit).await?;
 
     // Archives in the first format removed the lines, but left their conversation in the store.
-    let had_lines = conversation.lines() > 0
+    let had_lines = conversation.line_count() > 0
         && !conversation.is_active()
         && conversation.kind != model::ConversationKind::Feed;
     let has_no_stored_lines = page.items.is_empty() && after == MessageCursor::Start;

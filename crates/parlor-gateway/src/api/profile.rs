@@ -142,7 +142,7 @@ pub(crate) async fn character_profile(
     let place = moves
         .last()
         .map(|last_move| last_move.to.clone())
-        .or_else(|| home.map(|home| home.named()));
+        .or_else(|| home.map(|home| home.name_and_slug()));
 
     Ok(Json(CharacterProfile {
         id: character.id,
@@ -165,7 +165,7 @@ async fn latest_moves(
     character: &parlor_world::Character,
 ) -> Result<Vec<Move>, Problem> {
     let store = &app.store;
-    if !world.travels() {
+    if !world.has_travel() {
         return Ok(Vec::new());
     }
     let whereabouts = store.where_is(&world.name, &character.slug).await?;

@@ -117,7 +117,7 @@ pub(crate) async fn search(
 /// The distinct words of a search query. Fails if there are none, or if the query is too long.
 pub(super) fn words_of(query: &str) -> Result<Vec<String>, Problem> {
     check_query_size(query.len(), QUERY_BYTES_MAX, "bytes")?;
-    let words = words::query(query);
+    let words = words::query_terms(query);
     if words.is_empty() {
         return Err(invalid_query("q", "q holds no word: name one to look for"));
     }

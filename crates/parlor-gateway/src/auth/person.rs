@@ -8,7 +8,7 @@ use axum::http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, header}
 use parlor_accounts::{Auth, GrantToken, SignedInPerson, is_same, signed_out};
 use parlor_model::Slug;
 use parlor_model::people::account::AccountRole;
-use parlor_ports::keys::KEY_SIGN;
+use parlor_ports::keys::KEY_TAG;
 use parlor_services::talk::error::{TalkError, TalkResult};
 use parlor_services::talk::visitor::Visitor;
 use parlor_talks::{CastView, Talks};
@@ -58,9 +58,10 @@ impl Person {
 
     /// Refuses guests, for anything that costs or reveals more than their few lines.
     pub(crate) fn require_account(&self) -> Result<(), Problem> {
-        match self.username.is_guest() {
-            true => Err(TalkError::AccountRequired.into()),
-            false => Ok(()),
+        if self.username.is_guest() {
+            Err(TalkError::AccountRequired.into())
+        } else {
+            Ok(())
         }
     }
 }
@@ -86,7 +87,7 @@ impl PresentedCredential {
     /// A token takes precedence over a cookie. An API key doesn't count as a token.
     pub(crate) fn in_headers(headers: &HeaderMap) -> Self {
         match bearer(headers) {
-            Some(token) if !token.starts_with(KEY_SIGN) => Self::Bearer(token.to_owned()),
+            Some(token) if !token.starts_with(KEY_TAG) => Self::Bearer(token.to_owned()),
             _ => cookie(headers).map_or(Self::Nothing, Self::Cookie),
         }
     }
@@ -139,7 +140,7 @@ where
             return Ok(Self(person));
         }
         let account = Auth::from_ref(state).store.account(person.account).await?;
-        let name = account.ok_or_else(signed_out)?.called();
+        let name = account.ok_or_else(signed_out)?.chosen_name();
         Ok(Self(Person(SignedInPerson { name, ..person.0 })))
     }
 }
@@ -191,7 +192,7 @@ impl Person {
 
     /// The person that an access token belongs to.
     pub(crate) async fn of_token(auth: &Auth, token: &str) -> Result<Self, Problem> {
-        Ok(Self(auth.checked(token).await?.person))
+        Ok(Self(auth.verify_token(token).await?.person))
     }
 }
 

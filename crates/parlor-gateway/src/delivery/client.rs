@@ -101,7 +101,7 @@ impl GrpcCourier {
 
 #[async_trait]
 impl Courier for GrpcCourier {
-    async fn hand(&self, to: &SessionHolder, pushes: Vec<SessionPush>) -> PortResult<()> {
+    async fn deliver(&self, to: &SessionHolder, pushes: Vec<SessionPush>) -> PortResult<()> {
         if self.is_skipped(&to.address) {
             return Err(delivery_error("it did not answer a moment ago"));
         }

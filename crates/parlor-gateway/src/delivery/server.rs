@@ -59,7 +59,7 @@ impl DeliveryService {
             .collect::<Option<Vec<_>>>()
             .ok_or_else(|| Status::invalid_argument("a push is malformed"))?;
         self.courier
-            .hand(&self.here, pushes)
+            .deliver(&self.here, pushes)
             .await
             .map_err(|error| Status::unavailable(error.to_string()))?;
         Ok(DeliverReply {})

@@ -37,7 +37,7 @@ pub struct OwnLifeState {
 impl OwnLifeState {
     /// `model` names the models that this process would use.
     pub(crate) fn of(life: OwnLife, world: &World, model: Option<String>) -> Self {
-        let begins_when_watched = !world.travels()
+        let begins_when_watched = !world.has_travel()
             && !world.has_bots()
             && world.trigger.when_watched == WhenWatched::Scripted;
         let uses_model = life.mode != OwnLifeMode::Scripted;
@@ -49,7 +49,7 @@ impl OwnLifeState {
         Self {
             uses_model,
             model: model.filter(|_| uses_model),
-            partly_scripted: uses_model && has_scripted_character && !world.travels(),
+            partly_scripted: uses_model && has_scripted_character && !world.has_travel(),
             scripted_when_watched: life.mode == OwnLifeMode::AsStarted && begins_when_watched,
             can_switch: life.can_switch,
             calls_per_hour: life.calls_per_hour,

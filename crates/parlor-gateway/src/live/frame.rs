@@ -75,7 +75,7 @@ impl FrameBatch {
             };
             let cursor = change.cursor;
             let world = change.world.clone();
-            let conversation = change.what.conversation();
+            let conversation = change.happening.conversation();
             let begin = buffer.len();
             write_frame(&mut buffer, change);
             frames.push(EventFrame {
@@ -114,7 +114,7 @@ impl FrameBatch {
 }
 
 fn write_frame(buffer: &mut BytesMut, change: Change) {
-    let (event, data) = match change.what {
+    let (event, data) = match change.happening {
         Happening::Message(message) => ("message", to_json(&message)),
         Happening::Opened(conversation) => ("conversation.opened", to_json(&conversation)),
         Happening::Closed(conversation) => ("conversation.closed", to_json(&conversation)),
@@ -126,9 +126,10 @@ fn write_frame(buffer: &mut BytesMut, change: Change) {
         }
         Happening::Moved(made_move) => ("characters.moved", to_json(&json::Move::from(*made_move))),
         Happening::Paused(paused) => {
-            let event = match paused {
-                true => "world.paused",
-                false => "world.resumed",
+            let event = if paused {
+                "world.paused"
+            } else {
+                "world.resumed"
             };
             let world = change.world.to_string();
             (event, to_json(&json::WorldPaused { world, paused }))

@@ -50,7 +50,8 @@ impl RequestProgress {
         };
         let now = Instant::now();
         if now < state.since + allowed {
-            // The next check is at most `stall_max` away, because the request may begin to wait for its client meanwhile.
+            // The next check is at most `stall_max` away, because the request may begin to wait for its client
+            // meanwhile.
             return Ok((state.since + allowed).min(now + state.stall_max));
         }
 

@@ -32,7 +32,7 @@ pub(crate) async fn measure(request: Request, next: Next) -> Response {
     let span = RequestSpan::of(&request);
     let handling = next.run(request);
     let raw_response = match &span {
-        Some(span) => span.active.clone().during(handling).await,
+        Some(span) => span.active.clone().scope(handling).await,
         None => handling.await,
     };
     let response = as_problem(raw_response);

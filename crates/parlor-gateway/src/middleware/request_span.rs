@@ -46,11 +46,11 @@ impl RequestSpan {
         let fresh_id = tracer.fresh();
         let active = match caller {
             // The new span joins the caller's trace.
-            Some(caller) => ActiveSpan::at(SpanContext {
+            Some(caller) => ActiveSpan::in_context(SpanContext {
                 trace: caller.trace,
-                span: ActiveSpan::open(fresh_id).place().span,
+                span: ActiveSpan::undecided(fresh_id).context().span,
             }),
-            None => ActiveSpan::open(fresh_id),
+            None => ActiveSpan::undecided(fresh_id),
         };
         Some(Self {
             tracer,
@@ -65,7 +65,7 @@ impl RequestSpan {
 
     /// Ends the span, and returns its trace id.
     pub(crate) fn end(self, route: &str, status: StatusCode, took: Duration) -> Uuid {
-        let SpanContext { trace, span: id } = self.active.place();
+        let SpanContext { trace, span: id } = self.active.context();
         if !self.tracer.wants(trace) {
             return trace;
         }
@@ -77,12 +77,12 @@ impl RequestSpan {
         };
         let name = format!("{} {route}", self.method);
         let mut span = Span::new(parent_context, id, SpanKind::Server, name)
-            .at(self.began, took)
-            .with("http.request.method", self.method.as_str())
-            .with("http.route", route)
-            .with("http.response.status_code", u64::from(status.as_u16()))
-            .with("url.path", self.path)
-            .with("url.scheme", self.scheme);
+            .with_timing(self.began, took)
+            .with_attribute("http.request.method", self.method.as_str())
+            .with_attribute("http.route", route)
+            .with_attribute("http.response.status_code", u64::from(status.as_u16()))
+            .with_attribute("url.path", self.path)
+            .with_attribute("url.scheme", self.scheme);
         if status.is_server_error() {
             span = span.failed(status.as_str(), status.to_string());
         }

@@ -52,7 +52,7 @@ impl HeldResponses {
 
         let digest = digest(&SHA256, &bytes);
         let shared = self.slot_for(digest);
-        shared.get_or(|| (bytes, length));
+        shared.get_or_insert_with(|| (bytes, length));
         let storage = HeldStorage::Shared(shared, digest);
         HeldBytes { storage, length }
     }
@@ -64,7 +64,7 @@ impl HeldResponses {
         let weak_slot = slots.entry(digest.as_ref().to_vec()).or_default();
         let slot = weak_slot
             .upgrade()
-            .unwrap_or_else(|| Arc::new(self.cache.place()));
+            .unwrap_or_else(|| Arc::new(self.cache.new_slot()));
         *weak_slot = Arc::downgrade(&slot);
         slot
     }
@@ -123,7 +123,7 @@ impl HeldBytes {
         };
         let is_same = digest(&SHA256, &bytes).as_ref() == original_digest.as_ref();
         if is_same {
-            slot.get_or(|| (bytes, self.length));
+            slot.get_or_insert_with(|| (bytes, self.length));
         }
         is_same
     }

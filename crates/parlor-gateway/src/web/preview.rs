@@ -81,13 +81,16 @@ fn of_character(world: &World, character: &Character) -> Preview {
         Some(face) => !face.media_type.contains("svg"),
         None => character.picture && stranger.may_meet_cast(world),
     };
-    let image = has_usable_picture.then(|| match character.is_public() {
-        true => format!(
-            "/api/worlds/{}/characters/{}/picture",
-            world.name,
-            character.address()
-        ),
-        false => picture_of(character_id(&world.name, &character.slug)),
+    let image = has_usable_picture.then(|| {
+        if character.is_public() {
+            format!(
+                "/api/worlds/{}/characters/{}/picture",
+                world.name,
+                character.address()
+            )
+        } else {
+            picture_of(character_id(&world.name, &character.slug))
+        }
     });
     let title = format!("{} · {}", character.name, world.title);
     Preview {
@@ -138,8 +141,8 @@ impl Preview {
     }
 }
 
-/// Replaces the text between the first `open` after `mark` and the next `close`. Returns `None`, and changes nothing, if
-/// one of the three is missing.
+/// Replaces the text between the first `open` after `mark` and the next `close`. Returns `None`, and changes nothing,
+/// if one of the three is missing.
 fn replace_between(
     page: &mut String,
     [mark, open, close]: [&str; 3],

@@ -94,7 +94,7 @@ macro_rules! line_shape {
                     role: line.role,
                     content: line.text.clone(),
                     $($field,)*
-                    revision: (!changes.is_none()).then_some(changes.revision),
+                    revision: (!changes.is_unedited()).then_some(changes.revision),
                     deleted: changes.deleted.then_some(true),
                     versions: has_versions.then(|| changes.versions.clone()),
                     chosen: has_versions.then_some(changes.chosen),

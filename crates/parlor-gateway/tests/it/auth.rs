@@ -46,7 +46,7 @@ async fn fixture(role: AccountRole) -> Fixture {
         created_at: noon(),
         last_login_at: None,
         suspended_at: None,
-        gossip: true,
+        allows_gossip: true,
     };
     let hash = PasswordHash("$".to_owned());
     house.create_account(&account, &hash).await.unwrap();

@@ -580,7 +580,7 @@ pub(crate) fn begin_chat(house: &House) {
         username: "marla".to_owned(),
         title: None,
         status: ConversationStatus::Active,
-        lines: 0,
+        line_count: 0,
         created_at: noon(),
         updated_at: noon(),
         ended_at: None,

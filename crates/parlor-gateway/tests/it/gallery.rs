@@ -40,7 +40,7 @@ pub(crate) fn look(house: &House, worlds: &Worlds) {
     for (listed, card) in cards(house) {
         let character = Arc::new(lounge.newcomer(listed.slug, listed.address, &Arc::new(card)));
         owned.insert(&lounge.name, character.clone());
-        public.extend((!listed.is_apart).then_some(character));
+        public.extend((!listed.is_owner_scoped).then_some(character));
     }
     worlds.replace(Arc::new(lounge.with_newcomers(public).0).with_owned(&owned));
 }

@@ -227,7 +227,7 @@ impl Bus for House {
             name: "vectors",
             durable: false,
             shared: false,
-            passing: false,
+            has_transient_inboxes: false,
         }
     }
 

@@ -154,7 +154,7 @@ async fn roles_are_listed_with_their_status() {
 #[tokio::test]
 async fn a_supervised_role_is_stopped_and_started() {
     let (house, app) = app();
-    let wanted = || wait(house.roles(1))[0].wanted;
+    let wanted = || wait(house.roles(1))[0].desired_state;
     let stopped = post(&app, &format!("/api/roles/{RACHEL}/stop"), "").await;
     assert_eq!(stopped.status, StatusCode::ACCEPTED, "{}", stopped.text);
     assert_eq!(
@@ -262,7 +262,7 @@ async fn cross_origin_and_proxied_callers_may_not_operate_the_server() {
             "{name}: {value}"
         );
     }
-    assert_eq!(wait(house.roles(1))[0].wanted, DesiredState::Running);
+    assert_eq!(wait(house.roles(1))[0].desired_state, DesiredState::Running);
     let own = Request::post(format!("/api/roles/{RACHEL}/stop"))
         .header("host", "localhost:8000")
         .header("origin", "http://localhost:8000");
@@ -435,7 +435,7 @@ fn unsent(id: EventId) -> OutboxRow {
         conversation: TALK,
         recipient: slug("rachel"),
         time: noon(),
-        traceparent: SpanContext::made(TALK.0, id),
+        traceparent: SpanContext::of_event(TALK.0, id),
         body: EventBody::Said(Arc::new(message(TALK, 1))),
     };
     OutboxRow {

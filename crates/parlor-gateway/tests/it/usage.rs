@@ -27,7 +27,7 @@ fn asked() -> UsageEntry {
     usage.latency.record(Duration::from_millis(300));
     usage.latency.record(Duration::from_millis(500));
     UsageEntry {
-        of: BudgetDay {
+        budget_day: BudgetDay {
             world: slug("friends"),
             day: noon().date_naive(),
         },
@@ -51,7 +51,7 @@ fn helped() -> UsageEntry {
 fn record_usage(house: &House) {
     wait(house.add_usage(&[helped(), asked()]));
     wait(house.correct(
-        &asked().of.into(),
+        &asked().budget_day.into(),
         UsageCorrection {
             calls: 3,
             tokens: 460,

@@ -197,7 +197,7 @@ fn add_expiring_key(
         expires_at,
         revoked_at: None,
         last_used_at: None,
-        signs_in: false,
+        can_sign_people_in: false,
     };
     wait(house.add_key(&record, &key.digest()));
     key

@@ -78,7 +78,7 @@ impl Chat for FakeChat {
             username: join.visitor.username,
             title: None,
             status: ConversationStatus::Active,
-            lines: 0,
+            line_count: 0,
             created_at: noon(),
             updated_at: noon(),
             ended_at: None,
@@ -204,7 +204,7 @@ async fn connect(chat: &Arc<FakeChat>, limits: ChatLimits) -> Socket {
         created_at: noon(),
         last_login_at: None,
         suspended_at: None,
-        gossip: true,
+        allows_gossip: true,
     };
     let hash = PasswordHash("$".to_owned());
     house.create_account(&tom, &hash).await.unwrap();

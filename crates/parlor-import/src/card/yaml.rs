@@ -2,7 +2,7 @@
 
 use parlor_cards::{CardError, limits};
 use parlor_model::files::encoding;
-use parlor_model::text::grouped;
+use parlor_model::text::with_thousands_separators;
 use serde_json::{Map, Value};
 use yaml_rust2::parser::{Event, Parser};
 use yaml_rust2::scanner::TScalarStyle;
@@ -32,7 +32,7 @@ pub(super) fn to_json(bytes: &[u8]) -> Result<String, CardError> {
         .nth(MARKS_MAX)
         .is_some()
     {
-        let max = grouped(MARKS_MAX);
+        let max = with_thousands_separators(MARKS_MAX);
         return Err(CardError::Yaml(format!(
             "it has more than {max} punctuation marks: export the character as JSON"
         )));

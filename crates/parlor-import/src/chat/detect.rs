@@ -109,7 +109,7 @@ fn unsupported_json(head: &str) -> Option<&'static str> {
         Some(
             "this is an export of Claude, which is not read: write the talk as lines of 'name: text'",
         )
-    } else if has("histories") || has("turns") && has("candidates") {
+    } else if has("histories") || (has("turns") && has("candidates")) {
         Some(
             "this is an export of Character.AI, which is not read: write the talk as lines of 'name: text'",
         )

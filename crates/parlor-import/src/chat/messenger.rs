@@ -58,7 +58,8 @@ impl JsonFormat for Messenger {
 /// Instagram exports a reaction as if it were a message.
 fn is_reaction(text: &str) -> bool {
     let text = text.trim_end();
-    text == "Liked a message" || text.starts_with("Reacted ") && text.ends_with(" to your message")
+    text == "Liked a message"
+        || (text.starts_with("Reacted ") && text.ends_with(" to your message"))
 }
 
 /// Meta writes each UTF-8 byte as a separate character ("Ã©" for "é"). Text that can't have arisen that way is left

@@ -83,7 +83,7 @@ pub(super) fn is_notice(name: &str) -> bool {
     let quotes = name.chars().filter(|c| QUOTES.contains(*c)).count();
     // A name of one or two words can't hold a notice.
     quotes % 2 == 1
-        || name.split_whitespace().nth(2).is_some() && (has_notice(name) || is_opening(name))
+        || (name.split_whitespace().nth(2).is_some() && (has_notice(name) || is_opening(name)))
 }
 
 fn has_notice(text: &str) -> bool {
@@ -138,7 +138,8 @@ fn without_remark(text: &str) -> &str {
     let remark = &text[at + 1..text.len() - 1];
     let is_marked = before.ends_with(MARK);
     // A remark outside ASCII may be in a script without spaces, so four characters are enough there.
-    let is_sentence = remark.contains(' ') || !remark.is_ascii() && remark.chars().nth(3).is_some();
+    let is_sentence =
+        remark.contains(' ') || (!remark.is_ascii() && remark.chars().nth(3).is_some());
     let looks_like_remark = remark.len() < REMARK_BYTES_MAX
         && remark.starts_with(char::is_alphabetic)
         && is_sentence

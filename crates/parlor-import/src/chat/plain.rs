@@ -127,7 +127,7 @@ fn parses_back(name: &str) -> bool {
 /// Splits a line at the first colon that is full-width or followed by a space.
 fn split_at_colon(line: &str) -> Option<(&str, &str)> {
     let (at, c) = line.char_indices().find(|&(at, c)| {
-        c == '：' || c == ':' && line[at + 1..].starts_with(char::is_whitespace)
+        c == '：' || (c == ':' && line[at + 1..].starts_with(char::is_whitespace))
     })?;
     Some((line[..at].trim(), &line[at + c.len_utf8()..]))
 }

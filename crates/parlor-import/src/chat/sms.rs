@@ -83,7 +83,7 @@ impl Contacts {
             let is_spelling = is_same_number(&known.number, &number);
             // The name distinguishes two contacts whose trailing digits match.
             let is_named = !name.is_empty() && name == known.name;
-            is_named || is_spelling && (name.is_empty() || known.name.is_empty())
+            is_named || (is_spelling && (name.is_empty() || known.name.is_empty()))
         });
         if let Some(index) = found {
             let known = &mut self.known[*index as usize];

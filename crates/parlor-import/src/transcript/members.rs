@@ -23,11 +23,11 @@ impl ReadTranscript {
                     .filter_map(|index| *seats.get(*index)?)
                     .collect();
             }
-            let TranscriptSpeaker::Character(speaker) = line.by else {
+            let TranscriptSpeaker::Character(speaker) = line.speaker else {
                 continue;
             };
             if let Some(seat) = seats.get(speaker).copied().flatten() {
-                line.by = TranscriptSpeaker::Character(seat);
+                line.speaker = TranscriptSpeaker::Character(seat);
             } else {
                 narrate(line, number)?;
                 narrated += 1;
@@ -35,7 +35,7 @@ impl ReadTranscript {
         }
 
         self.chat.characters = members;
-        self.chat.is_table = true;
+        self.chat.is_room = true;
         self.note_count(
             "Messages by characters who are not in the group, which become narration",
             narrated,

@@ -18,7 +18,7 @@ use parlor_model::talks::talk_options::NOTE_CHARS_MAX;
 use parlor_model::talks::transcript::{
     ChatTranscript, TranscriptAudience, TranscriptLine, TranscriptSpeaker,
 };
-use parlor_model::text::{grouped, shorten};
+use parlor_model::text::{shorten, with_thousands_separators};
 use serde_json::value::RawValue;
 
 pub const FILE_BYTES_MAX: usize = 32 << 20;
@@ -50,14 +50,14 @@ pub enum TranscriptFile {
 
 /// Where a piece of a chat stands in its file.
 #[derive(Debug, Clone, Copy)]
-pub struct PiecePlace {
+pub struct PiecePosition {
     pub is_first: bool,
     pub is_last: bool,
 }
 
 impl TranscriptFile {
     /// Writes the part of a file that has this piece of a chat. Only the last piece may have no lines.
-    pub fn write(self, piece: &ChatTranscript, position: PiecePlace) -> String {
+    pub fn write(self, piece: &ChatTranscript, position: PiecePosition) -> String {
         match self {
             Self::Parlor => own::write(piece, position),
             Self::SillyTavern => silly_tavern::write(piece, position),
@@ -99,7 +99,7 @@ pub enum TranscriptError {
     #[error("the chat has no messages")]
     Empty,
     #[error(
-        "a chat can be imported with at most {} messages and {} MiB of text: split it into several files", grouped(LINES_MAX),
+        "a chat can be imported with at most {} messages and {} MiB of text: split it into several files", with_thousands_separators(LINES_MAX),
         TEXTS_BYTES_MAX >> 20
     )]
     TooLarge,
@@ -191,7 +191,8 @@ impl ReadTranscript {
         let count_before = collected.lines.len();
         collected.lines.retain(|line| {
             let is_unheard = line.audience.characters.as_ref().is_some_and(Vec::is_empty);
-            !(line.audience.is_whisper && (is_unheard || line.by == TranscriptSpeaker::Narrator))
+            !(line.audience.is_whisper
+                && (is_unheard || line.speaker == TranscriptSpeaker::Narrator))
         });
         self.note_count(
             "Whispers by or to somebody who is not at the new table, which are left out",
@@ -263,7 +264,7 @@ impl ReadTranscript {
 /// Makes the line's text its chosen version, and keeps that and the latest others. Returns true if any had to go.
 fn fit_versions(line: &mut TranscriptLine) -> bool {
     // An edit changes the text, but not always the version that it was made from.
-    if let Some(chosen) = line.versions.get_mut(line.chosen) {
+    if let Some(chosen) = line.versions.get_mut(line.chosen_version) {
         chosen.clone_from(&line.text);
     } else if !line.versions.contains(&line.text) {
         line.versions.push(line.text.clone());
@@ -285,7 +286,7 @@ fn fit_versions(line: &mut TranscriptLine) -> bool {
     let too_many = line.versions.len() - kept_count;
     line.versions.drain(..too_many);
     let chosen = line.versions.iter().position(|text| *text == line.text);
-    line.chosen = chosen.unwrap_or_default();
+    line.chosen_version = chosen.unwrap_or_default();
     if line.versions.len() < 2 {
         line.versions.clear();
     } else if chosen.is_none() {
@@ -305,7 +306,7 @@ fn short_name(name: &str) -> String {
 
 /// Turns a line into narration that begins with its speaker's name, unless that is just a word for the narrator.
 fn narrate(line: &mut TranscriptLine, number: usize) -> Result<(), TranscriptError> {
-    line.by = TranscriptSpeaker::Narrator;
+    line.speaker = TranscriptSpeaker::Narrator;
     let name = std::mem::take(&mut line.name);
     if name.is_empty() || speakers::is_narrator(&name) || line.text.trim().is_empty() {
         return Ok(());
@@ -313,7 +314,7 @@ fn narrate(line: &mut TranscriptLine, number: usize) -> Result<(), TranscriptErr
 
     // A prompt would take a name with a colon for a forged turn, and change it into an address.
     line.text = format!("{name} — {}", line.text);
-    if let Some(chosen) = line.versions.get_mut(line.chosen) {
+    if let Some(chosen) = line.versions.get_mut(line.chosen_version) {
         chosen.clone_from(&line.text);
     }
     check_text(&line.text, number)
@@ -333,13 +334,13 @@ fn line_of(
         .ok_or(TranscriptError::Line { number, problem })?;
     let versions = message.list(versions_key).unwrap_or_default();
     let line = TranscriptLine {
-        by,
+        speaker: by,
         name: name_in(message, "name"),
         audience: TranscriptAudience::default(),
         text,
         versions: versions.into_iter().map(text_of_version).collect(),
         // An index beyond the versions means that none is chosen yet. `fit_versions` corrects it.
-        chosen: message.get(chosen_key).unwrap_or(usize::MAX),
+        chosen_version: message.get(chosen_key).unwrap_or(usize::MAX),
         at: None,
         is_hidden: false,
     };

@@ -1,7 +1,7 @@
 //! Parlor's file of one talk: a JSON object whose fields are named as in the export of an account.
 
 use super::{
-    CollectedLines, PiecePlace, ReadTranscript, TranscriptError, audience, line_of, name_in,
+    CollectedLines, PiecePosition, ReadTranscript, TranscriptError, audience, line_of, name_in,
     narrate,
 };
 use parlor_cards::Members;
@@ -12,7 +12,7 @@ const CHAT_VERSION: u32 = 1;
 /// Earlier releases would give all lines of a room to one character, so they must refuse its file.
 const ROOM_VERSION: u32 = 2;
 
-pub(super) fn write(piece: &ChatTranscript, position: PiecePlace) -> String {
+pub(super) fn write(piece: &ChatTranscript, position: PiecePosition) -> String {
     let mut text = if position.is_first {
         opening(piece)
     } else {
@@ -44,7 +44,7 @@ fn opening(chat: &ChatTranscript) -> String {
         "blank": chat.is_blank,
         "separate": chat.is_separate,
     });
-    if chat.is_table {
+    if chat.is_room {
         file["version"] = json!(ROOM_VERSION);
         file["characters"] = json!(chat.characters);
     }
@@ -53,9 +53,9 @@ fn opening(chat: &ChatTranscript) -> String {
 }
 
 fn message(chat: &ChatTranscript, line: &TranscriptLine) -> Value {
-    let (role, has_own_name) = match line.by {
+    let (role, has_own_name) = match line.speaker {
         TranscriptSpeaker::Person => ("user", line.name != chat.person),
-        TranscriptSpeaker::Character(_) => ("ai", chat.is_table),
+        TranscriptSpeaker::Character(_) => ("ai", chat.is_room),
         TranscriptSpeaker::Other => ("other", true),
         TranscriptSpeaker::Narrator => ("ai", false),
     };
@@ -66,7 +66,7 @@ fn message(chat: &ChatTranscript, line: &TranscriptLine) -> Value {
     for (key, value) in audience::write(&line.audience, chat) {
         message[key] = value;
     }
-    if line.by == TranscriptSpeaker::Narrator {
+    if line.speaker == TranscriptSpeaker::Narrator {
         message["narration"] = json!(true);
     }
     if line.is_hidden {
@@ -74,7 +74,7 @@ fn message(chat: &ChatTranscript, line: &TranscriptLine) -> Value {
     }
     if !line.versions.is_empty() {
         message["versions"] = json!(line.versions);
-        message["chosen"] = json!(line.chosen);
+        message["chosen"] = json!(line.chosen_version);
     }
     message
 }
@@ -89,14 +89,14 @@ pub(super) fn read(file: &Members) -> Result<ReadTranscript, TranscriptError> {
     let messages = file.list("lines").ok_or(TranscriptError::Unknown)?;
 
     let mut characters = audience::names_in(file, "characters");
-    let is_table = !characters.is_empty();
-    if !is_table {
+    let is_room = !characters.is_empty();
+    if !is_room {
         characters.push(name_in(file, "character"));
     }
     let chat = ChatTranscript {
         title: file.string("title"),
         characters,
-        is_table,
+        is_room,
         person: name_in(file, "person"),
         note: file.text("note"),
         is_separate: file.get("separate").unwrap_or_default(),
@@ -146,7 +146,7 @@ fn speaker_of(
     Ok(match message.text("role").as_str() {
         _ if message.get("narration") == Some(true) => TranscriptSpeaker::Narrator,
         "user" => TranscriptSpeaker::Person,
-        "ai" if chat.is_table => {
+        "ai" if chat.is_room => {
             let name = name_in(message, "name");
             chat.characters
                 .iter()

@@ -2,8 +2,8 @@
 
 use super::speakers::{Appearance, CastHints, SpeakerTally};
 use super::{
-    CollectedLines, PiecePlace, ReadTranscript, TEXT_CHARS_MAX, TEXTS_BYTES_MAX, TranscriptError,
-    audience, line_of, name_in, narrate,
+    CollectedLines, PiecePosition, ReadTranscript, TEXT_CHARS_MAX, TEXTS_BYTES_MAX,
+    TranscriptError, audience, line_of, name_in, narrate,
 };
 use crate::chat::silly_tavern::{UNUSED, parse_send_date};
 use chrono::{DateTime, SecondsFormat, Utc};
@@ -34,7 +34,7 @@ const CHAT_SETTINGS: [(&str, &str); 6] = [
 /// The keys in `extra` that hold an attachment, or a model's reasoning.
 const ATTACHED: [&str; 6] = ["image", "video", "media", "file", "files", "reasoning"];
 
-pub(super) fn write(chat: &ChatTranscript, position: PiecePlace) -> String {
+pub(super) fn write(chat: &ChatTranscript, position: PiecePosition) -> String {
     let began = chat
         .lines
         .first()
@@ -46,7 +46,7 @@ pub(super) fn write(chat: &ChatTranscript, position: PiecePlace) -> String {
         "create_date": began.format("%Y-%m-%d@%Hh%Mm%Ss").to_string(),
         "chat_metadata": { "note_prompt": chat.note },
     });
-    if chat.is_table {
+    if chat.is_room {
         header["chat_metadata"][OWN_FIELDS] = json!({ "characters": chat.characters });
     }
     let messages = chat.lines.iter().map(|line| message(chat, line));
@@ -59,7 +59,7 @@ pub(super) fn write(chat: &ChatTranscript, position: PiecePlace) -> String {
 }
 
 fn message(chat: &ChatTranscript, line: &TranscriptLine) -> Value {
-    let (name, mut extra) = match line.by {
+    let (name, mut extra) = match line.speaker {
         TranscriptSpeaker::Person if line.name.is_empty() => (chat.person.as_str(), json!({})),
         TranscriptSpeaker::Person => (line.name.as_str(), json!({})),
         TranscriptSpeaker::Character(index) => (chat.character(index), json!({})),
@@ -76,19 +76,19 @@ fn message(chat: &ChatTranscript, line: &TranscriptLine) -> Value {
 
     let mut message = json!({
         "name": name,
-        "is_user": line.by == TranscriptSpeaker::Person,
+        "is_user": line.speaker == TranscriptSpeaker::Person,
         // All characters hear every message there, so a whisper is hidden from them.
         "is_system": line.is_hidden || line.audience.is_whisper,
         "send_date": line.at.map(|at| at.to_rfc3339_opts(SecondsFormat::Millis, true)),
         "mes": line.text,
         "extra": extra,
     });
-    if chat.is_table && matches!(line.by, TranscriptSpeaker::Character(_)) {
+    if chat.is_room && matches!(line.speaker, TranscriptSpeaker::Character(_)) {
         message["original_avatar"] = json!(format!("{name}.png"));
     }
     if !line.versions.is_empty() {
         message["swipes"] = json!(line.versions);
-        message["swipe_id"] = json!(line.chosen);
+        message["swipe_id"] = json!(line.chosen_version);
     }
     message
 }
@@ -160,7 +160,7 @@ impl MessageReader {
         if [NARRATOR, COMMENT].contains(&extra.text("type").as_str()) {
             narrate(&mut line, number)?;
         } else if message.get("is_user") == Some(true) {
-            line.by = TranscriptSpeaker::Person;
+            line.speaker = TranscriptSpeaker::Person;
             self.speakers.begin_round();
         } else {
             let appearance = Appearance {
@@ -168,7 +168,7 @@ impl MessageReader {
                 is_typed: extra.text("api") == TYPED,
                 is_hidden,
             };
-            line.by = TranscriptSpeaker::Character(self.speakers.count(name, appearance)?);
+            line.speaker = TranscriptSpeaker::Character(self.speakers.count(name, appearance)?);
         }
         self.lines.push(line)
     }
@@ -185,7 +185,7 @@ impl MessageReader {
             partner,
         });
 
-        let is_table = !self.seated.is_empty();
+        let is_room = !self.seated.is_empty();
         let mut characters = self.seated;
         let seats: Vec<_> = cast
             .characters
@@ -196,12 +196,12 @@ impl MessageReader {
         let lines = &mut self.lines.lines;
         let narrated = lines
             .iter()
-            .filter(|line| line.by == TranscriptSpeaker::Narrator)
+            .filter(|line| line.speaker == TranscriptSpeaker::Narrator)
             .count();
         for (number, line) in (1..).zip(lines.iter_mut()) {
-            if let TranscriptSpeaker::Character(speaker) = line.by {
+            if let TranscriptSpeaker::Character(speaker) = line.speaker {
                 match cast.character_of[speaker].and_then(|index| seats[index]) {
-                    Some(index) => line.by = TranscriptSpeaker::Character(index),
+                    Some(index) => line.speaker = TranscriptSpeaker::Character(index),
                     None => narrate(line, number)?,
                 }
             }
@@ -209,14 +209,14 @@ impl MessageReader {
 
         let mut names = lines
             .iter()
-            .filter(|line| line.by == TranscriptSpeaker::Person && !line.name.is_empty())
+            .filter(|line| line.speaker == TranscriptSpeaker::Person && !line.name.is_empty())
             .map(|line| line.name.clone());
         let first_name = names
             .next()
             .unwrap_or_else(|| name_in_header(header, "user_name"));
         let chat = ChatTranscript {
             characters,
-            is_table,
+            is_room,
             person: names.next_back().unwrap_or_else(|| first_name.clone()),
             note: header
                 .object("chat_metadata")
@@ -306,7 +306,7 @@ fn fill_in_names(
     chat: &ChatTranscript,
     person: &str,
 ) -> Result<(), TranscriptError> {
-    let greeter = match greeting.by {
+    let greeter = match greeting.speaker {
         TranscriptSpeaker::Character(index) => chat.character(index),
         _ => chat.character(0),
     };

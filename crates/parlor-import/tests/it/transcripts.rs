@@ -1,6 +1,6 @@
 //! The file of one chat is read whole, or refused with its cause.
 
-use parlor_import::transcript::{PiecePlace, ReadTranscript, TranscriptFile, read_transcript};
+use parlor_import::transcript::{PiecePosition, ReadTranscript, TranscriptFile, read_transcript};
 use parlor_model::talks::transcript::{ChatTranscript, TranscriptSpeaker};
 use serde_json::{Value, json};
 
@@ -22,7 +22,7 @@ fn written_line_by_line(format: TranscriptFile, chat: &ChatTranscript) -> String
         };
         format.write(
             &piece,
-            PiecePlace {
+            PiecePosition {
                 is_first: index == 0,
                 is_last: index + 1 == chat.lines.len(),
             },
@@ -61,10 +61,13 @@ fn whatever_is_left_out_or_assumed_is_noted() {
         panic!("{chat:?}");
     };
     assert_eq!(
-        (answer.versions.len(), &*answer.versions[answer.chosen]),
+        (
+            answer.versions.len(),
+            &*answer.versions[answer.chosen_version]
+        ),
         (20, "Try 2.")
     );
-    assert_eq!(narration.by, TranscriptSpeaker::Narrator);
+    assert_eq!(narration.speaker, TranscriptSpeaker::Narrator);
     assert_eq!(
         notes,
         [
@@ -155,7 +158,7 @@ fn spoken_by(in_header: Option<&str>, speakers: &str) -> String {
 /// Who has each line once the file is read, with a dash for the narrator.
 fn speakers_in(file: &str) -> String {
     let chat = read(file).chat;
-    let names = chat.lines.iter().map(|line| match line.by {
+    let names = chat.lines.iter().map(|line| match line.speaker {
         TranscriptSpeaker::Person => chat.person.as_str(),
         TranscriptSpeaker::Character(index) => chat.character(index),
         TranscriptSpeaker::Other | TranscriptSpeaker::Narrator => "-",
@@ -257,6 +260,6 @@ fn a_message_keeps_its_text_and_as_many_of_its_latest_versions_as_fit() {
         Vec::from_iter(line.versions.iter().map(|text| &text[..1])),
         ["a", "d"]
     );
-    assert!(line.text == line.versions[line.chosen]);
+    assert!(line.text == line.versions[line.chosen_version]);
     assert!(notes.concat().contains("only their latest versions"));
 }

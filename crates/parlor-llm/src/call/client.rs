@@ -63,7 +63,7 @@ impl Call<'_> {
         };
 
         // Text that the model writes instead of a required call is not an answer, and must not be shown as one.
-        let watcher = if client.form.must_call() {
+        let watcher = if client.form.must_call_tool() {
             None
         } else {
             wanted.watcher
@@ -213,7 +213,7 @@ impl ReplyReader for CallingReader<'_> {
 }
 
 impl ReplySink for CallingReader<'_> {
-    fn take(&mut self, piece: &str) -> ControlFlow<()> {
+    fn receive(&mut self, piece: &str) -> ControlFlow<()> {
         if !self.has_line_ended {
             let released = self
                 .calls_in_text
@@ -222,11 +222,11 @@ impl ReplySink for CallingReader<'_> {
             let piece = released.as_deref().unwrap_or(piece);
             // Text that may be the beginning of a written call has been held back from the line.
             let sink = self.line.sink();
-            self.has_line_ended = sink.is_some_and(|sink| sink.take(piece).is_break());
+            self.has_line_ended = sink.is_some_and(|sink| sink.receive(piece).is_break());
         }
         // Once the line has ended, the rest is needed only for a client's calls. A character's action after that point
         // would rest on what the model has made up for somebody else.
-        let waits_for_calls = self.is_for_client && self.form.may_call();
+        let waits_for_calls = self.is_for_client && self.form.may_call_tools();
         if self.has_line_ended && !waits_for_calls {
             return ControlFlow::Break(());
         }
@@ -311,7 +311,7 @@ impl ReplyReader for JsonReplyReader<'_> {
 }
 
 impl ReplySink for JsonReplyReader<'_> {
-    fn take(&mut self, mut piece: &str) -> ControlFlow<()> {
+    fn receive(&mut self, mut piece: &str) -> ControlFlow<()> {
         if self.begins_as_json.is_none() {
             piece = piece.trim_start();
             self.begins_as_json = piece.chars().next().map(|first| first == '{');

@@ -1,7 +1,7 @@
 //! Lets a call that nobody is waiting for wait until a provider has recovered.
 
 use crate::model::{ConnectionFault, Model, ModelError, ModelFault};
-use parlor_model::text::grouped;
+use parlor_model::text::with_thousands_separators;
 use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 
@@ -46,7 +46,7 @@ impl Patience<'_> {
             return false;
         };
 
-        let seconds = grouped(wait.as_secs().max(1));
+        let seconds = with_thousands_separators(wait.as_secs().max(1));
         (self.tell)(format!(
             "waiting {seconds} s to ask again: {}",
             error.without_advice()

@@ -91,10 +91,10 @@ impl<'a> WrittenCalls<'a> {
         let barred = prompt
             .plot
             .iter()
-            .flat_map(|plot| &plot.barred)
+            .flat_map(|plot| &plot.barred_actions)
             .map(|(action, _)| action);
         let names: Vec<_> = match client {
-            Some(form) if form.may_call() => {
+            Some(form) if form.may_call_tools() => {
                 form.tools.iter().map(|tool| tool.name.as_str()).collect()
             }
             Some(_) => Vec::new(),

@@ -126,7 +126,7 @@ impl Speakers {
     /// Marks the answer as a continuation of `line`, so that it keeps its leading white space.
     #[must_use]
     pub fn continuing(mut self, line: &str) -> Self {
-        self.continued = Some(CodeTracker::after(line));
+        self.continued = Some(CodeTracker::after_text(line));
         self
     }
 

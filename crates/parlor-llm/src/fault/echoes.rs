@@ -38,7 +38,7 @@ pub(super) fn for_operator(
 
     let mut line = shown.collect::<Vec<_>>().join(" ");
     if let Some(key) = key {
-        line = key.hidden_in(&line);
+        line = key.redact_in(&line);
     }
     if let Some((end, _)) = line.char_indices().nth(SHOWN_CHARS_MAX) {
         line.replace_range(end.., "…");

@@ -170,7 +170,7 @@ impl ProviderError {
             self.daily_quota_zone = Some(OPENROUTER_ZONE);
         }
         self.retry_delay = text("retryDelay")
-            .and_then(|delay| http::seconds(delay.strip_suffix('s')?))
+            .and_then(|delay| http::parse_wait_seconds(delay.strip_suffix('s')?))
             .or(self.retry_delay);
 
         if let Some(field) = text("param").filter(|field| !field.is_empty()) {

@@ -102,7 +102,10 @@ fn filled_persona(prompt: &Prompt) -> Cow<'_, str> {
 /// prompt already has them.
 fn author_instructions(prompt: &Prompt, card: &Card, macros: &MacroValues) -> Vec<String> {
     let mut lines = bounded_lines(prompt, card.system(macros, ""));
-    lines.extend(bounded_lines(prompt, card.after(macros, "")));
+    lines.extend(bounded_lines(
+        prompt,
+        card.post_history_instructions(macros, ""),
+    ));
     lines
 }
 

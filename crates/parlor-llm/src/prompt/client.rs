@@ -143,7 +143,7 @@ impl<'a> ClientLayout<'a> {
             }
             Some(ToolChoice::Any) => Some("Call one of your tools now.".to_owned()),
             _ => form
-                .may_call()
+                .may_call_tools()
                 .then(|| "Call a tool first where one is needed.".to_owned()),
         };
 

@@ -45,7 +45,7 @@ impl FactSection {
         match fact.kind {
             PromptFactKind::Witnessed if fact.at.is_none() => Self::Known,
             PromptFactKind::Hearsay => Self::Hearsay,
-            PromptFactKind::Kept => Self::Kept,
+            PromptFactKind::KeptSecret => Self::Kept,
             PromptFactKind::Admissible => Self::Admissible,
             PromptFactKind::Witnessed | PromptFactKind::HappenedHere | PromptFactKind::OwnDeed => {
                 Self::Events
@@ -74,7 +74,11 @@ pub(super) struct FactsElsewhere<'a> {
 
 /// True for a fact that the speaker has from the start, whatever is said.
 fn is_standing(fact: &PromptFact) -> bool {
-    fact.at.is_none() && matches!(fact.kind, PromptFactKind::Witnessed | PromptFactKind::Kept)
+    fact.at.is_none()
+        && matches!(
+            fact.kind,
+            PromptFactKind::Witnessed | PromptFactKind::KeptSecret
+        )
 }
 
 /// Formats the facts that are the same for every line, in a fixed order. Empty unless all of them fit into `tokens_max`,
@@ -96,7 +100,7 @@ pub(super) fn standing_rows(
     let mut rows = under_headings(&facts, |fact| {
         format!("- {}", data::quoted(&fact.text, names))
     });
-    rows.extend(plot.hides_more.then(|| HIDING_RULE.to_owned()));
+    rows.extend(plot.omits_secrets.then(|| HIDING_RULE.to_owned()));
     rows
 }
 
@@ -172,7 +176,7 @@ pub(super) fn rows(
     });
     rows.extend(value_rows(plot, names));
 
-    if plot.hides_more && !elsewhere.has_standing {
+    if plot.omits_secrets && !elsewhere.has_standing {
         rows.push(HIDING_RULE.to_owned());
     }
     if let Some(fact) = facts.iter().find(|fact| fact.is_asked && plot.owes_fact) {
@@ -219,10 +223,10 @@ fn value_rows(plot: &PromptPlot, names: &SpeakerNames) -> Vec<String> {
         ));
     }
 
-    if !plot.barred.is_empty() {
+    if !plot.barred_actions.is_empty() {
         rows.push(format!("{BARRED_HEADING} If you are asked to, refuse:"));
     }
-    for (action, broken_rule) in &plot.barred {
+    for (action, broken_rule) in &plot.barred_actions {
         let description = data::quoted(&action.description, names);
         rows.push(format!(
             "- {description} ({}: {})",

@@ -74,7 +74,7 @@ impl SpeakerNames {
                 MemorySource::Own | MemorySource::Notebook => None,
             });
         let quoted = match &prompt.purpose {
-            Purpose::Gossip(quote) => Some(&quote.who),
+            Purpose::Gossip(quote) => Some(&quote.speaker),
             Purpose::Open | Purpose::Reply | Purpose::Aside => None,
         };
 

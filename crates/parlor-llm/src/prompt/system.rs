@@ -145,7 +145,7 @@ impl SystemText<'_> {
 
     /// The line quoted in gossip, and the lines that led up to it.
     fn gossip(&self, quote: &Quote) -> Vec<String> {
-        let who = data::name(&quote.who);
+        let who = data::name(&quote.speaker);
         let words = self.sanitized(head(&quote.text, QUOTE_TOKENS_MAX));
         let mut lines = vec![format!(
             "This is gossip, behind {who}'s back: {who} has just told you something, and you pass \
@@ -202,7 +202,7 @@ impl SystemText<'_> {
                  would answer such a remark."
             ),
         ];
-        if self.prompt.last {
+        if self.prompt.is_last {
             lines.push(
                 "This is the last line of the conversation: bring it to an end, and ask nothing more."
                     .to_owned(),

@@ -33,7 +33,7 @@ pub(crate) struct CallReader {
 impl CallReader {
     pub(crate) fn new(form: &ReplyForm) -> Self {
         let calls_max = match form.parallel_calls {
-            _ if !form.may_call() => 0,
+            _ if !form.may_call_tools() => 0,
             // Gemini and Ollama can't be limited to one call, so the others are dropped. The model makes the next call
             // once it has the result of the first.
             Some(false) => 1,

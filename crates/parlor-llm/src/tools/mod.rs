@@ -41,7 +41,7 @@ const FORM_STEMS: [&str; 10] = [
 
 /// True if a required call is missing. Not every server enforces a required call, and none reports that it doesn't.
 pub(super) fn lacks_required_call(form: &ReplyForm, reply: &CallReader) -> bool {
-    form.must_call()
+    form.must_call_tool()
         && !reply
             .calls()
             .any(|call| offer::is_allowed(form, &call.name))
@@ -102,7 +102,8 @@ fn has_rounds(client: &ClientParts) -> bool {
 pub(super) fn without_offer(prompt: &Prompt) -> Option<Prompt> {
     let mut client = prompt.client()?.clone();
     let form = std::mem::take(&mut client.form);
-    if form.tools.is_empty() || form.must_call() || form.json.is_some() || has_rounds(&client) {
+    if form.tools.is_empty() || form.must_call_tool() || form.json.is_some() || has_rounds(&client)
+    {
         return None;
     }
 

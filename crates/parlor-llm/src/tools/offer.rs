@@ -102,7 +102,7 @@ fn anthropic_tools(body: &mut Value, form: &ReplyForm) {
         Some(ToolChoice::Any) => json!({ "type": "any" }),
         Some(ToolChoice::Named(name)) => json!({ "type": "tool", "name": name }),
     };
-    if is_serial && form.may_call() {
+    if is_serial && form.may_call_tools() {
         choice["disable_parallel_tool_use"] = json!(true);
     }
     body["tool_choice"] = choice;
@@ -129,7 +129,7 @@ fn gemini_tools(body: &mut Value, form: &ReplyForm) {
 
 /// Ollama does not support a tool choice, so it is offered only the tools that it may call.
 fn ollama_tools(body: &mut Value, form: &ReplyForm) {
-    if form.may_call() {
+    if form.may_call_tools() {
         body["tools"] = allowed_functions(form);
     }
 }

@@ -124,7 +124,7 @@ impl<'a> ModelAttempt<'a> {
                 && let Some(sink) = stream_sink
             {
                 // This is the last piece, so a request to stop changes nothing.
-                let _ = sink.take(more);
+                let _ = sink.receive(more);
             }
         }
 
@@ -137,7 +137,7 @@ impl<'a> ModelAttempt<'a> {
         if let Some(sink) = whole_reply_sink {
             let text = &self.incoming.text;
             // The reply is already complete, so a request to stop changes nothing.
-            let _ = sink.take(&text[..self.answer_end().unwrap_or(text.len())]);
+            let _ = sink.receive(&text[..self.answer_end().unwrap_or(text.len())]);
         }
         Ok(is_cut)
     }
@@ -374,7 +374,7 @@ impl<'a> ModelAttempt<'a> {
         // A model may think before its first words. After that, pieces should arrive quickly, unless a call may
         // follow, which some providers send only when it is complete.
         let options = &self.transport.options;
-        let may_call = self.plan.request.form.may_call();
+        let may_call = self.plan.request.form.may_call_tools();
         self.timeout.renew(if may_call {
             options.timeout
         } else {
@@ -387,7 +387,7 @@ impl<'a> ModelAttempt<'a> {
             None => piece,
         };
         match sink {
-            Some(sink) if !piece.is_empty() => sink.take(piece),
+            Some(sink) if !piece.is_empty() => sink.receive(piece),
             _ => ControlFlow::Continue(()),
         }
     }

@@ -157,7 +157,7 @@ impl StreamWatch {
         for field in RELEVANT_FIELDS.find_iter(data) {
             // Only token counts can be parsed later, and even those not before the prompt's tokens are known, because
             // Anthropic reports them only in its first count.
-            if self.facts.tokens.count().read == 0 || !field.as_str().starts_with("\"usage") {
+            if self.facts.tokens.count().input == 0 || !field.as_str().starts_with("\"usage") {
                 self.facts.read(&parsed(data));
                 return;
             }

@@ -59,7 +59,7 @@ impl IncomingReply {
         }
 
         let tokens = facts.tokens.count();
-        tokens.written.saturating_sub(tokens.reasoning)
+        tokens.output.saturating_sub(tokens.reasoning)
     }
 
     pub(super) fn add_other(&mut self, bytes: usize) {
@@ -89,23 +89,23 @@ impl IncomingReply {
             return None;
         }
 
-        if tokens.read == 0 {
-            tokens.read = prompt_tokens as u64;
+        if tokens.input == 0 {
+            tokens.input = prompt_tokens as u64;
         }
 
         let spoken = (estimate(&self.text) + call_tokens(self.calls.lock().calls())) as u64;
         // A count from the middle of a stream may be behind.
-        if tokens.written == 0 || facts.stop.is_none() {
-            tokens.written = tokens.written.max(spoken + self.thought_tokens);
+        if tokens.output == 0 || facts.stop.is_none() {
+            tokens.output = tokens.output.max(spoken + self.thought_tokens);
         }
-        if tokens.written < self.reached_limit {
-            tokens.written = self.reached_limit;
+        if tokens.output < self.reached_limit {
+            tokens.output = self.reached_limit;
             tokens.reasoning = self.reached_limit.saturating_sub(spoken);
         }
         if tokens.reasoning == 0 {
             tokens.reasoning = self
                 .thought_tokens
-                .min(tokens.written.saturating_sub(spoken));
+                .min(tokens.output.saturating_sub(spoken));
         }
         Some(tokens)
     }

@@ -43,7 +43,7 @@ impl Transport {
         // zero, nothing is learned from the count.
         let counted = match request.kind {
             CallKind::Question => 0,
-            _ => reply.tokens.read,
+            _ => reply.tokens.input,
         };
         learned.size.note_accepted(plan.prompt_tokens, counted, now);
         learned.window.note_accepted(plan.window);
@@ -51,7 +51,7 @@ impl Transport {
         let lessons = learned.settings.reasoning(request.kind);
         if sizes.reasoned.is_none() {
             let presumed = u64::from(lessons.presumed_tokens(sizes));
-            reply.tokens.written += presumed;
+            reply.tokens.output += presumed;
             reply.tokens.reasoning += presumed;
         }
 
@@ -354,7 +354,7 @@ fn sizes_of(
     // Some tokenizers take a token for each letter of other alphabets, and that is no sign of reasoning.
     let other_letters = speech.chars().filter(|c| !c.is_ascii()).count();
     let visible_tokens = (estimate(&speech) + other_letters + calls) as u64;
-    let hidden_tokens = reply.tokens.written.saturating_sub(visible_tokens);
+    let hidden_tokens = reply.tokens.output.saturating_sub(visible_tokens);
     // Tokens beyond the visible text are a sign of reasoning only in a finished reply, because the count of an
     // unfinished one may be ahead of the text that was read.
     let is_reasoning =

@@ -121,10 +121,10 @@ impl TokensReported {
             0
         };
         TokenCount {
-            read,
+            input: read,
             cached,
             cache_written: self.cache_written.min(read - cached),
-            written,
+            output: written,
             reasoning: self.reasoning.max(unexplained),
             reported_nanos: self.cost_nanos,
         }
@@ -155,7 +155,7 @@ mod tests {
         let mut reported = TokensReported::default();
         events.iter().for_each(|event| reported.read(event));
         let c = reported.count();
-        [c.read, c.cached, c.cache_written, c.written, c.reasoning]
+        [c.input, c.cached, c.cache_written, c.output, c.reasoning]
     }
 
     #[test]

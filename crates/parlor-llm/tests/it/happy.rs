@@ -18,7 +18,7 @@ async fn every_provider_answers_a_plain_call_and_counts_tokens() {
 
         assert_eq!(model.name(), format!("{of}:test-model"));
         assert_eq!(done.text, "You said Ross: Hello there.?", "{of}");
-        assert_eq!((done.tokens.read, done.tokens.written), (6, 5), "{of}");
+        assert_eq!((done.tokens.input, done.tokens.output), (6, 5), "{of}");
         assert_eq!(done.attempts, 1, "{of}");
     }
 }
@@ -35,7 +35,7 @@ async fn every_provider_streams_and_the_pieces_make_up_the_text() {
         assert!(pieces.len() > 1, "{of}: {pieces:?}");
         assert_eq!(pieces.concat(), done.text, "{of}");
         assert_eq!(done.text, "You said Ross: Hello there.?", "{of}");
-        assert_eq!((done.tokens.read, done.tokens.written), (6, 5), "{of}");
+        assert_eq!((done.tokens.input, done.tokens.output), (6, 5), "{of}");
         assert!(provider.requests().last().unwrap().streamed, "{of}");
     }
 }

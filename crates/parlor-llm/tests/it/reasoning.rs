@@ -112,7 +112,7 @@ async fn every_form_of_running_out_leads_to_a_try_with_a_larger_reasoning_budget
                 "{case}: {limits:?}"
             );
             assert_eq!(
-                answer.spent.written as usize,
+                answer.spent.output as usize,
                 limits[0] + thought + 9,
                 "{case}"
             );
@@ -357,7 +357,7 @@ async fn an_answer_ends_at_its_limit_even_if_reasoning_budget_is_left() {
             .unwrap();
 
         assert_eq!(watcher.0.concat(), streamed.text, "{of}");
-        assert_eq!(whole.tokens.written, 600, "{of}: all of it is paid for");
+        assert_eq!(whole.tokens.output, 600, "{of}: all of it is paid for");
         for reply in [streamed, whole] {
             assert_eq!(reply.text.split_whitespace().count(), 60, "{of}");
             assert!(
@@ -424,7 +424,7 @@ async fn an_answer_that_is_not_read_to_its_end_is_charged_for_its_whole_reasonin
         .await;
 
     let tokens = reply.unwrap().tokens;
-    assert_eq!((tokens.reasoning, tokens.written), (1_020, 1_090));
+    assert_eq!((tokens.reasoning, tokens.output), (1_020, 1_090));
 }
 
 #[tokio::test]

@@ -171,7 +171,7 @@ async fn without_a_system_role_the_text_goes_into_the_first_turn() {
 struct Unseen;
 
 impl ReplySink for Unseen {
-    fn take(&mut self, _: &str) -> ControlFlow<()> {
+    fn receive(&mut self, _: &str) -> ControlFlow<()> {
         ControlFlow::Continue(())
     }
 
@@ -205,7 +205,7 @@ async fn reasoning_that_outlasts_the_timeout_is_reduced_and_then_waited_for() {
 
         let done = done.unwrap();
         assert!(done.text.ends_with("Yes."));
-        assert!(done.spent.written > done.tokens.written);
+        assert!(done.spent.output > done.tokens.output);
         assert_eq!(provider.count(), 2);
         assert_eq!(last_body(&provider)["reasoning_effort"], "none");
     }

@@ -96,7 +96,7 @@ async fn a_refused_setting_is_left_out_at_once_and_from_then_on() {
 struct Everything;
 
 impl ReplySink for Everything {
-    fn take(&mut self, _: &str) -> ControlFlow<()> {
+    fn receive(&mut self, _: &str) -> ControlFlow<()> {
         ControlFlow::Continue(())
     }
 
@@ -209,7 +209,7 @@ async fn a_server_that_does_not_stream_is_asked_for_whole_replies() {
 struct Enough(usize);
 
 impl ReplySink for Enough {
-    fn take(&mut self, _: &str) -> ControlFlow<()> {
+    fn receive(&mut self, _: &str) -> ControlFlow<()> {
         self.0 -= 1;
         if self.0 == 0 {
             ControlFlow::Break(())
@@ -242,11 +242,11 @@ async fn a_reply_ends_when_its_sink_stops_it() {
             done.text
         );
         assert!(
-            (5..50).contains(&done.tokens.written),
+            (5..50).contains(&done.tokens.output),
             "{of}: {}",
-            done.tokens.written
+            done.tokens.output
         );
-        assert!(done.tokens.read > 0, "{of}");
+        assert!(done.tokens.input > 0, "{of}");
         until("the provider is left alone", || provider.running() == 0).await;
     }
 }

@@ -62,10 +62,10 @@ async fn unreported_tokens_of_a_processed_request_are_estimated() {
     let uncounted = watch(&*model).await.0.unwrap().spent;
     let rejected = watch(&*model).await.0.unwrap_err().spent;
 
-    assert!(cut.read > 0);
+    assert!(cut.input > 0);
     assert_eq!(
-        (broken.read, broken.written, broken.reasoning),
-        (cut.read, 4, 3)
+        (broken.input, broken.output, broken.reasoning),
+        (cut.input, 4, 3)
     );
     assert_eq!(uncounted, broken);
     assert_eq!(rejected, TokenCount::default());

@@ -78,7 +78,7 @@ pub(crate) async fn ask(model: &dyn Model) -> Result<Completion, ModelError> {
 pub(crate) struct Watcher(pub(crate) Vec<String>);
 
 impl ReplySink for Watcher {
-    fn take(&mut self, piece: &str) -> ControlFlow<()> {
+    fn receive(&mut self, piece: &str) -> ControlFlow<()> {
         self.0.push(piece.to_owned());
         ControlFlow::Continue(())
     }

@@ -8,7 +8,7 @@ use parlor_model::text::nameless::NAMELESS;
 use parlor_model::{ConversationId, Name, Slug, TalkKind};
 use parlor_ports::PortResult;
 use parlor_ports::past_lines::{LineEmbeddings, LineRange};
-use parlor_ports::talks::name_owner;
+use parlor_ports::talks::fill_in_owner_name;
 use parlor_ranking::recallable::is_recallable;
 use parlor_ranking::{Embedding, passages, text_to_embed};
 use parlor_runtime::WorldRuntime;
@@ -126,7 +126,7 @@ impl<'a> WorldEmbedding<'a> {
         };
 
         RoomRules::follow_cast(&mut talk, self.runtime.engine.world());
-        name_owner(&**store, &mut talk).await?;
+        fill_in_owner_name(&**store, &mut talk).await?;
         Ok(talk
             .members
             .into_iter()

@@ -84,7 +84,7 @@ impl PastCache {
     pub(crate) fn new(cache: &DataCache) -> Self {
         Self {
             limits: RecallLimits::new(cache),
-            indexes: cache.map(),
+            indexes: cache.new_map(),
             to_embed: EmbeddingQueue::default(),
         }
     }
@@ -194,8 +194,8 @@ impl PastCache {
 
     /// The cached index for `key`, or a new, empty one. It is not brought up to date.
     fn source(&self, key: PastKey) -> PastSource {
-        let cache_entry = self.indexes.place(key.clone());
-        let index = cache_entry.get_or(|| {
+        let cache_entry = self.indexes.slot(key.clone());
+        let index = cache_entry.get_or_insert_with(|| {
             let empty = CachedIndex {
                 known: Arc::default(),
                 used_at: Mutex::new(Instant::now()),

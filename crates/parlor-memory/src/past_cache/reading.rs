@@ -61,7 +61,7 @@ pub(super) async fn latest_lines(
     }
     let permit = ReadingPermit {
         _permit: permit,
-        reserved: limits.cache.place(),
+        reserved: limits.cache.new_slot(),
     };
 
     let mut read_pages = Vec::new();

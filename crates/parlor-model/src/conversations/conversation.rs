@@ -55,7 +55,7 @@ pub struct Conversation {
 
 impl Conversation {
     /// Lines said here (asides don't count): the order of the latest line.
-    pub fn lines(&self) -> u32 {
+    pub fn line_count(&self) -> u32 {
         self.exchanges.saturating_sub(self.carried)
     }
 
@@ -63,7 +63,7 @@ impl Conversation {
         self.status == ConversationStatus::Active
     }
 
-    pub fn has(&self, name: &str) -> bool {
+    pub fn has_participant(&self, name: &str) -> bool {
         self.participants.iter().any(|p| p == name)
     }
 
@@ -144,7 +144,7 @@ pub struct Message {
 
 impl Message {
     /// This message with the given `order`; cloned only if its order differs.
-    pub fn numbered(self: &Arc<Self>, order: u32) -> Arc<Self> {
+    pub fn with_order(self: &Arc<Self>, order: u32) -> Arc<Self> {
         let mut message = Arc::clone(self);
         if message.order != order {
             Arc::make_mut(&mut message).order = order;

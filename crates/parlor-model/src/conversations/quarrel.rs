@@ -68,7 +68,7 @@ pub struct PromptQuarrels {
 
 impl PromptQuarrels {
     /// The speaker's grudge against another character (display name).
-    pub fn against(&self, other: &str) -> Option<&Grudge> {
+    pub fn grudge_against(&self, other: &str) -> Option<&Grudge> {
         self.grudges.iter().find(|grudge| grudge.offender == other)
     }
 }

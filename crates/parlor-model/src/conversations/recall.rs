@@ -24,7 +24,7 @@ pub const HALF_LIFE: TimeDelta = TimeDelta::days(7);
 /// Maximum number of words considered from what is being said.
 const CONSIDERED_MAX: usize = 24;
 /// How many of the rarest words are queried.
-pub const ASKED_MAX: usize = 4;
+pub const QUERY_WORDS_MAX: usize = 4;
 /// How many of the newest lines are examined for each queried word.
 pub const CANDIDATES_MAX: u32 = 12;
 /// A word is common if more lines than this contain it. Common words do not trigger recall, and a search for only
@@ -48,11 +48,11 @@ pub struct Reminder {
     pub viewer: Name,
     /// Who is with them (display names): only lines that one of these said, or that the viewer said to one of them,
     /// qualify.
-    pub with: Vec<Name>,
+    pub company: Vec<Name>,
     /// The distinct words of what is being said that may indicate its subject.
     pub words: Vec<String>,
     /// Lines that they already remember.
-    pub known: Vec<MessageId>,
+    pub remembered_ids: Vec<MessageId>,
     /// The current time: later lines do not qualify.
     pub at: DateTime<Utc>,
     pub limit: u32,
@@ -61,12 +61,12 @@ pub struct Reminder {
 impl Reminder {
     /// The informative words of `text`: no fillers, and no names of those present, since nearly every line contains
     /// them.
-    pub fn words_of(text: &str, present_names: &[&str]) -> Vec<String> {
+    pub fn informative_words(text: &str, present_names: &[&str]) -> Vec<String> {
         let names: HashSet<_> = present_names
             .iter()
-            .flat_map(|name| words::query(name))
+            .flat_map(|name| words::query_terms(name))
             .collect();
-        words::query(text)
+        words::query_terms(text)
             .into_iter()
             .filter(|word| !is_filler(word) && !names.contains(word))
             .take(CONSIDERED_MAX)
@@ -74,12 +74,12 @@ impl Reminder {
     }
 
     /// The index marks to search for: every line that qualifies has one of them.
-    pub fn marks(&self) -> Vec<String> {
+    pub fn index_marks(&self) -> Vec<String> {
         let world = self.world.as_str();
-        if self.with.len() > COMPANY_MAX {
+        if self.company.len() > COMPANY_MAX {
             return vec![words::witness_mark(world, &self.viewer)];
         }
-        self.with
+        self.company
             .iter()
             .map(|name| words::bond_mark(world, &self.viewer, name))
             .collect()
@@ -87,8 +87,12 @@ impl Reminder {
 
     /// Selects the best of `candidates`, best first. Each is a line with its audience. Skips lines that are already
     /// remembered, lines that do not qualify, and duplicate texts.
-    pub fn best(&self, scale: &Scale, candidates: Vec<(Message, Vec<Name>)>) -> Vec<Message> {
-        let mut seen: HashSet<MessageId> = self.known.iter().copied().collect();
+    pub fn select_best(
+        &self,
+        scale: &Scale,
+        candidates: Vec<(Message, Vec<Name>)>,
+    ) -> Vec<Message> {
+        let mut seen: HashSet<MessageId> = self.remembered_ids.iter().copied().collect();
         let mut ranked: Vec<(f64, Message)> = Vec::new();
         for (message, audience) in candidates {
             if !self.admits(&message, &audience) {
@@ -116,10 +120,11 @@ impl Reminder {
         ranked.into_iter().map(|(_, message)| message).collect()
     }
 
-    /// True if the viewer witnessed the line by now, and it was said by, or by the viewer to, somebody who is with them.
+    /// True if the viewer witnessed the line by now, and it was said by, or by the viewer to, somebody who is with
+    /// them.
     fn admits(&self, message: &Message, audience: &[Name]) -> bool {
         audience.contains(&self.viewer)
-            && self.with.iter().any(|name| {
+            && self.company.iter().any(|name| {
                 message.from == *name || (message.from == self.viewer && message.to.contains(name))
             })
             && message.created_at <= self.at
@@ -148,7 +153,7 @@ pub fn distinctive_words(mut candidates: Vec<QueryWord>, volume: Volume) -> Vec<
         (1..=COMMON_LINES).contains(&word.lines) && !is_frequent
     });
     candidates.sort_by(|a, b| a.lines.cmp(&b.lines).then_with(|| a.word.cmp(&b.word)));
-    candidates.truncate(ASKED_MAX);
+    candidates.truncate(QUERY_WORDS_MAX);
     candidates
 }
 
@@ -188,7 +193,7 @@ impl Scale {
     pub fn score(&self, message: &Message) -> f64 {
         let age = (self.at - message.created_at).max(TimeDelta::zero());
         self.relevance(&message.text)
-            * (1.0 + nearness(age, HALF_LIFE))
+            * (1.0 + recency(age, HALF_LIFE))
             * (1.0 + message.sentiment.abs().min(1.0))
     }
 
@@ -212,7 +217,7 @@ impl Scale {
 }
 
 /// 1 at age zero, halving with every half-life.
-pub fn nearness(age: TimeDelta, half_life: TimeDelta) -> f64 {
+pub fn recency(age: TimeDelta, half_life: TimeDelta) -> f64 {
     let age = age.as_seconds_f64();
     let half_life = half_life.as_seconds_f64();
     libm::exp2(-(age / half_life)).clamp(0.0, 1.0)
@@ -254,9 +259,9 @@ mod tests {
         Reminder {
             world: Slug::new("friends").unwrap(),
             viewer: "Ross".into(),
-            with: vec!["Rachel".into()],
+            company: vec!["Rachel".into()],
             words: vec!["sandwich".to_owned()],
-            known: Vec::new(),
+            remembered_ids: Vec::new(),
             at: now(),
             limit: 2,
         }
@@ -286,7 +291,7 @@ mod tests {
             line(3, "the sandwich shop is shut", 0.0, 30),
             line(4, "nothing of the kind here", -1.0, 0),
         ];
-        assert_eq!(ids(&reminder().best(&scale(), found)), [2, 1]);
+        assert_eq!(ids(&reminder().select_best(&scale(), found)), [2, 1]);
     }
 
     #[test]
@@ -302,10 +307,10 @@ mod tests {
             line(4, "my sandwich!", -0.5, -1),
         ];
         let knowing = Reminder {
-            known: vec![MessageId(Uuid::from_u128(1))],
+            remembered_ids: vec![MessageId(Uuid::from_u128(1))],
             ..reminder()
         };
-        assert_eq!(ids(&knowing.best(&scale(), found)), [0u128; 0]);
+        assert_eq!(ids(&knowing.select_best(&scale(), found)), [0u128; 0]);
     }
 
     #[test]
@@ -314,12 +319,13 @@ mod tests {
             line(1, "my sandwich!", 0.0, 2),
             line(2, "my sandwich!", 0.0, 1),
         ];
-        assert_eq!(ids(&reminder().best(&scale(), found)), [2]);
+        assert_eq!(ids(&reminder().select_best(&scale(), found)), [2]);
     }
 
     #[test]
     fn fillers_and_names_are_not_queried() {
-        let words = Reminder::words_of("Rachel, have you seen the Sandwich?", &["Ross", "Rachel"]);
+        let words =
+            Reminder::informative_words("Rachel, have you seen the Sandwich?", &["Ross", "Rachel"]);
         assert_eq!(words, ["seen", "sandwich"]);
     }
 

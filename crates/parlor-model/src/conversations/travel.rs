@@ -67,7 +67,7 @@ pub struct Incident {
 
 impl Incident {
     /// The storyline of which this scene is a part. On a detour, the scene is not a part of it.
-    pub fn part_of(&self) -> Option<&StorylineProgress> {
+    pub fn current_storyline(&self) -> Option<&StorylineProgress> {
         self.storyline
             .as_ref()
             .filter(|progress| progress.detours == 0)
@@ -173,7 +173,7 @@ impl Move {
     }
 
     /// True if the group continues from this move's destination.
-    pub fn leads_on(&self) -> bool {
+    pub fn group_continues(&self) -> bool {
         self.by != MovedBy::Hand && self.left != Some(0)
     }
 
@@ -212,16 +212,16 @@ pub struct PlaceRecord {
     /// The state of the arriving move; `None` if there is no such move.
     pub arrival: Option<MoveState>,
     /// True if the arriving move's group continued from elsewhere while this place was down.
-    pub relieved: bool,
-    /// Who is here in this run, including those arriving; longest-present first, and at most [`HERE_MAX`] besides
+    pub group_has_moved_on: bool,
+    /// Who is here in this run, including those arriving; longest-present first, and at most [`OCCUPANTS_MAX`] besides
     /// those arriving.
-    pub here: Vec<Occupant>,
+    pub occupants: Vec<Occupant>,
     /// How many are at, or on their way to, each of the queried places, in order.
-    pub crowds: Vec<u32>,
+    pub crowd_sizes: Vec<u32>,
     pub paused: bool,
     /// The pace, if overridden; `None`: the world's own.
     pub pace: Option<Pace>,
 }
 
 /// Maximum number of a place's occupants that one arrival considers.
-pub const HERE_MAX: u32 = 64;
+pub const OCCUPANTS_MAX: u32 = 64;

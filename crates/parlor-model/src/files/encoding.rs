@@ -195,7 +195,7 @@ fn is_utf_8(bytes: &[u8], is_whole: bool) -> bool {
         letters += letters_beyond_ascii(valid);
         let Some(invalid_len) = error.error_len() else {
             // The last character is truncated, either in the file or only in the sample.
-            return damaged == 0 && !is_whole || letters > 4 * damaged;
+            return (damaged == 0 && !is_whole) || letters > 4 * damaged;
         };
         damaged += 1;
         // Give up early on a text that is clearly in another encoding.
@@ -284,7 +284,7 @@ fn may_occur_in_word(c: char) -> bool {
     matches!(
         c,
         '\u{300}'..='\u{36f}' | '·' | '´' | '\u{ad}' | '‘' | '’' | '–' | '—' | '…'
-    ) || c >= '\u{590}' && !matches!(c, '\u{2000}'..='\u{2bff}')
+    ) || (c >= '\u{590}' && !matches!(c, '\u{2000}'..='\u{2bff}'))
 }
 
 /// The scripts that code pages cover. They never mix in a word.

@@ -1,7 +1,7 @@
 //! Measures JSON before it is parsed. A parsed value takes a hundred times the memory of `0,`, so a limit on the bytes
 //! of a text doesn't limit the memory that reading it takes.
 
-use crate::text::grouped;
+use crate::text::with_thousands_separators;
 
 /// A list or an object takes about as much memory as this many plain values.
 const CONTAINER_WEIGHT: usize = 3;
@@ -23,15 +23,15 @@ pub struct JsonExtent {
 pub enum JsonExcess {
     #[error("it is nested more than {0} deep")]
     Depth(usize),
-    #[error("it has a list or an object with more than {} entries", grouped(*.0))]
+    #[error("it has a list or an object with more than {} entries", with_thousands_separators(*.0))]
     Items(usize),
-    #[error("it has more than {} values, where a list or an object counts as three", grouped(*.0))]
+    #[error("it has more than {} values, where a list or an object counts as three", with_thousands_separators(*.0))]
     Values(usize),
 }
 
 impl JsonExtent {
     /// The extent for a text of this length that is parsed into a tree of values.
-    pub fn of_tree(bytes: usize) -> Self {
+    pub fn for_text_size(bytes: usize) -> Self {
         Self {
             depth_max: 128,
             items_max: usize::MAX,

@@ -58,11 +58,11 @@ impl ReplyForm {
         self.tools.is_empty() && self.json.is_none()
     }
 
-    pub fn may_call(&self) -> bool {
+    pub fn may_call_tools(&self) -> bool {
         !self.tools.is_empty() && self.tool_choice != Some(ToolChoice::Never)
     }
 
-    pub fn must_call(&self) -> bool {
+    pub fn must_call_tool(&self) -> bool {
         matches!(
             self.tool_choice,
             Some(ToolChoice::Any | ToolChoice::Named(_))
@@ -71,7 +71,7 @@ impl ReplyForm {
 
     /// True if a scripted line can't satisfy the request.
     pub fn needs_model(&self) -> bool {
-        self.must_call() || self.json.is_some()
+        self.must_call_tool() || self.json.is_some()
     }
 }
 

@@ -6,13 +6,13 @@ use std::ops::AddAssign;
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct TokenCount {
     /// All input tokens, including `cached` and `cache_written`.
-    pub read: u64,
+    pub input: u64,
     /// Input that came from the provider's cache.
     pub cached: u64,
     /// Input that the provider put into its cache, where it reports that.
     pub cache_written: u64,
     /// All output tokens, including `reasoning`.
-    pub written: u64,
+    pub output: u64,
     pub reasoning: u64,
     /// What the provider says that these tokens have cost, in billionths of a US dollar.
     pub reported_nanos: Option<u64>,
@@ -22,23 +22,23 @@ impl TokenCount {
     /// A count without cached or reasoning tokens.
     pub fn new(input: u64, output: u64) -> Self {
         Self {
-            read: input,
-            written: output,
+            input,
+            output,
             ..Self::default()
         }
     }
 
     pub fn total(&self) -> u64 {
-        self.read.saturating_add(self.written)
+        self.input.saturating_add(self.output)
     }
 }
 
 impl AddAssign for TokenCount {
     fn add_assign(&mut self, other: Self) {
-        self.read = self.read.saturating_add(other.read);
+        self.input = self.input.saturating_add(other.input);
         self.cached = self.cached.saturating_add(other.cached);
         self.cache_written = self.cache_written.saturating_add(other.cache_written);
-        self.written = self.written.saturating_add(other.written);
+        self.output = self.output.saturating_add(other.output);
         self.reasoning = self.reasoning.saturating_add(other.reasoning);
         // The sum is `None` only if neither cost was reported.
         self.reported_nanos = self

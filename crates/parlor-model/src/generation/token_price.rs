@@ -29,29 +29,29 @@ pub struct TokenPrice {
 impl TokenPrice {
     /// What `tokens` cost, in millionths of the currency.
     #[expect(clippy::cast_precision_loss, reason = "tokens are far below 2^52")]
-    pub fn micros(&self, tokens: TokenCount) -> f64 {
+    pub fn cost_in_micros(&self, tokens: TokenCount) -> f64 {
         // A provider may report parts that are larger than their whole.
-        let cached = tokens.cached.min(tokens.read);
-        let cache_written = tokens.cache_written.min(tokens.read - cached);
-        let uncached = tokens.read - cached - cache_written;
+        let cached = tokens.cached.min(tokens.input);
+        let cache_written = tokens.cache_written.min(tokens.input - cached);
+        let uncached = tokens.input - cached - cache_written;
         uncached as f64 * self.read
             + cached as f64 * self.cache_read.unwrap_or(self.read)
             + cache_written as f64 * self.cache_write.unwrap_or(self.read)
-            + tokens.written as f64 * self.written
+            + tokens.output as f64 * self.written
     }
 
     /// What `tokens` have cost, in millionths: as their provider has reported it, or else at `price`. `None` if neither
     /// is known.
-    pub fn charged(price: Option<Self>, tokens: TokenCount) -> Option<f64> {
+    pub fn charged_micros(price: Option<Self>, tokens: TokenCount) -> Option<f64> {
         tokens
             .reported_nanos
             .map(|nanos| nanos as f64 / 1e3)
-            .or_else(|| Some(price?.micros(tokens)))
+            .or_else(|| Some(price?.cost_in_micros(tokens)))
     }
 
     /// The worst-case price for a request that has not been made yet: all input is charged at the highest input price.
     #[must_use]
-    pub fn at_most(&self) -> Self {
+    pub fn worst_case(&self) -> Self {
         let cache_prices = self.cache_read.into_iter().chain(self.cache_write);
         Self {
             read: cache_prices.fold(self.read, f64::max),
@@ -99,7 +99,7 @@ mod tests {
             reasoning: 7,
             ..TokenCount::new(1_000, 10)
         };
-        price.micros(tokens).to_string()
+        price.cost_in_micros(tokens).to_string()
     }
 
     #[test]
@@ -107,6 +107,6 @@ mod tests {
         assert_eq!(cost(CACHING, 800, 100), "1400");
         assert_eq!(cost(PLAIN, 800, 100), "4100");
         assert_eq!(cost(CACHING, 9_000, 9_000), "600");
-        assert_eq!(cost(CACHING.at_most(), 0, 0), cost(CACHING, 0, 1_000));
+        assert_eq!(cost(CACHING.worst_case(), 0, 0), cost(CACHING, 0, 1_000));
     }
 }

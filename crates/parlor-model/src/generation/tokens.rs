@@ -35,7 +35,8 @@ pub fn estimate(text: &str) -> usize {
     parts.div_ceil(PARTS_PER_TOKEN)
 }
 
-/// The parts of a token that a character adds. `letter_run` counts the ASCII letters directly before it, and is updated.
+/// The parts of a token that a character adds. `letter_run` counts the ASCII letters directly before it, and is
+/// updated.
 fn character_cost(c: char, letter_run: &mut usize) -> usize {
     if c.is_ascii() {
         // This has no branches, because a processor can't predict where words end, and each prompt is counted several times.

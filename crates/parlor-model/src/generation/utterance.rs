@@ -22,7 +22,7 @@ pub struct Utterance {
     pub is_filtered: bool,
     /// True if a script was the fallback for a model, and had no line for the turn of a quarrel. That turn is then not
     /// taken.
-    pub misses_turn: bool,
+    pub skips_quarrel_turn: bool,
     /// The tools that the model calls. If there are any, `text` may be empty.
     pub calls: Vec<ToolCall>,
     /// A model's verdict on a possible danger in the line that is being answered. A dialect leaves it empty.
@@ -41,7 +41,7 @@ impl Utterance {
             is_cut: false,
             tokens: None,
             is_filtered: false,
-            misses_turn: false,
+            skips_quarrel_turn: false,
             calls: Vec::new(),
             verdict: None,
             marks: LineMarks::default(),

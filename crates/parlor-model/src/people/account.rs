@@ -1,7 +1,7 @@
 //! Accounts: the people who sign in.
 
 use crate::id::AccountId;
-use crate::text::name::{is_hidden, is_seen, validated_text};
+use crate::text::name::{has_visible_char, is_hidden, validated_text};
 use chrono::{DateTime, Utc};
 use serde::{Deserialize, Serialize};
 
@@ -119,13 +119,13 @@ pub struct Account {
     /// Since when an operator has kept them from signing in.
     pub suspended_at: Option<DateTime<Utc>>,
     /// False if nothing that they say may be passed on as gossip.
-    pub gossip: bool,
+    pub allows_gossip: bool,
 }
 
 impl Account {
     /// The name this person chose, which characters and their dialects may use. `None` if they chose none: the name
     /// is then the username, which is private, or an e-mail address.
-    pub fn called(&self) -> Option<String> {
+    pub fn chosen_name(&self) -> Option<String> {
         let mut visible_chars: Vec<char> = self
             .name
             .chars()
@@ -137,13 +137,14 @@ impl Account {
 
         let username = self.username.folded();
         let reveals_username = username.contains('@') && name.to_lowercase().contains(&username);
-        let is_chosen = name != self.username.as_str() && !reveals_username && !is_address(&name);
-        (is_seen(&name) && is_chosen).then_some(name)
+        let is_chosen =
+            name != self.username.as_str() && !reveals_username && !is_email_address(&name);
+        (has_visible_char(&name) && is_chosen).then_some(name)
     }
 }
 
 /// True if `text` looks like an e-mail address.
-pub fn is_address(text: &str) -> bool {
+pub fn is_email_address(text: &str) -> bool {
     text.trim().split_once('@').is_some_and(|(person, host)| {
         !person.is_empty() && !host.is_empty() && !text.trim().contains(char::is_whitespace)
     })
@@ -155,7 +156,7 @@ pub const NAME_RULE: &str = "a name has 1 to 100 characters in one line, and non
 
 /// True for a valid person's name: visible, without hidden characters, on one line and not too long.
 pub fn is_person_name(name: &str) -> bool {
-    is_seen(name)
+    has_visible_char(name)
         && name.chars().count() <= PERSON_NAME_CHARS_MAX
         && !name.chars().any(|c| c.is_control() || is_hidden(c))
 }
@@ -216,9 +217,9 @@ mod tests {
                 created_at: DateTime::UNIX_EPOCH,
                 last_login_at: None,
                 suspended_at: None,
-                gossip: true,
+                allows_gossip: true,
             };
-            account.called()
+            account.chosen_name()
         };
         assert_eq!(called("ann", "Ann").as_deref(), Some("Ann"));
         assert_eq!(

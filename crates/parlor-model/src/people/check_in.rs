@@ -59,7 +59,7 @@ impl CheckIn {
     }
 
     /// Records that the check-in due at `due_at` was sent.
-    pub fn note_sent(&mut self, due_at: DateTime<Utc>) {
+    pub fn record_sent(&mut self, due_at: DateTime<Utc>) {
         self.sent.push(due_at);
         let excess = self.sent.len().saturating_sub(PER_WEEK_MAX as usize);
         self.sent.drain(..excess);
@@ -88,7 +88,7 @@ mod tests {
             let mut all = Vec::new();
             for _ in 0..4 * per_week {
                 now = allowed.next_after(now);
-                allowed.note_sent(now);
+                allowed.record_sent(now);
                 all.push(now);
             }
             for week in all.windows(per_week as usize + 1) {

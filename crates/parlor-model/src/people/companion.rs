@@ -33,7 +33,7 @@ impl Mood {
 
     /// The mood `steps` rungs higher, capped at happy.
     #[must_use]
-    pub fn up(self, steps: u32) -> Self {
+    pub fn raised_by(self, steps: u32) -> Self {
         match (self, steps) {
             (mood, 0) => mood,
             (Self::Unhappy, 1) => Self::Neutral,
@@ -43,7 +43,7 @@ impl Mood {
 
     /// The mood `steps` rungs lower, capped at unhappy.
     #[must_use]
-    pub fn down(self, steps: u32) -> Self {
+    pub fn lowered_by(self, steps: u32) -> Self {
         match (self, steps) {
             (mood, 0) => mood,
             (Self::Happy, 1) => Self::Neutral,
@@ -211,9 +211,9 @@ pub struct PastConversation {
     /// The day it took place, in days since the start of 1970.
     pub day: u16,
     /// Who took part, by their numbers.
-    pub who: Vec<u8>,
+    pub participants: Vec<u8>,
     /// The numbers of the templates that were said, so that they are not said again soon.
-    pub said: Vec<u16>,
+    pub used_templates: Vec<u16>,
 }
 
 impl PastConversation {
@@ -232,7 +232,8 @@ impl PastConversation {
     pub fn to_bytes(conversations: &[Self]) -> Vec<u8> {
         let mut bytes = Vec::new();
         for conversation in conversations {
-            let participants = &conversation.who[..conversation.who.len().min(u8::MAX.into())];
+            let participants =
+                &conversation.participants[..conversation.participants.len().min(u8::MAX.into())];
             bytes.extend(conversation.topic.to_be_bytes());
             bytes.extend(conversation.day.to_be_bytes());
             // The list was cut to fit, so the conversion succeeds and adds one byte.
@@ -240,8 +241,10 @@ impl PastConversation {
             bytes.extend(participants);
 
             // Each template takes two bytes, and their total length must fit in one byte.
-            let templates =
-                &conversation.said[..conversation.said.len().min(usize::from(u8::MAX / 2))];
+            let templates = &conversation.used_templates[..conversation
+                .used_templates
+                .len()
+                .min(usize::from(u8::MAX / 2))];
             if !templates.is_empty() {
                 bytes.extend(TEMPLATES_MARKER);
                 bytes.extend(u8::try_from(2 * templates.len()));
@@ -264,11 +267,11 @@ impl PastConversation {
                 conversations.push(Self {
                     topic: u32::from_be_bytes(topic),
                     day: u16::from_be_bytes([day_high, day_low]),
-                    who: body.to_vec(),
-                    said: Vec::new(),
+                    participants: body.to_vec(),
+                    used_templates: Vec::new(),
                 });
             } else if let Some(last) = conversations.last_mut() {
-                last.said = body
+                last.used_templates = body
                     .as_chunks()
                     .0
                     .iter()
@@ -314,14 +317,14 @@ impl Household {
         self.past_conversations.iter().any(|conversation| {
             conversation.topic == topic
                 && days.contains(&conversation.day)
-                && conversation.who.contains(&one)
-                && conversation.who.contains(&other)
+                && conversation.participants.contains(&one)
+                && conversation.participants.contains(&other)
         })
     }
 
     /// The index of the first of the most recently added companions, if it has not talked yet. For a new owner, that is
     /// the one that they chose.
-    pub fn debutant(&self) -> Option<usize> {
+    pub fn silent_newcomer_index(&self) -> Option<usize> {
         let latest = self
             .companions
             .iter()
@@ -334,12 +337,12 @@ impl Household {
         let number = self.companions[index].number;
         self.past_conversations
             .iter()
-            .all(|conversation| !conversation.who.contains(&number))
+            .all(|conversation| !conversation.participants.contains(&number))
             .then_some(index)
     }
 
     /// The remembered conversations after adding `conversation`.
-    pub fn remember(&self, conversation: PastConversation) -> Vec<PastConversation> {
+    pub fn past_conversations_with(&self, conversation: PastConversation) -> Vec<PastConversation> {
         let forgotten_count =
             (self.past_conversations.len() + 1).saturating_sub(PAST_CONVERSATIONS_MAX);
         self.past_conversations
@@ -362,8 +365,8 @@ mod tests {
         PastConversation {
             topic: PastConversation::topic_number(topic),
             day,
-            who: who.to_vec(),
-            said: Vec::new(),
+            participants: who.to_vec(),
+            used_templates: Vec::new(),
         }
     }
 
@@ -385,7 +388,8 @@ mod tests {
 
         let mut home = home;
         for day in 0..40 {
-            home.past_conversations = home.remember(conversation("rain", day, &[1, 2]));
+            home.past_conversations =
+                home.past_conversations_with(conversation("rain", day, &[1, 2]));
         }
         assert_eq!(
             (
@@ -399,14 +403,14 @@ mod tests {
     proptest::proptest! {
         #[test]
         fn past_conversations_round_trip_through_bytes(conversations in proptest::collection::vec((0u32.., 0..u16::MAX, proptest::collection::vec(0u8.., 0..6), proptest::collection::vec(0u16.., 0..20)), 0..20), cut: u8) {
-            let conversations: Vec<_> = conversations.into_iter().map(|(topic, day, who, said)| PastConversation { topic, day, who, said }).collect();
+            let conversations: Vec<_> = conversations.into_iter().map(|(topic, day, who, said)| PastConversation { topic, day, participants: who, used_templates: said }).collect();
             let bytes = PastConversation::to_bytes(&conversations);
             proptest::prop_assert_eq!(PastConversation::from_bytes(&bytes), conversations.clone());
             let part = &bytes[..bytes.len() - bytes.len().min(cut.into())];
             let mut read = PastConversation::from_bytes(part);
             if let Some(last) = read.pop() {
                 let whole = &conversations[read.len()];
-                let wordless = PastConversation { said: Vec::new(), ..whole.clone() };
+                let wordless = PastConversation { used_templates: Vec::new(), ..whole.clone() };
                 proptest::prop_assert!(last == *whole || last == wordless);
             }
             proptest::prop_assert!(conversations.starts_with(&read));
@@ -415,11 +419,11 @@ mod tests {
 
     #[test]
     fn mood_rises_by_steps_and_stops_at_happy() {
-        assert_eq!(Mood::Unhappy.up(1), Mood::Neutral);
-        assert_eq!(Mood::Neutral.up(1), Mood::Happy);
-        assert_eq!(Mood::Happy.up(1), Mood::Happy);
-        assert_eq!(Mood::Unhappy.up(2), Mood::Happy);
-        assert_eq!(Mood::Happy.up(0), Mood::Happy);
+        assert_eq!(Mood::Unhappy.raised_by(1), Mood::Neutral);
+        assert_eq!(Mood::Neutral.raised_by(1), Mood::Happy);
+        assert_eq!(Mood::Happy.raised_by(1), Mood::Happy);
+        assert_eq!(Mood::Unhappy.raised_by(2), Mood::Happy);
+        assert_eq!(Mood::Happy.raised_by(0), Mood::Happy);
     }
 
     #[test]

@@ -27,12 +27,12 @@ impl DataCache {
     }
 
     /// An empty slot for one value.
-    pub fn place<T>(&self) -> Cached<T> {
+    pub fn new_slot<T>(&self) -> Cached<T> {
         Cached(Mutex::new(CachedSlot::new(self)))
     }
 
     /// An empty map of slots.
-    pub fn map<K, T>(&self) -> CachedMap<K, T> {
+    pub fn new_map<K, T>(&self) -> CachedMap<K, T> {
         CachedMap {
             cache: self.clone(),
             slots: Mutex::default(),
@@ -154,7 +154,7 @@ impl<T: Send + Sync + 'static> Cached<T> {
 
     /// Returns the value, or makes it. `make` also returns the bytes that the value takes. Other threads that need it
     /// meanwhile wait.
-    pub fn get_or(&self, make: impl FnOnce() -> (T, usize)) -> Arc<T> {
+    pub fn get_or_insert_with(&self, make: impl FnOnce() -> (T, usize)) -> Arc<T> {
         let mut slot = locked(&self.0);
         slot.get().unwrap_or_else(|| {
             let (value, bytes) = make();
@@ -191,7 +191,7 @@ impl<T> Cached<T> {
 
 impl<T> Clone for Cached<T> {
     fn clone(&self) -> Self {
-        locked(&self.0).cache.place()
+        locked(&self.0).cache.new_slot()
     }
 }
 
@@ -215,7 +215,7 @@ pub struct CachedMap<K, T> {
 
 impl<K: Eq + Hash, T: Send + Sync + 'static> CachedMap<K, T> {
     /// The slot for this key, which may be empty.
-    pub fn place(&self, key: K) -> Arc<Cached<T>> {
+    pub fn slot(&self, key: K) -> Arc<Cached<T>> {
         let mut slots = locked(&self.slots);
         if slots.len() == slots.capacity() {
             // The map would grow, so it first forgets the keys whose values are gone.
@@ -226,7 +226,7 @@ impl<K: Eq + Hash, T: Send + Sync + 'static> CachedMap<K, T> {
         }
         slots
             .entry(key)
-            .or_insert_with(|| Arc::new(self.cache.place()))
+            .or_insert_with(|| Arc::new(self.cache.new_slot()))
             .clone()
     }
 
@@ -282,9 +282,9 @@ mod tests {
 
     #[test]
     fn a_cached_value_is_computed_once_and_freed_when_its_handle_is_dropped() {
-        let place = DataCache::default().place();
-        let value = Arc::downgrade(&place.get_or(|| (1, 0)));
-        assert_eq!(*place.get_or(|| (2, 0)), 1);
+        let place = DataCache::default().new_slot();
+        let value = Arc::downgrade(&place.get_or_insert_with(|| (1, 0)));
+        assert_eq!(*place.get_or_insert_with(|| (2, 0)), 1);
 
         drop(place);
         assert!(value.upgrade().is_none());
@@ -293,10 +293,10 @@ mod tests {
     #[test]
     fn a_value_counts_only_against_the_cache_that_its_place_is_in() {
         let [first, second] = [(); 2].map(|()| DataCache::new(NonZeroU32::MIN));
-        let [kept, moved, other] = [&first, &first, &second].map(DataCache::place);
+        let [kept, moved, other] = [&first, &first, &second].map(DataCache::new_slot);
         moved.move_to(&second);
         for place in [&kept, &moved, &other] {
-            place.get_or(|| ((), 600_000));
+            place.get_or_insert_with(|| ((), 600_000));
         }
 
         assert!(!kept.is_empty());
@@ -305,10 +305,10 @@ mod tests {
 
     #[test]
     fn a_map_forgets_the_keys_that_have_no_value() {
-        let map = DataCache::default().map();
-        map.place(0).get_or(|| ("kept", 0));
+        let map = DataCache::default().new_map();
+        map.slot(0).get_or_insert_with(|| ("kept", 0));
         for key in 1..1_000 {
-            map.place(key);
+            map.slot(key);
         }
 
         assert_eq!(map.get(&0).as_deref(), Some(&"kept"));

@@ -8,14 +8,14 @@ pub const HOST_NAME: &str = "host.docker.internal";
 
 /// Returns true if this process runs in a container. Parlor's image sets the variable `container`, as Podman does for
 /// every image.
-pub fn is_inside() -> bool {
+pub fn is_in_container() -> bool {
     std::env::var_os("container").is_some_and(|value| !value.is_empty())
 }
 
 /// Suggests why nothing answers at `address`, if this process runs in a container and the address is probably meant
 /// to lead to the host. `address` is a URL, or a host with an optional port.
 pub fn connection_advice(address: &str) -> Option<String> {
-    if !is_inside() {
+    if !is_in_container() {
         return None;
     }
     if host_of(address)?.eq_ignore_ascii_case(HOST_NAME) {
@@ -31,7 +31,7 @@ pub fn connection_advice(address: &str) -> Option<String> {
 }
 
 /// Returns `address` with the host's name in place of a loopback address, or `None` if it has no loopback address.
-pub fn on_the_host(address: &str) -> Option<String> {
+pub fn with_container_host(address: &str) -> Option<String> {
     Some(address.replacen(&loopback_host(address)?, HOST_NAME, 1))
 }
 
@@ -74,8 +74,8 @@ mod tests {
 
     #[test]
     fn the_hosts_name_replaces_only_a_loopback_address() {
-        let moved = on_the_host("http://127.0.0.1:1234/v1");
+        let moved = with_container_host("http://127.0.0.1:1234/v1");
         assert_eq!(moved.unwrap(), "http://host.docker.internal:1234/v1");
-        assert_eq!(on_the_host("http://gpu.example:1234/v1"), None);
+        assert_eq!(with_container_host("http://gpu.example:1234/v1"), None);
     }
 }

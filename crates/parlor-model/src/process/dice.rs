@@ -24,7 +24,7 @@ impl Dice {
     /// Dice of the same world for something that outlasts the event (a conversation): every event gets the same dice
     /// for `id`.
     #[must_use]
-    pub fn about(&self, id: Uuid) -> Self {
+    pub fn for_id(&self, id: Uuid) -> Self {
         Self::new(self.seed, id)
     }
 
@@ -81,7 +81,7 @@ impl Roll {
 
     /// Selects each of `0..n` with `probability`, in order. The cost is proportional to the number selected, because
     /// only the geometrically distributed gaps between them are rolled.
-    pub fn which(&mut self, n: usize, probability: f64) -> Vec<usize> {
+    pub fn select_indices(&mut self, n: usize, probability: f64) -> Vec<usize> {
         if probability >= 1.0 {
             return (0..n).collect();
         }
@@ -173,7 +173,7 @@ mod tests {
         let mut roll = Dice::new(7, Uuid::nil()).roll("which");
         let mut counts = [0u32; 10];
         for _ in 0..10_000 {
-            let selected = roll.which(10, 0.3);
+            let selected = roll.select_indices(10, 0.3);
             assert!(selected.is_sorted_by(|a, b| a < b), "{selected:?}");
             selected.iter().for_each(|n| counts[*n] += 1);
         }
@@ -182,10 +182,10 @@ mod tests {
             counts.iter().all(|n| (2_770..=3_230).contains(n)),
             "{counts:?}"
         );
-        assert!(roll.which(3, 0.0).is_empty());
-        assert_eq!(roll.which(3, 1.0), [0, 1, 2]);
-        assert!(roll.which(0, 0.5).is_empty());
-        assert!(roll.which(1_000, f64::MIN_POSITIVE).is_empty());
+        assert!(roll.select_indices(3, 0.0).is_empty());
+        assert_eq!(roll.select_indices(3, 1.0), [0, 1, 2]);
+        assert!(roll.select_indices(0, 0.5).is_empty());
+        assert!(roll.select_indices(1_000, f64::MIN_POSITIVE).is_empty());
     }
 
     #[test]

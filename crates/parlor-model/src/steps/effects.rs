@@ -28,7 +28,7 @@ pub enum Guard {
     Aside {
         conversation: ConversationId,
         /// Allows a closed conversation, since its last line can get an aside too.
-        late: bool,
+        allows_closed: bool,
     },
     /// The (one) opened conversation does not exist yet.
     Open,
@@ -75,7 +75,7 @@ pub struct Effects {
     pub guard: Guard,
     /// True when this step was decided on top of the one before it in the batch, before that was written. It is stale
     /// if that one is, whatever its own guard says.
-    pub follows: bool,
+    pub depends_on_previous: bool,
     /// New conversations; already closed if their first line is also their last.
     pub opened: Vec<Conversation>,
     pub messages: Vec<NewMessage>,
@@ -92,7 +92,7 @@ impl Effects {
         Self {
             event,
             guard: Guard::None,
-            follows: false,
+            depends_on_previous: false,
             opened: Vec::new(),
             messages: Vec::new(),
             moves: Vec::new(),
@@ -120,7 +120,7 @@ impl Effects {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NewMove {
     /// The move, which has not arrived yet.
-    pub made: Move,
+    pub journey: Move,
     /// The travellers in [`Move::characters`], in the same order.
     pub travellers: Vec<Traveller>,
     /// The destination's capacity, counting those on their way to it; `None`: unlimited.

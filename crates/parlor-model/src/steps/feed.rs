@@ -40,7 +40,7 @@ pub struct NewPost {
     pub message: Message,
     pub kind: PostKind,
     /// The post that it replies to or reposts, which is never itself a repost.
-    pub about: Option<MessageId>,
+    pub target: Option<MessageId>,
 }
 
 impl NewPost {
@@ -87,7 +87,7 @@ pub struct Post {
     pub message: Arc<Message>,
     pub kind: PostKind,
     /// The post that it replies to or reposts.
-    pub about: Option<MessageId>,
+    pub target: Option<MessageId>,
     /// Number of likes. For a repost, this and the following counts are the original's.
     pub likes: u32,
     pub replies: u32,
@@ -96,8 +96,8 @@ pub struct Post {
 
 impl Post {
     /// The id of the original if this is a repost, otherwise this post's id.
-    pub fn original(&self) -> MessageId {
-        match (self.kind, self.about) {
+    pub fn original_id(&self) -> MessageId {
+        match (self.kind, self.target) {
             (PostKind::Repost, Some(original)) => original,
             _ => self.message.id,
         }
@@ -105,6 +105,6 @@ impl Post {
 }
 
 /// The feed for this name in a world. It belongs to the name, so a returning author continues it.
-pub fn feed_of(world: &Slug, name: &Slug) -> ConversationId {
+pub fn feed_id(world: &Slug, name: &Slug) -> ConversationId {
     ConversationId::derive(Uuid::nil(), &format!("feed {world}/{name}"))
 }

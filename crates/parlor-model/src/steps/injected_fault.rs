@@ -65,7 +65,7 @@ impl FaultKind {
         }
     }
 
-    pub fn about(self) -> &'static str {
+    pub fn description(self) -> &'static str {
         match self {
             Self::Delay => "messages arrive late",
             Self::Double => "messages arrive twice",
@@ -79,7 +79,7 @@ impl FaultKind {
     }
 
     /// Looks up a kind by name. The error suggests valid names.
-    pub fn named(name: &str) -> Result<Self, String> {
+    pub fn from_name(name: &str) -> Result<Self, String> {
         let found = Self::ALL.into_iter().find(|kind| kind.name() == name);
         found.ok_or_else(|| {
             let hint =
@@ -107,11 +107,11 @@ impl FaultKind {
 pub struct InjectedFault {
     pub kind: FaultKind,
     /// The delay between the request and the start of the fault.
-    pub after: Duration,
+    pub starts_after: Duration,
     /// How long until it ends by itself.
-    pub lasts: Duration,
+    pub duration: Duration,
     /// How long it holds a message, for kinds that do.
-    pub by: Option<Duration>,
+    pub hold_time: Option<Duration>,
     /// The share of messages affected, for kinds that can affect only some.
     pub share: Option<f64>,
 }
@@ -172,11 +172,11 @@ impl FaultTable {
 
         Ok(InjectedFault {
             kind: self.kind,
-            after: parse_duration("after", self.after.as_deref(), DURATION_MAX)?
+            starts_after: parse_duration("after", self.after.as_deref(), DURATION_MAX)?
                 .unwrap_or_default(),
-            lasts: parse_duration("for", self.lasts.as_deref(), DURATION_MAX)?
+            duration: parse_duration("for", self.lasts.as_deref(), DURATION_MAX)?
                 .unwrap_or(DURATION_DEFAULT),
-            by: parse_duration("by", self.by.as_deref(), HOLD_MAX)?.or(default_hold),
+            hold_time: parse_duration("by", self.by.as_deref(), HOLD_MAX)?.or(default_hold),
             share: self.share.or(default_share),
         })
     }
@@ -211,9 +211,13 @@ mod tests {
     fn a_fault_kind_has_the_same_name_in_json_and_when_parsed() {
         for kind in FaultKind::ALL {
             assert_eq!(serde_json::json!(kind), kind.name());
-            assert_eq!(FaultKind::named(kind.name()), Ok(kind));
+            assert_eq!(FaultKind::from_name(kind.name()), Ok(kind));
         }
-        assert!(FaultKind::named("duble").unwrap_err().contains("'double'"));
+        assert!(
+            FaultKind::from_name("duble")
+                .unwrap_err()
+                .contains("'double'")
+        );
     }
 
     #[test]

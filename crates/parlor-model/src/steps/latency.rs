@@ -24,7 +24,7 @@ pub struct LatencyBreakdown {
 
 impl LatencyBreakdown {
     /// The time from when a role received the event until the text was ready.
-    pub fn in_hand(&self) -> Duration {
+    pub fn processing_time(&self) -> Duration {
         let until_decided = self.loaded.saturating_add(self.decided);
         Duration::from_micros(until_decided.saturating_add(self.spoke))
     }
@@ -99,7 +99,7 @@ mod tests {
         #[test]
         fn every_number_can_be_unpacked(packed in any::<i64>()) {
             let longest = Duration::from_micros(3 * (2_047 << 31));
-            prop_assert!(LatencyBreakdown::unpack(packed).in_hand() <= longest);
+            prop_assert!(LatencyBreakdown::unpack(packed).processing_time() <= longest);
         }
     }
 }

@@ -21,8 +21,8 @@ impl SpanContext {
     }
 
     /// The span in `trace` in which `event` was created.
-    pub fn made(trace: Uuid, event: EventId) -> Self {
-        Self::new(trace, made_id(event))
+    pub fn of_event(trace: Uuid, event: EventId) -> Self {
+        Self::new(trace, creation_span_id(event))
     }
 
     /// Parses a W3C `traceparent`; `None` if it is invalid.
@@ -60,7 +60,7 @@ impl fmt::Display for SpanContext {
 }
 
 /// The id of the span in which an event was made: the first half of its own id, but never the invalid span id 0.
-pub fn made_id(event: EventId) -> u64 {
+pub fn creation_span_id(event: EventId) -> u64 {
     event.0.as_u64_pair().0.max(1)
 }
 
@@ -71,7 +71,7 @@ mod tests {
     #[test]
     fn a_traceparent_round_trips_and_an_invalid_one_is_rejected() {
         let event = EventId(Uuid::from_u128(5 << 64 | 6));
-        let place = SpanContext::made(Uuid::from_u128(9), event);
+        let place = SpanContext::of_event(Uuid::from_u128(9), event);
         let text = place.to_string();
 
         assert_eq!(

@@ -85,7 +85,7 @@ impl LineCare {
 
     /// The mark for a line that answers or follows this one.
     #[must_use]
-    pub fn followed(&self) -> Self {
+    pub fn for_following_line(&self) -> Self {
         Self {
             parts: 0,
             ..self.clone()
@@ -93,10 +93,11 @@ impl LineCare {
     }
 
     /// Combines two marks into one that gives the protection of both.
-    pub fn graver(one: Option<Self>, other: Option<Self>) -> Option<Self> {
+    pub fn combine(one: Option<Self>, other: Option<Self>) -> Option<Self> {
         let level = one.iter().chain(&other).map(|care| care.level).max()?;
         let emergency = one.iter().chain(&other).map(|care| care.emergency).max()?;
-        // The language and the parts come from a mark of a crisis if there is one, and then from the one with more parts.
+        // The language and the parts come from a mark of a crisis if there is one, and then from the one with more
+        // parts.
         let leading_mark = one
             .into_iter()
             .chain(other)
@@ -167,7 +168,7 @@ impl CareStretch {
         line: MessageId,
         now: DateTime<Utc>,
     ) -> Self {
-        let mut care = care.followed();
+        let mut care = care.for_following_line();
         if let Some(running) = previous.filter(|stretch| stretch.is_running(now)) {
             care.level = care.level.max(running.care.level);
             care.emergency = care.emergency.max(running.care.emergency);
@@ -180,9 +181,9 @@ impl CareStretch {
         self.lines_left > 0 && now < self.until
     }
 
-    /// The stretch after one more line, or `None` if that line is not part of a stretch. `line_mark` is the mark that the
-    /// line's own words call for. A mere hint of pain sets `is_painful`, but has no mark.
-    pub fn after(
+    /// The stretch after one more line, or `None` if that line is not part of a stretch. `line_mark` is the mark that
+    /// the line's own words call for. A mere hint of pain sets `is_painful`, but has no mark.
+    pub fn after_line(
         previous: Option<&Self>,
         line: MessageId,
         line_mark: Option<LineCare>,
@@ -201,7 +202,10 @@ impl CareStretch {
             _ => GENTLE_LINES - 1,
         };
         Some(Self {
-            care: LineCare::graver(running.map(|stretch| stretch.care.followed()), line_mark)?,
+            care: LineCare::combine(
+                running.map(|stretch| stretch.care.for_following_line()),
+                line_mark,
+            )?,
             line,
             lines_left,
             until: now + STRETCH_PAUSE,

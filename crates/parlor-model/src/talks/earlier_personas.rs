@@ -29,7 +29,7 @@ impl EarlierPersonas {
 
     /// Records the end of a persona, unless nothing has happened since the previous one ended.
     pub fn push(&mut self, ended: EarlierPersona) {
-        if self.at(ended.until).is_none() {
+        if self.persona_at(ended.until).is_none() {
             self.0.push(ended);
             self.0
                 .drain(..self.0.len().saturating_sub(Self::CHANGES_MAX));
@@ -37,7 +37,7 @@ impl EarlierPersonas {
     }
 
     /// Who the person was at this time; `None` if they were who they are now.
-    pub fn at(&self, time: DateTime<Utc>) -> Option<&EarlierPersona> {
+    pub fn persona_at(&self, time: DateTime<Utc>) -> Option<&EarlierPersona> {
         self.0
             .get(self.0.partition_point(|earlier| earlier.until < time))
     }

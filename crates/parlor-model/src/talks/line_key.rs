@@ -30,7 +30,7 @@ impl LineKey {
     }
 
     /// The id of the line that has this key and was said at `at`.
-    pub fn id_at(self, at: DateTime<Utc>) -> MessageId {
+    pub fn line_id(self, at: DateTime<Utc>) -> MessageId {
         // XOR is its own inverse, so mixing the time in again restores the id.
         MessageId(Self::of(MessageId(self.0), at).0)
     }

@@ -47,7 +47,7 @@ impl Persona {
         })
     }
 
-    pub fn chosen(&self) -> ChosenPersona {
+    pub fn to_chosen(&self) -> ChosenPersona {
         ChosenPersona {
             id: self.id,
             name: self.name.clone(),

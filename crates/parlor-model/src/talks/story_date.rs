@@ -115,7 +115,7 @@ impl StoryCalendar {
     }
 
     /// The date after the first `period` changes.
-    pub fn date_of(&self, period: usize) -> &StoryDate {
+    pub fn date_in_period(&self, period: usize) -> &StoryDate {
         let change = self.changes[..period].last();
         let first = if self.begins_undated {
             &StoryDate::None
@@ -134,7 +134,7 @@ impl StoryCalendar {
     }
 
     /// Lets the dates that were chosen for a talk override this calendar.
-    pub fn follow(&mut self, dates: &[TalkDate]) {
+    pub fn apply_talk_dates(&mut self, dates: &[TalkDate]) {
         let world_calendar = self.clone();
         for chosen in dates {
             let starts_at = chosen.after.map_or(DateTime::<Utc>::MIN_UTC, |after| {
@@ -144,7 +144,7 @@ impl StoryCalendar {
             let date = chosen
                 .date
                 .as_ref()
-                .unwrap_or(world_calendar.date_of(period))
+                .unwrap_or(world_calendar.date_in_period(period))
                 .clone();
 
             self.is_of_one_talk |= chosen
@@ -165,11 +165,11 @@ impl StoryCalendar {
     }
 
     pub fn date_at(&self, at: DateTime<Utc>) -> &StoryDate {
-        self.date_of(self.period_at(at))
+        self.date_in_period(self.period_at(at))
     }
 
     pub fn today(&self) -> &StoryDate {
-        self.date_of(self.changes.len())
+        self.date_in_period(self.changes.len())
     }
 }
 
@@ -207,7 +207,7 @@ mod tests {
             after: Some(at(30)),
             date: None,
         };
-        calendar.follow(&[chosen, removed]);
+        calendar.apply_talk_dates(&[chosen, removed]);
 
         let dates = [10, 30, 31, 40].map(|second| calendar.date_at(at(second)).to_string());
         assert_eq!(dates, ["Yule", "Yule", "spring", "summer"]);

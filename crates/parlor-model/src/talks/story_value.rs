@@ -32,7 +32,7 @@ impl StoryValue {
 
     /// This value after a change. A change of the other kind has no effect: the world's file has changed since it was made.
     #[must_use]
-    pub fn after(self, change: Self) -> Self {
+    pub fn with_change(self, change: Self) -> Self {
         match (self, change) {
             (Self::Number(number), Self::Number(delta)) => {
                 Self::Number(number.saturating_add(delta))

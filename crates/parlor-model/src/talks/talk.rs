@@ -338,9 +338,9 @@ impl TalkLine {
 
     /// The mark of an alarm that the line has raised although its own words don't show it: it ends a sentence that
     /// began in earlier lines, or a model has noticed a danger in it.
-    pub fn unworded_alarm(&self) -> Option<&LineCare> {
+    pub fn implicit_alarm(&self) -> Option<&LineCare> {
         self.crisis_care().filter(|care| {
-            self.changes.noticed_danger || (care.parts > 1 && self.changes.is_none())
+            self.changes.noticed_danger || (care.parts > 1 && self.changes.is_unedited())
         })
     }
 
@@ -352,7 +352,7 @@ impl TalkLine {
                 .care
                 .as_ref()
                 .is_some_and(|care| care.level == CareLevel::DoubtfulCrisis)
-            && self.changes.is_none()
+            && self.changes.is_unedited()
     }
 
     /// True for a doubtful match that a model has found harmless. Otherwise the answers to it, which are among the
@@ -445,7 +445,7 @@ impl Talk {
 
     /// True if no other person has ever had a part in this room. A person whose account is deleted leaves a gap in the
     /// seats.
-    pub fn has_had_only(&self, account: Uuid) -> bool {
+    pub fn has_had_only_person(&self, account: Uuid) -> bool {
         let mut people = self.members.iter().filter_map(|member| member.account);
         self.members.len() == self.state.seats as usize && people.all(|person| person == account)
     }
@@ -494,7 +494,7 @@ impl Talk {
             .collect()
     }
 
-    pub fn name_all(&self, lines: Vec<TalkLine>) -> Vec<NamedTalkLine> {
+    pub fn named_lines(&self, lines: Vec<TalkLine>) -> Vec<NamedTalkLine> {
         lines.into_iter().map(|line| self.named(line)).collect()
     }
 

@@ -218,7 +218,7 @@ pub struct TalkChange {
     /// The story's date as the person wrote it. An empty one goes back to the world's.
     #[serde(skip)]
     pub date: Option<String>,
-    /// [`Self::dated`] sets it to go with `date`.
+    /// [`Self::with_checked_date`] sets it to go with `date`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub dates: Option<Vec<TalkDate>>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -247,7 +247,7 @@ pub trait Greeter {
 impl TalkChange {
     /// Checks the new date, if there is one, and adds it to those that the talk has had. `after` is the time of the
     /// talk's latest line.
-    pub fn dated(
+    pub fn with_checked_date(
         mut self,
         earlier_dates: &[TalkDate],
         after: Option<DateTime<Utc>>,
@@ -317,7 +317,10 @@ impl TalkChoices {
             .title
             .take_if(|title| without_invisible(title).is_empty());
         self.changeable.greeting.get_or_insert(0);
-        let chosen = self.changeable.checked(greeter)?.dated(&[], None)?;
+        let chosen = self
+            .changeable
+            .checked(greeter)?
+            .with_checked_date(&[], None)?;
 
         let mut options = TalkOptions {
             is_blank: self.is_blank,

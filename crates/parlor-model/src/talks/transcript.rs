@@ -8,7 +8,7 @@ pub struct ChatTranscript {
     /// The names of its characters. Only a group chat has more than one.
     pub characters: Vec<String>,
     /// True if the file says that it was a room, however few characters it has.
-    pub is_table: bool,
+    pub is_room: bool,
     /// The latest name of the person whose talk it is.
     pub person: String,
     /// The author's note.
@@ -22,7 +22,7 @@ pub struct ChatTranscript {
 
 impl ChatTranscript {
     pub fn is_group(&self) -> bool {
-        self.characters.len() > 1 || (self.is_table && !self.characters.is_empty())
+        self.characters.len() > 1 || (self.is_room && !self.characters.is_empty())
     }
 
     /// The name of the character with this index. It is empty if the file doesn't say.
@@ -43,14 +43,14 @@ pub enum TranscriptSpeaker {
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TranscriptLine {
-    pub by: TranscriptSpeaker,
+    pub speaker: TranscriptSpeaker,
     /// The name that its speaker had then. Empty if the file doesn't say.
     pub name: String,
     pub audience: TranscriptAudience,
     pub text: String,
-    /// Its versions, if it has several. `text` is the one at the index `chosen`.
+    /// Its versions, if it has several. `text` is the one at the index `chosen_version`.
     pub versions: Vec<String>,
-    pub chosen: usize,
+    pub chosen_version: usize,
     /// `None` if the file doesn't say.
     pub at: Option<DateTime<Utc>>,
     /// See [`crate::LineChanges::hidden`].

@@ -194,7 +194,7 @@ impl NamesInTalk {
     }
 
     /// Reserves the wanted name or, if it looks like one that is taken, that name with a number.
-    pub fn take(&mut self, wanted: &str) -> Name {
+    pub fn reserve_name(&mut self, wanted: &str) -> Name {
         let mut name = wanted.to_owned();
         loop {
             let look = NameLook::of(&name);
@@ -262,7 +262,7 @@ mod tests {
         let names = "Ann,Anna,Bob,Bob Miller,Bob 2,Ian,Lan,Ali,José,Jose,O'Neil,李明,李朋,山田\u{3000}太郎,はな,ばな,\
                      Вера,Vera,Иван,محمد,محمود,רות,רותי,राम,रमा,민수,민서,สมชาย,🦊,🐻";
         for name in names.split(',') {
-            assert_eq!(taken.take(name), name);
+            assert_eq!(taken.reserve_name(name), name);
         }
     }
 
@@ -270,7 +270,7 @@ mod tests {
     fn the_number_added_to_a_long_name_is_not_truncated() {
         let long = "x".repeat(LABEL_CHARS_MAX);
         let mut taken = NamesInTalk::of([format!("{long}a").as_str()]);
-        let name = taken.take(&format!("{long}b"));
+        let name = taken.reserve_name(&format!("{long}b"));
         assert!(label(&name).ends_with("x 2"), "{name}");
     }
 }

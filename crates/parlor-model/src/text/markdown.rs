@@ -26,7 +26,7 @@ pub struct CodeTracker {
 }
 
 impl CodeTracker {
-    pub fn after(text: &str) -> Self {
+    pub fn after_text(text: &str) -> Self {
         let mut tracker = Self::default();
         text.chars().for_each(|c| tracker.push(c));
         tracker
@@ -75,7 +75,7 @@ impl CodeTracker {
         match self.fence {
             Some(open) => {
                 // A fence followed by a language does not close the block: it opens an example block inside it.
-                let closes = self.is_fence_new || run.begins_row && !next.is_alphanumeric();
+                let closes = self.is_fence_new || (run.begins_row && !next.is_alphanumeric());
                 if closes && run.sign == open.sign && run.length >= open.length {
                     self.fence = None;
                 }
@@ -136,10 +136,13 @@ mod tests {
             "See: ```py\nb",
             "~~~\n```\n",
         ] {
-            assert!(CodeTracker::after(inside).is_in_code(), "{inside:?}");
+            assert!(CodeTracker::after_text(inside).is_in_code(), "{inside:?}");
         }
         for outside in ["a `b`", "a `b\nc", "```\nb\n```", "```b``` c", "a ~~~ b"] {
-            assert!(!CodeTracker::after(outside).is_in_code(), "{outside:?}");
+            assert!(
+                !CodeTracker::after_text(outside).is_in_code(),
+                "{outside:?}"
+            );
         }
     }
 }

@@ -113,7 +113,7 @@ pub fn fnv1a(text: &str) -> u32 {
 }
 
 /// Formats a count with thousands separators: `1,234,567`.
-pub fn grouped(number: impl std::fmt::Display) -> String {
+pub fn with_thousands_separators(number: impl std::fmt::Display) -> String {
     let digits = number.to_string();
     let mut grouped = String::with_capacity(digits.len() * 4 / 3);
     for (index, digit) in digits.chars().enumerate() {
@@ -182,7 +182,7 @@ pub fn tail(text: &str, bytes_max: usize) -> &str {
 }
 
 /// Removes the blank rows around a text. If it has several rows, the first keeps its indentation. `None` for a blank text.
-pub fn trimmed(text: &str) -> Option<String> {
+pub fn trim_blank_rows(text: &str) -> Option<String> {
     let text = text.trim_end();
     let mut start = text.len() - text.trim_start().len();
     if text[start..].contains('\n') {

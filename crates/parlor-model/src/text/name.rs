@@ -30,7 +30,7 @@ pub(crate) fn is_joiner(c: char) -> bool {
 }
 
 /// True if `text` has at least one visible character.
-pub fn is_seen(text: &str) -> bool {
+pub fn has_visible_char(text: &str) -> bool {
     text.chars()
         .any(|c| !(c.is_whitespace() || c.is_control() || is_hidden(c) || is_joiner(c)))
 }
@@ -87,12 +87,12 @@ impl Slug {
     /// Slugs for a newcomer, best first: the name transliterated to ASCII (`Zoë` → `zoe`, `李白` → `li-bai`, `🦊` →
     /// `fox-face`), then the same with a few digits unique to this name. The same name always gives the same slugs.
     pub fn candidates(name: &str) -> impl Iterator<Item = Self> + use<> {
-        let unique_slugs = Self::of_this_name_alone(name);
+        let unique_slugs = Self::unique_to_name(name);
         Self::transliterated(name).into_iter().chain(unique_slugs)
     }
 
     /// Slugs unique to this name, shortest first: the name in ASCII with a hash suffix (`zoe-1f0c`).
-    pub fn of_this_name_alone(name: &str) -> impl Iterator<Item = Self> + use<> {
+    pub fn unique_to_name(name: &str) -> impl Iterator<Item = Self> + use<> {
         let transliterated = Self::transliterated(name);
         let stem = transliterated.as_ref().map_or("name", Self::as_str);
         let slugs = HASH_DIGITS.map(|digits| Self::hashed(stem, name, digits));
@@ -281,10 +281,13 @@ mod tests {
         }
         for name in ["Zoë", "שרה", "می‌خواهم", "👩‍🚀", "❤️", "葛\u{e0100}城", "ක්‍ෂ"]
         {
-            assert!(!name.chars().any(is_hidden) && is_seen(name), "{name:?}");
+            assert!(
+                !name.chars().any(is_hidden) && has_visible_char(name),
+                "{name:?}"
+            );
         }
         for nothing in ["", " \t", "\u{200d}\u{fe0f}", "\u{3164}", "\u{2800}"] {
-            assert!(!is_seen(nothing), "{nothing:?}");
+            assert!(!has_visible_char(nothing), "{nothing:?}");
         }
     }
 

@@ -40,7 +40,7 @@ impl<V: Clone> TextCache<V> {
     }
 
     /// Returns the cached value, or computes it. The key must include everything that the value depends on.
-    pub fn get_or(&self, key: impl Hash, compute: impl FnOnce() -> V) -> V {
+    pub fn get_or_compute(&self, key: impl Hash, compute: impl FnOnce() -> V) -> V {
         let key = self.hasher.hash_one(key);
         let old = {
             let mut entries = self.entries();
@@ -74,11 +74,11 @@ mod tests {
     fn a_full_cache_keeps_recently_used_values_and_evicts_the_rest() {
         let cache = TextCache::new(100 * (ENTRY_BYTES + 1_000), |_| 1_000);
         for number in 0..1_000 {
-            assert_eq!(cache.get_or("in use", || number), 0);
-            assert_eq!(cache.get_or(number, || number), number);
+            assert_eq!(cache.get_or_compute("in use", || number), 0);
+            assert_eq!(cache.get_or_compute(number, || number), number);
         }
 
-        assert_eq!(cache.get_or(5, || -1), -1);
+        assert_eq!(cache.get_or_compute(5, || -1), -1);
         let entries = cache.entries();
         assert!(entries.new.len() + entries.old.len() <= 100);
     }

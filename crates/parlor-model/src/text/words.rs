@@ -59,7 +59,7 @@ pub fn words(text: &str) -> Vec<Word> {
 
 /// The distinct search terms of a query, in order. In scripts without spaces: adjacent pairs, or a single character
 /// if it stands alone.
-pub fn query(text: &str) -> Vec<String> {
+pub fn query_terms(text: &str) -> Vec<String> {
     let mut seen = HashSet::new();
     WordCutter::default()
         .cut(text)
@@ -216,16 +216,16 @@ mod tests {
     #[test]
     fn scripts_without_spaces_are_split_into_pairs() {
         assert_eq!(texts("天气好"), ["天", "天气", "气", "气好", "好"]);
-        assert_eq!(query("天气好"), ["天气", "气好"]);
-        assert_eq!(query("好"), ["好"]);
-        assert_eq!(query("我爱 Rust 和 猫"), ["我爱", "rust", "和", "猫"]);
+        assert_eq!(query_terms("天气好"), ["天气", "气好"]);
+        assert_eq!(query_terms("好"), ["好"]);
+        assert_eq!(query_terms("我爱 Rust 和 猫"), ["我爱", "rust", "和", "猫"]);
         for (text, question) in [
             ("今日は天気がいいです", "天気"),
             ("오늘 날씨가 좋네요", "날씨"),
             ("วันนี้อากาศดี", "อากาศ"),
         ] {
             let known = texts(text);
-            let asked = query(question);
+            let asked = query_terms(question);
             assert!(
                 !asked.is_empty() && asked.iter().all(|word| known.contains(word)),
                 "{question}: {asked:?} in {known:?}"
@@ -235,7 +235,7 @@ mod tests {
 
     #[test]
     fn a_query_has_each_word_once() {
-        assert_eq!(query("no, No, NO way"), ["no", "way"]);
+        assert_eq!(query_terms("no, No, NO way"), ["no", "way"]);
     }
 
     #[test]
@@ -265,7 +265,7 @@ mod tests {
 
     #[test]
     fn a_snippet_marks_what_was_found() {
-        let wanted = query("sandwich");
+        let wanted = query_terms("sandwich");
         let short = snippet("My sandwich!", &wanted, 80);
         assert_eq!(
             (short.text.as_str(), short.marks),
@@ -287,7 +287,7 @@ mod tests {
         let (from, to) = piece.marks[0];
         assert_eq!(String::from_utf16(&units[from..to]).unwrap(), "sandwich");
 
-        let chinese = snippet("今天天气很好", &query("天气很"), 80);
+        let chinese = snippet("今天天气很好", &query_terms("天气很"), 80);
         assert_eq!(chinese.marks, [(2, 5)]);
     }
 
@@ -304,14 +304,14 @@ mod tests {
         #[test]
         fn a_text_is_found_by_its_own_query_terms(text in "[a-zA-ZäöüÄÖÜß天气很好ขอबोल '.,!]{0,60}") {
             let known = texts(&text);
-            for word in query(&text) {
+            for word in query_terms(&text) {
                 proptest::prop_assert!(known.contains(&word), "{} in {:?}", word, known);
             }
         }
 
         #[test]
         fn the_marks_of_a_snippet_are_within_its_bounds(text in "\\PC{0,300}", chars_max in 0usize..100) {
-            let wanted: Vec<_> = query(&text).into_iter().step_by(3).collect();
+            let wanted: Vec<_> = query_terms(&text).into_iter().step_by(3).collect();
             let piece = snippet(&text, &wanted, chars_max);
             let length = piece.text.encode_utf16().count();
             let mut at = 0;

@@ -47,9 +47,9 @@ pub struct NewCompanionRun {
     /// At most this many people, in the order of their ids; `None`: all.
     pub accounts_max: Option<u64>,
     /// People in a batch.
-    pub batch: u32,
+    pub batch_size: u32,
     /// Only for this person; `None`: for everybody.
-    pub only: Option<AccountId>,
+    pub only_account: Option<AccountId>,
     /// If the world has an unfinished run with as many people, return that one instead of beginning another.
     pub unless_running: bool,
 }
@@ -64,8 +64,8 @@ impl NewCompanionRun {
             due_at: None,
             percent: 100.0,
             accounts_max: None,
-            batch,
-            only: None,
+            batch_size: batch,
+            only_account: None,
             unless_running: false,
         }
     }
@@ -125,7 +125,7 @@ pub struct GenerationRun {
     pub status: RunStatus,
     /// People in its batches.
     pub planned: u64,
-    pub tally: RunTotals,
+    pub totals: RunTotals,
 }
 
 #[derive(Debug, Clone, PartialEq)]
@@ -210,7 +210,7 @@ pub struct BatchResult {
     /// Its index in the run.
     pub number: u32,
     pub households: Vec<HouseholdResult>,
-    pub tally: RunTotals,
+    pub totals: RunTotals,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]

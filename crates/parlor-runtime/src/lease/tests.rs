@@ -102,9 +102,10 @@ async fn a_holder_tries_again_and_is_told_when_its_lease_has_lapsed() {
         let sender = &sender;
         async move {
             sender.send(renewal.has_lapsed).await.unwrap();
-            match is_away {
-                true => Err(PortError::retryable("a renewal", "the store is away")),
-                false => Ok(true),
+            if is_away {
+                Err(PortError::retryable("a renewal", "the store is away"))
+            } else {
+                Ok(true)
             }
         }
     };

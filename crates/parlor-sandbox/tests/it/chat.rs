@@ -97,7 +97,7 @@ impl Place {
                 created_at: clock.now(),
                 last_login_at: None,
                 suspended_at: None,
-                gossip: true,
+                allows_gossip: true,
             };
             // From the second start on it is there.
             let nobodys = PasswordHash("no hash".to_owned());

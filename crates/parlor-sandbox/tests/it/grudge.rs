@@ -89,8 +89,8 @@ impl House {
         let world = self.runner.worlds().all()[0].clone();
         let opening = OpeningRequest {
             scripted: false,
-            from: world.find(from).cloned(),
-            to: world.find(to).cloned(),
+            from: world.find_character(from).cloned(),
+            to: world.find_character(to).cloned(),
             topic: Some("nothing".to_owned()),
             message: Some(message.to_owned()),
         };

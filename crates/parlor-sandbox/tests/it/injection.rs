@@ -65,13 +65,13 @@ async fn spoken(first: &str, reply: &'static str) -> (Vec<Message>, FakeProvider
     let mut messages = Vec::new();
     for key in 0..4 {
         let opening = OpeningRequest {
-            from: world.find("ross").cloned(),
-            to: world.find("rachel").cloned(),
+            from: world.find_character("ross").cloned(),
+            to: world.find_character("rachel").cloned(),
             message: Some(first.to_owned()),
             ..OpeningRequest::default()
         };
         let collect = |change: &parlor_ports::store::Change| {
-            if let Happening::Message(message) = &change.what {
+            if let Happening::Message(message) = &change.happening {
                 messages.push(message.clone());
             }
         };

@@ -77,7 +77,7 @@ async fn long_run() -> (Vec<(Prompt, String)>, Vec<Message>) {
             OpeningRequest::default(),
             key,
             |change| {
-                if let Happening::Message(message) = &change.what {
+                if let Happening::Message(message) = &change.happening {
                     messages.insert(message.id, message.clone());
                 }
             },
@@ -104,7 +104,7 @@ fn knowers(prompts: &[(Prompt, String)], messages: &[Message]) -> HashMap<String
         .collect();
     for (prompt, _) in prompts.iter().filter(|(p, _)| p.purpose == Purpose::Aside) {
         let overheard = prompt
-            .heard()
+            .line_to_answer()
             .expect("an aside is about something")
             .text
             .clone();
@@ -175,7 +175,7 @@ async fn every_line_of_a_long_run_is_spoken_from_what_its_speaker_knows() {
                 "{speaker} can't know '{}'",
                 quote.text
             );
-            assert_eq!(by_text[quote.text.as_str()].from, quote.who);
+            assert_eq!(by_text[quote.text.as_str()].from, quote.speaker);
             gossip += 1;
         }
         asides += usize::from(message.kind == MessageKind::Aside);

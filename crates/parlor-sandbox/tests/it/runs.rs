@@ -65,8 +65,8 @@ impl House {
             due_at: None,
             percent: 100.0,
             accounts_max: None,
-            batch: 100,
-            only: None,
+            batch_size: 100,
+            only_account: None,
             unless_running: false,
         };
         self.store.begin_run(&run).await.unwrap();
@@ -161,7 +161,7 @@ async fn a_first_conversation_at_night_replaces_the_morning_run() {
                 if now == chosen {
                     house.moves_in(newcomer, now).await;
                     let first = NewCompanionRun {
-                        only: Some(newcomer),
+                        only_account: Some(newcomer),
                         ..NewCompanionRun::of(&world.name, world.run_batch(), 7, now)
                     };
                     house.store.begin_run(&first).await.unwrap();

@@ -187,8 +187,8 @@ async fn a_waiting_event_that_is_delivered_twice_is_answered_once() {
     let clock = house.clock().clone();
     let runner = StepRunner::new(vec![house.runtime()], store, clock, true);
     let opening = OpeningRequest {
-        from: house.world.find("ross").cloned(),
-        to: house.world.find("rachel").cloned(),
+        from: house.world.find_character("ross").cloned(),
+        to: house.world.find_character("rachel").cloned(),
         ..OpeningRequest::default()
     };
     let opened = house

@@ -82,7 +82,7 @@ impl Country {
     /// The moves of a run, in order.
     async fn play(&self, runner: &StepRunner, count: u32) -> Vec<Move> {
         let mut moves = Vec::new();
-        let keep = |change: &Change| match &change.what {
+        let keep = |change: &Change| match &change.happening {
             Happening::Moved(made) if made.from.is_some() && made.state == MoveState::Sent => {
                 moves.push((**made).clone());
             }
@@ -296,8 +296,8 @@ async fn each_part_is_told_once_although_every_arrival_is_delivered_twice_to_a_n
         let again = country.runner().perform(&arrival).await;
         assert!(matches!(again[..], [StepResult::Nothing]));
 
-        let made = rows[0].envelope.arriving().unwrap();
-        assert_eq!(made.incident.part_of().unwrap().part, part);
+        let made = rows[0].envelope.arriving_move().unwrap();
+        assert_eq!(made.incident.current_storyline().unwrap().part, part);
         arrival = [rows[0].envelope.clone()];
     }
 }
@@ -334,7 +334,7 @@ fn continued(world: &Arc<World>, arrival: &Move, down: &[Slug]) -> Option<Move> 
         arriving: true,
     });
     let record = PlaceRecord {
-        here: here.collect(),
+        occupants: here.collect(),
         ..PlaceRecord::default()
     };
     let stop = Stop {
@@ -351,7 +351,7 @@ fn continued(world: &Arc<World>, arrival: &Move, down: &[Slug]) -> Option<Move> 
         stop.settle(onward, arrival.sent_at, Duration::ZERO)
             .moves
             .remove(0)
-            .made,
+            .journey,
     )
 }
 
@@ -359,7 +359,7 @@ fn continued(world: &Arc<World>, arrival: &Move, down: &[Slug]) -> Option<Move> 
 async fn a_storyline_waits_for_a_place_that_is_down_but_not_for_ever() {
     let world = load(VILLAGE).unwrap();
     let astray = Move {
-        to: world.find_place("harbour").unwrap().named(),
+        to: world.find_place("harbour").unwrap().name_and_slug(),
         ..moves_of(&world, 7, 3).await.remove(0)
     };
     let down = [Slug::new("green").unwrap()];
@@ -367,11 +367,15 @@ async fn a_storyline_waits_for_a_place_that_is_down_but_not_for_ever() {
     let detours = std::iter::successors(Some(astray), |made| continued(&world, made, &down));
     let detours: Vec<_> = detours.skip(1).take(20).collect();
     assert_eq!(detours.len(), 4);
-    assert!(detours.iter().all(|made| made.incident.part_of().is_none()));
+    assert!(
+        detours
+            .iter()
+            .all(|made| made.incident.current_storyline().is_none())
+    );
 
     let back = continued(&world, &detours[0], &[]).unwrap();
     let next = continued(&world, &back, &[]).unwrap();
-    assert_eq!(next.incident.part_of().unwrap().part, 2);
+    assert_eq!(next.incident.current_storyline().unwrap().part, 2);
 }
 
 #[tokio::test]
@@ -415,7 +419,7 @@ async fn a_storyline_goes_on_as_written_where_the_model_fails() {
     );
 
     let moves = country.play(&runner, 3).await;
-    assert_eq!(moves[2].incident.part_of().unwrap().part, 3);
+    assert_eq!(moves[2].incident.current_storyline().unwrap().part, 3);
     let questions = model.0.lock().unwrap();
     assert_eq!(questions.len(), 3);
     assert!(questions[2].contains("This scene is part 3 of"));

@@ -242,8 +242,11 @@ async fn first_weeks(world: &Arc<World>, people: usize) -> Vec<FirstWeek> {
                     .to_string()
             });
             let latest = home.past_conversations.iter().flatten().last().unwrap();
-            week.conversations
-                .push(speakers.zip(latest.said.iter().copied()).collect());
+            week.conversations.push(
+                speakers
+                    .zip(latest.used_templates.iter().copied())
+                    .collect(),
+            );
         }
         store.commit_batches(&run, results).await.unwrap();
         store.finish_run(run.id, at).await.unwrap();

@@ -97,7 +97,7 @@ async fn gossip_that_goes_back_to_a_person_or_to_nothing_known_stays_in_its_own_
     )
     .await;
 
-    let joey = world.named("Joey").unwrap();
+    let joey = world.character_named("Joey").unwrap();
     for (current, wanted) in [
         (None, &["about Chandler"][..]),
         (Some(second), &["about Ann", "about Chandler"]),

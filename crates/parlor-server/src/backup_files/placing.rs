@@ -171,8 +171,8 @@ impl StagedFiles {
         Ok(notes)
     }
 
-    /// Whether a world file can be relied on to stay with this server. After a move, a file elsewhere on this machine may
-    /// belong to the old server, and be deleted with it.
+    /// Whether a world file can be relied on to stay with this server. After a move, a file elsewhere on this machine
+    /// may belong to the old server, and be deleted with it.
     fn belongs_to_this_server(&self, file: &Path) -> bool {
         let is_in_working_dir = file.is_relative()
             || std::env::current_dir().is_ok_and(|dir| file.parent() == Some(&dir));
@@ -211,7 +211,8 @@ enum DirectoryMerge {
     Never,
 }
 
-/// Moves `from` to `to` if nothing is there. Adds a note for everything that stays although the backup's version differs.
+/// Moves `from` to `to` if nothing is there. Adds a note for everything that stays although the backup's version
+/// differs.
 fn add_missing(
     from: &Path,
     to: &Path,

@@ -123,7 +123,7 @@ fn find_mistake(
     let check_against = |rule: &Value| {
         let table = json!({ "properties": { name: rule } });
         let schema = json!({ "properties": { "table": table }, "$defs": schema["$defs"] });
-        let mistakes = file.rehearse(json!({ "table": { name: value } }), &schema);
+        let mistakes = file.problems_with(json!({ "table": { name: value } }), &schema);
         mistakes.into_iter().next()
     };
     if let Some(mistake) = rule_of(schema, path).and_then(check_against) {

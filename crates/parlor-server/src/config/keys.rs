@@ -36,7 +36,8 @@ impl Config {
             if let Some(workspace) = connected.workspace {
                 keys = keys.with_workspace(model.clone(), workspace);
             }
-            let uses_provider_key = model.is_at_home() && keys.get(model.provider()).is_some();
+            let uses_provider_key =
+                model.is_at_default_address() && keys.get(model.provider()).is_some();
             if !uses_provider_key {
                 keys = keys.with_endpoint(model, connected.key, connected_model::ORIGIN);
             }
@@ -71,10 +72,11 @@ impl Config {
             text => model_without_key(text),
         };
         if let Some(main_model) = main_model {
-            // If the main model is local and the embeddings are at the provider's own address, the key is for the embeddings:
-            // a local server rarely needs one, while the provider always does.
-            let hosted_embeddings = embeddings
-                .filter(|model| main_model.is_local() && model.is_at_home() && !model.is_local());
+            // If the main model is local and the embeddings are at the provider's own address, the key is for the
+            // embeddings: a local server rarely needs one, while the provider always does.
+            let hosted_embeddings = embeddings.filter(|model| {
+                main_model.is_local() && model.is_at_default_address() && !model.is_local()
+            });
             return vec![hosted_embeddings.unwrap_or(main_model)];
         }
 
@@ -85,7 +87,7 @@ impl Config {
             .filter(needs_key)
             .chain(embeddings)
             .collect();
-        others.retain(|model| !model.is_at_home());
+        others.retain(|model| !model.is_at_default_address());
         // With several different addresses, it is unknown which one has issued the key, so none of them gets it.
         if others.iter().any(|model| model.base() != others[0].base()) {
             others.clear();

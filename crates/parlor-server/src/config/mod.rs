@@ -490,7 +490,7 @@ impl Config {
     /// requires. It is then ignored, so that the server still starts.
     fn can_use(&self, connected: &ConnectedModel) -> bool {
         let model = &connected.model;
-        let needs_key = connected.awaits_key && model.is_at_home() && !model.is_local();
+        let needs_key = connected.awaits_key && model.is_at_default_address() && !model.is_local();
         !needs_key
             || self
                 .keys()
@@ -758,8 +758,8 @@ fn is_default(metadata: &Metadata) -> bool {
     matches!(metadata.source, Some(Source::Code(_)))
 }
 
-/// The key of the setting that a variable sets: `limits.body_bytes` for `PARLOR_LIMITS__BODY_BYTES`. Returns `None` for a
-/// variable that is not meant to be a setting.
+/// The key of the setting that a variable sets: `limits.body_bytes` for `PARLOR_LIMITS__BODY_BYTES`. Returns `None` for
+/// a variable that is not meant to be a setting.
 fn setting_of(variable: &str) -> Option<String> {
     let has_other_purpose = NOT_SETTINGS.contains(&variable)
         || PASSWORDS

@@ -79,8 +79,8 @@ fn has_data(path: &Path) -> bool {
             .is_ok_and(|mut files| files.next().is_some())
 }
 
-/// Expands a leading `~`, unless a folder that is literally named `~` has data at this path. That path then stays in use,
-/// with a warning.
+/// Expands a leading `~`, unless a folder that is literally named `~` has data at this path. That path then stays in
+/// use, with a warning.
 fn in_home_unless_used(
     key: &str,
     path: &Path,

@@ -175,13 +175,13 @@ impl Parlor {
     pub async fn say(&self, world: &str, character: &str, line: &str) -> anyhow::Result<String> {
         let world = Slug::new(world)
             .ok()
-            .and_then(|name| self.worlds.open(&name))
+            .and_then(|name| self.worlds.get_open(&name))
             .ok_or_else(|| {
                 ParlorError::UnknownWorld(format!(
                     "no world '{world}' is running: give the name under [world] in its file"
                 ))
             })?;
-        let character = world.find(character).ok_or_else(|| {
+        let character = world.find_character(character).ok_or_else(|| {
             let cast = cast_list(&world);
             ParlorError::UnknownCharacter(format!(
                 "there is no character '{character}' in '{}'; its cast: {cast}",

@@ -40,8 +40,8 @@ pub enum TalkEvent {
     FellBehind,
 }
 
-/// The events of a talk, for one person. They count as present in a room for as long as this exists. The stream ends when
-/// Parlor stops.
+/// The events of a talk, for one person. They count as present in a room for as long as this exists. The stream ends
+/// when Parlor stops.
 #[derive(Debug)]
 pub struct TalkEvents(mpsc::Receiver<TalkEvent>);
 

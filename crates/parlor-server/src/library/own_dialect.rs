@@ -82,7 +82,7 @@ impl DialectRequest {
             .flat_map(|plot| &plot.facts)
             .map(|fact| DialectFact {
                 text: fact.text.clone(),
-                is_secret: fact.kind == PromptFactKind::Kept,
+                is_secret: fact.kind == PromptFactKind::KeptSecret,
             });
 
         // A line may be in several of these lists, and is given only once.
@@ -93,8 +93,8 @@ impl DialectRequest {
             .flat_map(|chat| {
                 let memories = &chat.memories;
                 (memories.relevant.iter())
-                    .chain(&memories.standing)
-                    .chain(&memories.whole)
+                    .chain(&memories.constant_lines)
+                    .chain(&memories.all_lines)
             })
             .filter(|line| seen.insert(line.key));
 

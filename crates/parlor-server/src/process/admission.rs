@@ -158,7 +158,7 @@ fn inbox_names(world: &World) -> impl Iterator<Item = String> {
 fn check_fits_bus(world: &World, bus: BusCapabilities) -> anyhow::Result<()> {
     let name = &world.name;
     let bus_name = bus.name;
-    if world.routing.inbox == InboxKind::Conversation && !bus.passing {
+    if world.routing.inbox == InboxKind::Conversation && !bus.has_transient_inboxes {
         bail!(
             "'{name}' gives every conversation an inbox of its own, and on {bus_name} inboxes can't come and go \
              so quickly: set --bus amqp://.. (RabbitMQ) or embedded, or inbox = \"character\" or \"shared\" \

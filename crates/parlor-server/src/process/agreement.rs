@@ -49,7 +49,7 @@ pub fn refusal(role: &RoleRecord, world: &World) -> Option<String> {
     let their_routing = role.report.routings.get(&world.name)?;
     let differences: Vec<_> = world
         .routing
-        .by_key()
+        .comparable_values()
         .into_iter()
         .filter_map(|(key, ours)| {
             let theirs = their_routing.get(&key).filter(|theirs| **theirs != ours)?;

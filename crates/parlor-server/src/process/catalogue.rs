@@ -137,7 +137,7 @@ impl CatalogueState {
                 &self.world.name,
                 version,
                 |listed: &CatalogueListing| {
-                    !(has_chat && (listed.is_apart || listed.is_owner_suspended))
+                    !(has_chat && (listed.is_owner_scoped || listed.is_owner_suspended))
                 },
             )
             .await?;

@@ -92,7 +92,7 @@ impl LiveConnector {
             .transpose()
             .map_err(|why| ConnectError::Invalid(format!("that is not a key: {why}")))?;
         if key.is_some()
-            && model.is_at_home()
+            && model.is_at_default_address()
             && let Some(variable) = current.keys.origin(model.provider())
         {
             return Err(ConnectError::Invalid(format!(
@@ -179,7 +179,7 @@ impl LiveConnector {
 
         Ok(ModelTrial {
             reply: match key {
-                Some(key) => reply.map(|reply| key.hidden_in(&reply)),
+                Some(key) => reply.map(|reply| key.redact_in(&reply)),
                 None => reply,
             },
             elapsed: started.elapsed(),

@@ -15,7 +15,7 @@ pub fn schedule(server: &Server) {
     };
 
     for fault in worlds.iter().flat_map(|world| &world.faults) {
-        switches.plan(*fault);
+        switches.schedule(*fault);
     }
 
     let shutdown = server.shutdown();

@@ -56,7 +56,7 @@ async fn poll_world(world: &World, bus: &dyn Bus, store: &dyn Store) {
         .get(..REPORTED_CHARACTERS_MAX)
         .unwrap_or(&world.cast);
     let names: Vec<_> = world
-        .topology_of_those(reported)
+        .topology_with_cast(reported)
         .inboxes
         .into_iter()
         .map(|binding| binding.inbox)

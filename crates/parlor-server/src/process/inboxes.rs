@@ -14,7 +14,7 @@ use std::sync::Arc;
 /// Declares everything that a world needs on the bus, except the inboxes that belong to its bots.
 pub(super) async fn declare_world(bus: &dyn Bus, world: &World) -> PortResult<()> {
     let (bots, others) = split_off_bots(world, &world.cast);
-    bus.declare(&world.topology_of_those(&others)).await?;
+    bus.declare(&world.topology_with_cast(&others)).await?;
     add_routes(bus, world, &bots).await
 }
 

@@ -50,7 +50,10 @@ pub async fn find(parts: &ServerParts) -> PortResult<Vec<LeftClosed>> {
     let own_worlds = OwnWorlds::in_data_dir(data_dir);
     let worlds = parts.registry.worlds();
     let mut closed = Vec::new();
-    for name in names.into_iter().filter(|name| worlds.open(name).is_none()) {
+    for name in names
+        .into_iter()
+        .filter(|name| worlds.get_open(name).is_none())
+    {
         let way = if own_worlds.has(&name) || bundled_names().contains(&name.as_str()) {
             WayToOpen::ByName
         } else {

@@ -74,7 +74,7 @@ fn wrapped_models(
     clock: Arc<dyn Clock>,
 ) -> anyhow::Result<Option<Models>> {
     let is_unnamed = config.settings.llm == AUTO || config.connected_model().is_some();
-    if is_off(&config.settings) || is_unnamed && model_use == ModelUse::OnlyByName {
+    if is_off(&config.settings) || (is_unnamed && model_use == ModelUse::OnlyByName) {
         return Ok(None);
     }
     let models = unmetered(config, clock)?;
@@ -86,8 +86,8 @@ pub fn unmetered(config: &Config, clock: Arc<dyn Clock>) -> anyhow::Result<Model
     with_options(config, client_options(config), clock)
 }
 
-/// The models for estimating the cost of a model that the operator is only considering. A local server is not asked to load
-/// it for that.
+/// The models for estimating the cost of a model that the operator is only considering. A local server is not asked to
+/// load it for that.
 pub(super) fn for_estimate(config: &Config, clock: Arc<dyn Clock>) -> anyhow::Result<Models> {
     let options = ClientOptions {
         loads_models: false,

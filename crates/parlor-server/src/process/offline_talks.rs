@@ -16,7 +16,8 @@ use std::sync::Arc;
 use std::time::Duration;
 use uuid::Uuid;
 
-/// Builds a service that can delete this person's data, and answers no lines. `running_worlds` are those that a server runs.
+/// Builds a service that can delete this person's data, and answers no lines. `running_worlds` are those that a server
+/// runs.
 pub async fn for_deleting(
     settings: &Settings,
     store: Arc<dyn Store>,

@@ -89,7 +89,7 @@ impl BundledWorlds for WorldOpener {
 
         let running = self.0.parts.registry.worlds();
         let openable = |world: Arc<World>, is_own| OpenableWorld {
-            state: match running.open(&world.name) {
+            state: match running.get_open(&world.name) {
                 Some(_) if self.0.is_fixed(world.name.as_str()) => BundledState::Fixed,
                 Some(_) => BundledState::Open,
                 None => BundledState::Closed,
@@ -134,7 +134,7 @@ impl OpenerState {
             .into_iter()
             .filter_map(|name| {
                 running
-                    .open(&name)
+                    .get_open(&name)
                     .or_else(|| self.own_worlds.load(&name).ok())
             })
             .collect()
@@ -206,7 +206,7 @@ impl OpenerState {
     /// Adds a world to the process and starts its roles, unless it runs already.
     async fn start(&self, name: &str, opened_by: OpenedBy) -> Result<Slug, BundledWorldError> {
         let (slug, location) = self.locate(name)?;
-        if self.parts.registry.worlds().open(&slug).is_some() {
+        if self.parts.registry.worlds().get_open(&slug).is_some() {
             return Ok(slug);
         }
 

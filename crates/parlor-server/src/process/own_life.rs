@@ -5,7 +5,7 @@ use crate::process::models;
 use crate::process::wiring::{self, ServerParts};
 use crate::process::workers::Starts;
 use parlor_engine::Engine;
-use parlor_model::text::grouped;
+use parlor_model::text::with_thousands_separators;
 use parlor_ports::usage::DailyLimits;
 use parlor_services::daily_limits::{limits_of, own_life_limits_of};
 use parlor_services::model_connector::{OwnLife, OwnLifeMode};
@@ -31,7 +31,8 @@ pub(super) fn describe(
         return None;
     }
 
-    // If conversations follow each other without a break, a visitor never begins one, so the model speaks in all of them.
+    // If conversations follow each other without a break, a visitor never begins one, so the model speaks in all of
+    // them.
     let keeps_going = slot.switches.keeps_going.load(Ordering::Relaxed)
         || world.trigger.start == TriggerStart::Always;
     let mode = match slot.switches.mode(&world.name, &current.config) {
@@ -65,8 +66,8 @@ pub(super) fn describe(
 /// The most that a world's own life can spend, by the world's limits and the server's.
 fn daily_limits(world: &World, slot: &ModelSlot) -> DailyLimits {
     let server_limits = slot.current().config.settings.daily_limits();
-    let shared = limits_of(world).within(server_limits).for_own_life();
-    shared.within(own_life_limits_of(world))
+    let shared = limits_of(world).min(server_limits).for_own_life();
+    shared.min(own_life_limits_of(world))
 }
 
 /// Describes the model calls that a world makes by itself; `None` if it can't make any.
@@ -93,11 +94,11 @@ pub fn in_words(parts: &ServerParts, world: &World, starts: Starts) -> Option<St
     }
 
     let may_rest = parts.runner.worlds().watchers().may_rest(name);
-    let is_endless = world.travels()
+    let is_endless = world.has_travel()
         || world.has_bots()
         || starts == Starts::Endless
         || world.trigger.start == TriggerStart::Always;
-    let rate = match own_life.calls_per_hour.map(grouped) {
+    let rate = match own_life.calls_per_hour.map(with_thousands_separators) {
         Some(calls) if is_endless && !may_rest => {
             format!("up to {calls} calls an hour, watched or not")
         }
@@ -110,8 +111,8 @@ pub fn in_words(parts: &ServerParts, world: &World, starts: Starts) -> Option<St
 
     let tokens_max = daily_limits(world, &parts.models).tokens_max;
     let limit = match (
-        own_life.calls_per_day_max.map(grouped),
-        tokens_max.map(grouped),
+        own_life.calls_per_day_max.map(with_thousands_separators),
+        tokens_max.map(with_thousands_separators),
     ) {
         (Some(calls), _) => format!("at most {calls} a day, and scripted after that"),
         (None, Some(tokens)) => format!("at most {tokens} tokens a day"),

@@ -26,8 +26,9 @@ pub async fn claim(bus: &dyn Bus, store: &dyn Store, worlds: &[Arc<World>]) -> a
     let deadline = Instant::now() + GONE_WITHIN;
     for world in worlds {
         while is_taken(bus, world, &identity).await? {
-            // Only a store that ends with its process waits: the owner may be this process's predecessor, which has just ended.
-            if !identity.passing || Instant::now() >= deadline {
+            // Only a store that ends with its process waits: the owner may be this process's predecessor, which has
+            // just ended.
+            if !identity.is_ephemeral || Instant::now() >= deadline {
                 bail!(refusal(world));
             }
             tokio::time::sleep(CHECK_EVERY).await;

@@ -70,7 +70,8 @@ impl ClosedFile {
             name: name.clone(),
             ..load_built_in_home()?
         };
-        // The unreadable file may name a model of its own to keep its talks from the server's provider, so a script speaks.
+        // The unreadable file may name a model of its own to keep its talks from the server's provider, so a script
+        // speaks.
         if let Self::Unreadable(error) = self {
             tracing::warn!(world.name = %name, %error,
                 "people's characters in this closed world have no language model until its file is corrected and the server is restarted");

@@ -44,7 +44,9 @@ fn find_slug(role: &str, scope: &RoleScope<'_>, name: &str) -> Option<Slug> {
         if role == PLACE {
             world.find_place(name).map(|place| place.slug.clone())
         } else {
-            world.find(name).map(|character| character.slug.clone())
+            world
+                .find_character(name)
+                .map(|character| character.slug.clone())
         }
     })
 }

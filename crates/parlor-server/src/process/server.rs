@@ -64,7 +64,8 @@ impl Server {
             deliveries,
         } = announcement;
 
-        // The limit is raised because each person whom a model answers takes two files: their connection and the model call.
+        // The limit is raised because each person whom a model answers takes two files: their connection and the model
+        // call.
         if let Err(error) = parlor_os::process::raise_open_files_limit() {
             tracing::warn!(%error, "the limit of open files stays as it is: for more people, raise 'ulimit -n'");
         }

@@ -136,7 +136,7 @@ fn character_of(
     let card = Arc::new(card.ok()?);
 
     let mut character = Character::of_catalogue(listed.slug.clone(), stored_card.address, &card);
-    character.picture = stored_card.picture;
+    character.picture = stored_card.has_picture;
     character.card_version = stored_card.version;
     character.since = Some(listed.added_at);
     character.is_featured |= listed.is_from_operator;

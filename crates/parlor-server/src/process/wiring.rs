@@ -408,7 +408,7 @@ pub async fn migrate(store: &dyn Store, only_check: bool) -> anyhow::Result<()> 
             "the store lacks {} migration(s): {}; {}. Start once without --no-migrate",
             pending.len(),
             pending.join(", "),
-            parlor_ports::data_format::too_old()
+            parlor_ports::data_format::too_old_message()
         );
     }
     Ok(())

@@ -91,7 +91,7 @@ impl Server {
         let world = worlds.first()?;
         Some(RoleTrigger {
             world: world.clone(),
-            from: world.find(names.first()?)?.slug.clone(),
+            from: world.find_character(names.first()?)?.slug.clone(),
             director: self.parts.director.clone(),
             ids: Arc::new(random_id),
         })
@@ -227,7 +227,7 @@ impl Server {
 
         let role = JobsRole {
             world: world.name.clone(),
-            travels: world.travels(),
+            travels: world.has_travel(),
             always,
             keys: Arc::new(random_id),
             worlds: self.parts.runner.worlds().clone(),
@@ -250,7 +250,7 @@ pub(super) fn named_characters<'w>(
 }
 
 fn named_character<'w>(world: &'w World, name: &str) -> anyhow::Result<&'w Arc<Character>> {
-    world.find(name).with_context(|| {
+    world.find_character(name).with_context(|| {
         let cast = first_few(world.cast.iter().map(|character| character.name.as_str()));
         format!(
             "there is no character '{name}' in '{}'; its cast: {cast}",
@@ -308,7 +308,7 @@ impl Starts {
     /// What this means in `world`. The one conversation at the start is for visitors, so a world that is closed to them has
     /// none.
     pub fn in_world(self, world: &World) -> Self {
-        let starts_on_request = world.trigger.start == TriggerStart::Http && !world.travels();
+        let starts_on_request = world.trigger.start == TriggerStart::Http && !world.has_travel();
         match self {
             Self::One if starts_on_request && world.access != Access::Open => Self::None,
             _ => self,
@@ -329,7 +329,7 @@ impl Starts {
                 "they talk at the times of [schedule]; at once by: parlor generate {}",
                 as_argument(world)
             ),
-            _ if world.travels() => "they set out, or go on from where they were".to_owned(),
+            _ if world.has_travel() => "they set out, or go on from where they were".to_owned(),
             (Self::Endless, _) | (_, TriggerStart::Always) => {
                 "one conversation after the other".to_owned()
             }
@@ -354,8 +354,9 @@ fn as_argument(world: &World) -> String {
         .unwrap_or(path)
         .display()
         .to_string();
-    match path.contains(' ') {
-        true => format!("\"{path}\""),
-        false => path,
+    if path.contains(' ') {
+        format!("\"{path}\"")
+    } else {
+        path
     }
 }

@@ -110,11 +110,14 @@ impl WorldRole {
                 let is_mystery = world.plot.mystery.is_some();
                 (
                     true,
-                    format!("{:?}", (world.trigger.start, world.travels(), is_mystery)),
+                    format!(
+                        "{:?}",
+                        (world.trigger.start, world.has_travel(), is_mystery)
+                    ),
                 )
             }
             Self::Schedule => (!has_chat, world.edition.number.to_string()),
-            Self::Journeys if world.travels() => (true, roster_key(world)),
+            Self::Journeys if world.has_travel() => (true, roster_key(world)),
             Self::Journeys => (false, TaskKey::new()),
         };
         Ok(if is_needed { vec![key] } else { Vec::new() })

@@ -205,8 +205,8 @@ impl Otlp {
                 trace::SpanKind::Consumer => SpanKind::Consumer,
             },
             name: span.name.into(),
-            start_time: span.began.into(),
-            end_time: (span.began + span.took).into(),
+            start_time: span.started_at.into(),
+            end_time: (span.started_at + span.duration).into(),
             attributes: attributes
                 .into_iter()
                 .map(|(name, value)| KeyValue::new(name, value_of(value)))

@@ -27,8 +27,8 @@ pub trait TalkPort: Send + Sync {
         line: SentRoomLine,
     ) -> TalkResult<Option<NamedTalkLine>>;
 
-    /// Adds a [`TalkLine::narration`], unless the talk has a line with its id. In a room, its audience is the people who are
-    /// present and the `witnesses` among the characters. In a chat, both seats hear every line.
+    /// Adds a [`TalkLine::narration`], unless the talk has a line with its id. In a room, its audience is the people
+    /// who are present and the `witnesses` among the characters. In a chat, both seats hear every line.
     async fn narrate(
         &self,
         talk: ConversationId,

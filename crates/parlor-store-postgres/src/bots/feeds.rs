@@ -8,7 +8,7 @@ use crate::row::{count, first, message_columns, slug, stored_enum};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use parlor_model::steps::feed::{NewPost, Post, PostKind, feed_of};
+use parlor_model::steps::feed::{NewPost, Post, PostKind, feed_id};
 use parlor_model::{ConversationStatus, Message, MessageId, Slug};
 use parlor_ports::feeds::{FeedCounts, Feeds, PostFilter, PostResult, Words};
 use parlor_ports::page::{Cursor, Page};
@@ -151,7 +151,7 @@ impl Feeds for PostgresStore {
         let page = |sql: &'static str| query!(sql, world, before, i64::from(limit) + 1);
         let query = match which {
             PostFilter::All => page(ALL_SQL),
-            PostFilter::Of(name) => bind!(page(BY_AUTHOR_SQL), name),
+            PostFilter::ByAuthor(name) => bind!(page(BY_AUTHOR_SQL), name),
             PostFilter::FollowedBy(name) => bind!(page(FOLLOWED_SQL), name),
             PostFilter::RepliesTo(id) => bind!(page(REPLIES_SQL), *id),
         };
@@ -187,7 +187,7 @@ impl Feeds for PostgresStore {
     }
 
     async fn standing(&self, world: &Slug, name: &Slug) -> PortResult<FeedCounts> {
-        let find = query!(STANDING_SQL, world, name, feed_of(world, name));
+        let find = query!(STANDING_SQL, world, name, feed_id(world, name));
         self.one_row("can't count somebody's posts and followers", find, decode)
             .await
     }
@@ -231,7 +231,7 @@ async fn insert_post(
         i64::from(posts_on_feed.unwrap_or(0)) + 1,
         post.message.created_at,
         post.kind,
-        post.about,
+        post.target,
     );
     connection.run(insert).await?;
 
@@ -240,7 +240,7 @@ async fn insert_post(
         PostKind::Reply => COUNT_REPLY_SQL,
         PostKind::Repost => COUNT_REPOST_SQL,
     };
-    connection.run(query!(count_sql, post.about)).await?;
+    connection.run(query!(count_sql, post.target)).await?;
     Ok(PostInsertion::Inserted { posts_on_feed })
 }
 
@@ -248,7 +248,7 @@ fn read_post(row: &PgRow) -> Result<Post, Error> {
     Ok(Post {
         author: slug(row.try_get(1)?)?,
         kind: stored_enum(row.try_get(2)?)?,
-        about: row.try_get::<Option<Uuid>, _>(3)?.map(MessageId),
+        target: row.try_get::<Option<Uuid>, _>(3)?.map(MessageId),
         likes: count(row.try_get(4)?)?,
         replies: count(row.try_get(5)?)?,
         reposts: count(row.try_get(6)?)?,

@@ -144,7 +144,7 @@ async fn write(
     insert_notices(connection, run, &people).await?;
     pay_coins(connection, run, &people).await?;
 
-    let tallies = batches.iter().map(|batch| json_text(&batch.tally));
+    let tallies = batches.iter().map(|batch| json_text(&batch.totals));
     let numbers = batches.iter().map(|batch| batch.number);
     let statement = query!(DONE_SQL, run.id, array(numbers), array(tallies));
     statement.execute(connection).await?;
@@ -392,8 +392,8 @@ fn add_participants(rows: &mut CopyRows, conversation: &BulkConversation) {
         rows.text(&participant.name); // name
         #[expect(clippy::cast_possible_truncation, reason = "-1 to 1")]
         rows.float4(participant.opinion as f32); // opinion
-        rows.text(participant.before.as_str()); // mood_before
-        rows.text(participant.after.as_str()); // mood_after
+        rows.text(participant.mood_before.as_str()); // mood_before
+        rows.text(participant.mood_after.as_str()); // mood_after
     }
 }
 

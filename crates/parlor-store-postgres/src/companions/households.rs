@@ -16,7 +16,8 @@ FROM unnest($2::uuid[], $3::uuid[]) AS part (first, last), LATERAL (
     SELECT owner, seen_at, ties, talks FROM households
     WHERE world = $1 AND owner BETWEEN part.first AND part.last OFFSET 0
 ) h";
-/// Takes the parameters of [`HOUSEHOLDS_SQL`]. Joining the two queries would look up each owner's companions separately.
+/// Takes the parameters of [`HOUSEHOLDS_SQL`]. Joining the two queries would look up each owner's companions
+/// separately.
 const COMPANIONS_SQL: &str = concat!(
     "SELECT c.owner, ",
     companion_columns!(),

@@ -242,7 +242,7 @@ async fn create_run(
         }
     }
 
-    let only_owner = run.only.map(|owner| owner.0);
+    let only_owner = run.only_account.map(|owner| owner.0);
     let people_max = run
         .accounts_max
         .map(|people_max| i64::try_from(people_max).unwrap_or(i64::MAX));
@@ -274,7 +274,7 @@ async fn create_run(
         CREATE_BATCHES_SQL,
         id,
         world,
-        i64::from(run.batch.max(1)),
+        i64::from(run.batch_size.max(1)),
         people_max,
         only_owner
     );
@@ -318,6 +318,6 @@ async fn read_run(connection: &mut TimedConnection, row: &PgRow) -> Result<Gener
         percent: row.try_get(7)?,
         planned: row.try_get::<i64, _>(8)?.unsigned_abs(),
         status: parse_name(row.try_get(9)?)?,
-        tally,
+        totals: tally,
     })
 }

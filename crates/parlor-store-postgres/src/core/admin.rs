@@ -62,7 +62,10 @@ impl StoreAdmin for PostgresStore {
         let id = self
             .one_row("can't read which store this is", find, first)
             .await?;
-        Ok(StoreIdentity { id, passing: false })
+        Ok(StoreIdentity {
+            id,
+            is_ephemeral: false,
+        })
     }
 
     async fn server_report(&self) -> PortResult<ServerReport> {

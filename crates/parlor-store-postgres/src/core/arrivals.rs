@@ -106,7 +106,7 @@ impl<'a> Arrivals<'a> {
         if let Some(capacity) = new.capacity {
             let (newcomers, lowest_capacity) = self
                 .limited_places
-                .entry(&new.made.to.slug)
+                .entry(&new.journey.to.slug)
                 .or_insert((0, i64::MAX));
             *newcomers += i64::try_from(new.travellers.len()).ok()?;
             *lowest_capacity = (*lowest_capacity).min(capacity.into());
@@ -129,7 +129,7 @@ impl<'a> Arrivals<'a> {
         for (new, _) in &self.departures {
             for _ in &new.travellers {
                 if new.capacity.is_some()
-                    && let Some(next_seat) = next_seat_by_place.get_mut(&new.made.to.slug)
+                    && let Some(next_seat) = next_seat_by_place.get_mut(&new.journey.to.slug)
                 {
                     seats.push(Some(*next_seat));
                     *next_seat += 1;
@@ -148,7 +148,7 @@ impl<'a> Arrivals<'a> {
         outbox: &OutboxPart,
         now: DateTime<Utc>,
     ) -> Result<Option<i64>, Error> {
-        let moves = self.departures.iter().map(|(new, _)| &new.made);
+        let moves = self.departures.iter().map(|(new, _)| &new.journey);
         let traveller_lists = self.departures.iter().map(|(new, _)| {
             let slugs: Vec<_> = new.travellers.iter().map(|t| t.slug.to_string()).collect();
             array_text(&slugs)

@@ -100,7 +100,7 @@ fn change(row: &PgRow) -> Result<Change, Error> {
     Ok(Change {
         cursor: decode(row)?,
         world: slug(row.try_get(2)?)?,
-        what,
+        happening: what,
     })
 }
 

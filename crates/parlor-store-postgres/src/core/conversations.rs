@@ -142,7 +142,7 @@ fn conversations_query(
     if let Some(parent) = filter.parent {
         query.push(" AND c.parent_id = ").push_bind(parent.0);
     }
-    if let Some(worlds) = &filter.among {
+    if let Some(worlds) = &filter.worlds {
         let worlds: Vec<_> = worlds.iter().map(|world| world.to_string()).collect();
         query
             .push(" AND c.world = ANY (")
@@ -182,7 +182,8 @@ fn search_page(rows: Vec<(i64, Conversation, u32)>, limit: u32, name: &str) -> P
         .map(|(seq, conversation, _)| (seq, conversation));
     let mut page = page(rows.collect(), limit);
     // The last row scanned is returned even if the participant is not in it.
-    page.items.retain(|conversation| conversation.has(name));
+    page.items
+        .retain(|conversation| conversation.has_participant(name));
     page.next = scan_end.or(page.next);
     page
 }

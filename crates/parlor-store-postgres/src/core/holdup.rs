@@ -51,7 +51,7 @@ impl PostgresStore {
             .await?;
         let holdup = holdup.filter(|holdup| holdup.seconds >= patience.as_secs());
         Ok(holdup.map(|Holdup { seconds, who, ending }| ServerWarning {
-            what: format!("the live view and the search are {seconds} s behind, held up by an open transaction of {who}"),
+            problem: format!("the live view and the search are {seconds} s behind, held up by an open transaction of {who}"),
             remedy: format!("wait for it, or end it: {ending}; if it recurs, give Parlor a PostgreSQL server of its own"),
         }))
     }

@@ -5,7 +5,7 @@ use crate::parameter::{array, query};
 use crate::store::{KeyUse, PostgresStore};
 use async_trait::async_trait;
 use parlor_ports::batcher::BatchWriter;
-use parlor_ports::store::KEY_LIFE;
+use parlor_ports::store::IDEMPOTENCY_KEY_LIFETIME;
 use parlor_ports::{PortError, PortResult};
 use std::collections::HashMap;
 
@@ -42,7 +42,7 @@ impl BatchWriter<KeyUse> for PostgresStore {
             array(uses.iter().map(|used| &used.key)),
             array(uses.iter().map(|used| &used.digest)),
             now,
-            now - KEY_LIFE,
+            now - IDEMPOTENCY_KEY_LIFETIME,
         );
         let rows = self.rows(REMEMBER, remember, decode).await?;
 

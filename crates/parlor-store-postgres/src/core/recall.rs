@@ -149,14 +149,14 @@ async fn remind(
         .zip(words_by_reminder)
         .zip(hits_by_reminder)
         .map(|((reminder, (words, volume)), hits)| {
-            reminder.best(&Scale::new(&words, volume, reminder.at), hits)
+            reminder.select_best(&Scale::new(&words, volume, reminder.at), hits)
         })
         .collect())
 }
 
 /// The index query for lines that contain `word` and have one of the reminder's marks.
 fn question_of(reminder: &Reminder, word: &str) -> String {
-    let marks = reminder.marks();
+    let marks = reminder.index_marks();
     words::all_of(&[vec![word], marks.iter().map(String::as_str).collect()])
 }
 

@@ -126,7 +126,7 @@ impl StepStore for PostgresStore {
             return Ok(vec![CommitOutcome::Applied; steps.len()]);
         }
         if let Some(faults) = &self.faults {
-            faults.disk()?;
+            faults.check_disk()?;
         }
         self.renew_partitions().await;
         let outcomes = if steps.iter().any(Effects::is_travel) {
@@ -448,7 +448,7 @@ fn advanced_conversations(steps: &[Effects]) -> Option<Vec<ConversationId>> {
         match &step.guard {
             // A later step of the same chain.
             Guard::Advance { conversation, .. }
-                if step.follows && advanced.last() == Some(conversation) => {}
+                if step.depends_on_previous && advanced.last() == Some(conversation) => {}
             Guard::Advance { conversation, .. } => advanced.push(*conversation),
             Guard::None if step.messages.is_empty() && step.opened.is_empty() => {}
             Guard::None | Guard::Aside { .. } | Guard::Open | Guard::Travel { .. } => return None,

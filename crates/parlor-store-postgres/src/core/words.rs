@@ -317,8 +317,8 @@ pub(crate) async fn find_rare(
     connection.rows(list, read_hit).await
 }
 
-/// Scans `scan_length` lines of a world before a position, newest first. Returns up to `limit` matches and the position the
-/// scan went down to (0: the beginning). For common words.
+/// Scans `scan_length` lines of a world before a position, newest first. Returns up to `limit` matches and the position
+/// the scan went down to (0: the beginning). For common words.
 pub(crate) async fn find_common(
     connection: &mut TimedConnection,
     question: &str,

@@ -199,25 +199,25 @@ impl<'a> HistoryBatch<'a> {
         connection: &mut TimedConnection,
         change: HistoryChange,
     ) -> Result<(), Error> {
-        let months = Month::counts(self.items.iter().map(|item| item.at));
+        let months = Month::count_by_month(self.items.iter().map(|item| item.at));
         for (month, count) in months {
             let add = query!(
                 COUNT_MONTH_SQL,
                 self.world,
                 self.kind.as_str(),
                 month.to_string(),
-                count * change.removed(),
-                count * change.archived()
+                count * change.removed_delta(),
+                count * change.archived_delta()
             );
             connection.run(add).await?;
         }
         if self.kind == HistoryKind::Moves {
             connection
-                .run(bind!(self.query(COUNT_MOVES_SQL), change.removed()))
+                .run(bind!(self.query(COUNT_MOVES_SQL), change.removed_delta()))
                 .await?;
-        } else if self.kind.is_asked_by_id() && change == HistoryChange::Archived {
+        } else if self.kind.is_requested_by_id() && change == HistoryChange::Archived {
             connection.run(self.query(REMEMBER_IDS_SQL)).await?;
-        } else if self.kind.is_asked_by_id() {
+        } else if self.kind.is_requested_by_id() {
             connection.run(self.query(FORGET_IDS_SQL)).await?;
         }
         Ok(())

@@ -118,7 +118,7 @@ impl Archive for PostgresStore {
         items: &[HistoryItem],
     ) -> PortResult<usize> {
         if ItemTables::of(kind).messages_condition().is_some() {
-            for month in Month::counts(items.iter().map(|item| item.at)).into_keys() {
+            for month in Month::count_by_month(items.iter().map(|item| item.at)).into_keys() {
                 self.ensure_partition(month).await?;
             }
         }

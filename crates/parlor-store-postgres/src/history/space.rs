@@ -1,4 +1,5 @@
-//! Frees the disk space of removed rows. Autovacuum only lets a table reuse it, which a past month's partition never does.
+//! Frees the disk space of removed rows. Autovacuum only lets a table reuse it, which a past month's partition never
+//! does.
 
 use crate::connection::TimedConnection;
 use crate::core::partition;

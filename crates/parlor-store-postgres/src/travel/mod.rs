@@ -10,7 +10,7 @@ use crate::parameter::{array, query};
 use crate::row::{first, json_text, pace_from_micros, request_index, stored_enum};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
-use parlor_model::conversations::travel::{HERE_MAX, PlaceRecord};
+use parlor_model::conversations::travel::{OCCUPANTS_MAX, PlaceRecord};
 use parlor_model::{Effects, EventId, Move, NewTravelRun, OutboxRow, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::travel::{PastRequest, PlaceRequest, TravelStore};
@@ -182,7 +182,7 @@ async fn read_places(
                 pace: row.try_get::<Option<i64>, _>(1)?.and_then(pace_from_micros),
                 run: decode_at(row, 2)?,
                 arrival: decode_at(row, 3)?,
-                relieved: row.try_get(4)?,
+                group_has_moved_on: row.try_get(4)?,
                 ..PlaceRecord::default()
             })
         })
@@ -194,11 +194,11 @@ async fn read_places(
         array(requests.iter().map(|r| &r.place)),
         array(records.iter().map(|r| r.run)),
         array(arrivals),
-        HERE_MAX,
+        OCCUPANTS_MAX,
     );
     for row in &list.fetch_all(&mut *connection).await? {
         if let Some(record) = records.get_mut(request_index(row)?) {
-            record.here.push(decode_at(row, 1)?);
+            record.occupants.push(decode_at(row, 1)?);
         }
     }
 
@@ -232,7 +232,7 @@ async fn fill_crowds(
 
     for (request, record) in requests.iter().zip(records) {
         let Some(run) = record.run else { continue };
-        record.crowds = request
+        record.crowd_sizes = request
             .crowds
             .iter()
             .map(|place| counts[&(&request.world, place, run.0)])
@@ -250,7 +250,8 @@ async fn insert_run(connection: &mut TimedConnection, run: &NewTravelRun) -> Res
         return Ok(false);
     }
 
-    // The run's changes are logged under the latest transaction that moved anybody, or a later one, to keep their order.
+    // The run's changes are logged under the latest transaction that moved anybody, or a later one, to keep their
+    // order.
     let xacts: Vec<i64> = connection.rows(query!(LOCK_CAST_SQL, world), first).await?;
     let latest_xact = xacts.into_iter().max().unwrap_or(0).to_string();
     connection.run(query!(EMPTY_SQL, world)).await?;

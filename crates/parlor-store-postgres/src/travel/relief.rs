@@ -39,7 +39,7 @@ pub(super) async fn waiting(
 ) -> Result<Vec<Move>, Error> {
     let list = query!(WAITING_SQL, world, array(places));
     let mut moves = connection.rows(list, read_move).await?;
-    moves.retain(Move::leads_on);
+    moves.retain(Move::group_continues);
 
     let onward = moves.iter().map(|made| Move::onward_id(made.id).0);
     let find = query!(MADE_SQL, array(onward));

@@ -80,7 +80,7 @@ fn step(n: u32) -> Effects {
         },
         sends: vec![sending(&next)],
         moves: vec![NewMove {
-            made: next,
+            journey: next,
             travellers: vec![Traveller {
                 slug: slug("harry"),
                 tired: 1,

@@ -30,7 +30,7 @@ fn aside(talk: &Conversation, id: u32) -> Effects {
     let mut aside = say(talk, id);
     aside.guard = Guard::Aside {
         conversation: talk.id,
-        late: false,
+        allows_closed: false,
     };
     for new in &mut aside.messages {
         let message = Arc::make_mut(&mut new.message);
@@ -52,7 +52,7 @@ fn tell(talk: &Conversation, order: u32) -> Effects {
             conversation: talk.id,
             recipient: Slug::new("rachel").unwrap(),
             time: message.created_at,
-            traceparent: parlor_model::steps::trace::SpanContext::made(talk.id.0, id),
+            traceparent: parlor_model::steps::trace::SpanContext::of_event(talk.id.0, id),
             body: EventBody::Said(message),
         }),
         due_at: now(),

@@ -98,7 +98,7 @@ pub(crate) fn row(n: u32, due_at: DateTime<Utc>, parked: bool) -> OutboxRow {
             conversation: talk.id,
             recipient: Slug::new("rachel").unwrap(),
             time: due_at,
-            traceparent: SpanContext::made(talk.id.0, id),
+            traceparent: SpanContext::of_event(talk.id.0, id),
             body: EventBody::Opening(Opening::default()),
         }),
         due_at,

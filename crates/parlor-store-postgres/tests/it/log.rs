@@ -55,7 +55,7 @@ async fn the_log_waits_for_an_older_transaction_that_may_still_write() {
     assert!(unindexed.is_some(), "the index knows that it is behind");
     older.rollback().await.unwrap();
     assert!(matches!(
-        log(&store, 2).await[1].what,
+        log(&store, 2).await[1].happening,
         Happening::Message(_)
     ));
     store.close().await;
@@ -120,13 +120,13 @@ async fn a_restored_database_shows_its_log_although_transaction_ids_restart() {
         "its words begin anew as well"
     );
     assert!(
-        matches!(changes[0].what, Happening::Opened(_)),
+        matches!(changes[0].happening, Happening::Opened(_)),
         "{changes:?}"
     );
     let orders: Vec<_> = changes
         .iter()
         .filter_map(|c| {
-            if let Happening::Message(m) = &c.what {
+            if let Happening::Message(m) = &c.happening {
                 Some(m.order)
             } else {
                 None
@@ -161,7 +161,7 @@ async fn a_transaction_that_holds_up_the_log_is_named() {
             .live_view_delay(Duration::ZERO)
             .await
             .unwrap()
-            .is_some_and(|delay| delay.what.contains(&format!("process {pid} ")))
+            .is_some_and(|delay| delay.problem.contains(&format!("process {pid} ")))
         {}
     };
     tokio::time::timeout(Duration::from_secs(60), named)

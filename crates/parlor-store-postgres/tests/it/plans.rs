@@ -151,7 +151,7 @@ async fn operations(store: &PostgresStore, talk: &Conversation) {
     }
     store.tally(&[world()]).await.unwrap();
     let filter = ConversationFilter {
-        among: Some(vec![world()]),
+        worlds: Some(vec![world()]),
         participant: Some("Ross".to_owned()),
         ..Default::default()
     };
@@ -167,7 +167,7 @@ async fn words(store: &PostgresStore) {
         for text in ["line", "9"] {
             let question = SearchRequest {
                 worlds: vec![world()],
-                words: words::query(text),
+                words: words::query_terms(text),
                 sort,
             };
             let page = store.search(&question, None, 20).await.unwrap();

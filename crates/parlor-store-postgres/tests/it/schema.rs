@@ -93,8 +93,8 @@ async fn a_run_makes_the_partitions_of_a_new_month() {
         due_at: None,
         percent: 100.0,
         accounts_max: None,
-        batch: 100,
-        only: None,
+        batch_size: 100,
+        only_account: None,
         unless_running: false,
     };
     let run = store.begin_run(&run).await.unwrap();

@@ -11,7 +11,7 @@ use parlor_model::AccountId;
 use parlor_model::people::account::{Account, AccountRole, Username};
 use parlor_ports::PortResult;
 use parlor_ports::accounts::{
-    AccountStore, CreateResult, ENDED_FOR, EndedGrants, GRANTS_MAX, Grant, GrantFilter,
+    AccountStore, CreateResult, ENDED_GRANT_RETENTION, EndedGrants, GRANTS_MAX, Grant, GrantFilter,
     KEY_SILENCE_MAX, NETWORKS_MAX, PUBLIC_KEYS_MAX, PasswordHash, Payment, PaymentResult,
     PublicKey, RotateResult,
 };
@@ -23,7 +23,7 @@ const ACCOUNT: &str = "accounts.id, username, name, admin, coins, accounts.creat
 const GRANT: &str = "g.id, g.account, g.cookie, g.created_at, g.expires_at, g.device";
 
 decode_fields! {
-    Account: id, username, name, role, coins, created_at, last_login_at, gossip, suspended_at;
+    Account: id, username, name, role, coins, created_at, last_login_at, allows_gossip, suspended_at;
     Grant: id, account, kind, created_at, expires_at, device;
     Payment: key, coins, made_at;
 }
@@ -79,8 +79,8 @@ statements! {
     END = "DELETE FROM grants WHERE id = $1";
     END_OWN = "DELETE FROM grants WHERE account = $1 AND id = $2";
     END_OTHERS = "DELETE FROM grants WHERE account = $1 AND id IS DISTINCT FROM $2";
-    /// The first column of the last row is the cursor for the next call. In PostgreSQL that is the oldest open transaction,
-    /// which may yet end grants. SQLite has one writer, so its rows become visible in order.
+    /// The first column of the last row is the cursor for the next call. In PostgreSQL that is the oldest open
+    /// transaction, which may yet end grants. SQLite has one writer, so its rows become visible in order.
     ENDED = "SELECT next, id FROM (SELECT pg_snapshot_xmin(pg_current_snapshot())::text::bigint AS next) snapshot
         LEFT JOIN ended_grants ON xact >= $1::text::xid8"
         => sqlite: "SELECT seq, id FROM ended_grants WHERE seq > $1 ORDER BY seq";
@@ -116,7 +116,7 @@ impl AccountStore for dyn Database {
             password,
             account.created_at,
             account.last_login_at,
-            account.gossip,
+            account.allows_gossip,
             account.suspended_at
         );
         let is_new = self.changed_any_row("create an account", create).await?;
@@ -201,7 +201,8 @@ impl AccountStore for dyn Database {
 
     async fn set_suspended(&self, id: AccountId, since: Option<DateTime<Utc>>) -> PortResult<bool> {
         self.transaction("suspend an account", move |tx| async move {
-            // A sign-in that is under way holds a key-share lock on the account. This lock waits for it; the update would not.
+            // A sign-in that is under way holds a key-share lock on the account. This lock waits for it; the update
+            // would not.
             let exists = tx.run(query!(LOCK_COINS, id)).await > 0;
             tx.run(query!(SET_SUSPENDED, id, since)).await;
             if since.is_some() {
@@ -269,7 +270,8 @@ impl AccountStore for dyn Database {
             let is_added = tx.run(add).await > 0;
             if is_added {
                 tx.run(prune).await;
-                tx.run(query!(FORGET_ENDED, ENDED_FOR.num_seconds())).await;
+                tx.run(query!(FORGET_ENDED, ENDED_GRANT_RETENTION.num_seconds()))
+                    .await;
             }
             Ok(is_added)
         })

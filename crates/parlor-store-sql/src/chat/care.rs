@@ -13,9 +13,10 @@ use parlor_ports::care::{CareContext, CareStore, SENTENCE_LINES_MAX};
 use uuid::Uuid;
 
 statements! {
-    /// Reads the care context for each item of the lists: the talk $1, the account $2 and the item's index $3. There is a
-    /// row for each of the account's lines among the talk's latest $4, newest first, and one row if there is no such line.
-    /// Every row repeats the account's stretch, and whether the chat is a story. $5 is the role of a person's lines.
+    /// Reads the care context for each item of the lists: the talk $1, the account $2 and the item's index $3. There is
+    /// a row for each of the account's lines among the talk's latest $4, newest first, and one row if there is no such
+    /// line. Every row repeats the account's stretch, and whether the chat is a story. $5 is the role of a person's
+    /// lines.
     CONTEXTS = "SELECT {asked.item|$3}, stretch, is_story, text FROM {unnest($1, $2, $3) asked (talk, account, item), LATERAL|}
         (SELECT (SELECT stretch FROM care_stretches c WHERE c.account = {asked.account|$2}) AS stretch,
             (SELECT {(options ->> 'is_story')::boolean|options ->> 'is_story'} FROM sessions s WHERE s.id = {asked.talk|$1}) AS is_story
@@ -67,7 +68,7 @@ impl CareStore for dyn Database {
             let context = &mut contexts[item as usize];
             context.stretch = stretch;
             context.is_story = is_story;
-            context.earlier.extend(text);
+            context.earlier_lines.extend(text);
         }
         Ok(contexts)
     }

@@ -19,8 +19,8 @@ use parlor_ports::catalogue::{
 use std::sync::Arc;
 use uuid::Uuid;
 
-/// Rows of the world $1, in a table in which SQLite has the world's number. Unlike `WorldKey`, it never assigns a number
-/// to a world that has none.
+/// Rows of the world $1, in a table in which SQLite has the world's number. Unlike `WorldKey`, it never assigns a
+/// number to a world that has none.
 const IN_WORLD: &str = "world = {$1|(SELECT id FROM worlds WHERE name = $1)}";
 
 const LISTINGS: &str = "SELECT slug, c.name, version, picture_bytes IS NOT NULL, added_at, changed_at,
@@ -29,12 +29,12 @@ const LISTINGS: &str = "SELECT slug, c.name, version, picture_bytes IS NOT NULL,
 const WITH_OWNERS: &str = "LEFT JOIN accounts a ON a.id = c.owner";
 
 decode_fields! {
-    SlugHolder: amount, version, owner, name, address, is_apart;
-    OwnedCharacter: world, slug, name, picture, address;
-    CatalogueListing: slug, name, version, picture, added_at, changed_at, address, owner, is_apart, is_from_operator,
+    SlugHolder: size, version, owner, name, address, is_owner_scoped;
+    OwnedCharacter: world, slug, name, has_picture, address;
+    CatalogueListing: slug, name, version, has_picture, added_at, changed_at, address, owner, is_owner_scoped, is_from_operator,
         is_owner_suspended;
     EarlierCard: card, picture;
-    KeptCard: version, card, picture, address;
+    KeptCard: version, card, has_picture, address;
 }
 
 statements! {
@@ -44,9 +44,10 @@ statements! {
     /// Also serves as the lock for changes to a world's catalogue.
     NEXT_VERSION = "INSERT INTO catalogue_versions AS v (world, version) VALUES ($1, 1)
         ON CONFLICT (world) DO UPDATE SET version = v.version + 1 RETURNING version";
-    /// Finds the slug of another character whose name clashes with $5, and of one whose address clashes with $6. Names clash
-    /// only if both characters are public, and addresses also if both belong to $3. $4 is true if the new character is kept
-    /// apart, so not public. The concatenation keeps the planners from walking the primary key to find the minimum.
+    /// Finds the slug of another character whose name clashes with $5, and of one whose address clashes with $6. Names
+    /// clash only if both characters are public, and addresses also if both belong to $3. $4 is true if the new
+    /// character is kept apart, so not public. The concatenation keeps the planners from walking the primary key to
+    /// find the minimum.
     CLASHES = "SELECT
         (SELECT min(slug || '') FROM catalogue {|INDEXED BY catalogue_public_names}
             WHERE world = $1 AND folded = $5 AND slug <> $2 AND NOT apart AND NOT $4),
@@ -128,7 +129,7 @@ impl Catalogue for dyn Database {
             if let Some(owner) = entry.owner
                 && tx.run(query!(LOCK_ACCOUNT, owner)).await == 0
             {
-                return Ok(PutResult::NoAccount);
+                return Ok(PutResult::StaleOrNoAccount);
             }
 
             // The version is raised first because that locks the catalogue. A refusal undoes it through the savepoint.
@@ -292,28 +293,28 @@ async fn put_context(
         entry.world,
         entry.slug,
         entry.owner,
-        entry.is_apart,
+        entry.is_owner_scoped,
         entry.name.to_lowercase(),
         entry.address
     );
     let (namesake, neighbour) = tx.one_row(clashes).await?;
     let slug_holder: Option<SlugHolder> = tx.row(query!(HOLDER, entry.world, entry.slug)).await?;
-    let old_size = slug_holder.as_ref().map(|holder| holder.amount);
+    let old_size = slug_holder.as_ref().map(|holder| holder.size);
     let totals = catalogue_quota::totals(tx, &entry.world).await?;
 
     let mut context = PutContext {
-        before: slug_holder,
+        existing: slug_holder,
         namesake,
-        neighbour,
+        address_holder: neighbour,
         others: totals.minus(old_size.unwrap_or_default()),
-        counted: CatalogueSize::default(),
-        theirs: CatalogueSize::default(),
+        quota_total: CatalogueSize::default(),
+        owner_total: CatalogueSize::default(),
     };
     if !quota.is_exempt()
         && let Some(owner) = entry.owner
     {
-        context.counted = catalogue_quota::counted_size(tx, entry, owner).await?;
-        context.theirs = catalogue_quota::owners_size(tx, entry, owner).await?;
+        context.quota_total = catalogue_quota::counted_size(tx, entry, owner).await?;
+        context.owner_total = catalogue_quota::owners_size(tx, entry, owner).await?;
     }
     Ok(context)
 }
@@ -346,7 +347,7 @@ async fn write_character(
         entry.name.to_lowercase(),
         entry.owner,
         entry.address,
-        entry.is_apart,
+        entry.is_owner_scoped,
         is_exempt
     );
     tx.run(put).await;
@@ -369,7 +370,7 @@ async fn remove(
         .await;
     let removed: Option<(String, Option<Uuid>, bool)> =
         tx.row(query!(REMOVE, world, slug, owner)).await?;
-    let Some((name, stored_owner, is_apart)) = removed else {
+    let Some((name, stored_owner, is_owner_scoped)) = removed else {
         return Ok(false);
     };
 
@@ -381,7 +382,7 @@ async fn remove(
         tx.run(query!(FORGET_DEAD_LETTERS, world, slug).slow())
             .await;
         // If the character was kept apart, that name in the conversations belongs to somebody else.
-        if !is_apart {
+        if !is_owner_scoped {
             tx.run(query!(FORGET_NAME, world, name).slow()).await;
         }
     }

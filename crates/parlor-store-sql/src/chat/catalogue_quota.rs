@@ -66,7 +66,8 @@ pub(super) async fn keep_totals(tx: &SqlTransaction, world: &Slug, totals: Catal
     .await;
 }
 
-/// The size of what counts against a quota on the whole server. See [`parlor_ports::catalogue::PutContext::counted`].
+/// The size of what counts against a quota on the whole server. See
+/// [`parlor_ports::catalogue::PutContext::quota_total`].
 pub(super) async fn counted_size(
     tx: &SqlTransaction,
     entry: &CatalogueEntry,
@@ -78,7 +79,7 @@ pub(super) async fn counted_size(
     Ok(cards.plus(tx.one_row(query!(VERSIONS_OF_OTHERS, owner)).await?))
 }
 
-/// The size of the owner's other counted characters. See [`parlor_ports::catalogue::PutContext::theirs`].
+/// The size of the owner's other counted characters. See [`parlor_ports::catalogue::PutContext::owner_total`].
 pub(super) async fn owners_size(
     tx: &SqlTransaction,
     entry: &CatalogueEntry,

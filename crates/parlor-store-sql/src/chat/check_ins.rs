@@ -16,7 +16,7 @@ use uuid::Uuid;
 const COLUMNS: &str = "owner, world, character, allowed, due_at";
 
 decode_fields! {
-    KeptCheckIn: of, allowed, due_at;
+    KeptCheckIn: acquaintance, check_in, due_at;
 }
 
 statements! {
@@ -44,10 +44,10 @@ impl CheckIns for dyn Database {
         };
         let keep = query!(
             *statement,
-            check_in.of.owner,
-            check_in.of.world,
-            check_in.of.character,
-            AsJson(&check_in.allowed),
+            check_in.acquaintance.owner,
+            check_in.acquaintance.world,
+            check_in.acquaintance.character,
+            AsJson(&check_in.check_in),
             check_in.due_at,
             due_before
         );

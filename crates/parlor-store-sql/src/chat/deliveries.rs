@@ -41,11 +41,12 @@ pub(super) fn of_room_lines(room: &Talk, lines: &[TalkLine]) -> Query {
         each(lines.iter().map(|line| change_word(&line.changes))),
         each(lines.iter().map(|line| line.id)),
         each(lines.iter().map(|line| line.order)),
-        // A new line's event has the line's time. For a change it is null, which the statement replaces with the current time.
+        // A new line's event has the line's time. For a change it is null, which the statement replaces with the
+        // current time.
         each(
             lines
                 .iter()
-                .map(|line| line.changes.is_none().then_some(line.at))
+                .map(|line| line.changes.is_unedited().then_some(line.at))
         )
     )
 }
@@ -78,7 +79,7 @@ pub(super) async fn drop_pending(tx: &SqlTransaction, talks: &[ConversationId]) 
 
 /// The value of a delivery's column `change`, or `None` for a new line.
 fn change_word(changes: &LineChanges) -> Option<&'static str> {
-    if changes.is_none() {
+    if changes.is_unedited() {
         None
     } else if changes.deleted {
         Some("deleted")

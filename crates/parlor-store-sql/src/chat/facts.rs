@@ -25,8 +25,8 @@ statements! {
     POST = "INSERT INTO facts (world, id, revision, fact) VALUES ($1, $2, $3, $4)";
     WITHDRAW = "UPDATE facts SET revision = $3, fact = NULL WHERE world = $1 AND id = $2 AND fact IS NOT NULL";
     CHANGES = "SELECT revision, id, fact FROM facts WHERE world = $1 AND revision > $2 ORDER BY revision LIMIT $3";
-    /// In this and the next, the `LIKE` conditions repeat those of a partial index, so that the index can be used. A unary
-    /// `+` keeps SQLite from using an index on that column.
+    /// In this and the next, the `LIKE` conditions repeat those of a partial index, so that the index can be used. A
+    /// unary `+` keeps SQLite from using an index on that column.
     CASE_IN_CHATS = "SELECT s.id,", LINE_COLUMNS, r#"FROM sessions s
         CROSS JOIN session_lines l {|INDEXED BY session_lines_of_cases}
         WHERE s.owner = $2 AND {|+}s.world = $1 AND {l.session_id = s.id|l.session = s.seq}

@@ -17,15 +17,16 @@ use parlor_ports::guests::{GUEST_LINES_MAX, GuestSpending, Guests};
 
 statements! {
     PREDATES_GUESTS = "SELECT predates_guests FROM identity";
-    /// The password hash `!` matches no password. On PostgreSQL, guests who arrive at once may exceed the limit $4 slightly.
+    /// The password hash `!` matches no password. On PostgreSQL, guests who arrive at once may exceed the limit $4
+    /// slightly.
     ADD_ACCOUNT = "INSERT INTO accounts (id, username, folded, name, admin, coins, password, created_at)
         SELECT $1, $2, $2, $2, false, 0, '!', $3 WHERE (SELECT count(*) FROM guests) < $4";
     ADD = "INSERT INTO guests (account, seen_at) VALUES ($1, $2)";
     LINES = "SELECT {cardinality|json_array_length}(lines) FROM guests WHERE account = $1";
     LIFT_LIMIT = "UPDATE guests SET unlimited = true WHERE account = $1";
     IS_UNLIMITED = "SELECT unlimited FROM guests WHERE account = $1";
-    /// Adds the key $4 to the guest's list of lines. Changes no row if the key is new and the list already has $3 keys. A
-    /// key that is listed already is not counted again, and the list of an unlimited guest doesn't grow.
+    /// Adds the key $4 to the guest's list of lines. Changes no row if the key is new and the list already has $3 keys.
+    /// A key that is listed already is not counted again, and the list of an unlimited guest doesn't grow.
     SPEND_LINE = "UPDATE guests SET seen_at = $2,
         lines = CASE WHEN unlimited THEN lines ELSE array_append(array_remove(lines, $4::uuid), $4::uuid) END
         WHERE account = $1 AND ($4::uuid = ANY (lines) OR cardinality(lines) < $3)"

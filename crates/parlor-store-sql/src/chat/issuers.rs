@@ -15,8 +15,8 @@ decode_fields! {
 statements! {
     LIST = "SELECT url, moved_to FROM issuers ORDER BY url";
     ADD = "INSERT INTO issuers (url) VALUES ($1) ON CONFLICT DO NOTHING";
-    /// Points $1, and the addresses that pointed to it, at $2. The link of $2 itself is cleared, because it may have pointed
-    /// to $1 before.
+    /// Points $1, and the addresses that pointed to it, at $2. The link of $2 itself is cleared, because it may have
+    /// pointed to $1 before.
     RELINK = "UPDATE issuers SET moved_to = nullif($2, url) WHERE url IN ($1, $2) OR moved_to = $1";
     FORGET = "DELETE FROM issuers WHERE url = $1";
 }

@@ -14,7 +14,7 @@ const COLUMNS: &str =
     "prefix, name, worlds, created_at, expires_at, revoked_at, last_used_at, signs_in";
 
 decode_fields! {
-    KeyRecord: prefix, name, worlds, created_at, expires_at, revoked_at, last_used_at, signs_in;
+    KeyRecord: prefix, name, worlds, created_at, expires_at, revoked_at, last_used_at, can_sign_people_in;
 }
 
 statements! {
@@ -39,7 +39,7 @@ impl ApiKeys for dyn Database {
             record.expires_at,
             record.revoked_at,
             record.last_used_at,
-            record.signs_in,
+            record.can_sign_people_in,
             digest
         );
         self.changed_any_row("store a key", add).await

@@ -58,9 +58,9 @@ statements! {
             {(member #>> '{character,companion}')::uuid|unhex(member ->> '$.character.companion', '-')}
         FROM rooms r JOIN room_members ON {room_id = r.id|room = r.seq}
         WHERE", ROOMS_OF_PERSON, "AND member ->> 'character' IS NOT NULL";
-    /// The lines of the room $1 before the order $2 that the character in the seat $3 heard, newest first, up to $6 lines
-    /// and $7 bytes. An ordinary line must also have been heard by all seats in $4. A line that passes on gossip must be
-    /// about one of the people in $5.
+    /// The lines of the room $1 before the order $2 that the character in the seat $3 heard, newest first, up to $6
+    /// lines and $7 bytes. An ordinary line must also have been heard by all seats in $4. A line that passes on gossip
+    /// must be about one of the people in $5.
     HEARD = "WITH latest AS (
             SELECT line_order, line, octet_length(line ->> 'text') AS bytes FROM room_lines
             WHERE room_id = $1 AND line_order < $2 AND line -> 'audience' @> to_jsonb($3)

@@ -1,4 +1,5 @@
-//! People's notebooks, in which they pin, correct or hide what a character remembers, and what was recalled for answers.
+//! People's notebooks, in which they pin, correct or hide what a character remembers, and what was recalled for
+//! answers.
 
 use super::summaries::{VOID_OF_ACQUAINTANCE, VOID_OF_ANSWERS};
 use crate::database::Database;
@@ -108,9 +109,9 @@ impl Notebooks for dyn Database {
             KEEP_RECALL,
             talk,
             answer,
-            recall.of.owner,
-            recall.of.world,
-            recall.of.character,
+            recall.acquaintance.owner,
+            recall.acquaintance.world,
+            recall.acquaintance.character,
             at,
             recall.packed_keys()
         );

@@ -17,7 +17,8 @@ use parlor_ports::memories::Acquaintance;
 use parlor_ports::past_lines::{ChatProgress, ChatTotals, LineEmbeddings, LineRange, PastLines};
 use uuid::Uuid;
 
-/// For PostgreSQL: the ranges of lines in the lists $1 to $3, as the table `r`. `number` is a range's index in the lists.
+/// For PostgreSQL: the ranges of lines in the lists $1 to $3, as the table `r`. `number` is a range's index in the
+/// lists.
 const RANGES: &str = "unnest($1, $2, $3) WITH ORDINALITY r (talk, after, through, number)";
 const IN_RANGE: &str = "line_order > r.after AND line_order <= r.through OFFSET 0";
 /// Follows the number of lines of the talk `t`.

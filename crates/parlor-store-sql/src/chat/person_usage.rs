@@ -41,8 +41,8 @@ decode_fields! {
 impl DecodeRow for TokenCount {
     fn decode(row: &mut dyn ColumnReader) -> SqlResult<Self> {
         Ok(Self {
-            read: DecodeRow::decode(row)?,
-            written: DecodeRow::decode(row)?,
+            input: DecodeRow::decode(row)?,
+            output: DecodeRow::decode(row)?,
             cached: DecodeRow::decode(row)?,
             cache_written: DecodeRow::decode(row)?,
             reasoning: DecodeRow::decode(row)?,
@@ -65,8 +65,8 @@ statements! {
     /// Makes one person's reservations run one at a time, without holding up rows that refer to the account.
     LOCK = "SELECT 1 FROM accounts WHERE id = $1 FOR NO KEY UPDATE";
     EXPIRE = "DELETE FROM person_reservations WHERE account = $1 AND expires_at <= $2";
-    /// This and the next are read as a `Spending`. Only what counts against limits is filled in: the total of the tokens,
-    /// and the cost. `SPENT` leaves out what was spent on memory.
+    /// This and the next are read as a `Spending`. Only what counts against limits is filled in: the total of the
+    /// tokens, and the cost. `SPENT` leaves out what was spent on memory.
     RESERVED = "SELECT 0, coalesce(sum(tokens_in + tokens_out), 0)::bigint, 0, 0, 0, 0, coalesce(sum(cost_micros), 0)::bigint
         FROM person_reservations WHERE account = $1 AND day = $2";
     SPENT = "SELECT 0, coalesce(sum(tokens_in + tokens_out - coalesce(m.tokens, 0)), 0)::bigint, 0, 0, 0, 0,
@@ -95,8 +95,8 @@ impl PersonUsageStore for dyn Database {
             RESERVE,
             account,
             day,
-            reservation.amount.tokens.read,
-            reservation.amount.tokens.written,
+            reservation.amount.tokens.input,
+            reservation.amount.tokens.output,
             reservation.amount.cost_micros,
             reservation.expires_at
         );
@@ -106,7 +106,8 @@ impl PersonUsageStore for dyn Database {
                 return Ok(ReserveResult::Spent);
             }
             tx.run(query!(EXPIRE, account, now)).await;
-            // Reservations are read before spending, so a call that ends in between is counted twice rather than missed.
+            // Reservations are read before spending, so a call that ends in between is counted twice rather than
+            // missed.
             let reserved = tx.one_row(query!(RESERVED, account, day)).await?;
             let spent = tx.one_row(query!(SPENT, account, day)).await?;
             if let Some(refusal) = limits.refusal(spent, reserved) {
@@ -114,7 +115,7 @@ impl PersonUsageStore for dyn Database {
             }
             Ok(ReserveResult::Reserved {
                 id: tx.one_row(reserve).await?,
-                taken: spent + reserved,
+                already_committed: spent + reserved,
             })
         })
         .await
@@ -137,8 +138,8 @@ impl PersonUsageStore for dyn Database {
             usage.day,
             usage.model,
             usage.spent.calls,
-            tokens.read,
-            tokens.written,
+            tokens.input,
+            tokens.output,
             usage.spent.cost_micros
         );
         let parts = query!(

@@ -66,7 +66,7 @@ impl PersonaStore for dyn Database {
             description,
             ..
         } = persona;
-        let rename = change_in_chats(*owner, *id, PersonaChoice::As(persona.chosen()));
+        let rename = change_in_chats(*owner, *id, PersonaChoice::As(persona.to_chosen()));
         let change = query!(CHANGE, owner, id, name, description).erasing();
         // The result is that of the last query, which tells whether the persona exists.
         self.atomically("change a persona", vec![rename, change])

@@ -83,8 +83,8 @@ impl RoomRevision {
         lines: &[TalkLine],
     ) -> Self {
         let members: Vec<_> = members.into_iter().collect();
-        let new_lines = lines.iter().filter(|line| line.changes.is_none());
-        let has_changed_lines = lines.iter().any(|line| !line.changes.is_none());
+        let new_lines = lines.iter().filter(|line| line.changes.is_unedited());
+        let has_changed_lines = lines.iter().any(|line| !line.changes.is_unedited());
         let head = if room.revision == 1 { &CREATE } else { &CHANGE };
         let write_members = query!(
             WRITE_MEMBERS,
@@ -167,7 +167,7 @@ fn audience_text(line: &TalkLine) -> String {
 pub(super) fn void_summaries(room: ConversationId, lines: &[TalkLine]) -> Vec<Query> {
     lines
         .iter()
-        .filter(|line| !line.changes.is_none())
+        .filter(|line| !line.changes.is_unedited())
         .map(|line| query!(VOID_OF_ROOM_LINE, room, line.at, line.account))
         .collect()
 }

@@ -43,8 +43,8 @@ pub(super) async fn delete(
     Ok(delete_locked(tx, sessions).await)
 }
 
-/// Deletes all of somebody's sessions, and returns their ids. Much data is split over several transactions, because each
-/// needs as much disk space for its log as it deletes, and occupies SQLite's only writer. No session is split.
+/// Deletes all of somebody's sessions, and returns their ids. Much data is split over several transactions, because
+/// each needs as much disk space for its log as it deletes, and occupies SQLite's only writer. No session is split.
 pub(super) async fn delete_in_batches(
     database: &(dyn Database + 'static),
     owner: Uuid,

@@ -32,8 +32,8 @@ statements! {
     STATE = "SELECT lines, changes, stops, stopped_after FROM sessions WHERE id = $1";
     STOP = "UPDATE sessions SET stops = stops + 1, stopped_after = lines WHERE id = $1";
 
-    /// Branching a session and taking back a line both lock the row of the session's owner. So a new branch is either found
-    /// by `HOLDERS` and changed along with the others, or it copies the line after the change.
+    /// Branching a session and taking back a line both lock the row of the session's owner. So a new branch is either
+    /// found by `HOLDERS` and changed along with the others, or it copies the line after the change.
     pub(super) LOCK_OWNER = "SELECT 1 FROM accounts WHERE id = (SELECT owner FROM sessions WHERE id = $1) FOR NO KEY UPDATE";
     /// A session is locked before its line, as it is for deletion.
     LOCK = "SELECT 1 FROM sessions WHERE id = $1 FOR NO KEY UPDATE";
@@ -60,7 +60,8 @@ statements! {
         SELECT", INHERITED, ", $3, {'CLOSED'|1}, $4, $4, $4, $4, $5,
             (SELECT count(*) FROM session_lines WHERE", IN_SESSION, COPIED, ")
         FROM sessions WHERE id = $1 ON CONFLICT (id) DO NOTHING";
-    /// Copies the lines into the branch $3. They are renumbered to close the gaps of deleted lines, and start at revision 0.
+    /// Copies the lines into the branch $3. They are renumbered to close the gaps of deleted lines, and start at
+    /// revision 0.
     COPY_LINES = "INSERT INTO session_lines
             ({session_id, line_order, created_at, content|session, ord, at, text}, id, role, fallback, care, changes)
         SELECT {$3|(SELECT seq FROM sessions WHERE id = $3)}, row_number() OVER (ORDER BY {line_order|ord}),

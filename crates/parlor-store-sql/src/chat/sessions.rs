@@ -23,7 +23,7 @@ pub(super) const COLUMNS: &str =
     created_at, updated_at, ended_at, branched_from, options";
 
 decode_fields! {
-    Session: id, world, character, address, owner, username, title, status, lines,
+    Session: id, world, character, address, owner, username, title, status, line_count,
         created_at, updated_at, ended_at, branched_from, options;
 }
 
@@ -128,7 +128,7 @@ impl Sessions for dyn Database {
         after: Option<Cursor>,
         limit: u32,
     ) -> PortResult<Page<Session>> {
-        let (world, character) = filter.with.clone().unzip();
+        let (world, character) = filter.character.clone().unzip();
         let before = after.map_or(i64::MAX, |cursor| cursor.minor);
         let list = query!(LIST, filter.owner, before, world, character, limit);
         let rows = self.rows("list sessions", list).await?;
@@ -218,7 +218,7 @@ pub(super) fn begin(session: &Session, lease_until: DateTime<Utc>) -> Query {
         session.username,
         session.title,
         session.status,
-        session.lines,
+        session.line_count,
         session.created_at,
         session.updated_at,
         session.ended_at,

@@ -19,7 +19,8 @@ const LAST_LINE_CANDIDATES: u32 = 3;
 /// Each room's last line takes a query of its own, so only rooms among the first this many talks of a list get one.
 const ROOMS_WITH_LAST_LINE: usize = 50;
 const LAST_LINE_CHARS_MAX: usize = 1_000;
-/// A list of talks has all rooms and then all chats, in descending order of their cursors. This cursor lies between them.
+/// A list of talks has all rooms and then all chats, in descending order of their cursors. This cursor lies between
+/// them.
 const BEFORE_CHATS: Cursor = Cursor {
     major: 0,
     minor: i64::MAX,
@@ -74,7 +75,7 @@ impl TalkReader for dyn Database {
 
         let filter = SessionFilter {
             owner: person,
-            with: world_and_character,
+            character: world_and_character,
         };
         // A cursor that still points into the rooms starts the chats from their beginning.
         let after = after.map(|after| after.min(BEFORE_CHATS));
@@ -137,7 +138,7 @@ impl TalkReader for dyn Database {
                     .map(|(_, line)| TalkLine::of_chat(line, talk.owner))
                     .collect(),
                 (TalkKind::Room, Some(seat)) if index < ROOMS_WITH_LAST_LINE => {
-                    self.room_lines(TalkLineFilter::latest_of(
+                    self.room_lines(TalkLineFilter::latest_heard_by(
                         talk.id,
                         seat,
                         LAST_LINE_CANDIDATES,

@@ -20,7 +20,7 @@ const COLUMNS: &str =
     participants, topic, exchanges, carried, created_at, ended_at, details, read_at";
 
 decode_fields! {
-    ConversationParticipant: companion, character, name, opinion, before, after;
+    ConversationParticipant: companion, character, name, opinion, mood_before, mood_after;
 }
 
 /// Decodes a record without its participants and lines, which `add_participants_and_lines` adds.

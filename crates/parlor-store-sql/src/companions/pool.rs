@@ -32,8 +32,8 @@ statements! {
         ON CONFLICT (world) DO UPDATE SET asked_at = $2, refreshed_at = $2, error = NULL";
     FAILED = "INSERT INTO topic_sources (world, asked_at, error) VALUES ($1, $2, $3)
         ON CONFLICT (world) DO UPDATE SET asked_at = $2, error = $3";
-    /// Replaces the topics that come from the world's file, which are marked `own` and never expire. $2 is a JSON object
-    /// with those topics, keyed by their texts.
+    /// Replaces the topics that come from the world's file, which are marked `own` and never expire. $2 is a JSON
+    /// object with those topics, keyed by their texts.
     PUBLISH = "WITH gone AS (DELETE FROM topic_pool WHERE world = $1 AND own AND NOT $2 ? body)
         INSERT INTO topic_pool AS t (world, body, topic, added_at, expires_at, own)
         SELECT $1, key, value, $3, 'infinity'::timestamptz, true FROM jsonb_each($2) ORDER BY key

@@ -22,8 +22,8 @@ statements! {
     COUNTS = "SELECT made_by, sum(moves)::bigint FROM (
         SELECT made_by, count(*) AS moves FROM moves WHERE run = $1 GROUP BY made_by
         UNION ALL SELECT made_by, moves FROM removed_moves WHERE run = $1) AS counted GROUP BY made_by ORDER BY made_by";
-    /// Reads by primary key, so in name order. The caller groups them: numbering people within each place in SQL takes ten
-    /// times as long.
+    /// Reads by primary key, so in name order. The caller groups them: numbering people within each place in SQL takes
+    /// ten times as long.
     CROWDS = WHEREABOUTS, "WHERE world =", WORLD,
         "AND run = (SELECT id FROM journey_runs WHERE world =", WORLD, LATEST, ") ORDER BY character";
     WHERE_IS = WHEREABOUTS, "WHERE character = $2 AND world =", WORLD,

@@ -137,7 +137,7 @@ impl UsageStore for dyn Database {
         // Entries with the same key are summed up first, because one statement can't update a row twice.
         let mut sums = BTreeMap::<_, u64>::new();
         for UsageEntry {
-            of: budget_day,
+            budget_day,
             model,
             usage,
         } in entries

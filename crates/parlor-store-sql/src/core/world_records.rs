@@ -46,8 +46,8 @@ statements! {
         UNION ALL SELECT character, owner, 0 FROM notebook_marks WHERE world = $1
         UNION ALL SELECT character, owner, 0 FROM companions
             WHERE world = {$1|(SELECT id FROM worlds WHERE name = $1)}) AS things GROUP BY slug";
-    /// Counts the players who know a fact. $2 is a `LIKE` pattern for the fact's id. The conditions with `telling` repeat
-    /// those of the partial indexes, so that the indexes can be used.
+    /// Counts the players who know a fact. $2 is a `LIKE` pattern for the fact's id. The conditions with `telling`
+    /// repeat those of the partial indexes, so that the indexes can be used.
     KNOWING = r#"SELECT count(*) FROM (
         SELECT s.owner FROM session_lines l {|INDEXED BY session_lines_of_cases} CROSS JOIN sessions s
             WHERE {l.session_id = s.id|l.session = s.seq} AND s.world = $1 AND l.changes ->> 'plot' LIKE $2

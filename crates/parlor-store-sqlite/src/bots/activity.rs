@@ -15,8 +15,8 @@ use parlor_ports::directory::BotActivity;
 /// The participants of the active conversations (status 0). Feeds (kind 4) are left out, since they keep nobody busy.
 const BUSY: &str = "SELECT participants FROM conversations
      WHERE world = (SELECT id FROM worlds WHERE name = ?1) AND status = 0 AND kind <> 4";
-/// The active conversations, except feeds, in which nothing was said from ?2 on. The latest message of a conversation is
-/// the one with the greatest `seq`.
+/// The active conversations, except feeds, in which nothing was said from ?2 on. The latest message of a conversation
+/// is the one with the greatest `seq`.
 const SILENT: &str = "SELECT c.id FROM conversations c
      WHERE c.world = (SELECT id FROM worlds WHERE name = ?1) AND c.status = 0 AND c.kind <> 4
        AND c.created_at < ?2

@@ -11,7 +11,7 @@ use crate::store::SqliteStore;
 use crate::writer::Tx;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use parlor_model::steps::feed::{NewPost, Post, PostKind, feed_of};
+use parlor_model::steps::feed::{NewPost, Post, PostKind, feed_id};
 use parlor_model::{MessageId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::feeds::{
@@ -76,7 +76,7 @@ pub(crate) fn posts_query(filter: &PostFilter) -> String {
         PostFilter::All => {
             "p.world = (SELECT id FROM worlds WHERE name = ?1) AND p.seq < ?2 AND ?4 IS NULL"
         }
-        PostFilter::Of(_) => {
+        PostFilter::ByAuthor(_) => {
             "p.world = (SELECT id FROM worlds WHERE name = ?1) AND p.author = ?4 AND p.seq < ?2"
         }
         PostFilter::RepliesTo(_) => {
@@ -134,7 +134,9 @@ impl Feeds for SqliteStore {
         let sql = posts_query(filter);
         let filter_argument: Value = match filter {
             PostFilter::All => Value::Null,
-            PostFilter::Of(name) | PostFilter::FollowedBy(name) => name.as_str().to_owned().into(),
+            PostFilter::ByAuthor(name) | PostFilter::FollowedBy(name) => {
+                name.as_str().to_owned().into()
+            }
             PostFilter::RepliesTo(id) => id.0.as_bytes().to_vec().into(),
         };
         let before = after.map_or(i64::MAX, |cursor| cursor.major);
@@ -191,7 +193,7 @@ impl Feeds for SqliteStore {
             move |conn| {
                 conn.row(
                     STANDING,
-                    params![world, name, feed_of(&world, &name)],
+                    params![world, name, feed_id(&world, &name)],
                     decode,
                 )
             }
@@ -222,7 +224,7 @@ fn store_post(tx: &mut Tx<'_>, post: &NewPost) -> Result<PostResult> {
 
     let world = tx.world(post.feed.world.as_str())?;
     let at = post.message.created_at;
-    let values = params![feed, id, world, post.author, post.kind, post.about, at];
+    let values = params![feed, id, world, post.author, post.kind, post.target, at];
     tx.run(INSERT, values)?;
 
     let count_statement = match post.kind {
@@ -230,7 +232,7 @@ fn store_post(tx: &mut Tx<'_>, post: &NewPost) -> Result<PostResult> {
         PostKind::Reply => COUNT_REPLY,
         PostKind::Repost => COUNT_REPOST,
     };
-    tx.run(count_statement, params![post.about])?;
+    tx.run(count_statement, params![post.target])?;
     Ok(PostResult::Posted)
 }
 
@@ -241,7 +243,7 @@ fn read_post(row: &Row<'_>) -> rusqlite::Result<Post> {
         message: codec::message_with_context(row)?.into(),
         author: codec::slug(row, at)?,
         kind: codec::variant(row, at + 1)?,
-        about: codec::optional_uuid(row, at + 2)?.map(MessageId),
+        target: codec::optional_uuid(row, at + 2)?.map(MessageId),
         likes: row.get(at + 3)?,
         replies: row.get(at + 4)?,
         reposts: row.get(at + 5)?,

@@ -85,7 +85,7 @@ fn write_batches(
                 return Ok(None);
             }
         }
-        conn.run(DONE, params![run.id, batch.number, to_json(&batch.tally)])?;
+        conn.run(DONE, params![run.id, batch.number, to_json(&batch.totals)])?;
     }
     Ok(Some(pending.iter().map(|batch| batch.number).collect()))
 }
@@ -228,8 +228,8 @@ impl<'a> BulkStatements<'a> {
                 participant.character,
                 participant.name,
                 participant.opinion,
-                participant.before,
-                participant.after,
+                participant.mood_before,
+                participant.mood_after,
             ])?;
         }
 

@@ -212,7 +212,11 @@ fn begin(tx: &mut Tx<'_>, run: &NewCompanionRun) -> Result<GenerationRun> {
     let conn = tx.conn;
     let mut existing_id = conn.row(DUE, params![world, run.due_at], decode)?;
     if existing_id.is_none() && run.unless_running {
-        existing_id = conn.row(RUNNING, params![world, people_max(run), run.only], decode)?;
+        existing_id = conn.row(
+            RUNNING,
+            params![world, people_max(run), run.only_account],
+            decode,
+        )?;
     }
     if let Some(id) = existing_id {
         return require_run(conn, id);
@@ -251,14 +255,14 @@ fn create_batches(conn: &Connection, world: i64, id: Uuid, run: &NewCompanionRun
     // The first and the last owner of the batch that is being filled.
     let mut bounds: Option<(Uuid, Uuid)> = None;
 
-    let mut rows = people.query(params![world, people_max(run), run.only])?;
+    let mut rows = people.query(params![world, people_max(run), run.only_account])?;
     while let Some(row) = rows.next()? {
         let owner = codec::uuid(row, 0)?;
         let first_owner = bounds.map_or(owner, |(first, _)| first);
         bounds = Some((first_owner, owner));
         batch_size += 1;
         planned += 1;
-        if batch_size == run.batch.max(1)
+        if batch_size == run.batch_size.max(1)
             && let Some((first, last)) = bounds.take()
         {
             insert_batch.execute(params![id, batch_number, first, last])?;
@@ -339,7 +343,7 @@ fn read_run(row: &Row<'_>) -> rusqlite::Result<GenerationRun> {
         percent: row.get(7)?,
         planned: row.get::<_, i64>(8)?.unsigned_abs(),
         status: codec::parsed(row, 9)?,
-        tally: RunTotals::default(),
+        totals: RunTotals::default(),
     })
 }
 
@@ -349,11 +353,11 @@ fn with_totals(conn: &Connection, mut run: GenerationRun) -> Result<GenerationRu
     let mut rows = tallies.query(params![run.id])?;
     while let Some(row) = rows.next()? {
         let tries = row.get::<_, i64>(1)?.unsigned_abs();
-        run.tally.errors += tries.saturating_sub(1);
+        run.totals.errors += tries.saturating_sub(1);
         let is_finished = !matches!(row.get_ref(0)?, rusqlite::types::ValueRef::Null);
         if is_finished {
             let batch_totals: RunTotals = codec::json(row, 0)?;
-            run.tally.add(&batch_totals);
+            run.totals.add(&batch_totals);
         }
     }
     Ok(run)

@@ -18,7 +18,7 @@ use chrono::{DateTime, Utc};
 use parlor_model::{Conversation, ConversationId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::server::ServerWarning;
-use parlor_ports::store::{KEY_LIFE, StoreAdmin, StoreIdentity};
+use parlor_ports::store::{IDEMPOTENCY_KEY_LIFETIME, StoreAdmin, StoreIdentity};
 use parlor_ports::store_size::StoreSize;
 use std::time::Duration;
 
@@ -56,7 +56,7 @@ impl StoreAdmin for SqliteStore {
             let id = conn.one_row("SELECT id FROM identity", [], decode)?;
             Ok(StoreIdentity {
                 id,
-                passing: is_in_memory,
+                is_ephemeral: is_in_memory,
             })
         })
         .await
@@ -161,7 +161,7 @@ impl StoreAdmin for SqliteStore {
         self.write("remember a key", move |tx| {
             tx.run(
                 "DELETE FROM idempotency_keys WHERE at < ?1",
-                params![now - KEY_LIFE],
+                params![now - IDEMPOTENCY_KEY_LIFETIME],
             )?;
             tx.run(
                 "INSERT INTO idempotency_keys (key, digest, at) VALUES (?1, ?2, ?3)

@@ -42,14 +42,14 @@ pub(crate) struct EncodedMove {
 impl EncodedMove {
     pub(crate) fn encode(new: &NewMove) -> Self {
         Self {
-            json: to_json(&new.made),
+            json: to_json(&new.journey),
             new: new.clone(),
         }
     }
 }
 
-/// Checks the guard of a step of travel: `run` is the world's current run, the move `arrives` is in transit in it, none of
-/// the new moves exists yet, every departing character is at the place, and each destination has space.
+/// Checks the guard of a step of travel: `run` is the world's current run, the move `arrives` is in transit in it, none
+/// of the new moves exists yet, every departing character is at the place, and each destination has space.
 pub(crate) fn travel_guard_holds(
     conn: &Connection,
     world: i64,
@@ -70,13 +70,13 @@ pub(crate) fn travel_guard_holds(
 
     let mut is_there = conn.prepare_cached(IS_THERE)?;
     for (index, EncodedMove { new, .. }) in moves.iter().enumerate() {
-        if move_exists(conn, &new.made.id)? {
+        if move_exists(conn, &new.journey.id)? {
             return Ok(false);
         }
         if !has_space(conn, (world, run), new, &moves[..index])? {
             return Ok(false);
         }
-        let from = new.made.from.as_ref().map(|from| &from.slug);
+        let from = new.journey.from.as_ref().map(|from| &from.slug);
         for traveller in &new.travellers {
             if !is_there.exists(params![world, traveller.slug, run, from, arrives])? {
                 return Ok(false);
@@ -101,11 +101,11 @@ fn has_space(
     let Some(capacity) = new.capacity else {
         return Ok(true);
     };
-    let destination = &new.made.to.slug;
+    let destination = &new.journey.to.slug;
     let occupants: u32 = conn.one_row(CROWD, params![world, destination, run], first)?;
     let also_coming: usize = earlier_moves
         .iter()
-        .filter(|other| other.new.made.to.slug == *destination)
+        .filter(|other| other.new.journey.to.slug == *destination)
         .map(|other| other.new.travellers.len())
         .sum();
     let vacancies = usize::try_from(capacity.saturating_sub(occupants)).unwrap_or(usize::MAX);
@@ -136,7 +136,7 @@ pub(crate) fn write(
 }
 
 fn write_departure(tx: &mut Tx<'_>, world: i64, run: RunId, departure: &EncodedMove) -> Result<()> {
-    let made = &departure.new.made;
+    let made = &departure.new.journey;
     let seq = insert_move(tx, world, made, &departure.json)?;
     let at = made.sent_at;
     for traveller in &departure.new.travellers {

@@ -112,7 +112,7 @@ fn read_message_change(row: &Row<'_>) -> rusqlite::Result<Change> {
     Ok(Change {
         cursor: cursor(row.get(codec::MESSAGE_SEQ)?),
         world: codec::slug(row, MESSAGE_COLUMNS + CONTEXT_COLUMNS)?,
-        what: Happening::Message(codec::message_with_context(row)?),
+        happening: Happening::Message(codec::message_with_context(row)?),
     })
 }
 
@@ -155,6 +155,6 @@ fn read_happening_change(row: &Row<'_>) -> rusqlite::Result<Change> {
     Ok(Change {
         cursor: cursor(row.get(SEQ)?),
         world,
-        what,
+        happening: what,
     })
 }

@@ -83,7 +83,7 @@ impl EncodedStep {
 
         Ok(Self {
             guard: effects.guard.clone(),
-            follows: effects.follows,
+            follows: effects.depends_on_previous,
             opened,
             messages,
             moves: effects.moves.iter().map(EncodedMove::encode).collect(),
@@ -179,7 +179,7 @@ impl WriteResult {
             );
             Some(CommittedMessage {
                 conversation: opened.find(|conversation| conversation.id == id),
-                message: encoded.message.numbered(line.order),
+                message: encoded.message.with_order(line.order),
                 audience: Arc::clone(&encoded.audience_names),
                 position,
                 ends: closes_conversation,
@@ -379,7 +379,7 @@ fn check_guard(
 
         Guard::Aside {
             conversation: id,
-            late,
+            allows_closed: late,
         } => {
             // A late aside may also go into a conversation that has closed.
             let state = statements.find(id)?;

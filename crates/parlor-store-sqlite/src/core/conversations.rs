@@ -88,7 +88,7 @@ pub(crate) fn conversations_query(
     if let Some(status) = filter.status {
         conditions.push_str(&format!(" AND c.status = {}", status.code()));
     }
-    if let Some(worlds) = &filter.among {
+    if let Some(worlds) = &filter.worlds {
         // The `+` keeps the scan in list order: nearly every conversation is in one of these worlds.
         values.push(codec::to_json(worlds).into());
         conditions.push_str(&format!(
@@ -105,7 +105,8 @@ pub(crate) fn conversations_query(
         return (sql, values);
     };
 
-    // Names are stored one per line, so a name with a line feed could match two neighbours. A lone line feed matches nobody.
+    // Names are stored one per line, so a name with a line feed could match two neighbours. A lone line feed matches
+    // nobody.
     let name = if name.contains('\n') { "\n" } else { name };
     values.push(name.to_owned().into());
     (participant_query(&conditions, values.len()), values)

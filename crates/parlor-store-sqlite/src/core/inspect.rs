@@ -34,7 +34,8 @@ pub(crate) const IN_CONVERSATION: &str = crate::core::conversations::SEQ_OF_MESS
 /// The next line after a position in a conversation.
 pub(crate) const NEXT: &str = "SELECT created_at, legs FROM messages
      WHERE conversation = ?1 AND seq > ?2 AND kind = 0 ORDER BY seq LIMIT 1";
-/// This and the next count a world's conversations up to ?2. They use an index, and then subtract the few feeds (kind 4).
+/// This and the next count a world's conversations up to ?2. They use an index, and then subtract the few feeds (kind
+/// 4).
 pub(crate) const COUNT_ACTIVE: &str = "WITH
      here AS (SELECT id FROM worlds WHERE name = ?1),
      feeds AS (SELECT count(*) AS n FROM conversations

@@ -25,7 +25,8 @@ const INSERT_LETTER: &str = "INSERT OR REPLACE INTO dead_letters (world, id, inb
      headers, body, event, row_inbox, conversation, recipient, sent_at, traceparent, kind, data) \
      VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15)";
 
-/// Deletes a row only if it is taken. A row that was put back (parked) meanwhile must survive when its sender clears it.
+/// Deletes a row only if it is taken. A row that was put back (parked) meanwhile must survive when its sender clears
+/// it.
 pub(crate) const CLEAR: &str = "DELETE FROM outbox WHERE id = ?1 AND taken_at IS NOT NULL";
 
 /// Selects the letters of world ?1 whose id is in the JSON list ?2, or all if the list is empty.
@@ -40,7 +41,7 @@ pub(crate) struct EncodedRow {
 
 impl EncodedRow {
     pub(crate) fn encode(row: &OutboxRow) -> Self {
-        let data = String::from_utf8(row.envelope.record()).expect("JSON is UTF-8");
+        let data = String::from_utf8(row.envelope.full_data()).expect("JSON is UTF-8");
         let row = row.clone();
         Self { row, data }
     }
@@ -75,7 +76,7 @@ fn read_row(row: &Row<'_>) -> rusqlite::Result<(i64, OutboxRow)> {
         conversation: conversation.into(),
         recipient: codec::slug(row, 6)?,
         time: codec::time(row, 7)?,
-        traceparent: traceparent.unwrap_or_else(|| SpanContext::made(conversation, id)),
+        traceparent: traceparent.unwrap_or_else(|| SpanContext::of_event(conversation, id)),
         body: codec::body(row, 9, 10)?,
     };
     let outbox_row = OutboxRow {
@@ -181,7 +182,8 @@ impl OutboxStore for SqliteStore {
     }
 }
 
-/// Marks up to `limit` rows as taken and returns them, earliest due first: parked rows that are due, and abandoned ones.
+/// Marks up to `limit` rows as taken and returns them, earliest due first: parked rows that are due, and abandoned
+/// ones.
 fn take_due_rows(
     conn: &Connection,
     worlds: &[Slug],

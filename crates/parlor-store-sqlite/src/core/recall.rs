@@ -96,7 +96,7 @@ pub(crate) fn remind(conn: &Connection, reminder: &Reminder) -> Result<Vec<Messa
         return Ok(Vec::new());
     }
     let query_words = distinctive_words(words::line_counts(conn, world, &reminder.words)?, volume);
-    let marks = reminder.marks();
+    let marks = reminder.index_marks();
     let mut candidates = Vec::new();
     for QueryWord { word, lines } in &query_words {
         let mut groups = vec![vec![word.as_str()]];
@@ -110,7 +110,7 @@ pub(crate) fn remind(conn: &Connection, reminder: &Reminder) -> Result<Vec<Messa
         candidates.extend(hits.into_iter().map(|hit| (hit.message, hit.audience)));
     }
     let scale = Scale::new(&query_words, volume, reminder.at);
-    Ok(reminder.best(&scale, candidates))
+    Ok(reminder.select_best(&scale, candidates))
 }
 
 /// The half-open range of the log to search for a word that occurs in `lines` lines. It ends at `before` at the latest.
@@ -122,7 +122,8 @@ fn search_range(conn: &Connection, lines: u64, before: i64) -> Result<(i64, i64)
         return Ok((0, end));
     }
 
-    // Below the base of the store's latest move to another database, positions have wide gaps, so messages must be counted.
+    // Below the base of the store's latest move to another database, positions have wide gaps, so messages must be
+    // counted.
     let store_moves: i64 = conn.one_row("SELECT store_moves FROM identity", [], first)?;
     let from = end.saturating_sub(COMMON_WORD_RANGE).max(0);
     if from >= store_moves * POSITIONS_PER_MOVE {

@@ -151,7 +151,7 @@ fn scene_from_database(
     let Some((seq, conversation, paused, pace)) = found.optional()? else {
         return Ok(None);
     };
-    if conversation.lines() == 0 && request.message.is_none() {
+    if conversation.line_count() == 0 && request.message.is_none() {
         // This lets the cache keep the conversation's messages from the first one on.
         recent.begin(&conversation);
     }

@@ -165,9 +165,10 @@ impl EraseTask {
         let erasure = self.erase().unwrap_or_else(|error| {
             // The tables may not be there yet.
             tracing::debug!(%error, "sqlite: nothing is erased yet");
-            match self.is_requested {
-                true => Erasure::Blocked,
-                false => Erasure::Done,
+            if self.is_requested {
+                Erasure::Blocked
+            } else {
+                Erasure::Done
             }
         });
         if matches!(erasure, Erasure::Done) {
@@ -219,9 +220,10 @@ impl EraseTask {
         let has_covered_all = self.file_rewritten_for == latest;
         self.log_emptied_for = 0;
         self.file_rewritten_for = 0;
-        Ok(match has_covered_all {
-            true => Erasure::Done,
-            false => Erasure::Resting(RETRY_DELAY),
+        Ok(if has_covered_all {
+            Erasure::Done
+        } else {
+            Erasure::Resting(RETRY_DELAY)
         })
     }
 

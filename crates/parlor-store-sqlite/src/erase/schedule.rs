@@ -20,9 +20,10 @@ pub(super) enum Rewrite {
 
 /// Whether a file of this size is rewritten, if its oldest deletion has waited this long.
 pub(super) fn rewrite(bytes: u64, waited: Duration) -> Rewrite {
-    match bytes <= PROMPT_BYTES_MAX || waited >= COLLECTED_FOR {
-        true => Rewrite::Due,
-        false => Rewrite::Later,
+    if bytes <= PROMPT_BYTES_MAX || waited >= COLLECTED_FOR {
+        Rewrite::Due
+    } else {
+        Rewrite::Later
     }
 }
 

@@ -261,15 +261,15 @@ fn record_change(
     keys: &[ItemKey],
     change: HistoryChange,
 ) -> Result<()> {
-    for (month, count) in Month::counts(keys.iter().map(|key| key.at)) {
+    for (month, count) in Month::count_by_month(keys.iter().map(|key| key.at)) {
         conn.run(
             COUNT_MONTH,
             params![
                 world,
                 kind.as_str(),
                 month.to_string(),
-                count * change.removed(),
-                count * change.archived()
+                count * change.removed_delta(),
+                count * change.archived_delta()
             ],
         )?;
     }
@@ -281,13 +281,13 @@ fn record_change(
     let forget = format!("DELETE FROM archived_ids WHERE id = {id}");
     for key in keys {
         if kind == HistoryKind::Moves {
-            conn.run(COUNT_MOVE, [key.seq, change.removed()])?;
-        } else if kind.is_asked_by_id() && change == HistoryChange::Archived {
+            conn.run(COUNT_MOVE, [key.seq, change.removed_delta()])?;
+        } else if kind.is_requested_by_id() && change == HistoryChange::Archived {
             conn.run(
                 &remember,
                 params![key.seq, world, Month::of(key.at).to_string()],
             )?;
-        } else if kind.is_asked_by_id() {
+        } else if kind.is_requested_by_id() {
             conn.run(&forget, [key.seq])?;
         }
     }

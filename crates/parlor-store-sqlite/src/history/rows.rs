@@ -7,7 +7,7 @@ use crate::fault::{Fault, Result};
 use crate::parameter::params;
 use crate::statements::Statements;
 use parlor_model::Slug;
-use parlor_model::steps::feed::feed_of;
+use parlor_model::steps::feed::feed_id;
 use rusqlite::types::{Value as Stored, ValueRef};
 use rusqlite::{Connection, Row, params_from_iter};
 use serde_json::{Map, Value};
@@ -118,7 +118,7 @@ fn relink(
             .get("author")
             .and_then(Value::as_str)
             .and_then(|name| Slug::new(name).ok());
-        let feed = feed_of(world, &author.ok_or_else(misfit)?);
+        let feed = feed_id(world, &author.ok_or_else(misfit)?);
         let find = "SELECT seq FROM conversations WHERE id = ?1";
         let feed = conn.row(find, params![feed], first)?.ok_or_else(misfit)?;
         set_column("messages", "conversation", feed);

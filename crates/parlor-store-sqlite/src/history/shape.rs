@@ -4,8 +4,8 @@ use parlor_ports::archive::HistoryKind;
 
 /// Describes one kind of item of history in SQL.
 pub(super) struct ItemShape {
-    /// Selects `at` and `seq` of the items of the world ?1 that were over before ?2, from the time ?3 on. Only the first ?5
-    /// after the item (?3, ?4) are needed.
+    /// Selects `at` and `seq` of the items of the world ?1 that were over before ?2, from the time ?3 on. Only the
+    /// first ?5 after the item (?3, ?4) are needed.
     pub(super) old: &'static str,
     /// Each table with the condition for the rows of the item ?1. The item's main table comes first.
     pub(super) parts: &'static [(&'static str, &'static str)],

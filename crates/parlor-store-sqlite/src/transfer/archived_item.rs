@@ -6,7 +6,7 @@
 use super::{POSITIONS_PER_MOVE, copy_text, functions};
 use crate::writer::FIRST_BULK;
 use parlor_model::Slug;
-use parlor_model::steps::feed::feed_of;
+use parlor_model::steps::feed::feed_id;
 use parlor_ports::archive::{HistoryItem, HistoryKind};
 use parlor_ports::{PortError, PortResult};
 use serde_json::{Map, Value, json};
@@ -168,8 +168,8 @@ pub fn item_for_postgres(
             set_all(&mut rows, table, "world", &json!(world));
         }
         for message in rows.get_mut("messages").into_iter().flatten() {
-            // A message from a run of companions is not in the log of changes. SQLite marks that by a `seq` from `FIRST_BULK` up,
-            // and PostgreSQL by leaving `xact` null.
+            // A message from a run of companions is not in the log of changes. SQLite marks that by a `seq` from
+            // `FIRST_BULK` up, and PostgreSQL by leaving `xact` null.
             let seq = message["seq"].as_i64()?;
             if seq >= FIRST_BULK {
                 message["seq"] = json!(seq - FIRST_BULK + POSITIONS_PER_MOVE / 2);
@@ -200,7 +200,8 @@ pub fn item_for_sqlite(kind: HistoryKind, item: &HistoryItem) -> PortResult<Hist
         })?;
         let messages = rows.get_mut("messages").into_iter().flatten();
         for (message, original) in messages.zip(archived.get("messages").into_iter().flatten()) {
-            // A message without `xact` is not in the log of changes, which SQLite marks by a `seq` from `FIRST_BULK` up.
+            // A message without `xact` is not in the log of changes, which SQLite marks by a `seq` from `FIRST_BULK`
+            // up.
             if original.get("xact").is_none_or(Value::is_null) {
                 message["seq"] = json!(FIRST_BULK.checked_add(message["seq"].as_i64()?)?);
             }
@@ -325,7 +326,7 @@ fn link_conversation(rows: &mut ItemRows) -> Option<()> {
 
 fn link_post(world: &Slug, rows: &mut ItemRows) -> Option<()> {
     let author = main_row(rows, HistoryKind::Posts)?["author"].as_str()?;
-    let feed = json!(feed_of(world, &Slug::new(author).ok()?));
+    let feed = json!(feed_id(world, &Slug::new(author).ok()?));
     let message = rows.get("messages")?.first()?.clone();
 
     set_all(rows, "posts", "feed", &feed);

@@ -110,11 +110,11 @@ fn check_version(conn: &Connection, expected_version: i64) -> Result<()> {
         Ok(version) if version == expected_version => return Ok(()),
         Ok(version) if version > expected_version => format!(
             "it was made by a newer parlor ({}): use that one",
-            data_format::too_new()
+            data_format::too_new_message()
         ),
         Ok(_) => format!(
             "it was made by an older parlor ({}): restore it into PostgreSQL, which brings it up to date, and back up again",
-            data_format::too_old()
+            data_format::too_old_message()
         ),
         Err(_) => "it holds no tables of Parlor's".to_owned(),
     };

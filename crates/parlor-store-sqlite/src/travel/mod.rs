@@ -14,7 +14,7 @@ use crate::statements::Statements;
 use crate::store::SqliteStore;
 use crate::writer::Tx;
 use async_trait::async_trait;
-use parlor_model::conversations::travel::{HERE_MAX, Occupant, PlaceRecord};
+use parlor_model::conversations::travel::{OCCUPANTS_MAX, Occupant, PlaceRecord};
 use parlor_model::{EventId, Move, MoveState, NewTravelRun, OutboxRow, RunId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::travel::{PastRequest, PlaceRequest, TravelStore};
@@ -131,7 +131,7 @@ fn read_place(conn: &Connection, request: &PlaceRequest) -> Result<PlaceRecord> 
         )?;
         record.arrival = arriving_move.as_ref().map(|made| made.state);
         // The group has been relieved if it went on from elsewhere while this move was still in transit.
-        record.relieved =
+        record.group_has_moved_on =
             record.arrival == Some(MoveState::Sent) && move_exists(conn, &Move::onward_id(*id))?;
         let in_transit = arriving_move.filter(|made| made.state == MoveState::Sent);
         let mut arriving = conn.prepare_cached(ARRIVING)?;
@@ -143,21 +143,21 @@ fn read_place(conn: &Connection, request: &PlaceRequest) -> Result<PlaceRecord> 
                     ..read_occupant(row)?
                 })
             });
-            record.here.extend(occupant.optional()?);
+            record.occupants.extend(occupant.optional()?);
         }
     }
 
-    let values = params![world, request.place, run, HERE_MAX];
+    let values = params![world, request.place, run, OCCUPANTS_MAX];
     let present = conn.rows(HERE, values, read_occupant)?;
-    record.here.extend(present);
+    record.occupants.extend(present);
     record
-        .here
+        .occupants
         .sort_by(|a, b| (a.since, &a.slug).cmp(&(b.since, &b.slug)));
 
     let mut crowd = conn.prepare_cached(CROWD)?;
     for place in &request.crowds {
         let values = params![world, place, run];
-        record.crowds.push(crowd.query_row(values, first)?);
+        record.crowd_sizes.push(crowd.query_row(values, first)?);
     }
     Ok(record)
 }

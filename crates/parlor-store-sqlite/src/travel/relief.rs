@@ -35,7 +35,7 @@ pub(super) fn waiting(
     in_transit.sort_by_key(|made| (made.sent_at, made.id));
     in_transit.dedup_by_key(|made| made.id);
     let mut groups = Vec::with_capacity(in_transit.len());
-    for made in in_transit.into_iter().filter(Move::leads_on) {
+    for made in in_transit.into_iter().filter(Move::group_continues) {
         if !move_exists(conn, &Move::onward_id(made.id))? {
             groups.push(made);
         }

@@ -89,7 +89,7 @@ impl ModelSpending {
 
     pub(super) fn priced(self, price: Option<TokenPrice>) -> Self {
         // Prices are for a million tokens.
-        let cost = TokenPrice::charged(price, self.tokens).unwrap_or(0.0) / 1e6;
+        let cost = TokenPrice::charged_micros(price, self.tokens).unwrap_or(0.0) / 1e6;
         Self { cost, ..self }
     }
 }
@@ -106,8 +106,8 @@ impl AddAssign for ModelSpending {
 impl SubAssign for ModelSpending {
     fn sub_assign(&mut self, less: Self) {
         self.calls -= less.calls;
-        self.tokens.read -= less.tokens.read;
-        self.tokens.written -= less.tokens.written;
+        self.tokens.input -= less.tokens.input;
+        self.tokens.output -= less.tokens.output;
         self.cost -= less.cost;
     }
 }

@@ -74,7 +74,7 @@ impl ChosenModel {
     ) -> ModelSpending {
         let written = u64::from(prompt.tokens_out_max) + u64::from(reasoning_tokens);
         let tokens = TokenCount::new(prompt.tokens_in(), written);
-        ModelSpending::of_call(tokens).priced(self.price.as_ref().map(TokenPrice::at_most))
+        ModelSpending::of_call(tokens).priced(self.price.as_ref().map(TokenPrice::worst_case))
     }
 }
 
@@ -257,7 +257,7 @@ fn client(
     spec: &ModelSpec,
 ) -> Result<Arc<dyn Model>, String> {
     if let Some(Err(ModelRefusal::Endpoint(address))) =
-        model_in_file.map(|name| clients.named(name))
+        model_in_file.map(|name| clients.parse_allowed(name))
     {
         return Err(format!(
             "an experiment's file may not name the address {address}: give the model by --llm, or list the address in the setting llm_endpoints if you trust the file"

@@ -434,8 +434,8 @@ impl ReplyJournal {
             system: prompt.system.as_str().into(),
             prompt: prompt.user.as_str().into(),
             reply: reply.into(),
-            tokens_in: spending.tokens.read,
-            tokens_out: spending.tokens.written,
+            tokens_in: spending.tokens.input,
+            tokens_out: spending.tokens.output,
             tokens_cached: spending.tokens.cached,
             tokens_cache_written: spending.tokens.cache_written,
             tokens_reasoning: spending.tokens.reasoning,
@@ -462,8 +462,8 @@ impl ReplyJournal {
         };
         let stored = StoredTry {
             no_reply_from: model.to_owned(),
-            tokens_in: tokens.read,
-            tokens_out: tokens.written,
+            tokens_in: tokens.input,
+            tokens_out: tokens.output,
             next_reasoning_budget: next_reasoning_budget.map(|budget| budget.tokens),
         };
         own.write_line((serde_json::to_string(&stored)? + "\n").as_bytes())?;

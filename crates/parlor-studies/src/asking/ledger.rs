@@ -6,8 +6,8 @@ use super::prompt::CrowdPrompt;
 use parlor_experiments::report::ConditionModelUse;
 use std::collections::{HashMap, HashSet};
 
-/// The stored replies, the calls in flight and the spending. They are under one lock, so that nothing is asked twice and
-/// the caps hold.
+/// The stored replies, the calls in flight and the spending. They are under one lock, so that nothing is asked twice
+/// and the caps hold.
 #[derive(Default)]
 pub(super) struct CallLedger {
     pub(super) journal: ReplyJournal,
@@ -68,9 +68,9 @@ impl CallLedger {
 
     /// Decides whether a call may be made now, and if so reserves its cost.
     ///
-    /// A call runs beside others only if the caps cover the most that it may cost. Alone, it runs if they cover what it is
-    /// expected to cost, so only the last call can exceed a cap. A condition has one call at a time until the model has
-    /// replied, so that only one is wasted if the model needs a larger reasoning budget or refuses a setting.
+    /// A call runs beside others only if the caps cover the most that it may cost. Alone, it runs if they cover what it
+    /// is expected to cost, so only the last call can exceed a cap. A condition has one call at a time until the model
+    /// has replied, so that only one is wasted if the model needs a larger reasoning budget or refuses a setting.
     pub(super) fn admit(
         &mut self,
         key: ReplyKey,

@@ -35,7 +35,7 @@ use parlor_experiments::questions::{CrowdAnswer, CrowdQuestion};
 use parlor_experiments::report::{ConditionModelUse, efforts_in_words};
 use parlor_llm::call::Patience;
 use parlor_llm::model::ReasoningBudget;
-use parlor_model::text::grouped;
+use parlor_model::text::with_thousands_separators;
 use prompt::CrowdPrompt;
 use serde_json::{Value, json};
 use std::sync::Arc;
@@ -358,8 +358,8 @@ impl AnswerService {
         } = *self.ledger.lock();
         json!({
             "calls": asked.calls,
-            "tokens_in": asked.tokens.read,
-            "tokens_out": asked.tokens.written,
+            "tokens_in": asked.tokens.input,
+            "tokens_out": asked.tokens.output,
             "tokens_reasoning": asked.tokens.reasoning,
             "ran_out": ran_out,
             "cost": self.knows_cost(asked).then_some(asked.cost),
@@ -385,10 +385,13 @@ impl AnswerService {
         }
 
         let [calls, read, written] =
-            [asked.calls, asked.tokens.read, asked.tokens.written].map(grouped);
+            [asked.calls, asked.tokens.input, asked.tokens.output].map(with_thousands_separators);
         line += &format!(": {calls} calls, {read} tokens in, {written} out");
         if asked.tokens.reasoning > 0 {
-            line += &format!(" ({} for reasoning)", grouped(asked.tokens.reasoning));
+            line += &format!(
+                " ({} for reasoning)",
+                with_thousands_separators(asked.tokens.reasoning)
+            );
         }
         if self.knows_cost(asked) {
             line += &format!(", money {:.4}", asked.cost);
@@ -396,12 +399,12 @@ impl AnswerService {
         if ran_out > 0 {
             line += &format!(
                 "; {} more tries ran out of tokens and were not used",
-                grouped(ran_out)
+                with_thousands_separators(ran_out)
             );
         }
         Some(format!(
             "{line}; stored replies were used {} times",
-            grouped(reused)
+            with_thousands_separators(reused)
         ))
     }
 }

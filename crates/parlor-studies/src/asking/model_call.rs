@@ -61,7 +61,8 @@ impl WastedTry {
 }
 
 /// Asks the model. A withheld or empty reply counts as an empty text. So does one that uses up the largest reasoning
-/// budget, unless the call `is_first` under its condition. Then the study stops, because all later calls would cost as much.
+/// budget, unless the call `is_first` under its condition. Then the study stops, because all later calls would cost as
+/// much.
 pub(super) async fn ask_model(
     model: &ChosenModel,
     prompt: &CrowdPrompt,
@@ -145,7 +146,7 @@ fn has_used_up_reasoning_budget(error: &ModelError) -> bool {
         .map(|sent| u64::from(sent.tokens_out_max));
     error.kind == ModelFault::Garbage
         && error.next_reasoning_budget.is_none()
-        && limit.is_some_and(|limit| error.spent.written >= limit)
+        && limit.is_some_and(|limit| error.spent.output >= limit)
 }
 
 fn with_remedy(error: &ModelError, effort: Option<ReasoningEffort>) -> String {

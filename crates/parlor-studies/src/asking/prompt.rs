@@ -9,8 +9,8 @@ use serde_json::{Value, json};
 
 /// The budgets for a post that are tried first, from the largest down. A persona gets five times as many tokens.
 const AMPLE_POST_TOKENS: [usize; 11] = [usize::MAX, 1_600, 800, 400, 120, 80, 60, 48, 38, 30, 24];
-/// The budgets that are tried next. Posts shrink before the persona does, and remembered posts are left out before those
-/// of the timeline shrink further.
+/// The budgets that are tried next. Posts shrink before the persona does, and remembered posts are left out before
+/// those of the timeline shrink further.
 const SCARCE_BUDGETS: [StudyPromptBudget; 7] = [
     budget(18, 120, true),
     budget(12, 120, true),

@@ -25,7 +25,7 @@ impl ArrivedAnswer {
             .content
             .as_ref()
             .ok()
-            .and_then(|answered| request_for(&answered.event()));
+            .and_then(|answered| request_for(&answered.original_event()));
         Self { line, request }
     }
 }

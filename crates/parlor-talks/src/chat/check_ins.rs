@@ -27,7 +27,7 @@ impl ChatParts {
             username: person.username.to_string(),
             title: None,
             status: ConversationStatus::Closed,
-            lines: 0,
+            line_count: 0,
             created_at: now,
             updated_at: now,
             ended_at: Some(now),
@@ -48,7 +48,7 @@ impl ChatParts {
         line: MessageId,
         reason: &str,
     ) -> PortResult<()> {
-        let account_name = person.called();
+        let account_name = person.chosen_name();
         let chat = self.runner.store().session(session).await?;
         let name = chat
             .as_ref()

@@ -146,7 +146,8 @@ impl DispatcherRole {
             .store()
             .session_line(new.session, new.id)
             .await?;
-        let Some(before) = before.filter(|line| task.rewrites() == Some(line.changes.revision))
+        let Some(before) =
+            before.filter(|line| task.rewritten_revision() == Some(line.changes.revision))
         else {
             return Ok(());
         };
@@ -191,7 +192,7 @@ impl DispatcherRole {
             if parts.runner.outbox_is_the_durability() {
                 parts
                     .runner
-                    .sent(delivery.content.as_ref().ok().map(|event| event.id));
+                    .mark_sent(delivery.content.as_ref().ok().map(|event| event.id));
             }
             lane.end([], vec![(delivery, Verdict::Ack)]).await;
         });
@@ -239,7 +240,7 @@ impl DispatcherRole {
 
         // On a bus that is not durable, an event stays in the outbox until it has been handled.
         if runner.outbox_is_the_durability() {
-            runner.sent(handled_events);
+            runner.mark_sent(handled_events);
         }
         // Rewrites are added only now, because the lists above must match the appended lines.
         verdicts.extend(rewritten);
@@ -300,7 +301,7 @@ impl DispatcherRole {
 
 /// The words of a room's turn and their address, if that is what a delivery carries.
 fn room_words(delivery: &Delivery) -> Option<(ConversationId, TurnWords)> {
-    let event = delivery.content.as_ref().ok()?.event();
+    let event = delivery.content.as_ref().ok()?.original_event();
     let EventBody::Answered(answer) = &event.body else {
         return None;
     };
@@ -377,7 +378,7 @@ async fn notify(parts: ChatParts, mut pending: mpsc::Receiver<LinesBySession>) {
 /// Extracts a delivery's line, and its task if it rewrites an existing line. The error is the reason why the delivery
 /// is a dead letter.
 fn line_of(delivery: &Delivery, world: &Slug) -> Result<(NewLine, Option<AnswerTask>), String> {
-    let event = envelope_of(world, delivery)?.event();
+    let event = envelope_of(world, delivery)?.original_event();
     match &event.body {
         EventBody::Answered(answer) => Ok((
             NewLine {
@@ -390,7 +391,10 @@ fn line_of(delivery: &Delivery, world: &Slug) -> Result<(NewLine, Option<AnswerT
                 event: None,
                 marks: answer.marks.clone(),
             },
-            answer.task.clone().filter(|task| task.rewrites().is_some()),
+            answer
+                .task
+                .clone()
+                .filter(|task| task.rewritten_revision().is_some()),
         )),
         _ => Err(format!(
             "it is a '{}', but this inbox only takes answers",

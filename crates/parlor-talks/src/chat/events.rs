@@ -54,7 +54,7 @@ impl AnswerRequest<'_> {
             conversation: self.session,
             recipient: self.me.slug.clone(),
             time: at,
-            traceparent: SpanContext::made(self.session.0, id),
+            traceparent: SpanContext::of_event(self.session.0, id),
             body: EventBody::Wrote(Box::new(event)),
         };
 
@@ -102,7 +102,7 @@ impl ChatParts {
         for holder in holders.iter().flatten() {
             if holder.instance != self.here.instance {
                 // A holder that can't be reached finds the change in the store.
-                let _ = self.courier.hand(holder, vec![push.clone()]).await;
+                let _ = self.courier.deliver(holder, vec![push.clone()]).await;
             }
         }
     }
@@ -132,7 +132,7 @@ impl ChatParts {
         line: MessageId,
         task: Option<&AnswerTask>,
     ) {
-        let Some(revision) = task.and_then(AnswerTask::rewrites) else {
+        let Some(revision) = task.and_then(AnswerTask::rewritten_revision) else {
             return self.notify_status(session, AnswerState::Writing).await;
         };
 

@@ -46,7 +46,7 @@ impl ImportedChat<'_> {
             username: self.owner.username.clone(),
             title: self.setup.title.or_else(|| title_from(&lines)),
             status: ConversationStatus::Closed,
-            lines: lines.last().map_or(0, |line| line.order),
+            line_count: lines.last().map_or(0, |line| line.order),
             created_at,
             updated_at,
             ended_at: Some(updated_at),
@@ -55,7 +55,7 @@ impl ImportedChat<'_> {
         };
 
         let mut chat = Talk::from(&session);
-        chat.name_owner(self.owner.name.as_deref());
+        chat.fill_in_owner_name(self.owner.name.as_deref());
         let is_stored = store.import_session(session, lines).await?;
         if !is_stored {
             return Err(TalkError::NoAccount);

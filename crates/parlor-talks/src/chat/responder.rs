@@ -352,7 +352,7 @@ fn one_of_each_session(
 /// The session of a delivery, or the reason it has none.
 fn session_of(delivery: &Delivery) -> Result<ConversationId, String> {
     match &delivery.content {
-        Ok(envelope) if envelope.body.in_session().is_some() => Ok(envelope.conversation),
+        Ok(envelope) if envelope.body.session_event().is_some() => Ok(envelope.conversation),
         Ok(envelope) => Err(format!(
             "it is a '{}', and people's lines are answered here",
             envelope.kind()

@@ -84,7 +84,7 @@ impl ChatParts {
             return false;
         };
         let push = vec![SessionPush::Turn(address, news)];
-        self.courier.hand(holder, push).await.is_ok()
+        self.courier.deliver(holder, push).await.is_ok()
     }
 
     /// Delivers the result of a turn, retrying through a short outage of the registry.

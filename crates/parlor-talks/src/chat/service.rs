@@ -198,7 +198,7 @@ impl ChatService {
             username: join.visitor.username.clone(),
             title: setup.title,
             status: ConversationStatus::Active,
-            lines: 0,
+            line_count: 0,
             created_at: now,
             updated_at: now,
             ended_at: None,
@@ -246,15 +246,15 @@ impl ChatService {
                 .session_line(id, after)
                 .await?
                 .map_or(0, |line| line.order)
-                .max(session.lines.saturating_sub(MISSED_MAX)),
-            None => session.lines,
+                .max(session.line_count.saturating_sub(MISSED_MAX)),
+            None => session.line_count,
         };
 
         // Always read the latest line, to see whether it is unanswered.
-        let read_from = known_through.min(session.lines.saturating_sub(1));
+        let read_from = known_through.min(session.line_count.saturating_sub(1));
         let latest = TalkLineFilter {
             limit: MISSED_MAX,
-            ..TalkLineFilter::last_piece(id, read_from, session.lines)
+            ..TalkLineFilter::last_piece(id, read_from, session.line_count)
         };
         let mut lines = store.matching_session_lines(latest).await?;
         let ends_with_persons_line = lines
@@ -265,7 +265,7 @@ impl ChatService {
             && store
                 .session_state(id)
                 .await?
-                .is_some_and(|state| state.stopped_after < session.lines);
+                .is_some_and(|state| state.stopped_after < session.line_count);
 
         // The piece is limited in size, so it may not reach back to the first missed line.
         let has_gap = lines
@@ -294,7 +294,7 @@ impl ChatService {
             for holder in holders {
                 let push = vec![SessionPush::Gone(*id)];
                 // An unreachable holder finds out when it renews its lease.
-                let _ = self.parts.courier.hand(&holder, push).await;
+                let _ = self.parts.courier.deliver(&holder, push).await;
             }
         }
         for id in gone {
@@ -408,7 +408,7 @@ fn partner<'a>(world: &'a World, character: &Slug, account: Uuid) -> Option<&'a 
     if !has_talks(world) {
         return None;
     }
-    world.partner(character, account)
+    world.chat_partner(character, account)
 }
 
 /// Why a chat whose character can't be found doesn't go on. `running` is its world, if that runs.

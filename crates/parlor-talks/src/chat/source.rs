@@ -85,7 +85,7 @@ impl ChatHub {
         let listener = NewListener {
             permit,
             seat: slot.seat,
-            known_through: session.lines,
+            known_through: session.line_count,
             wants_pieces: join.pieces,
         };
 
@@ -98,7 +98,7 @@ impl ChatHub {
                 open.source.room = room.clone();
                 let is_first = open.listeners.is_empty();
                 let updates = open.listeners.add(listener);
-                open.note_newcomer(slot, session.lines, found.awaits_answer);
+                open.note_newcomer(slot, session.line_count, found.awaits_answer);
                 (updates, is_first)
             },
         );
@@ -214,7 +214,7 @@ fn named_line(room: &Talk, line: SessionLine) -> NamedTalkLine {
 impl ChatSource {
     fn new(session: Arc<Session>, room: Arc<Talk>) -> Self {
         Self {
-            latest_order: session.lines,
+            latest_order: session.line_count,
             session,
             room,
             unanswered_since: None,
@@ -370,7 +370,7 @@ pub struct LocalCourier {
 #[async_trait]
 #[outlined]
 impl Courier for LocalCourier {
-    async fn hand(&self, to: &SessionHolder, push: Vec<SessionPush>) -> PortResult<()> {
+    async fn deliver(&self, to: &SessionHolder, push: Vec<SessionPush>) -> PortResult<()> {
         if to.instance == self.here.instance {
             for update in push {
                 match update {
@@ -381,7 +381,7 @@ impl Courier for LocalCourier {
             return Ok(());
         }
         match &self.others {
-            Some(others) => others.hand(to, push).await,
+            Some(others) => others.deliver(to, push).await,
             None => Ok(()),
         }
     }

@@ -273,7 +273,7 @@ async fn send_to_responder(parts: ChatParts, mut unsent: mpsc::Receiver<Vec<Outb
             }
             None => false,
         });
-        parts.runner.sent(sent);
+        parts.runner.mark_sent(sent);
 
         if let Some(error) = last_error {
             tracing::warn!(lines = rows.len(), %error, "lines not sent to the responder yet; they are in the outbox");
@@ -316,7 +316,7 @@ pub(super) async fn push_to_holders(
     }
 
     let pushes = by_holder.into_iter().map(|(holder, push)| async move {
-        if let Err(error) = parts.courier.hand(&holder, push).await {
+        if let Err(error) = parts.courier.deliver(&holder, push).await {
             tracing::debug!(%error, address = %holder.address, "can't push lines to a process");
         }
     });

@@ -56,7 +56,7 @@ impl CompletionService {
         let runtime = self.parts.runtime(&request.world).ok_or_else(unknown)?;
         let world = runtime.engine.world();
         let in_cast = world.character(&request.character).ok_or_else(unknown)?;
-        let me = &in_cast.called(&in_cast.name_in_talks());
+        let me = &in_cast.with_name(&in_cast.name_in_talks());
 
         let cast = std::slice::from_ref(me);
         let client_choice = request.client.as_ref().and_then(|client| client.is_story);
@@ -171,7 +171,7 @@ fn heard_talk<'a>(
                 to: &[PERSON_SEAT],
                 is_false_alarm: index < dismissed_count,
                 is_story,
-                unworded_alarm: None,
+                implicit_alarm: None,
             }
         })
         .collect();
@@ -227,7 +227,7 @@ fn speakers<'a>(
             speakers.entry(name.as_str()).or_insert_with(|| {
                 names_in_use
                     .get_or_insert_with(|| NamesInTalk::of([me.name.as_str(), person]))
-                    .take(name)
+                    .reserve_name(name)
             });
         }
     }

@@ -38,7 +38,7 @@ impl RoomHost {
             let world = runtime.engine.world();
             let partner = chat
                 .partner()
-                .and_then(|slug| world.partner(slug, owner.account));
+                .and_then(|slug| world.chat_partner(slug, owner.account));
             if partner.is_none() {
                 return Err(partner_missing(&chat.world, Some(world)));
             }

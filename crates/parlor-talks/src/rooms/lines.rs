@@ -110,7 +110,7 @@ impl TalkTables for RoomTables<'_> {
     ) -> PortResult<Vec<TalkLine>> {
         let filter = TalkLineFilter {
             before: order,
-            ..TalkLineFilter::latest_of(self.local.id, seat, limit)
+            ..TalkLineFilter::latest_heard_by(self.local.id, seat, limit)
         };
         self.host.store().room_lines(filter).await
     }
@@ -168,7 +168,7 @@ impl TalkTables for RoomTables<'_> {
         self.host.check_world_has_rooms(&*self.local.room()?)?;
         let id = further.asked.answer_id();
         self.change_turns(|room, request| {
-            RoomRules::go_on(room, id, further.last, further.speaker, request)
+            RoomRules::queue_further_line(room, id, further.last, further.speaker, request)
         })
         .await
     }

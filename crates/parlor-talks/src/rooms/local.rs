@@ -132,7 +132,7 @@ impl LockedRoom<'_> {
 
             self.refresh().await?;
             // The commit may have failed because this new line was stored before, for example by an earlier send.
-            if let Some(line) = line.filter(|line| line.changes.is_none())
+            if let Some(line) = line.filter(|line| line.changes.is_unedited())
                 && let Some(stored) = store.room_line(room.id, line.id).await?
             {
                 return Ok(Some(stored));

@@ -129,7 +129,7 @@ impl RoomHost {
     fn runtime_for(&self, room: &Talk) -> Result<Arc<WorldRuntime>, TalkError> {
         self.parts
             .runtime(&room.world)
-            .filter(|runtime| runtime.engine.world().hosts(room))
+            .filter(|runtime| runtime.engine.world().can_host(room))
             .ok_or_else(|| closed_world_error(&room.world))
     }
 

@@ -349,7 +349,7 @@ impl RoomHost {
                     return Err(impossible(why));
                 }
                 RoomRules::set_standing(room, own_seat, MemberStanding::Outside);
-                room.note_departure(own_seat);
+                room.record_departure(own_seat);
             }
             RoomCommand::Remove(seat) => {
                 check_owner(room, account)?;
@@ -358,7 +358,7 @@ impl RoomHost {
                 }
                 RoomRules::set_standing(room, *seat, MemberStanding::Removed);
                 if room.is_unseated_person(*seat) {
-                    room.note_departure(*seat);
+                    room.record_departure(*seat);
                     // They know the link, and could use it to come back as a guest.
                     room.state.invitation = None;
                 }
@@ -396,7 +396,7 @@ impl RoomHost {
         let mut filter = TalkLineFilter {
             after,
             before: room.state.lines + 1,
-            ..TalkLineFilter::latest_of(room.id, seat, MISSED_MAX).in_pieces()
+            ..TalkLineFilter::latest_heard_by(room.id, seat, MISSED_MAX).in_pieces()
         };
         let latest = store.room_lines(filter).await?;
         let first_of_latest = latest.first().map_or(0, |line| line.order);

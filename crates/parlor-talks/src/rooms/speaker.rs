@@ -207,7 +207,7 @@ impl RoomHost {
                 };
                 let line = RoomRules::if_current(room, turn, |room| {
                     if let Some(verdict) = &turn_words.verdict {
-                        RoomRules::take_verdict(room, turn.id, verdict);
+                        RoomRules::apply_verdict(room, turn.id, verdict);
                     }
                     if is_slow_room {
                         rules.keep_to_answers(room);

@@ -29,7 +29,7 @@ impl RoomHost {
         let mut copies = self.store().rooms_with_line(account, id).await?;
         // The caller's version of the line may have a more serious care mark than the stored ones.
         for (_, line) in &mut copies {
-            line.care = LineCare::graver(line.care.take(), marked.care.clone());
+            line.care = LineCare::combine(line.care.take(), marked.care.clone());
         }
         let source_index = copies.iter().position(|(holder, _)| holder.id == room);
         let (source, line) = copies.swap_remove(source_index.ok_or(TalkError::UnknownLine(id))?);

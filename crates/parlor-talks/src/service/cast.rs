@@ -30,7 +30,7 @@ impl CastView {
 
     /// True if they may see and talk with this character, given its id.
     pub fn may_see(self, character: &Character) -> bool {
-        character.is_for(self.account)
+        character.is_accessible_to(self.account)
     }
 
     /// True if this character appears in their lists.
@@ -58,7 +58,7 @@ impl CastView {
                 .character_of_id(id)
                 .filter(|character| self.may_see(character)),
             Err(_) => world
-                .addressed_for(self.account, &Slug::new(text).ok()?)
+                .character_at_address_for(self.account, &Slug::new(text).ok()?)
                 .filter(|character| self.may_list(character)),
         };
         found.filter(|character| !world.is_closed() || self.owns(character))
@@ -81,7 +81,7 @@ impl CastView {
     pub fn find_named<'a>(self, world: &'a World, text: &str) -> Option<&'a Arc<Character>> {
         self.find(world, text).or_else(|| {
             world
-                .find(text)
+                .find_character(text)
                 .filter(|character| self.may_list(character))
         })
     }

@@ -80,7 +80,7 @@ impl Talks {
         let last_line_at = (current.state.lines > 0).then_some(current.updated_at);
         let change = change
             .checked(greeter)?
-            .dated(&current.state.options.dates, last_line_at)?;
+            .with_checked_date(&current.state.options.dates, last_line_at)?;
 
         let changes_memories = change.is_separate.is_some() && last_line_at.is_some();
         let changed = match current.kind {

@@ -83,7 +83,7 @@ impl TalkDownload {
                 .iter()
                 .map(|seat| talk.name_of(*seat).to_string())
                 .collect(),
-            is_table: !talk.is_chat(),
+            is_room: !talk.is_chat(),
             person: talk.name_of(self.reader).to_string(),
             note: options.note,
             is_blank: options.is_blank,
@@ -109,14 +109,14 @@ impl TalkDownload {
 
         let opening = first.filter(|line| line.order == 1 && !line.whisper);
         Some(TranscriptLine {
-            by: self.speaker_in(seat),
+            speaker: self.speaker_in(seat),
             name: talk.name_of(seat).to_string(),
             audience: opening
                 .map(|line| self.audience_of(line))
                 .unwrap_or_default(),
             text,
             versions: Vec::new(),
-            chosen: 0,
+            chosen_version: 0,
             // A branch begins later than the lines that it has copied.
             at: Some(first.map_or(talk.created_at, |line| line.said_at().min(talk.created_at))),
             is_hidden: false,
@@ -125,7 +125,7 @@ impl TalkDownload {
 
     fn transcript_line(&self, line: TalkLine) -> TranscriptLine {
         TranscriptLine {
-            by: match line.role {
+            speaker: match line.role {
                 _ if line.is_narration() => TranscriptSpeaker::Narrator,
                 SpeakerRole::User if line.seat == self.reader => TranscriptSpeaker::Person,
                 _ => self.speaker_in(line.seat),
@@ -135,7 +135,7 @@ impl TalkDownload {
             at: Some(line.said_at()),
             text: line.text,
             versions: line.changes.versions,
-            chosen: line.changes.chosen,
+            chosen_version: line.changes.chosen,
             is_hidden: line.changes.hidden,
         }
     }

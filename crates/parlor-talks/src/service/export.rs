@@ -124,7 +124,7 @@ impl TalkExportLines {
                 self.is_at_gossip || reader.is_some_and(|reader| talk.is_known_to(reader, line))
             });
             if !lines.is_empty() {
-                return Ok(self.known.name_all(lines));
+                return Ok(self.known.named_lines(lines));
             }
         }
     }

@@ -41,33 +41,34 @@ pub(super) fn imported_lines(
         // Each line is said after the previous one, but not after it is heard.
         said_at = line.at.unwrap_or(said_at).max(said_at + TICK).min(heard_at);
         // A line counts as answered if the next one has the id of its answer.
-        id = match line.by {
+        id = match line.speaker {
             TranscriptSpeaker::Character(_) => id.answer_id(),
             _ => MessageId::derive(id.0, "next"),
         };
 
         // Painful lines get their usual marks. The stretch isn't stored, because the person is not in it now.
-        let (role, care) = if line.by == TranscriptSpeaker::Person {
+        let (role, care) = if line.speaker == TranscriptSpeaker::Person {
             let pain = phrases.pain_of_sentence(&line.text, &[]);
             stretch = stretch_after(stretch.as_ref(), id, pain.as_ref(), said_at);
             let care = stretch.as_ref().map(|stretch| stretch.care.clone());
             (SpeakerRole::User, care)
         } else {
             let care = stretch.as_ref().map(|stretch| &stretch.care);
-            (SpeakerRole::Ai, care.map(LineCare::followed))
+            (SpeakerRole::Ai, care.map(LineCare::for_following_line))
         };
 
-        let narration = (line.by == TranscriptSpeaker::Narrator).then_some(PlotMark::Narration);
+        let narration =
+            (line.speaker == TranscriptSpeaker::Narrator).then_some(PlotMark::Narration);
         let changes = LineChanges {
             versions: line.versions,
-            chosen: line.chosen,
+            chosen: line.chosen_version,
             first_said_at: Some(said_at),
             hidden: line.is_hidden,
             in_story: in_story.filter(|_| role == SpeakerRole::User),
             ..LineChanges::of_plot(LinePlot(Vec::from_iter(narration)))
         };
         imported.push(ImportedLine {
-            by: line.by,
+            by: line.speaker,
             name: line.name,
             audience: line.audience,
             line: TalkLine {

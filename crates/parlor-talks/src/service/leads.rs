@@ -66,7 +66,7 @@ impl Talks {
                 .unwrap_or_default();
             // The playthrough's standing with the suspect takes precedence over the trust from the talk.
             listeners[0].trust = playthrough
-                .standing(&me.slug)
+                .fixed_trust(&me.slug)
                 .or_else(|| Some(OpenTopics::next_trust(&treatments)));
             let mind = FactMind {
                 world,

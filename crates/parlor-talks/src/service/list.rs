@@ -114,7 +114,7 @@ impl Talks {
         let Some(seat) = talk.seat_of(reader) else {
             return Ok(Vec::new());
         };
-        let mut filter = TalkLineFilter::latest_of(talk.id, seat, limit).in_pieces();
+        let mut filter = TalkLineFilter::latest_heard_by(talk.id, seat, limit).in_pieces();
         filter.before = before;
         self.store.talk_lines(talk, filter).await
     }

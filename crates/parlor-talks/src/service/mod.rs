@@ -124,7 +124,7 @@ impl Talks {
         Ok(Visitor {
             account,
             username: stored.username.to_string(),
-            name: stored.called(),
+            name: stored.chosen_name(),
             may_edit: true,
         })
     }

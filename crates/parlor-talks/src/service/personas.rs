@@ -166,7 +166,7 @@ impl Talks {
             && self.check_players_may_edit(world).is_ok()
         {
             let default = self.store.default_persona(owner.account).await?;
-            setup.options.persona = default.as_ref().map(Persona::chosen);
+            setup.options.persona = default.as_ref().map(Persona::to_chosen);
         }
         Ok(())
     }
@@ -174,7 +174,7 @@ impl Talks {
     /// The choice of one of this person's personas for a talk, or of none.
     pub async fn persona_choice(&self, owner: Uuid, id: Option<Uuid>) -> TalkResult<PersonaChoice> {
         Ok(match id {
-            Some(id) => PersonaChoice::As(self.persona(owner, id).await?.chosen()),
+            Some(id) => PersonaChoice::As(self.persona(owner, id).await?.to_chosen()),
             None => PersonaChoice::Themselves,
         })
     }

@@ -291,7 +291,7 @@ impl<'a> RoomPlanner<'a> {
         characters.truncate(rooms.characters_max);
 
         let through = through.unwrap_or(u32::MAX);
-        let latest = conversation.lines().min(through);
+        let latest = conversation.line_count().min(through);
         let after = MessageCursor::Order(latest.saturating_sub(JOINED_LINES));
         let mut messages = store
             .messages(conversation.id, after, 2 * JOINED_LINES)
@@ -328,7 +328,7 @@ impl<'a> RoomPlanner<'a> {
             let visible = conversation
                 .participants
                 .iter()
-                .filter_map(|name| world.named(name))
+                .filter_map(|name| world.character_named(name))
                 .filter(|me| self.viewer.may_see(me));
             return Ok((visible.map(of_cast).collect(), Vec::new()));
         };

@@ -110,7 +110,7 @@ impl TalkSeat {
         let world = self.talks.world_of_talks(talk.world.as_str())?;
         let allowed = world
             .plot
-            .allowing(event.actions)
+            .plot_allowing(event.actions)
             .map_err(TalkError::Impossible)?;
         let mut line = TalkLine::narration(event.id, Talks::fact_text(&event.text)?, at);
         line.changes.add_plot(allowed);
@@ -122,7 +122,7 @@ impl TalkSeat {
             .narrate(talk.id, line, &CastCircle::everybody())
             .await?;
         Ok(SeatRequest::Command(TalkCommand::GoOn {
-            id: Some(TalkLine::reaction_request(event.id)),
+            id: Some(TalkLine::reaction_request_id(event.id)),
             to: event.to.into_iter().next(),
         }))
     }

@@ -7,7 +7,7 @@ use parlor_model::talks::withheld::WithheldReason;
 use parlor_model::{ConversationId, MessageId, TalkKind};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::TalkLineFilter;
-use parlor_ports::talks::name_owner;
+use parlor_ports::talks::fill_in_owner_name;
 use parlor_services::talk::error::{TalkError, TalkResult};
 use uuid::Uuid;
 
@@ -102,7 +102,7 @@ impl Talks {
         if !found.is_chat() {
             RoomRules::tell_apart(&mut found);
         }
-        name_owner(&*self.store, &mut found).await?;
+        fill_in_owner_name(&*self.store, &mut found).await?;
         Ok(found)
     }
 
@@ -173,7 +173,7 @@ impl Talks {
         page: LinePage,
     ) -> TalkResult<Vec<NamedTalkLine>> {
         let filter = page.heard_by(talk, reader)?;
-        Ok(talk.name_all(self.store.talk_lines(talk, filter).await?))
+        Ok(talk.named_lines(self.store.talk_lines(talk, filter).await?))
     }
 
     /// Like [`Self::lines`], but returns `None` if the page is much larger than most. No more than that is read.
@@ -202,7 +202,7 @@ impl Talks {
                 return Ok(None);
             }
         }
-        Ok(Some(talk.name_all(lines)))
+        Ok(Some(talk.named_lines(lines)))
     }
 
     /// For each of these lines, why it is left out of the prompts for `reader`, if it is.

@@ -169,7 +169,8 @@ fn seated_cast<'w>(room: &Talk, world: &'w World) -> Vec<(SeatNumber, &'w Arc<Ch
     room.present()
         .filter_map(|member| {
             let me = world.character(&member.character.as_ref()?.slug)?;
-            me.is_for(Some(room.owner)).then_some((member.seat, me))
+            me.is_accessible_to(Some(room.owner))
+                .then_some((member.seat, me))
         })
         .collect()
 }

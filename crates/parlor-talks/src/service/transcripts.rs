@@ -229,7 +229,7 @@ impl Talks {
                 title: transcript.title.clone(),
                 note: Some(transcript.note.clone()),
                 is_separate: Some(transcript.is_separate),
-                persona: persona.map(|persona| PersonaChoice::As(persona.chosen())),
+                persona: persona.map(|persona| PersonaChoice::As(persona.to_chosen())),
                 ..TalkChange::default()
             },
             is_blank: transcript.is_blank,

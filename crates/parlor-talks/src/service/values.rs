@@ -29,7 +29,7 @@ impl Talks {
     /// The values that a player may see.
     pub async fn shown_values(&self, world: &Slug, player: Uuid) -> PortResult<ValueMap> {
         let values = self.values(world, player).await?;
-        Ok(rules_of(&self.worlds, world).shown(values))
+        Ok(rules_of(&self.worlds, world).visible_values(values))
     }
 
     /// Sets some of a player's values, either all of them or none. Returns all values.

@@ -90,7 +90,7 @@ impl Talks {
             .rooms_ever_joined(account)
             .await?
             .into_iter()
-            .filter(|room| !room.has_had_only(account))
+            .filter(|room| !room.has_had_only_person(account))
             .collect();
         for persona in self.store.personas(account).await? {
             self.withhold_answers_to_persona(&persona, "", &shared_rooms)

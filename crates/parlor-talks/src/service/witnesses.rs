@@ -44,7 +44,7 @@ impl Talks {
 
         // Until a run has begun, everybody is at home.
         let is_place = |member: &CircleMember| matches!(member, CircleMember::Place(_));
-        if world.travels()
+        if world.has_travel()
             && members.iter().any(is_place)
             && self.store.run(&world.name).await?.is_some()
         {

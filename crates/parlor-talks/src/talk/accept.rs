@@ -79,7 +79,7 @@ pub(crate) async fn accept_line<D: LineDestination>(
     quota.take(slot.account).await?;
     let plot = world
         .plot
-        .allowing(offered.actions)
+        .plot_allowing(offered.actions)
         .map_err(TalkError::Impossible)?;
     if typed::may_have_names(&text) {
         text = destination.with_names(text)?;

@@ -123,8 +123,10 @@ impl WitnessedLines {
         let first_order = lines.first().map_or(span.through + 1, |line| line.order);
         let is_whole = after == 0 && first_order == 1;
         let hearers = context.hearers();
-        let lacks_unshared = lines.iter().any(|line| {
-            line.passes_on.is_none() && context.is_own_memory(line) && hearers.lack_unshared(line)
+        let omits_private_lines = lines.iter().any(|line| {
+            line.passes_on.is_none()
+                && context.is_own_memory(line)
+                && hearers.is_withheld_until_shared(line)
         });
         lines.retain(|line| {
             line.order > after
@@ -167,7 +169,7 @@ impl WitnessedLines {
             before: span.through + 1,
             unread: after,
             is_whole,
-            lacks_unshared,
+            omits_private_lines,
             is_only_viewed: false,
             care,
             playthrough: Arc::new(playthrough),
@@ -204,7 +206,7 @@ impl WitnessedLines {
                     && !line.is_found_harmless(&self.lines[index + 1..])
             })
             .map(|(_, line)| line.crisis_care().cloned())
-            .fold(context.turn.care.clone(), LineCare::graver)?;
+            .fold(context.turn.care.clone(), LineCare::combine)?;
 
         // Where other people listen, the character knows of an emergency only from lines that they have heard too.
         let emergency = context.turn.care.as_ref().and_then(|care| care.emergency);

@@ -41,7 +41,7 @@ pub(crate) async fn mark(
 ) -> PortResult<MarkedLine> {
     let store = &**parts.store();
     let mut context = parts.care.read(store, line.account, line.talk).await?;
-    let earlier: Vec<_> = context.earlier.iter().map(String::as_str).collect();
+    let earlier: Vec<_> = context.earlier_lines.iter().map(String::as_str).collect();
     let is_story = world.is_story_with(line.cast, line.is_story.or(context.is_story));
     let pain = if is_story {
         pain_in_story(parts, world, line, &earlier)
@@ -67,12 +67,12 @@ pub(crate) async fn mark(
     let care_for_line = pain.as_ref().and_then(SentencePain::care);
     // Keep only the earlier lines that are part of the painful sentence.
     context
-        .earlier
+        .earlier_lines
         .truncate(pain.map_or(0, |pain| pain.earlier_parts));
     Ok(MarkedLine {
         care: stretch.map(|stretch| stretch.care).or(care_for_line),
         in_story: world.story_mark(is_story),
-        earlier_parts: context.earlier,
+        earlier_parts: context.earlier_lines,
     })
 }
 
@@ -138,7 +138,7 @@ pub(super) async fn mark_changed(
         return Ok(line.care.clone());
     };
     let phrases = &world.crisis_phrases;
-    let old_care = LineCare::graver(line.care.clone(), phrases.care_for(line));
+    let old_care = LineCare::combine(line.care.clone(), phrases.care_for(line));
     let LineEdit::Replace(text) = edit else {
         return Ok(old_care);
     };
@@ -150,7 +150,7 @@ pub(super) async fn mark_changed(
         cast: &world.cast_in(talk),
         is_story: Some(line.changes.in_story.unwrap_or(phrases.is_story())),
     };
-    Ok(LineCare::graver(
+    Ok(LineCare::combine(
         old_care,
         mark(parts, &world, new_words).await?.care,
     ))

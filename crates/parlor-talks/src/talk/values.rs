@@ -22,7 +22,7 @@ pub(crate) fn rules_of(worlds: &Worlds, world: &Slug) -> ValueRules {
 
 /// True if storing this line of a room makes or withdraws a change of values.
 pub(crate) fn moves_values(room: ConversationId, line: &TalkLine) -> bool {
-    ValuedLine::of(room, line).moves_values()
+    ValuedLine::of(room, line).changes_values()
 }
 
 impl TalkParts {
@@ -61,7 +61,7 @@ impl TalkParts {
         let values = self.player_values(&talk.world, owner).await?;
         // Only the error matters, which says that a value would leave its bounds.
         match edited {
-            Some(edited) => drop(values.following([ValuedLine::of(talk.id, edited)], &rules)?),
+            Some(edited) => drop(values.after_lines([ValuedLine::of(talk.id, edited)], &rules)?),
             None => drop(values.before_line(ValuedLine::of(talk.id, line), &rules)?),
         }
         Ok(())
@@ -77,7 +77,7 @@ impl TalkParts {
     ) -> PortResult<Bounded<Option<Vec<LineReplacement>>>> {
         let line = &replacement.line;
         if line.changes.deleted
-            || ValuedLine::new(replacement.session, line.at, &line.changes).moves_values()
+            || ValuedLine::new(replacement.session, line.at, &line.changes).changes_values()
         {
             return self.store().replace_with_values(replacement, rules).await;
         }

@@ -35,7 +35,7 @@ pub(super) fn account(n: u128, name: &str) -> Account {
         created_at: at(0) + TimeDelta::microseconds(7),
         last_login_at: None,
         suspended_at: None,
-        gossip: true,
+        allows_gossip: true,
     }
 }
 
@@ -57,7 +57,7 @@ pub async fn an_account_is_found_by_name_and_id(store: Arc<dyn Store>) {
     let admin = Account {
         role: AccountRole::Admin,
         last_login_at: Some(at(3)),
-        gossip: false,
+        allows_gossip: false,
         coins: 1 << 40,
         ..account(2, "hermione")
     };
@@ -116,10 +116,10 @@ pub async fn an_account_changes(store: Arc<dyn Store>) {
     assert_eq!(store.set_name(id(1), "Thomas").await, Ok(true));
     assert_eq!(store.suggest_name(id(1), "Tommy").await, Ok(false));
     assert_eq!(store.set_name(id(9), "Thomas").await, Ok(false));
-    assert!(found(&store, 1).await.is_some_and(|tom| tom.gossip));
+    assert!(found(&store, 1).await.is_some_and(|tom| tom.allows_gossip));
     assert_eq!(store.set_gossip(id(1), false).await, Ok(true));
     assert_eq!(store.set_gossip(id(9), false).await, Ok(false));
-    assert!(found(&store, 1).await.is_some_and(|tom| !tom.gossip));
+    assert!(found(&store, 1).await.is_some_and(|tom| !tom.allows_gossip));
     assert_eq!(store.set_role(id(1), AccountRole::Admin).await, Ok(true));
     assert_eq!(store.set_role(id(9), AccountRole::Admin).await, Ok(false));
     let account = found(&store, 1).await.expect("it is there");

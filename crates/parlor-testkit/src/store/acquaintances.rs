@@ -106,7 +106,10 @@ pub async fn a_branch_has_the_undeleted_lines_and_loses_what_is_taken_back(store
     };
     assert_eq!(read(3).await, [lines[0].clone(), second.clone()]);
     let made = store.session(id(3)).await.ok().flatten();
-    assert_eq!(made.map(|made| (made.owner, made.lines)), Some((ann(), 2)));
+    assert_eq!(
+        made.map(|made| (made.owner, made.line_count)),
+        Some((ann(), 2))
+    );
     assert_eq!(
         store.replace_line(&deletion(3, &lines[0])).await,
         Ok(Some(Vec::new()))

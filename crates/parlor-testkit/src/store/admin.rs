@@ -65,7 +65,7 @@ pub async fn closing_closes_once(store: Arc<dyn Store>) {
     assert_eq!(second.as_ref(), Some(&closed));
     assert_eq!(stored(&store, chat.id).await, closed);
     assert_eq!(
-        log(&store, Cursor::START, 3).await[2].what,
+        log(&store, Cursor::START, 3).await[2].happening,
         Happening::Closed(closed)
     );
     assert_eq!(
@@ -98,8 +98,8 @@ pub async fn pausing_is_logged_once(store: Arc<dyn Store>) {
     }
 
     let changes = log(&store, Cursor::START, 2).await;
-    assert_eq!(changes[0].what, Happening::Paused(true));
-    assert_eq!(changes[1].what, Happening::Paused(false));
+    assert_eq!(changes[0].happening, Happening::Paused(true));
+    assert_eq!(changes[1].happening, Happening::Paused(false));
     assert!(changes.iter().all(|change| change.world == world));
 }
 

@@ -28,7 +28,7 @@ fn entry(world: &str, name: &str) -> CatalogueEntry {
         address: slug(&name.to_lowercase()),
         name: name.to_owned(),
         owner: None,
-        is_apart: false,
+        is_owner_scoped: false,
         card: format!(r#"{{"spec":"chara_card_v3","data":{{"name":"{name} \u0000 \"😀\""}}}}"#),
         picture: Some(vec![0, 255, 0, 39, 92]),
     }
@@ -86,7 +86,7 @@ pub async fn a_character_is_kept_as_it_came(store: Arc<dyn Store>) {
         PutResult::Added { dropped: 0 }
     );
     let kept = card(&store, &marla).await.expect("it is there");
-    assert_eq!((kept.card, kept.picture), (marla.card.clone(), true));
+    assert_eq!((kept.card, kept.has_picture), (marla.card.clone(), true));
     let picture = store.kept_picture(&marla.world, &marla.slug).await;
     assert_eq!(picture, Ok(marla.picture.clone()));
     let elsewhere = CatalogueEntry {
@@ -126,7 +126,7 @@ pub async fn a_character_is_replaced(store: Arc<dyn Store>) {
         PutResult::Replaced { dropped: 0 }
     );
     let kept = card(&store, &second).await.expect("it is there");
-    assert_eq!((kept.card.as_str(), kept.picture), ("{}", false));
+    assert_eq!((kept.card.as_str(), kept.has_picture), ("{}", false));
     let picture = store.kept_picture(&second.world, &second.slug).await;
     assert_eq!(picture, Ok(None));
     let listed = store.catalogue(&second.world).await.expect("it is listed");
@@ -216,7 +216,7 @@ pub async fn a_character_is_its_owners(store: Arc<dyn Store>) {
     let marla = own(ann, "Marla");
     assert_eq!(
         put_over(&store, &marla, ReplacePolicy::Nobody, 1).await,
-        PutResult::NoAccount
+        PutResult::StaleOrNoAccount
     );
     made(&store, 1, "ann").await;
     made(&store, 2, "ben").await;
@@ -246,7 +246,7 @@ pub async fn a_character_is_its_owners(store: Arc<dyn Store>) {
     );
     assert_eq!(
         put_over(&store, &marla, over, 4).await,
-        PutResult::NoAccount
+        PutResult::StaleOrNoAccount
     );
     for (owner, expected) in [(ben, false), (ann, true)] {
         let removed = store
@@ -258,7 +258,7 @@ pub async fn a_character_is_its_owners(store: Arc<dyn Store>) {
     let over = ReplacePolicy::Version(seen);
     assert_eq!(
         put_over(&store, &marla, over, 5).await,
-        PutResult::NoAccount
+        PutResult::StaleOrNoAccount
     );
 }
 
@@ -271,7 +271,7 @@ pub async fn names_apart_are_the_owners_alone(store: Arc<dyn Store>) {
     made(&store, 2, "ben").await;
     let apart = |owner, n: u128| CatalogueEntry {
         slug: Slug::from(Uuid::from_u128(n)),
-        is_apart: true,
+        is_owner_scoped: true,
         ..own(owner, "Luna")
     };
     let anns = apart(ann, 1);
@@ -304,7 +304,7 @@ pub async fn names_apart_are_the_owners_alone(store: Arc<dyn Store>) {
     assert_eq!(neighbour, PutResult::SlugTaken);
 
     let public = |luna: &CatalogueEntry| CatalogueEntry {
-        is_apart: false,
+        is_owner_scoped: false,
         ..luna.clone()
     };
     let change = async |luna: &CatalogueEntry| {
@@ -330,7 +330,10 @@ pub async fn names_apart_are_the_owners_alone(store: Arc<dyn Store>) {
     );
     let listed = store.catalogue(&slug("friends")).await;
     let listed = listed.expect("it is listed");
-    let told: Vec<_> = listed.iter().map(|one| (one.owner, one.is_apart)).collect();
+    let told: Vec<_> = listed
+        .iter()
+        .map(|one| (one.owner, one.is_owner_scoped))
+        .collect();
     let expected = [(Some(ann), true), (Some(ben), true), (None, false)];
     assert_eq!(told, expected);
     assert!(listed.iter().all(|one| one.address == slug("luna")));
@@ -351,7 +354,7 @@ pub async fn characters_go_with_the_account(store: Arc<dyn Store>) {
         slug: entry.slug.clone(),
         address: entry.address.clone(),
         name: entry.name.clone(),
-        picture: true,
+        has_picture: true,
     };
     assert_eq!(store.characters_of(ann).await, Ok(vec![owned(&marla)]));
     let before = version(&store, "friends").await;
@@ -588,7 +591,7 @@ pub async fn an_unlisted_character_is_apart(store: Arc<dyn Store>) {
         card(&store, &marla).await.expect("it is there").card,
         "unlisted"
     );
-    assert!(store.catalogue(world).await.expect("it is listed")[0].is_apart);
+    assert!(store.catalogue(world).await.expect("it is listed")[0].is_owner_scoped);
     assert_eq!(
         store.earlier_card_versions(world, slug).await,
         Ok(Vec::new())

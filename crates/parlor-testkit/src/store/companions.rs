@@ -67,8 +67,8 @@ pub(super) async fn begin(
         due_at,
         percent: 100.0,
         accounts_max: None,
-        batch: 2,
-        only: None,
+        batch_size: 2,
+        only_account: None,
         unless_running: false,
     };
     store.begin_run(&run).await.expect("a run begins")
@@ -86,8 +86,8 @@ fn about_tea() -> PastConversation {
     PastConversation {
         topic: PastConversation::topic_number("tea"),
         day: 20_000,
-        who: vec![0, 1],
-        said: vec![3, 700],
+        participants: vec![0, 1],
+        used_templates: vec![3, 700],
     }
 }
 
@@ -99,8 +99,8 @@ fn result(run: &GenerationRun, household: &Household) -> HouseholdResult {
         character: companions[place].character.clone(),
         name: companions[place].name.clone(),
         opinion: 0.5,
-        before: companions[place].mood,
-        after,
+        mood_before: companions[place].mood,
+        mood_after: after,
     };
     let line = |speaker, to, text: &str| BulkLine {
         speaker,
@@ -172,7 +172,7 @@ pub(super) fn decided(run: &GenerationRun, batches: &[ClaimedBatch]) -> Vec<Batc
             .iter()
             .map(|home| result(run, home))
             .collect(),
-        tally: RunTotals {
+        totals: RunTotals {
             accounts: batch.households.len() as u64,
             conversations: batch.households.len() as u64,
             messages: 3 * batch.households.len() as u64,
@@ -254,7 +254,7 @@ pub async fn a_batch_is_written_once(store: Arc<dyn Store>) {
         .expect("finished")
         .expect("there");
     assert_eq!((run.status, run.ended_at), (RunStatus::Done, Some(at(9))));
-    assert_eq!((run.tally.conversations, run.tally.messages), (4, 12));
+    assert_eq!((run.totals.conversations, run.totals.messages), (4, 12));
     for number in 1..=4 {
         let records = store
             .owned_conversations(&world(), owner(number), None, 10)
@@ -295,7 +295,7 @@ pub async fn what_companions_said_goes_with_the_account(store: Arc<dyn Store>) {
     assert!(other.expect("looked for").is_some());
     let runs = store.runs(&world(), 10).await.expect("listed");
     let known = runs.iter().find(|run| run.id == first.id);
-    assert_eq!(known.map(|run| run.tally.conversations), Some(2));
+    assert_eq!(known.map(|run| run.totals.conversations), Some(2));
 }
 
 /// Nothing is written for a deleted owner, even if none of their rows were going to change.
@@ -404,7 +404,7 @@ pub async fn a_conversation_of_companions_is_read_as_it_was_written(store: Arc<d
     assert!(!record.conversation.is_active());
     assert_eq!(record.conversation.exchanges, 3);
     assert_eq!((record.details.conflict, record.details.coins), (true, 5));
-    let after: Vec<_> = record.participants.iter().map(|p| p.after).collect();
+    let after: Vec<_> = record.participants.iter().map(|p| p.mood_after).collect();
     assert_eq!(after, [Mood::Unhappy, Mood::Neutral]);
     let said: Vec<_> = record
         .messages
@@ -833,8 +833,8 @@ pub async fn a_run_is_for_one_or_gives_way(store: Arc<dyn Store>) {
         due_at: None,
         percent: 100.0,
         accounts_max: None,
-        batch: 2,
-        only,
+        batch_size: 2,
+        only_account: only,
         unless_running,
     };
     let begin = |run: NewCompanionRun| {
@@ -882,7 +882,7 @@ pub async fn companions_are_welcomed_once(store: Arc<dyn Store>) {
         created_at: at(0),
         last_login_at: None,
         suspended_at: None,
-        gossip: true,
+        allows_gossip: true,
     };
     let made = store
         .create_account(&account, &PasswordHash(String::new()))

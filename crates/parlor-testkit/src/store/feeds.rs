@@ -1,7 +1,7 @@
 //! Rules of feeds: their posts, who sees them, and their counts.
 
 use super::fixture::{all_messages, at, conversation, log, slug, stored, talk, texts, walk};
-use parlor_model::steps::feed::{NewPost, Post, PostKind, feed_of};
+use parlor_model::steps::feed::{NewPost, Post, PostKind, feed_id};
 use parlor_model::{
     Conversation, ConversationKind, ConversationStatus, Message, MessageId, MessageKind, Slug,
     SpeakerRole,
@@ -17,7 +17,7 @@ pub(super) fn post(author: &str, n: u32) -> NewPost {
     let world = slug("chatter");
     let author = slug(author);
     let feed = Conversation {
-        id: feed_of(&world, &author),
+        id: feed_id(&world, &author),
         world,
         kind: ConversationKind::Feed,
         parent_id: None,
@@ -51,14 +51,14 @@ pub(super) fn post(author: &str, n: u32) -> NewPost {
         author,
         message,
         kind: PostKind::Post,
-        about: None,
+        target: None,
     }
 }
 
 pub(super) fn about(original: &NewPost, kind: PostKind, new: NewPost) -> NewPost {
     NewPost {
         kind,
-        about: Some(original.message.id),
+        target: Some(original.message.id),
         ..new
     }
 }
@@ -117,7 +117,7 @@ pub async fn a_post_is_a_message_on_its_authors_feed(store: Arc<dyn Store>) {
     assert_eq!(said, [numbered(&one, 1), numbered(&two, 2)]);
     assert_eq!(stored(&store, one.feed.id).await.exchanges, 2);
     let changes = log(&store, Cursor::START, 3).await;
-    let heard = changes.iter().filter_map(|change| match &change.what {
+    let heard = changes.iter().filter_map(|change| match &change.happening {
         Happening::Message(message) => Some(Arc::new(message.clone())),
         _ => None,
     });
@@ -126,7 +126,7 @@ pub async fn a_post_is_a_message_on_its_authors_feed(store: Arc<dyn Store>) {
         author: slug("abc123"),
         message: numbered(&two, 2),
         kind: PostKind::Post,
-        about: None,
+        target: None,
         likes: 0,
         replies: 0,
         reposts: 0,
@@ -157,7 +157,12 @@ pub async fn posts_of_many_at_once_get_a_number_each(store: Arc<dyn Store>) {
     let said = all_messages(&store, post("abc123", 1).feed.id).await;
     let orders: Vec<_> = said.iter().map(|message| message.order).collect();
     assert_eq!(orders, (1..=8).collect::<Vec<_>>());
-    assert_eq!(list(&store, PostFilter::Of(slug("abc123"))).await.len(), 8);
+    assert_eq!(
+        list(&store, PostFilter::ByAuthor(slug("abc123")))
+            .await
+            .len(),
+        8
+    );
 }
 
 /// A post counts its replies and reposts; a repost shows the original's counts.
@@ -174,7 +179,7 @@ pub async fn replies_and_reposts_are_counted(store: Arc<dyn Store>) {
     }
     let shown = found(&store, &reply).await;
     assert_eq!((shown.kind, shown.replies), (PostKind::Reply, 0));
-    assert_eq!(shown.about, Some(original.message.id));
+    assert_eq!(shown.target, Some(original.message.id));
     let replies = list(&store, PostFilter::RepliesTo(original.message.id)).await;
     assert_eq!(replies, ["post 2"]);
 }

@@ -142,7 +142,7 @@ pub(super) fn comment(conversation: &Conversation, n: u32) -> Effects {
     Effects {
         guard: Guard::Aside {
             conversation: conversation.id,
-            late: false,
+            allows_closed: false,
         },
         messages: vec![aside(conversation, n)],
         ..Effects::none(EventId::derive(conversation.id.0, &format!("comment {n}")))
@@ -152,7 +152,11 @@ pub(super) fn comment(conversation: &Conversation, n: u32) -> Effects {
 /// The same, but allowed after the conversation has closed.
 pub(super) fn late_comment(conversation: &Conversation, n: u32) -> Effects {
     let mut effects = comment(conversation, n);
-    if let Guard::Aside { late, .. } = &mut effects.guard {
+    if let Guard::Aside {
+        allows_closed: late,
+        ..
+    } = &mut effects.guard
+    {
         *late = true;
     }
     effects
@@ -186,7 +190,7 @@ pub(super) fn row(n: u32, due_at: DateTime<Utc>, parked: bool) -> OutboxRow {
             conversation: conversation.id,
             recipient: slug("rachel"),
             time: at(7),
-            traceparent: SpanContext::made(conversation.id.0, id),
+            traceparent: SpanContext::of_event(conversation.id.0, id),
             body: EventBody::Said(line(&conversation, 1).message),
         }),
         due_at,

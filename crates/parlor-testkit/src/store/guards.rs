@@ -46,13 +46,13 @@ pub async fn advance_on_another_count_is_stale(store: Arc<dyn Store>) {
     );
 
     let now = stored(&store, talk.id).await;
-    assert_eq!((now.exchanges, now.carried, now.lines()), (4, 3, 1));
+    assert_eq!((now.exchanges, now.carried, now.line_count()), (4, 3, 1));
     assert_eq!(all_messages(&store, talk.id).await.len(), 1);
 }
 
 fn following(step: Effects) -> Effects {
     Effects {
-        follows: true,
+        depends_on_previous: true,
         ..step
     }
 }

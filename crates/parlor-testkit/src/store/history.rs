@@ -94,7 +94,7 @@ async fn lines_found(store: &Arc<dyn Store>) -> usize {
     }
     let search = SearchRequest {
         worlds: vec![slug("friends")],
-        words: words::query("line"),
+        words: words::query_terms("line"),
         sort: Sort::Newest,
     };
     store

@@ -211,7 +211,7 @@ pub async fn a_character_without_an_owner_is_everybodys(store: Arc<dyn Store>) {
     assert!(!kept.contains(&gone.to_string()), "{kept}");
     let card = Card::from_json(kept.as_bytes())
         .expect("it is a card")
-        .own();
+        .parlor_extension();
     assert_eq!(
         (card.visibility, card.likes),
         (Visibility::Public, vec!["tea".to_owned()])

@@ -116,7 +116,7 @@ pub async fn worlds_are_listed(store: Arc<dyn Store>) {
         address: slug("marla"),
         name: "Marla".to_owned(),
         owner: None,
-        is_apart: false,
+        is_owner_scoped: false,
         card: "{}".to_owned(),
         picture: None,
     };

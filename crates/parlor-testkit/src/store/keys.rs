@@ -23,7 +23,7 @@ fn record(n: u8) -> KeyRecord {
         expires_at: Some(at(1_000) + TimeDelta::microseconds(7)),
         revoked_at: None,
         last_used_at: None,
-        signs_in: false,
+        can_sign_people_in: false,
     }
 }
 
@@ -90,8 +90,8 @@ pub async fn a_key_is_revoked_once(store: Arc<dyn Store>) {
     assert_eq!(store.revoke_key(key(1).prefix(), at(60)).await, Ok(true));
     assert_eq!(found(&store, 1).await.revoked_at, Some(at(50)));
     assert_eq!(found(&store, 2).await.revoked_at, None);
-    assert!(!found(&store, 1).await.is_good(at(51)));
-    assert!(found(&store, 2).await.is_good(at(51)));
+    assert!(!found(&store, 1).await.is_valid_at(at(51)));
+    assert!(found(&store, 2).await.is_valid_at(at(51)));
 }
 
 /// The latest use is kept, in whatever order uses are reported.

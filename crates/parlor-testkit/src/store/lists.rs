@@ -139,7 +139,7 @@ pub async fn conversations_are_filtered_by_who_takes_part(store: Arc<dyn Store>)
     apply(&store, all.iter().map(open).collect()).await;
     let filter = |name: Option<&str>, worlds: &[&str]| ConversationFilter {
         participant: name.map(str::to_owned),
-        among: Some(worlds.iter().map(|world| slug(world)).collect()),
+        worlds: Some(worlds.iter().map(|world| slug(world)).collect()),
         ..Default::default()
     };
     let both = &["friends", "elsewhere"];

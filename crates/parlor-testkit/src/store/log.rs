@@ -14,7 +14,7 @@ use std::time::Duration;
 fn what(changes: &[Change]) -> Vec<String> {
     changes
         .iter()
-        .map(|change| match &change.what {
+        .map(|change| match &change.happening {
             Happening::Message(message) => message.text.clone(),
             Happening::Opened(_) => "opened".to_owned(),
             Happening::Closed(_) => "closed".to_owned(),
@@ -63,11 +63,11 @@ pub async fn the_log_holds_every_change_in_order(store: Arc<dyn Store>) {
     assert!(
         changes
             .iter()
-            .all(|c| c.what.conversation() == Some(chat.id))
+            .all(|c| c.happening.conversation() == Some(chat.id))
     );
     let first = (*line(&chat, 1).message).clone();
-    assert_eq!(changes[1].what, Happening::Message(first));
-    let Happening::Message(comment) = &changes[2].what else {
+    assert_eq!(changes[1].happening, Happening::Message(first));
+    let Happening::Message(comment) = &changes[2].happening else {
         panic!("a comment is a message")
     };
     assert_eq!(
@@ -92,11 +92,11 @@ pub async fn the_log_opens_and_closes_a_talk_of_one_line(store: Arc<dyn Store>) 
 
     let changes = log(&store, Cursor::START, 3).await;
     assert_eq!(what(&changes), ["opened", "Ross says line 1", "closed"]);
-    let Happening::Opened(then) = &changes[0].what else {
+    let Happening::Opened(then) = &changes[0].happening else {
         panic!("it was opened first")
     };
     assert!(then.is_active(), "as it was then: {then:?}");
-    assert_eq!(changes[2].what, Happening::Closed(chat));
+    assert_eq!(changes[2].happening, Happening::Closed(chat));
 }
 
 /// Stale steps leave nothing in the log.
@@ -150,14 +150,14 @@ pub async fn the_log_shows_a_conversation_as_it_was_then(store: Arc<dyn Store>) 
 
     let changes = log(&store, Cursor::START, 4).await;
 
-    assert_eq!(changes[0].what, Happening::Opened(chat.clone()));
+    assert_eq!(changes[0].happening, Happening::Opened(chat.clone()));
     let closed = Conversation {
         status: ConversationStatus::Closed,
         exchanges: 4,
         ended_at: Some(at(2_000)),
         ..chat
     };
-    assert_eq!(changes[3].what, Happening::Closed(closed));
+    assert_eq!(changes[3].happening, Happening::Closed(closed));
 }
 
 const WRITERS: u32 = 8;
@@ -181,7 +181,7 @@ pub async fn the_log_is_complete_with_many_writers(store: Arc<dyn Store>) {
     let ids: HashSet<MessageId> = seen
         .iter()
         .filter_map(|c| {
-            if let Happening::Message(m) = &c.what {
+            if let Happening::Message(m) = &c.happening {
                 Some(m.id)
             } else {
                 None
@@ -193,7 +193,7 @@ pub async fn the_log_is_complete_with_many_writers(store: Arc<dyn Store>) {
         let said: Vec<_> = seen
             .iter()
             .filter_map(|c| {
-                if let Happening::Message(m) = &c.what {
+                if let Happening::Message(m) = &c.happening {
                     Some(m)
                 } else {
                     None

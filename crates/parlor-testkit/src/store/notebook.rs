@@ -82,7 +82,7 @@ pub async fn what_was_recalled_is_kept_for_the_latest_answers_of_a_talk(store: A
     begun(&store, 1, ann()).await;
     let answer = |number: u32| MessageId(Uuid::from_u128(number.into()));
     let recall = |number: u32| AnswerRecall {
-        of: anns(),
+        acquaintance: anns(),
         keys: vec![key(number.into()), key(7)],
     };
     let keep = async |number: u32| {

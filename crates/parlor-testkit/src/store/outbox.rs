@@ -99,7 +99,7 @@ pub async fn taken_rows_come_back_as_they_were_sent(store: Arc<dyn Store>) {
 
 /// The row of an event that was put back.
 fn again(mut row: OutboxRow) -> OutboxRow {
-    row.envelope = Arc::new(row.envelope.again(3));
+    row.envelope = Arc::new(row.envelope.redelivery(3));
     row
 }
 

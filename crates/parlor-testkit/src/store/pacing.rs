@@ -24,7 +24,7 @@ pub async fn a_pace_is_kept_and_logged_once(store: Arc<dyn Store>) {
     assert_eq!(paused, Ok(()));
 
     let changes = log(&store, Cursor::START, 3).await;
-    let what: Vec<_> = changes.into_iter().map(|change| change.what).collect();
+    let what: Vec<_> = changes.into_iter().map(|change| change.happening).collect();
     let expected = [
         Happening::Paced(pace(250)),
         Happening::Paced(pace(0)),

@@ -76,7 +76,7 @@ pub async fn roles_tell_of_themselves(store: Arc<dyn Store>) {
         seen_at: Some(at(40)),
         ended: false,
         supervised_at: None,
-        wanted: DesiredState::Running,
+        desired_state: DesiredState::Running,
     };
     assert_eq!(known[1], relay);
     assert_eq!(store.roles(1).await.map(|some| some.len()), Ok(1));
@@ -134,7 +134,7 @@ pub async fn a_supervisor_gets_what_is_wanted_of_its_roles(store: Arc<dyn Store>
         .find(|role| role.id == id(1))
         .expect("it is known");
     assert_eq!(
-        (first.wanted, first.seen_at),
+        (first.desired_state, first.seen_at),
         (DesiredState::Stopped, Some(at(11)))
     );
     assert_eq!(first.report.started_at, at(5), "what it told stays");

@@ -53,7 +53,7 @@ async fn index(store: &Arc<dyn Store>, count: u32, limit: u32) {
 fn question(text: &str, sort: Sort) -> SearchRequest {
     SearchRequest {
         worlds: vec![slug("friends")],
-        words: words::query(text),
+        words: words::query_terms(text),
         sort,
     }
 }
@@ -431,9 +431,9 @@ pub async fn a_reminder_needs_no_conversation(store: Arc<dyn Store>) {
     let reminder = |with: &[&str]| Reminder {
         world: slug("friends"),
         viewer: "Ross".into(),
-        with: with.iter().copied().map(Name::from).collect(),
+        company: with.iter().copied().map(Name::from).collect(),
         words: vec!["fossil".to_owned()],
-        known: Vec::new(),
+        remembered_ids: Vec::new(),
         at: at(WEEK),
         limit: 9,
     };

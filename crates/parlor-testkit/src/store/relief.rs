@@ -85,7 +85,7 @@ pub async fn a_group_that_waits_is_relieved_once(store: Arc<dyn Store>) {
         id: Move::onward_id(go.id),
         ..made(run, 4, Some("hall"), "hut", &["harry"])
     };
-    assert!(place(&store, "hall", Some(go.id)).await.relieved);
+    assert!(place(&store, "hall", Some(go.id)).await.group_has_moved_on);
     assert_eq!(
         one(&store, step(run, Some(go.id), vec![onward.clone()])).await,
         CommitOutcome::Stale,
@@ -95,7 +95,7 @@ pub async fn a_group_that_waits_is_relieved_once(store: Arc<dyn Store>) {
         one(&store, step(run, Some(go.id), Vec::new())).await,
         CommitOutcome::Applied
     );
-    assert!(!place(&store, "hall", Some(go.id)).await.relieved);
+    assert!(!place(&store, "hall", Some(go.id)).await.group_has_moved_on);
     assert!(who(&place(&store, "hall", None).await).contains(&"harry"));
     assert_eq!(relieve().await, Ok(false), "it has arrived");
 

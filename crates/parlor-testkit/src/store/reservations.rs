@@ -122,7 +122,11 @@ pub async fn a_persons_tokens_add_up_with_their_parts(store: Arc<dyn Store>) {
     assert_eq!(store.person_usage(Some(ben()), wanted.day).await, expected);
     assert_eq!(store.person_usage(None, wanted.day).await, expected);
     let reserved = store.reserve_for_person(wanted, PersonLimits::default(), at(0));
-    let Ok(ReserveResult::Reserved { taken, .. }) = reserved.await else {
+    let Ok(ReserveResult::Reserved {
+        already_committed: taken,
+        ..
+    }) = reserved.await
+    else {
         panic!("nothing limits him");
     };
     assert_eq!((taken.tokens.total(), taken.cost_micros), (326, 24));

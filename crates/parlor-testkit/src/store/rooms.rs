@@ -154,7 +154,7 @@ pub async fn a_room_gives_each_what_they_heard_and_forgets_whoever_is_gone(store
         [1, 3, 4]
     );
     assert_eq!(
-        orders(&store, TalkLineFilter::latest_of(room.id, 11, 2)).await,
+        orders(&store, TalkLineFilter::latest_heard_by(room.id, 11, 2)).await,
         [2, 4]
     );
     assert_eq!(
@@ -234,7 +234,7 @@ pub async fn a_changed_line_of_a_room_keeps_its_place(store: Arc<dyn Store>) {
     );
     assert_eq!(
         store
-            .room_lines(TalkLineFilter::latest_of(room.id, 1, 9))
+            .room_lines(TalkLineFilter::latest_heard_by(room.id, 1, 9))
             .await,
         Ok(lines)
     );
@@ -335,7 +335,7 @@ pub async fn a_seat_joins_the_audience_of_earlier_lines_once(store: Arc<dyn Stor
     lines[1].audience = vec![1, 2, 11];
     let all = store.room_lines(TalkLineFilter::first(room.id, 9)).await;
     assert_eq!(all, Ok(lines));
-    let heard = TalkLineFilter::latest_of(room.id, 1, 9);
+    let heard = TalkLineFilter::latest_heard_by(room.id, 1, 9);
     assert_eq!(orders(&store, heard).await, [2, 3]);
     assert_eq!(store.room(room.id).await, Ok(Some(room)));
 }

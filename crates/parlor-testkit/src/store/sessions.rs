@@ -46,7 +46,7 @@ pub(super) fn session(n: u32, owner: Uuid) -> Session {
         username: "o'ann \u{1F600}".to_owned(),
         title: None,
         status: ConversationStatus::Active,
-        lines: 0,
+        line_count: 0,
         created_at: at(i64::from(n)),
         updated_at: at(i64::from(n)),
         ended_at: None,
@@ -106,7 +106,7 @@ pub(super) fn told(n: u32, order: u32) -> NewLine {
         conversation: line.session,
         recipient: slug("odd"),
         time: at(5),
-        traceparent: SpanContext::made(line.session.0, event),
+        traceparent: SpanContext::of_event(line.session.0, event),
         body: EventBody::Wrote(Box::new(SessionEvent {
             username: "ann".to_owned(),
             character_id: character_id(&world, &slug("odd")),
@@ -254,7 +254,7 @@ pub async fn lines_of_a_session_are_numbered_without_gap(store: Arc<dyn Store>) 
     let of_first = vec![new_line(1, 1).line(1), new_line(1, 2).line(2)];
     assert_eq!(said(&store, 1).await, of_first);
     let first = found(&store, 1).await.expect("it is there");
-    assert_eq!(first.lines, 2);
+    assert_eq!(first.line_count, 2);
     assert_eq!(first.title.as_deref(), Some("title 1"));
     assert_eq!(first.updated_at, at(2));
 }
@@ -368,7 +368,7 @@ pub async fn sessions_of_a_person_are_listed(store: Arc<dyn Store>) {
     begun(&store, 6, ben()).await;
     let of = |owner, with: Option<&str>| SessionFilter {
         owner,
-        with: with.map(|character| (slug("companions"), slug(character))),
+        character: with.map(|character| (slug("companions"), slug(character))),
     };
     let mut listed = Vec::new();
     let mut after = None;
@@ -456,12 +456,12 @@ pub async fn care_contexts_come_in_the_order_of_the_request(store: Arc<dyn Store
 
     let of_ann = CareContext {
         stretch: None,
-        earlier: [11, 9, 7, 5].map(|order| new_line(1, order).text).into(),
+        earlier_lines: [11, 9, 7, 5].map(|order| new_line(1, order).text).into(),
         is_story: Some(true),
     };
     let of_ben = CareContext {
         stretch: Some(stretch),
-        earlier: vec![new_line(2, 1).text],
+        earlier_lines: vec![new_line(2, 1).text],
         is_story: Some(false),
     };
     let asked = [

@@ -112,7 +112,7 @@ pub(super) fn step(run: RunId, arrives: Option<EventId>, moves: Vec<Move>) -> Ef
             .into_iter()
             .map(|made| NewMove {
                 travellers: travellers(&made),
-                made,
+                journey: made,
                 capacity: None,
             })
             .collect(),
@@ -147,7 +147,11 @@ pub(super) async fn place(
 }
 
 pub(super) fn who(record: &PlaceRecord) -> Vec<&str> {
-    record.here.iter().map(|here| here.slug.as_str()).collect()
+    record
+        .occupants
+        .iter()
+        .map(|here| here.slug.as_str())
+        .collect()
 }
 
 /// Every character with their place or destination, ordered by name.
@@ -205,7 +209,7 @@ pub async fn a_run_begins_once_with_everybody_in_place(store: Arc<dyn Store>) {
         (Some(run), Some(MoveState::Sent))
     );
     assert_eq!(
-        (who(&tower), &tower.crowds[..]),
+        (who(&tower), &tower.crowd_sizes[..]),
         (vec!["harry", "ron"], &[2, 1][..])
     );
     let crowds = store.crowds(&world, 1).await.expect("it is there");
@@ -235,7 +239,7 @@ pub async fn who_leaves_the_catalogue_leaves_no_journey(store: Arc<dyn Store>) {
         address: harry.clone(),
         name: "Harry".to_owned(),
         owner: None,
-        is_apart: false,
+        is_owner_scoped: false,
         card: "{}".to_owned(),
         picture: None,
     };
@@ -274,7 +278,10 @@ pub async fn a_move_is_sent_and_arrives(store: Arc<dyn Store>) {
     let hall = place(&store, "hall", Some(move_id(1))).await;
     assert_eq!(who(&hall), ["draco", "harry", "ron"]);
     assert_eq!(
-        hall.here.iter().map(|h| h.arriving).collect::<Vec<_>>(),
+        hall.occupants
+            .iter()
+            .map(|h| h.arriving)
+            .collect::<Vec<_>>(),
         [false, true, true]
     );
     assert_eq!(who(&place(&store, "hall", None).await), ["draco"]);
@@ -601,7 +608,7 @@ pub async fn the_log_tells_of_moves(store: Arc<dyn Store>) {
     let changes = log(&store, Cursor::START, 4).await;
     let told: Vec<_> = changes
         .iter()
-        .map(|change| match &change.what {
+        .map(|change| match &change.happening {
             Happening::Moved(made) => (made.id, made.state),
             other => panic!("{other:?}"),
         })
@@ -617,7 +624,7 @@ pub async fn the_log_tells_of_moves(store: Arc<dyn Store>) {
             (first, MoveState::Arrived),
         ]
     );
-    let Happening::Moved(arrived) = &changes[3].what else {
+    let Happening::Moved(arrived) = &changes[3].happening else {
         panic!("it is a move")
     };
     assert_eq!(arrived.arrived_at, Some(at(5_000_000)));
@@ -655,7 +662,7 @@ pub async fn an_arrival_survives_the_outbox(store: Arc<dyn Store>) {
                 id: move_id(2),
                 ..onward.clone()
             })
-            .again(0),
+            .redelivery(0),
         ),
         ..parked.clone()
     };

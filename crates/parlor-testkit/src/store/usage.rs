@@ -49,7 +49,7 @@ fn entry(world: &str, n: u32, model: &str, calls: u64) -> UsageEntry {
     usage.failures.insert("timeout".to_owned(), 1);
     usage.latency.record(Duration::from_millis(120));
     UsageEntry {
-        of: BudgetDay {
+        budget_day: BudgetDay {
             world: slug(world),
             day: may(n),
         },

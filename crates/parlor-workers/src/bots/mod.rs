@@ -299,7 +299,7 @@ impl BotsRole {
         // Removing from the back keeps the remaining indexes valid.
         for index in self
             .roll
-            .which(self.hosted.len(), leave_chance)
+            .select_indices(self.hosted.len(), leave_chance)
             .into_iter()
             .rev()
         {
@@ -307,7 +307,7 @@ impl BotsRole {
         }
 
         let open_chance = Bots::chance_within(self.rules.opens_per_minute, span);
-        let openers = self.roll.which(self.hosted.len(), open_chance);
+        let openers = self.roll.select_indices(self.hosted.len(), open_chance);
         let is_opening = self
             .opening
             .as_ref()

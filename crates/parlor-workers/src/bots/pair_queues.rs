@@ -219,7 +219,7 @@ fn is_ours(world: &World, hosted: &HashSet<&str>, participants: &[Name]) -> bool
     // Somebody who is not in the cast may be a bot that this process doesn't know yet.
     let first_hosted_bot = participants.iter().find(|name| {
         world
-            .named(name)
+            .character_named(name)
             .is_none_or(|who| who.origin == Origin::Registered && who.inbox.is_none())
     });
     first_hosted_bot.is_none_or(|name| hosted.contains(name.as_str()))

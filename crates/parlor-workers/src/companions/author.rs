@@ -136,7 +136,7 @@ impl Producer {
                 _ => "undecided",
             };
             let name = &participant.name;
-            let mood = participant.before;
+            let mood = participant.mood_before;
             // Writing to a string can't fail.
             let _ = writeln!(
                 setting,

@@ -202,7 +202,7 @@ impl Producer {
         BatchResult {
             number: batch.number,
             households: households.collect(),
-            tally: totals,
+            totals,
         }
     }
 
@@ -286,7 +286,7 @@ impl Producer {
             self.wording
                 .lines(&self.generator, household, conversation, dice);
         if let Some([.., latest]) = turn.past_conversations.as_deref_mut() {
-            latest.said = template_numbers;
+            latest.used_templates = template_numbers;
         }
 
         let participants = conversation.participants.iter().map(|participant| {
@@ -296,8 +296,8 @@ impl Producer {
                 character: companion.character.clone(),
                 name: companion.name.clone(),
                 opinion: participant.opinion,
-                before: participant.before,
-                after: participant.after,
+                mood_before: participant.before,
+                mood_after: participant.after,
             }
         });
         let about = match conversation.about {

@@ -112,7 +112,7 @@ impl ScheduleRole {
         let run = NewCompanionRun {
             due_at: Some(due_at),
             percent: self.producer.generator().rules().group.percent,
-            batch: schedule.batch,
+            batch_size: schedule.batch,
             ..NewCompanionRun::of(
                 &self.producer.world().name,
                 self.producer.world().run_batch(),
@@ -139,8 +139,8 @@ impl ScheduleRole {
         tracing::info!(
             world = %self.world(),
             run.id = %done.id,
-            run.conversations = done.tally.conversations,
-            run.runaways = done.tally.runaways,
+            run.conversations = done.totals.conversations,
+            run.runaways = done.totals.runaways,
             "a run is done"
         );
         Ok(())

@@ -67,7 +67,7 @@ impl Wording {
         let mut used_templates: Vec<u32> = household
             .past_conversations
             .iter()
-            .flat_map(|past| &past.said)
+            .flat_map(|past| &past.used_templates)
             .map(|number| u32::from(*number))
             .collect();
         let remembered_count = used_templates.len();

@@ -57,7 +57,7 @@ pub async fn work(
         had_first_conversation: Arc::new(producer.had_first_conversation(&**store, run).await?),
         run: run.clone(),
         options,
-        unclaimed: AtomicU64::new(run.planned.saturating_sub(run.tally.accounts)),
+        unclaimed: AtomicU64::new(run.planned.saturating_sub(run.totals.accounts)),
         done: Notify::new(),
         contact: StoreContact::default(),
         progress,
@@ -212,7 +212,7 @@ impl RunWork {
     async fn commit_and_report(&self, decided: Vec<BatchResult>) -> PortResult<()> {
         let mut tallies: BTreeMap<u32, RunTotals> = decided
             .iter()
-            .map(|batch| (batch.number, batch.tally.clone()))
+            .map(|batch| (batch.number, batch.totals.clone()))
             .collect();
 
         let commit = self.commit(decided);

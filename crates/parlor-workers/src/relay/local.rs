@@ -60,7 +60,7 @@ impl LocalInboxes {
 
     /// True for an event that does not take the bus, whatever inbox its row names.
     pub(super) fn is_local(&self, envelope: &Envelope) -> bool {
-        envelope.body.in_session().is_some()
+        envelope.body.session_event().is_some()
             && self
                 .runner
                 .worlds()
@@ -71,7 +71,7 @@ impl LocalInboxes {
     /// Takes the rows that belong here, and returns those for the bus.
     pub fn take_own(&self, mut rows: Vec<OutboxRow>) -> Vec<OutboxRow> {
         for row in rows.extract_if(.., |row| self.is_local(&row.envelope)) {
-            let kind = match row.envelope.event().body {
+            let kind = match row.envelope.original_event().body {
                 EventBody::Answered(_) => ChatInbox::Answers,
                 _ => ChatInbox::Lines,
             };
@@ -143,7 +143,7 @@ impl Settler for LocalInbox {
                 // The commit that handled the event has already deleted its row.
                 Verdict::Ack if self.runner.outbox_is_the_durability() => {}
                 // A dead letter needs no copy: the line is in its chat, where an answer can be asked for again.
-                Verdict::Ack | Verdict::DeadLetter(_) => self.runner.sent([envelope.id]),
+                Verdict::Ack | Verdict::DeadLetter(_) => self.runner.mark_sent([envelope.id]),
             }
         }
         Ok(())

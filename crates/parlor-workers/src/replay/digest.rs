@@ -16,8 +16,8 @@ pub fn digest(prompt: &Prompt) -> String {
 fn canonical(prompt: &Prompt) -> Value {
     let speaker = &*prompt.speaker;
     let purpose = match &prompt.purpose {
-        Purpose::Gossip(quote) => json!(["gossip", quote.who, quote.text]),
-        other => json!([other.part()]),
+        Purpose::Gossip(quote) => json!(["gossip", quote.speaker, quote.text]),
+        other => json!([other.id_part()]),
     };
     let memory: Vec<_> = prompt
         .memory
@@ -40,6 +40,6 @@ fn canonical(prompt: &Prompt) -> Value {
         "memory": memory,
         "lore": prompt.lore.iter().map(|lore| lore.text.as_str()).collect::<Vec<_>>(),
         "order": prompt.order,
-        "last": prompt.last,
+        "last": prompt.is_last,
     })
 }

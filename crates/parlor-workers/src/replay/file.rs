@@ -77,7 +77,7 @@ pub struct RecordedLine {
 impl RecordedChange {
     /// The entry for a change, or `None` if the change is not part of a transcript.
     pub fn of(change: &Change, note: Option<Note>) -> Option<Self> {
-        let what = match &change.what {
+        let what = match &change.happening {
             Happening::Message(message) => ChangeKind::Said(Box::new(RecordedLine {
                 meant: note.as_ref().and_then(|note| note.meant),
                 prompt: note.map(|note| note.prompt),

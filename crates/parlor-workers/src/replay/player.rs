@@ -200,7 +200,7 @@ impl<'a> Player<'a> {
     }
 
     /// Continues after [`Player::replay`], on a runner whose dialects generate their own words.
-    pub async fn go_on(
+    pub async fn continue_playing(
         &mut self,
         runner: &StepRunner,
         clock: &ManualClock,
@@ -309,7 +309,7 @@ impl<'a> Player<'a> {
         })
         .await?;
         for change in &changes {
-            if let Happening::Message(message) = &change.what {
+            if let Happening::Message(message) = &change.happening {
                 self.replayed.insert(message.id);
                 if !playback.lenient {
                     self.compare(message)?;
@@ -372,7 +372,7 @@ impl<'a> Player<'a> {
 
 /// Whether an event leads to a message, by the message's id.
 fn leads_to(row: &OutboxRow, message: MessageId) -> bool {
-    let event = row.envelope.event().id.0;
+    let event = row.envelope.original_event().id.0;
     ["reply", "open", "aside", "gossip"]
         .iter()
         .any(|part| MessageId::derive(event, part) == message)

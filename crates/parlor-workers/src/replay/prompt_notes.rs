@@ -48,7 +48,7 @@ impl PromptNotes {
 
 /// The message that a prompt leads to.
 pub(super) fn message_of(prompt: &Prompt) -> MessageId {
-    MessageId::derive(prompt.dice.event(), prompt.purpose.part())
+    MessageId::derive(prompt.dice.event(), prompt.purpose.id_part())
 }
 
 struct NotingDialect {

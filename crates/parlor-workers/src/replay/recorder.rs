@@ -114,7 +114,7 @@ impl Recorder {
     pub fn write(&mut self, changes: &[Change], world: &Slug) {
         let mut lines = Vec::new();
         for change in changes.iter().filter(|change| change.world == *world) {
-            let note = match &change.what {
+            let note = match &change.happening {
                 Happening::Message(message) => self.notes.take(message.id),
                 _ => None,
             };
@@ -194,7 +194,7 @@ fn cursor_before(cursor: Cursor) -> Cursor {
 
 /// Whether the entry records this change.
 fn is_entry_for(entry: &RecordedChange, change: &Change) -> bool {
-    match (&entry.what, &change.what) {
+    match (&entry.what, &change.happening) {
         (ChangeKind::Said(said), Happening::Message(message)) => said.message.id == message.id,
         (ChangeKind::Opened(ours), Happening::Opened(theirs))
         | (ChangeKind::Closed(ours), Happening::Closed(theirs)) => ours.id == theirs.id,

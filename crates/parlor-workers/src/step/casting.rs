@@ -51,7 +51,7 @@ impl StepRunner {
             .cast
             .iter()
             .map(|character| &character.name)
-            .filter(|name| after.named(name).is_none());
+            .filter(|name| after.character_named(name).is_none());
 
         let mut departed = self.departed.write();
         let departures = departed.entry(after.name.clone()).or_default();
@@ -71,10 +71,9 @@ impl StepRunner {
     pub(super) fn has_lost_participant(&self, conversation: &Conversation, world: &World) -> bool {
         let departed = self.departed.read();
         departed.get(&world.name).is_some_and(|departures| {
-            conversation
-                .participants
-                .iter()
-                .any(|name| departures.names.contains(name) && world.named(name).is_none())
+            conversation.participants.iter().any(|name| {
+                departures.names.contains(name) && world.character_named(name).is_none()
+            })
         })
     }
 
@@ -125,7 +124,8 @@ impl StepRunner {
             if let Some(SceneRecord { conversation, .. }) = record
                 && conversation.kind != ConversationKind::Session
                 && let Some(world) = self.worlds().get(&event.world)
-                && (conversation.participants.iter()).any(|name| world.named(name).is_none())
+                && (conversation.participants.iter())
+                    .any(|name| world.character_named(name).is_none())
             {
                 outdated.insert(event.world.clone());
             }

@@ -236,7 +236,7 @@ impl StepRunner {
 
 /// A step that is committed only if the step before it in the batch is.
 fn following_step(mut effects: Effects, trace: Uuid) -> PreparedStep {
-    effects.follows = true;
+    effects.depends_on_previous = true;
     PreparedStep::new(effects, trace)
 }
 
@@ -253,18 +253,19 @@ impl<'a> Draft<'a> {
         let can_chain = reach.steps_max > 1
             && scene.pace.unwrap_or(engine.pace()).is_zero()
             && scene.conversation.participants.len() == 2
-            && scene.conversation.has(&scene.me.name)
+            && scene.conversation.has_participant(&scene.me.name)
             && engine.world().memory.recall == 0
             && first.spans.is_none()
             && first.spoken.is_ok()
-            && (scene.conversation.lines() == 0 || !engine.may_be_overheard(&scene.conversation));
+            && (scene.conversation.line_count() == 0
+                || !engine.may_be_overheard(&scene.conversation));
         can_chain.then(|| Self {
             reach,
             running: running.clone(),
             conversation: scene.conversation.clone(),
             pace: scene.pace,
             loaded_memory: scene.memory.clone(),
-            is_memory_complete: scene.conversation.lines() == 0
+            is_memory_complete: scene.conversation.line_count() == 0
                 || scene.memory.len() < running.runtime.window_of(&scene.me) as usize,
             added: Vec::new(),
             local: vec![scene.me.clone()],
@@ -306,7 +307,7 @@ impl<'a> Draft<'a> {
             .map(|(said, _)| said.clone())
             .collect();
 
-        let takes_part = self.conversation.has(&me.name);
+        let takes_part = self.conversation.has_participant(&me.name);
         if takes_part {
             let loaded = self
                 .loaded_memory

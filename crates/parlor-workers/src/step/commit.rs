@@ -54,7 +54,7 @@ impl DecidedBatch {
     /// attributed to that same event.
     pub(super) fn add(&mut self, step: PreparedStep) {
         match self.indexes.last() {
-            Some(&index) if step.effects.follows => {
+            Some(&index) if step.effects.depends_on_previous => {
                 self.prepared.push(step);
                 self.indexes.push(index);
             }
@@ -282,7 +282,7 @@ impl BatchCounts {
     fn add(&mut self, effects: &Effects, outcome: &CommitOutcome, world: Option<Arc<World>>) {
         if *outcome == CommitOutcome::Stale {
             // A stale chain counts once, because it stands for a single delivery.
-            self.stale += u64::from(!effects.follows);
+            self.stale += u64::from(!effects.depends_on_previous);
             return;
         }
 
@@ -302,7 +302,9 @@ impl BatchCounts {
         // The later steps of a chain carry no world; they belong to the world of the preceding step.
         match (world, self.worlds.last_mut()) {
             _ if message_count == 0 => {}
-            (None, Some((_, messages))) if effects.follows => *messages += message_count,
+            (None, Some((_, messages))) if effects.depends_on_previous => {
+                *messages += message_count
+            }
             (Some(world), Some((latest, messages))) if Arc::ptr_eq(latest, &world) => {
                 *messages += message_count;
             }

@@ -45,7 +45,7 @@ impl StepRunner {
         let mut recalled = record.recalled;
         recalled.retain(|line| world.may_remember(me, line));
         let mut scene = Scene {
-            envelope: event.event(),
+            envelope: event.original_event(),
             me: me.clone(),
             conversation: record.conversation,
             heard: record.message,

@@ -323,7 +323,7 @@ impl StepRunner {
     }
 
     /// Remembers rows that were sent; the next commit clears them.
-    pub fn sent(&self, ids: impl IntoIterator<Item = EventId>) {
+    pub fn mark_sent(&self, ids: impl IntoIterator<Item = EventId>) {
         self.sent_rows.lock().extend(ids);
     }
 
@@ -344,7 +344,7 @@ impl StepRunner {
         self.store()
             .clear_outbox(&ids)
             .await
-            .inspect_err(|_| self.sent(ids))
+            .inspect_err(|_| self.mark_sent(ids))
     }
 
     /// Runs a batch of events through the step and returns their results in order. Waits for the store as long as it

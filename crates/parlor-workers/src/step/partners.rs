@@ -96,7 +96,9 @@ fn partners_among(latest: &[Conversation], current: &Conversation, me: &Name) ->
     let root = root_of(current.id, &parents);
     latest
         .iter()
-        .filter(|conversation| conversation.has(me) && root_of(conversation.id, &parents) == root)
+        .filter(|conversation| {
+            conversation.has_participant(me) && root_of(conversation.id, &parents) == root
+        })
         .flat_map(|conversation| &conversation.participants)
         .filter(|name| *name != me)
         .cloned()

@@ -7,7 +7,7 @@
 use super::reservations::{PlaceKey, Reservations};
 use chrono::{DateTime, TimeDelta, Utc};
 use parking_lot::Mutex;
-use parlor_model::conversations::travel::{HERE_MAX, Occupant, PlaceRecord};
+use parlor_model::conversations::travel::{OCCUPANTS_MAX, Occupant, PlaceRecord};
 use parlor_model::{Effects, Move, MoveState, Slug};
 use parlor_world::Place;
 use std::collections::{HashMap, HashSet};
@@ -70,10 +70,10 @@ impl Arrival {
 
     /// Builds the arrival from the store's record.
     pub(super) fn from_record(record: &PlaceRecord) -> Self {
-        let people = record.here.iter().filter(|here| here.arriving);
+        let people = record.occupants.iter().filter(|here| here.arriving);
         Self {
             state: record.arrival,
-            relieved: record.relieved,
+            relieved: record.group_has_moved_on,
             people: people.cloned().collect(),
         }
     }
@@ -99,8 +99,8 @@ impl CachedPlace {
         leaving: &Reservations,
         now: DateTime<Utc>,
     ) {
-        record.here.retain(|here| !here.arriving);
-        leaving.remove_reserved(place_key, &mut record.here);
+        record.occupants.retain(|here| !here.arriving);
+        leaving.remove_reserved(place_key, &mut record.occupants);
         self.record = record;
         self.read_at = Some(now);
         self.newcomers.clear();
@@ -109,21 +109,23 @@ impl CachedPlace {
     /// Adds an arrival that is about to be decided.
     pub(super) fn receive(&mut self, arrival: Arrival) {
         self.record.arrival = arrival.state;
-        self.record.relieved = arrival.relieved;
+        self.record.group_has_moved_on = arrival.relieved;
         for occupant in arrival.people {
-            self.record.here.retain(|known| known.slug != occupant.slug);
-            self.record.here.push(occupant);
+            self.record
+                .occupants
+                .retain(|known| known.slug != occupant.slug);
+            self.record.occupants.push(occupant);
         }
     }
 
     /// Removes those who did not arrive after all.
     pub(super) fn drop_arriving(&mut self) {
-        self.record.here.retain(|here| !here.arriving);
+        self.record.occupants.retain(|here| !here.arriving);
     }
 
     /// Applies an arrival and its onward moves, so that the batch's next arrival sees them.
     pub(super) fn apply(&mut self, effects: &Effects, places: &[Arc<Place>]) {
-        let occupants = &mut self.record.here;
+        let occupants = &mut self.record.occupants;
         for new_move in &effects.moves {
             occupants.retain(|occupant| {
                 new_move
@@ -133,9 +135,9 @@ impl CachedPlace {
             });
 
             let group_size = u32::try_from(new_move.travellers.len()).unwrap_or(u32::MAX);
-            let origin = new_move.made.from.as_ref().map(|from| &from.slug);
-            for (place, crowd) in places.iter().zip(&mut self.record.crowds) {
-                if place.slug == new_move.made.to.slug {
+            let origin = new_move.journey.from.as_ref().map(|from| &from.slug);
+            for (place, crowd) in places.iter().zip(&mut self.record.crowd_sizes) {
+                if place.slug == new_move.journey.to.slug {
                     *crowd = crowd.saturating_add(group_size);
                 } else if Some(&place.slug) == origin {
                     *crowd = crowd.saturating_sub(group_size);
@@ -153,16 +155,16 @@ impl CachedPlace {
     pub(super) fn take_newcomers(&mut self) -> Vec<Occupant> {
         let newcomers = std::mem::take(&mut self.newcomers);
         self.record
-            .here
+            .occupants
             .extract_if(.., |here| newcomers.contains(&here.slug))
             .collect()
     }
 
     /// Adds the newcomers of a batch that has been written.
     pub(super) fn add_newcomers(&mut self, newcomers: Vec<Occupant>) {
-        let occupants = &mut self.record.here;
+        let occupants = &mut self.record.occupants;
         for newcomer in newcomers {
-            if occupants.len() < HERE_MAX as usize
+            if occupants.len() < OCCUPANTS_MAX as usize
                 && occupants.iter().all(|known| known.slug != newcomer.slug)
             {
                 occupants.push(newcomer);
@@ -217,7 +219,7 @@ mod tests {
         });
         let mut effects = Effects::none(EventId(uuid::Uuid::from_u128(4)));
         effects.moves.push(NewMove {
-            made: made("hut", to, who),
+            journey: made("hut", to, who),
             travellers: travellers.collect(),
             capacity: None,
         });
@@ -237,8 +239,8 @@ mod tests {
         });
         let record = PlaceRecord {
             run: Some(RunId(uuid::Uuid::from_u128(2))),
-            here: people.collect(),
-            crowds: vec![3, 1],
+            occupants: people.collect(),
+            crowd_sizes: vec![3, 1],
             ..PlaceRecord::default()
         };
         let mut cached = CachedPlace::default();
@@ -257,20 +259,20 @@ mod tests {
         let places = ["hut", "hall"].map(|name| Arc::new(Place::new(slug(name), name)));
         let mut cached = hut(&["a", "b"]);
         cached.receive(Arrival::from_move(&made("hall", "hut", &["c", "d"])).unwrap());
-        assert_eq!(names(&cached.record().here), ["a", "b", "c", "d"]);
+        assert_eq!(names(&cached.record().occupants), ["a", "b", "c", "d"]);
         cached.apply(&leaving("hall", &["a", "c"]), &places);
-        assert_eq!(names(&cached.record().here), ["b", "d"]);
-        assert_eq!(cached.record().crowds, [1, 3]);
+        assert_eq!(names(&cached.record().occupants), ["b", "d"]);
+        assert_eq!(cached.record().crowd_sizes, [1, 3]);
 
         cached.receive(Arrival::from_move(&made("hall", "hut", &["e"])).unwrap());
         cached.drop_arriving();
         let stay = cached.take_newcomers();
         assert_eq!(
-            (names(&cached.record().here), names(&stay)),
+            (names(&cached.record().occupants), names(&stay)),
             (vec!["b"], vec!["d"])
         );
         cached.add_newcomers(stay);
-        assert_eq!(names(&cached.record().here), ["b", "d"]);
+        assert_eq!(names(&cached.record().occupants), ["b", "d"]);
     }
 
     #[test]
@@ -289,7 +291,7 @@ mod tests {
     fn a_relieved_group_does_not_end_the_groups_that_arrive_with_it_or_after_it() {
         let record = |relieved| PlaceRecord {
             arrival: Some(MoveState::Sent),
-            relieved,
+            group_has_moved_on: relieved,
             ..PlaceRecord::default()
         };
         let mut cached = CachedPlace::default();
@@ -299,10 +301,10 @@ mod tests {
 
         for relieved in [true, false, true] {
             cached.receive(Arrival::from_record(&record(relieved)));
-            assert_eq!(cached.record().relieved, relieved);
+            assert_eq!(cached.record().group_has_moved_on, relieved);
         }
         cached.receive(Arrival::from_move(&made("hall", "hut", &["a"])).unwrap());
-        assert!(!cached.record().relieved);
+        assert!(!cached.record().group_has_moved_on);
     }
 
     #[test]

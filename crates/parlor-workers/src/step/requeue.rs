@@ -55,7 +55,7 @@ impl StepRunner {
         error: &PortError,
     ) -> PreparedStep {
         let tries = delivered.tries();
-        let event = delivered.event().id;
+        let event = delivered.original_event().id;
         let seed = self
             .runtime(&delivered.world)
             .map_or(0, |runtime| runtime.engine.seed());
@@ -85,7 +85,7 @@ impl StepRunner {
     fn parked_row(&self, event: &Envelope, inbox: String, tries: u32, wait: Duration) -> OutboxRow {
         OutboxRow {
             inbox,
-            envelope: Arc::new(event.again(tries)),
+            envelope: Arc::new(event.redelivery(tries)),
             due_at: self.clock().now() + wait,
             parked: true,
         }

@@ -34,12 +34,12 @@ impl Reservations {
         let mut reserved = self.0.lock();
         let key = |here: &Occupant| (world.clone(), place.clone(), here.slug.clone());
         let mut free = record.clone();
-        free.here.retain(|here| !reserved.contains(&key(here)));
-        let people: Vec<_> = free.here.iter().map(key).collect();
+        free.occupants.retain(|here| !reserved.contains(&key(here)));
+        let people: Vec<_> = free.occupants.iter().map(key).collect();
         reserved.extend(people.iter().cloned());
         drop(reserved);
-        if free.here.is_empty() {
-            free.here.clone_from(&record.here);
+        if free.occupants.is_empty() {
+            free.occupants.clone_from(&record.occupants);
         }
         let all = self.clone();
         (free, Reservation { all, people })
@@ -99,7 +99,11 @@ mod tests {
     }
 
     fn names(record: &PlaceRecord) -> Vec<&str> {
-        record.here.iter().map(|here| here.slug.as_str()).collect()
+        record
+            .occupants
+            .iter()
+            .map(|here| here.slug.as_str())
+            .collect()
     }
 
     #[test]
@@ -108,7 +112,7 @@ mod tests {
         let hut = Slug::new("hut").unwrap();
         let reservations = Reservations::default();
         let record = |people: &[&str]| PlaceRecord {
-            here: people.iter().map(|slug| here(slug)).collect(),
+            occupants: people.iter().map(|slug| here(slug)).collect(),
             ..PlaceRecord::default()
         };
         let (first, held) = reservations.reserve_free(&world, &hut, &record(&["a", "b"]));

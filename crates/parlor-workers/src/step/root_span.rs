@@ -26,9 +26,9 @@ impl RootSpan {
 
         let mut parent = NO_PARENT;
         let mut link = None;
-        if let Some(request) = ActiveSpan::now() {
+        if let Some(request) = ActiveSpan::current() {
             let is_in_same_trace = request.join(trace);
-            let context = request.place();
+            let context = request.context();
             if is_in_same_trace {
                 parent = context.span;
             } else {
@@ -37,7 +37,7 @@ impl RootSpan {
         }
 
         let context = SpanContext::new(trace, parent);
-        let id = trace::made_id(EventId(trace));
+        let id = trace::creation_span_id(EventId(trace));
         let mut span = Span::new(context, id, SpanKind::Internal, name);
         span.link = link;
         self.record(span, world, sends);
@@ -45,8 +45,8 @@ impl RootSpan {
 
     /// Records that a person said a line in a session, and the event that announces it.
     pub fn said(&self, session: ConversationId, line: MessageId, world: &Slug, event: OutboxRow) {
-        let context = SpanContext::made(session.0, EventId(session.0));
-        let id = trace::handled_id(EventId(line.0));
+        let context = SpanContext::of_event(session.0, EventId(session.0));
+        let id = trace::handling_span_id(EventId(line.0));
         let span = Span::new(context, id, SpanKind::Internal, "say");
         self.record(span, world, &[event]);
     }
@@ -64,9 +64,9 @@ impl RootSpan {
         let cause = SpanContext::new(span.trace, span.id);
         let conversation = span.trace.to_string();
         tracer.record(
-            span.at(began, took)
-                .with("parlor.world", world.as_str())
-                .with("parlor.conversation", conversation),
+            span.with_timing(began, took)
+                .with_attribute("parlor.world", world.as_str())
+                .with_attribute("parlor.conversation", conversation),
         );
         for row in sends {
             record_creation(tracer, row, cause, &CommitTiming { began, took });

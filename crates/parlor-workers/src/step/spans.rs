@@ -72,7 +72,7 @@ impl StepSpans {
     }
 
     fn next_part_id(&self) -> u64 {
-        trace::within_id(self.base_id, PARTS_FROM + self.parts.len() as u64)
+        trace::child_span_id(self.base_id, PARTS_FROM + self.parts.len() as u64)
     }
 
     /// Adds a finished part of the step.
@@ -83,7 +83,7 @@ impl StepSpans {
             SpanKind::Internal,
             name,
         );
-        self.parts.push(span.at(began, took));
+        self.parts.push(span.with_timing(began, took));
     }
 
     /// Runs `work` within the trace of `delivered`, and as a part of `spans` if there are any.
@@ -94,15 +94,17 @@ impl StepSpans {
         work: impl Future<Output = T>,
     ) -> T {
         let Some(spans) = spans else {
-            return ActiveSpan::at(delivered.traceparent).during(work).await;
+            return ActiveSpan::in_context(delivered.traceparent)
+                .scope(work)
+                .await;
         };
-        let active_span = ActiveSpan::at(SpanContext::new(
+        let active_span = ActiveSpan::in_context(SpanContext::new(
             spans.context().trace,
             spans.next_part_id(),
         ));
         let began = spans.tracer.now();
         let started = Instant::now();
-        let done = active_span.during(work).await;
+        let done = active_span.scope(work).await;
         spans.add_part(name, began, started.elapsed());
         done
     }
@@ -149,9 +151,10 @@ impl StepSpans {
     }
 
     fn add_commit(&mut self, written: &CommitTiming) {
-        let id = trace::within_id(self.base_id, 1);
+        let id = trace::child_span_id(self.base_id, 1);
         let commit = Span::new(self.context(), id, SpanKind::Client, "commit");
-        self.parts.push(commit.at(written.began, written.took));
+        self.parts
+            .push(commit.with_timing(written.began, written.took));
     }
 
     /// Records an answer to a person, which is sent without a commit.
@@ -171,7 +174,7 @@ impl StepSpans {
 
     /// Records the attempt that has handled the event. Its span's id is derived from the event alone.
     fn record_handled(self, last: &CommitTiming, sends: &[OutboxRow]) {
-        let id = trace::handled_id(self.delivered.event().id);
+        let id = trace::handling_span_id(self.delivered.original_event().id);
         self.record(id, "done", last, sends);
     }
 
@@ -179,8 +182,8 @@ impl StepSpans {
     fn record(self, id: u64, label: &str, last: &CommitTiming, sends: &[OutboxRow]) {
         let took = (last.began - self.began).to_std().unwrap_or_default() + last.took;
         let process = process_span(&self.delivered, id, &self.inbox)
-            .with("parlor.step", label)
-            .at(self.began, took);
+            .with_attribute("parlor.step", label)
+            .with_timing(self.began, took);
         self.tracer.record(process);
 
         for span in self.parts {
@@ -205,7 +208,7 @@ pub(super) fn record_refused(events: &[Arc<Envelope>], taken: &[BatchItem], bega
             let id = attempt_id(event, began);
             let inbox = event.recipient.as_str();
             let span = process_span(event, id, inbox).failed("refused", reason);
-            tracer.record(span.at(began, Duration::ZERO));
+            tracer.record(span.with_timing(began, Duration::ZERO));
         }
     }
 }
@@ -224,11 +227,11 @@ pub(crate) fn record_creation(
         NO_PARENT
     };
     let context = SpanContext::new(trace, parent);
-    let id = trace::made_id(row.envelope.id);
+    let id = trace::creation_span_id(row.envelope.id);
     let name = format!("create {}", row.inbox);
     let span = Span::new(context, id, SpanKind::Producer, name);
     let mut span = with_messaging_attributes(span, "create", &row.envelope, &row.inbox)
-        .at(commit.began, commit.took);
+        .with_timing(commit.began, commit.took);
     // An event that begins another trace is linked to its cause instead.
     span.link = (parent == NO_PARENT).then_some((cause.trace, cause.span));
     tracer.record(span);
@@ -238,13 +241,13 @@ pub(crate) fn record_creation(
 fn process_span(delivered: &Envelope, id: u64, inbox: &str) -> Span {
     let parent = delivered.traceparent;
     let span = Span::new(parent, id, SpanKind::Consumer, format!("process {inbox}"));
-    let recipient_attribute = if delivered.arriving().is_some() {
+    let recipient_attribute = if delivered.arriving_move().is_some() {
         "parlor.place"
     } else {
         "parlor.character"
     };
     with_messaging_attributes(span, "process", delivered, inbox)
-        .with(recipient_attribute, delivered.recipient.as_str())
+        .with_attribute(recipient_attribute, delivered.recipient.as_str())
 }
 
 /// Adds the attributes of a messaging operation, following OpenTelemetry's conventions. The messaging system is
@@ -256,16 +259,16 @@ pub(crate) fn with_messaging_attributes(
     inbox: &str,
 ) -> Span {
     let conversation = envelope.conversation.to_string();
-    span.with("messaging.operation.name", operation)
-        .with("messaging.operation.type", operation)
-        .with("messaging.destination.name", inbox)
-        .with("messaging.message.id", envelope.id.to_string())
-        .with("messaging.message.conversation_id", conversation)
-        .with("parlor.world", envelope.world.as_str())
+    span.with_attribute("messaging.operation.name", operation)
+        .with_attribute("messaging.operation.type", operation)
+        .with_attribute("messaging.destination.name", inbox)
+        .with_attribute("messaging.message.id", envelope.id.to_string())
+        .with_attribute("messaging.message.conversation_id", conversation)
+        .with_attribute("parlor.world", envelope.world.as_str())
 }
 
 /// The id of the attempt to handle an event that began at this time.
 fn attempt_id(delivered: &Envelope, began: DateTime<Utc>) -> u64 {
     let micros = began.timestamp_micros().unsigned_abs();
-    trace::within_id(trace::handled_id(delivered.id), micros)
+    trace::child_span_id(trace::handling_span_id(delivered.id), micros)
 }

@@ -46,11 +46,13 @@ pub(crate) async fn speak(
     let Some(line_spans) = line_spans else {
         // A single line needs no join.
         if let [line] = plan.lines.as_slice() {
-            let active_span = ActiveSpan::at(parent);
-            return Ok(vec![active_span.during(speak_line(running, line)).await?]);
+            let active_span = ActiveSpan::in_context(parent);
+            return Ok(vec![active_span.scope(speak_line(running, line)).await?]);
         }
         let lines = plan.lines.iter().map(|line| speak_line(running, line));
-        return ActiveSpan::at(parent).during(try_join_all(lines)).await;
+        return ActiveSpan::in_context(parent)
+            .scope(try_join_all(lines))
+            .await;
     };
     let lines = (0..).zip(&plan.lines);
     try_join_all(lines.map(|(index, line)| line_spans.speak_traced(running, line, index))).await
@@ -75,19 +77,19 @@ impl LineSpans {
             return speak_line(running, line).await;
         };
 
-        let id = trace::within_id(self.parent.span, LINES_FROM + index);
-        let active_span = ActiveSpan::at(SpanContext::new(self.parent.trace, id));
+        let id = trace::child_span_id(self.parent.span, LINES_FROM + index);
+        let active_span = ActiveSpan::in_context(SpanContext::new(self.parent.trace, id));
         let began = self.tracer.now();
         let started = Instant::now();
-        let spoken = active_span.during(speak_line(running, line)).await;
+        let spoken = active_span.scope(speak_line(running, line)).await;
 
         let name = format!("speak {}", prompt.speaker.dialect);
         let mut span = Span::new(self.parent, id, SpanKind::Internal, name)
-            .at(began, started.elapsed())
-            .with("parlor.character", prompt.speaker.slug.as_str())
-            .with("parlor.dialect", prompt.speaker.dialect.as_str());
+            .with_timing(began, started.elapsed())
+            .with_attribute("parlor.character", prompt.speaker.slug.as_str())
+            .with_attribute("parlor.dialect", prompt.speaker.dialect.as_str());
         match &spoken {
-            Ok(said) => span = span.with("parlor.fallback", said.marks.fallback),
+            Ok(said) => span = span.with_attribute("parlor.fallback", said.marks.fallback),
             Err(error) => span = span.failed_with(error),
         }
         self.spans.lock().push(span);

@@ -69,10 +69,10 @@ pub(super) struct PendingDecision {
 impl ArrivalStep {
     /// Starts the step for an event received at `taken_at`, if it is an arrival.
     pub(super) fn of(delivered: &Arc<Envelope>, taken_at: DateTime<Utc>) -> Option<Self> {
-        let made = delivered.arriving()?;
+        let made = delivered.arriving_move()?;
         Some(Self {
             delivered: delivered.clone(),
-            event: delivered.event(),
+            event: delivered.original_event(),
             choice: None,
             storyline: None,
             times_asked: 0,
@@ -94,7 +94,7 @@ impl ArrivalStep {
 
 /// True for an event that is for a place.
 pub(super) fn is_arrival(event: &Arc<Envelope>) -> bool {
-    event.arriving().is_some()
+    event.arriving_move().is_some()
 }
 
 impl StepRunner {
@@ -277,8 +277,8 @@ impl StepRunner {
 
         // The store has counted only the limited places, but a record needs a count for every place.
         for record in &mut records {
-            let mut counted = std::mem::take(&mut record.crowds).into_iter();
-            record.crowds = places
+            let mut counted = std::mem::take(&mut record.crowd_sizes).into_iter();
+            record.crowd_sizes = places
                 .iter()
                 .map(|place| place.capacity.and_then(|_| counted.next()).unwrap_or(0))
                 .collect();
@@ -301,7 +301,7 @@ impl StepRunner {
         let (Some(travel), Some(place), Some(made)) = (
             engine.travel(),
             world.place(&event.recipient),
-            event.arriving(),
+            event.arriving_move(),
         ) else {
             return refuse(format!(
                 "nobody travels to '{}' in '{}'",
@@ -347,7 +347,7 @@ impl StepRunner {
             .as_ref()
             .and_then(|choice| match &arrival.storyline {
                 Some(storyline) => choice.in_storyline(&stop, travel, storyline),
-                None => choice.at(&stop, travel),
+                None => choice.apply_at(&stop, travel),
             });
         // Ask the model if somebody travels on and it has no choice that applies, unless it has failed or was asked
         // enough.
@@ -432,7 +432,11 @@ impl StepRunner {
             past: PastRequest {
                 world: world.name.clone(),
                 place: place.slug.clone(),
-                people: present.here.iter().map(|here| here.slug.clone()).collect(),
+                people: present
+                    .occupants
+                    .iter()
+                    .map(|here| here.slug.clone())
+                    .collect(),
                 limit: world.memory.window.min(REMEMBERED_MAX),
             },
             decision_model,
@@ -463,7 +467,7 @@ impl StepRunner {
         if past.limit == 0 {
             return String::new();
         }
-        let Some(made) = arrival.event.arriving() else {
+        let Some(made) = arrival.event.arriving_move() else {
             return String::new();
         };
         let recent = witnessed::moves(&**self.store(), past)
@@ -542,7 +546,7 @@ struct LoadedArrivals {
 fn arrivals_from_moves(arrivals: &[(usize, ArrivalStep)]) -> Option<Vec<Arrival>> {
     arrivals
         .iter()
-        .map(|(_, arrival)| Arrival::from_move(arrival.event.arriving()?))
+        .map(|(_, arrival)| Arrival::from_move(arrival.event.arriving_move()?))
         .collect()
 }
 
@@ -601,6 +605,6 @@ fn decision_request(question: TravelQuestion, history: &str) -> DecisionRequest 
 /// Counts the committed moves in the metrics.
 pub(super) fn count_moves(effects: &Effects) {
     for new in &effects.moves {
-        metrics::counter!(metric::MOVES, "by" => new.made.by.word()).increment(1);
+        metrics::counter!(metric::MOVES, "by" => new.journey.by.word()).increment(1);
     }
 }

@@ -36,7 +36,7 @@ pub struct Concurrency {
     pub slow_max: u16,
     /// Minimum time between the starts of two batches; deliveries that arrive meanwhile are handled together. Zero
     /// if batches have little overhead.
-    pub apart: Duration,
+    pub batch_interval: Duration,
     /// Lines of a conversation that may be said in a row without the bus; 1 sends every line.
     pub chain: u16,
     /// How long a role keeps trying to subscribe while the bus is unavailable.
@@ -50,7 +50,7 @@ impl Default for Concurrency {
             batch_max: 128,
             lanes: 8,
             slow_max: 1024,
-            apart: Duration::ZERO,
+            batch_interval: Duration::ZERO,
             chain: 1,
             subscribe_wait: Duration::ZERO,
         }
@@ -242,14 +242,14 @@ async fn dispatch_batches(
         let deliveries = tokio::select! {
             () = cancel.cancelled() => break Ok(()),
             deliveries = async {
-                if !load.apart.is_zero() {
+                if !load.batch_interval.is_zero() {
                     tokio::time::sleep_until(not_before).await;
                 }
                 gathering.wait().await;
                 subscription.next(load.batch_max.max(1)).await
             } => deliveries,
         };
-        not_before = Instant::now() + load.apart;
+        not_before = Instant::now() + load.batch_interval;
 
         match deliveries {
             Ok(deliveries) => {
@@ -337,7 +337,8 @@ impl Lane {
 
         if !unheard.is_empty() {
             self.runner.end_unheard(&unheard).await;
-            self.runner.sent(unheard.iter().map(|envelope| envelope.id));
+            self.runner
+                .mark_sent(unheard.iter().map(|envelope| envelope.id));
         }
         if let AckMode::OnReceipt(host) = self.handling.ack {
             self.ack_on_receipt(host, &accepted).await;
@@ -351,7 +352,8 @@ impl Lane {
     /// Whether the event is for a character that was free to leave and has left, or that the world's file has lost.
     fn recipient_has_left(&self, world: &World, delivery: &Delivery) -> bool {
         envelope_of(&world.name, delivery).is_ok_and(|envelope| {
-            let was_bot = envelope.arriving().is_none() && world.may_have_left(&envelope.recipient);
+            let was_bot =
+                envelope.arriving_move().is_none() && world.may_have_left(&envelope.recipient);
             was_bot || self.runner.has_departed(envelope)
         })
     }
@@ -404,7 +406,7 @@ impl Lane {
             return;
         }
 
-        self.runner.sent(ids);
+        self.runner.mark_sent(ids);
         let acks = deliveries
             .iter()
             .map(|delivery| (delivery.clone(), Verdict::Ack));
@@ -424,7 +426,7 @@ impl Lane {
             .filter_map(|delivery| delivery.content.as_ref().ok())
             .any(|envelope| {
                 envelope.world == world.name
-                    && envelope.arriving().is_none()
+                    && envelope.arriving_move().is_none()
                     && world.character(&envelope.recipient).is_none()
             });
         if !has_unknown_recipient {
@@ -543,7 +545,7 @@ fn event_of(world: &World, delivery: &Delivery) -> Result<Arc<Envelope>, String>
         format!("it is for '{who}', whose inbox is '{inbox}', not '{found}'")
     };
 
-    if envelope.arriving().is_some() {
+    if envelope.arriving_move().is_some() {
         let who = &envelope.recipient;
         let place = world
             .place(who)

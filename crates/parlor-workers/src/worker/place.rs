@@ -14,7 +14,7 @@ const BATCH_INTERVAL: Duration = Duration::from_millis(8);
 pub fn place_role(world: &Arc<World>, place: &Place, mut factory: RoleFactory) -> CharacterRole {
     // While one batch is written, the next accumulates.
     factory.load.lanes = 1;
-    factory.load.apart = BATCH_INTERVAL;
+    factory.load.batch_interval = BATCH_INTERVAL;
     let inbox = world.inbox_of_place(place);
     let mut role = factory.role(world.clone(), vec![inbox.clone()]);
     role.group = group_of(&inbox);

@@ -15,7 +15,7 @@ use super::located;
 use chrono::{DateTime, Utc};
 use parlor_engine::settings::rooms::has_talks;
 use parlor_model::Slug;
-use parlor_model::text::grouped;
+use parlor_model::text::with_thousands_separators;
 use parlor_ports::PortResult;
 use parlor_ports::store::{ConversationFilter, WorldFileStore};
 use parlor_ports::world_records::{OutlinedCharacter, OutlinedFact, WorldOutline, WorldStakes};
@@ -152,7 +152,8 @@ fn outlined_fact(fact: &Fact) -> OutlinedFact {
     }
 }
 
-/// A digest of what a file says about a character. `name` is left out of the text, so a rename doesn't change the digest.
+/// A digest of what a file says about a character. `name` is left out of the text, so a rename doesn't change the
+/// digest.
 fn description_of(who: &Character, name: &str) -> Option<Uuid> {
     let fields = who.card.as_ref().map(|card| card.fields());
     let card = fields.as_ref().map(|fields| &fields.description);
@@ -320,7 +321,11 @@ pub async fn revealed_secret(
 
 /// A number with its noun, or with a whole phrase that agrees with it.
 fn counted(count: u64, one: &str, many: &str) -> String {
-    format!("{} {}", grouped(count), if count == 1 { one } else { many })
+    format!(
+        "{} {}",
+        with_thousands_separators(count),
+        if count == 1 { one } else { many }
+    )
 }
 
 #[cfg(test)]

@@ -65,7 +65,7 @@ impl EditedWorld {
     }
 
     fn slug_of(&self, name: &str) -> &str {
-        self.world.named(name).unwrap().slug.as_str()
+        self.world.character_named(name).unwrap().slug.as_str()
     }
 }
 
@@ -236,7 +236,7 @@ fn a_character_who_is_given_anothers_former_name_gets_none_of_their_conversation
     for (name, was_anothers) in [("Odda", true), ("Cy", false)] {
         inn.save_form(vec![set("/characters/1/name", name)]);
         let world = with_arrivals(inn.world.clone(), &inn.outline);
-        let cy = world.named(name).unwrap();
+        let cy = world.character_named(name).unwrap();
         assert_eq!(
             (cy.slug.as_str(), cy.named_at.is_some(), cy.since),
             ("cy", was_anothers, None)

@@ -19,7 +19,7 @@ pub struct WorldAction {
     pub description: String,
     /// A JSON Schema of an object.
     pub parameters: Value,
-    pub by: CastCircle,
+    pub performers: CastCircle,
     pub only_if: PersonCondition,
     pub change: ActionChange,
     pub rules: Vec<ActionRule>,
@@ -28,7 +28,7 @@ pub struct WorldAction {
 /// A rule that says when a scripted character takes an action.
 #[derive(Debug, Clone)]
 pub struct ActionRule {
-    pub when: Vec<TermRun>,
+    pub trigger_phrases: Vec<TermRun>,
     /// True if it is enough that a line mentions one of the phrases, without requesting it.
     pub on_mention: bool,
     /// True if it applies to the events that the character reacts to, and to no line.
@@ -42,7 +42,7 @@ pub struct ActionRule {
 impl WorldAction {
     /// # Errors
     /// Returns what is wrong with the arguments, worded for their author or for a model.
-    pub fn check(&self, arguments: &Value) -> Result<(), String> {
+    pub fn check_arguments(&self, arguments: &Value) -> Result<(), String> {
         let json = arguments.to_string();
         // PostgreSQL stores no NUL in JSON.
         if json.len() > ARGUMENT_BYTES_MAX || json.contains("\\u0000") {

@@ -14,7 +14,7 @@ pub enum ChangeAmount {
     /// An integer argument of the action, multiplied by a constant.
     OfArgument {
         argument: String,
-        times: i64,
+        factor: i64,
         /// Of all that the argument's schema allows, the number that is nearest to zero.
         smallest: i64,
     },
@@ -51,7 +51,7 @@ impl ChangeAmount {
             Self::Fixed(value) => *value,
             Self::OfArgument {
                 argument,
-                times,
+                factor: times,
                 smallest,
             } => {
                 // JSON Schema also takes 4.0 for an integer. A number too large to convert exactly is beyond every bound.

@@ -54,7 +54,7 @@ pub struct FactQuestion {
     /// False if it was derived from the phrases that ask for the fact.
     pub is_authored: bool,
     /// The facts that a player must know before it is offered.
-    pub after: Vec<FactId>,
+    pub prerequisites: Vec<FactId>,
 }
 
 #[derive(Debug, Clone, PartialEq)]
@@ -193,7 +193,7 @@ impl Fact {
     }
 
     /// The facts that a person must know before they are told this one.
-    pub fn needs(&self) -> &[FactId] {
+    pub fn prerequisites(&self) -> &[FactId] {
         match &self.secrecy {
             FactSecrecy::Until(condition) => &condition.knows,
             FactSecrecy::None | FactSecrecy::Kept => &[],

@@ -98,7 +98,10 @@ impl WorldPlot {
     ///
     /// # Errors
     /// Returns the remedy if the world has no action of one of these names.
-    pub fn allowing(&self, mut actions: Option<Vec<String>>) -> Result<LinePlot, &'static str> {
+    pub fn plot_allowing(
+        &self,
+        mut actions: Option<Vec<String>>,
+    ) -> Result<LinePlot, &'static str> {
         if let Some(names) = &mut actions {
             let are_all_known = names
                 .iter()
@@ -152,7 +155,7 @@ pub struct Mystery {
 
 impl Mystery {
     /// True if a player with this many notes may accuse somebody.
-    pub fn has_enough(&self, notes: usize) -> bool {
+    pub fn has_enough_notes(&self, notes: usize) -> bool {
         notes >= self.facts_min
     }
 }

@@ -5,7 +5,7 @@ use parlor_cards::lore::{ActiveEntry, Book, Lore, LoreContext, LorePlace, LoreTr
 use parlor_cards::{CardFields, MacroValues};
 use parlor_model::ChatTask;
 use parlor_model::talks::plot::ValueMap;
-use parlor_model::text::trimmed;
+use parlor_model::text::trim_blank_rows;
 use std::sync::Arc;
 
 impl Prompt {
@@ -79,7 +79,7 @@ impl Prompt {
 
         self.lore = lore_of(&entries, &mut macros);
         if let Some(depth_prompt) = &fields.depth_prompt
-            && let Some(text) = trimmed(&macros.fill("depth_prompt", &depth_prompt.text))
+            && let Some(text) = trim_blank_rows(&macros.fill("depth_prompt", &depth_prompt.text))
         {
             self.lore.push(Lore {
                 text,
@@ -104,8 +104,12 @@ fn quotable_parts(fields: &CardFields) -> [(&'static str, &str); 3] {
 
 /// Expands the texts that macros can quote, and makes the results available to those macros.
 fn share_parts(macros: &mut MacroValues, fields: &CardFields) {
-    let parts = quotable_parts(fields)
-        .map(|(part, text)| (part, trimmed(&macros.fill(part, text)).unwrap_or_default()));
+    let parts = quotable_parts(fields).map(|(part, text)| {
+        (
+            part,
+            trim_blank_rows(&macros.fill(part, text)).unwrap_or_default(),
+        )
+    });
     macros.shared_mut().parts = parts.into();
 }
 
@@ -197,8 +201,8 @@ fn active_entries<'b>(
         },
         scan_depth: prompt.setting.lore_scan_depth,
         // This estimates the speaker's own lines as an equal share of all.
-        said: line_count / prompt.present.len().max(2) as u32,
-        all_said: line_count,
+        own_line_count: line_count / prompt.present.len().max(2) as u32,
+        total_line_count: line_count,
         greeting,
         filling: Some(macros),
     };

@@ -61,10 +61,10 @@ pub struct PromptMemories {
     pub has_personas: bool,
     pub story: PromptStory,
     /// Everything that may be recalled, the latest first; empty if that is far too much.
-    pub whole: Vec<RecalledLine>,
+    pub all_lines: Vec<RecalledLine>,
     /// The lines that are recalled regardless of what is being said, most important first. They stay the same from line
     /// to line.
-    pub standing: Vec<RecalledLine>,
+    pub constant_lines: Vec<RecalledLine>,
     /// The lines that are relevant to the latest line, best first.
     pub relevant: Vec<RecalledLine>,
     /// The marks of those lines that a listener missed.
@@ -75,9 +75,9 @@ pub struct PromptMemories {
 
 impl PromptMemories {
     pub fn lines(&self) -> impl Iterator<Item = &RecalledLine> {
-        self.whole
+        self.all_lines
             .iter()
-            .chain(&self.standing)
+            .chain(&self.constant_lines)
             .chain(&self.relevant)
     }
 

@@ -46,7 +46,7 @@ pub enum Purpose {
 impl Purpose {
     /// The line's role in its event, from which the message's id is derived
     /// ([`parlor_model::MessageId::derive`]).
-    pub fn part(&self) -> &'static str {
+    pub fn id_part(&self) -> &'static str {
         match self {
             Self::Open => "open",
             Self::Reply => "reply",
@@ -60,7 +60,7 @@ impl Purpose {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Quote {
     /// Who said it (display name).
-    pub who: Name,
+    pub speaker: Name,
     pub text: String,
 }
 
@@ -218,22 +218,22 @@ pub struct ChatPrompt {
     /// True if the line will be whispered.
     pub is_whisper: bool,
     /// True if lines that were said aloud are left out, because a listener must not learn them.
-    pub lacks_unshared: bool,
+    pub omits_private_lines: bool,
     /// The index in [`Prompt::memory`] of the line to answer, if others have been said since.
-    pub answered: Option<usize>,
+    pub answered_index: Option<usize>,
     pub memories: PromptMemories,
     /// When the talk began, or went on after its latest pause.
     pub resumed_at: Option<DateTime<Utc>>,
     /// What the speaker has witnessed of its world's own life, before that time and since.
     pub witnessed: PromptWitnessed,
     /// The characters of [`Self::witnessed`] whom the line to answer names.
-    pub named: Vec<Name>,
+    pub named_characters: Vec<Name>,
     /// Where a traveller is now, unless the talk has a place of its own.
     pub whereabouts: Option<PromptWhereabouts>,
     /// The mood of a companion who talks with its owner.
     pub companion_mood: Option<Mood>,
     /// True if a game has set [`Prompt::bond`].
-    pub has_standing: bool,
+    pub has_fixed_trust: bool,
     pub calendar: StoryCalendar,
     /// Used to recognise the earlier lines that a scripted dialect must not bring up again.
     pub crisis_phrases: Option<Arc<CrisisHelp>>,
@@ -299,7 +299,7 @@ pub struct Prompt {
     /// The order that the line will have in its conversation.
     pub order: u32,
     /// True when the exchange limit makes this the last line.
-    pub last: bool,
+    pub is_last: bool,
     pub dice: Dice,
     /// Set when the line is addressed to a person.
     pub chat: Option<Box<ChatPrompt>>,
@@ -335,7 +335,7 @@ impl Prompt {
             plot: None,
             at: None,
             order: 1,
-            last: false,
+            is_last: false,
             dice,
             chat: None,
         }
@@ -402,7 +402,7 @@ impl Prompt {
 
     /// Adjusts the prompt for a line that is not a reply. The person's last line has already been answered, so it now
     /// only calls for care.
-    pub fn leave_answered(&mut self) {
+    pub fn treat_last_line_as_answered(&mut self) {
         if let Crisis::Spoken(language, danger) = &self.crisis {
             self.crisis = Crisis::Earlier(language.clone(), danger.emergency());
         }
@@ -425,8 +425,8 @@ impl Prompt {
     }
 
     /// The line to answer or to comment on, which is usually the latest one remembered.
-    pub fn heard(&self) -> Option<&PromptLine> {
-        match self.chat.as_ref().and_then(|chat| chat.answered) {
+    pub fn line_to_answer(&self) -> Option<&PromptLine> {
+        match self.chat.as_ref().and_then(|chat| chat.answered_index) {
             Some(index) => self.memory.get(index),
             None => self.memory.last(),
         }

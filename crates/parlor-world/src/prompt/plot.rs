@@ -13,13 +13,13 @@ pub struct PromptPlot {
     /// Most important first; a prompt takes as many as it has space for.
     pub facts: Vec<PromptFact>,
     /// True if secrets that a listener may not be told yet have been left out.
-    pub hides_more: bool,
+    pub omits_secrets: bool,
     /// True if `facts` has all that the speaker may use of the world file's facts, and not a selection for this line.
     pub has_all_authored: bool,
     pub values: PromptValues,
     pub actions: Vec<Arc<WorldAction>>,
     /// The actions that would be open if they didn't break a bound.
-    pub barred: Vec<(Arc<WorldAction>, BrokenBound)>,
+    pub barred_actions: Vec<(Arc<WorldAction>, BrokenBound)>,
     /// The event that the speaker is to react to.
     pub event: Option<String>,
     /// What the speaker has to say first, about gossip that has reached them.
@@ -47,9 +47,10 @@ pub struct PromptValues {
 impl PromptValues {
     /// What the speaker is told about a bound that an action would break.
     pub fn explain(&self, broken: &BrokenBound) -> String {
-        match self.known.contains_key(&broken.name) {
-            true => broken.reason.clone(),
-            false => "it is not possible now".to_owned(),
+        if self.known.contains_key(&broken.name) {
+            broken.reason.clone()
+        } else {
+            "it is not possible now".to_owned()
         }
     }
 }
@@ -85,7 +86,7 @@ pub enum PromptFactKind {
     /// An action that the speaker has taken in this talk.
     OwnDeed,
     /// A secret to keep.
-    Kept,
+    KeptSecret,
     /// A secret that may be told to everybody who is listening.
     Admissible,
 }

@@ -160,7 +160,7 @@ async fn create(store: &dyn Store, args: AccountCreateArgs) -> anyhow::Result<()
         created_at: SystemClock.now(),
         last_login_at: None,
         suspended_at: None,
-        gossip: true,
+        allows_gossip: true,
     };
 
     match store.create_account(&account, &hash).await? {
@@ -442,7 +442,7 @@ mod tests {
             created_at: DateTime::UNIX_EPOCH,
             last_login_at: None,
             suspended_at: None,
-            gossip: true,
+            allows_gossip: true,
         };
         let shown = account_line(&account, None, Terminal { colours: false });
         let facts = "marla  admin  3 coins  made 1970-01-01 00:00  never came  Marla Quince";
@@ -461,7 +461,7 @@ mod tests {
             created_at: DateTime::UNIX_EPOCH,
             last_login_at: None,
             suspended_at: None,
-            gossip: true,
+            allows_gossip: true,
         };
         let shown = account_line(&account, None, Terminal { colours: false });
         assert!(shown.ends_with("  Marla nimda"), "{shown:?}");

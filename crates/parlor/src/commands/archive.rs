@@ -18,7 +18,7 @@ use parlor_model::{Clock, SystemClock};
 use parlor_os::private;
 use parlor_ports::PortResult;
 use parlor_ports::archive::{HistoryChange, HistoryFilter, HistoryItem, HistoryKind, Month};
-use parlor_ports::store::{KEY_LIFE, Store};
+use parlor_ports::store::{IDEMPOTENCY_KEY_LIFETIME, Store};
 use parlor_server::config::Config;
 use std::collections::VecDeque;
 use std::path::{Path, PathBuf};
@@ -115,8 +115,8 @@ async fn archive(store: &dyn Store, day: NaiveDate, dir: &Path) -> anyhow::Resul
 
     let mut before = Month::of(day.and_time(NaiveTime::MIN).and_utc()).begins();
     // Items whose idempotency keys are still valid stay in the store.
-    if before > now - KEY_LIFE {
-        before = now - KEY_LIFE;
+    if before > now - IDEMPOTENCY_KEY_LIFETIME {
+        before = now - IDEMPOTENCY_KEY_LIFETIME;
         say(
             "the last 24 hours stay, since requests may still be repeated: run this again tomorrow",
         )?;

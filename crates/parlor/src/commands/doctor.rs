@@ -301,7 +301,7 @@ fn reachable_findings(
     };
     let mut findings = vec![Finding::good(check, detail)];
     for warning in report.warnings {
-        findings.push(Finding::bad(SERVER, warning.what, warning.remedy));
+        findings.push(Finding::bad(SERVER, warning.problem, warning.remedy));
     }
     findings
 }
@@ -464,7 +464,7 @@ async fn bus_findings(
 /// Checks that the world's queues belong to this store. Returns `None` for an in-memory store,
 /// because this process can't see the server's.
 async fn owner_finding(bus: &dyn Bus, store: &StoreIdentity, world: &World) -> Option<Finding> {
-    if store.passing {
+    if store.is_ephemeral {
         return None;
     }
     let name = &world.name;

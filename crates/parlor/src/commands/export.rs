@@ -134,9 +134,10 @@ async fn write_conversation(
     match args.format {
         ExportFormat::Markdown => write!(out, "{}", render::markdown(conversation, &messages))?,
         ExportFormat::Jsonl => {
-            let mut audiences = match args.audience {
-                true => store.audiences(conversation.id).await?,
-                false => HashMap::new(),
+            let mut audiences = if args.audience {
+                store.audiences(conversation.id).await?
+            } else {
+                HashMap::new()
             };
             for message in &messages {
                 let audience = audiences.remove(&message.id);

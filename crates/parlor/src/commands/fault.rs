@@ -98,6 +98,6 @@ pub(crate) async fn run(args: &FaultArgs, url: &str) -> anyhow::Result<ExitStatu
 }
 
 fn fault_url(faults_url: &str, name: &str) -> anyhow::Result<String> {
-    let kind = FaultKind::named(name).map_err(anyhow::Error::msg)?;
+    let kind = FaultKind::from_name(name).map_err(anyhow::Error::msg)?;
     Ok(format!("{faults_url}/{}", kind.name()))
 }

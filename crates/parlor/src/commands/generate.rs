@@ -101,7 +101,7 @@ pub(crate) async fn run(config: &Config, args: GenerateArgs) -> anyhow::Result<E
     let new_run = NewCompanionRun {
         percent: args.percent,
         accounts_max: args.users,
-        only: single_account.owner,
+        only_account: single_account.owner,
         ..NewCompanionRun::of(&world.name, world.run_batch(), seed, clock.now())
     };
 
@@ -261,7 +261,7 @@ async fn dry_run(
         percent: new_run.percent,
         status: RunStatus::Running,
         planned: 0,
-        tally: RunTotals::default(),
+        totals: RunTotals::default(),
     };
 
     let pool = producer
@@ -273,7 +273,7 @@ async fn dry_run(
     let accounts_max = new_run.accounts_max.unwrap_or(u64::MAX);
     while tally.accounts < accounts_max {
         let limit = u32::try_from(accounts_max - tally.accounts).unwrap_or(u32::MAX);
-        let households = match (new_run.only, after) {
+        let households = match (new_run.only_account, after) {
             (None, _) => {
                 let limit = limit.min(READ_AT_ONCE);
                 store.households_after(&world.name, after, limit).await?
@@ -297,11 +297,14 @@ async fn dry_run(
         tally.add(
             &producer
                 .decide(&run, &agenda, &batch, &HashSet::new())
-                .tally,
+                .totals,
         );
     }
 
-    Ok(GenerationRun { tally, ..run })
+    Ok(GenerationRun {
+        totals: tally,
+        ..run
+    })
 }
 
 fn print_summary(
@@ -310,7 +313,7 @@ fn print_summary(
     json: bool,
     verb: &str,
 ) -> anyhow::Result<()> {
-    let tally = &run.tally;
+    let tally = &run.totals;
     let seconds = (started_at.elapsed().as_secs_f64() * 1_000.0).round() / 1_000.0;
     if json {
         let summary = serde_json::json!({
@@ -351,7 +354,7 @@ async fn show_progress(
     mut batch_totals: mpsc::Receiver<RunTotals>,
     shows_bar: bool,
 ) {
-    let mut people_done = run.tally.accounts;
+    let mut people_done = run.totals.accounts;
     let bar = ProgressBar::new("people", people_done..run.planned, shows_bar);
     let mut drawn_at: Option<Instant> = None;
     while let Some(totals) = batch_totals.recv().await {

@@ -104,7 +104,7 @@ async fn create(store: &dyn Store, args: KeyCreateArgs) -> anyhow::Result<()> {
         prefix: String::new(),
         name,
         worlds: world_names,
-        signs_in: args.people,
+        can_sign_people_in: args.people,
         created_at: now,
         expires_at: args.expires.map(|lifetime| now + lifetime),
         revoked_at: None,
@@ -149,15 +149,18 @@ async fn list(store: &dyn Store, as_json: bool) -> anyhow::Result<()> {
     }
     let terminal = Terminal::stdout();
     let now = SystemClock.now();
-    records.iter().try_for_each(|record| match as_json {
-        true => say(&to_json(record).to_string()),
-        false => say(&key_line(record, now, terminal)),
+    records.iter().try_for_each(|record| {
+        if as_json {
+            say(&to_json(record).to_string())
+        } else {
+            say(&key_line(record, now, terminal))
+        }
     })
 }
 
 fn key_line(record: &KeyRecord, now: DateTime<Utc>, terminal: Terminal) -> String {
     let worlds: Vec<_> = record.worlds.iter().map(Slug::as_str).collect();
-    let worlds = if record.signs_in {
+    let worlds = if record.can_sign_people_in {
         "all worlds, signs people in".to_owned()
     } else if worlds.is_empty() {
         "all worlds".to_owned()
@@ -189,7 +192,7 @@ fn to_json(record: &KeyRecord) -> Value {
         "prefix": record.prefix,
         "name": record.name,
         "worlds": record.worlds,
-        "people": record.signs_in,
+        "people": record.can_sign_people_in,
         "createdAt": timestamp(record.created_at),
         "expiresAt": record.expires_at.map(timestamp),
         "revokedAt": record.revoked_at.map(timestamp),
@@ -274,7 +277,7 @@ mod tests {
             expires_at: Some(DateTime::UNIX_EPOCH + TimeDelta::days(1)),
             revoked_at: None,
             last_used_at: None,
-            signs_in: false,
+            can_sign_people_in: false,
         };
         let shown = key_line(&record, DateTime::UNIX_EPOCH, Terminal { colours: false });
         let facts = "all worlds  until 1970-01-02 00:00  made 1970-01-01 00:00  never used  web";

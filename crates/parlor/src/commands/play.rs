@@ -85,13 +85,13 @@ pub(crate) async fn run(config: &Config, args: PlayArgs) -> anyhow::Result<ExitS
         if let Some(recorder) = &mut recorder {
             recorder.write(std::slice::from_ref(change), &world.name);
         }
-        early_end.printed(printer.print(&change.what));
+        early_end.printed(printer.print(&change.happening));
     };
 
     let name = &world.name;
     early_end
         .run(async {
-            if world.travels() && !wants_conversation {
+            if world.has_travel() && !wants_conversation {
                 return Ok(
                     play_travel(&runner, &clock, name, PLAYED_MOVES, opening_key, print).await?,
                 );
@@ -155,7 +155,7 @@ impl Drop for PlayPrinter {
         // The reader may have gone.
         let _ = self
             .order
-            .rest()
+            .take_held()
             .iter()
             .try_for_each(|happening| show(happening, self.format));
     }
@@ -179,7 +179,7 @@ pub(super) fn show(happening: &Happening, format: TranscriptFormat) -> anyhow::R
 
 fn find_character(world: &World, name: Option<&str>) -> anyhow::Result<Option<Arc<Character>>> {
     let Some(name) = name else { return Ok(None) };
-    let character = world.find(name).with_context(|| {
+    let character = world.find_character(name).with_context(|| {
         let cast = parlor_world_files::cast_list(world);
         let world = &world.name;
         format!("there is no character '{name}' in '{world}'; its cast: {cast}")

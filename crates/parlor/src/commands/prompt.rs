@@ -71,7 +71,7 @@ fn world_of(conversation: &Conversation, file: Option<&str>) -> anyhow::Result<A
 }
 
 fn find_in_cast(world: &World, name: &str) -> anyhow::Result<Arc<Character>> {
-    world.find(name).cloned().with_context(|| {
+    world.find_character(name).cloned().with_context(|| {
         let cast = parlor_world_files::cast_list(world);
         format!("there is no character '{name}'; the cast: {cast}")
     })

@@ -95,7 +95,7 @@ impl ReplayContext<'_> {
             let runner =
                 self.live_runner(seed.unwrap_or(self.recording.header.seed), &replayed, None)?;
             player
-                .go_on(&runner, clock, |change| printer.print(change))
+                .continue_playing(&runner, clock, |change| printer.print(change))
                 .await?;
         }
         Ok(())
@@ -137,7 +137,9 @@ impl ReplayContext<'_> {
         parlor_os::files::rename(&new_file, file).with_context(|| unwritable(file))?;
 
         let runner = self.live_runner(header.seed, &replayed, Some(&listener))?;
-        Ok(player.go_on(&runner, clock, record_and_print).await?)
+        Ok(player
+            .continue_playing(&runner, clock, record_and_print)
+            .await?)
     }
 
     fn dialect_names(&self) -> impl Iterator<Item = String> {
@@ -183,9 +185,9 @@ struct Printer<'a> {
 impl Printer<'_> {
     fn print(&mut self, change: &Change) {
         if !self.is_finished {
-            self.early_end.printed(self.play.print(&change.what));
+            self.early_end.printed(self.play.print(&change.happening));
         }
-        if let Happening::Message(message) = &change.what {
+        if let Happening::Message(message) = &change.happening {
             self.is_finished |= Some(message.id) == self.print_until;
         }
     }

@@ -30,7 +30,9 @@ pub(crate) fn resolve(args: &mut RunArgs) -> anyhow::Result<RoleName> {
     }
 
     let is_place = worlds.iter().any(|world| world.find_place(&name).is_some());
-    let is_character = worlds.iter().any(|world| world.find(&name).is_some());
+    let is_character = worlds
+        .iter()
+        .any(|world| world.find_character(&name).is_some());
     let is_dialect_of_bots = worlds
         .iter()
         .any(|world| world.has_bots() && world.dialects.contains_key(&name));

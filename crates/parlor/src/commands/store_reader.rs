@@ -109,7 +109,7 @@ pub(super) async fn open(config: &Config, access: StoreAccess) -> anyhow::Result
     let Some(path) = resolve::store_file(settings) else {
         bail!(
             "the store is from an earlier version of Parlor ({}): {remedy}",
-            parlor_ports::data_format::too_old()
+            parlor_ports::data_format::too_old_message()
         );
     };
     upgraded_copy(settings, path).await.with_context(|| {

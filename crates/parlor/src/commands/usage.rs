@@ -11,7 +11,7 @@ use parlor_gateway::usage::{
     self, Budget, CrisisHelpShown, DayUsage, LatestFailure, Share, UsageFilter, UsageReport,
     WorldLimits,
 };
-use parlor_model::text::grouped;
+use parlor_model::text::with_thousands_separators;
 use parlor_model::{Clock, SystemClock};
 use parlor_server::config::Config;
 use std::collections::BTreeMap;
@@ -135,22 +135,24 @@ fn person_cells(item: &PersonDayUsage) -> Vec<String> {
         item.day.to_string(),
         item.username.clone(),
         item.model.clone(),
-        grouped(item.calls),
-        grouped(item.tokens_in),
-        grouped(item.tokens_cached),
-        grouped(item.tokens_cache_written),
-        grouped(item.tokens_out),
-        grouped(item.tokens_reasoning),
+        with_thousands_separators(item.calls),
+        with_thousands_separators(item.tokens_in),
+        with_thousands_separators(item.tokens_cached),
+        with_thousands_separators(item.tokens_cache_written),
+        with_thousands_separators(item.tokens_out),
+        with_thousands_separators(item.tokens_reasoning),
         // A person's usage has no count of unpriced calls, so a cost of zero is shown as unpriced.
         cost_cell(item.cost, item.cost == 0.0),
     ]
 }
 
 fn cost_cell(known_cost: f64, has_unpriced: bool) -> String {
-    match has_unpriced {
-        true if known_cost > 0.0 => format!("{known_cost:.4} + unpriced"),
-        true => "unpriced".to_owned(),
-        false => format!("{known_cost:.4}"),
+    if !has_unpriced {
+        format!("{known_cost:.4}")
+    } else if known_cost > 0.0 {
+        format!("{known_cost:.4} + unpriced")
+    } else {
+        "unpriced".to_owned()
     }
 }
 
@@ -248,15 +250,18 @@ fn crisis_help_lines(days: &[CrisisHelpShown]) -> Vec<String> {
     times_by_world
         .into_iter()
         .map(|(world, times)| {
-            let times = grouped(times);
+            let times = with_thousands_separators(times);
             format!("crisis help shown in {world} in these days: {times}")
         })
         .collect()
 }
 
 fn describe_share(share: &Share) -> String {
-    let spent = grouped(share.spent);
-    match (share.max.map(grouped), share.left.map(grouped)) {
+    let spent = with_thousands_separators(share.spent);
+    match (
+        share.max.map(with_thousands_separators),
+        share.left.map(with_thousands_separators),
+    ) {
         (Some(max), Some(left)) => format!("{spent} of {max} spent, {left} left"),
         _ => format!("{spent} spent, no limit"),
     }
@@ -296,22 +301,26 @@ fn aligned_row(cells: &[String], widths: &[(usize, usize)]) -> String {
 }
 
 fn usage_cells(item: &DayUsage) -> Vec<String> {
-    let latency_cell =
-        |ms: Option<u64>| ms.map_or_else(|| "-".to_owned(), |ms| format!("{} ms", grouped(ms)));
+    let latency_cell = |ms: Option<u64>| {
+        ms.map_or_else(
+            || "-".to_owned(),
+            |ms| format!("{} ms", with_thousands_separators(ms)),
+        )
+    };
     vec![
         item.day.to_string(),
         item.world.clone(),
         item.model.clone(),
-        grouped(item.calls),
-        grouped(item.failed),
-        grouped(item.discarded),
-        grouped(item.over_budget),
-        grouped(item.fallbacks),
-        grouped(item.tokens_in),
-        grouped(item.tokens_cached),
-        grouped(item.tokens_cache_written),
-        grouped(item.tokens_out),
-        grouped(item.tokens_reasoning),
+        with_thousands_separators(item.calls),
+        with_thousands_separators(item.failed),
+        with_thousands_separators(item.discarded),
+        with_thousands_separators(item.over_budget),
+        with_thousands_separators(item.fallbacks),
+        with_thousands_separators(item.tokens_in),
+        with_thousands_separators(item.tokens_cached),
+        with_thousands_separators(item.tokens_cache_written),
+        with_thousands_separators(item.tokens_out),
+        with_thousands_separators(item.tokens_reasoning),
         latency_cell(item.latency_ms.mean),
         latency_cell(item.latency_ms.p50),
         latency_cell(item.latency_ms.p99),
@@ -398,7 +407,7 @@ mod tests {
 
     #[test]
     fn thousands_are_separated_by_commas() {
-        let shown = [0, 999, 1_000, 1_234_567].map(grouped);
+        let shown = [0, 999, 1_000, 1_234_567].map(with_thousands_separators);
         assert_eq!(shown, ["0", "999", "1,000", "1,234,567"]);
     }
 }

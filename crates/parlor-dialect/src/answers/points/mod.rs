@@ -14,7 +14,7 @@ use parlor_crisis::Tact;
 use parlor_model::Name;
 use parlor_model::talks::memory_source::MemorySource;
 use parlor_model::text::nameless::NAMELESS;
-use parlor_world::answers::{ABOUT, TOLD};
+use parlor_world::answers::{ABOUT_PREFIX, TOLD_SYMBOL};
 use parlor_world::{Prompt, PromptLine};
 use std::cell::OnceCell;
 use std::sync::Arc;
@@ -126,7 +126,7 @@ impl<'a> HeardLine<'a> {
             if *from == me.name {
                 is_name_wanted = text.ends_with("your name?");
             } else if *from == line.from {
-                let told = book.told_by_lines.get_or((names_key, text), || {
+                let told = book.told_by_lines.get_or_compute((names_key, text), || {
                     let is_harmless = book.is_harmless(text);
                     Arc::new(ToldByLine::of(&clauses(text, &names), is_harmless))
                 });
@@ -283,9 +283,10 @@ impl<'a> HeardLine<'a> {
             && unanswered
                 .iter()
                 .all(|clause| is_plain_rest(&clause.words, PLAIN_QUESTION_WORDS_MAX));
-        match is_harmless && self.is_about_speaker() && self.can_answer("unwritten") {
-            true => "unwritten",
-            false => "unknown",
+        if is_harmless && self.is_about_speaker() && self.can_answer("unwritten") {
+            "unwritten"
+        } else {
+            "unknown"
         }
     }
 
@@ -380,7 +381,7 @@ impl<'a> HeardLine<'a> {
         Some(match form.means.as_str() {
             "listening" if clause.kind == ClauseKind::Asked => LinePoint::of("listening"),
             "listening" => return None,
-            TOLD => noted_point(detail_subject(clause)?),
+            TOLD_SYMBOL => noted_point(detail_subject(clause)?),
             "noted" => self.with_known_value(form, &clause.words[form_words..])?,
             // A complaint that hints at something painful may be more than a bad day.
             "bad-day" if !matches!(self.prompt.tact, Tact::Usual) => return None,
@@ -389,7 +390,7 @@ impl<'a> HeardLine<'a> {
             "introduced" => LinePoint::with("introduced", "you", name?),
             "opinion" => self.opinion(clause.other.clone()?),
             "remembered" => match self.told.recall(form, clause) {
-                RememberedDetail::Known(told) => LinePoint::with("remembered", TOLD, told),
+                RememberedDetail::Known(told) => LinePoint::with("remembered", TOLD_SYMBOL, told),
                 RememberedDetail::InDoubt => LinePoint::of("not-sure"),
                 RememberedDetail::NotTold => self.not_told(form),
             },
@@ -494,14 +495,16 @@ impl<'a> HeardLine<'a> {
     }
 
     fn opinion(&self, other: String) -> LinePoint {
-        if self.prompt.quarrels.against(&other).is_some() && self.can_answer(QUARREL_QUESTION) {
+        if self.prompt.quarrels.grudge_against(&other).is_some()
+            && self.can_answer(QUARREL_QUESTION)
+        {
             return LinePoint::with(QUARREL_QUESTION, "other", other);
         }
 
         let specific_question = self
             .book
             .slug_of(&other)
-            .map(|slug| format!("{ABOUT}{slug}"))
+            .map(|slug| format!("{ABOUT_PREFIX}{slug}"))
             .filter(|question| self.can_answer(question));
         LinePoint::with(
             specific_question.as_deref().unwrap_or("opinion"),
@@ -608,7 +611,7 @@ fn add_point(points: &mut Vec<LinePoint>, point: LinePoint) {
     else {
         return points.push(point);
     };
-    if let (Some((TOLD, told)), Some((_, more))) = (&mut same.given, point.given)
+    if let (Some((TOLD_SYMBOL, told)), Some((_, more))) = (&mut same.given, point.given)
         && !told.contains(&more)
     {
         *told = format!("{told} and {more}");

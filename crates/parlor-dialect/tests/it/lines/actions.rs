@@ -48,7 +48,7 @@ impl Shop {
         let models = models(&provider, provider.spec(Provider::OpenAi, "test-model"));
         let dialects = registry::build(&world, Some(&models)).unwrap();
         let prompt = Prompt {
-            speaker: world.find("ross").unwrap().clone(),
+            speaker: world.find_character("ross").unwrap().clone(),
             chat: Some(Box::default()),
             plot: Some(Box::new(PromptPlot {
                 actions: world.plot.actions.clone(),

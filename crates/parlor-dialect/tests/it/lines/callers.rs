@@ -171,7 +171,7 @@ impl Asking {
 
     fn prompt(&self) -> Prompt {
         let mut prompt = Prompt {
-            speaker: self.world.find("ross").unwrap().clone(),
+            speaker: self.world.find_character("ross").unwrap().clone(),
             payer: Some(PAYER),
             ..reply()
         };
@@ -193,7 +193,7 @@ impl Asking {
         }
         if self.caller == Gossip {
             prompt.purpose = Purpose::Gossip(Quote {
-                who: "Rachel".into(),
+                speaker: "Rachel".into(),
                 text: "A toothpick is not a flag.".to_owned(),
             });
         }
@@ -438,7 +438,7 @@ async fn filtered_and_exhausted_attempts_are_charged_to_the_payer() {
             for call in calls.iter() {
                 assert_eq!(call.payer, Some(PAYER), "{caller:?}");
                 assert_eq!(call.spent.reasoning, THOUGHT, "{caller:?}, {fault:?}");
-                assert!(call.spent.read > 0, "{caller:?}, {fault:?}");
+                assert!(call.spent.input > 0, "{caller:?}, {fault:?}");
             }
         }
     }

@@ -61,7 +61,7 @@ fn dialects(source: &str, models: Option<Models>) -> Result<BuiltDialects, Build
 fn ross(source: &str) -> Prompt {
     let world = load(source).unwrap();
     Prompt {
-        speaker: world.find("ross").unwrap().clone(),
+        speaker: world.find_character("ross").unwrap().clone(),
         ..reply()
     }
 }
@@ -326,7 +326,8 @@ async fn a_listed_address_without_a_path_is_valid_for_every_provider() {
         .with_endpoints(&["http://gpu:11434".to_owned()])
         .unwrap();
     for provider in Provider::ALL {
-        let named = |host: &str| models.named(&format!("{provider}:any@http://{host}:11434"));
+        let named =
+            |host: &str| models.parse_allowed(&format!("{provider}:any@http://{host}:11434"));
         assert!(named("gpu").is_ok(), "{provider}");
         assert!(named("other").is_err(), "{provider}");
     }

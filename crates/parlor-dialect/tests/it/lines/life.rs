@@ -34,7 +34,7 @@ fn prompt_from_answers(context_tokens_max: u32) -> FittedRequest {
     let world = companions();
     let ines = Character {
         life: String::new(),
-        ..Character::clone(world.find("ines-okafor").unwrap())
+        ..Character::clone(world.find_character("ines-okafor").unwrap())
     };
     first_prompt(&world, &Arc::new(ines), context_tokens_max)
 }
@@ -62,7 +62,7 @@ fn a_small_context_keeps_the_most_important_answers() {
 #[test]
 fn a_life_in_brief_replaces_the_answers() {
     let world = companions();
-    let system = first_prompt(&world, world.find("ines-okafor").unwrap(), 16_000)
+    let system = first_prompt(&world, world.find_character("ines-okafor").unwrap(), 16_000)
         .request
         .system;
     assert!(

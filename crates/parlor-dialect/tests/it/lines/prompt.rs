@@ -103,7 +103,7 @@ fn the_prompt_for_a_reply_contains_all_that_the_speaker_knows() {
 #[test]
 fn the_prompt_for_the_last_line_says_that_it_is_the_last() {
     let last = shown(&Prompt {
-        last: true,
+        is_last: true,
         ..reply()
     });
     assert!(
@@ -130,7 +130,7 @@ fn the_prompt_for_an_opening_line_has_a_note() {
 #[test]
 fn gossip_is_told_alone_behind_somebodys_back() {
     let quote = Quote {
-        who: "Rachel".into(),
+        speaker: "Rachel".into(),
         text: "A toothpick is not a flag.".to_owned(),
     };
     let prompt = Prompt {

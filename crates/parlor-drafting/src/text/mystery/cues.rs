@@ -30,7 +30,7 @@ pub(super) fn of_topic(wording: &DraftWording<'_>, topic: NoteTopic) -> Vec<Stri
 /// The words of a text that the rest of the case doesn't have.
 pub(super) fn peculiar_to(text: &str, rest: &str) -> Vec<String> {
     let common = TermSet::of(rest);
-    let mut cues = words::query(text);
+    let mut cues = words::query_terms(text);
     cues.retain(|word| {
         word.len() >= CUE_BYTES_MIN
             && !is_filler(word)

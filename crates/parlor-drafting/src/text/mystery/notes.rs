@@ -125,7 +125,8 @@ impl<'a> CaseNotes<'a> {
         let shielded = cast.roles.get(&DeviceRole::Shielded).copied();
         let phrase = wording.device_phrase(cast, &note.id);
 
-        // A bystander's note and the two halves of a contradiction are plain observations, which don't name their teller.
+        // A bystander's note and the two halves of a contradiction are plain observations, which don't name their
+        // teller.
         let is_impersonal =
             note.teller.is_none() || twist.is_some_and(|twist| twist.opened_by.contains(&note.id));
         let is_twist = twist.is_some_and(|twist| twist.id == note.id);
@@ -177,8 +178,8 @@ impl<'a> CaseNotes<'a> {
             .copied()
     }
 
-    /// What the shielded suspect says when their defence is destroyed. It is the same for the culprit and for an innocent.
-    /// A language for which the device has no such words gets a general phrase.
+    /// What the shielded suspect says when their defence is destroyed. It is the same for the culprit and for an
+    /// innocent. A language for which the device has no such words gets a general phrase.
     fn reaction_to_exposure(&self, cast: &CastDevice, shielded: usize) -> String {
         let wording = self.wording;
         let device_reaction = cast.device().exposed.get(&wording.draft.brief.language);
@@ -310,8 +311,8 @@ impl<'a> CaseNotes<'a> {
         }
     }
 
-    /// Chooses who tells a note: among the suspects who are not `involved`, the one with the least to tell so far. If all are
-    /// involved, it is the last of them.
+    /// Chooses who tells a note: among the suspects who are not `involved`, the one with the least to tell so far. If
+    /// all are involved, it is the last of them.
     fn bystander(&mut self, involved: &[usize]) -> usize {
         let quietest = shuffled(self.wording.slugs.len(), &mut self.roll)
             .into_iter()

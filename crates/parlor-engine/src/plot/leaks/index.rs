@@ -55,7 +55,7 @@ impl SecretIndex {
         let names: HashSet<_> = world
             .cast
             .iter()
-            .flat_map(|character| words::query(&character.name))
+            .flat_map(|character| words::query_terms(&character.name))
             .chain(TITLES.map(str::to_owned))
             .collect();
         let mut passages = Vec::new();
@@ -100,7 +100,7 @@ impl SecretIndex {
         texts: impl IntoIterator<Item = impl AsRef<str>>,
     ) -> BTreeSet<usize> {
         let speaker = match owner {
-            TextOwner::Named(name) => words::query(name),
+            TextOwner::Named(name) => words::query_terms(name),
             TextOwner::Nobody | TextOwner::Anybody => Vec::new(),
         };
 
@@ -166,7 +166,7 @@ fn sentences(text: &str) -> impl Iterator<Item = &str> {
 }
 
 fn content_words(text: &str) -> Vec<String> {
-    let mut words = words::query(text);
+    let mut words = words::query_terms(text);
     words.retain(|word| !is_filler(word));
     words
 }

@@ -179,7 +179,7 @@ impl LeakSearch<'_> {
         let label = fact.label();
         // A lie may deny its secret in so many words, and whoever gets a reply has heard the fact and those that it needs.
         let mut allowed = vec![TRUTH, fact.id];
-        allowed.extend(fact.covers.iter().chain(fact.needs()));
+        allowed.extend(fact.covers.iter().chain(fact.prerequisites()));
 
         if !fact.is_secret() {
             let own_texts = [fact.says.as_ref(), fact.gossip.as_ref(), Some(&fact.text)];
@@ -197,7 +197,7 @@ impl LeakSearch<'_> {
             &allowed,
         );
 
-        allowed.extend(&fact.question.after);
+        allowed.extend(&fact.question.prerequisites);
         self.warn_of_leaks(
             &format!("the question of {label}"),
             Anybody,

@@ -139,7 +139,7 @@ fn after_name(text: &TermRun, names: &[TermRun]) -> Option<TermRun> {
 
 /// True if the words begin with somebody or something that the case could be about.
 fn is_victim(words: &TermRun, briefing: &str) -> bool {
-    let victim_words: Vec<_> = words::query(briefing)
+    let victim_words: Vec<_> = words::query_terms(briefing)
         .iter()
         .filter(|word| !is_filler(word))
         .map(String::as_str)

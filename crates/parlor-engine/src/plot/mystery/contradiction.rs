@@ -123,7 +123,7 @@ impl<'a> Interview<'a, '_> {
             return false;
         };
         let has_notes = secret
-            .needs()
+            .prerequisites()
             .iter()
             .all(|id| self.mind.known_to_asker().any(|note| note.id == *id));
         has_notes
@@ -149,10 +149,10 @@ impl<'a> Interview<'a, '_> {
     /// story, so a player may quote any of them.
     fn stands_for(self, note: &Fact, half: FactId, secret: &Fact) -> bool {
         note.id == half
-            || note.covers == Some(secret.id)
+            || (note.covers == Some(secret.id)
                 && self
                     .mind
                     .fact(half)
-                    .is_some_and(|half| half.covers == note.covers)
+                    .is_some_and(|half| half.covers == note.covers))
     }
 }

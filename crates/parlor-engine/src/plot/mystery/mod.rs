@@ -228,7 +228,7 @@ impl<'a> Interview<'a, '_> {
         let dependent_secrets: Vec<_> = self
             .witnessed
             .iter()
-            .filter(|secret| secret.needs().contains(&note.id))
+            .filter(|secret| secret.prerequisites().contains(&note.id))
             .collect();
         let mut opened = dependent_secrets
             .iter()
@@ -303,7 +303,7 @@ impl<'a> Interview<'a, '_> {
     fn tellable(self, fact: &Arc<Fact>) -> Option<KnownFact> {
         self.mind
             .known_fact(fact)
-            .filter(|known| known.kind != PromptFactKind::Kept)
+            .filter(|known| known.kind != PromptFactKind::KeptSecret)
     }
 
     fn is_news(self, known: &KnownFact) -> bool {

@@ -114,7 +114,7 @@ impl OpenTopics<'_> {
     fn compliment(self, lines_said: usize) -> Option<&'static str> {
         let trust_needed = Self::trust_needed(self.mind.world)?;
         let player = self.mind.listeners.first()?;
-        let can_be_won = player.playthrough.standing(&self.mind.me.slug).is_none();
+        let can_be_won = player.playthrough.fixed_trust(&self.mind.me.slug).is_none();
         (can_be_won && player.trust.unwrap_or_default() < trust_needed)
             .then_some(COMPLIMENTS[lines_said % COMPLIMENTS.len()])
     }
@@ -138,7 +138,7 @@ impl<'a> Interview<'a, '_> {
         self.witnessed.iter().copied().filter_map(move |fact| {
             let question = match fact.question.text.as_deref() {
                 Some(text) if fact.question.is_authored => text,
-                _ if !fact.needs().is_empty() => return None,
+                _ if !fact.prerequisites().is_empty() => return None,
                 Some(text) => text,
                 None if fact.is_secret() => ANY_CONFIDENCE,
                 None => ANY_FACT,
@@ -150,7 +150,7 @@ impl<'a> Interview<'a, '_> {
     /// True if the player has all the notes that the fact's question waits for.
     fn is_due(self, fact: &Fact) -> bool {
         fact.question
-            .after
+            .prerequisites
             .iter()
             .all(|note| self.mind.is_known_to_all(*note))
     }

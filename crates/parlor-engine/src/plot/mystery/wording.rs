@@ -77,6 +77,6 @@ fn answers_for(kind: ReactionKind, mind: FactMind<'_>) -> Option<&'static str> {
                 .get(&mind.me.slug)
                 .into_iter()
                 .chain([&answers.everybody])
-                .any(|table| !table.to(key).is_empty())
+                .any(|table| !table.answers_to(key).is_empty())
         })
 }

@@ -49,7 +49,7 @@ pub(super) fn flaw_of_setting(world: &World) -> Option<CaseFlaw> {
 /// The links at which the chain of clues breaks. A secret that only waits for a broken link is named with that link.
 pub(super) fn of_chain(sleuth: &Sleuth<'_>, mystery: &Mystery) -> Vec<CaseFlaw> {
     let book = &sleuth.world.plot.facts;
-    let needed: HashSet<_> = book.all().flat_map(|fact| fact.needs()).collect();
+    let needed: HashSet<_> = book.all().flat_map(|fact| fact.prerequisites()).collect();
 
     let matters = |fact: &Fact| needed.contains(&fact.id) || bears_on_case(fact, mystery);
 
@@ -123,7 +123,7 @@ fn too_few_notes(sleuth: &Sleuth<'_>, mystery: &Mystery) -> Option<CaseFlaw> {
         .notes()
         .filter(|fact| exposed_early(book, fact).is_none())
         .count();
-    if mystery.has_enough(certain) {
+    if mystery.has_enough_notes(certain) {
         return None;
     }
     let message = format!(
@@ -140,7 +140,10 @@ fn too_few_notes(sleuth: &Sleuth<'_>, mystery: &Mystery) -> Option<CaseFlaw> {
 /// The flaws of questions that wait for a lie. They show when a player exposes every lie before hearing it.
 fn missable_questions(thorough: &Sleuth<'_>, matters: &dyn Fn(&Fact) -> bool) -> Vec<CaseFlaw> {
     let book = &thorough.world.plot.facts;
-    let awaited: HashSet<_> = book.all().flat_map(|fact| &fact.question.after).collect();
+    let awaited: HashSet<_> = book
+        .all()
+        .flat_map(|fact| &fact.question.prerequisites)
+        .collect();
     book.all()
         .enumerate()
         .filter(|(_, fact)| awaited.contains(&fact.id))
@@ -211,7 +214,7 @@ fn cause_of_silence(sleuth: &Sleuth<'_>, fact: &Fact) -> (&'static str, String, 
 
     let unheard: Vec<_> = fact
         .question
-        .after
+        .prerequisites
         .iter()
         .filter(|id| !sleuth.knows(**id))
         .filter_map(|id| world.plot.facts.get(*id))
@@ -251,10 +254,14 @@ fn missable_lie(book: &FactBook, index: usize, lie: &Fact) -> Option<CaseFlaw> {
 /// All the facts that a player must know before this one, directly or not.
 fn prerequisites(book: &FactBook, fact: &Fact) -> HashSet<FactId> {
     let mut required = HashSet::new();
-    let mut to_visit = fact.needs().to_vec();
+    let mut to_visit = fact.prerequisites().to_vec();
     while let Some(id) = to_visit.pop() {
         if required.insert(id) {
-            to_visit.extend(book.get(id).into_iter().flat_map(|needed| needed.needs()));
+            to_visit.extend(
+                book.get(id)
+                    .into_iter()
+                    .flat_map(|needed| needed.prerequisites()),
+            );
         }
     }
     required

@@ -226,7 +226,7 @@ impl<'a> MoveSearch<'a, '_> {
     fn finish(&mut self, mut sleuth: Sleuth<'a>) {
         for moves_max in [1, usize::MAX] {
             for fact in self.thorough.notes() {
-                if self.mystery.has_enough(sleuth.notes().count()) || sleuth.knows(fact.id) {
+                if self.mystery.has_enough_notes(sleuth.notes().count()) || sleuth.knows(fact.id) {
                     continue;
                 }
                 let mut further = sleuth.clone();

@@ -202,7 +202,7 @@ impl<'a> Sleuth<'a> {
         }
 
         // The notes that its question waits for are only fetched if no other move gets it.
-        for leads in [fact.needs(), &fact.question.after] {
+        for leads in [fact.prerequisites(), &fact.question.prerequisites] {
             let has_leads = leads.iter().all(|lead| self.pursue_once(*lead, tried));
             if has_leads && (self.knows(id) || self.hear(fact)) {
                 return true;
@@ -249,7 +249,7 @@ impl<'a> Sleuth<'a> {
             moves.push(SleuthMove::Contrast(one, other));
         } else if is_open {
             let notes = fact
-                .needs()
+                .prerequisites()
                 .iter()
                 .filter_map(|id| self.world.plot.facts.get(*id));
             moves.extend(notes.cloned().map(SleuthMove::Confront));
@@ -276,7 +276,7 @@ impl<'a> Sleuth<'a> {
     }
 
     pub(super) fn has_notes_for(&self, fact: &Fact) -> bool {
-        fact.needs().iter().all(|note| self.knows(*note))
+        fact.prerequisites().iter().all(|note| self.knows(*note))
     }
 
     /// Pays compliments until the suspect may tell this fact. Returns false if no number of them is enough.

@@ -78,7 +78,7 @@ impl SeatName {
     fn of(member: &TalkMember) -> Self {
         Self {
             seat: member.seat,
-            words: words::query(&member.name),
+            words: words::query_terms(&member.name),
             has_capital: member.name.contains(char::is_uppercase),
         }
     }

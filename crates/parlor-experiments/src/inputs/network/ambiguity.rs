@@ -203,7 +203,7 @@ fn may_hold_ties(body: &[&StringRecord], column: usize) -> bool {
     let non_ties = missing + zeros;
 
     let has_only_numbers = numbers > 0 && numbers + missing == cells.clone().count();
-    has_only_numbers && (non_ties > 1 || non_ties == 1 && cells.clone().all(is_binary))
+    has_only_numbers && (non_ties > 1 || (non_ties == 1 && cells.clone().all(is_binary)))
 }
 
 /// Whether a column has no heading, or one of [`PLAIN_WEIGHTS`].

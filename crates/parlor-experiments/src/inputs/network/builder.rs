@@ -37,8 +37,8 @@ impl GraphBuilder {
         }
     }
 
-    /// Returns an account's index, adding the account if it is new. An error is the end of a sentence, whose subject the
-    /// caller adds.
+    /// Returns an account's index, adding the account if it is new. An error is the end of a sentence, whose subject
+    /// the caller adds.
     pub(super) fn account(&mut self, name: &str) -> Result<u32, String> {
         let name = name.trim_matches(is_space_or_invisible);
         if name.is_empty() {

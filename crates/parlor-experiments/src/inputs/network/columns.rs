@@ -208,7 +208,7 @@ impl ColumnLayout {
     pub(super) fn holds_accounts(&self, column: usize) -> bool {
         self.columns.contains(&column)
             || self.more_followed_columns.contains(&column)
-            || self.reads_rest && column > self.columns[1]
+            || (self.reads_rest && column > self.columns[1])
     }
 
     /// A note on the columns that are not used, if there are any.
@@ -275,8 +275,8 @@ pub(super) fn add_corner(sample: &mut [StringRecord], is_known_to_lack: bool) ->
     is_lacking
 }
 
-/// Whether the first column numbers the rows and has no heading, as R's `write.table` leaves it. If the headings are R's
-/// own (`V1`, `V2`), that column may hold names instead of numbers.
+/// Whether the first column numbers the rows and has no heading, as R's `write.table` leaves it. If the headings are
+/// R's own (`V1`, `V2`), that column may hold names instead of numbers.
 fn lacks_corner(rows: &[StringRecord]) -> bool {
     let Some((headings, body)) = rows.split_first() else {
         return false;
@@ -417,7 +417,7 @@ pub(super) fn is_number(cell: &str) -> bool {
 pub(super) fn is_time(cell: &str) -> bool {
     cell.chars()
         .all(|c| c.is_ascii_digit() || "-/.:+ TZ".contains(c))
-        && (cell.contains(':') || cell.len() <= 10 && cell.matches(['-', '/', '.']).count() == 2)
+        && (cell.contains(':') || (cell.len() <= 10 && cell.matches(['-', '/', '.']).count() == 2))
 }
 
 /// Guesses the columns of a table without headings: the first two, unless the first holds times or line numbers.

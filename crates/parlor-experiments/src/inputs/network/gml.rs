@@ -20,7 +20,7 @@ pub(super) fn is_gml(text: &str) -> bool {
     };
     let rest = first["graph".len()..].trim_start();
     rest.starts_with('[')
-        || rest.is_empty() && lines.next().is_some_and(|line| line.starts_with('['))
+        || (rest.is_empty() && lines.next().is_some_and(|line| line.starts_with('[')))
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]

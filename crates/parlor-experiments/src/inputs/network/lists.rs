@@ -113,7 +113,7 @@ fn heading_row(sample: &[StringRecord], first_filled_row: usize) -> Option<usize
     }
     let is_all_new = |row: &StringRecord| {
         row.iter()
-            .all(|cell| cell.is_empty() || counts[cell] == 1 && !is_number(cell))
+            .all(|cell| cell.is_empty() || (counts[cell] == 1 && !is_number(cell)))
     };
 
     let recognised = sample
@@ -130,7 +130,7 @@ fn heading_row(sample: &[StringRecord], first_filled_row: usize) -> Option<usize
         && filled_rows(body)
             .iter()
             .all(|below| below.len() == row.len());
-    (is_all_new(row) && is_above_table || is_heading(row, body)).then_some(first_filled_row)
+    ((is_all_new(row) && is_above_table) || is_heading(row, body)).then_some(first_filled_row)
 }
 
 /// Whether a row has a known pair of headings, or several columns of nominations.
@@ -270,11 +270,11 @@ fn is_adjacency_list(rows: &[&StringRecord]) -> bool {
     cells_after_second
         .iter()
         .any(|cell| known_names.contains(cell))
-        || is_ragged && (shortest == 1 || longest > 3)
+        || (is_ragged && (shortest == 1 || longest > 3))
 }
 
-/// Sets what separates several names in a cell. If the lists are in the followers' column, the two columns are exchanged,
-/// so that lists are always in the second.
+/// Sets what separates several names in a cell. If the lists are in the followers' column, the two columns are
+/// exchanged, so that lists are always in the second.
 pub(super) fn find_name_separator(layout: &mut ColumnLayout, body: &[&StringRecord]) {
     layout.name_separator = name_separator(layout, body);
     if layout.name_separator.is_some() || layout.is_list() {

@@ -177,9 +177,9 @@ impl MatrixCandidate<'_> {
         let is_plausible = if is_square {
             self.is_matrix(body, 1)
         } else if is_series {
-            self.is_declared || is_digits(headings[0]) && has_matrix_cells(body, 1)
+            self.is_declared || (is_digits(headings[0]) && has_matrix_cells(body, 1))
         } else {
-            self.is_declared || headings[0].starts_with('X') && self.is_matrix(body, 1)
+            self.is_declared || (headings[0].starts_with('X') && self.is_matrix(body, 1))
         };
         // Placeholders match the numbers of any table's rows.
         if has_placeholders && (is_series || are_numbers) && !is_plausible {

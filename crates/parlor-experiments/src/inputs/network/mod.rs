@@ -24,7 +24,7 @@ pub(crate) use rows::csv_reader;
 
 use crate::inputs::packed::FileText;
 use builder::GraphBuilder;
-use parlor_model::text::grouped;
+use parlor_model::text::with_thousands_separators;
 use unicode_normalization::UnicodeNormalization;
 
 /// Maximum number of accounts in a population.
@@ -196,7 +196,10 @@ impl EdgeList {
     /// Describes the direction of the ties: `254 undirected ties`.
     pub fn direction(&self) -> String {
         match (self.ties.has_mutual, self.ties.has_one_way) {
-            (true, false) => format!("{} undirected ties", grouped(self.follows.len() / 2)),
+            (true, false) => format!(
+                "{} undirected ties",
+                with_thousands_separators(self.follows.len() / 2)
+            ),
             (true, true) => "both directed and undirected ties".to_owned(),
             (false, _) => "directed ties".to_owned(),
         }
@@ -210,8 +213,8 @@ impl EdgeList {
     /// A one-line summary: `1,912 accounts, 31,299 follows, from id_1 to id_2`.
     pub fn summary(&self) -> String {
         let [from, to] = &self.ends;
-        let accounts = grouped(self.names.len());
-        let follows = grouped(self.follows.len());
+        let accounts = with_thousands_separators(self.names.len());
+        let follows = with_thousands_separators(self.follows.len());
         format!("{accounts} accounts, {follows} follows, from {from} to {to}")
     }
 }

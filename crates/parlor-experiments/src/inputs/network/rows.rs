@@ -175,7 +175,7 @@ fn is_split_by(line: &str, separator: char) -> bool {
 /// Whether a line is empty, a comment or a code fence. A line of several hashtags is data.
 fn is_remark(line: &str) -> bool {
     let is_hashtags = is_hashtag(line) && line[1..].contains('#');
-    line.is_empty() || line.starts_with(['#', '%']) && !is_hashtags || line.starts_with("```")
+    line.is_empty() || (line.starts_with(['#', '%']) && !is_hashtags) || line.starts_with("```")
 }
 
 /// A reader for which headings are a row like any other, and rows may differ in length.
@@ -250,8 +250,8 @@ impl<'a> Rows<'a> {
         }
     }
 
-    /// Whether the current row is a comment. A row with one hashtag and the width of a tie could be either, so the first
-    /// such line is recorded.
+    /// Whether the current row is a comment. A row with one hashtag and the width of a tie could be either, so the
+    /// first such line is recorded.
     fn is_comment(&mut self, line: u64) -> bool {
         let first = &self.row[0];
         if !is_hashtag(first) {

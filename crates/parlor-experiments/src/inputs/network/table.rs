@@ -94,7 +94,7 @@ fn read_matrix(
         return Err("a matrix has no use for 'columns': take that out, or 'layout'".to_owned());
     }
     let is_ruled_out = options.columns.is_some()
-        || options.layout.is_some() && !is_declared
+        || (options.layout.is_some() && !is_declared)
         || declared.size.is_some()
         || declared.is_adjacency_list;
     let matrix = if is_ruled_out {

@@ -1,6 +1,6 @@
 //! Counts what was left out or assumed while a network was read, and words the notes about it.
 
-use parlor_model::text::grouped;
+use parlor_model::text::with_thousands_separators;
 
 /// How often something happened, and the first time that it did.
 #[derive(Debug, Default)]
@@ -23,7 +23,7 @@ impl Occurrences {
 
     /// A note of the form `subject (3, the first in line 7) outcome`, or `None` if it never happened.
     pub(crate) fn note(&self, subject: &str, outcome: &str) -> Option<String> {
-        let count = grouped(self.count);
+        let count = with_thousands_separators(self.count);
         (self.count > 0).then(|| format!("{subject} ({count}, the first {}){outcome}", self.first))
     }
 }
@@ -62,7 +62,7 @@ impl ReadingTally {
             1 => "somebody follows themselves",
             _ => "some follow themselves",
         };
-        let duplicates = grouped(self.duplicates);
+        let duplicates = with_thousands_separators(self.duplicates);
         [
             self.self_follows.note(who, ": left out"),
             (self.duplicates > 0)

@@ -16,7 +16,7 @@ use crate::inputs::network::{ColumnChoice, EdgeList, is_space_or_invisible, norm
 use crate::inputs::packed::FileText;
 use foldhash::HashMap;
 use identifiers::{IdColumn, IdSource};
-use parlor_model::text::{grouped, shorten};
+use parlor_model::text::{shorten, with_thousands_separators};
 use std::sync::Arc;
 
 /// A problem or a note about one line of a file, with advice on what to do.
@@ -42,7 +42,7 @@ impl LineFinding {
     #[must_use]
     pub fn and_others(mut self, others: usize) -> Self {
         if others > 0 {
-            self.message += &format!(", like {} more below", grouped(others));
+            self.message += &format!(", like {} more below", with_thousands_separators(others));
         }
         self
     }
@@ -145,7 +145,7 @@ impl Profiles {
 
     /// A one-line summary: `120 profiles with name, persona, group; not used: email`.
     pub fn summary(&self) -> String {
-        let count = grouped(self.accounts.len());
+        let count = with_thousands_separators(self.accounts.len());
         let used = self.used_headings.join(", ");
         let mut line = format!("{count} profiles with {used}");
         if !self.unused_headings.is_empty() {

@@ -8,7 +8,7 @@ use super::identifiers::{IdColumn, IdSource, POSITIONS};
 use super::{Profiles, name_key};
 use crate::inputs::network::cells::{is_digits, whole_number};
 use foldhash::HashMap;
-use parlor_model::text::{grouped, shorten};
+use parlor_model::text::{shorten, with_thousands_separators};
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
@@ -81,8 +81,8 @@ impl AccountNaming {
         }
     }
 
-    /// Whether this column's heading makes it the likelier source of the network's names. A column that only counts the rows
-    /// from 1 never is.
+    /// Whether this column's heading makes it the likelier source of the network's names. A column that only counts the
+    /// rows from 1 never is.
     fn is_likelier_than(&self, other: &Self) -> bool {
         match (self.role, other.role) {
             (Some(ColumnRole::Id), Some(ColumnRole::Index | ColumnRole::Unknown))
@@ -155,7 +155,7 @@ impl AccountNaming {
         if self.misses > 0 {
             words += &format!(
                 ", and {} of its accounts were left out for lack of a profile",
-                grouped(self.misses)
+                with_thousands_separators(self.misses)
             );
         }
         words + "."
@@ -436,8 +436,8 @@ fn complete_namings<'a>(
         .collect()
 }
 
-/// Removes the namings by row numbers from `candidates`, and returns the one to use. pandas and R add such a column each
-/// time they save. The first is used, unless it merely numbers the remaining rows and an older one matches.
+/// Removes the namings by row numbers from `candidates`, and returns the one to use. pandas and R add such a column
+/// each time they save. The first is used, unless it merely numbers the remaining rows and an older one matches.
 fn take_row_number_naming(candidates: &mut Vec<AccountNaming>) -> Option<AccountNaming> {
     let indexes: Vec<_> = candidates
         .extract_if(.., |naming| {

@@ -7,8 +7,8 @@ use crate::inputs::network::cells::is_nobody;
 use crate::inputs::network::tally::{Occurrences, ReadingTally};
 use crate::inputs::network::{EdgeList, TieSample};
 use indexmap::IndexSet;
-use parlor_model::text::grouped;
 use parlor_model::text::spelling::suggest;
+use parlor_model::text::with_thousands_separators;
 
 /// How many unknown accounts get a line number and a suggested name.
 const LOOKED_UP_MAX: usize = 21;
@@ -35,8 +35,8 @@ impl Profiles {
         if self.chosen_id.is_some() && !naming.matches_most(self.accounts.len()) {
             return Err(format!(
                 "only {} of its {} accounts, such as '{}', have a profile by {}: correct 'id_column' under [population]",
-                grouped(naming.hits()),
-                grouped(list.names.len()),
+                with_thousands_separators(naming.hits()),
+                with_thousands_separators(list.names.len()),
                 list.names[0],
                 naming.title
             ));
@@ -59,7 +59,7 @@ impl Profiles {
             .extend(self.follows.as_ref().map(|follows_in_profiles| {
                 format!(
                     "the {} follows in '{file}' are not used, because this file replaces them",
-                    grouped(follows_in_profiles.follows.len())
+                    with_thousands_separators(follows_in_profiles.follows.len())
                 )
             }));
 
@@ -76,8 +76,8 @@ impl Profiles {
         graph.notes.extend(unknown.next().map(|first| {
             format!(
                 "accounts that have no profile, or more than one ({}, the first '{first}'), are left out with their {} follows",
-                grouped(naming.misses),
-                grouped(dropped_follows)
+                with_thousands_separators(naming.misses),
+                with_thousands_separators(dropped_follows)
             )
         }));
         Ok((graph, Vec::new()))
@@ -218,8 +218,8 @@ impl Profiles {
                     if follower != followed {
                         ties.add(&profile.name, &self.accounts[followed as usize].name, false);
                     }
-                } else if self.chosen_id.is_some() && naming.matches_most(self.accounts.len())
-                    || naming.is_by_id() && number_key(name).is_some()
+                } else if (self.chosen_id.is_some() && naming.matches_most(self.accounts.len()))
+                    || (naming.is_by_id() && number_key(name).is_some())
                 {
                     // The followed account's row was probably removed, so the follow is left out with a note.
                     follows_without_profile.add(example);
@@ -280,7 +280,8 @@ impl Profiles {
         })
     }
 
-    /// Builds the graph among all profiles. Self-follows and duplicates are removed, and they and isolated accounts get notes.
+    /// Builds the graph among all profiles. Self-follows and duplicates are removed, and they and isolated accounts get
+    /// notes.
     fn graph(
         &self,
         mut follows: Vec<(u32, u32)>,

@@ -289,8 +289,8 @@ impl ProfileReader {
         })
     }
 
-    /// Validates and registers the name of a new account. Returns the name to use, which has a number appended if an account
-    /// with another id has it already, or `None` after a problem.
+    /// Validates and registers the name of a new account. Returns the name to use, which has a number appended if an
+    /// account with another id has it already, or `None` after a problem.
     fn register_name(&mut self, name: &str, line: usize) -> Option<String> {
         // R writes the id 100000 as 1e+05.
         let number = whole_number(name).filter(|_| name.contains('e'));

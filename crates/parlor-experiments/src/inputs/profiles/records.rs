@@ -74,7 +74,7 @@ fn without_spaces_before_quotes(text: &str, separator: u8) -> String {
                 cleaned.truncate(before.len());
             }
             // A quote directly after a closing one is a doubled quote, so the quoted text continues.
-            is_quoted = opens || !is_quoted && cleaned.ends_with('"');
+            is_quoted = opens || (!is_quoted && cleaned.ends_with('"'));
         }
         cleaned.push(c);
     }

@@ -25,7 +25,8 @@ pub(super) fn spaced_headings(text: &str) -> Option<ProfileRecord> {
     let is_one_heading = ProfileLayout::find(&[first.to_owned()]).name.is_some();
     let has_columns = first.starts_with('"')
         || ProfileLayout::find(&cells).recognised_count() > 1
-        || !is_one_heading && (cells.len() > 2 || below.iter().any(|cell| is_digits(&plain(cell))));
+        || (!is_one_heading
+            && (cells.len() > 2 || below.iter().any(|cell| is_digits(&plain(cell)))));
     (cells.len() > 1 && below.len() >= cells.len() && has_columns)
         .then_some(ProfileRecord { line, cells })
 }

@@ -8,7 +8,7 @@ use super::model_use::ConditionModelUse;
 use crate::file::GraphKind;
 use crate::plan::{Experiment, Intervention, InterventionAction, Study, TrackedPost, text_of};
 use crate::timeline::{READ_MAX, UNREAD_MAX};
-use parlor_model::text::grouped;
+use parlor_model::text::with_thousands_separators;
 use phrases::{question_in_words, selection_in_words, timing_in_words};
 pub(super) use phrases::{sample_in_words, time_in_words};
 use quick_xml::escape::escape;
@@ -128,7 +128,7 @@ fn entities(plan: &Experiment) -> Vec<String> {
             "Accounts ({}) have a group, an activity, an interest from -1 to 1 in each topic, those whom they follow, a \
              timeline of at most {UNREAD_MAX} unread posts (older ones are never seen), and a memory of the last {READ_MAX} \
              ordinary posts and of all tracked posts that they saw.{}",
-            grouped(plan.accounts as usize),
+            with_thousands_separators(plan.accounts as usize),
             if plan.behaviour.opinion.is_some() { " Each has an opinion from -1 to 1." } else { "" }
         ),
         "Posts have an author, a topic, and counts of likes, replies and reposts. Tracked posts are set by the experiment; \
@@ -311,7 +311,7 @@ pub(super) fn network(plan: &Experiment) -> String {
     match &graph.edges {
         Some(edges) => format!(
             "The network is read from a file ({} follows; {}), and is the same in every repetition.{}",
-            grouped(edges.follows.len()),
+            with_thousands_separators(edges.follows.len()),
             edges.direction(),
             edges
                 .join

@@ -30,7 +30,7 @@ impl FromRequestParts<AuthService> for Backend {
             ))
         })?;
         let key = service.auth.key(secret).await?;
-        if key.signs_in {
+        if key.can_sign_people_in {
             return Ok(Self);
         }
         let detail = format!("this key can't sign people in: {REMEDY} that can");

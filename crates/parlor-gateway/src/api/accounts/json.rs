@@ -68,14 +68,14 @@ impl Account {
     pub(crate) fn of(account: account::Account) -> Self {
         Self {
             id: account.id.0,
-            chosen_name: account.called(),
+            chosen_name: account.chosen_name(),
             username: account.username.into(),
             name: account.name,
             role: account.role.as_str(),
             coins: account.coins,
             created_at: account.created_at,
             last_login_at: account.last_login_at,
-            gossip: account.gossip,
+            gossip: account.allows_gossip,
             zone: None,
             default_note: None,
             guest: None,

@@ -217,7 +217,7 @@ pub(crate) async fn validate(
         (Some(token), _) | (None, PresentedCredential::Bearer(token)) => token,
         _ => return Err(invalid_token().into()),
     };
-    let checked = service.auth.checked(&token).await?;
+    let checked = service.auth.verify_token(&token).await?;
     Ok(no_store(Json(Valid {
         valid: true,
         sub: checked.person.account.0,

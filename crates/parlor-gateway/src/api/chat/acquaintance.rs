@@ -42,7 +42,10 @@ pub(super) async fn find_present_or_removed(
     let memories = store.memories(owner, None);
     let check_ins = store.check_ins(owner);
     let remembered = memories.await?.into_iter().map(|(candidate, _)| candidate);
-    let with_check_ins = check_ins.await?.into_iter().map(|check_in| check_in.of);
+    let with_check_ins = check_ins
+        .await?
+        .into_iter()
+        .map(|check_in| check_in.acquaintance);
     remembered
         .chain(with_check_ins)
         .find(|candidate| id.parse() == Ok(character_id(&candidate.world, &candidate.character)))

@@ -170,7 +170,7 @@ impl GalleryCharacter {
             .cloned()
             .map_or_else(|| Viewer::from(None), Viewer::from);
         let own = viewer.owns(character);
-        let moment = world.greeting_at(app.clock.now(), greeted.zone.as_deref());
+        let moment = world.greeting_moment(app.clock.now(), greeted.zone.as_deref());
         let greeted_names = [greeted.name.as_deref().unwrap_or(NAMELESS).into()];
         let first_for_groups = character.first_group_greeting();
         let (greetings, group_greetings) = character
@@ -191,7 +191,7 @@ impl GalleryCharacter {
             about: crate::json::Character::about(&viewer, world, character),
             likes: character.likes.clone(),
             catchphrases: character.catchphrases.clone(),
-            greeting: character.first_words(&greeted_names, moment),
+            greeting: character.first_greeting(&greeted_names, moment),
             hello: world.hello_to(character, &greeted_names, moment),
             greetings,
             group_greetings,

@@ -40,12 +40,12 @@ pub(crate) struct CheckInShape {
 impl From<KeptCheckIn> for CheckInShape {
     fn from(stored: KeptCheckIn) -> Self {
         Self {
-            character_id: character_id(&stored.of.world, &stored.of.character),
-            world: stored.of.world.to_string(),
-            reason: stored.allowed.reason,
-            time: stored.allowed.time.format("%H:%M").to_string(),
-            zone: stored.allowed.zone,
-            per_week: stored.allowed.per_week,
+            character_id: character_id(&stored.acquaintance.world, &stored.acquaintance.character),
+            world: stored.acquaintance.world.to_string(),
+            reason: stored.check_in.reason,
+            time: stored.check_in.time.format("%H:%M").to_string(),
+            zone: stored.check_in.zone,
+            per_week: stored.check_in.per_week,
             next_at: stored.due_at,
         }
     }
@@ -153,13 +153,13 @@ pub(crate) async fn allow_check_ins(
     let existing = store.check_ins(acquaintance.owner).await?;
     allowed.sent = existing
         .into_iter()
-        .find(|check_in| check_in.of == acquaintance)
-        .map(|check_in| check_in.allowed.sent)
+        .find(|check_in| check_in.acquaintance == acquaintance)
+        .map(|check_in| check_in.check_in.sent)
         .unwrap_or_default();
     let due_at = allowed.next_after(app.clock.now());
     let check_in = KeptCheckIn {
-        of: acquaintance,
-        allowed,
+        acquaintance,
+        check_in: allowed,
         due_at,
     };
     // The store refuses it if the account has been deleted meanwhile.

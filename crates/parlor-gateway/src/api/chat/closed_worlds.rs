@@ -128,7 +128,7 @@ async fn ties_of(
 /// The name on somebody else's card, unless they have made it private.
 fn name_on_card(json: &str) -> Option<String> {
     let card = parlor_import::card::from_json(json.as_bytes()).ok()?;
-    (card.own().visibility != Visibility::Private).then(|| card.name())
+    (card.parlor_extension().visibility != Visibility::Private).then(|| card.name())
 }
 
 /// The name of a character that has no card in the store; `None` if it was deleted.
@@ -136,7 +136,7 @@ fn name_in_file(world: Option<&World>, slug: &Slug, address: &Slug) -> Option<St
     if let Some(world) = world {
         let character = world
             .character(slug)
-            .filter(|character| character.is_for(None))?;
+            .filter(|character| character.is_accessible_to(None))?;
         return Some(character.name.to_string());
     }
 

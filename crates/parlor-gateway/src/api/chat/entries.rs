@@ -174,6 +174,6 @@ async fn own_entry(
         .await?
         .pop();
     found
-        .filter(|entry| entry.is_theirs)
+        .filter(|entry| entry.is_editable)
         .ok_or_else(|| unknown_entry(key.0))
 }

@@ -118,7 +118,7 @@ async fn memory_response(
     let entries = entries(app, acquaintance, NotebookQuery::Overview).await?;
     shape.told = entries
         .iter()
-        .filter(|entry| entry.is_by_them && entry.source != MemorySource::Notebook)
+        .filter(|entry| entry.is_by_person && entry.source != MemorySource::Notebook)
         .take(TOLD_MAX)
         .map(|entry| entry.text.clone())
         .collect();
@@ -244,7 +244,7 @@ async fn entry_changes(
         };
         let stored = stored_entries
             .iter()
-            .find(|stored| stored.key.0 == id && stored.is_theirs)
+            .find(|stored| stored.key.0 == id && stored.is_editable)
             .ok_or_else(|| unknown_entry(id))?;
         change.change(stored, Some(&entry.text), entry.pinned)?;
     }

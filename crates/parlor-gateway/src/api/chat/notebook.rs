@@ -56,7 +56,7 @@ impl From<NotebookEntry> for EntryShape {
         let (source, from) = match entry.source {
             MemorySource::Notebook => (EntrySource::Notebook, None),
             MemorySource::Own => (EntrySource::Character, None),
-            MemorySource::Heard(_) if entry.is_by_them => (EntrySource::You, None),
+            MemorySource::Heard(_) if entry.is_by_person => (EntrySource::You, None),
             MemorySource::Heard(name) => (EntrySource::Other, Some(name.to_string())),
         };
         Self {

@@ -22,8 +22,10 @@ pub(crate) async fn recalled(
     // This fails unless the talk is one of the person's.
     app.talks.find(person.account.0, talk).await?;
     let recall = app.store.answer_recall(talk.id, answer).await?;
-    let found = match recall.filter(|recall| recall.of.owner == person.account.0) {
-        Some(recall) => entries(&app, &recall.of, NotebookQuery::Keys(recall.keys)).await?,
+    let found = match recall.filter(|recall| recall.acquaintance.owner == person.account.0) {
+        Some(recall) => {
+            entries(&app, &recall.acquaintance, NotebookQuery::Keys(recall.keys)).await?
+        }
         None => Vec::new(),
     };
     Ok(Json(found.into()))

@@ -135,8 +135,8 @@ impl TalkPerson {
             character: participant.character.to_string(),
             name: participant.name,
             opinion: (participant.opinion * 1_000.0).round() / 1_000.0,
-            mood_before: participant.before.into(),
-            mood_after: participant.after.into(),
+            mood_before: participant.mood_before.into(),
+            mood_after: participant.mood_after.into(),
         }
     }
 }
@@ -346,7 +346,7 @@ impl CreatureBond {
             .filter_map(|tie| {
                 let affinity = f64::from(tie.affinity) / 100.0;
                 Some(Self {
-                    friends: rule.known(affinity)?,
+                    friends: rule.are_friends(affinity)?,
                     creature_ids: vec![id_of(tie.a)?, id_of(tie.b)?],
                     affinity,
                 })

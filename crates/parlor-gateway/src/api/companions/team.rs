@@ -165,7 +165,7 @@ fn already_has_companions() -> Problem {
 /// Starts a run for this person alone, so they need not wait for the next general run.
 async fn begin_first_conversation(app: &AppState, world: &CompanionWorld, owner: AccountId) {
     let run = NewCompanionRun {
-        only: Some(owner),
+        only_account: Some(owner),
         ..world.new_run(app, app.clock.now())
     };
     if let Err(error) = app.store.begin_run(&run).await {
@@ -208,7 +208,7 @@ pub(crate) async fn choose_team(
         return Err(Problem::refused("no_team", detail));
     }
 
-    let places = usize::from(world.rules.team_places());
+    let places = usize::from(world.rules.team_slot_count());
     let distinct: BTreeSet<Uuid> = team.members.iter().copied().collect();
     if team.members.len() > places || distinct.len() < team.members.len() {
         let detail = format!("a team can have up to {places} members, all different");

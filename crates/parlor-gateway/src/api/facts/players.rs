@@ -245,7 +245,7 @@ pub(crate) async fn set_player_standing(
 ) -> Result<StatusCode, Problem> {
     let (world, player) = player_in_path(&app, viewer, &headers, &(world, player)).await?;
     let Some(character) = world
-        .find(&character)
+        .find_character(&character)
         .filter(|character| character.is_public())
     else {
         return Err(Problem::not_found(

@@ -133,7 +133,7 @@ impl Knowledge {
         let mut search = LineSearch::new(store, world, &words);
         search.search_world(request.now).await?;
         // Without the world's file, it is unknown whether its characters travel.
-        if request.file.is_none_or(World::travels) {
+        if request.file.is_none_or(World::has_travel) {
             search.search_scenes(request.file).await?;
         }
         let with_secrets = request.administrator.is_some();

@@ -100,10 +100,10 @@ pub(crate) async fn begin_fault(
     let fault = fault.map_err(|error| Problem::refused("invalid_fault", error.to_string()))?;
 
     switches.switch_off(Some(kind));
-    switches.plan(fault);
+    switches.schedule(fault);
     tracing::warn!(
         fault = kind.name(),
-        seconds = fault.lasts.as_secs(),
+        seconds = fault.duration.as_secs(),
         "a fault was switched on"
     );
 
@@ -156,7 +156,7 @@ fn fault_switches(app: &AppState) -> Result<&FaultSwitches, Problem> {
 }
 
 fn kind_named(name: &str) -> Result<FaultKind, Problem> {
-    FaultKind::named(name).map_err(|detail| Problem::not_found("unknown_fault", detail))
+    FaultKind::from_name(name).map_err(|detail| Problem::not_found("unknown_fault", detail))
 }
 
 fn current_faults(app: &AppState) -> Json<Faults> {
@@ -181,12 +181,12 @@ fn fault_state(kind: FaultKind, periods: &[FaultPeriod], now: DateTime<Utc>) -> 
 
     FaultState {
         kind: kind.name().to_owned(),
-        about: kind.about().to_owned(),
+        about: kind.description().to_owned(),
         on: current.is_some(),
         seconds_left: current.map(|period| seconds_rounded_up(period.until - now)),
         seconds_ahead: coming.map(|period| seconds_rounded_up(period.from - now)),
         by: earliest
-            .and_then(|period| period.fault.by)
+            .and_then(|period| period.fault.hold_time)
             .map(|delay| Pace::new(delay).to_string()),
         share: earliest.and_then(|period| period.fault.share),
     }

@@ -115,14 +115,14 @@ fn deliveries(
         recipient: to.slug.to_string(),
         inbox: world.inbox_in(conversation, to),
         exchange: world.routing.exchange.clone(),
-        routing_key: world.key_in(conversation, to),
+        routing_key: world.routing_key_in(conversation, to),
         envelope: BusEnvelope::of(envelope, message),
     };
 
     let said = message
         .to
         .iter()
-        .filter_map(|name| world.named(name))
+        .filter_map(|name| world.character_named(name))
         .map(|to| {
             let envelope = Envelope::said(&world.name, message, &to.slug, trace);
             delivery(to, &envelope)
@@ -132,7 +132,7 @@ fn deliveries(
         .audience
         .iter()
         .filter(|name| **name != message.from && !message.to.contains(name))
-        .filter_map(|name| world.named(name))
+        .filter_map(|name| world.character_named(name))
         .map(|to| {
             let envelope = Envelope::overheard(&world.name, message, &to.slug, trace);
             delivery(to, &envelope)

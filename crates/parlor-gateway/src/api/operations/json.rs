@@ -84,7 +84,7 @@ impl Role {
             started_at: report.started_at,
             last_seen: record.seen_at,
             status: status.into(),
-            wanted: match record.wanted {
+            wanted: match record.desired_state {
                 DesiredState::Running => "running",
                 DesiredState::Stopped => "stopped",
             },

@@ -126,7 +126,10 @@ async fn set_desired_state(
     if !role_exists {
         return Err(unknown_role(role.id));
     }
-    let role = RoleRecord { wanted, ..role };
+    let role = RoleRecord {
+        desired_state: wanted,
+        ..role
+    };
     let is_operator = true;
     let shape = Role::of(role, app.clock.now(), is_operator);
     Ok((StatusCode::ACCEPTED, Json(shape)))

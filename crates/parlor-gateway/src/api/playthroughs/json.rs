@@ -108,7 +108,9 @@ impl PlaythroughShape {
         let changed_date = playthrough.dates.last().map(|change| &change.date);
         let rules = &world.plot.values;
         Self {
-            values: rules.shown(playthrough.values.current(rules)).into(),
+            values: rules
+                .visible_values(playthrough.values.current(rules))
+                .into(),
             date: changed_date.unwrap_or(&world.plot.date).to_string(),
             talks: talks.collect(),
             saves: saves.into_iter().map(SaveShape::from).collect(),

@@ -125,7 +125,7 @@ pub(crate) async fn list_rooms(
         .into_iter()
         .zip(last_lines)
         .map(|(mut talk, last_line)| {
-            talk.name_owner(account_name.as_deref());
+            talk.fill_in_owner_name(account_name.as_deref());
             let mut shape = RoomShape::of(&talk, account, &app.worlds);
             shape.last = last_line.map(|line| {
                 LastWords::of(line.role, &talk.name_at(line.seat, line.at), &line.text)

@@ -17,7 +17,7 @@ pub(super) struct ActionFrames {
 impl ActionFrames {
     /// The frames for a line that is new to the client.
     pub(super) fn for_new_line(&mut self, talk: ConversationId, line: &TalkLine) -> Vec<Utf8Bytes> {
-        if !line.changes.is_none() {
+        if !line.changes.is_unedited() {
             self.revisions.insert(line.id, line.changes.revision);
         }
         frames_since(talk, line, 0)

@@ -10,7 +10,7 @@ use axum::extract::State;
 use axum::http::header;
 use axum::response::{IntoResponse, Response};
 use futures::FutureExt;
-use parlor_import::transcript::{PiecePlace, TranscriptFile};
+use parlor_import::transcript::{PiecePosition, TranscriptFile};
 use parlor_model::Slug;
 use parlor_talks::TalkDownload;
 use serde::Deserialize;
@@ -104,7 +104,7 @@ impl TalkFile {
 
     async fn write(self, after: u32) -> Result<(Vec<u8>, FilePiece), Problem> {
         let (piece, next) = self.talk.piece(after).await?;
-        let position = PiecePlace {
+        let position = PiecePosition {
             is_first: after == 0,
             is_last: next.is_none(),
         };

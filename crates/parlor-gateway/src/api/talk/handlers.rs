@@ -130,8 +130,8 @@ pub(crate) async fn events(
     Query(room_query): Query<AfterRoomLine>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    // Under `/me/sessions`, `after` must be an id. Under `/me/rooms` it may also be an order, so a failure to parse it as
-    // an id is ignored.
+    // Under `/me/sessions`, `after` must be an id. Under `/me/rooms` it may also be an order, so a failure to parse it
+    // as an id is ignored.
     let after_in_query = match path.family {
         RouteFamily::Sessions => {
             let Query(AfterLine { after }) = session_query?;

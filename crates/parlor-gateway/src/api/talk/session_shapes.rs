@@ -73,9 +73,9 @@ impl SessionShape {
         // A chat with a character from the file of a closed world has to wait until that is open again.
         let world = worlds
             .get(&talk.world)
-            .filter(|world| !world.is_closed() || world.partner(slug, talk.owner).is_some());
+            .filter(|world| !world.is_closed() || world.chat_partner(slug, talk.owner).is_some());
         let world = world.as_deref();
-        let partner = world.and_then(|world| world.partner(slug, talk.owner));
+        let partner = world.and_then(|world| world.chat_partner(slug, talk.owner));
 
         let is_connected = talk.is_attended_by(PERSON_SEAT);
         let (address, ended_at, options) = match &talk.chat_details {
@@ -105,9 +105,10 @@ impl SessionShape {
                 .zip(partner)
                 .and_then(|(world, partner)| thumbnail_url(world, partner)),
             title: title_of(talk),
-            status: match is_connected {
-                true => ConversationStatus::Active,
-                false => ConversationStatus::Closed,
+            status: if is_connected {
+                ConversationStatus::Active
+            } else {
+                ConversationStatus::Closed
             },
             lines: talk.state.lines,
             created_at: talk.created_at,

@@ -7,7 +7,7 @@ use crate::problem::Problem;
 use axum::extract::FromRequestParts;
 use axum::http::request::Parts;
 use parlor_accounts::AccountError;
-use parlor_ports::keys::KEY_SIGN;
+use parlor_ports::keys::KEY_TAG;
 use parlor_world::World;
 
 /// The caller: a program with a key, a person with an access token, or anonymous. A key belongs to no account, so it
@@ -21,7 +21,7 @@ impl FromRequestParts<OpenAiState> for Caller {
     /// valid, even in open worlds.
     async fn from_request_parts(parts: &mut Parts, state: &OpenAiState) -> Result<Self, Problem> {
         match bearer(&parts.headers) {
-            Some(text) if text.starts_with(KEY_SIGN) => {
+            Some(text) if text.starts_with(KEY_TAG) => {
                 let key = state.app.auth.key(text).await?;
                 Ok(Self(Viewer::from(Some(key))))
             }

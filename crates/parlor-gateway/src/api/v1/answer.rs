@@ -45,7 +45,7 @@ pub(super) async fn answer<F: AnswerFormat>(
         }
         if request.person.is_none() {
             let stored = options.store.account(AccountId(account)).await?;
-            request.person = stored.and_then(|stored| stored.called());
+            request.person = stored.and_then(|stored| stored.chosen_name());
         }
     }
 
@@ -60,7 +60,7 @@ pub(super) async fn answer<F: AnswerFormat>(
     };
     let filter = StopFilter::new(request.stops.clone());
     // The usage and the tool calls are known only at the end of the model's reply.
-    let needs_end = request.usage_in_stream || request.form.may_call();
+    let needs_end = request.usage_in_stream || request.form.may_call_tools();
     let client = Arc::new(ClientParts {
         interludes: request.talk.interludes,
         form: request.form,

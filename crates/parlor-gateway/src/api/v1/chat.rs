@@ -152,8 +152,8 @@ fn finish_reason(end: &FinalAnswer<'_>) -> &'static str {
 fn usage(end: &FinalAnswer<'_>) -> Value {
     let tokens = end.tokens();
     json!({
-        "prompt_tokens": tokens.read,
-        "completion_tokens": tokens.written,
+        "prompt_tokens": tokens.input,
+        "completion_tokens": tokens.output,
         "total_tokens": tokens.total(),
         "prompt_tokens_details": { "cached_tokens": tokens.cached },
         "completion_tokens_details": { "reasoning_tokens": tokens.reasoning },

@@ -28,7 +28,7 @@ pub(super) fn completion_problem(
                 .with_header(header::RETRY_AFTER, HeaderValue::from(1))
         }
         CompletionError::NoModel(_) => {
-            let param = if form.must_call() {
+            let param = if form.must_call_tool() {
                 "tool_choice"
             } else {
                 fields.format
@@ -68,7 +68,7 @@ fn form_refused(character: &str, form: &ReplyForm, fields: FormFields) -> Proble
         (Some(_), true) => (fields.format, format!("'{}'", fields.format)),
         (Some(_), false) => ("tools", format!("'tools' or '{}'", fields.format)),
     };
-    let missed_call = if form.must_call() {
+    let missed_call = if form.must_call_tool() {
         "did not make the required call, or "
     } else {
         ""

@@ -1,6 +1,6 @@
 //! Distinguishes people's names from the identifiers that clients send in the same fields.
 
-use parlor_model::people::account::is_address;
+use parlor_model::people::account::is_email_address;
 
 const NAME_CHARS_MAX: usize = 64;
 /// A word with a digit counts as an id from this many characters on.
@@ -23,7 +23,7 @@ pub(super) fn person_name(text: &str) -> Option<String> {
     let is_name = !name.is_empty()
         && name.chars().count() <= NAME_CHARS_MAX
         && !name.chars().any(char::is_control)
-        && !is_address(&name)
+        && !is_email_address(&name)
         && !is_id(&name);
     is_name.then_some(name)
 }

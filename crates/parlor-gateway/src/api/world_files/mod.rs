@@ -448,7 +448,7 @@ impl From<EditorError> for Problem {
                     .with("name", taken.name.as_str())
                     .with("present", taken.is_present)
                     .with("same", taken.is_same)
-                    .with("waiting", taken.waiting)
+                    .with("waiting", taken.stored_data)
                     .with("consequences", consequences)
                     .with("obstacle", taken.replacing.err())
             }

@@ -226,7 +226,7 @@ fn eliza_biography_style_and_examples_are_imported() {
         fields.mes_example,
         "<START>\n{{user}}: Tea?\n{{char}}: Always.\n"
     );
-    assert_eq!(card.own().likes, ["tea"]);
+    assert_eq!(card.parlor_extension().likes, ["tea"]);
     assert_eq!(card.foreign(), Some("a character of Eliza"));
 }
 
@@ -278,7 +278,7 @@ fn every_character_in_a_list_is_read() {
     let read = read_cards(&bytes).unwrap();
     let ann = read[0].as_ref().unwrap();
     assert_eq!(
-        (ann.name(), ann.own().likes),
+        (ann.name(), ann.parlor_extension().likes),
         ("Ann Holm".into(), vec!["health".into()])
     );
     assert_eq!(ann.fields().description, "Ann asks first.\nNurse.\nage: 41");

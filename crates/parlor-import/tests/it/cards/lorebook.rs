@@ -226,7 +226,7 @@ fn decorators_restrict_when_an_entry_is_active() {
     let said = |content: &str, said: u32| {
         let talk = LoreContext {
             lines: &["the lamp"],
-            said,
+            own_line_count: said,
             greeting: Some(1),
             ..LoreContext::default()
         };

@@ -16,7 +16,7 @@ fn filling(event: u128) -> MacroValues {
         other: "{{roll:6}} & {{char}}".into(),
         persona: String::new(),
         dice,
-        lasting: dice.about(Uuid::from_u128(99)),
+        lasting: dice.for_id(Uuid::from_u128(99)),
         at: chrono::DateTime::from_timestamp(1_800_000_000, 0).map(|at| at.fixed_offset()),
         shared: None,
         allowance: MacroAllowance::of(0),

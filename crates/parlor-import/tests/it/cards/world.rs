@@ -47,7 +47,7 @@ fn read(world: &str, file: Vec<u8>) -> Result<World, String> {
 #[test]
 fn a_world_character_takes_its_persona_from_its_card() {
     let world = read(WORLD, png(&[text_chunk("ccv3", &base64(&v3()))])).unwrap();
-    let marla = world.named("Marla Quince").unwrap();
+    let marla = world.character_named("Marla Quince").unwrap();
     assert!(
         marla.persona.contains("keeps the lighthouse"),
         "{}",
@@ -69,7 +69,10 @@ fn a_world_character_takes_its_persona_from_its_card() {
 fn the_world_file_takes_precedence_over_the_card() {
     let world = WORLD.replace("likes", "persona = \"A baker.\"\nlikes");
     let world = read(&world, png(&[text_chunk("ccv3", &base64(&v3()))])).unwrap();
-    assert_eq!(world.named("Marla Quince").unwrap().persona, "A baker.");
+    assert_eq!(
+        world.character_named("Marla Quince").unwrap().persona,
+        "A baker."
+    );
 }
 
 #[test]
@@ -98,7 +101,7 @@ fn a_lorebook_is_added_to_characters_with_and_without_a_card() {
     let world = world.replace("likes", "lorebooks = [\"lore/harbour.json\"]\nlikes");
     let world = read(&world, png(&[text_chunk("ccv3", &base64(&v3()))])).unwrap();
     let entries = |name: &str| {
-        let card = world.named(name).unwrap().card.clone().unwrap();
+        let card = world.character_named(name).unwrap().card.clone().unwrap();
         let book = card.book().unwrap();
         let contents = book.entries.iter().map(|entry| entry.content.clone());
         contents.collect::<Vec<_>>()
@@ -108,7 +111,7 @@ fn a_lorebook_is_added_to_characters_with_and_without_a_card() {
         entries("Marla Quince"),
         ["The lamp burns whale oil.", "The harbour is frozen."]
     );
-    assert_eq!(world.named("Ada").unwrap().persona, "A baker.");
+    assert_eq!(world.character_named("Ada").unwrap().persona, "A baker.");
     assert_eq!(
         world.remarks(),
         [
@@ -165,7 +168,7 @@ fn slugs_are_derived_from_names_in_any_script() {
         let world = read(&text, Vec::new()).unwrap();
         let slugs = names
             .iter()
-            .map(|name| world.named(name).unwrap().slug.to_string());
+            .map(|name| world.character_named(name).unwrap().slug.to_string());
         (slugs.collect::<Vec<_>>(), world.remarks())
     };
     let (slugs, remarks) = cast(&["Иван", "李白", "🦊", "Zoé"]);

@@ -72,7 +72,7 @@ impl Call<'_> {
         let barred = line_prompt
             .plot
             .iter()
-            .flat_map(|plot| &plot.barred)
+            .flat_map(|plot| &plot.barred_actions)
             .map(|(action, _)| action);
         let listed: Vec<_> = line_prompt
             .actions()
@@ -202,7 +202,7 @@ fn question(prompt: &Prompt, actions: &[&WorldAction]) -> String {
         Some(event) => ("", event, "call for"),
         None => (
             KINDS_OF_LINE,
-            prompt.heard().map_or("", |line| &*line.text),
+            prompt.line_to_answer().map_or("", |line| &*line.text),
             "order",
         ),
     };
@@ -224,7 +224,7 @@ fn question_of_arguments(prompt: &Prompt, action: &WorldAction) -> String {
         "Don't reply yet. You do this now: {}\nGive its details in JSON that fits this schema: {}",
         action.description, action.parameters
     );
-    match prompt.heard() {
+    match prompt.line_to_answer() {
         Some(order) if prompt.event().is_none() => format!(
             "{question}\nThis is a new order. What does the line \"{}\" ask for?",
             quoted(&order.text)

@@ -68,7 +68,7 @@ impl<'a> ActionChoice<'a> {
     fn accept_one(&mut self, call: &ToolCall) -> Result<(), String> {
         if let Some(plot) = &self.prompt.plot
             && let Some((_, broken_rule)) = plot
-                .barred
+                .barred_actions
                 .iter()
                 .find(|(action, _)| action.name == call.name)
         {
@@ -86,7 +86,7 @@ impl<'a> ActionChoice<'a> {
 
         let arguments =
             serde_json::from_str(&call.arguments).map_err(|_| "the arguments are not JSON")?;
-        action.check(&arguments)?;
+        action.check_arguments(&arguments)?;
 
         // For an action that changes values by an amount, a call with other arguments corrects the earlier one.
         let earlier = self.taken.iter().position(|taken| {
@@ -129,8 +129,8 @@ impl<'a> ActionChoice<'a> {
         taken
             .iter()
             .try_fold(plot.values.all.clone(), |values, chosen| {
-                rules.allow(&chosen.action.name, &values)?;
-                rules.changed(
+                rules.check_condition(&chosen.action.name, &values)?;
+                rules.apply_change(
                     &chosen.action.name,
                     &values,
                     &chosen.action.change.with_arguments(&chosen.arguments),

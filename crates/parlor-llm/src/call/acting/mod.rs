@@ -120,7 +120,11 @@ impl LineWanted<'_> {
     /// True if the line may come with a change of values. Its words are then held back until its calls have been checked,
     /// so that no player reads of a sale that is refused.
     fn has_values_at_stake(&self) -> bool {
-        let barred = self.prompt.plot.iter().flat_map(|plot| &plot.barred);
+        let barred = self
+            .prompt
+            .plot
+            .iter()
+            .flat_map(|plot| &plot.barred_actions);
         self.prompt
             .actions()
             .iter()

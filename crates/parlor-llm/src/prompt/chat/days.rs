@@ -27,7 +27,7 @@ impl ChatLayout<'_> {
     pub(super) fn day_of(&self, at: DateTime<Utc>) -> MemoryDay {
         let calendar = &self.chat.calendar;
         let period = calendar.period_at(at);
-        let day = match calendar.date_of(period) {
+        let day = match calendar.date_in_period(period) {
             StoryDate::Day(day) => Some(*day),
             // Once a story has its own date, no real one may appear in it.
             StoryDate::Real if *calendar.today() == StoryDate::Real => {
@@ -59,7 +59,7 @@ impl ChatLayout<'_> {
     }
 
     fn date_in_words(&self, day: MemoryDay) -> Option<String> {
-        match self.chat.calendar.date_of(day.period) {
+        match self.chat.calendar.date_in_period(day.period) {
             StoryDate::Words(words) => Some(data::quoted(words, &self.names)),
             _ => Some(day.day?.format("%-d %B %Y").to_string()),
         }
@@ -99,7 +99,7 @@ impl ChatLayout<'_> {
             StoryDate::None | StoryDate::Words(_) => None,
         };
 
-        match (remembered.day, calendar.date_of(remembered.period)) {
+        match (remembered.day, calendar.date_in_period(remembered.period)) {
             (Some(day), _) => {
                 let date = day.format("%-d %b %Y");
                 let is_flashback =

@@ -191,7 +191,7 @@ impl ChatLayout<'_> {
     pub(super) fn essential_memory_tokens(&self) -> usize {
         let memories = &self.chat.memories;
         let half = self.memory_share() / 2;
-        let standing = estimate(&self.summary()) + tokens_of(&memories.standing);
+        let standing = estimate(&self.summary()) + tokens_of(&memories.constant_lines);
         let (earlier, meanwhile) = self.witnessed();
         let own_life = [self.recollections(), meanwhile, vec![earlier]].concat();
 
@@ -281,7 +281,7 @@ impl ChatLayout<'_> {
     /// True if the line to answer asks something.
     pub(super) fn is_question(&self) -> bool {
         self.prompt
-            .heard()
+            .line_to_answer()
             .is_some_and(|line| asks_something(&line.text))
     }
 
@@ -397,10 +397,14 @@ impl ChatLayout<'_> {
         let mut relevant = DatedLines::new(self);
 
         // If the whole past fits, nothing has to be chosen. The sum is a quick test that saves formatting a long past.
-        let whole_tokens: usize = memories.whole.iter().map(|line| estimate(&line.text)).sum();
-        if !memories.whole.is_empty() && whole_tokens <= left {
+        let whole_tokens: usize = memories
+            .all_lines
+            .iter()
+            .map(|line| estimate(&line.text))
+            .sum();
+        if !memories.all_lines.is_empty() && whole_tokens <= left {
             let mut whole = DatedLines::new(self);
-            if whole.fill(&memories.whole, left) {
+            if whole.fill(&memories.all_lines, left) {
                 return (whole, relevant);
             }
         }
@@ -415,7 +419,7 @@ impl ChatLayout<'_> {
             .standing_budget(summary_tokens)
             .min(left.saturating_sub(reserved));
         let mut standing = DatedLines::new(self);
-        standing.fill(&memories.standing, standing_budget);
+        standing.fill(&memories.constant_lines, standing_budget);
 
         // The text is part of the key, because a different part of a long line may be relevant.
         let mut placed: HashSet<_> = standing
@@ -425,7 +429,7 @@ impl ChatLayout<'_> {
         let mut others: Vec<_> = memories
             .relevant
             .iter()
-            .chain(&memories.standing)
+            .chain(&memories.constant_lines)
             .filter(|line| placed.insert((line.key, &line.text)))
             .collect();
         if !self.is_question() {

@@ -107,11 +107,11 @@ impl ChatLayout<'_> {
         // about one that a game has set.
         let bond = prompt
             .bond
-            .filter(|bond| *bond < 0.0 || self.chat.has_standing)
+            .filter(|bond| *bond < 0.0 || self.chat.has_fixed_trust)
             .and_then(|bond| words::bond(bond, &addressee));
         parts.extend(mood.into_iter().chain(bond).map(situation));
         parts.extend(self.later_quarrels().into_iter().map(situation));
-        if self.chat.lacks_unshared {
+        if self.chat.omits_private_lines {
             parts.push(situation(UNSHARED_RULE.to_owned()));
         }
         parts.extend(self.secrecy_rule().map(situation));
@@ -196,12 +196,9 @@ impl ChatLayout<'_> {
     /// the length that was chosen for the talk.
     fn reminder(&self) -> String {
         let own_reminder = self.own_reminder();
-        let card_instruction = self
-            .prompt
-            .speaker
-            .card
-            .as_ref()
-            .and_then(|card| card.after(&self.prompt.macro_values(), &own_reminder));
+        let card_instruction = self.prompt.speaker.card.as_ref().and_then(|card| {
+            card.post_history_instructions(&self.prompt.macro_values(), &own_reminder)
+        });
         let mut rules = match card_instruction.map(|text| authored::text(self.prompt, &text)) {
             // The card's instruction stands alone in role-play, or if it has embedded Parlor's own.
             Some(card_instruction)
@@ -245,7 +242,9 @@ impl ChatLayout<'_> {
             ..self.prompt.macro_values()
         };
         let values = self.prompt.plot.iter().map(|plot| &plot.values);
-        for (name, value) in values.flat_map(|values| values.rules.shown(values.known.clone())) {
+        for (name, value) in
+            values.flat_map(|values| values.rules.visible_values(values.known.clone()))
+        {
             macros.shared_mut().fix_variable(name, value.to_string());
         }
         macros
@@ -253,7 +252,7 @@ impl ChatLayout<'_> {
 
     /// Says which line to answer, when others have been said since.
     fn cue_for_earlier_line(&self) -> Option<String> {
-        let line = self.prompt.heard()?;
+        let line = self.prompt.line_to_answer()?;
         let words = data::quoted(&line.text, &self.names);
         let start = head(&words, ANSWERED_TOKENS_MAX);
         let more = if start.len() < words.len() { "…" } else { "" };
@@ -291,7 +290,7 @@ impl ChatLayout<'_> {
                 "Go on with your last reply from where it stopped. Repeat none of it.".to_owned(),
             ),
             ChatTask::Answer if last.is_none() => Some("You begin.".to_owned()),
-            ChatTask::Answer if self.chat.answered.is_some() => self.cue_for_earlier_line(),
+            ChatTask::Answer if self.chat.answered_index.is_some() => self.cue_for_earlier_line(),
             ChatTask::Answer if last.is_some_and(|line| line.from == self.prompt.speaker.name) => Some("Go on.".to_owned()),
             ChatTask::Answer if last.is_some_and(|line| self.prompt.to.contains(&line.from)) => None,
             ChatTask::Answer => (self.prompt.present.len() > 2).then(|| format!("You talk to {addressee}.")),

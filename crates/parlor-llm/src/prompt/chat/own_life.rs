@@ -66,7 +66,7 @@ impl ChatLayout<'_> {
     pub(super) fn later_quarrels(&self) -> Vec<String> {
         let others: Vec<_> = self
             .chat
-            .named
+            .named_characters
             .iter()
             .chain(&self.prompt.present)
             .filter(|name| **name != self.prompt.speaker.name)
@@ -121,7 +121,7 @@ impl ChatLayout<'_> {
     /// is. `standing` are the experiences in the system text. A model that caches only one prompt would read the note for every
     /// line, so it gets none for a mere remark.
     fn witnessed_note(&self, standing: Range<usize>, share: usize) -> Vec<String> {
-        let named = &self.chat.named;
+        let named = &self.chat.named_characters;
         let is_remark = named.is_empty() && !self.is_question();
         if self.prompt.is_gentle() || (is_remark && self.limits.caches_one_prompt) {
             return Vec::new();

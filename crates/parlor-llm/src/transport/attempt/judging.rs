@@ -54,7 +54,7 @@ impl ModelAttempt<'_> {
         }
 
         // Not every server names the limit as the reason for a reply that reasoning has left empty.
-        let is_used_up = facts.tokens.count().written >= self.plan.reply_tokens().into();
+        let is_used_up = facts.tokens.count().output >= self.plan.reply_tokens().into();
         Ok(is_at_limit || (is_empty && is_used_up))
     }
 
@@ -111,7 +111,7 @@ impl ModelAttempt<'_> {
         let text = &self.incoming.text;
         let must_be_whole = request.schema.is_some()
             || request.form.json.is_some()
-            || request.form.must_call()
+            || request.form.must_call_tool()
             || request.kind == CallKind::Summary
             || self.incoming.calls.lock().calls().next().is_some();
         !must_be_whole

@@ -50,7 +50,7 @@ pub enum EventBody {
     Answered(Box<SessionEvent>),
     /// These characters arrive at your place; `recipient` is the slug of the place.
     Arrival(Box<Move>),
-    /// One of the other events, requeued earlier and now redelivered ([`Envelope::event`] unwraps it).
+    /// One of the other events, requeued earlier and now redelivered ([`Envelope::original_event`] unwraps it).
     Again(Box<Redelivery>),
 }
 
@@ -76,7 +76,7 @@ impl EventBody {
         }
     }
 
-    pub fn in_session(&self) -> Option<&SessionEvent> {
+    pub fn session_event(&self) -> Option<&SessionEvent> {
         match self.original() {
             Self::Wrote(event) | Self::Answered(event) => Some(event),
             _ => None,
@@ -190,7 +190,7 @@ impl Envelope {
             conversation: conversation.id,
             recipient: opener.clone(),
             time: conversation.created_at,
-            traceparent: SpanContext::made(conversation.id.0, id),
+            traceparent: SpanContext::of_event(conversation.id.0, id),
             body: EventBody::Opening(Opening { text }),
         }
     }
@@ -217,7 +217,7 @@ impl Envelope {
             conversation: journey.group,
             recipient: journey.to.slug.clone(),
             time: journey.sent_at,
-            traceparent: SpanContext::made(journey.group.0, journey.id),
+            traceparent: SpanContext::of_event(journey.group.0, journey.id),
             body: EventBody::Arrival(Box::new(journey.clone())),
         }
     }
@@ -236,7 +236,7 @@ impl Envelope {
             conversation: message.conversation_id,
             recipient: recipient.clone(),
             time: message.created_at,
-            traceparent: SpanContext::made(trace_id, id),
+            traceparent: SpanContext::of_event(trace_id, id),
             body,
         }
     }
@@ -269,13 +269,13 @@ impl Envelope {
                 without_order.order = 0;
                 serde_json::to_vec(&without_order).expect("strings and numbers always serialise")
             }
-            _ => self.record(),
+            _ => self.full_data(),
         }
     }
 
     /// The data as JSON, including the fields that the bus carries as attributes. Together with [`EventBody::kind`]
     /// it is enough to rebuild the body.
-    pub fn record(&self) -> Vec<u8> {
+    pub fn full_data(&self) -> Vec<u8> {
         serde_json::to_vec(&self.body).expect("strings, numbers and lists always serialise")
     }
 
@@ -334,7 +334,7 @@ impl Envelope {
 
         let traceparent = attribute("traceparent")
             .and_then(SpanContext::parse)
-            .unwrap_or_else(|| SpanContext::made(conversation.0, id));
+            .unwrap_or_else(|| SpanContext::of_event(conversation.0, id));
 
         Ok(Self {
             id,
@@ -373,7 +373,7 @@ mod tests {
             conversation,
             recipient: Slug::new("ross").unwrap(),
             time: DateTime::from_timestamp_micros(1_700_000_000_000_001).unwrap(),
-            traceparent: SpanContext::made(conversation.0, id),
+            traceparent: SpanContext::of_event(conversation.0, id),
             body: EventBody::Opening(Opening {
                 text: Some("Hi".into()),
             }),
@@ -454,7 +454,7 @@ mod tests {
         );
 
         assert_eq!(decode(&envelope, |_| None), Ok(envelope.clone()));
-        let kept = EventBody::decode(envelope.kind(), &envelope.record()).unwrap();
+        let kept = EventBody::decode(envelope.kind(), &envelope.full_data()).unwrap();
         assert_eq!(kept.unwrap(), envelope.body);
 
         let bad = decode(&envelope, |name| (name == "order").then_some("many"));

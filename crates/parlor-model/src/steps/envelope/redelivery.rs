@@ -14,7 +14,7 @@ pub const TYPE_AGAIN: &str = "parlor.event.again";
 #[derive(Debug, Clone, PartialEq)]
 pub struct Redelivery {
     /// The event's own id.
-    pub first: EventId,
+    pub original_id: EventId,
     /// How many times generating its text has failed so far. Being requeued for another reason (a paused world) does
     /// not count.
     pub tries: u32,
@@ -35,7 +35,7 @@ struct RedeliveryJson<Data> {
 impl Serialize for Redelivery {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let json = RedeliveryJson {
-            first: self.first,
+            first: self.original_id,
             tries: self.tries,
             kind: self.body.kind().to_owned(),
             data: &self.body,
@@ -61,7 +61,7 @@ impl Redelivery {
             Error::custom("this version does not know the type of the redelivered event")
         })??;
         Ok(Self {
-            first: wire.first,
+            original_id: wire.first,
             tries: wire.tries,
             body,
         })
@@ -70,10 +70,10 @@ impl Redelivery {
 
 impl Envelope {
     /// The original event: unwrapped if this is a redelivery, otherwise this envelope itself.
-    pub fn event(self: &Arc<Self>) -> Arc<Self> {
+    pub fn original_event(self: &Arc<Self>) -> Arc<Self> {
         match &self.body {
             EventBody::Again(redelivery) => Arc::new(Self {
-                id: redelivery.first,
+                id: redelivery.original_id,
                 body: redelivery.body.clone(),
                 ..Self::clone(self)
             }),
@@ -82,7 +82,7 @@ impl Envelope {
     }
 
     /// The move of an arrival, even a redelivered one; `None` for anything else.
-    pub fn arriving(&self) -> Option<&Move> {
+    pub fn arriving_move(&self) -> Option<&Move> {
         match self.body.original() {
             EventBody::Arrival(journey) => Some(journey),
             _ => None,
@@ -100,9 +100,9 @@ impl Envelope {
     /// The envelope that redelivers this event, with `tries` so far. Its id is derived from this one's, so requeuing
     /// the same delivery twice gives the same envelope.
     #[must_use]
-    pub fn again(&self, tries: u32) -> Self {
+    pub fn redelivery(&self, tries: u32) -> Self {
         let (first, body) = match &self.body {
-            EventBody::Again(redelivery) => (redelivery.first, redelivery.body.clone()),
+            EventBody::Again(redelivery) => (redelivery.original_id, redelivery.body.clone()),
             body => (self.id, body.clone()),
         };
         Self {
@@ -112,7 +112,11 @@ impl Envelope {
             recipient: self.recipient.clone(),
             time: self.time,
             traceparent: self.traceparent,
-            body: EventBody::Again(Box::new(Redelivery { first, tries, body })),
+            body: EventBody::Again(Box::new(Redelivery {
+                original_id: first,
+                tries,
+                body,
+            })),
         }
     }
 }
@@ -135,7 +139,7 @@ mod tests {
             conversation: ConversationId(conversation),
             recipient: Slug::new("ross").unwrap(),
             time: DateTime::UNIX_EPOCH,
-            traceparent: SpanContext::made(conversation, id),
+            traceparent: SpanContext::of_event(conversation, id),
             body: EventBody::Opening(Opening {
                 text: Some("Hi".into()),
             }),
@@ -145,21 +149,21 @@ mod tests {
     #[test]
     fn a_redelivery_unwraps_to_the_original_event() {
         let first = event();
-        let third = Arc::new(Arc::new(first.again(1)).again(2));
+        let third = Arc::new(Arc::new(first.redelivery(1)).redelivery(2));
 
         assert_ne!(third.id, first.id);
         assert_eq!((first.tries(), third.tries()), (0, 2));
-        assert_eq!(third.event(), first);
+        assert_eq!(third.original_event(), first);
     }
 
     #[test]
     fn requeuing_the_same_delivery_twice_gives_the_same_envelope() {
-        assert_eq!(event().again(1), event().again(1));
+        assert_eq!(event().redelivery(1), event().redelivery(1));
     }
 
     #[test]
     fn a_redelivery_round_trips_through_its_wire_format() {
-        let again = event().again(7);
+        let again = event().redelivery(7);
         let EventBody::Again(body) = &again.body else {
             panic!("it comes again")
         };
@@ -169,7 +173,7 @@ mod tests {
 
     #[test]
     fn a_nested_redelivery_is_refused() {
-        let inner = String::from_utf8(event().again(1).data()).unwrap();
+        let inner = String::from_utf8(event().redelivery(1).data()).unwrap();
         let nested = format!(
             r#"{{"first":"{}","tries":1,"type":"{TYPE_AGAIN}","data":{inner}}}"#,
             event().id

@@ -54,7 +54,7 @@ impl<'a> ValuedLine<'a> {
     }
 
     /// True if this revision of the line has made or withdrawn a change.
-    pub fn moves_values(self) -> bool {
+    pub fn changes_values(self) -> bool {
         let revision = self.changes.revision;
         self.own_changes()
             .any(|(action, _)| action.withdrawn_in.unwrap_or(action.revision) == revision)
@@ -88,7 +88,7 @@ impl PlayerValues {
         self.changes
             .iter()
             .filter_map(|counted| counted.change.get(name).copied())
-            .fold(self.base_of(name, start), StoryValue::after)
+            .fold(self.base_of(name, start), StoryValue::with_change)
     }
 
     /// A value before the recorded changes. A stored base of another kind than `start` is ignored.
@@ -134,7 +134,7 @@ impl PlayerValues {
     /// # Errors
     /// Fails if the result breaks a bound, if an action is taken whose condition the values no longer meet, or if the
     /// condition of a later action rested on a change that is withdrawn.
-    pub fn following<'a>(
+    pub fn after_lines<'a>(
         &self,
         lines: impl IntoIterator<Item = ValuedLine<'a>>,
         rules: &ValueRules,
@@ -158,11 +158,11 @@ impl PlayerValues {
         let undone = has_undone_change.then(|| after.clone());
         for (action, at, change) in new_actions {
             let values = after.current(rules);
-            rules.allow(&action.name, &values)?;
+            rules.check_condition(&action.name, &values)?;
             after.record_change(
                 action,
                 at,
-                rules.applied(&action.name, &values, change),
+                rules.effective_change(&action.name, &values, change),
                 rules,
             );
         }
@@ -203,7 +203,7 @@ impl PlayerValues {
         let mut unmet = BTreeMap::new();
         for counted in &self.changes {
             if let Some(action) = &counted.condition_of
-                && let Err(BrokenBound { name, .. }) = rules.allow(action, &values)
+                && let Err(BrokenBound { name, .. }) = rules.check_condition(action, &values)
             {
                 let reason =
                     format!("the later action {action} depends on what this line did to {name}");
@@ -211,7 +211,7 @@ impl PlayerValues {
             }
             for (name, change) in &counted.change {
                 if let Some(value) = values.get_mut(name) {
-                    *value = value.after(*change);
+                    *value = value.with_change(*change);
                 }
             }
         }
@@ -257,7 +257,7 @@ impl PlayerValues {
             for (name, change) in self.changes.remove(0).change {
                 self.base
                     .entry(name)
-                    .and_modify(|base| *base = base.after(change));
+                    .and_modify(|base| *base = base.with_change(change));
             }
         }
     }
@@ -269,7 +269,7 @@ impl PlayerValues {
             match (value, counted.change.get(name)) {
                 (StoryValue::Number(_), Some(StoryValue::Number(delta))) => {
                     // The change stays recorded, so the base compensates for it.
-                    base = base.after(StoryValue::Number(-delta));
+                    base = base.with_change(StoryValue::Number(-delta));
                 }
                 _ => {
                     counted.change.remove(name);

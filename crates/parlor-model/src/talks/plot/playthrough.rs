@@ -106,7 +106,7 @@ impl Playthrough {
     }
 
     /// The trust that the game has set for a character. It replaces the bond from the talk.
-    pub fn standing(&self, character: &Slug) -> Option<f64> {
+    pub fn fixed_trust(&self, character: &Slug) -> Option<f64> {
         self.standings.get(character).map(|trust| trust.value())
     }
 

@@ -108,7 +108,7 @@ impl ValueRules {
     }
 
     /// The values that the player may see.
-    pub fn shown(&self, mut values: ValueMap) -> ValueMap {
+    pub fn visible_values(&self, mut values: ValueMap) -> ValueMap {
         values.retain(|name, _| self.get(name).is_some_and(|rule| !rule.is_hidden));
         values
     }
@@ -117,7 +117,7 @@ impl ValueRules {
     ///
     /// # Errors
     /// Fails with the first value that doesn't.
-    pub fn allow(&self, action: &str, values: &ValueMap) -> Result<(), BrokenBound> {
+    pub fn check_condition(&self, action: &str, values: &ValueMap) -> Result<(), BrokenBound> {
         let Some(rule) = self.by_action.get(action) else {
             return Ok(());
         };
@@ -145,7 +145,7 @@ impl ValueRules {
     }
 
     /// The part of an action's change that takes effect. It is less than the whole where it stops at a bound.
-    pub fn applied(&self, action: &str, values: &ValueMap, change: &ValueMap) -> ValueMap {
+    pub fn effective_change(&self, action: &str, values: &ValueMap, change: &ValueMap) -> ValueMap {
         let action_stops = self
             .by_action
             .get(action)
@@ -169,16 +169,18 @@ impl ValueRules {
     ///
     /// # Errors
     /// Fails if the change breaks a bound.
-    pub fn changed(
+    pub fn apply_change(
         &self,
         action: &str,
         values: &ValueMap,
         change: &ValueMap,
     ) -> Result<ValueMap, BrokenBound> {
-        let change = self.applied(action, values, change);
+        let change = self.effective_change(action, values, change);
         let mut changed = values.clone();
         for (name, value) in &mut changed {
-            *value = change.get(name).map_or(*value, |delta| value.after(*delta));
+            *value = change
+                .get(name)
+                .map_or(*value, |delta| value.with_change(*delta));
         }
         self.check_bounds(values, &changed)?;
         Ok(changed)
@@ -210,9 +212,10 @@ impl ValueRules {
 
 impl fmt::Display for BrokenBound {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self.is_hidden {
-            true => f.write_str("it would break a rule of the game"),
-            false => f.write_str(&self.reason),
+        if self.is_hidden {
+            f.write_str("it would break a rule of the game")
+        } else {
+            f.write_str(&self.reason)
         }
     }
 }

@@ -8,13 +8,13 @@ const REPEATED_BYTES_MAX: usize = 400;
 /// The minimum number of letters in a repeat of several words. Fewer may match by chance, as in a list of numbers.
 const REPEATED_LETTERS_MIN: usize = 8;
 
-/// Joins `text` and its `continuation`, dropping only the ellipsis of a line that was stopped and whatever the continuation
-/// repeats.
+/// Joins `text` and its `continuation`, dropping only the ellipsis of a line that was stopped and whatever the
+/// continuation repeats.
 pub(super) fn join_continuation(text: &str, continuation: &str) -> String {
     let without_ellipsis = text.strip_suffix('…');
     let text = without_ellipsis.unwrap_or(text);
     let continuation = continuation.strip_prefix('…').unwrap_or(continuation);
-    let is_code = CodeTracker::after(text).is_in_fence();
+    let is_code = CodeTracker::after_text(text).is_in_fence();
     let continuation = if is_code {
         without_fence(continuation)
     } else {
@@ -61,7 +61,7 @@ fn after_repeat<'m>(text: &str, continuation: &'m str) -> Option<&'m str> {
             is_begun_again && is_same_word && suffix.contains(char::is_alphabetic)
         } else {
             let letters = suffix.chars().filter(|c| c.is_alphabetic()).count();
-            start == 0 || letters >= REPEATED_LETTERS_MIN && !text.ends_with('\n')
+            start == 0 || (letters >= REPEATED_LETTERS_MIN && !text.ends_with('\n'))
         };
         is_repeat.then_some(rest)
     })
@@ -88,7 +88,7 @@ fn separator(text: &str, continuation: &str, may_be_mid_word: bool) -> &'static 
         || closes_emphasis
         || is_dense(last)
         || "。，、！？".contains(last)
-        || may_be_mid_word && is_cut_mid_word(text, continuation);
+        || (may_be_mid_word && is_cut_mid_word(text, continuation));
     if needs_no_space { "" } else { " " }
 }
 

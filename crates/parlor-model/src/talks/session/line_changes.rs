@@ -216,11 +216,11 @@ impl LineChanges {
     }
 
     /// True if the line has never been changed.
-    pub fn is_none(&self) -> bool {
+    pub fn is_unedited(&self) -> bool {
         self.revision == 0
     }
 
-    /// Unlike [`Self::is_none`], this is also false for an unchanged line that has a plot, and for a copy that came
+    /// Unlike [`Self::is_unedited`], this is also false for an unchanged line that has a plot, and for a copy that came
     /// with versions.
     pub fn is_empty(&self) -> bool {
         *self == Self::default()

@@ -86,7 +86,7 @@ impl TakenAction {
     }
 
     /// The action's name with its arguments, as a model is reminded of it.
-    pub fn in_words(&self) -> String {
+    pub fn describe(&self) -> String {
         let arguments: Vec<_> = self
             .arguments
             .as_object()
@@ -97,13 +97,14 @@ impl TakenAction {
                 None => format!("{name}: {value}"),
             })
             .collect();
-        match arguments.is_empty() {
-            true => self.name.clone(),
-            false => format!(
+        if arguments.is_empty() {
+            self.name.clone()
+        } else {
+            format!(
                 "{} ({})",
                 self.name,
                 shorten(&arguments.join(", "), ARGUMENT_CHARS_MAX)
-            ),
+            )
         }
     }
 }
@@ -148,7 +149,7 @@ impl LinePlot {
         })
     }
 
-    pub fn allowed(&self) -> Option<&[String]> {
+    pub fn allowed_actions(&self) -> Option<&[String]> {
         self.0.iter().find_map(|mark| match mark {
             PlotMark::Allowed(names) => Some(&names[..]),
             _ => None,
@@ -188,11 +189,11 @@ impl LinePlot {
     }
 
     /// Describes the actions that are not withdrawn, if there are any.
-    pub fn deeds(&self) -> Option<String> {
+    pub fn describe_actions(&self) -> Option<String> {
         let deeds: Vec<_> = self
             .actions()
             .filter(|action| action.withdrawn_in.is_none())
-            .map(TakenAction::in_words)
+            .map(TakenAction::describe)
             .collect();
         (!deeds.is_empty()).then(|| deeds.join("; "))
     }

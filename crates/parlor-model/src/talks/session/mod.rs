@@ -37,7 +37,7 @@ pub struct Session {
     /// Active while somebody is connected; a closed session can be resumed.
     pub status: ConversationStatus,
     /// Lines said so far: the order of the latest one.
-    pub lines: u32,
+    pub line_count: u32,
     pub created_at: DateTime<Utc>,
     /// When something was last said, or it was opened or closed.
     pub updated_at: DateTime<Utc>,
@@ -177,7 +177,7 @@ pub enum AnswerTask {
 
 impl AnswerTask {
     /// The revision of the character's line that is regenerated or continued; `None` if a line is added.
-    pub fn rewrites(&self) -> Option<u32> {
+    pub fn rewritten_revision(&self) -> Option<u32> {
         match self {
             Self::Regenerate { revision, .. } | Self::Continue { revision, .. } => Some(*revision),
             Self::Retry { .. }

@@ -58,7 +58,7 @@ impl Talk {
     }
 
     /// Gives the owner their account's name, if the talk lacks it.
-    pub fn name_owner(&mut self, account_name: Option<&str>) {
+    pub fn fill_in_owner_name(&mut self, account_name: Option<&str>) {
         if let Some(name) = account_name
             && self.lacks_owner_name()
             && let Some(owner) = self.member_mut(PERSON_SEAT)
@@ -113,7 +113,7 @@ impl Talk {
                     ..session.options.clone()
                 },
                 personas: persona.map(|persona| (PERSON_SEAT, persona)).collect(),
-                lines: session.lines,
+                lines: session.line_count,
                 seats: PERSON_SEAT,
                 ..TalkState::default()
             },

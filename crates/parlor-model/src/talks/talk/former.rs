@@ -30,7 +30,7 @@ impl Talk {
     }
 
     /// Records that a person gives up or loses their seat. At that point they know everybody by their current name.
-    pub fn note_departure(&mut self, seat: SeatNumber) {
+    pub fn record_departure(&mut self, seat: SeatNumber) {
         self.state.missed_title.retain(|former| *former != seat);
         for member in &mut self.members {
             member.known_as.remove(&seat);
@@ -99,7 +99,7 @@ impl Talk {
         }
         // If they left before departures were recorded, any change may have been made after they left.
         let was_said_here = self.created_at <= line.at;
-        was_said_here && (is_own || (is_heard && line.changes.is_none()))
+        was_said_here && (is_own || (is_heard && line.changes.is_unedited()))
     }
 
     /// The seat of the person who gave the title: the owner of the room, or of the room that it is a branch of.

@@ -32,13 +32,13 @@ impl TalkLine {
     }
 
     /// The id under which a character is asked to go on in reaction to the narration with this id.
-    pub fn reaction_request(narration: MessageId) -> MessageId {
+    pub fn reaction_request_id(narration: MessageId) -> MessageId {
         MessageId::derive(narration.0, "reaction")
     }
 
     /// The id of the line with which a character reacts to this narration.
     pub fn reaction_id(&self) -> MessageId {
-        Self::reaction_request(self.id).answer_id()
+        Self::reaction_request_id(self.id).answer_id()
     }
 
     pub fn is_narration(&self) -> bool {

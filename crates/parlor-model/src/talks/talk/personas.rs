@@ -33,7 +33,7 @@ impl Talk {
 
     /// Who the person in this seat was at that time, if they are somebody else now.
     pub fn earlier_persona(&self, seat: SeatNumber, at: DateTime<Utc>) -> Option<&EarlierPersona> {
-        let earlier = self.member(seat)?.earlier_personas.at(at)?;
+        let earlier = self.member(seat)?.earlier_personas.persona_at(at)?;
         (earlier.id != self.persona_in(seat)).then_some(earlier)
     }
 

@@ -15,7 +15,7 @@ pub fn plain_spelling(text: &str) -> Cow<'_, str> {
         .chars()
         .map(|c| if is_apostrophe(c) { '\'' } else { c })
         .nfkd()
-        .filter(|c| !is_left_out(*c))
+        .filter(|c| !is_optional_mark(*c))
         .nfc();
     let mut plain = String::with_capacity(text.len());
     for c in letters {
@@ -49,7 +49,7 @@ pub fn plain_letter(c: char) -> char {
 }
 
 /// Marks that are often omitted: accents, Arabic and Hebrew vowels, and the dot of a borrowed consonant in Indian scripts.
-pub fn is_left_out(c: char) -> bool {
+pub fn is_optional_mark(c: char) -> bool {
     is_invisible(c)
         || matches!(c,
             '\u{300}'..='\u{36f}' | '\u{591}'..='\u{5c7}' | '\u{640}' | '\u{64b}'..='\u{65f}' | '\u{670}'

@@ -127,8 +127,8 @@ fn word_bytes(text: &str) -> usize {
     let rest = &text[ascii_len..];
     for (at, c) in rest.char_indices() {
         let is_part_of_word = is_word_letter(c)
-            || !c.is_ascii() && is_combining_mark(c)
-            || is_apostrophe(c) && rest[at + c.len_utf8()..].starts_with(is_word_letter);
+            || (!c.is_ascii() && is_combining_mark(c))
+            || (is_apostrophe(c) && rest[at + c.len_utf8()..].starts_with(is_word_letter));
         if !is_part_of_word {
             return ascii_len + at;
         }

@@ -38,7 +38,8 @@ fn addresses_in(setting: &str) -> impl Iterator<Item = String> {
         .filter(|address| *address != "none")
         .flat_map(|address| {
             // Loopback is tried in a container too, because the container may share the host's network.
-            let on_host = container::on_the_host(address).filter(|_| container::is_inside());
+            let on_host =
+                container::with_container_host(address).filter(|_| container::is_in_container());
             std::iter::once(address.to_owned()).chain(on_host)
         })
 }

@@ -97,8 +97,8 @@ impl LiveConnector {
         Some(model)
     }
 
-    /// The provider's embedding model, if the local server keeps it loaded together with `chat_model`, which connecting has
-    /// just loaded. A server that holds only one model at a time would load both again for every line.
+    /// The provider's embedding model, if the local server keeps it loaded together with `chat_model`, which connecting
+    /// has just loaded. A server that holds only one model at a time would load both again for every line.
     async fn embeddings_that_fit_beside(&self, chat_model: &NamedModel) -> Option<NamedModel> {
         let model = self.working_embeddings().await?;
         let clients = self.clients(self.slot.current().keys.clone(), DISCOVERY_TIME_MAX);
@@ -122,7 +122,8 @@ impl LiveConnector {
 
         for world in &worlds {
             for kind in TalkKind::ALL {
-                // This lists the lines that the named model hasn't embedded. No model has an empty name, so every line counts.
+                // This lists the lines that the named model hasn't embedded. No model has an empty name, so every line
+                // counts.
                 let talks = store
                     .talks_to_embed(kind, world, "", ConversationId(Uuid::nil()), TALKS_READ)
                     .await?;

@@ -215,7 +215,7 @@ impl EditorState {
 
     fn filler(&self, name: &Slug) -> EditorResult<DraftFiller> {
         let current = self.parts.models.current();
-        let running = self.parts.registry.worlds().open(name);
+        let running = self.parts.registry.worlds().get_open(name);
         drafting::filler(
             current.models.as_deref(),
             &current.config.settings,
@@ -233,12 +233,13 @@ impl EditorState {
     ) -> EditorResult<DraftStatus> {
         let state = self.clone();
         blocking(move || {
-            let estimate = match draft.due_parts().is_empty() {
-                true => None,
-                false => state
+            let estimate = if draft.due_parts().is_empty() {
+                None
+            } else {
+                state
                     .filler(&draft.brief.name)
                     .ok()
-                    .map(|filler| filler.estimate(&draft)),
+                    .map(|filler| filler.estimate(&draft))
             };
             Ok(DraftStatus {
                 waiting: state

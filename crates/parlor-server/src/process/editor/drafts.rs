@@ -49,7 +49,7 @@ impl EditorState {
 
         let permit = self.check_permits.clone().acquire_owned().await;
         let former_slugs = self.outlined_slugs(&file.name).await;
-        let before = self.parts.registry.worlds().open(&file.name);
+        let before = self.parts.registry.worlds().get_open(&file.name);
         let (state, edited) = (self.clone(), file.clone());
         let (text, document, mut loaded, review) = blocking(move || {
             // The check goes on if its request is cancelled, so the permit moves here.
@@ -186,8 +186,9 @@ pub(super) fn read_confined_card(file: &EditedFile, path: &str) -> EditorResult<
         .map_err(|why| EditorError::Unusable(format!("the card can't be read: {why}")))
 }
 
-/// Calls `work` with the limits on which files `document` may name. Whatever the saved text or an earlier version has named
-/// is allowed. Those texts are read one by one, and only while `document` still names something that isn't allowed.
+/// Calls `work` with the limits on which files `document` may name. Whatever the saved text or an earlier version has
+/// named is allowed. Those texts are read one by one, and only while `document` still names something that isn't
+/// allowed.
 fn with_confinement<T>(
     file: &EditedFile,
     document: Option<&Value>,
@@ -207,7 +208,8 @@ fn with_confinement<T>(
     work(&confinement)
 }
 
-/// Reviews a world's plot. Flaws are only warnings, so that a mystery that can't be solved yet can be written step by step.
+/// Reviews a world's plot. Flaws are only warnings, so that a mystery that can't be solved yet can be written step by
+/// step.
 fn review_of(world: &World, text: &str) -> PlotReview {
     let mut review = PlotReview::of(world, text, "");
     review.treat_flaws_as_warnings();

@@ -173,7 +173,8 @@ impl EditedFile {
         unwritable(&self.path, error)
     }
 
-    /// Stores a text as the latest earlier version, unless it is that already, and removes those beyond [`EARLIER_MAX`].
+    /// Stores a text as the latest earlier version, unless it is that already, and removes those beyond
+    /// [`EARLIER_MAX`].
     pub(super) fn add_to_history(&self, text: &str) -> io::Result<()> {
         private::create_dir(&self.history)?;
         let numbers = self.stored_numbers();

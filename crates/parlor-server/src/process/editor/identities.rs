@@ -125,7 +125,7 @@ impl EditorState {
             .world_outline(name)
             .await
             .map_err(store_failed)?;
-        let running = self.parts.registry.worlds().open(name);
+        let running = self.parts.registry.worlds().get_open(name);
         let own_worlds = self.own_worlds.clone();
         let name = name.clone();
         let now = self.parts.clock.now();

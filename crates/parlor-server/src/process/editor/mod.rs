@@ -238,7 +238,7 @@ impl EditorState {
     }
 
     async fn describe(&self, file: &Arc<EditedFile>) -> EditorResult<EditableWorld> {
-        let open_world = self.parts.registry.worlds().open(&file.name);
+        let open_world = self.parts.registry.worlds().get_open(&file.name);
         let summary = match (open_world, &file.running) {
             (Some(world), Some(running)) => EditedWorldSummary {
                 title: world.title.clone(),

@@ -101,14 +101,14 @@ impl EditorState {
         })
     }
 
-    /// Checks that this server can run `world`. It must fit in place of the running version only if the server was started
-    /// with it: a world that was made on the page can be closed for the change.
+    /// Checks that this server can run `world`. It must fit in place of the running version only if the server was
+    /// started with it: a world that was made on the page can be closed for the change.
     fn check_can_run(&self, file: &EditedFile, world: &World, text: &str) -> EditorResult<()> {
         let unclosable_world = self
             .parts
             .registry
             .worlds()
-            .open(&file.name)
+            .get_open(&file.name)
             .filter(|_| self.parts.started.contains(&file.name));
         self.admit(file, world.clone(), unclosable_world.as_deref())
             .map(drop)
@@ -118,8 +118,8 @@ impl EditorState {
             })
     }
 
-    /// Writes a replacement, and runs it. `stored_data` describes what the store has for it. The caller holds the lock for
-    /// writing.
+    /// Writes a replacement, and runs it. `stored_data` describes what the store has for it. The caller holds the lock
+    /// for writing.
     pub(super) async fn replace(
         &self,
         replacement: WorldReplacement,
@@ -202,7 +202,7 @@ impl EditorState {
             .registry
             .admission()
             .admit(world.clone(), is_bundled);
-        let running = self.parts.registry.worlds().open(&name);
+        let running = self.parts.registry.worlds().get_open(&name);
         if let (Ok(next), Some(running)) = (admitted, running)
             && admission::check_replaces(&next, &running).is_err()
         {

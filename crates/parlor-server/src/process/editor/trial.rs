@@ -41,9 +41,10 @@ pub(super) async fn run(
         .map_err(unusable)?
         .pop()
         .cloned();
-    let (world, models) = match trial.uses_model {
-        true => with_models(parts, world)?,
-        false => (world, None),
+    let (world, models) = if trial.uses_model {
+        with_models(parts, world)?
+    } else {
+        (world, None)
     };
 
     let seed = trial.seed.or(world.seed).unwrap_or_else(random_seed);
@@ -86,7 +87,7 @@ fn with_models(
     parts: &ServerParts,
     mut world: Arc<World>,
 ) -> EditorResult<(Arc<World>, Option<Arc<Models>>)> {
-    if let Some(running) = parts.registry.worlds().open(&world.name) {
+    if let Some(running) = parts.registry.worlds().get_open(&world.name) {
         let llm = &mut Arc::make_mut(&mut world).llm;
         llm.calls_per_day_max = running.llm.calls_per_day_max;
         llm.own_life_calls_per_day_max = running.llm.own_life_calls_per_day_max;
@@ -129,7 +130,7 @@ async fn converse(
 
     let enough = CancellationToken::new();
     let collect_line = |change: &Change| {
-        if let Happening::Message(message) = &change.what
+        if let Happening::Message(message) = &change.happening
             && !enough.is_cancelled()
         {
             lines.push(TrialLine {

@@ -102,7 +102,7 @@ impl EditorState {
                     name: wanted_name,
                     is_present,
                     is_same,
-                    waiting,
+                    stored_data: waiting,
                     replacing: replacement
                         .map(WorldReplacement::into_consequences)
                         .map_err(|error| error.to_string()),

@@ -251,7 +251,8 @@ impl WorldRegistry {
         }
 
         let pace = runtime::pace_of(&self.options.admission.settings, &world);
-        let has_opening_conversation = !(world.has_chat() || world.has_bots() || world.travels());
+        let has_opening_conversation =
+            !(world.has_chat() || world.has_bots() || world.has_travel());
         let mut runtime = runtime::runtime(world, seed, pace, self.options.models.models())?;
         if has_opening_conversation && let Some(first_lines) = &self.options.first_lines {
             runtime = first_lines.avoid_in(runtime);
@@ -383,8 +384,8 @@ impl WorldRegistry {
         Ok(())
     }
 
-    /// Passes any changes to the runner. Returns false if the casts can't be checked, or if that of the world `wanted` can't be
-    /// changed. Failures are logged and retried.
+    /// Passes any changes to the runner. Returns false if the casts can't be checked, or if that of the world `wanted`
+    /// can't be changed. Failures are logged and retried.
     async fn follow_changes(&self, wanted: Option<&Slug>) -> bool {
         let mut entries = self.entries.lock().await;
         if self.follows_files() {
@@ -461,7 +462,7 @@ impl WorldRegistry {
         for character in departed_characters {
             // Another character may have taken the name by now. Conversations that began after that stay open.
             let until = world
-                .named(&character.name)
+                .character_named(&character.name)
                 .and_then(|next| next.since.max(next.named_at))
                 .unwrap_or(DateTime::<Utc>::MAX_UTC);
             close_conversations_of(self.store(), (&world.name, &character.name), until, now)

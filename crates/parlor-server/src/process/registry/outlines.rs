@@ -42,7 +42,8 @@ impl WorldRegistry {
         Ok((file, (outline != earlier).then_some(outline)))
     }
 
-    /// Moves the earlier versions of a world's file if its path has changed, because the editor finds them by that path.
+    /// Moves the earlier versions of a world's file if its path has changed, because the editor finds them by that
+    /// path.
     fn move_history(&self, world: &World, earlier: &WorldOutline) {
         let (Some(old), Some(new)) = (&earlier.file, &world.edition.file) else {
             return;
@@ -59,8 +60,8 @@ impl WorldRegistry {
         }
     }
 
-    /// Stores the outline of a version that has begun to run. A failure is only logged, so that a full disk doesn't keep a
-    /// world from running.
+    /// Stores the outline of a version that has begun to run. A failure is only logged, so that a full disk doesn't
+    /// keep a world from running.
     pub(super) async fn record_outline(&self, entry: &mut RegistryEntry) {
         if let Some(outline) = entry.unrecorded_outline.take()
             && let Err(error) = self.store().put_world_outline(entry.name(), &outline).await

@@ -99,7 +99,7 @@ impl WorldRegistry {
                 let file = parlor_world_files::load_built_in_home()?;
                 let is_bundled = true;
                 let file = self.admit_placeholder(file, is_bundled, WorldStanding::BuiltIn)?;
-                if self.worlds().open(&file.name).is_some() {
+                if self.worlds().get_open(&file.name).is_some() {
                     // An operator's world of the same name serves in its place.
                     return Ok(());
                 }
@@ -144,8 +144,8 @@ impl WorldRegistry {
         Ok(Arc::new(world))
     }
 
-    /// Builds a placeholder's runtime. If its model can't be used, it is scripted: nobody has asked for the placeholder, so it
-    /// must not stop the server.
+    /// Builds a placeholder's runtime. If its model can't be used, it is scripted: nobody has asked for the
+    /// placeholder, so it must not stop the server.
     pub(super) fn placeholder_runtime(
         &self,
         world: Arc<World>,

@@ -55,7 +55,8 @@ pub(super) async fn load(
         let changed_lines = current_talks.changed_shared_lines(tx).await?;
         abandon_since_save(&mut content, &changed_lines, choice.now);
 
-        // The current withholding marks stay, since they may withhold answers that drew on what somebody else has taken back.
+        // The current withholding marks stay, since they may withhold answers that drew on what somebody else has taken
+        // back.
         let marks: Vec<(Slug, NotebookMark)> =
             tx.rows(query!(MARKS, player.owner, player.world)).await?;
         let withholding = marks.into_iter().filter(|(_, mark)| mark.is_withholding());
@@ -197,7 +198,7 @@ async fn restore_chat(
         username: username.to_owned(),
         title: chat.title,
         status: ConversationStatus::Closed,
-        lines: lines.last().map_or(0, |line| line.order),
+        line_count: lines.last().map_or(0, |line| line.order),
         created_at: chat.created_at,
         updated_at: chat.updated_at,
         ended_at: Some(now),

@@ -169,9 +169,10 @@ async fn write_state(
     playthrough: &Playthrough,
     erases: bool,
 ) {
-    let write = match *playthrough == Playthrough::default() {
-        true => query!(DELETE_STATE, player.owner, player.world),
-        false => query!(KEEP_STATE, player.owner, player.world, AsJson(playthrough)),
+    let write = if *playthrough == Playthrough::default() {
+        query!(DELETE_STATE, player.owner, player.world)
+    } else {
+        query!(KEEP_STATE, player.owner, player.world, AsJson(playthrough))
     };
     tx.run(write.erasing_if(erases)).await;
 }
@@ -213,7 +214,7 @@ impl LockedTalks {
         rooms.sort_by_key(|room| room.created_at);
         let (own_rooms, shared_rooms) = rooms
             .into_iter()
-            .partition(|room| room.has_had_only(player.owner));
+            .partition(|room| room.has_had_only_person(player.owner));
 
         // The chats are locked in id order, so they are sorted by their position afterwards.
         let mut chats: Vec<(Session, u64)> = tx

@@ -66,7 +66,8 @@ pub(super) async fn save(
         return Ok(Err(PlaythroughRefusal::TooLarge));
     }
 
-    // The revisions in the player's own rooms are noted too, since such a room may have another person when the save is loaded.
+    // The revisions in the player's own rooms are noted too, since such a room may have another person when the save is
+    // loaded.
     content.revisions = content
         .rooms
         .iter()
@@ -132,7 +133,7 @@ impl SaveReader<'_> {
     async fn read_chat(&mut self, chat: Session) -> SqlResult<SavedChat> {
         let mut lines = Vec::new();
         // A chat's lines are numbered without gaps, so they can be paged by counting.
-        for after in (0..chat.lines).step_by(PIECE_LINES as usize) {
+        for after in (0..chat.line_count).step_by(PIECE_LINES as usize) {
             if self.is_over_limit() {
                 break;
             }

@@ -111,7 +111,7 @@ impl ValueWrites for dyn Database {
                 for line in lines {
                     let valued = ValuedLine::of(room.id, line);
                     if let Some(owner) = line.account
-                        && valued.moves_values()
+                        && valued.changes_values()
                     {
                         let player = (owner, room.world.clone());
                         by_player.entry(player).or_default().push(valued);
@@ -193,13 +193,13 @@ async fn apply_to_values(
     mut lines: Vec<ValuedLine<'_>>,
     rules: &ValueRules,
 ) -> SqlResult<Bounded<()>> {
-    lines.retain(|line| line.moves_values());
+    lines.retain(|line| line.changes_values());
     if lines.is_empty() {
         return Ok(Ok(()));
     }
 
     let mut playthrough = read_state(tx, player).await?;
-    playthrough.values = match playthrough.values.following(lines, rules) {
+    playthrough.values = match playthrough.values.after_lines(lines, rules) {
         Ok(values) => values,
         Err(violation) => return Ok(Err(violation)),
     };

@@ -54,7 +54,7 @@ impl Responder {
         let Ok(delivered) = &delivery.content else {
             return ResponseOutcome::Settle(Verdict::Release);
         };
-        let event = delivered.event();
+        let event = delivered.original_event();
         let EventBody::Wrote(request) = &event.body else {
             let reason = "it is an answer, but this inbox only takes people's lines".to_owned();
             return ResponseOutcome::Settle(Verdict::DeadLetter(reason));
@@ -374,7 +374,7 @@ impl Responder {
             conversation: event.conversation,
             recipient: event.recipient.clone(),
             time: now,
-            traceparent: SpanContext::made(event.trace_id(), id),
+            traceparent: SpanContext::of_event(event.trace_id(), id),
             body: EventBody::Answered(Box::new(words)),
         };
         OutboxRow {
@@ -404,7 +404,7 @@ fn answer_event(
     let rewrite = request
         .task
         .clone()
-        .filter(|task| task.rewrites().is_some());
+        .filter(|task| task.rewritten_revision().is_some());
 
     SessionEvent {
         content: answer.text,

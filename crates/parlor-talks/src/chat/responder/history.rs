@@ -57,9 +57,13 @@ impl SessionHistory {
         };
         let runner = &parts.runner;
         if !speaker.reader.is_model() && request.task.is_none() {
-            return runner.retry_forever("history", || reader.up_to_new_line()).await;
+            return runner
+                .retry_forever("history", || reader.up_to_new_line())
+                .await;
         }
-        runner.retry_forever("history", || reader.at_current_state()).await
+        runner
+            .retry_forever("history", || reader.at_current_state())
+            .await
     }
 
     /// Takes the lines and converts them to those of a talk that belongs to `owner`. `cause` is the line to answer or
@@ -87,8 +91,8 @@ impl SessionHistory {
         let latest_exchange = &lines[start..];
         let care = latest_exchange
             .iter()
-            .map(|line| line.care.as_ref().map(LineCare::followed))
-            .fold(None, LineCare::graver)
+            .map(|line| line.care.as_ref().map(LineCare::for_following_line))
+            .fold(None, LineCare::combine)
             .filter(|_| !begins_with_harmless_match(latest_exchange));
 
         Self {
@@ -175,7 +179,12 @@ impl SessionReader<'_> {
             return Ok(None);
         };
 
-        let history = match self.request.task.as_ref().and_then(AnswerTask::rewrites) {
+        let history = match self
+            .request
+            .task
+            .as_ref()
+            .and_then(AnswerTask::rewritten_revision)
+        {
             Some(revision) => self.for_rewrite(state, revision).await?,
             None => self.for_answer(state).await?,
         };

@@ -25,7 +25,7 @@ impl ChatTurn {
         history: &SessionHistory,
         me: Arc<Character>,
     ) -> Self {
-        let me = me.called(&me.name_in_talks());
+        let me = me.with_name(&me.name_in_talks());
         let person_name = Some(request.username.as_str()).filter(|name| !name.is_empty());
         let room = match &history.session {
             Some(session) => chat_for_prompts(session.into(), &me, person_name),
@@ -102,7 +102,7 @@ fn session_from_event(event: &Envelope, request: &SessionEvent) -> Session {
         username: String::new(),
         title: None,
         status: ConversationStatus::Active,
-        lines: request.order,
+        line_count: request.order,
         created_at: event.time,
         updated_at: event.time,
         ended_at: None,

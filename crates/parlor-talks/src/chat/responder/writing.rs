@@ -103,7 +103,11 @@ impl AnswerStreamer<'_> {
         };
         for holder in self.holders().await {
             // A lost piece doesn't matter: the whole line is delivered anyway.
-            let _ = self.parts.courier.hand(&holder, vec![push.clone()]).await;
+            let _ = self
+                .parts
+                .courier
+                .deliver(&holder, vec![push.clone()])
+                .await;
         }
     }
 

@@ -134,7 +134,7 @@ fn crisis_of(help: &CrisisHelp, seat: SeatNumber, heard: &[AudibleLine<'_>]) -> 
             if line.is_false_alarm {
                 return None;
             }
-            let care = line.unworded_alarm?;
+            let care = line.implicit_alarm?;
             Some((lines_back, help.language(&care.language).clone()))
         });
 

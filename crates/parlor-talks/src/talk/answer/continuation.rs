@@ -22,7 +22,7 @@ pub(super) async fn scripted_continuation(
         if !line.trim_end().ends_with(utterance.text.trim()) {
             break;
         }
-        prompt.dice = prompt.dice.about(Uuid::from_u128(roll.bits().into()));
+        prompt.dice = prompt.dice.for_id(Uuid::from_u128(roll.bits().into()));
         utterance = script.speak(&prompt).await?;
     }
     Ok(utterance)

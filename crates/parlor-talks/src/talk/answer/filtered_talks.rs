@@ -55,7 +55,7 @@ pub(super) struct FilteredTalks(CachedMap<(ConversationId, Slug), StandingParts>
 
 impl FilteredTalks {
     pub(super) fn new(cache: &DataCache) -> Self {
-        Self(cache.map())
+        Self(cache.new_map())
     }
 
     pub(super) fn remember(
@@ -67,7 +67,7 @@ impl FilteredTalks {
         let parts = Arc::new(StandingParts::of(runtime, prompt));
         let bytes = parts.texts.capacity() * size_of::<u64>();
         self.0
-            .place((talk, prompt.speaker.slug.clone()))
+            .slot((talk, prompt.speaker.slug.clone()))
             .set(&parts, bytes);
     }
 

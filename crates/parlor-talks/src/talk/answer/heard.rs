@@ -24,8 +24,8 @@ pub(crate) struct AudibleLine<'a> {
     pub(crate) is_false_alarm: bool,
     /// True if it is read as part of a story.
     pub(crate) is_story: bool,
-    /// See [`parlor_model::talks::talk::TalkLine::unworded_alarm`].
-    pub(crate) unworded_alarm: Option<&'a LineCare>,
+    /// See [`parlor_model::talks::talk::TalkLine::implicit_alarm`].
+    pub(crate) implicit_alarm: Option<&'a LineCare>,
 }
 
 pub(crate) struct HeardTalk<'a> {
@@ -125,7 +125,7 @@ impl HeardTalk<'_> {
         }
 
         let heard = self.lines.last()?;
-        let words = Reminder::words_of(heard.text, &[&self.me.name, &self.to]);
+        let words = Reminder::informative_words(heard.text, &[&self.me.name, &self.to]);
         if words.is_empty() {
             return None;
         }
@@ -138,9 +138,9 @@ impl HeardTalk<'_> {
         Some(Reminder {
             world: world.name.clone(),
             viewer: self.me.name.clone(),
-            with: others.chain([&self.to]).cloned().collect(),
+            company: others.chain([&self.to]).cloned().collect(),
             words,
-            known: Vec::new(),
+            remembered_ids: Vec::new(),
             at: now,
             limit: world.memory.recall,
         })

@@ -67,7 +67,7 @@ impl LineMarker {
             return Ok(true);
         }
 
-        line.care = LineCare::graver(line.care, found.care.clone());
+        line.care = LineCare::combine(line.care, found.care.clone());
         match (talk.kind, &self.chats) {
             (TalkKind::Chat, Some(chats)) => chats.mark(talk.id, line, &found.edit).await,
             (TalkKind::Chat, None) => Ok(true),

@@ -92,7 +92,7 @@ impl Answerer {
             .extract_if(.., |line| line.is_narration())
             .collect();
         if context.turn.task.is_unprompted() {
-            history.care = LineCare::graver(history.care, self.running_care(context).await?);
+            history.care = LineCare::combine(history.care, self.running_care(context).await?);
         }
 
         let world = runtime.engine.world().clone();
@@ -118,7 +118,7 @@ impl Answerer {
 
         let chat = prompt.chat.get_or_insert_default();
         turn::set_dates(context, &mut chat.calendar, &world, &history);
-        chat.lacks_unshared = history.lacks_unshared;
+        chat.omits_private_lines = history.omits_private_lines;
         let is_line_rejected = history
             .lines
             .last()
@@ -252,7 +252,7 @@ impl Answerer {
         Ok(care_context
             .stretch
             .filter(|stretch| stretch.is_running(now))
-            .map(|stretch| stretch.care.followed()))
+            .map(|stretch| stretch.care.for_following_line()))
     }
 
     /// Has the model check the line that a turn answers, if this is the first answer to it.

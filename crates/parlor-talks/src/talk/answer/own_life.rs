@@ -58,7 +58,7 @@ impl Answerer {
             .retain(|experience| history.iter().all(|line| line.text != experience.text));
 
         let is_gentle = prompt.is_gentle();
-        let heard = prompt.heard().filter(|_| !is_gentle);
+        let heard = prompt.line_to_answer().filter(|_| !is_gentle);
         let cue = RecallCue::new(heard.map_or("", |line| &line.text), &prompt.present);
         let others: BTreeSet<_> = life
             .experiences
@@ -76,7 +76,7 @@ impl Answerer {
         let chat = prompt.chat.get_or_insert_default();
         chat.resumed_at = Some(resumed_at(history).unwrap_or_else(|| self.parts.clock().now()));
         chat.witnessed = PromptWitnessed::new(life.experiences, &cue);
-        chat.named = named;
+        chat.named_characters = named;
         chat.whereabouts = life.whereabouts.filter(|_| !has_own_place);
         // A person in pain is not answered with a mood.
         chat.companion_mood = life.mood.filter(|_| !is_gentle);
@@ -101,7 +101,7 @@ async fn public_life(
         ..WitnessedLife::default()
     };
 
-    if world.travels()
+    if world.has_travel()
         && let Some(location) = store.where_is(&world.name, &me.slug).await?
     {
         let scenes = witnessed::scenes(store, world, me, &location.place).await?;

@@ -50,7 +50,7 @@ impl AnswerPlot {
             }
         };
 
-        let line = prompt.heard().map_or("", |line| &line.text);
+        let line = prompt.line_to_answer().map_or("", |line| &line.text);
         let patience = if model.is_local(&prompt.speaker) {
             CONFIRMING_MAX_IF_LOCAL
         } else {
@@ -208,10 +208,10 @@ impl Answerer {
             } else {
                 PlotListener::default()
             };
-            let standing = listener.playthrough.standing(&context.me.slug);
+            let standing = listener.playthrough.fixed_trust(&context.me.slug);
             if seat == context.turn.to && !prompt.is_gentle() {
                 prompt.bond = standing.or(prompt.bond);
-                prompt.chat.get_or_insert_default().has_standing = standing.is_some();
+                prompt.chat.get_or_insert_default().has_fixed_trust = standing.is_some();
             }
             listener.trust =
                 standing.or_else(|| Some(lines.talk.bond_with(seat, &self.treatments)));
@@ -247,7 +247,7 @@ impl Answerer {
             allowed: match values.player {
                 Some(_) => event
                     .or(answered_line)
-                    .and_then(|line| line.changes.plot.allowed()),
+                    .and_then(|line| line.changes.plot.allowed_actions()),
                 // The player has left, so no action is allowed.
                 None => Some(&[]),
             },
@@ -280,7 +280,7 @@ impl Answerer {
         person: Uuid,
         text: &str,
     ) -> PortResult<Option<FactId>> {
-        if room.has_had_only(person) {
+        if room.has_had_only_person(person) {
             return Ok(None);
         }
         let store = &**self.parts.store();
@@ -386,7 +386,7 @@ impl Answerer {
             Some(person) if chance > 0.0 => self.parts.store().account(AccountId(person)).await?,
             _ => return Ok(0.0),
         };
-        Ok(if account.is_some_and(|account| account.gossip) {
+        Ok(if account.is_some_and(|account| account.allows_gossip) {
             chance
         } else {
             0.0

@@ -120,7 +120,7 @@ impl PreparedAnswer {
         let mut said = said?;
         if let Some(language) = noticed {
             said.verdict = Some(CareVerdict::Danger(
-                LineCare::of_checked_line(&language.tag).followed(),
+                LineCare::of_checked_line(&language.tag).for_following_line(),
             ));
         }
         Ok(said)

@@ -51,7 +51,7 @@ impl SuspectLines {
             .rposition(|line| line.is_by_character() && !line.fallback);
         let suspects = lines.iter().enumerate().rev().filter(|(index, line)| {
             let is_after_answer = last_answer.is_none_or(|answer| *index > answer);
-            let is_untried = is_after_answer || line.id == cause || !line.changes.is_none();
+            let is_untried = is_after_answer || line.id == cause || !line.changes.is_unedited();
             let is_last_answer = Some(*index) == last_answer;
             (line.role == SpeakerRole::User && is_untried) || is_last_answer
         });

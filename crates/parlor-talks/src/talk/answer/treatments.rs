@@ -16,6 +16,6 @@ impl Treatments {
 
     pub(super) fn of(&self, text: &str, listener: &str) -> Option<Treatment> {
         self.0
-            .get_or((text, listener), || Treatment::of(text, listener))
+            .get_or_compute((text, listener), || Treatment::of(text, listener))
     }
 }

@@ -29,7 +29,7 @@ pub(super) fn heard_talk<'a>(
         to: std::slice::from_ref(&context.turn.to),
         is_false_alarm: false,
         is_story: false,
-        unworded_alarm: None,
+        implicit_alarm: None,
     });
 
     let lines = history
@@ -45,7 +45,7 @@ pub(super) fn heard_talk<'a>(
             is_false_alarm: line.changes.false_alarm
                 || line.is_found_harmless(&history.lines[index + 1..]),
             is_story: world.crisis_phrases.for_line(line).is_story(),
-            unworded_alarm: line.unworded_alarm(),
+            implicit_alarm: line.implicit_alarm(),
         });
 
     HeardTalk {
@@ -79,7 +79,7 @@ pub(super) fn add_talk_details(
         .map(|place| format!("The place: {place}."));
     if context.turn.task.is_unprompted() {
         prompt.purpose = Purpose::Open;
-        prompt.leave_answered();
+        prompt.treat_last_line_as_answered();
     }
 
     let chat = prompt.chat.get_or_insert_default();
@@ -114,7 +114,7 @@ pub(super) fn restore_order(
     let index = prompt.memory.len() - lines.len() + position;
     lines[position..].rotate_right(1);
     prompt.memory[index..].rotate_right(1);
-    prompt.chat.get_or_insert_default().answered = Some(index);
+    prompt.chat.get_or_insert_default().answered_index = Some(index);
     mark_lines(context, prompt, lines);
 }
 
@@ -132,7 +132,7 @@ pub(super) fn set_dates(
         .any(|character| character.is_roleplay_card());
     calendar.begins_undated = has_card && !world.plot.is_date_chosen;
     calendar.changes.clone_from(&history.playthrough.dates);
-    calendar.follow(&context.room.state.options.dates);
+    calendar.apply_talk_dates(&context.room.state.options.dates);
 }
 
 /// Introduces the other characters who are present.

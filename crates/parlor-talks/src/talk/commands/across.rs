@@ -49,7 +49,7 @@ async fn edit_copies_in_rooms(
     let source = chat.lineage();
     let mut commits = Vec::new();
     for (mut room, mut copy) in parts.store().rooms_with_line(chat.owner, line.id).await? {
-        copy.care = LineCare::graver(copy.care, line.care.clone());
+        copy.care = LineCare::combine(copy.care, line.care.clone());
         let is_same = copy.at == line.at && copy.account == line.account;
         if is_same
             && source.is_source_of(&room.lineage(), line.at)
@@ -79,7 +79,7 @@ async fn edit_copies_in_chats(
             let replacement = LineReplacement {
                 session: chat.id,
                 line: TalkLine {
-                    care: LineCare::graver(copy.care, line.care.clone()),
+                    care: LineCare::combine(copy.care, line.care.clone()),
                     ..edited
                 }
                 .into(),

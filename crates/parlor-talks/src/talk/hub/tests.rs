@@ -43,7 +43,7 @@ fn chat(lines: u32) -> FoundChat {
         username: "ann".to_owned(),
         title: None,
         status: ConversationStatus::Active,
-        lines,
+        line_count: lines,
         created_at: DateTime::UNIX_EPOCH,
         updated_at: DateTime::UNIX_EPOCH,
         ended_at: None,

@@ -65,7 +65,7 @@ impl PromptViewer<'_> {
         let mut history = self.history(&runtime, &context, line.order).await?;
         history.is_only_viewed = true;
         // Somebody else's crisis in the room is not for this person to see, not even as a number of tokens.
-        history.care = line.care.as_ref().map(LineCare::followed);
+        history.care = line.care.as_ref().map(LineCare::for_following_line);
         let has_heard_all = history
             .lines
             .iter()
@@ -87,8 +87,8 @@ impl PromptViewer<'_> {
             has_heard_all,
         };
 
-        let may_correct =
-            room.has_had_only(self.person.account) && sight.may_read(PromptPartKind::Story).is_ok();
+        let may_correct = room.has_had_only_person(self.person.account)
+            && sight.may_read(PromptPartKind::Story).is_ok();
         let story_point = prepared.trace.as_ref().and_then(|trace| trace.story);
         let summary = match (story_point, &prepared.prompt.chat) {
             (Some(point), Some(chat)) if may_correct => Some(ViewedSummary {
@@ -135,8 +135,8 @@ impl PromptViewer<'_> {
                 let me = runtime
                     .engine
                     .world()
-                    .partner(partner, stored.owner)
-                    .map(|me| me.called(&me.name_in_talks()))
+                    .chat_partner(partner, stored.owner)
+                    .map(|me| me.with_name(&me.name_in_talks()))
                     .ok_or(TalkError::CharacterLeft)?;
                 (
                     chat_for_prompts(stored, &me, self.person.name.as_deref()),

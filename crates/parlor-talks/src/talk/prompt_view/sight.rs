@@ -99,7 +99,7 @@ impl PromptSight<'_> {
             .flat_map(|chat| chat.memories.marks.values())
             .any(|mark| mark.missed_by.contains(&own_name));
         only_if(
-            self.room.has_had_only(self.account) && !has_missed_some,
+            self.room.has_had_only_person(self.account) && !has_missed_some,
             "This may include memories of other people, or lines that you didn't hear.",
         )
     }

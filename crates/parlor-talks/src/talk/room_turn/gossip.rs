@@ -18,7 +18,7 @@ impl TurnWriter<'_> {
             return Ok(true);
         };
         let account = self.store().account(AccountId(asker)).await?;
-        if !account.is_some_and(|account| account.gossip) {
+        if !account.is_some_and(|account| account.allows_gossip) {
             return Ok(true);
         }
         let world = runtime.engine.world();

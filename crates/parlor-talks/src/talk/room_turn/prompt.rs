@@ -123,7 +123,7 @@ impl TurnWriter<'_> {
             return Ok(None);
         }
         let quote = Quote {
-            who: room.name_at(heard.seat, heard.at),
+            speaker: room.name_at(heard.seat, heard.at),
             text: heard.text,
         };
         let world = runtime.engine.world();

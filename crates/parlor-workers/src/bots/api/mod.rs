@@ -80,7 +80,7 @@ impl BotService {
             };
 
             let character = world.foreign_bot(&name);
-            let namesake = world.named(character.name.as_str());
+            let namesake = world.character_named(character.name.as_str());
             if namesake.is_some_and(|other| other.origin == Origin::World) {
                 return Err(name_taken(&name));
             }
@@ -408,7 +408,7 @@ impl BotApi for BotService {
             }
             BotRequest::Replies { post, after, limit } => {
                 let (feeds, after, limit) = self.feed_page_request(world, after, limit)?;
-                let replies = PostFilter::RepliesTo(feeds.find(post).await?.original());
+                let replies = PostFilter::RepliesTo(feeds.find(post).await?.original_id());
                 Ok(feeds.posts(replies, after, limit).await?.into())
             }
             BotRequest::Timeline {

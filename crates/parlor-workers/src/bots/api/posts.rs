@@ -49,7 +49,7 @@ impl BotService {
         let (feeds, me) = self.poster(key).await?;
         let liked = feeds.find(post).await?;
         feeds.like(&me.slug, &liked).await?;
-        let post = liked.original().0;
+        let post = liked.original_id().0;
         Ok(BotReply::Liked { post })
     }
 

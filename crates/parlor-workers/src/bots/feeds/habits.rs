@@ -3,7 +3,7 @@
 use super::FeedService;
 use crate::step::StepRunner;
 use parking_lot::Mutex;
-use parlor_engine::settings::feed::{By, Reaction, of_reading};
+use parlor_engine::settings::feed::{By, Reaction, reading_dice};
 use parlor_model::process::dice::Roll;
 use parlor_model::steps::feed::Post;
 use parlor_model::{Dice, MessageId, Slug};
@@ -160,7 +160,11 @@ impl FeedService {
             .follows(self.world(), name, &authors)
             .await?;
         for post in &unseen_posts {
-            let dice = of_reading(self.runtime.engine.seed(), name.as_str(), post.original().0);
+            let dice = reading_dice(
+                self.runtime.engine.seed(),
+                name.as_str(),
+                post.original_id().0,
+            );
             let interest = self.tastes_of(name).interest(&post.message.text);
             match self.rules.react(dice, interest) {
                 Reaction::Ignore => {}
@@ -218,10 +222,10 @@ impl SeenPosts {
         let seen = self.0.entry(reader.clone()).or_default();
         let new: Vec<_> = posts
             .into_iter()
-            .filter(|post| !seen.contains(&post.original()))
+            .filter(|post| !seen.contains(&post.original_id()))
             .take(limit as usize)
             .collect();
-        seen.extend(new.iter().map(Post::original));
+        seen.extend(new.iter().map(Post::original_id));
         let surplus = seen.len().saturating_sub(SEEN_MAX);
         seen.drain(..surplus);
         new

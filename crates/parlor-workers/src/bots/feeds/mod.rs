@@ -14,7 +14,7 @@ use foldhash::{HashSet, HashSetExt};
 use parlor_engine::feeds::tastes::ReaderTastes;
 use parlor_engine::feeds::trends::{Trend, trends};
 use parlor_engine::settings::feed::{By, CandidatePost, Feed};
-use parlor_model::steps::feed::{NewPost, Post, feed_of};
+use parlor_model::steps::feed::{NewPost, Post, feed_id};
 use parlor_model::{MessageId, Slug};
 use parlor_ports::feeds::{FOLLOWING_MAX, PostFilter, PostResult};
 use parlor_ports::page::{Cursor, Page};
@@ -71,7 +71,7 @@ impl FeedService {
         about: Option<&Post>,
     ) -> Result<Uuid, BotError> {
         self.check_running().await?;
-        let feed = feed_of(self.world(), &author.slug);
+        let feed = feed_id(self.world(), &author.slug);
         let id = MessageId::derive(feed.0, &key.simple().to_string());
         let now = self.runner.clock().now();
         let engine = &self.runtime.engine;
@@ -105,7 +105,7 @@ impl FeedService {
         let now = self.runner.clock().now();
         let store = self.runner.store();
         let world = self.world();
-        store.like_post(world, who, post.original(), now).await?;
+        store.like_post(world, who, post.original_id(), now).await?;
         Ok(())
     }
 
@@ -157,7 +157,7 @@ impl FeedService {
         after: Option<Cursor>,
         limit: u32,
     ) -> Result<Page<Post>, BotError> {
-        let by_author = PostFilter::Of(name.clone());
+        let by_author = PostFilter::ByAuthor(name.clone());
         let page = self.posts(by_author, after, limit).await?;
         // An empty first page may mean that there is nobody of this name.
         if page.items.is_empty() && after.is_none() {
@@ -235,7 +235,7 @@ impl FeedService {
         let tastes = self.tastes_of(name);
         // The posts of followed authors come first, so that those which are in both lists count as followed.
         for (index, post) in of_followed.into_iter().chain(of_anybody).enumerate() {
-            if post.author == *name || !seen.insert(post.original()) {
+            if post.author == *name || !seen.insert(post.original_id()) {
                 continue;
             }
             candidates.push(CandidatePost {

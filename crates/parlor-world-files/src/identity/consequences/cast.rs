@@ -122,7 +122,7 @@ impl ComparedVersions<'_> {
 
         Ok(catalogue
             .into_iter()
-            .filter(|listed| !listed.is_apart && names.contains(listed.name.to_lowercase().as_str()))
+            .filter(|listed| !listed.is_owner_scoped && names.contains(listed.name.to_lowercase().as_str()))
             .filter(|listed| !self.identities.cast.contains(&listed.slug))
             .map(|listed| {
                 let origin = listed.owner.map_or("was imported", |_| "a person has made");
@@ -229,7 +229,8 @@ fn describe_stakes(stakes: CharacterStakes) -> String {
     }
 }
 
-/// Says what becomes of the data of a character who is not in the new version, and offers to give it to an arriving one.
+/// Says what becomes of the data of a character who is not in the new version, and offers to give it to an arriving
+/// one.
 fn departure(
     old: &OutlinedCharacter,
     called: &str,

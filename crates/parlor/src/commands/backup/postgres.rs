@@ -91,7 +91,7 @@ pub(super) fn read_data(
 }
 
 fn not_installed(program: &str) -> String {
-    if container::is_inside() {
+    if container::is_in_container() {
         return format!(
             "{program} is not in this container: use the one in PostgreSQL's container, as \
              docs/run/compose.md shows under \"Backups\""

@@ -86,7 +86,11 @@ async fn next_event(
         return Ok(opening.and_then(|effects| effects.sends.into_iter().next()));
     };
 
-    let Some(hearer) = last_line.to.first().and_then(|name| world.named(name)) else {
+    let Some(hearer) = last_line
+        .to
+        .first()
+        .and_then(|name| world.character_named(name))
+    else {
         return Ok(None);
     };
     let due_at = last_line.created_at;

@@ -36,7 +36,11 @@ async fn find_card(config: &Config, who: &str, world: Option<&str>) -> anyhow::R
     }
     // The file of a world may be gone, and the built-in home has none.
     let loaded_world = parlor_world_files::load(world.unwrap_or(DEFAULT_WORLD));
-    if let Some(character) = loaded_world.as_ref().ok().and_then(|world| world.find(who)) {
+    if let Some(character) = loaded_world
+        .as_ref()
+        .ok()
+        .and_then(|world| world.find_character(who))
+    {
         return Ok(character.to_card());
     }
     if let Some(card) = from_catalogue(config, who, world).await? {

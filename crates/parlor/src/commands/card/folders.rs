@@ -18,9 +18,10 @@ pub(super) fn card_files(named_paths: &[PathBuf]) -> anyhow::Result<Vec<FoundCar
     let mut files = Vec::new();
     for path in named_paths {
         let is_from_folder = path.is_dir();
-        let paths = match is_from_folder {
-            true => cards_in_folder(path)?,
-            false => vec![path.clone()],
+        let paths = if is_from_folder {
+            cards_in_folder(path)?
+        } else {
+            vec![path.clone()]
         };
         if paths.is_empty() {
             let folder = path.display();

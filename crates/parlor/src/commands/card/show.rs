@@ -4,7 +4,7 @@ use super::{read_cards, read_with};
 use parlor_cards::{Card, Lorebook};
 use parlor_console::ExitStatus;
 use parlor_console::output::say;
-use parlor_console::render::steers;
+use parlor_console::render::controls_terminal;
 use parlor_import::card::read_lorebook;
 use parlor_world::Llm;
 use serde_json::{Value, json};
@@ -149,7 +149,7 @@ fn shortened(text: &str, chars_max: usize) -> String {
     let line = text.split_whitespace().collect::<Vec<_>>().join(" ");
     let shown: String = line
         .chars()
-        .map(|c| if steers(c) { '\u{fffd}' } else { c })
+        .map(|c| if controls_terminal(c) { '\u{fffd}' } else { c })
         .take(chars_max)
         .collect();
     if line.chars().count() > chars_max {

@@ -106,7 +106,7 @@ impl StoredCards {
     /// Ranks a character among its namesakes; the lowest rank is the best. This world's characters come first, and
     /// listed characters come before unlisted ones.
     fn rank(&self, card: &StoredCard) -> impl Ord {
-        (card.world != self.world, card.listed.is_apart)
+        (card.world != self.world, card.listed.is_owner_scoped)
     }
 
     fn require(&self, who: &str) -> anyhow::Result<&StoredCard> {
@@ -163,7 +163,7 @@ pub(super) async fn list(config: &Config, args: &ListArgs) -> anyhow::Result<Exi
 }
 
 fn is_listed(listed: &CatalogueListing) -> bool {
-    !listed.is_apart && !listed.is_owner_suspended
+    !listed.is_owner_scoped && !listed.is_owner_suspended
 }
 
 fn as_json(card: &StoredCard, owner: Option<&str>) -> String {
@@ -176,7 +176,7 @@ fn as_json(card: &StoredCard, owner: Option<&str>) -> String {
         "own": listed.owner.is_some(),
         "owner": owner,
         "listed": is_listed(listed),
-        "picture": listed.picture,
+        "picture": listed.has_picture,
         "addedAt": timestamp(listed.added_at),
         "changedAt": timestamp(listed.changed_at),
     })
@@ -191,7 +191,7 @@ fn as_text(card: &StoredCard, owner: Option<&str>, default_world: &Slug) -> Stri
         listed.name.clone(),
         minute(listed.changed_at),
     ];
-    if listed.picture {
+    if listed.has_picture {
         parts.push("with a picture".to_owned());
     }
     if card.world != *default_world {
@@ -199,7 +199,7 @@ fn as_text(card: &StoredCard, owner: Option<&str>, default_world: &Slug) -> Stri
     }
 
     if listed.owner.is_some() {
-        let state = match (listed.is_apart, listed.is_owner_suspended) {
+        let state = match (listed.is_owner_scoped, listed.is_owner_suspended) {
             (true, _) => "not listed",
             (false, true) => "unlisted while suspended",
             (false, false) => "public",

@@ -10,7 +10,7 @@ use parlor_dialect::markov::{Trainer, pack};
 use parlor_import::chat::{
     ChatPeople, Collection, Messages, Pseudonyms, ReadOptions, Skips, slack_users, written_name,
 };
-use parlor_model::text::grouped;
+use parlor_model::text::with_thousands_separators;
 use parlor_world::file::DIALECT_BYTES_MAX;
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -183,14 +183,14 @@ fn write_replay(
     if written_count < collection.len() {
         say(&format!(
             "left out the {} oldest messages: a dialect's file has at most {}",
-            grouped(collection.len() - written_count),
+            with_thousands_separators(collection.len() - written_count),
             size(DIALECT_BYTES_MAX as u64)
         ))?;
     }
     say(&format!(
         "wrote {} ({} messages, {})\n{}",
         out.display(),
-        grouped(written_count),
+        with_thousands_separators(written_count),
         size(bytes),
         usage("replay", out, who.map(written_name).as_deref())
     ))
@@ -237,16 +237,16 @@ fn print_summary(
     };
     say(&format!(
         "{} messages of {} people{dates}, {} conversation{}",
-        grouped(collection.len()),
-        grouped(people.len()),
-        grouped(collection.threads()),
+        with_thousands_separators(collection.len()),
+        with_thousands_separators(people.len()),
+        with_thousands_separators(collection.threads()),
         plural(collection.threads() as usize)
     ))?;
 
     people.sort_by_key(|(_, messages)| std::cmp::Reverse(*messages));
     for &(name, messages) in people.iter().take(PEOPLE_LISTED) {
         let dialect_name = shown_name(name);
-        let mut line = format!("  {:>10}  {name}", grouped(messages));
+        let mut line = format!("  {:>10}  {name}", with_thousands_separators(messages));
         if dialect_name != name {
             line += &format!("  (as {dialect_name})");
         }
@@ -254,7 +254,10 @@ fn print_summary(
     }
     let more = people.len().saturating_sub(PEOPLE_LISTED);
     if more > 0 {
-        say(&format!("              and {} more", grouped(more)))?;
+        say(&format!(
+            "              and {} more",
+            with_thousands_separators(more)
+        ))?;
     }
 
     print_skips(collection.skips())
@@ -273,7 +276,7 @@ fn print_skips(skips: Skips) -> anyhow::Result<()> {
     let parts: Vec<String> = parts
         .into_iter()
         .filter(|(count, _)| *count > 0)
-        .map(|(count, what)| format!("{} {what}", grouped(count)))
+        .map(|(count, what)| format!("{} {what}", with_thousands_separators(count)))
         .collect();
     if parts.is_empty() {
         return Ok(());

@@ -1,6 +1,6 @@
 //! Formats the output of the commands that write a dialect's file.
 
-use parlor_model::text::grouped;
+use parlor_model::text::with_thousands_separators;
 use std::path::Path;
 
 /// The lines of a world file that use a dialect's file.
@@ -27,9 +27,9 @@ fn toml_string(text: &str) -> String {
 pub(super) fn size(bytes: u64) -> String {
     // The units change at 10 KiB and at 10 MiB.
     match bytes {
-        0..10_240 => format!("{} bytes", grouped(bytes)),
-        10_240..10_485_760 => format!("{} KiB", grouped(bytes >> 10)),
-        _ => format!("{} MiB", grouped(bytes >> 20)),
+        0..10_240 => format!("{} bytes", with_thousands_separators(bytes)),
+        10_240..10_485_760 => format!("{} KiB", with_thousands_separators(bytes >> 10)),
+        _ => format!("{} MiB", with_thousands_separators(bytes >> 20)),
     }
 }
 
@@ -39,9 +39,9 @@ mod tests {
 
     #[test]
     fn numbers_and_sizes_are_formatted_readably() {
-        assert_eq!(grouped(0), "0");
-        assert_eq!(grouped(999), "999");
-        assert_eq!(grouped(1_234_567), "1,234,567");
+        assert_eq!(with_thousands_separators(0), "0");
+        assert_eq!(with_thousands_separators(999), "999");
+        assert_eq!(with_thousands_separators(1_234_567), "1,234,567");
         assert_eq!(size(20_480), "20 KiB");
     }
 }

@@ -7,7 +7,7 @@ use parlor_console::ExitStatus;
 use parlor_console::output::{create_private, say, unwritable};
 use parlor_dialect::markov::{Markov, Trainer, TrainingStats, pack};
 use parlor_import::chat::{ImportError, Messages, ReadOptions};
-use parlor_model::text::grouped;
+use parlor_model::text::with_thousands_separators;
 use std::fs::File;
 use std::io::{BufRead, BufReader, Write};
 use std::path::Path;
@@ -43,15 +43,15 @@ pub(super) fn write(
 
     say(&format!(
         "learnt {} sentences, {} words and marks, {} different ones, order {}",
-        grouped(stats.sentences),
-        grouped(stats.tokens),
-        grouped(stats.words),
+        with_thousands_separators(stats.sentences),
+        with_thousands_separators(stats.tokens),
+        with_thousands_separators(stats.words),
         model.order()
     ))?;
     if stats.passed_over > 0 {
         say(&format!(
             "passed over {} sentences: something in them is too long, or there are too many words",
-            grouped(stats.passed_over)
+            with_thousands_separators(stats.passed_over)
         ))?;
     }
     if stats.thinned {

@@ -130,7 +130,7 @@ fn named_models<'w>(
         .filter(|world| world.has_model_dialect() || world.takes_model())
     {
         for text in world.named_models() {
-            match models.named(text) {
+            match models.parse_allowed(text) {
                 Ok(spec) if spec.is_none() => {}
                 Ok(spec) => {
                     specs.entry(spec.to_string()).or_insert((spec, Some(world)));

@@ -131,7 +131,7 @@ fn runs_role(record: &RoleRecord, role: &str, world: &World) -> bool {
 
 /// Says how roles are started: with `command`, unless they run in containers like this process.
 pub(super) fn how_to_start(command: String) -> String {
-    if container::is_inside() {
+    if container::is_in_container() {
         return format!("the containers that run {command}");
     }
     command

@@ -20,7 +20,7 @@ pub(super) async fn findings(store: &dyn Store, now: DateTime<Utc>) -> Vec<Findi
         let mut findings = vec![size_finding(&growth)];
         findings.extend(retention_findings(store, now).await?);
         let delay = store.live_view_delay(LIVE_VIEW_PATIENCE).await?;
-        findings.extend(delay.map(|delay| Finding::bad("live", delay.what, delay.remedy)));
+        findings.extend(delay.map(|delay| Finding::bad("live", delay.problem, delay.remedy)));
         PortResult::Ok(findings)
     };
     checks

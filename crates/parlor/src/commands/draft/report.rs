@@ -5,7 +5,7 @@ use crate::commands::card::printable_note;
 use parlor_console::output::say;
 use parlor_console::render::plural;
 use parlor_drafting::{DraftPart, DraftedWorld};
-use parlor_model::text::grouped;
+use parlor_model::text::with_thousands_separators;
 use parlor_services::world_drafter::{DraftCost, DraftPartStatus, DraftState, DraftStatus};
 use std::io::{Write, stderr};
 
@@ -176,7 +176,7 @@ fn describe_cost(cost: DraftCost) -> String {
     let money = cost.money.map(|money| format!(", which cost {money:.4}"));
     format!(
         "{calls} and {} tokens{}",
-        grouped(cost.tokens),
+        with_thousands_separators(cost.tokens),
         money.unwrap_or_default()
     )
 }

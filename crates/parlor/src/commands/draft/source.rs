@@ -34,7 +34,7 @@ pub(super) fn read(argument: &str) -> anyhow::Result<DraftSource> {
     }
 
     let lower = argument.to_lowercase();
-    let is_path = path.is_dir() || !argument.contains(' ') && argument.contains(['/', '\\']);
+    let is_path = path.is_dir() || (!argument.contains(' ') && argument.contains(['/', '\\']));
     if is_path || FILE_ENDINGS.iter().any(|ending| lower.ends_with(ending)) {
         bail!(
             "there is no file '{argument}': give the path of a text file, or a sentence in quotation marks"

@@ -49,7 +49,7 @@ impl<'a> SimulatedPeople<'a> {
                 created_at: now,
                 last_login_at: Some(now),
                 suspended_at: None,
-                gossip: true,
+                allows_gossip: true,
             };
             // Nobody can sign in as one of them.
             let password = PasswordHash(String::new());

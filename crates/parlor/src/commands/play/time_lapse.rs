@@ -64,7 +64,7 @@ pub(super) async fn run(
     };
     let print = |change: &Change| {
         if !args.lapse.quiet {
-            early_end.printed(show(&change.what, args.format));
+            early_end.printed(show(&change.happening, args.format));
         }
     };
     early_end.run(async {
@@ -145,7 +145,7 @@ fn check_supported(world: &World, args: &PlayArgs) -> anyhow::Result<()> {
     if world.mechanics.contains_key("group") {
         bail!("the companions of '{name}' talk in runs: use `parlor forecast` to see their days");
     }
-    if world.travels() || world.has_chat() {
+    if world.has_travel() || world.has_chat() {
         bail!(
             "'{name}' depends on travel or on people, which --hours does not simulate: use `parlor up`"
         );

@@ -129,13 +129,15 @@ fn data_location(parts: &ServerParts) -> String {
 }
 
 fn how_to_stop(parts: &ServerParts) -> String {
-    let action = match parlor_os::terminal::has_own_window() {
-        true => "close this window",
-        false => "press Ctrl+C",
+    let action = if parlor_os::terminal::has_own_window() {
+        "close this window"
+    } else {
+        "press Ctrl+C"
     };
-    match parts.store.keeps_lines() {
-        true => format!("{action}; everything is kept for the next start"),
-        false => action.to_owned(),
+    if parts.store.keeps_lines() {
+        format!("{action}; everything is kept for the next start")
+    } else {
+        action.to_owned()
     }
 }
 

@@ -28,7 +28,7 @@ pub(crate) async fn transcript(
         .is_ok()
     {
         // The terminal may have been closed.
-        let _ = print(&order.rest());
+        let _ = print(&order.take_held());
     }
 }
 
@@ -47,7 +47,7 @@ async fn follow(
                 for change in changes {
                     cursor = change.cursor;
                     if worlds.contains(&change.world) {
-                        print(&order.add(change.what))?;
+                        print(&order.add(change.happening))?;
                     }
                 }
                 // There may be more changes, so the next page is read without waiting.

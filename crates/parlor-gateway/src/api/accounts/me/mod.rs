@@ -95,7 +95,7 @@ pub(crate) async fn export_account(
     State(app): State<AppState>,
     parts: PartMaker,
 ) -> Result<Response, Problem> {
-    app.auth.is_still(&person).await?;
+    app.auth.check_still_signed_in(&person).await?;
     let account = app.auth.account_of(&person).await?;
     let body = export::body(&app, account, parts).await?;
     let disposition = "attachment; filename=\"parlor-export.json\"";

@@ -99,7 +99,7 @@ impl BotConnection {
     /// Sends the bot what was said to it.
     async fn deliver(&mut self, delivery: Delivery) -> Result<(), Disconnect> {
         let event = match &delivery.content {
-            Ok(envelope) => envelope.event(),
+            Ok(envelope) => envelope.original_event(),
             Err(unreadable) => {
                 let verdict = Verdict::DeadLetter(unreadable.reason.clone());
                 self.settle([delivery], verdict).await;

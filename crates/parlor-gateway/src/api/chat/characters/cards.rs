@@ -84,7 +84,7 @@ fn contents_of(world: &World, card: Card) -> CardContents {
         name: card.name(),
         system_prompt: card.fields().description.clone(),
         greeting: card.fields().first_mes.clone(),
-        likes: card.own().likes,
+        likes: card.parlor_extension().likes,
         text: card.text().into(),
         picture: card
             .picture()

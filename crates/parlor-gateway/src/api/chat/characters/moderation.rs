@@ -39,7 +39,9 @@ pub(crate) async fn unlist_character(
         .find_map(|world| {
             let character = world.character_of_id(id.parse().ok()?)?.clone();
             // Private characters are not found.
-            character.is_for(None).then_some((world, character))
+            character
+                .is_accessible_to(None)
+                .then_some((world, character))
         })
         .ok_or_else(|| no_such_character(&id))?;
 

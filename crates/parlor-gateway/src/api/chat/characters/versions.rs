@@ -73,7 +73,7 @@ pub(crate) async fn editable_character(
         .await?;
 
     let card = versions.card;
-    let settings = card.own();
+    let settings = card.parlor_extension();
     Ok(Json(EditableCharacter {
         version: versions.present,
         name: card.name(),

@@ -44,7 +44,7 @@ pub(crate) async fn sessions_of(
     let (account, _) = found.ok_or_else(|| {
         Problem::not_found("unknown_account", "there is no account with this username")
     })?;
-    let name = account.called();
+    let name = account.chosen_name();
     let list = list_chats(
         &app.talks,
         account.id.0,

@@ -46,8 +46,8 @@ impl From<SummaryCost> for SummaryEstimate {
     fn from(cost: SummaryCost) -> Self {
         Self {
             calls: cost.calls,
-            tokens_in: cost.tokens.read,
-            tokens_out: cost.tokens.written,
+            tokens_in: cost.tokens.input,
+            tokens_out: cost.tokens.output,
             cost: cost.money,
         }
     }

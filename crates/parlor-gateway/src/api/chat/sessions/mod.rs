@@ -105,7 +105,7 @@ async fn list_chats(
 
     let mut items = Vec::new();
     for (mut chat, last_line) in page.items.into_iter().zip(last_line_of_each) {
-        chat.name_owner(name);
+        chat.fill_in_owner_name(name);
         let mut shape = SessionShape::of(&chat, &talks.worlds)?;
         shape.last =
             last_line.map(|line| LastWords::of(line.role, shape.speaker(line.role), &line.text));

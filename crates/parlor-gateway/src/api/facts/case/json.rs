@@ -243,7 +243,7 @@ impl SecretTelling {
         Self {
             by: hearing.by.as_ref().map(|slug| name_of(world, slug)),
             before: hearing
-                .before
+                .other_hearers
                 .iter()
                 .map(|slug| name_of(world, slug))
                 .collect(),

@@ -171,12 +171,12 @@ impl AnswerFormat for ResponseEvents {
         };
         let tokens = end.tokens();
         response["usage"] = json!({
-            "input_tokens": tokens.read,
+            "input_tokens": tokens.input,
             "input_tokens_details": {
                 "cached_tokens": tokens.cached,
                 "cache_write_tokens": tokens.cache_written,
             },
-            "output_tokens": tokens.written,
+            "output_tokens": tokens.output,
             "output_tokens_details": { "reasoning_tokens": tokens.reasoning },
             "total_tokens": tokens.total(),
         });

@@ -142,7 +142,7 @@ impl Answerer {
         };
         let mark = LineCare::of_checked_line(&language.tag);
         make_gentle(prompt, Crisis::Spoken(language, Danger::Unknown));
-        DangerFinding::from(Some(CareVerdict::Danger(mark.followed())))
+        DangerFinding::from(Some(CareVerdict::Danger(mark.for_following_line())))
     }
 
     /// Makes the answer to a line of a story gentle, and has it show help.
@@ -213,7 +213,7 @@ async fn ask_before_answer(question: Option<DangerQuestion>) -> Option<bool> {
 fn settle_alarm(prompt: &mut Prompt, is_danger: bool, mark: &LineCare) -> CareVerdict {
     if is_danger {
         prompt.chat.get_or_insert_default().is_crisis_doubtful = false;
-        return CareVerdict::Danger(mark.followed());
+        return CareVerdict::Danger(mark.for_following_line());
     }
     prompt.crisis = Crisis::Unspoken;
     prompt.tact = Tact::Careful;

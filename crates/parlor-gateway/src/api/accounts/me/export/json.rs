@@ -335,7 +335,7 @@ impl ExportedCharacter {
             world: owned.world.to_string(),
             slug: owned.address.to_string(),
             name: owned.name,
-            picture: owned.picture.then(|| characters::picture_of(id)),
+            picture: owned.has_picture.then(|| characters::picture_of(id)),
             picture_data: picture.map(data_url),
             // A card that is not valid JSON is exported as a string.
             card: serde_json::from_str(&card)
