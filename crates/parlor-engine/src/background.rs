@@ -71,15 +71,15 @@ pub fn background_of(
     }
 }
 
-/// A line as the character called `me` has witnessed it.
-pub fn experience_of(line: &Message, me: &Name) -> PromptExperience {
+/// A line as the character called `speaker_name` has witnessed it.
+pub fn experience_of(line: &Message, speaker_name: &Name) -> PromptExperience {
     let from = line.from.clone();
-    let took_part = line.from == *me || line.to.contains(me);
+    let took_part = line.from == *speaker_name || line.to.contains(speaker_name);
     PromptExperience {
         occasion: line.conversation_id.0,
         others: std::iter::once(&line.from)
             .chain(&line.to)
-            .filter(|name| *name != me)
+            .filter(|name| *name != speaker_name)
             .cloned()
             .collect(),
         kind: if took_part {

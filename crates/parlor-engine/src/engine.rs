@@ -257,8 +257,8 @@ impl Engine {
         let conversation = &scene.conversation;
         if conversation.participants.first() != Some(&scene.me.name) {
             let id = conversation.id;
-            let me = &scene.me.slug;
-            let why = format!("conversation {id} is not {me}'s to open");
+            let speaker_slug = &scene.me.slug;
+            let why = format!("conversation {id} is not {speaker_slug}'s to open");
             return Err(Decision::Refuse(why));
         }
         // The conversation is over, or its first line has been said already.

@@ -105,14 +105,17 @@ impl TurnContext<'_> {
     pub fn guarded_names(&self, world: &World) -> Vec<Name> {
         let members = self.room.members.iter().map(|member| &member.name);
         let cast = world.public_cast().take(GUARDED_CAST_MAX);
-        members.chain(cast.map(|me| &me.name)).cloned().collect()
+        members
+            .chain(cast.map(|character| &character.name))
+            .cloned()
+            .collect()
     }
 }
 
 /// A chat as its character sees it. `own_name` is the name of the owner's account.
-pub fn chat_for_prompts(mut chat: Talk, me: &Character, own_name: Option<&str>) -> Talk {
+pub fn chat_for_prompts(mut chat: Talk, character: &Character, own_name: Option<&str>) -> Talk {
     chat.fill_in_owner_name(own_name);
-    let name = me.name_in_talks();
+    let name = character.name_in_talks();
     for member in &mut chat.members {
         if !member.is_person() {
             member.name = name.clone();
@@ -140,22 +143,28 @@ pub fn character_at(
 }
 
 /// The language model that speaks for a character, if one does.
-pub fn chat_model<'a>(runtime: &'a WorldRuntime, me: &Character) -> Option<&'a dyn ChatModel> {
-    runtime.dialect_of(me)?.chat_model(me)
+pub fn chat_model<'a>(
+    runtime: &'a WorldRuntime,
+    character: &Character,
+) -> Option<&'a dyn ChatModel> {
+    runtime.dialect_of(character)?.chat_model(character)
 }
 
 /// The model that is asked about dangers in the lines to this character, if its world asks one.
-pub fn danger_model<'a>(runtime: &'a WorldRuntime, me: &Character) -> Option<&'a dyn ChatModel> {
+pub fn danger_model<'a>(
+    runtime: &'a WorldRuntime,
+    character: &Character,
+) -> Option<&'a dyn ChatModel> {
     let world = runtime.engine.world();
     if world.crisis.is_none() || world.danger_check == DangerCheck::Never {
         return None;
     }
-    chat_model(runtime, me)
+    chat_model(runtime, character)
 }
 
 /// True if a character's script needs memories to answer this line.
-pub fn needs_memories(runtime: &WorldRuntime, me: &Character, line: &str) -> bool {
+pub fn needs_memories(runtime: &WorldRuntime, character: &Character, line: &str) -> bool {
     runtime
-        .dialect_of(me)
-        .is_some_and(|dialect| dialect.needs_memories(me, line))
+        .dialect_of(character)
+        .is_some_and(|dialect| dialect.needs_memories(character, line))
 }

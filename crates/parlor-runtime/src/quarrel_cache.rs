@@ -119,12 +119,12 @@ impl QuarrelCache {
     pub fn of(
         &self,
         world: &World,
-        me: &Character,
+        character: &Character,
         here: ConversationId,
         now: DateTime<Utc>,
     ) -> SceneQuarrels {
         let since = self.rules.remembered_since(now);
-        let mut quarrels = self.book.lock().of(&me.name, here, since);
+        let mut quarrels = self.book.lock().of(&character.name, here, since);
         quarrels
             .grudges
             .retain(|grudge| is_remembered(world, &grudge.cause));

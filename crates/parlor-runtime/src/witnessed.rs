@@ -29,11 +29,11 @@ type Ancestry = HashMap<ConversationId, (ConversationKind, Option<ConversationId
 pub async fn lines(
     store: &dyn Store,
     world: &World,
-    me: &Character,
+    character: &Character,
     current: Option<ConversationId>,
     limit: u32,
 ) -> PortResult<Vec<Message>> {
-    let witnessed = store.witnessed(&world.name, &me.name, limit).await?;
+    let witnessed = store.witnessed(&world.name, &character.name, limit).await?;
     let mut ancestry: Ancestry = witnessed
         .iter()
         .map(|line| {
@@ -46,7 +46,7 @@ pub async fn lines(
 
     let mut lines = Vec::new();
     for line in witnessed {
-        if line.kind != MessageKind::Line || !world.may_remember(me, &line) {
+        if line.kind != MessageKind::Line || !world.may_remember(character, &line) {
             continue;
         }
         let is_current = Some(line.conversation_id) == current;
@@ -99,13 +99,13 @@ pub struct CompanionLife {
     pub experiences: Vec<PromptExperience>,
 }
 
-/// The life of the companion of `owner` who speaks as `me`. A talk that names only the kind of character, as a chat does, is with
+/// The life of the companion of `owner` who speaks as `character`. A talk that names only the kind of character, as a chat does, is with
 /// the first companion of that kind. Another person's companion has no life here.
 pub async fn companion_life(
     store: &dyn Store,
     world: &World,
     owner: AccountId,
-    me: &Character,
+    character: &Character,
     companion: Option<Uuid>,
 ) -> PortResult<Option<CompanionLife>> {
     let Some(household) = store.household(&world.name, owner).await? else {
@@ -116,7 +116,7 @@ pub async fn companion_life(
         .iter()
         .find(|candidate| match companion {
             Some(id) => candidate.id == id,
-            None => candidate.character == me.slug,
+            None => candidate.character == character.slug,
         });
     let Some(id) = companion.or(at_home.map(|candidate| candidate.id)) else {
         return Ok(None);
@@ -130,7 +130,7 @@ pub async fn companion_life(
         experiences: records
             .items
             .iter()
-            .flat_map(|record| companion_experiences(record, id, &me.name))
+            .flat_map(|record| companion_experiences(record, id, &character.name))
             .collect(),
     }))
 }
@@ -198,33 +198,35 @@ fn outcome_of(record: &ConversationRecord) -> String {
 pub async fn scenes(
     store: &dyn Store,
     world: &World,
-    me: &Character,
+    character: &Character,
     place: &Slug,
 ) -> PortResult<Vec<Move>> {
     let request = PastRequest {
         world: world.name.clone(),
         place: place.clone(),
-        people: vec![me.slug.clone()],
+        people: vec![character.slug.clone()],
         limit: MOVES_READ,
     };
     let recent_moves = moves(store, &request).await?;
 
     // Whoever has never left has seen all that happened at their place.
-    let has_stayed = !recent_moves.iter().any(|made| has_taken_part(me, made));
+    let has_stayed = !recent_moves
+        .iter()
+        .any(|made| has_taken_part(character, made));
     Ok(recent_moves
         .iter()
-        .filter(|made| me.since.is_none_or(|since| since <= made.sent_at))
+        .filter(|made| character.since.is_none_or(|since| since <= made.sent_at))
         .filter(|made| {
             has_stayed
-                || has_taken_part(me, made)
-                || has_watched(&me.slug, made, &recent_moves, MOVES_READ)
+                || has_taken_part(character, made)
+                || has_watched(&character.slug, made, &recent_moves, MOVES_READ)
         })
         .cloned()
         .collect())
 }
 
-fn has_taken_part(me: &Character, made: &Move) -> bool {
-    made.characters.iter().any(|who| who.slug == me.slug)
+fn has_taken_part(character: &Character, made: &Move) -> bool {
+    made.characters.iter().any(|who| who.slug == character.slug)
 }
 
 /// The latest moves from a place, and those whose scenes the people there took part in or watched, oldest first.

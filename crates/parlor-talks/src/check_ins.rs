@@ -93,12 +93,12 @@ impl CheckInWatch {
     async fn ask_to_write(&self, world: &World, due: &KeptCheckIn) -> PortResult<bool> {
         let store = self.store();
         let acquaintance = &due.acquaintance;
-        let me = world.chat_partner(&acquaintance.character, acquaintance.owner);
+        let character = world.chat_partner(&acquaintance.character, acquaintance.owner);
         let account = store
             .account(AccountId(acquaintance.owner))
             .await?
             .filter(|account| account.suspended_at.is_none());
-        let (Some(me), Some(account)) = (me, account) else {
+        let (Some(character), Some(account)) = (character, account) else {
             return Ok(false);
         };
 
@@ -112,7 +112,7 @@ impl CheckInWatch {
             None => SharedTalk {
                 talk: self
                     .chats
-                    .begin_for_check_in(world, me, &account, line)
+                    .begin_for_check_in(world, character, &account, line)
                     .await?,
                 character: CHARACTER_SEAT,
                 person: PERSON_SEAT,
@@ -127,7 +127,7 @@ impl CheckInWatch {
         match talk.kind {
             TalkKind::Chat => {
                 self.chats
-                    .write_first(world, me, &account, talk.id, line, reason)
+                    .write_first(world, character, &account, talk.id, line, reason)
                     .await?;
                 Ok(true)
             }

@@ -175,7 +175,7 @@ async fn load_scene(
     order: u32,
 ) -> Result<Scene, PreviewError> {
     let world = engine.world();
-    let me = world
+    let character = world
         .character(&event.recipient)
         .cloned()
         .ok_or_else(|| PreviewError::NotInCast(event.recipient.to_string()))?;
@@ -184,7 +184,7 @@ async fn load_scene(
     let request = SceneRequest {
         conversation: event.conversation,
         message,
-        viewer: me.name.clone(),
+        viewer: character.name.clone(),
         window: world.memory.window,
         recall: world.memory.recall,
     };
@@ -195,7 +195,9 @@ async fn load_scene(
         .next()
         .flatten()
         .ok_or(PreviewError::UnknownConversation(event.conversation))?;
-    record.recalled.retain(|line| world.may_remember(&me, line));
+    record
+        .recalled
+        .retain(|line| world.may_remember(&character, line));
 
     let is_first = message.is_none();
     let conversation = Conversation {
@@ -207,7 +209,7 @@ async fn load_scene(
     };
     Ok(Scene {
         envelope: Arc::new(event),
-        me,
+        me: character,
         conversation: Arc::new(conversation),
         heard: record.message,
         memory: if is_first { Vec::new() } else { record.memory },

@@ -187,19 +187,19 @@ impl ScriptedAnswers {
     }
 
     /// A character's own answers to a question. Only those of the world's file have any.
-    pub fn own_answers(&self, question: &str, me: &Character) -> &[String] {
-        match self.by_character.get(&me.slug) {
-            Some(table) if me.origin == Origin::World => table.answers_to(question),
+    pub fn own_answers(&self, question: &str, character: &Character) -> &[String] {
+        match self.by_character.get(&character.slug) {
+            Some(table) if character.origin == Origin::World => table.answers_to(question),
             _ => &[],
         }
     }
 
     /// What a character's own answers say about their life, the most important first. Each entry is a subject and the
     /// answers on it.
-    pub fn life_of(&self, me: &Character) -> Vec<String> {
+    pub fn life_of(&self, character: &Character) -> Vec<String> {
         let opinion_keys = self
             .by_character
-            .get(&me.slug)
+            .get(&character.slug)
             .into_iter()
             .flat_map(|table| table.0.keys())
             .map(String::as_str)
@@ -207,47 +207,47 @@ impl ScriptedAnswers {
         LIFE_QUESTIONS
             .into_iter()
             .chain(opinion_keys)
-            .filter_map(|key| self.entry(key, &key.replace('-', " "), me))
+            .filter_map(|key| self.entry(key, &key.replace('-', " "), character))
             .collect()
     }
 
     /// A character's answers to the world's own questions, each after the first phrase that asks it.
-    pub fn replies_of(&self, me: &Character) -> Vec<String> {
+    pub fn replies_of(&self, character: &Character) -> Vec<String> {
         self.questions
             .iter()
             .filter_map(|(key, phrases)| {
-                self.entry(key, &format!("to \"… {} …\"", phrases.first()?), me)
+                self.entry(key, &format!("to \"… {} …\"", phrases.first()?), character)
             })
             .collect()
     }
 
     /// A character's own answers to a question, after a label. `None` if none of them has fixed words.
-    fn entry(&self, question: &str, label: &str, me: &Character) -> Option<String> {
+    fn entry(&self, question: &str, label: &str, character: &Character) -> Option<String> {
         let answers: Vec<_> = self
-            .own_answers(question, me)
+            .own_answers(question, character)
             .iter()
-            .filter_map(|text| fixed_words(text, me))
+            .filter_map(|text| fixed_words(text, character))
             .collect();
         (!answers.is_empty()).then(|| format!("{label}: {}", answers.join(" ")))
     }
 
     /// True if the world has an answer that this character may give.
-    pub fn has_answer(&self, question: &str, me: &Character) -> bool {
-        !self.own_answers(question, me).is_empty()
+    pub fn has_answer(&self, question: &str, character: &Character) -> bool {
+        !self.own_answers(question, character).is_empty()
             || !self.everybody.answers_to(question).is_empty()
     }
 
-    /// The world's own question for which `line` is exactly one of the phrases, if `me` can answer it. Case, accents
+    /// The world's own question for which `line` is exactly one of the phrases, if `character` can answer it. Case, accents
     /// and punctuation make no difference, and neither does the character's name at either end.
-    pub fn exact_question(&self, line: &str, me: &Character) -> Option<&str> {
+    pub fn exact_question(&self, line: &str, character: &Character) -> Option<&str> {
         if self.by_phrase.is_empty() {
             return None;
         }
         let letters = letters_of(line);
-        let names: Vec<_> = me
+        let names: Vec<_> = character
             .name
             .split(' ')
-            .chain([me.name.as_str()])
+            .chain([character.name.as_str()])
             .map(letters_of)
             .collect();
         let without_name = names
@@ -259,7 +259,7 @@ impl ScriptedAnswers {
             .chain(without_name.flatten())
             .filter_map(|phrase| self.by_phrase.get(phrase))
             .flatten()
-            .find(|question| self.has_answer(question, me))
+            .find(|question| self.has_answer(question, character))
             .map(String::as_str)
     }
 
@@ -270,20 +270,20 @@ impl ScriptedAnswers {
 
 impl World {
     /// See [`ScriptedAnswers::exact_question`].
-    pub fn authored_question(&self, line: &str, me: &Character) -> Option<&str> {
-        self.visiting.answers.exact_question(line, me)
+    pub fn authored_question(&self, line: &str, character: &Character) -> Option<&str> {
+        self.visiting.answers.exact_question(line, character)
     }
 
     /// A character's first answer to `hello`, written with the macros of a greeting. `None` for one who has a greeting,
     /// or whom a person has made.
-    pub fn hello_of(&self, me: &Character) -> Option<String> {
-        if me.origin != Origin::World || me.greeting_text(0).is_some() {
+    pub fn hello_of(&self, character: &Character) -> Option<String> {
+        if character.origin != Origin::World || character.greeting_text(0).is_some() {
             return None;
         }
 
         let answers = &self.visiting.answers;
         answers
-            .own_answers("hello", me)
+            .own_answers("hello", character)
             .iter()
             .chain(answers.everybody.answers_to("hello"))
             .map(|answer| {
@@ -296,14 +296,14 @@ impl World {
 }
 
 /// The words of an answer. `None` if they depend on the talk or on dice.
-fn fixed_words<'a>(answer: &'a str, me: &Character) -> Option<Cow<'a, str>> {
+fn fixed_words<'a>(answer: &'a str, character: &Character) -> Option<Cow<'a, str>> {
     if !has_symbols(answer) {
         return Some(answer.into());
     }
 
     let parts: Vec<_> = answer.split("#me#").collect();
     let is_fixed = parts.iter().all(|part| !has_symbols(part));
-    is_fixed.then(|| parts.join(me.name.as_str()).into())
+    is_fixed.then(|| parts.join(character.name.as_str()).into())
 }
 
 /// True if a text has grammar syntax: a `#symbol#`, an `[action]` or an escape.

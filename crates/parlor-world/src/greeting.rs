@@ -73,26 +73,26 @@ pub(super) fn fill_greeting(macros: &MacroValues, text: &str, to: &[Name]) -> Op
     if words.is_empty() { None } else { Some(words) }
 }
 
-fn greeting_text(options: &TalkOptions, me: &Character) -> Option<String> {
+fn greeting_text(options: &TalkOptions, character: &Character) -> Option<String> {
     options
         .kept_greeting
         .text()
         .map(str::to_owned)
-        .or_else(|| me.greeting_text(options.greeting))
+        .or_else(|| character.greeting_text(options.greeting))
 }
 
-/// The words with which `me` greets a person in a talk with these options.
+/// The words with which `character` greets a person in a talk with these options.
 fn greeting_by(
     options: &TalkOptions,
-    me: &Character,
+    character: &Character,
     person: Name,
     moment: GreetingMoment,
 ) -> Option<String> {
     let text = options
         .edited_greeting
         .clone()
-        .or_else(|| greeting_text(options, me))?;
-    moment.fill(&text, me.name_in_macros(), &[person])
+        .or_else(|| greeting_text(options, character))?;
+    moment.fill(&text, character.name_in_macros(), &[person])
 }
 
 impl World {
@@ -108,8 +108,13 @@ impl World {
     }
 
     /// The words of [`Self::hello_of`], as they are said to these people.
-    pub fn hello_to(&self, me: &Character, to: &[Name], moment: GreetingMoment) -> Option<String> {
-        moment.fill(&self.hello_of(me)?, me.name_in_macros(), to)
+    pub fn hello_to(
+        &self,
+        character: &Character,
+        to: &[Name],
+        moment: GreetingMoment,
+    ) -> Option<String> {
+        moment.fill(&self.hello_of(character)?, character.name_in_macros(), to)
     }
 
     /// The first character in a talk, whose greeting opens it. `None` if the person joined in, because the talk has

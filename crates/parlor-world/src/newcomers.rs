@@ -73,12 +73,12 @@ impl World {
     /// True if a character may remember a line. It may not if it is known only through its owner, or if it or anybody
     /// named in the line joined after the line was said: the line then belongs to somebody else of
     /// the same name.
-    pub fn may_remember(&self, me: &Character, line: &Message) -> bool {
+    pub fn may_remember(&self, character: &Character, line: &Message) -> bool {
         let mut others = std::iter::once(&line.from)
             .chain(&line.to)
             .filter_map(|name| self.character_named(name));
-        !me.is_owner_scoped()
-            && was_there_for(me, line)
+        !character.is_owner_scoped()
+            && was_there_for(character, line)
             && others.all(|other| was_there_for(other, line))
     }
 

@@ -227,23 +227,26 @@ impl AnswerBook {
             .map(String::as_str)
     }
 
-    fn has_answer(&self, question: &str, me: &Character) -> bool {
-        self.answers.has_answer(question, me)
+    fn has_answer(&self, question: &str, character: &Character) -> bool {
+        self.answers.has_answer(question, character)
     }
 
-    fn own_answers(&self, question: &str, me: &Character) -> &[String] {
-        self.answers.own_answers(question, me)
+    fn own_answers(&self, question: &str, character: &Character) -> &[String] {
+        self.answers.own_answers(question, character)
     }
 
     /// The symbols that every answer may use, each with its words. Symbols without words here are left out. `name` is
     /// the name that the person has given in the talk.
     fn symbol_values(&self, prompt: &Prompt, name: Option<&str>) -> Vec<(&'static str, String)> {
-        let me = &prompt.speaker;
-        let home = me.place.as_ref().and_then(|slug| self.places.get(slug));
+        let speaker = &prompt.speaker;
+        let home = speaker
+            .place
+            .as_ref()
+            .and_then(|slug| self.places.get(slug));
         let friend = prompt
             .dice
             .roll("answers.friend")
-            .pick(&me.friends)
+            .pick(&speaker.friends)
             .and_then(|slug| self.cast.get(slug));
         let addressee = prompt.to.first().filter(|name| !name.starts_with(NAMELESS));
         // Nobody is called by a name that is somebody else's here.
@@ -337,7 +340,7 @@ impl AnswerBook {
         prompt: &Prompt,
         name: Option<&str>,
     ) -> Option<String> {
-        let me = &prompt.speaker;
+        let speaker = &prompt.speaker;
         if question == "not-sure" {
             return Some(defaults::NOT_SURE.to_owned());
         }
@@ -351,7 +354,7 @@ impl AnswerBook {
         let acknowledgement = defaults::noted(question)
             .iter()
             .min_by_key(|text| times_said(text, prompt))?;
-        if question != "noted" && self.has_answer("noted", me) {
+        if question != "noted" && self.has_answer("noted", speaker) {
             return self.answer(&LinePoint::of("noted"), prompt, name);
         }
         // A world without `listening` leaves all statements to its dialect.
@@ -377,8 +380,8 @@ impl AnswerBook {
     /// that its answers were said, so that the lists before it are used that often first.
     fn answer_lists(&self, point: &LinePoint, prompt: &Prompt) -> Vec<(&[String], usize)> {
         let question = point.question.as_str();
-        let me = &*prompt.speaker;
-        let own = self.own_answers(question, me);
+        let speaker = &*prompt.speaker;
+        let own = self.own_answers(question, speaker);
         let common = self.answers.everybody.answers_to(question);
         if prompt
             .reaction()
@@ -394,7 +397,7 @@ impl AnswerBook {
             return vec![(own, 0), (common, TIMES_SAID_MAX)];
         }
         let common = if own.is_empty() { common } else { &[] };
-        let own_again = self.own_answers("again", me);
+        let own_again = self.own_answers("again", speaker);
         let common_again = self.answers.everybody.answers_to("again");
         vec![(own, 0), (common, 0), (own_again, 1), (common_again, 1)]
     }
@@ -402,12 +405,12 @@ impl AnswerBook {
 
 /// False for an answer with a symbol that has no words here.
 fn can_be_filled(rule: &str, values: &[(&str, &str)], prompt: &Prompt) -> bool {
-    let me = &prompt.speaker;
+    let speaker = &prompt.speaker;
     let symbols = ["home", "here", "friend", "told", "like", "catchphrase"];
     symbols.into_iter().all(|symbol| {
         let has_words = match symbol {
-            "like" if !me.likes.is_empty() => true,
-            "catchphrase" => !me.catchphrases.is_empty(),
+            "like" if !speaker.likes.is_empty() => true,
+            "catchphrase" => !speaker.catchphrases.is_empty(),
             _ => values.iter().any(|(known, _)| *known == symbol),
         };
         has_words || !rule.contains(&format!("#{symbol}"))

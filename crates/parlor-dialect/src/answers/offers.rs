@@ -129,14 +129,14 @@ impl AnswerBook {
 
     fn can_answer(&self, offer: &Offer, prompt: &Prompt) -> bool {
         let question = offer.point.question.as_str();
-        let me = &prompt.speaker;
+        let speaker = &prompt.speaker;
         match question {
             "talking-about" if prompt.topic.is_none() => false,
             QUARREL_QUESTION if !offer.is_about_grudge(prompt) => false,
-            _ if question.strip_prefix(ABOUT_PREFIX) == Some(me.slug.as_str()) => false,
+            _ if question.strip_prefix(ABOUT_PREFIX) == Some(speaker.slug.as_str()) => false,
             // A further question needs an answer beyond the first, plain one.
-            _ if offer.point.is_further => self.own_answers(question, me).len() > 1,
-            _ => self.has_answer(question, me),
+            _ if offer.point.is_further => self.own_answers(question, speaker).len() > 1,
+            _ => self.has_answer(question, speaker),
         }
     }
 

@@ -179,13 +179,13 @@ impl<'a> VariableValues<'a> {
     pub(super) fn given(
         topic: &'a str,
         other: &'a str,
-        me: &'a str,
+        speaker_name: &'a str,
         like: Option<&'a str>,
     ) -> Self {
         Self {
             topic: in_a_sentence(topic).map(quoted_if_headline),
             other: Some(Cow::Borrowed(other)),
-            me,
+            me: speaker_name,
             like: like.and_then(in_a_sentence),
             gossip: None,
         }

@@ -447,9 +447,9 @@ impl Generator {
                 let shifts = (0..opinions.len())
                     .filter(|other| *other != index)
                     .map(|other| {
-                        let me = taking_part[index].number;
-                        let you = taking_part[other].number;
-                        let affinity = household.affinity(me, you);
+                        let own_number = taking_part[index].number;
+                        let other_number = taking_part[other].number;
+                        let affinity = household.affinity(own_number, other_number);
                         friendship.swayed(opinions[index], opinions[other], affinity)
                             - opinions[index]
                     });
@@ -468,17 +468,18 @@ impl Generator {
         let mut ties = household.ties.clone();
         for (position, one) in conversation.participants.iter().enumerate() {
             for other in &conversation.participants[position + 1..] {
-                let me = household.companions[one.companion].number;
-                let you = household.companions[other.companion].number;
+                let own_number = household.companions[one.companion].number;
+                let other_number = household.companions[other.companion].number;
                 let agreed = match (one.side, other.side) {
                     (Side::Neutral, _) | (_, Side::Neutral) => None,
                     (own, other) => Some(own == other),
                 };
                 // A tie stores its affinity in hundredths, from -100 to 100, so the cast is lossless.
-                let hundredths_before = (household.affinity(me, you) * 100.0).round() as i8;
+                let hundredths_before =
+                    (household.affinity(own_number, other_number) * 100.0).round() as i8;
                 Friendship::set_tie(
                     &mut ties,
-                    me,
+                    own_number,
                     you,
                     friendship.affinity_after(hundredths_before, agreed),
                 );

@@ -196,7 +196,7 @@ impl PlotTurn<'_> {
         let [asker] = self.mind.listeners else {
             return None;
         };
-        let me = Some(&self.mind.me.slug);
+        let speaker_slug = Some(&self.mind.me.slug);
         self.mind
             .known_to_asker()
             .find(|fact| {
@@ -204,8 +204,10 @@ impl PlotTurn<'_> {
                 fact.gossip.is_some()
                     && hearings
                         .iter()
-                        .any(|hearing| hearing.gossip_to.as_ref() == me)
-                    && hearings.iter().all(|hearing| hearing.by.as_ref() != me)
+                        .any(|hearing| hearing.gossip_to.as_ref() == speaker_slug)
+                    && hearings
+                        .iter()
+                        .all(|hearing| hearing.by.as_ref() != speaker_slug)
             })
             .cloned()
     }

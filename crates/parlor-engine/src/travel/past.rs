@@ -72,8 +72,8 @@ pub fn past(arrival: &Move, recent: &[Move], window: u32) -> String {
     text
 }
 
-/// The scene of a move as the character called `me` has witnessed it. `None` if the move has none.
-pub fn scene_experience(past_move: &Move, me: &Name) -> Option<PromptExperience> {
+/// The scene of a move as the character called `speaker_name` has witnessed it. `None` if the move has none.
+pub fn scene_experience(past_move: &Move, speaker_name: &Name) -> Option<PromptExperience> {
     if past_move.incident.text.is_empty() {
         return None;
     }
@@ -87,7 +87,7 @@ pub fn scene_experience(past_move: &Move, me: &Name) -> Option<PromptExperience>
         occasion: past_move.id.0,
         others: who_left
             .chain(past_move.incident.took_part.iter().cloned())
-            .filter(|name| name != me)
+            .filter(|name| name != speaker_name)
             .collect(),
         kind: ExperienceKind::Scene {
             place: from.name.clone(),

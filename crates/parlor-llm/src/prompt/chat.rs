@@ -191,7 +191,7 @@ impl<'a> ChatLayout<'a> {
     /// Says who is talking and what to write, in the card author's words or else in one default sentence.
     fn instruction(&self) -> String {
         let prompt = self.prompt;
-        let me = &self.speaker_name;
+        let speaker_name = &self.speaker_name;
         let mut others: Vec<_> = self.chat.company.iter().map(|other| &other.name).collect();
         for name in &prompt.present {
             if *name != prompt.speaker.name && !others.contains(&name) {
@@ -203,16 +203,17 @@ impl<'a> ChatLayout<'a> {
         // Whom a line in a room addresses changes from turn to turn, so that is said in the note.
         let mut text = if others.len() > 1 {
             format!(
-                "You are {me}. You are with {}, who speak and act for themselves.",
+                "You are {speaker_name}. You are with {}, who speak and act for themselves.",
                 words::list(&others)
             )
         } else if prompt.to == [NAMELESS] {
-            format!("You are {me}. You talk to somebody who has not told you their name.")
+            format!("You are {speaker_name}. You talk to somebody who has not told you their name.")
         } else {
-            format!("You are {me}. You talk to {}.", self.addressee())
+            format!("You are {speaker_name}. You talk to {}.", self.addressee())
         };
 
-        let default_task = format!("Write {me}'s next reply, in the language of the chat.");
+        let default_task =
+            format!("Write {speaker_name}'s next reply, in the language of the chat.");
         let task = prompt
             .speaker
             .card

@@ -420,8 +420,8 @@ impl<'a> PromptDraft<'a> {
         {
             turns.insert(0, PromptTurn::new(TurnRole::User, self.beginning()));
         }
-        let me = &self.prompt.speaker.name;
-        if lines.last().is_none_or(|line| line.from == *me) {
+        let speaker_name = &self.prompt.speaker.name;
+        if lines.last().is_none_or(|line| line.from == *speaker_name) {
             append(&mut turns, TurnRole::User, None, &self.cue());
         }
         turns

@@ -97,11 +97,11 @@ impl ChatParts {
         self.notify_final_status(line.session, AnswerState::Outdated)
             .await;
         if let Some(world) = worlds.get(&request.world)
-            && let Some(me) = world.character(&request.recipient)
+            && let Some(character) = world.character(&request.recipient)
         {
             self.notify_status(line.session, AnswerState::Writing).await;
             let row = OutboxRow {
-                inbox: world.inbox_of(me),
+                inbox: world.inbox_of(character),
                 envelope: Arc::new(request.clone()),
                 due_at: self.runner.clock().now(),
                 parked: false,

@@ -13,7 +13,7 @@ impl ChatParts {
     pub(crate) async fn begin_for_check_in(
         &self,
         world: &World,
-        me: &Character,
+        character: &Character,
         person: &Account,
         line: MessageId,
     ) -> PortResult<Talk> {
@@ -21,8 +21,8 @@ impl ChatParts {
         let session = Session {
             id: ConversationId::derive(line.0, "session"),
             world: world.name.clone(),
-            character: me.slug.clone(),
-            address: me.address().clone(),
+            character: character.slug.clone(),
+            address: character.address().clone(),
             owner: person.id.0,
             username: person.username.to_string(),
             title: None,
@@ -32,7 +32,7 @@ impl ChatParts {
             updated_at: now,
             ended_at: Some(now),
             branched_from: Vec::new(),
-            options: TalkOptions::greeted_by(me),
+            options: TalkOptions::greeted_by(character),
         };
         self.runner.store().begin_session(&session, now).await?;
         Ok(Talk::from(&session))
@@ -42,7 +42,7 @@ impl ChatParts {
     pub(crate) async fn write_first(
         &self,
         world: &World,
-        me: &Character,
+        character: &Character,
         person: &Account,
         session: ConversationId,
         line: MessageId,
@@ -55,7 +55,7 @@ impl ChatParts {
             .and_then(|chat| chat.person_name(account_name.as_deref()));
         let request = AnswerRequest {
             world,
-            me,
+            me: character,
             session,
             name,
         };

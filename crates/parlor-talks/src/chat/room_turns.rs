@@ -35,7 +35,7 @@ impl ChatParts {
     /// Requests the words of a turn from `mind`, and reports their progress through `tell`. `event` must be a new id.
     pub(crate) async fn ask_mind(
         &self,
-        (world, me): (&World, &Character),
+        (world, character): (&World, &Character),
         (room, turn): (&Talk, &RoomTurn),
         event: EventId,
         tell: impl Fn(TurnNews),
@@ -47,7 +47,7 @@ impl ChatParts {
 
         let request = AnswerRequest {
             world,
-            me,
+            me: character,
             session: room.id,
             name: None,
         };

@@ -317,7 +317,7 @@ impl Chat for ChatService {
             .admit(account, self.options.connection_limits())?;
 
         let world = self.parts.runner.worlds().get(&join.world);
-        let me = world
+        let character = world
             .as_ref()
             .and_then(|world| partner(world, &join.character, account))
             .ok_or_else(|| match partner_missing(&join.world, world.as_deref()) {
@@ -336,7 +336,12 @@ impl Chat for ChatService {
         } = match join.choice {
             SessionChoice::New(id, ref setup) => OpenedSession {
                 session: self
-                    .begin(&join, me.address().clone(), id, TalkSetup::clone(setup))
+                    .begin(
+                        &join,
+                        character.address().clone(),
+                        id,
+                        TalkSetup::clone(setup),
+                    )
                     .await?,
                 missed: MissedChatLines::Read(Vec::new()),
                 awaits_answer: false,
@@ -348,7 +353,7 @@ impl Chat for ChatService {
             .person_name(join.visitor.name.as_deref())
             .unwrap_or(NAMELESS);
         let found = FoundChat {
-            room: Talk::of_chat(&session, me.name_in_talks(), person.into()),
+            room: Talk::of_chat(&session, character.name_in_talks(), person.into()),
             session,
             missed,
             awaits_answer,

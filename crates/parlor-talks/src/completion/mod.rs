@@ -56,12 +56,12 @@ impl CompletionService {
         let runtime = self.parts.runtime(&request.world).ok_or_else(unknown)?;
         let world = runtime.engine.world();
         let in_cast = world.character(&request.character).ok_or_else(unknown)?;
-        let me = &in_cast.with_name(&in_cast.name_in_talks());
+        let character = &in_cast.with_name(&in_cast.name_in_talks());
 
-        let cast = std::slice::from_ref(me);
+        let cast = std::slice::from_ref(character);
         let client_choice = request.client.as_ref().and_then(|client| client.is_story);
         let is_story = world.is_story_with(cast, client_choice);
-        let talk = heard_talk(request, me, is_story);
+        let talk = heard_talk(request, character, is_story);
         let dice = match request.seed {
             Some(seed) => Dice::new(seed, talk.id.0),
             None => Dice::new(runtime.engine.seed(), request.id),
@@ -74,7 +74,7 @@ impl CompletionService {
         chat.is_story = is_story;
         chat.sampling = request.sampling;
         chat.client = request.client.clone();
-        if me.card.is_some() {
+        if character.card.is_some() {
             self.answerer.add_zone(chat, request.payer).await?;
         }
 
@@ -131,16 +131,16 @@ impl CharacterCompletion for CompletionService {
 /// care as the requester.
 fn heard_talk<'a>(
     request: &'a CompletionRequest,
-    me: &'a Arc<Character>,
+    character: &'a Arc<Character>,
     is_story: bool,
 ) -> HeardTalk<'a> {
     // A person with the character's own name would be mistaken for it.
     let person = request
         .person
         .as_deref()
-        .filter(|name| !look_alike(name, &me.name))
+        .filter(|name| !look_alike(name, &character.name))
         .unwrap_or(NAMELESS);
-    let speakers = speakers(request, me, person);
+    let speakers = speakers(request, character, person);
 
     // If the client reports a false alarm, that covers the lines that had already been answered.
     let is_dismissed = request
@@ -161,7 +161,7 @@ fn heard_talk<'a>(
             let is_own = line.by == HistorySpeaker::Character;
             AudibleLine {
                 from: match &line.by {
-                    HistorySpeaker::Character => me.name.clone(),
+                    HistorySpeaker::Character => character.name.clone(),
                     HistorySpeaker::Person(Some(name)) => speakers[name.as_str()].clone(),
                     HistorySpeaker::Person(None) => person.into(),
                 },
@@ -176,7 +176,7 @@ fn heard_talk<'a>(
         })
         .collect();
 
-    let mut present = vec![person.into(), me.name.clone()];
+    let mut present = vec![person.into(), character.name.clone()];
     for line in &lines {
         if !present.contains(&line.from) && present.len() < PARTICIPANTS_MAX {
             present.push(line.from.clone());
@@ -185,7 +185,7 @@ fn heard_talk<'a>(
 
     HeardTalk {
         id: conversation_id(request, person),
-        me,
+        me: character,
         to: person.into(),
         to_seat: PERSON_SEAT,
         present,
@@ -209,7 +209,7 @@ fn answered_lines(lines: &[HistoryLine]) -> usize {
 /// Assigns names to the speakers of a request, so that none can be mistaken for the character or another speaker.
 fn speakers<'a>(
     request: &'a CompletionRequest,
-    me: &Character,
+    character: &Character,
     person: &'a str,
 ) -> HashMap<&'a str, Name> {
     // The requester may appear under the name in the request, or under the name that replaced it.
@@ -226,7 +226,7 @@ fn speakers<'a>(
         if let HistorySpeaker::Person(Some(name)) = &line.by {
             speakers.entry(name.as_str()).or_insert_with(|| {
                 names_in_use
-                    .get_or_insert_with(|| NamesInTalk::of([me.name.as_str(), person]))
+                    .get_or_insert_with(|| NamesInTalk::of([character.name.as_str(), person]))
                     .reserve_name(name)
             });
         }

@@ -136,13 +136,16 @@ impl RoomHost {
 
         let rules = rules(&runtime)?;
         let speaker = room.member(turn.speaker);
-        let Some(me) = speaker.and_then(|speaker| rules.character(room, speaker)) else {
+        let Some(character) = speaker.and_then(|speaker| rules.character(room, speaker)) else {
             return Ok(TurnEnd::Void);
         };
         let event = EventId((self.ids)());
-        let asking = mind.ask_mind((runtime.engine.world(), me), (room, turn), event, |news| {
-            progress.handle_news(news)
-        });
+        let asking = mind.ask_mind(
+            (runtime.engine.world(), character),
+            (room, turn),
+            event,
+            |news| progress.handle_news(news),
+        );
         tokio::select! {
             end = asking => Ok(end?),
             () = until_unwanted => Ok(TurnEnd::Unwanted),

@@ -137,7 +137,9 @@ impl Talks {
 
         let greeter = planner.greeter(&room);
         if room.characters.len() > 1 && choices.changeable.greeting.is_none() {
-            choices.changeable.greeting = greeter.as_ref().and_then(|me| me.first_group_greeting());
+            choices.changeable.greeting = greeter
+                .as_ref()
+                .and_then(|character| character.first_group_greeting());
         }
 
         if let Some(joined) = &mut room.joined {
@@ -164,7 +166,7 @@ fn setup_of(
     greeter: Option<&Character>,
 ) -> TalkResult<TalkSetup> {
     let hello = match greeter {
-        Some(me) if choices.wants_welcome => world.hello_of(me),
+        Some(character) if choices.wants_welcome => world.hello_of(character),
         _ => None,
     };
 

@@ -58,7 +58,7 @@ impl Talks {
         let mut characters = talk
             .seated()
             .filter_map(|member| world.character(&member.character.as_ref()?.slug));
-        if characters.any(|me| me.is_in(witnesses)) {
+        if characters.any(|character| character.is_in(witnesses)) {
             return Ok(());
         }
         let why = "none of 'known_by' is in this talk: leave it out for all who are";

@@ -59,22 +59,25 @@ impl Talks {
             ),
         }];
         let mut topics = Vec::new();
-        for me in world.public_cast() {
+        for character in world.public_cast() {
             let treatments = recent
                 .iter()
-                .find_map(|talk| talk.treatments_of(me))
+                .find_map(|talk| talk.treatments_of(character))
                 .unwrap_or_default();
             // The playthrough's standing with the suspect takes precedence over the trust from the talk.
             listeners[0].trust = playthrough
-                .fixed_trust(&me.slug)
+                .fixed_trust(&character.slug)
                 .or_else(|| Some(OpenTopics::next_trust(&treatments)));
             let mind = FactMind {
                 world,
                 posted: &FactBook::default(),
-                me,
+                me: character,
                 listeners: &listeners,
             };
-            topics.push((me.slug.clone(), OpenTopics { mind }.list(treatments.len())));
+            topics.push((
+                character.slug.clone(),
+                OpenTopics { mind }.list(treatments.len()),
+            ));
         }
 
         let current_talk = recent.first();

@@ -86,11 +86,13 @@ impl Talks {
 
     /// True if the person has a talk with the character.
     pub async fn has_met(&self, acquaintance: &Acquaintance) -> PortResult<bool> {
-        let has_met_in_room = self
-            .met_in_rooms(acquaintance.owner)
-            .await?
-            .iter()
-            .any(|(world, me)| *world == acquaintance.world && me.slug == acquaintance.character);
+        let has_met_in_room =
+            self.met_in_rooms(acquaintance.owner)
+                .await?
+                .iter()
+                .any(|(world, character)| {
+                    *world == acquaintance.world && character.slug == acquaintance.character
+                });
         if has_met_in_room {
             return Ok(true);
         }

@@ -92,25 +92,27 @@ impl<'a> RoomPlanner<'a> {
 
         let own_characters = world
             .listed_for(self.viewer.account)
-            .filter(|me| self.viewer.owns(me))
+            .filter(|character| self.viewer.owns(character))
             .chain(world.guests_of(self.account.0));
         let mut by_name = HashMap::new();
-        for me in [partner]
+        for character in [partner]
             .into_iter()
             .chain(own_characters)
             .chain(world.public_cast())
         {
-            by_name.entry(me.name.to_lowercase()).or_insert(me);
             by_name
-                .entry(me.name_in_talks().to_lowercase())
-                .or_insert(me);
+                .entry(character.name.to_lowercase())
+                .or_insert(character);
+            by_name
+                .entry(character.name_in_talks().to_lowercase())
+                .or_insert(character);
         }
 
         let mut found = Vec::new();
         let mut missing = Vec::new();
         for name in names {
             match by_name.get(name.to_lowercase().as_str()) {
-                Some(me) => found.push(of_cast(me)),
+                Some(character) => found.push(of_cast(character)),
                 None => missing.push(name.clone()),
             }
         }
@@ -184,8 +186,8 @@ impl<'a> RoomPlanner<'a> {
 
             let guest_count = characters
                 .iter()
-                .filter_map(|(me, _)| world.character(&me.slug))
-                .filter(|me| world.is_guest(me))
+                .filter_map(|(character, _)| world.character(&character.slug))
+                .filter(|character| world.is_guest(character))
                 .count();
             if best
                 .as_ref()
@@ -203,7 +205,7 @@ impl<'a> RoomPlanner<'a> {
             return Err(self.no_seat_error(worlds, &wanted[most_found]));
         };
         let mut seen = HashSet::new();
-        characters.retain(|(me, _)| seen.insert((me.slug.clone(), me.companion)));
+        characters.retain(|(member, _)| seen.insert((member.slug.clone(), member.companion)));
         Ok(NewRoom {
             world: world.name.clone(),
             setup: TalkSetup::default(),
@@ -329,7 +331,7 @@ impl<'a> RoomPlanner<'a> {
                 .participants
                 .iter()
                 .filter_map(|name| world.character_named(name))
-                .filter(|me| self.viewer.may_see(me));
+                .filter(|character| self.viewer.may_see(character));
             return Ok((visible.map(of_cast).collect(), Vec::new()));
         };
         let record = self
@@ -370,7 +372,7 @@ impl<'a> RoomPlanner<'a> {
         // Before the first run everybody is at home.
         let at_home = world
             .public_cast()
-            .filter(|me| crowds.is_empty() && me.place.as_ref() == Some(&place.slug));
+            .filter(|character| crowds.is_empty() && character.place.as_ref() == Some(&place.slug));
         let characters = arrived
             .chain(at_home)
             .take(room_settings(world)?.characters_max)
@@ -472,10 +474,10 @@ fn room_settings(world: &World) -> Result<Rooms, TalkError> {
         .ok_or_else(|| TalkError::NoRooms(world.name.clone()))
 }
 
-pub(super) fn of_cast(me: &Arc<Character>) -> NamedCharacter {
-    let slug = me.slug.clone();
+pub(super) fn of_cast(character: &Arc<Character>) -> NamedCharacter {
+    let slug = character.slug.clone();
     let companion = None;
-    (RoomCharacter { slug, companion }, me.name_in_talks())
+    (RoomCharacter { slug, companion }, character.name_in_talks())
 }
 
 fn of_companion(owned: &Companion) -> NamedCharacter {

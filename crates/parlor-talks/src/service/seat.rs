@@ -64,7 +64,7 @@ impl TalkSeat {
             .get(&self.world)
             .as_ref()
             .and_then(|world| world.character(partner))
-            .is_none_or(|me| CastView::of(&self.visitor).may_see(me))
+            .is_none_or(|character| CastView::of(&self.visitor).may_see(character))
     }
 
     /// Says a line. Returns the stored line if it is a duplicate. A new line may or may not be returned.

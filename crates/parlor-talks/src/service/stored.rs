@@ -149,7 +149,8 @@ impl Talks {
         let has_unknown = talks.iter().any(|talk| {
             let mut characters = talk.seated().filter_map(|member| member.character.as_ref());
             self.worlds.get(&talk.world).is_some_and(|world| {
-                !world.is_closed() && characters.any(|me| world.character(&me.slug).is_none())
+                !world.is_closed()
+                    && characters.any(|character| world.character(&character.slug).is_none())
             })
         });
         if has_unknown && let Some(service) = &self.chats {

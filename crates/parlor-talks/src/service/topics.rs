@@ -32,7 +32,7 @@ impl Talks {
         let world = runtime.engine.world();
         let mut cast = seated_cast(talk, world);
         if world.plot.mystery.is_some() {
-            let suspects = cast.iter().map(|(_, me)| &me.slug).collect();
+            let suspects = cast.iter().map(|(_, character)| &character.slug).collect();
             return self
                 .topics_of_suspects(account, world, Some(talk.id), suspects)
                 .await;
@@ -42,13 +42,13 @@ impl Talks {
             .lines_before(talk, account, u32::MAX, LATEST_LINES)
             .await?;
         let has_spoken = latest.iter().any(|line| line.account == Some(account));
-        cast.retain(|(seat, me)| {
+        cast.retain(|(seat, character)| {
             let last_line = latest.iter().rfind(|line| line.seat == *seat);
             if !has_spoken {
-                return begins_with_small_talk(me);
+                return begins_with_small_talk(character);
             }
             // Only a script offers topics, which includes one that has stood in for a model.
-            last_line.is_some_and(|line| line.fallback) || chat_model(&runtime, me).is_none()
+            last_line.is_some_and(|line| line.fallback) || chat_model(&runtime, character).is_none()
         });
         if cast.is_empty() || self.needs_care(account, Some(talk), &latest).await? {
             return Ok(Vec::new());
@@ -58,8 +58,8 @@ impl Talks {
             .lines_before(talk, account, u32::MAX, ASKED_LINES_MAX)
             .await?;
         let mut prompts = Vec::new();
-        for (seat, me) in cast {
-            let mut prompt = prompt_in(&runtime, talk, account, (seat, me), &lines);
+        for (seat, character) in cast {
+            let mut prompt = prompt_in(&runtime, talk, account, (seat, character), &lines);
             self.add_grudges(world, talk.id, &mut prompt).await?;
             let last_asked = lines.iter().rposition(|line| {
                 Some(line.seat) == talk.seat_of(account) && line.to.contains(&seat)
@@ -168,16 +168,17 @@ impl Talks {
 fn seated_cast<'w>(room: &Talk, world: &'w World) -> Vec<(SeatNumber, &'w Arc<Character>)> {
     room.present()
         .filter_map(|member| {
-            let me = world.character(&member.character.as_ref()?.slug)?;
-            me.is_accessible_to(Some(room.owner))
-                .then_some((member.seat, me))
+            let character = world.character(&member.character.as_ref()?.slug)?;
+            character
+                .is_accessible_to(Some(room.owner))
+                .then_some((member.seat, character))
         })
         .collect()
 }
 
 /// False for a card that was written for role-play, which opens with a scene.
-fn begins_with_small_talk(me: &Character) -> bool {
-    !me.is_roleplay_card()
+fn begins_with_small_talk(character: &Character) -> bool {
+    !character.is_roleplay_card()
 }
 
 fn holds_grudge(prompt: &Prompt) -> bool {
@@ -195,12 +196,12 @@ fn offered_topics(runtime: &WorldRuntime, prompt: &Prompt) -> Vec<String> {
 }
 
 /// A prompt without lines. The same `key` gets the same offers.
-fn first_prompt(runtime: &WorldRuntime, me: &Arc<Character>, key: Uuid) -> Prompt {
+fn first_prompt(runtime: &WorldRuntime, character: &Arc<Character>, key: Uuid) -> Prompt {
     let dice = Dice::new(runtime.engine.seed(), key);
     Prompt {
         to: vec![NAMELESS.into()],
         chat: Some(Box::default()),
-        ..Prompt::new(me.clone(), Purpose::Reply, dice)
+        ..Prompt::new(character.clone(), Purpose::Reply, dice)
     }
 }
 
@@ -210,7 +211,7 @@ fn prompt_in(
     runtime: &WorldRuntime,
     room: &Talk,
     account: Uuid,
-    (seat, me): (SeatNumber, &Arc<Character>),
+    (seat, character): (SeatNumber, &Arc<Character>),
     lines: &[TalkLine],
 ) -> Prompt {
     let person = room.seat_of(account);
@@ -225,7 +226,7 @@ fn prompt_in(
         .filter(|line| line.seat == seat || is_said_to_me(line))
         .map(|line| PromptLine {
             from: if line.seat == seat {
-                me.name.clone()
+                character.name.clone()
             } else {
                 NAMELESS.into()
             },
@@ -252,7 +253,7 @@ fn prompt_in(
         place: room.state.place.clone(),
         ..first_prompt(
             runtime,
-            me,
+            character,
             latest_to_me.map_or(room.id.0, |line| line.id.0),
         )
     }

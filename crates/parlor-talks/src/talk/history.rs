@@ -34,14 +34,18 @@ pub(crate) enum HistoryReader {
 impl HistoryReader {
     /// The reader for a character who talks with this many others. More others mean more lines to read, because the
     /// character may not have heard what they said to each other.
-    pub(crate) async fn of(runtime: &WorldRuntime, me: &Arc<Character>, others: usize) -> Self {
-        let Some(model) = chat_model(runtime, me) else {
+    pub(crate) async fn of(
+        runtime: &WorldRuntime,
+        character: &Arc<Character>,
+        others: usize,
+    ) -> Self {
+        let Some(model) = chat_model(runtime, character) else {
             return Self::Script;
         };
 
         // A lorebook may search further back than the prompt reaches.
-        let has_lore = me.card.as_ref().is_some_and(|card| card.has_book());
-        let lines = match model.context_tokens(me).await {
+        let has_lore = character.card.as_ref().is_some_and(|card| card.has_book());
+        let lines = match model.context_tokens(character).await {
             Some(tokens) if !has_lore => tokens / CONTEXT_TOKENS_PER_LINE,
             _ => BLOCK_LINES_MAX,
         };

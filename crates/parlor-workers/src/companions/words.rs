@@ -75,9 +75,11 @@ impl Wording {
         let mut lines = Vec::with_capacity(conversation.cues.len());
         for cue in &conversation.cues {
             let participant = &conversation.participants[cue.speaker];
-            let me = &household.companions[participant.companion];
+            let companion = &household.companions[participant.companion];
             let other = &household.companions[conversation.participants[cue.to].companion];
-            let likes = generator.character(me).map(|character| &character.likes);
+            let likes = generator
+                .character(companion)
+                .map(|character| &character.likes);
             let phrase = PhraseRequest {
                 act: cue.act,
                 tone: cue.tone,
@@ -85,9 +87,9 @@ impl Wording {
                     SpeechAct::Closing => participant.after,
                     _ => participant.before,
                 },
-                character: me.character.as_str(),
+                character: companion.character.as_str(),
                 topic: &conversation.topic,
-                me: &me.name,
+                me: &companion.name,
                 other: &other.name,
                 like: likes.and_then(|likes| roll.pick(likes)).map(String::as_str),
             };
@@ -95,7 +97,7 @@ impl Wording {
             // A companion whose character has left the cast uses the dialect of the cast's first member.
             let speaker = &self.phrasings[self
                 .index_by_character
-                .get(&me.character)
+                .get(&companion.character)
                 .copied()
                 .unwrap_or(0)];
             let (number, text) = speaker.phrasing.say(&phrase, &used_templates, &mut roll);

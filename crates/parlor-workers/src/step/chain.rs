@@ -194,12 +194,12 @@ impl StepRunner {
         let (EventBody::Said(heard) | EventBody::Overheard(heard)) = &envelope.body else {
             return None;
         };
-        let me = self.local_recipient(draft, envelope)?;
+        let character = self.local_recipient(draft, envelope)?;
         let mut scene = Scene {
-            memory: draft.memory(&me, heard)?,
-            shows_feelings: draft.running.runtime.shows_feelings(&me),
+            memory: draft.memory(&character, heard)?,
+            shows_feelings: draft.running.runtime.shows_feelings(&character),
             envelope: envelope.clone(),
-            me,
+            me: character,
             conversation: draft.conversation.clone(),
             heard: Some(heard.clone()),
             recalled: Vec::new(),
@@ -220,17 +220,17 @@ impl StepRunner {
         draft: &mut Draft<'_>,
         envelope: &Envelope,
     ) -> Option<Arc<Character>> {
-        if let Some(me) = draft.local.iter().find(|c| c.slug == envelope.recipient) {
-            return Some(me.clone());
+        if let Some(character) = draft.local.iter().find(|c| c.slug == envelope.recipient) {
+            return Some(character.clone());
         }
 
         let world = draft.running.runtime.engine.world();
         let covered = &draft.reach.covered;
-        let me = world
-            .character(&envelope.recipient)
-            .filter(|me| self.local_cast.has(&world.name, me) || covered.has(&world.name, me))?;
-        draft.local.push(me.clone());
-        Some(me.clone())
+        let character = world.character(&envelope.recipient).filter(|character| {
+            self.local_cast.has(&world.name, character) || covered.has(&world.name, character)
+        })?;
+        draft.local.push(character.clone());
+        Some(character.clone())
     }
 }
 
@@ -292,28 +292,27 @@ impl<'a> Draft<'a> {
         }
     }
 
-    /// Returns what the store would load as the memory of `me`, up to `heard`. Returns `None` if that memory may
+    /// Returns what the store would load as the memory of `character`, up to `heard`. Returns `None` if that memory may
     /// contain messages that the draft does not have.
-    fn memory(&self, me: &Character, heard: &Message) -> Option<Vec<Arc<Message>>> {
-        let window = self.running.runtime.window_of(me) as usize;
+    fn memory(&self, character: &Character, heard: &Message) -> Option<Vec<Arc<Message>>> {
+        let window = self.running.runtime.window_of(character) as usize;
         // The memory is collected backwards from `heard`, and reversed at the end.
         let mut memory: Vec<_> = self
             .added
             .iter()
             .rev()
             .skip_while(|(message, _)| message.id != heard.id)
-            .filter(|(_, audience)| audience.contains(&me.name))
+            .filter(|(_, audience)| audience.contains(&character.name))
             .take(window)
             .map(|(said, _)| said.clone())
             .collect();
 
-        let takes_part = self.conversation.has_participant(&me.name);
+        let takes_part = self.conversation.has_participant(&character.name);
         if takes_part {
-            let loaded = self
-                .loaded_memory
-                .iter()
-                .rev()
-                .filter(|said| said.from == me.name || said.to.contains(&me.name));
+            let loaded =
+                self.loaded_memory.iter().rev().filter(|said| {
+                    said.from == character.name || said.to.contains(&character.name)
+                });
             memory.extend(loaded.take(window - memory.len()).cloned());
         }
 

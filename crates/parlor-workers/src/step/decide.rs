@@ -32,21 +32,21 @@ impl StepRunner {
         if world.character(&event.recipient).is_none() && self.has_departed(event) {
             return Break(Progress::Commit(self.done_with(event)));
         }
-        let me = recipient_of(event, world)?;
+        let character = recipient_of(event, world)?;
         let record = check_record(event, world, record)?;
 
         if record.paused {
-            let inbox = world.inbox_in(&record.conversation, me);
+            let inbox = world.inbox_in(&record.conversation, character);
             let spans = StepSpans::of(event, || inbox.clone(), &batch_timer.decided(event));
             let parked = self.park(event, inbox);
             return Break(Progress::Commit(parked.tracked(spans)));
         }
 
         let mut recalled = record.recalled;
-        recalled.retain(|line| world.may_remember(me, line));
+        recalled.retain(|line| world.may_remember(character, line));
         let mut scene = Scene {
             envelope: event.original_event(),
-            me: me.clone(),
+            me: character.clone(),
             conversation: record.conversation,
             heard: record.message,
             memory: record.memory,
@@ -55,7 +55,7 @@ impl StepRunner {
             partners: Vec::new(),
             pace: record.pace.map(Pace::duration),
             speaks_itself: supplied_words.is_some(),
-            shows_feelings: runtime.shows_feelings(me),
+            shows_feelings: runtime.shows_feelings(character),
         };
         if let Some(quarrels) = &running.quarrels {
             let began_at = scene.conversation.created_at;
@@ -114,7 +114,7 @@ fn recipient_of<'w>(
     world: &'w World,
 ) -> ControlFlow<Progress, &'w Arc<Character>> {
     match world.character(&event.recipient) {
-        Some(me) => Continue(me),
+        Some(character) => Continue(character),
         None if world.may_have_left(&event.recipient) => Break(Progress::Over(StepResult::Nothing)),
         None => Break(refuse(unknown_character(event))),
     }

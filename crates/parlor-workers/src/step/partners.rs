@@ -84,10 +84,14 @@ impl StepRunner {
     }
 }
 
-/// Those with whom `me` talks in the conversations that have the same root as `current`. Other conversations don't count, or a
+/// Those with whom `speaker_name` talks in the conversations that have the same root as `current`. Other conversations don't count, or a
 /// small cast with many conversations at once would never gossip. Closed ones do count, because all threads of a root end with the
 /// same exchange, one after the other.
-fn partners_among(latest: &[Conversation], current: &Conversation, me: &Name) -> Vec<Name> {
+fn partners_among(
+    latest: &[Conversation],
+    current: &Conversation,
+    speaker_name: &Name,
+) -> Vec<Name> {
     let parents: HashMap<_, _> = latest
         .iter()
         .chain([current])
@@ -97,10 +101,10 @@ fn partners_among(latest: &[Conversation], current: &Conversation, me: &Name) ->
     latest
         .iter()
         .filter(|conversation| {
-            conversation.has_participant(me) && root_of(conversation.id, &parents) == root
+            conversation.has_participant(speaker_name) && root_of(conversation.id, &parents) == root
         })
         .flat_map(|conversation| &conversation.participants)
-        .filter(|name| *name != me)
+        .filter(|name| *name != speaker_name)
         .cloned()
         .collect()
 }

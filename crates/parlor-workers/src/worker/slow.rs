@@ -79,7 +79,7 @@ impl SlowPath {
                 let _permit = permits.acquire_owned().await.expect("never closed");
                 let gauge = metrics::gauge!(metric::SPEAKING);
                 gauge.increment(1.0);
-                let _in_flight = InFlightGuard(gauge);
+                let _in_flight = SlowStepGuard(gauge);
                 runner.speak(*deferred).await
             };
             let prepared = tokio::select! {
@@ -120,9 +120,9 @@ impl WeakSlowPath {
 }
 
 /// Decrements the gauge on drop, even if its task is cancelled.
-struct InFlightGuard(metrics::Gauge);
+struct SlowStepGuard(metrics::Gauge);
 
-impl Drop for InFlightGuard {
+impl Drop for SlowStepGuard {
     fn drop(&mut self) {
         self.0.decrement(1.0);
     }

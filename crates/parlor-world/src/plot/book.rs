@@ -100,30 +100,31 @@ impl FactBook {
     }
 
     /// The facts of which the character is a first witness, oldest first.
-    pub fn witnessed_by(&self, me: &Character) -> Vec<&Arc<Fact>> {
-        let mut positions: Vec<_> = self.positions_for(me).collect();
+    pub fn witnessed_by(&self, character: &Character) -> Vec<&Arc<Fact>> {
+        let mut positions: Vec<_> = self.positions_for(character).collect();
         positions.sort();
         positions.dedup();
         positions
             .into_iter()
             .filter_map(|position| self.fact_at(position))
-            .filter(|fact| fact.is_witnessed_by(me))
+            .filter(|fact| fact.is_witnessed_by(character))
             .collect()
     }
 
     /// The positions of the facts whose witnesses include the character, in no order and with repetitions.
-    fn positions_for(&self, me: &Character) -> impl Iterator<Item = usize> {
-        me.memberships()
+    fn positions_for(&self, character: &Character) -> impl Iterator<Item = usize> {
+        character
+            .memberships()
             .filter_map(|member| self.by_witness.get(&member))
             .flatten()
             .copied()
     }
 
     /// For each position, whether the character has witnessed its fact, or that is among `heard`.
-    fn candidates(&self, me: &Character, heard: &[FactId]) -> Vec<bool> {
+    fn candidates(&self, character: &Character, heard: &[FactId]) -> Vec<bool> {
         let heard = heard.iter().filter_map(|id| self.by_id.get(id).copied());
         let mut candidates = vec![false; self.facts.len()];
-        for position in self.positions_for(me).chain(heard) {
+        for position in self.positions_for(character).chain(heard) {
             candidates[position] = true;
         }
         candidates
@@ -133,7 +134,7 @@ impl FactBook {
     /// those in `heard`, are passed to `may_recall`.
     pub fn relevant<'a>(
         books: &[&'a Self],
-        me: &Character,
+        character: &Character,
         heard: &[FactId],
         cue: &RecallCue,
         may_recall: &dyn Fn(&Fact) -> bool,
@@ -141,7 +142,7 @@ impl FactBook {
         let indexes: Vec<_> = books.iter().map(|book| &book.index).collect();
         let scope = FactScope {
             books,
-            candidates: Vec::from_iter(books.iter().map(|book| book.candidates(me, heard))),
+            candidates: Vec::from_iter(books.iter().map(|book| book.candidates(character, heard))),
             may_recall,
         };
         let found = Past::new(&indexes, &scope).relevant(cue);

@@ -147,8 +147,8 @@ impl Fact {
 
     /// True if the character is a first witness. A character that a person created never witnesses
     /// a secret, because that person writes its instructions.
-    pub fn is_witnessed_by(&self, me: &Character) -> bool {
-        me.is_in(&self.known_by) && (me.owner.is_none() || !self.is_secret())
+    pub fn is_witnessed_by(&self, character: &Character) -> bool {
+        character.is_in(&self.known_by) && (character.owner.is_none() || !self.is_secret())
     }
 
     /// True for a secret, and for a lie that covers one.

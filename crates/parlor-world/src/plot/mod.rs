@@ -76,16 +76,16 @@ impl WorldPlot {
 
     /// True if a character knows this value. One that a person has created knows no hidden value, because that person
     /// writes its instructions.
-    pub fn knows_value(&self, me: &Character, name: &str) -> bool {
-        self.values
-            .get(name)
-            .is_some_and(|rule| me.is_in(&rule.known_by) && (me.owner.is_none() || !rule.is_hidden))
+    pub fn knows_value(&self, character: &Character, name: &str) -> bool {
+        self.values.get(name).is_some_and(|rule| {
+            character.is_in(&rule.known_by) && (character.owner.is_none() || !rule.is_hidden)
+        })
     }
 
     /// Those of a player's values that a character knows.
-    pub fn values_known_to(&self, me: &Character, values: &ValueMap) -> ValueMap {
+    pub fn values_known_to(&self, character: &Character, values: &ValueMap) -> ValueMap {
         let mut known = values.clone();
-        known.retain(|name, _| self.knows_value(me, name));
+        known.retain(|name, _| self.knows_value(character, name));
         known
     }
 

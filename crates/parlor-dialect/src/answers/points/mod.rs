@@ -93,10 +93,10 @@ pub(super) struct HeardLine<'a> {
 impl<'a> HeardLine<'a> {
     /// `None` if the prompt has no line of `person`.
     pub(super) fn of(book: &'a AnswerBook, prompt: &'a Prompt, person: &Name) -> Option<Self> {
-        let me = &prompt.speaker;
+        let speaker = &prompt.speaker;
         let line = prompt.memory.iter().rfind(|line| line.from == *person)?;
         let names = NamesAround {
-            own: &me.name,
+            own: &speaker.name,
             other: &|word| book.name_with(word, prompt),
         };
         let mut heard = Self::alone(book, prompt, line);
@@ -111,19 +111,19 @@ impl<'a> HeardLine<'a> {
             .collect();
         memories.sort_by_key(|recalled| recalled.at);
         let recalled = memories.into_iter().map(|recalled| match &recalled.source {
-            MemorySource::Own => (&me.name, &recalled.text),
+            MemorySource::Own => (&speaker.name, &recalled.text),
             MemorySource::Heard(name) => (name, &recalled.text),
             MemorySource::Notebook => (&line.from, &recalled.text),
         });
         let latest = prompt.memory.iter().map(|said| (&said.from, &said.text));
 
         // How a line is read depends on which of its words are names.
-        let names_key = (&me.name, &me.slug, &prompt.present, &prompt.to);
+        let names_key = (&speaker.name, &speaker.slug, &prompt.present, &prompt.to);
         let mut is_name_wanted = false;
         let mut previous_text = None;
         let mut latest_text = None;
         for (from, text) in recalled.chain(latest) {
-            if *from == me.name {
+            if *from == speaker.name {
                 is_name_wanted = text.ends_with("your name?");
             } else if *from == line.from {
                 let told = book.told_by_lines.get_or_compute((names_key, text), || {

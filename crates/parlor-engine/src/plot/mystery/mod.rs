@@ -240,8 +240,8 @@ impl<'a> Interview<'a, '_> {
             };
         }
 
-        let me = self.mind.me;
-        let is_witness = note.is_witnessed_by(me);
+        let character = self.mind.me;
+        let is_witness = note.is_witnessed_by(character);
         let covered_secret = note.covers.filter(|_| is_witness);
         let kind = match covered_secret {
             Some(secret) if self.mind.is_known_to_all(secret) => ReactionKind::ExposedLie,
@@ -255,7 +255,9 @@ impl<'a> Interview<'a, '_> {
             Some(_) if self.has_told(note) => ReactionKind::StandingLie,
             _ if self.has_told(note) => ReactionKind::OwnNote,
             _ if is_witness => ReactionKind::Witnessed,
-            _ if SuspectNames::of(self.mind.world, me).are_in(&note.text) => ReactionKind::AboutMe,
+            _ if SuspectNames::of(self.mind.world, character).are_in(&note.text) => {
+                ReactionKind::AboutMe
+            }
             _ => ReactionKind::News,
         };
 
@@ -266,8 +268,8 @@ impl<'a> Interview<'a, '_> {
             ReactionKind::NothingNew => dependent_secrets
                 .iter()
                 .rev()
-                .find_map(|secret| secret.replies.get(&me.slug)),
-            _ => note.replies.get(&me.slug),
+                .find_map(|secret| secret.replies.get(&character.slug)),
+            _ => note.replies.get(&character.slug),
         };
         SuspectAnswer::Reacts(SuspectReaction {
             kind,
@@ -312,11 +314,12 @@ impl<'a> Interview<'a, '_> {
 
     /// True if the suspect has told the player this fact.
     fn has_told(self, fact: &Fact) -> bool {
-        let me = self.mind.me;
+        let character = self.mind.me;
         let Some(asker) = self.mind.listeners.first() else {
             return false;
         };
         let mut hearings = asker.case.hearings(fact.id).iter();
-        fact.is_witnessed_by(me) && hearings.any(|hearing| hearing.by.as_ref() == Some(&me.slug))
+        fact.is_witnessed_by(character)
+            && hearings.any(|hearing| hearing.by.as_ref() == Some(&character.slug))
     }
 }

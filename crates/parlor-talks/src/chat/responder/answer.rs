@@ -177,12 +177,13 @@ impl Responder {
         let parts = &self.parts;
         let world = runtime.engine.world();
         let session = request.session_id;
-        let me = world.character(&event.recipient).ok_or_else(unknown)?;
+        let character = world.character(&event.recipient).ok_or_else(unknown)?;
 
         // The answer is written again if it repeats an earlier version, or if the history changes meanwhile.
         let mut repeats = 0;
         loop {
-            let turn = ChatTurn::new(event, request, history, me.clone()).after_repeats(repeats);
+            let turn =
+                ChatTurn::new(event, request, history, character.clone()).after_repeats(repeats);
             let context = turn.context();
             let lines = history
                 .take_lines(turn.owner(), request.message_id)
@@ -253,7 +254,7 @@ impl Responder {
         let found = runtime.as_ref().and_then(|runtime| {
             Some((runtime, runtime.engine.world().character(&event.recipient)?))
         });
-        let Some((runtime, me)) = found else {
+        let Some((runtime, character)) = found else {
             return SpeakerKind {
                 reader: HistoryReader::Script,
                 needs_memories: false,
@@ -273,8 +274,8 @@ impl Responder {
                 .await
                 == Ok(true);
         // In a chat, the character has one person as its listener.
-        let reader = HistoryReader::of(runtime, me, 1).await;
-        let dialect = runtime.dialect_of(me);
+        let reader = HistoryReader::of(runtime, character, 1).await;
+        let dialect = runtime.dialect_of(character);
         let is_slow = reader.is_model() || dialect.is_some_and(|dialect| dialect.is_slow());
         // Only the stored session has the greeting, which the first answer must not repeat.
         let is_first = request.order == 1;
@@ -283,7 +284,7 @@ impl Responder {
             needs_memories: is_slow
                 || has_facts
                 || is_first
-                || needs_memories(runtime, me, &request.content),
+                || needs_memories(runtime, character, &request.content),
             is_slow,
         }
     }

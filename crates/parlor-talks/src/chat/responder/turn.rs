@@ -23,15 +23,15 @@ impl ChatTurn {
         event: &Envelope,
         request: &SessionEvent,
         history: &SessionHistory,
-        me: Arc<Character>,
+        character: Arc<Character>,
     ) -> Self {
-        let me = me.with_name(&me.name_in_talks());
+        let character = character.with_name(&character.name_in_talks());
         let person_name = Some(request.username.as_str()).filter(|name| !name.is_empty());
         let room = match &history.session {
-            Some(session) => chat_for_prompts(session.into(), &me, person_name),
+            Some(session) => chat_for_prompts(session.into(), &character, person_name),
             None => chat_for_prompts(
                 (&session_from_event(event, request)).into(),
-                &me,
+                &character,
                 person_name,
             ),
         };
@@ -63,7 +63,11 @@ impl ChatTurn {
             care: history.care.clone(),
             restarts: 0,
         };
-        Self { room, turn, me }
+        Self {
+            room,
+            turn,
+            me: character,
+        }
     }
 
     /// The same turn with other dice, after its answer has repeated a version this many times.

@@ -61,7 +61,7 @@ impl ChatService {
 
     /// A chat with the names of its two seats.
     pub(super) fn as_talk(&self, session: &Session, visitor: &Visitor) -> Talk {
-        let me = self
+        let character = self
             .parts
             .runner
             .worlds()
@@ -69,7 +69,7 @@ impl ChatService {
             .and_then(|world| Some(world.character(&session.character)?.name.clone()))
             .unwrap_or_else(|| session.address.as_str().into());
         let person = session.person_name(visitor.name.as_deref());
-        Talk::of_chat(session, me, person.unwrap_or(NAMELESS).into())
+        Talk::of_chat(session, character, person.unwrap_or(NAMELESS).into())
     }
 }
 

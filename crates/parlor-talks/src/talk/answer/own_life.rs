@@ -88,28 +88,30 @@ impl Answerer {
 async fn public_life(
     store: &dyn Store,
     world: &World,
-    me: &Character,
+    character: &Character,
 ) -> PortResult<WitnessedLife> {
     // In a talk they may have another name than among the characters.
-    let me = world.character(&me.slug).map_or(me, Arc::as_ref);
-    let lines = witnessed::lines(store, world, me, None, LINES_READ).await?;
+    let character = world
+        .character(&character.slug)
+        .map_or(character, Arc::as_ref);
+    let lines = witnessed::lines(store, world, character, None, LINES_READ).await?;
     let mut life = WitnessedLife {
         experiences: lines
             .iter()
-            .map(|line| experience_of(line, &me.name))
+            .map(|line| experience_of(line, &character.name))
             .collect(),
         ..WitnessedLife::default()
     };
 
     if world.has_travel()
-        && let Some(location) = store.where_is(&world.name, &me.slug).await?
+        && let Some(location) = store.where_is(&world.name, &character.slug).await?
     {
-        let scenes = witnessed::scenes(store, world, me, &location.place).await?;
+        let scenes = witnessed::scenes(store, world, character, &location.place).await?;
         life.experiences.extend(
             scenes
                 .iter()
                 .rev()
-                .filter_map(|scene| scene_experience(scene, &me.name)),
+                .filter_map(|scene| scene_experience(scene, &character.name)),
         );
         life.experiences
             .sort_by_key(|experience| Reverse(experience.at));
@@ -136,7 +138,7 @@ async fn companion_life(
         .speaker
         .character
         .as_ref()
-        .and_then(|me| me.companion);
+        .and_then(|member| member.companion);
     let found =
         witnessed::companion_life(store, world, AccountId(listener), &context.me, companion)
             .await?;

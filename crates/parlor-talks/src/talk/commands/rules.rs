@@ -153,7 +153,7 @@ pub(super) fn to_go_on(
         last.audience.contains(seat)
             && talk
                 .member(*seat)
-                .is_some_and(|me| !me.is_person() && me.is_present())
+                .is_some_and(|member| !member.is_person() && member.is_present())
     };
     if named.is_some() {
         let why = "only a character who is at the table and heard the last line can go on: say something to them";

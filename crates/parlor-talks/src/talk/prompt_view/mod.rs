@@ -130,34 +130,34 @@ impl PromptViewer<'_> {
             .parts
             .runtime(&stored.world)
             .ok_or(TalkError::CharacterLeft)?;
-        let (room, me) = match stored.partner() {
+        let (room, character) = match stored.partner() {
             Some(partner) => {
-                let me = runtime
+                let character = runtime
                     .engine
                     .world()
                     .chat_partner(partner, stored.owner)
-                    .map(|me| me.with_name(&me.name_in_talks()))
+                    .map(|character| character.with_name(&character.name_in_talks()))
                     .ok_or(TalkError::CharacterLeft)?;
                 (
-                    chat_for_prompts(stored, &me, self.person.name.as_deref()),
-                    me,
+                    chat_for_prompts(stored, &character, self.person.name.as_deref()),
+                    character,
                 )
             }
             None => {
                 // This comes first, so that no error reveals who said a line that the person didn't hear.
                 self.seat_if_answered(&stored, &line)?;
                 let room = RoomRules::for_prompts(&stored).into_owned();
-                let me = room
+                let character = room
                     .member(line.seat)
                     .and_then(|speaker| character_at(&runtime, &room, speaker))
                     .ok_or(TalkError::CharacterLeft)?;
-                (room, me)
+                (room, character)
             }
         };
         Ok(FoundAnswer {
             runtime,
             room,
-            me,
+            me: character,
             line,
         })
     }
@@ -257,8 +257,8 @@ fn explanation(line: &TalkLine) -> String {
     }
 }
 
-fn without_model(me: &Character) -> PromptView {
-    let name = &me.name;
+fn without_model(character: &Character) -> PromptView {
+    let name = &character.name;
     PromptView {
         explanation: format!(
             "No language model speaks for {name} now, so there is no prompt. A script chooses among lines that were \

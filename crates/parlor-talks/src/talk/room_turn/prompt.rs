@@ -170,12 +170,12 @@ fn turn_context<'a>(
 ) -> Option<TurnContext<'a>> {
     let speaker = room.member(turn.speaker)?;
     room.member(turn.asker)?;
-    let me = character_at(runtime, room, speaker)?;
+    let character = character_at(runtime, room, speaker)?;
     Some(TurnContext {
         room,
         turn,
         speaker,
-        me,
+        me: character,
         audience: Hearers::seats_of(room, turn),
     })
 }

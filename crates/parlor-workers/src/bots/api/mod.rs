@@ -239,12 +239,12 @@ impl BotService {
         &self,
         world: &World,
         bots: &Bots,
-        me: &Slug,
+        speaker_slug: &Slug,
     ) -> Result<String, BotError> {
         let busy = self.runner.store().busy(&world.name).await?;
         let others: Vec<_> = world
             .registered()
-            .filter(|other| other.slug != *me)
+            .filter(|other| other.slug != *speaker_slug)
             .cloned()
             .collect();
         let mut roll = Dice::new(0, (self.ids)()).roll("pick");

@@ -27,28 +27,28 @@ impl BotService {
         id: Option<Uuid>,
         about: Option<Uuid>,
     ) -> Result<BotReply, BotError> {
-        let (feeds, me) = self.poster(key).await?;
+        let (feeds, character) = self.poster(key).await?;
         check_length("post", &text)?;
         let about = match about {
             Some(about) => Some(feeds.find(about).await?),
             None => None,
         };
         let id = id.unwrap_or_else(|| (self.ids)());
-        let post = feeds.post(&me, id, text, about.as_ref()).await?;
+        let post = feeds.post(&character, id, text, about.as_ref()).await?;
         Ok(BotReply::Posted { post })
     }
 
     pub(super) async fn repost(&self, key: &str, post: Uuid) -> Result<BotReply, BotError> {
-        let (feeds, me) = self.poster(key).await?;
+        let (feeds, character) = self.poster(key).await?;
         let post = feeds.find(post).await?;
-        let post = feeds.repost(&me, &post).await?;
+        let post = feeds.repost(&character, &post).await?;
         Ok(BotReply::Posted { post })
     }
 
     pub(super) async fn like(&self, key: &str, post: Uuid) -> Result<BotReply, BotError> {
-        let (feeds, me) = self.poster(key).await?;
+        let (feeds, character) = self.poster(key).await?;
         let liked = feeds.find(post).await?;
-        feeds.like(&me.slug, &liked).await?;
+        feeds.like(&character.slug, &liked).await?;
         let post = liked.original_id().0;
         Ok(BotReply::Liked { post })
     }
@@ -59,8 +59,10 @@ impl BotService {
         name: String,
         follows: bool,
     ) -> Result<BotReply, BotError> {
-        let (feeds, me) = self.poster(key).await?;
-        feeds.follow(&me.slug, &parse_slug(&name)?, follows).await?;
+        let (feeds, character) = self.poster(key).await?;
+        feeds
+            .follow(&character.slug, &parse_slug(&name)?, follows)
+            .await?;
         Ok(BotReply::Follows { name, follows })
     }
 

@@ -65,7 +65,7 @@ impl Habits {
                 let Ok(slot) = self.slots.clone().try_acquire_owned() else {
                     return;
                 };
-                let Some(me) = feeds.runtime.engine.world().character(bot).cloned() else {
+                let Some(character) = feeds.runtime.engine.world().character(bot).cloned() else {
                     continue;
                 };
 
@@ -73,7 +73,7 @@ impl Habits {
                 let seen = self.seen.clone();
                 let key = (self.keys)();
                 tokio::spawn(async move {
-                    feeds.act(action, &me, key, &seen).await;
+                    feeds.act(action, &character, key, &seen).await;
                     drop(slot);
                 });
             }
@@ -88,8 +88,10 @@ impl Habits {
         let world = feeds.runtime.engine.world();
         for (action, per_hour) in feeds.rates() {
             for _ in 0..how_many(bots.len(), per_hour, span, roll) {
-                if let Some(me) = roll.pick(bots).and_then(|bot| world.character(bot)) {
-                    feeds.act(action, me, (self.keys)(), &self.seen).await;
+                if let Some(character) = roll.pick(bots).and_then(|bot| world.character(bot)) {
+                    feeds
+                        .act(action, character, (self.keys)(), &self.seen)
+                        .await;
                 }
             }
         }
@@ -116,33 +118,37 @@ impl FeedService {
     async fn act(
         &self,
         action: FeedAction,
-        me: &Arc<Character>,
+        character: &Arc<Character>,
         key: Uuid,
         seen: &Mutex<SeenPosts>,
     ) {
         let done = match action {
-            FeedAction::Post => self.say_something(me, key).await,
-            FeedAction::Read => self.read(me, seen).await,
+            FeedAction::Post => self.say_something(character, key).await,
+            FeedAction::Read => self.read(character, seen).await,
         };
         if let Err(error) = done {
-            tracing::debug!(character = %me.slug, %error, "a bot could not post or read");
+            tracing::debug!(character = %character.slug, %error, "a bot could not post or read");
         }
     }
 
     /// Posts something in the bot's own words.
-    async fn say_something(&self, me: &Arc<Character>, key: Uuid) -> Result<(), BotError> {
+    async fn say_something(&self, character: &Arc<Character>, key: Uuid) -> Result<(), BotError> {
         let dice = Dice::new(self.runtime.engine.seed(), key);
-        let text = self.generate_text(me, None, dice).await?;
-        self.post(me, key, text, None).await?;
+        let text = self.generate_text(character, None, dice).await?;
+        self.post(character, key, text, None).await?;
         Ok(())
     }
 
     /// Reads new posts, and reacts to each as the dice for that reader and post decide.
-    async fn read(&self, me: &Arc<Character>, seen: &Mutex<SeenPosts>) -> Result<(), BotError> {
+    async fn read(
+        &self,
+        character: &Arc<Character>,
+        seen: &Mutex<SeenPosts>,
+    ) -> Result<(), BotError> {
         self.check_running().await?;
         // Enough posts are read that new ones remain after those that the bot has seen are dropped.
         let limit = self.rules.sees + u32::try_from(SEEN_MAX).unwrap_or(0);
-        let name = &me.slug;
+        let name = &character.slug;
         let mut posts = self.timeline(name, self.rules.by, None, limit).await?.items;
         if posts.is_empty() && self.rules.by == By::Time {
             // A bot that follows nobody yet browses by interest.
@@ -170,11 +176,11 @@ impl FeedService {
                 Reaction::Ignore => {}
                 Reaction::Like => self.like(name, post).await?,
                 Reaction::Repost => {
-                    self.repost(me, post).await?;
+                    self.repost(character, post).await?;
                 }
                 Reaction::Reply => {
-                    let text = self.generate_text(me, Some(post), dice).await?;
-                    self.post(me, dice.event(), text, Some(post)).await?;
+                    let text = self.generate_text(character, Some(post), dice).await?;
+                    self.post(character, dice.event(), text, Some(post)).await?;
                 }
             }
 
@@ -194,14 +200,17 @@ impl FeedService {
     /// Generates the text of a bot's post or reply.
     async fn generate_text(
         &self,
-        me: &Arc<Character>,
+        character: &Arc<Character>,
         about: Option<&Post>,
         dice: Dice,
     ) -> Result<String, BotError> {
         let now = self.runner.clock().now();
-        let prompt = self.runtime.engine.prompt_for_post(me, about, dice, now);
-        let Some(dialect) = self.runtime.dialects.get(&me.dialect) else {
-            let detail = format!("there is no dialect '{}'", me.dialect);
+        let prompt = self
+            .runtime
+            .engine
+            .prompt_for_post(character, about, dice, now);
+        let Some(dialect) = self.runtime.dialects.get(&character.dialect) else {
+            let detail = format!("there is no dialect '{}'", character.dialect);
             return Err(BotError::refused("refused", detail));
         };
         Ok(dialect.speak(&prompt).await?.text)

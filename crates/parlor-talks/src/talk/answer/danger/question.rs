@@ -133,22 +133,22 @@ const DESCRIPTION_CHARS_MAX: usize = 160;
 
 /// What a story is about: its world if that is the story, the character, and the scenario of their card.
 fn premise(world: &World, answer: &Prompt) -> String {
-    let me = &answer.speaker;
+    let speaker = &answer.speaker;
     let macros = answer.macro_values();
     let about_world = world
         .crisis_phrases
         .is_story()
         .then(|| world.setting().about.clone());
     // Only the model that judges the line reads this, so it may have a character's secret.
-    let described = match me.introduction(&macros) {
+    let described = match speaker.introduction(&macros) {
         about if about.is_empty() => shorten(
-            &macros.fill("description", &me.description()),
+            &macros.fill("description", &speaker.description()),
             DESCRIPTION_CHARS_MAX,
         ),
         about => about,
     };
-    let about_character = format!("The player talks to {}. {described}", me.name);
-    let scenario = me
+    let about_character = format!("The player talks to {}. {described}", speaker.name);
+    let scenario = speaker
         .card
         .as_ref()
         .map(|card| macros.fill("scenario", &card.fields().scenario).to_string());
