@@ -180,7 +180,7 @@ impl MemoryChoice<'_> {
     /// Returns the person's notebook entries, the latest gossip, events and actions, and what the person who asks has
     /// said about themselves.
     fn always_in_mind<'p>(&self, past: &Past<'p>, indexes: &[&LineIndex]) -> Vec<FoundLine<'p>> {
-        let notebook_index = indexes[MemoryReach::WRITTEN];
+        let notebook_index = indexes[MemoryReach::NOTEBOOK_INDEX];
         let mut lines: Vec<_> = notebook_index
             .talks()
             .iter()

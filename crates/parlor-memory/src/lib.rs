@@ -4,7 +4,7 @@
 //! ```text
 //! search ─▶ past_cache ─▶ reach ─────────▶ choice ─▶ prompt
 //! where     the indexes   who may hear what   │
-//!                         forgetting, branches └────▶ notebook, summary, story
+//!                         forgetting, branches └────▶ notebook, summary, recap
 //! ```
 //!
 //! Everything is found by account and seat, never by name. The ranking is [`parlor_ranking`].
@@ -74,6 +74,7 @@ pub struct TalkMemory {
 }
 
 /// The answer that memories are wanted for.
+#[derive(Clone, Copy)]
 struct MemoryTurn<'a> {
     runtime: &'a Arc<WorldRuntime>,
     model: &'a dyn ChatModel,
@@ -164,113 +165,106 @@ impl TalkMemory {
         }
     }
 
-    /// Adds the memories and the summary for a history that begins where `budget` says. `meaning` keeps the embedding of
-    /// what was said.
+    /// Adds the recalled lines, the summary of the person and the recap of this talk to a prompt whose history begins where
+    /// `budget` says. `meaning` caches the embedding of what was said, for the case that this is called again.
     async fn add_within_budget(
         &self,
-        MemoryTurn {
-            runtime,
-            model,
-            context,
-            history,
-        }: MemoryTurn<'_>,
+        turn: MemoryTurn<'_>,
         budget: MemoryBudget,
         meaning: &mut Option<Embedding>,
         prompt: &mut Prompt,
     ) -> PortResult<AnswerTrace> {
+        let MemoryTurn {
+            runtime,
+            model,
+            context,
+            history,
+        } = turn;
         let mut began = Instant::now();
-        // The prompt's lines are any greeting followed by the history.
-        let greetings = prompt.memory.len() - history.lines.len();
-        let in_sight = &history.lines[budget.lines_out_of_sight.saturating_sub(greetings)..];
+
+        let greeting_lines = greeting_lines(prompt, history);
+        let in_sight = &history.lines[budget.lines_out_of_sight.saturating_sub(greeting_lines)..];
         let search = MemorySearch::for_turn(runtime.engine.world(), context, history);
         let recall = self
             .load_recall(search, context, history, in_sight, budget, prompt.event())
             .await?;
 
+        // Lines are also recalled by their meaning, if there is an embedding model and any space for them.
         let embedder = model.embedder().filter(|_| budget.tokens > 0);
-        if meaning.is_none()
-            && let Some(embedder) = &embedder
-        {
-            let asked_at = Instant::now();
-            *meaning = self.embed_cue(&recall, &**embedder).await?;
-            // The wait for the embedding model doesn't count toward the time that recall takes.
-            began += asked_at.elapsed();
-        }
-
-        if let Some((embedder, meaning)) = embedder.as_ref().zip(meaning.as_ref()) {
-            self.load_embeddings(&recall, &**embedder, meaning).await?;
+        if let Some(embedder) = &embedder {
+            if meaning.is_none() {
+                let asked_at = Instant::now();
+                *meaning = self.embed_cue(&recall, &**embedder).await?;
+                // The wait for the embedding model doesn't count toward the time that recall takes.
+                began += asked_at.elapsed();
+            }
+            if let Some(meaning) = meaning {
+                self.load_embeddings(&recall, &**embedder, meaning).await?;
+            }
         }
 
         // Saying hello shouldn't cost a summary of the whole past, so that waits for the next line.
-        let is_greeting = prompt.has_heard_only_hello();
+        let may_summarize = !prompt.has_heard_only_hello();
         let (memories, due_summary) = recall
             .with_choice(meaning.clone(), move |choice| {
-                let mut memories = choice.choose();
-                memories.summary = summary::for_talk(choice.reach).to_owned();
-                memories.has_personas = choice.reach.has_personas();
-                if let Some(current) = &choice.reach.reading.search.current_talk {
-                    memories.person = Some(current.asker.clone());
-                    memories.other_characters = current
-                        .other_characters()
-                        .map(|member| member.name.clone())
-                        .collect();
-                }
-                if !memories.summary.is_empty() {
-                    memories.privacy = Some(Privacy::Confided);
-                }
-                let due_summary = if is_greeting {
-                    None
-                } else {
+                let memories = memories_for_prompt(choice);
+                let due_summary = if may_summarize {
                     DueSummary::of(choice.reach)
+                } else {
+                    None
                 };
                 (memories, due_summary)
             })
             .await?;
 
-        // Note where the history of the next answer will begin, which `first_budget` reads back.
-        let mut dropped_next = budget.lines_out_of_sight;
-        if budget.are_leaving_next {
-            dropped_next += budget.lines_leaving;
-        }
-        let first_kept = match dropped_next {
-            0 => None,
-            _ => history.lines.get(dropped_next.saturating_sub(greetings)),
-        };
         let chat = prompt.chat.get_or_insert_default();
         chat.memories = PromptMemories {
             tokens_max: chat.memories.tokens_max,
             zone: chat.memories.zone,
             history_start: budget.lines_out_of_sight,
-            history_from: first_kept.map(|line| HistoryMark {
-                order: line.order,
-                context_tokens: budget.context_tokens,
-            }),
+            history_from: next_history_mark(history, greeting_lines, budget),
             ..memories
         };
-
         histogram!(metric::RECALL_SECONDS).record(began.elapsed());
+
         let mut trace = AnswerTrace::new(self.parts.clone(), context, history, embedder.is_some());
         trace.due_summary = due_summary.map(|due| (self.summaries.clone(), Arc::new(due)));
-
-        if let Some(bounds) = StoryBounds::of(history, greetings, budget, prompt.is_roleplay()) {
-            let may_wait = !history.is_only_viewed && !prompt.crisis.is_mentioned();
-            let need = StoryNeed {
-                recall: &recall,
-                bounds,
-                runtime,
-                prompt,
-                may_wait,
-                takes_one_call: model.takes_one_call(&context.me),
-            };
-            let plan = Box::pin(self.stories.for_prompt(need)).await?;
-
-            let memories = &mut prompt.chat.get_or_insert_default().memories;
-            memories.privacy = memories.privacy.max(plan.story.privacy);
-            memories.story = plan.story;
-            trace.story = plan.usable;
-            trace.due_story = plan.due.map(|due| (self.stories.clone(), Arc::new(due)));
+        if let Some(bounds) = StoryBounds::of(history, greeting_lines, budget, prompt.is_roleplay())
+        {
+            self.add_recap(turn, &recall, bounds, prompt, &mut trace)
+                .await?;
         }
         Ok(trace)
+    }
+
+    /// Adds the recap of the lines that no longer fit into the prompt. `trace` gets the recap that was used, and the lines
+    /// that are to be summarized after the answer.
+    async fn add_recap(
+        &self,
+        turn: MemoryTurn<'_>,
+        recall: &Arc<TurnRecall>,
+        bounds: StoryBounds,
+        prompt: &mut Prompt,
+        trace: &mut AnswerTrace,
+    ) -> PortResult<()> {
+        // A prompt that is only viewed must cause no calls, and a person in crisis must be answered at once.
+        let may_wait_for_recap = !turn.history.is_only_viewed && !prompt.crisis.is_mentioned();
+        let need = StoryNeed {
+            recall,
+            bounds,
+            runtime: turn.runtime,
+            prompt,
+            may_wait_for_recap,
+            takes_one_call: turn.model.takes_one_call(&turn.context.me),
+        };
+        let plan = Box::pin(self.stories.for_prompt(need)).await?;
+
+        let memories = &mut prompt.chat.get_or_insert_default().memories;
+        memories.privacy = memories.privacy.max(plan.story.privacy);
+        memories.story = plan.story;
+        trace.story = plan.usable;
+        trace.due_story = plan.due.map(|due| (self.stories.clone(), Arc::new(due)));
+        Ok(())
     }
 
     /// Adds to the indexes the stored embeddings that can be compared with `meaning`.
@@ -361,6 +355,7 @@ impl TalkMemory {
             }
         }
 
+        // Lines of the current talk only have to be searched if some are, or will soon be, outside the prompt.
         let has_older_lines =
             !history.is_whole || budget.lines_out_of_sight + budget.lines_leaving > 0;
         let sources = search.sources(&self.parts, has_older_lines).await?;
@@ -437,6 +432,56 @@ pub async fn notebook(
         .await
 }
 
+/// How many of a prompt's lines are the greeting. It comes before the lines of `history`.
+fn greeting_lines(prompt: &Prompt, history: &TalkHistory) -> usize {
+    prompt.memory.len() - history.lines.len()
+}
+
+/// Chooses the recalled lines, and adds the summary of the person and the names that the prompt needs to present them.
+fn memories_for_prompt(choice: &MemoryChoice<'_>) -> PromptMemories {
+    let reach = choice.reach;
+    let mut memories = choice.choose();
+    memories.summary = summary::for_talk(reach).to_owned();
+    memories.has_personas = reach.has_personas();
+    if let Some(current) = &reach.reading.search.current_talk {
+        memories.person = Some(current.asker.clone());
+        memories.other_characters = current
+            .other_characters()
+            .map(|member| member.name.clone())
+            .collect();
+    }
+
+    // A summary is made of what the person has said in private.
+    if !memories.summary.is_empty() {
+        memories.privacy = Some(Privacy::Confided);
+    }
+    memories
+}
+
+/// Marks the line at which the history of the speaker's next answer will begin. The mark is stored with this answer, and
+/// [`first_budget`] reads it back. It is `None` while no line has to leave the prompt.
+fn next_history_mark(
+    history: &TalkHistory,
+    greeting_lines: usize,
+    budget: MemoryBudget,
+) -> Option<HistoryMark> {
+    let mut dropped_lines = budget.lines_out_of_sight;
+    if budget.are_leaving_next {
+        dropped_lines += budget.lines_leaving;
+    }
+    if dropped_lines == 0 {
+        return None;
+    }
+
+    let first_kept = history
+        .lines
+        .get(dropped_lines.saturating_sub(greeting_lines))?;
+    Some(HistoryMark {
+        order: first_kept.order,
+        context_tokens: budget.context_tokens,
+    })
+}
+
 /// Lays out a prompt whose history begins where it did for the speaker's previous answer, or later. Dropped lines come back
 /// only if the context has grown since.
 async fn first_budget(
@@ -451,13 +496,14 @@ async fn first_budget(
         .rfind(|line| line.seat == context.turn.speaker && !line.fallback);
 
     if let Some(mark) = previous_answer.and_then(|line| line.changes.history_from) {
-        let greetings = prompt.memory.len() - lines.len();
-        let history_start = greetings + lines.partition_point(|line| line.order < mark.order);
+        let history_start =
+            greeting_lines(prompt, history) + lines.partition_point(|line| line.order < mark.order);
         prompt.chat.get_or_insert_default().memories.history_start = history_start;
         let budget = model.memory_budget(prompt).await;
         if budget.context_tokens <= mark.context_tokens {
             return budget;
         }
+        // The context has grown, so the history is laid out from its beginning again.
         prompt.chat.get_or_insert_default().memories.history_start = 0;
     }
     model.memory_budget(prompt).await

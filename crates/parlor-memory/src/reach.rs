@@ -111,8 +111,8 @@ pub(crate) struct MemoryReach<'a> {
 }
 
 impl<'a> MemoryReach<'a> {
-    /// The index of what the person has written.
-    pub(crate) const WRITTEN: usize = 0;
+    /// The position among [`Self::indexes`] of the one with what the person has written into the notebook.
+    pub(crate) const NOTEBOOK_INDEX: usize = 0;
 
     pub(crate) fn new(reading: &'a MemoryReading, snapshots: Vec<PastSnapshot>) -> Self {
         let search = &reading.search;
@@ -127,7 +127,7 @@ impl<'a> MemoryReach<'a> {
             .unwrap_or_default();
 
         indexes.insert(
-            Self::WRITTEN,
+            Self::NOTEBOOK_INDEX,
             Arc::new(written_index(
                 search,
                 &reading.memory,
@@ -135,7 +135,7 @@ impl<'a> MemoryReach<'a> {
                 &related,
             )),
         );
-        kinds.insert(Self::WRITTEN, SourceKind::Written);
+        kinds.insert(Self::NOTEBOOK_INDEX, SourceKind::Written);
 
         Self {
             reading,
@@ -208,7 +208,8 @@ impl<'a> MemoryReach<'a> {
         (!is_current_name).then(|| name.clone())
     }
 
-    /// Returns who said a line. A person has the name of the persona that they played then.
+    /// Where a line comes from, as the character sees it: it said or heard the line, or the person wrote it into the
+    /// notebook. A person has the name of the persona that they played then.
     pub(crate) fn source_of(&self, found: FoundLine<'_>) -> MemorySource {
         if found.indexed.line.role == SpeakerRole::User
             && let Some(name) = self.other_persona(found)
@@ -260,9 +261,9 @@ impl<'a> MemoryReach<'a> {
         (Privacy::Confided, mark)
     }
 
-    /// True if a line of the current talk would be in the history, were there space for it. A person who has had
-    /// everything forgotten gets no summary of what they said before.
-    pub(crate) fn is_in_story(&self, current: &CurrentTalk, line: &TalkLine) -> bool {
+    /// True if a recap may cover this line of the current talk, because the line would be in the history if there were
+    /// space for it. A person who has had everything forgotten gets no recap of what they said before.
+    pub(crate) fn may_be_in_recap(&self, current: &CurrentTalk, line: &TalkLine) -> bool {
         let MemoryReading {
             search, forgetting, ..
         } = self.reading;
@@ -351,6 +352,7 @@ impl RecallScope for MemoryReach<'_> {
             .as_ref()
             .filter(|current| current.room.id == found.talk.id);
 
+        // First, whether the character knows the line and these listeners may hear it. Then, whether it has been withdrawn.
         let is_known = match (&self.kinds[found.source], current) {
             (SourceKind::Written, _) => return true,
             (_, Some(current)) => self.is_known_here(current, line),
@@ -396,6 +398,7 @@ impl SourceKind {
             return None;
         }
 
+        // The character must have a seat in that room, and so must everybody who listens now.
         let character = room
             .members
             .iter()

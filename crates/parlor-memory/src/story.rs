@@ -1,4 +1,4 @@
-//! Reads and writes the summaries of a talk's earlier lines.
+//! Reads and writes recaps, which summarize the lines of a talk that no longer fit into its prompt.
 //!
 //! Lines are normally summarized in the background, shortly before they leave the prompt. After a deleted line,
 //! an import or a loaded save, the summary is missing when it is needed, and the answer waits for it.
@@ -61,7 +61,8 @@ pub(crate) struct StoryNeed<'a> {
     pub(crate) bounds: StoryBounds,
     pub(crate) runtime: &'a Arc<WorldRuntime>,
     pub(crate) prompt: &'a Prompt,
-    pub(crate) may_wait: bool,
+    /// False if the answer must not be delayed until a missing recap is written.
+    pub(crate) may_wait_for_recap: bool,
     /// See [`ChatModel::takes_one_call`].
     pub(crate) takes_one_call: bool,
 }
@@ -75,16 +76,18 @@ impl StoryWriter {
         }
     }
 
-    /// Returns the plan for a prompt, with the text of its summary.
+    /// Returns the plan for a prompt, with the text of its recap. If the recap is missing or outdated, this starts writing
+    /// it and waits for a limited time.
     pub(crate) async fn for_prompt(self: &Arc<Self>, need: StoryNeed<'_>) -> PortResult<StoryPlan> {
         let talk = need.recall.in_sight.talk;
         let deadline = Instant::now() + STORY_WAIT_MAX;
         let mut plan = self.plan(&need).await?;
 
-        // The first round may only wait for work that was begun for other listeners.
+        // There are two rounds, because the first may find the talk being summarized for other listeners, and only wait for that.
         for _ in 0..2 {
-            let should_wait =
-                plan.is_behind && need.may_wait && !self.setbacks.lock().contains_key(&talk);
+            let should_wait = plan.is_behind
+                && need.may_wait_for_recap
+                && !self.setbacks.lock().contains_key(&talk);
             if !should_wait {
                 break;
             }
@@ -100,10 +103,11 @@ impl StoryWriter {
             plan = self.plan(&need).await?;
         }
 
+        // A model that takes one call at a time would queue the answer behind the recap's call, so that call is awaited.
         let under_way = self.writing.lock().get(&talk).cloned();
         if let Some(work) = under_way
             && plan.is_behind
-            && need.may_wait
+            && need.may_wait_for_recap
             && need.takes_one_call
         {
             work.paused.cancel();
@@ -112,6 +116,7 @@ impl StoryWriter {
             plan = self.plan(&need).await?;
         }
 
+        // The placeholder is stored now, so that taking a line back meanwhile voids the recap that will be written later.
         if let Some(due) = plan.due.as_ref() {
             self.store.begin_story(due.goal()).await?;
         }
@@ -227,6 +232,7 @@ impl StoryWriter {
             }
         }
 
+        // Answers only wait for a recap again once one has caught up.
         if summarized_count == due.lines.len() {
             self.setbacks.lock().remove(&goal.talk);
         } else {

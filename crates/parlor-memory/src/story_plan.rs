@@ -23,7 +23,10 @@ use uuid::Uuid;
 /// If more than this has never been summarized, as after the import of a very long chat, the oldest lines are skipped.
 pub(crate) const UNSUMMARIZED_BYTES_MAX: usize = 1 << 20;
 
-/// Which lines a summary has to cover. The greeting has the order 0.
+/// The order that the greeting has, although it is not a stored line.
+const GREETING_ORDER: u32 = 0;
+
+/// Which lines a recap has to cover.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct StoryBounds {
     /// The lines before this order are not in the prompt.
@@ -81,19 +84,20 @@ pub(crate) struct DueStory {
     pub(crate) points: Vec<StoryPoint>,
 }
 
-/// A line of the story, with the summary that would end there.
-struct StoryStep<'a> {
+/// A line that a recap may cover, with the recap that would end there.
+struct CoverableLine<'a> {
     from: Name,
-    words: StoryWords<'a>,
+    words: CoverableWords<'a>,
     point: StoryPoint,
 }
 
-enum StoryWords<'a> {
+enum CoverableWords<'a> {
     Greeting(String),
     Line(&'a TalkLine),
 }
 
 impl StoryPlan {
+    /// Chooses among the `stored` recaps the one for this prompt, and finds the lines that have to be summarized next.
     pub(crate) fn of(
         reach: &MemoryReach<'_>,
         bounds: StoryBounds,
@@ -103,19 +107,20 @@ impl StoryPlan {
         let Some(current) = &reach.reading.search.current_talk else {
             return Self::default();
         };
-        let steps = story_steps(reach, current, bounds.is_roleplay);
-        // Each count below is a number of steps from the start of the story.
-        let out_of_sight = steps.partition_point(|step| step.point.through < bounds.in_sight_from);
+        let lines = coverable_lines(reach, current, bounds.is_roleplay);
+        // Each count below is a number of lines from the start of the talk.
+        let out_of_sight = lines.partition_point(|line| line.point.through < bounds.in_sight_from);
         let soon_out_of_sight =
-            steps.partition_point(|step| step.point.through < bounds.staying_from);
+            lines.partition_point(|line| line.point.through < bounds.staying_from);
 
+        // A stored recap is valid if its digest shows that it was written from exactly these lines.
         let (own_points, inherited_points): (Vec<_>, Vec<_>) = stored
             .iter()
             .partition(|point| point.talk == current.room.id);
-        let own_valid = matching_summaries(&steps, &own_points, |point| point.digest);
+        let own_valid = matching_summaries(&lines, &own_points, |point| point.digest);
         // A branch's own summary may have been corrected, so later ones of its source don't replace it.
         let first_own = own_valid.first().map_or(usize::MAX, |(count, _)| *count);
-        let mut valid = matching_summaries(&steps, &inherited_points, |point| point.digest);
+        let mut valid = matching_summaries(&lines, &inherited_points, |point| point.digest);
         valid.retain(|(count, _)| *count < first_own);
         valid.extend(own_valid);
         let covered = valid.last().map_or(0, |(count, _)| *count);
@@ -124,7 +129,7 @@ impl StoryPlan {
         // others can be from before earlier edits.
         let mut outdated = None;
         if covered < out_of_sight && reach.reading.search.world.is_solo_story(&current.room) {
-            outdated = matching_summaries(&steps, &own_points, |point| point.outline).pop();
+            outdated = matching_summaries(&lines, &own_points, |point| point.outline).pop();
             outdated.take_if(|(count, _)| *count <= covered);
         }
         // Use the shortest summary that covers all the lines that are out of sight, or else the one that reaches
@@ -141,80 +146,82 @@ impl StoryPlan {
 
         // The characters of a room drop lines at different points. Summarizing a whole block at once serves them all.
         let goal =
-            (covered + soon_out_of_sight - out_of_sight).clamp(soon_out_of_sight, steps.len());
+            (covered + soon_out_of_sight - out_of_sight).clamp(soon_out_of_sight, lines.len());
         let base = valid.last().map(|(_, point)| *point);
         Self {
             usable: usable.map(|(_, point)| *point),
             story: PromptStory {
                 has_gap: summarized < out_of_sight,
-                ..hearing_of(current, &steps[..summarized])
+                ..hearing_of(current, &lines[..summarized])
             },
             is_behind: covered < out_of_sight,
             due: (covered < soon_out_of_sight)
-                .then(|| DueStory::of(&current.room, calendar, base, &steps[covered..goal])),
+                .then(|| DueStory::of(&current.room, calendar, base, &lines[covered..goal])),
         }
     }
 }
 
-/// The summaries that have the same `key` as one of the steps, each with the number of steps that it covers.
+/// The recaps that have the same `key` as one of the lines, each with the number of lines that it covers.
 fn matching_summaries(
-    steps: &[StoryStep<'_>],
+    lines: &[CoverableLine<'_>],
     stored: &[&StoryPoint],
     key: fn(&StoryPoint) -> Uuid,
 ) -> Vec<(usize, StoryPoint)> {
     let stored: HashMap<_, _> = stored.iter().map(|point| (key(point), **point)).collect();
     (1..)
-        .zip(steps)
-        .filter_map(|(count, step)| Some((count, *stored.get(&key(&step.point))?)))
+        .zip(lines)
+        .filter_map(|(count, line)| Some((count, *stored.get(&key(&line.point))?)))
         .collect()
 }
 
-/// The greeting and the lines of the current talk that a summary for this prompt may cover, oldest first.
-fn story_steps<'a>(
+/// The greeting and the lines of the current talk that a recap for this prompt may cover, oldest first.
+fn coverable_lines<'a>(
     reach: &'a MemoryReach<'_>,
     current: &CurrentTalk,
     is_roleplay: bool,
-) -> Vec<StoryStep<'a>> {
-    let room = &current.room;
-    let indexes = reach.indexes();
+) -> Vec<CoverableLine<'a>> {
+    let talk = &current.room;
+    let world = &reach.reading.search.world;
     // A chat that has just become a room may still be in the index of chats, which comes after those of rooms.
-    let Some((index, first)) = indexes
+    let Some((index, first)) = reach
+        .indexes()
         .into_iter()
-        .find_map(|index| Some((index, index.lines_of(room.id).next()?)))
+        .find_map(|index| Some((index, index.lines_of(talk.id).next()?)))
     else {
         return Vec::new();
     };
 
     let mut digest = StoryDigest::default();
-    let mut steps = Vec::new();
+    let mut lines = Vec::new();
 
+    // The greeting is not a stored line. The speaker has heard it if they have heard the first one.
     let heard_first_line = first.line.order == 1 && first.line.audience.contains(&current.speaker);
-    if heard_first_line
-        && let Some((seat, text)) = reach.reading.search.world.greeting_in(room)
-        && room.greeting_privacy(&current.audience).is_some()
-    {
-        let options = &room.state.options;
-        digest.add_greeting(options.greeting, options.edited_greeting.as_deref());
-        steps.push(StoryStep {
-            from: room.name_of(seat),
-            words: StoryWords::Greeting(text),
-            point: story_point(room.id, &digest, 0),
-        });
-    }
-
-    for indexed in index.story_lines(room.id, is_roleplay) {
-        let line = &indexed.line;
-        if !line.changes.skips_summaries && reach.is_in_story(current, line) {
-            let from = room.name_at(line.seat, line.at);
-            digest.add_line(indexed, &from);
-            steps.push(StoryStep {
-                from,
-                words: StoryWords::Line(line),
-                point: story_point(room.id, &digest, line.order),
+    if heard_first_line && let Some((seat, text)) = world.greeting_in(talk) {
+        let may_listeners_hear_it = talk.greeting_privacy(&current.audience).is_some();
+        if may_listeners_hear_it {
+            let options = &talk.state.options;
+            digest.add_greeting(options.greeting, options.edited_greeting.as_deref());
+            lines.push(CoverableLine {
+                from: talk.name_of(seat),
+                words: CoverableWords::Greeting(text),
+                point: story_point(talk.id, &digest, GREETING_ORDER),
             });
         }
     }
-    steps
+
+    for indexed in index.story_lines(talk.id, is_roleplay) {
+        let line = &indexed.line;
+        if !line.changes.skips_summaries && reach.may_be_in_recap(current, line) {
+            let from = talk.name_at(line.seat, line.at);
+            digest.add_line(indexed, &from);
+            lines.push(CoverableLine {
+                from,
+                words: CoverableWords::Line(line),
+                point: story_point(talk.id, &digest, line.order),
+            });
+        }
+    }
+    lines
 }
 
 fn story_point(talk: ConversationId, digest: &StoryDigest, through: u32) -> StoryPoint {
@@ -226,11 +233,11 @@ fn story_point(talk: ConversationId, digest: &StoryDigest, through: u32) -> Stor
     }
 }
 
-/// How private a summary of these steps is, and who has missed some of them.
-fn hearing_of(current: &CurrentTalk, steps: &[StoryStep<'_>]) -> PromptStory {
+/// How private a recap of these lines is, and who has missed some of them.
+fn hearing_of(current: &CurrentTalk, lines: &[CoverableLine<'_>]) -> PromptStory {
     let mut story = PromptStory::default();
-    for step in steps {
-        let StoryWords::Line(line) = step.words else {
+    for coverable in lines {
+        let CoverableWords::Line(line) = coverable.words else {
             continue;
         };
         story.privacy = story.privacy.max(Some(hearers(current).privacy(line)));
@@ -245,17 +252,18 @@ fn hearing_of(current: &CurrentTalk, steps: &[StoryStep<'_>]) -> PromptStory {
 }
 
 impl DueStory {
+    /// The newest of these lines, up to [`UNSUMMARIZED_BYTES_MAX`], as the model is to read them.
     fn of(
-        room: &Talk,
+        talk: &Talk,
         calendar: &StoryCalendar,
         base: Option<StoryPoint>,
-        steps: &[StoryStep<'_>],
+        coverable_lines: &[CoverableLine<'_>],
     ) -> Self {
         let mut bytes = 0;
-        let (mut lines, mut points): (Vec<_>, Vec<_>) = steps
+        let (mut lines, mut points): (Vec<_>, Vec<_>) = coverable_lines
             .iter()
             .rev()
-            .map(|step| (step.line(room), step.point))
+            .map(|coverable| (coverable.line(talk), coverable.point))
             .take_while(|(line, _)| {
                 let fits = bytes < UNSUMMARIZED_BYTES_MAX;
                 bytes += line.text.len();
@@ -265,7 +273,11 @@ impl DueStory {
 
         lines.reverse();
         points.reverse();
-        add_dates(&mut lines, &steps[steps.len() - points.len()..], calendar);
+        add_dates(
+            &mut lines,
+            &coverable_lines[coverable_lines.len() - points.len()..],
+            calendar,
+        );
         Self {
             base,
             lines,
@@ -280,10 +292,14 @@ impl DueStory {
 }
 
 /// Writes the story's date before the first line of each of its days.
-fn add_dates(lines: &mut [PromptLine], steps: &[StoryStep<'_>], calendar: &StoryCalendar) {
+fn add_dates(
+    lines: &mut [PromptLine],
+    coverable_lines: &[CoverableLine<'_>],
+    calendar: &StoryCalendar,
+) {
     let mut previous_date = None;
-    for (line, step) in lines.iter_mut().zip(steps) {
-        let StoryWords::Line(talk_line) = step.words else {
+    for (line, coverable) in lines.iter_mut().zip(coverable_lines) {
+        let CoverableWords::Line(talk_line) = coverable.words else {
             continue;
         };
         let date = calendar.date_at(talk_line.said_at());
@@ -295,18 +311,18 @@ fn add_dates(lines: &mut [PromptLine], steps: &[StoryStep<'_>], calendar: &Story
     }
 }
 
-impl StoryStep<'_> {
-    fn line(&self, room: &Talk) -> PromptLine {
+impl CoverableLine<'_> {
+    fn line(&self, talk: &Talk) -> PromptLine {
         let text = match &self.words {
-            StoryWords::Greeting(text) => text.clone(),
-            StoryWords::Line(line) if line.whisper => {
+            CoverableWords::Greeting(text) => text.clone(),
+            CoverableWords::Line(line) if line.whisper => {
                 format!(
                     "(in a whisper to {}) {}",
-                    room.names_of(&line.to).join(", "),
+                    talk.names_of(&line.to).join(", "),
                     with_deeds(line)
                 )
             }
-            StoryWords::Line(line) => with_deeds(line),
+            CoverableWords::Line(line) => with_deeds(line),
         };
         PromptLine {
             from: self.from.clone(),
