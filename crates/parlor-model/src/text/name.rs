@@ -74,8 +74,9 @@ impl Slug {
     }
 
     /// The slug of a name in a world file: lower case, with a hyphen for anything but ASCII letters and digits
-    /// (`Marla Quince` → `marla-quince`, `Zoë` → `zo`). If that leaves nothing, the name is transliterated first
-    /// (`Иван` → `ivan`). `None` if there is nothing to transliterate (`!!`).
+    /// (`Marla Quince` → `marla-quince`, `Zoë` → `zo`). Apostrophes are dropped (`O'Brien` → `obrien`). If that leaves
+    /// nothing, the name is transliterated first (`Иван` → `ivan`), and failing that it becomes `name-` and a hash. `None`
+    /// for an ASCII name without letters or digits (`!!`).
     ///
     /// Addresses and conversations depend on the result, so it must not change; newcomers use [`Slug::candidates`].
     pub fn of_name(name: &str) -> Option<Self> {
@@ -112,7 +113,7 @@ impl Slug {
         Self::new(slug).expect("a slug, a hyphen and digits")
     }
 
-    /// The ASCII letters and digits of a text, with one hyphen for whatever is between them.
+    /// The ASCII letters and digits of a text, with one hyphen for whatever but an apostrophe is between them.
     fn from_ascii_words(text: &str) -> Option<Self> {
         let mut slug = String::new();
         for c in text.chars().flat_map(char::to_lowercase) {
