@@ -102,11 +102,13 @@ impl CheckInWatch {
             return Ok(false);
         };
 
+        // The line's id depends on the due time, so a repeated attempt writes the same line.
         let cause = format!(
             "check-in/{}/{}/{}",
             acquaintance.world, acquaintance.character, due.due_at
         );
         let line = MessageId::derive(acquaintance.owner, &cause);
+        // If the two share no talk, the check-in begins a new chat.
         let shared = match latest_talk(store, acquaintance).await? {
             Some(shared) => shared,
             None => SharedTalk {

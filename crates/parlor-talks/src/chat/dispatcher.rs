@@ -89,7 +89,8 @@ impl DispatcherRole {
         close_ticks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         let mut next_batch_at = Instant::now();
 
-        let ended = loop {
+        // Store one batch of answers at a time. The pause between batches lets more answers gather.
+        let outcome = loop {
             tokio::select! {
                 () = cancel.cancelled() => break Ok(()),
                 _ = close_ticks.tick() => self.close_expired_sessions().await,
@@ -113,7 +114,7 @@ impl DispatcherRole {
         if let Err(error) = notifier.await {
             tracing::error!(%error, "the notifier failed; clients will get their answers from the store");
         }
-        ended
+        outcome
     }
 
     async fn close_expired_sessions(&self) {
@@ -146,6 +147,7 @@ impl DispatcherRole {
             .store()
             .session_line(new.session, new.id)
             .await?;
+        // Nothing is stored if the line is gone, or has another revision than the one that was to be rewritten.
         let Some(before) =
             before.filter(|line| task.rewritten_revision() == Some(line.changes.revision))
         else {
@@ -169,7 +171,8 @@ impl DispatcherRole {
                 &rules,
             )
             .await?;
-        if replaced.is_err() {
+        let is_out_of_bounds = replaced.is_err();
+        if is_out_of_bounds {
             let state = AnswerState::OutOfBounds;
             self.parts.notify_final_status(new.session, state).await;
         }
@@ -208,10 +211,11 @@ impl DispatcherRole {
         lane.count_received(&deliveries);
         let runner = &self.parts.runner;
 
+        // Sort the deliveries. A room's words and rewrites are handled at once, and new lines are stored together below.
         let mut lines = Vec::with_capacity(deliveries.len());
         let mut verdicts = Vec::with_capacity(deliveries.len());
         let mut handled_events = Vec::with_capacity(deliveries.len());
-        let mut rewritten = Vec::new();
+        let mut rewrite_verdicts = Vec::new();
         for delivery in deliveries {
             if let Some((address, words)) = room_words(&delivery) {
                 self.hand_to_room(lane, delivery, address, words);
@@ -223,7 +227,7 @@ impl DispatcherRole {
                         .retry_forever("rewrite", || self.rewrite(&line, &task))
                         .await;
                     handled_events.extend(delivery.content.as_ref().ok().map(|event| event.id));
-                    rewritten.push((delivery, Verdict::Ack));
+                    rewrite_verdicts.push((delivery, Verdict::Ack));
                 }
                 Ok((line, None)) => {
                     lines.push(ArrivedAnswer::new(line, &delivery));
@@ -243,7 +247,7 @@ impl DispatcherRole {
             runner.mark_sent(handled_events);
         }
         // Rewrites are added only now, because the lists above must match the appended lines.
-        verdicts.extend(rewritten);
+        verdicts.extend(rewrite_verdicts);
         lane.end([], verdicts).await;
 
         let by_session = self.record_stored(sessions, characters, appended);

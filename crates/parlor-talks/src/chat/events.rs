@@ -43,6 +43,7 @@ impl AnswerRequest<'_> {
             session_id: self.session,
             content,
             message_id: line,
+            // The order is not known here. For a new line, it is filled in when the line is stored.
             order: 0,
             task,
             marks: LineMarks::default(),
@@ -171,7 +172,8 @@ impl ChatParts {
             Err(out_of_bounds) => return Ok(Err(out_of_bounds)),
         };
 
-        for LineReplacement { session, line, .. } in [replacement].into_iter().chain(copies) {
+        let replaced_lines = std::iter::once(replacement).chain(copies);
+        for LineReplacement { session, line, .. } in replaced_lines {
             // An unavailable cache logs its own error. Models never get cached lines of a session that has edits.
             let lines = BTreeMap::from([(session, vec![line.clone()])]);
             let _ = self.cache.add_lines(&lines).await;

@@ -57,6 +57,7 @@ impl ImportedChat<'_> {
         let mut chat = Talk::from(&session);
         chat.fill_in_owner_name(self.owner.name.as_deref());
         let is_stored = store.import_session(session, lines).await?;
+        // The store refuses the chat if its owner's account has been deleted meanwhile.
         if !is_stored {
             return Err(TalkError::NoAccount);
         }

@@ -86,10 +86,10 @@ impl ResponderWorker {
             subscription.settler(),
         );
 
+        // Finished steps go to the writer, which commits them. On a durable bus, answers go to the publisher instead.
         let batch_max = load.batch_max.max(1);
         let (to_commit, uncommitted) = mpsc::channel(batch_max);
-        let is_durable = route.is_durable();
-        let (to_publish, publisher) = if is_durable {
+        let (to_publish, publisher) = if route.is_durable() {
             let (to_publish, answers) = mpsc::channel(batch_max);
             let lane = lane.clone();
             let parts = self.parts.clone();
@@ -122,6 +122,7 @@ impl ResponderWorker {
 
         let ended = queue.run(&mut *subscription, batch_max, &cancel).await;
 
+        // Shutting the queue down drops its senders, which lets the publisher and the writer finish.
         queue.shut_down().await;
         if let Some(Err(error)) = OptionFuture::from(publisher).await {
             tracing::error!(%error, "the publisher of answers failed; the lines will be redelivered");
@@ -189,6 +190,7 @@ impl SessionQueue {
         }
     }
 
+    /// Spawns the task that answers a delivery and hands the result to the publisher or the writer.
     fn start(&mut self, session: ConversationId, delivery: Delivery) {
         // The entry marks the session as busy, even while no line is queued.
         self.busy_sessions.entry(session).or_default();
@@ -280,6 +282,7 @@ async fn publish(
     loop {
         tokio::time::sleep_until(next_batch_at.into()).await;
 
+        // Gather answers. Wait for new ones only if none are left over from the previous round.
         if waiting.is_empty() {
             if answers.recv_many(&mut received, batch_max).await == 0 {
                 return;
@@ -298,33 +301,46 @@ async fn publish(
         let rows = batch.iter().map(|(_, row)| row.clone()).collect();
         let results = parts.relay.send_unwritten(rows).await;
 
-        let mut verdicts = Vec::with_capacity(batch.len());
-        let mut to_retry = Vec::new();
-        for ((delivery, row), result) in batch.into_iter().zip(results) {
-            match (&delivery.content, result) {
-                (Ok(_), Err(error)) if error.is_retryable() => to_retry.push((delivery, row)),
-                (Ok(delivered), Err(_)) => {
-                    let step = parts.runner.done_with_send(delivered, row);
-                    // The bus refuses this answer for good, so it goes through the outbox. Sending to the writer can't
-                    // fail, because the writer outlives the last sender.
-                    let _ = to_commit.send((delivery, step)).await;
-                }
-                _ => verdicts.push((delivery, Verdict::Ack)),
-            }
-        }
-        lane.end([], verdicts).await;
+        let to_retry = settle_published(&lane, &parts, &to_commit, batch, results).await;
 
         if !to_retry.is_empty() {
             // At shutdown nothing is retried, since the unsettled lines are redelivered.
             if answers.is_closed() && answers.is_empty() {
                 return;
             }
+            // Put the answers back at the front of the queue, in their order.
             for answer in to_retry.into_iter().rev() {
                 waiting.push_front(answer);
             }
             tokio::time::sleep(RETRY_AFTER).await;
         }
     }
+}
+
+/// Settles the lines of a batch according to the `results` of sending their answers. Returns the answers to send again.
+async fn settle_published(
+    lane: &Lane,
+    parts: &ChatParts,
+    to_commit: &mpsc::Sender<(Delivery, PreparedStep)>,
+    batch: Vec<UnpublishedAnswer>,
+    results: Vec<Result<(), PortError>>,
+) -> Vec<UnpublishedAnswer> {
+    let mut verdicts = Vec::with_capacity(batch.len());
+    let mut to_retry = Vec::new();
+    for ((delivery, row), result) in batch.into_iter().zip(results) {
+        match (&delivery.content, result) {
+            (Ok(_), Err(error)) if error.is_retryable() => to_retry.push((delivery, row)),
+            (Ok(delivered), Err(_)) => {
+                let step = parts.runner.done_with_send(delivered, row);
+                // The bus refuses this answer for good, so it goes through the outbox. Sending to the writer can't
+                // fail, because the writer outlives the last sender.
+                let _ = to_commit.send((delivery, step)).await;
+            }
+            _ => verdicts.push((delivery, Verdict::Ack)),
+        }
+    }
+    lane.end([], verdicts).await;
+    to_retry
 }
 
 /// Takes the first waiting answers, at most one per session, since answers published together may be refused

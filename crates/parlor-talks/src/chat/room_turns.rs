@@ -40,8 +40,10 @@ impl ChatParts {
         event: EventId,
         tell: impl Fn(TurnNews),
     ) -> PortResult<TurnEnd> {
-        let addresses = [address_of(turn)];
-        let mut wait = self.turns.wait_at(addresses[0]);
+        // Register this process as the holder of the turn's address, so that the reports of `mind` are sent here.
+        let address = address_of(turn);
+        let addresses = [address];
+        let mut wait = self.turns.wait_at(address);
         let hold = || self.cache.hold(&self.here, &addresses, HOLD_FOR);
         hold().await?;
 
@@ -67,6 +69,7 @@ impl ChatParts {
                 match timeout(SILENCE_MAX, wait.news.recv()).await {
                     Ok(Some(TurnNews::Ended(end))) => return end,
                     Ok(Some(news)) => tell(news),
+                    // No more reports arrive, so the turn must be requested again.
                     Ok(None) | Err(_) => return TurnEnd::Again,
                 }
             }

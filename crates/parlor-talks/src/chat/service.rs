@@ -18,7 +18,9 @@ use parlor_engine::settings::rooms::has_talks;
 use parlor_macros::outlined;
 use parlor_model::talks::talk::{Talk, TalkSetup};
 use parlor_model::text::nameless::NAMELESS;
-use parlor_model::{ConversationId, ConversationStatus, MessageId, Session, Slug, SpeakerRole};
+use parlor_model::{
+    ConversationId, ConversationStatus, MessageId, Session, SessionLine, Slug, SpeakerRole,
+};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::TalkLineFilter;
 use parlor_ports::store::TalkStore;
@@ -180,6 +182,7 @@ impl ChatService {
         }
     }
 
+    /// Stores a new, empty session, with a lease for this process. Fails if the visitor's account has been deleted.
     async fn begin(
         &self,
         join: &JoinRequest,
@@ -257,15 +260,7 @@ impl ChatService {
             ..TalkLineFilter::last_piece(id, read_from, session.line_count)
         };
         let mut lines = store.matching_session_lines(latest).await?;
-        let ends_with_persons_line = lines
-            .last()
-            .is_some_and(|line| line.role == SpeakerRole::User && !line.changes.deleted);
-        // A line whose answer was stopped awaits none.
-        let awaits_answer = ends_with_persons_line
-            && store
-                .session_state(id)
-                .await?
-                .is_some_and(|state| state.stopped_after < session.line_count);
+        let awaits_answer = self.awaits_answer(&session, lines.last()).await?;
 
         // The piece is limited in size, so it may not reach back to the first missed line.
         let has_gap = lines
@@ -285,6 +280,22 @@ impl ChatService {
             missed,
             awaits_answer,
         })
+    }
+
+    /// Whether the session's `last_line` is one of the person's that is still to be answered.
+    async fn awaits_answer(
+        &self,
+        session: &Session,
+        last_line: Option<&SessionLine>,
+    ) -> Result<bool, TalkError> {
+        let is_persons_line =
+            last_line.is_some_and(|line| line.role == SpeakerRole::User && !line.changes.deleted);
+        if !is_persons_line {
+            return Ok(false);
+        }
+        // A line whose answer was stopped awaits none.
+        let state = self.store().session_state(session.id).await?;
+        Ok(state.is_some_and(|state| state.stopped_after < session.line_count))
     }
 
     /// Notifies everybody in these sessions, in any process, that the sessions are gone.
@@ -326,7 +337,9 @@ impl Chat for ChatService {
                 closed => closed,
             })?;
         if join.visitor.is_guest() && matches!(join.choice, SessionChoice::New(..)) {
-            guests::admit(&self.parts.talks, account, &join.world, None).await?;
+            // Beginning a chat costs a guest no line.
+            let spending = None;
+            guests::admit(&self.parts.talks, account, &join.world, spending).await?;
         }
 
         let OpenedSession {
@@ -359,6 +372,7 @@ impl Chat for ChatService {
             awaits_answer,
         };
         let ChatSubscriber { joined, is_first } = hub.subscribe(permit, &join, found);
+        // The first client in this process makes the process a holder of the session, to which answers are pushed.
         if is_first {
             self.register_as_holder(&[joined.session.id]).await;
         }

@@ -89,6 +89,7 @@ impl ChatHub {
             wants_pieces: join.pieces,
         };
 
+        // Open the chat in the hub unless it is open already, and add the listener to it.
         let (updates, is_first) = self.open(
             slot.talk,
             || ChatSource::new(session.clone(), room.clone()),
@@ -303,6 +304,7 @@ impl OpenTalk<ChatSource> {
         self.listeners.tell_all(&update);
     }
 
+    /// Passes a new line to the clients that can take it now, followed by any buffered lines whose turn has come.
     fn take_line(&mut self, line: SessionLine) {
         let order = line.order;
         let source = &mut self.source;

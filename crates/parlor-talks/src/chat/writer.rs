@@ -88,6 +88,7 @@ impl MessageWriter {
         let permits = Arc::new(Semaphore::new(WRITING_MAX as usize));
         let mut next_batch_at = Instant::now();
 
+        // Each round writes one batch in its own transaction. A permit stands for one running transaction.
         while !to_notifier.is_closed() {
             let Some(first) = self.waiting.recv().await else {
                 break;
@@ -178,22 +179,26 @@ async fn append(parts: &ChatParts, lines: Vec<NewLine>) -> PortResult<Vec<Append
         backoff.wait("append").await;
         match store.append_lines(lines.clone()).await {
             Ok(appended) => {
-                return Ok(lines
-                    .iter()
-                    .zip(appended)
-                    .map(|(new, appended)| match appended {
-                        AppendResult::Duplicate(line) => {
-                            let row = new.event_row(line.order);
-                            AppendResult::Added(line, row)
-                        }
-                        other => other,
-                    })
+                let results = lines.iter().zip(appended);
+                return Ok(results
+                    .map(|(new, result)| count_as_added(new, result))
                     .collect());
             }
             Err(latest_error) => error = latest_error,
         }
     }
     Err(error)
+}
+
+/// Turns the result of a line that was found already stored into that of a new line, with its event.
+fn count_as_added(new: &NewLine, result: AppendResult) -> AppendResult {
+    match result {
+        AppendResult::Duplicate(line) => {
+            let row = new.event_row(line.order);
+            AppendResult::Added(line, row)
+        }
+        other => other,
+    }
 }
 
 /// Updates the cache, then notifies the responder and the other processes that hold the sessions. Everything written
@@ -213,6 +218,7 @@ async fn notify(
         }
         next_round_at = Instant::now() + NOTIFY_INTERVAL;
 
+        // Collect the new lines by session, and the events that ask for their answers.
         let mut rows = Vec::new();
         let mut lines: BTreeMap<ConversationId, Vec<SessionLine>> = BTreeMap::new();
         for (session, appended) in batches.drain(..).flatten() {
@@ -223,6 +229,7 @@ async fn notify(
         }
 
         let holders = cache_lines(&parts, &lines).await;
+        // On a bus that is not durable, the events are sent right here. Otherwise a separate task sends and retries them.
         if parts.runner.outbox_is_the_durability() {
             tokio::join!(
                 parts.relay.send(rows),

@@ -67,6 +67,7 @@ impl CompletionService {
             None => Dice::new(runtime.engine.seed(), request.id),
         };
 
+        // Build the prompt: the lines first, and then the caller's own settings.
         let mut prompt = self.answerer.base_prompt(world, &talk, dice).await?;
         prompt.note = request.note.clone();
         prompt.payer = request.payer;
@@ -79,9 +80,11 @@ impl CompletionService {
         }
 
         let may_confide = world.may_confide_in(cast);
+        // The caller supplies the talk, so there is no stored line to mark.
+        let stored_line = None;
         let danger = self
             .answerer
-            .check_for_danger(&runtime, &talk, &mut prompt, may_confide, None)
+            .check_for_danger(&runtime, &talk, &mut prompt, may_confide, stored_line)
             .await;
 
         self.answerer
@@ -176,12 +179,7 @@ fn heard_talk<'a>(
         })
         .collect();
 
-    let mut present = vec![person.into(), character.name.clone()];
-    for line in &lines {
-        if !present.contains(&line.from) && present.len() < PARTICIPANTS_MAX {
-            present.push(line.from.clone());
-        }
-    }
+    let present = participants(person, character, &lines);
 
     HeardTalk {
         id: conversation_id(request, person),
@@ -192,6 +190,17 @@ fn heard_talk<'a>(
         lines,
         care: None,
     }
+}
+
+/// The names of the person, the character and the other speakers of `lines`, up to `PARTICIPANTS_MAX`.
+fn participants(person: &str, character: &Character, lines: &[AudibleLine<'_>]) -> Vec<Name> {
+    let mut present = vec![person.into(), character.name.clone()];
+    for line in lines {
+        if !present.contains(&line.from) && present.len() < PARTICIPANTS_MAX {
+            present.push(line.from.clone());
+        }
+    }
+    present
 }
 
 /// How many lines at the start had been answered before the person last spoke.

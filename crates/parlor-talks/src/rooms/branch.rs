@@ -101,6 +101,7 @@ impl RoomHost {
 
         let now = self.parts.clock().now();
         let lineage = source.lineage().branch(new.id, last.at, now);
+        // Of the personas, only that of the branch's owner is kept.
         let mut source_state = source.state.clone();
         source_state
             .personas
@@ -131,23 +132,30 @@ impl RoomHost {
             ..source.clone()
         };
 
-        for member in &mut room.members {
-            member.hosts.clear();
-            member.known_as.clear();
-            member.had_seat = false;
-            if member.seat == seat {
-                member.standing = MemberStanding::Seated;
-            } else if member.is_person() {
-                member.standing = MemberStanding::Outside;
-            }
-        }
+        seat_only_owner(&mut room, seat);
 
         RoomRules::resume_after(&mut room, last);
+        // A branch that ends with its owner's line gets its own answer to that line.
         if last.seat == seat {
             let runtime = self.runtime_for(source)?;
             rules(&runtime)?.answer_again(&mut room, last, self.id);
         }
         Ok(room)
+    }
+}
+
+/// Seats the owner of a branch and puts all other people outside. Every member's connections and history in the source
+/// room are cleared.
+fn seat_only_owner(branch: &mut Talk, owner_seat: SeatNumber) {
+    for member in &mut branch.members {
+        member.hosts.clear();
+        member.known_as.clear();
+        member.had_seat = false;
+        if member.seat == owner_seat {
+            member.standing = MemberStanding::Seated;
+        } else if member.is_person() {
+            member.standing = MemberStanding::Outside;
+        }
     }
 }
 

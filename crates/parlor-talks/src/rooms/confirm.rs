@@ -11,6 +11,7 @@ use parlor_services::talk::error::TalkError;
 use std::sync::Arc;
 
 impl RoomHost {
+    /// Handles the proof that a connection is still open, by sending it the lines that were withheld from it, if any.
     pub(super) async fn confirm(self: &Arc<Self>, slot: TalkSlot) -> Result<(), TalkError> {
         let local = self.local_room(slot.talk).await?;
         let locked = local.lock().await;

@@ -25,12 +25,16 @@ impl RoomHost {
         id: ConversationId,
         newcomer: Option<(RoomCharacter, Name)>,
     ) -> Result<Arc<Talk>, TalkError> {
+        // The limits are checked once, before the first attempt.
         let (chat, _) = self.read_owned_chat(owner, id).await?;
         self.admit_another_room(owner.account).await?;
         if owner.is_guest() {
-            guests::admit(&self.parts, owner.account, &chat.world, None).await?;
+            // Making a room costs a guest no line.
+            let spending = None;
+            guests::admit(&self.parts, owner.account, &chat.world, spending).await?;
         }
 
+        // The store refuses the conversion if the chat has changed since it was read, which takes another attempt.
         for _ in 0..CHANGE_TRIES_MAX {
             let (chat, seen) = self.read_owned_chat(owner, id).await?;
             let runtime = self.runtime(&chat.world)?;
@@ -45,27 +49,18 @@ impl RoomHost {
 
             let mut room = chat.clone();
             RoomRules::follow_cast(&mut room, world);
-            let name = if room.lacks_owner_name() {
-                owner.name.clone()
-            } else {
-                Some(room.name_of(PERSON_SEAT).to_string())
-            };
-            // The owner gets their name back when they are seated below, under the rules of rooms.
-            room.rename(PERSON_SEAT, NAMELESS.into());
-            room.kind = TalkKind::Room;
-            room.chat_details = None;
-            room.revision = 1;
-            room.state.lines = seen.lines;
-            room.state.was_chat = true;
-            seat_members(rules, &mut room, name.as_deref(), newcomer.clone())?;
-            // A branch's title may come from a line that is gone.
-            if room.state.title.is_empty()
+            turn_into_room(rules, &mut room, owner, seen.lines, newcomer.clone())?;
+
+            // Replace a title that came from a line. A branch's title may come from a line that is gone.
+            let from_start = 0;
+            let needs_new_title = room.state.title.is_empty()
                 || !room.state.branched_from.is_empty()
-                || is_titled_by_a_line(&**self.store(), &chat, 0).await?
-            {
+                || is_titled_by_a_line(&**self.store(), &chat, from_start).await?;
+            if needs_new_title {
                 room.state.title = title_of_characters(&room);
             }
 
+            // The room takes up the talk from the chat's latest lines.
             let filter = TalkLineFilter {
                 after: seen.lines.saturating_sub(PIECE_LINES),
                 ..TalkLineFilter::first(id, PIECE_LINES)
@@ -97,6 +92,29 @@ impl RoomHost {
             .zip(state)
             .ok_or(TalkError::UnknownSession(id))
     }
+}
+
+/// Changes a copy of a chat with `line_count` lines into a room, and seats its members under the rules of rooms.
+fn turn_into_room(
+    rules: &RoomRules,
+    talk: &mut Talk,
+    owner: &Visitor,
+    line_count: u32,
+    newcomer: Option<(RoomCharacter, Name)>,
+) -> Result<(), TalkError> {
+    let owner_name = if talk.lacks_owner_name() {
+        owner.name.clone()
+    } else {
+        Some(talk.name_of(PERSON_SEAT).to_string())
+    };
+    // The owner gets their name back when they are seated below.
+    talk.rename(PERSON_SEAT, NAMELESS.into());
+    talk.kind = TalkKind::Room;
+    talk.chat_details = None;
+    talk.revision = 1;
+    talk.state.lines = line_count;
+    talk.state.was_chat = true;
+    seat_members(rules, talk, owner_name.as_deref(), newcomer)
 }
 
 /// Names the owner according to the rules of rooms, and seats the newcomer.

@@ -20,6 +20,7 @@ use std::sync::Arc;
 use uuid::Uuid;
 
 impl RoomHost {
+    /// Runs a person's command in a room. `id` identifies the command.
     pub(super) async fn run_command(
         self: &Arc<Self>,
         visitor: &Visitor,
@@ -143,6 +144,7 @@ impl TalkTables for RoomTables<'_> {
             ChatTask::Answer if line.id == RoomRules::welcome_id(&room) => ChatTask::Welcome,
             task => task,
         };
+        // The cause of an answer is the line that it answers. For any other task, the line is its own cause.
         let earlier;
         let cause = if task.is_answer() {
             earlier = self.heard_before(line.seat, line.order, NEAR_LINES).await?;

@@ -107,6 +107,7 @@ impl LockedRoom<'_> {
     ) -> Result<Option<TalkLine>, TalkError> {
         let store = &self.local.store;
         for _ in 0..CHANGE_TRIES_MAX {
+            // Apply the change to a copy of the room, together with the rules that follow every change.
             let before = self.local.room()?;
             let mut room = Talk::clone(&before);
             if let Some(world) = self.local.worlds.get(&room.world) {

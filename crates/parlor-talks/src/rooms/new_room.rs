@@ -27,11 +27,14 @@ impl RoomHost {
         let rules = rules(&runtime)?;
         self.check_room_limit(owner.account).await?;
         if owner.is_guest() {
-            guests::admit(&self.parts, owner.account, &request.world, None).await?;
+            // Making a room costs a guest no line.
+            let spending = None;
+            guests::admit(&self.parts, owner.account, &request.world, spending).await?;
         }
 
         let now = self.parts.clock().now();
         let mut setup = request.setup.clone();
+        // In a room, personas belong to a member, so they move from the options to the owner's seat below.
         let persona = setup.options.persona.take();
         let earlier_personas = std::mem::take(&mut setup.options.earlier_personas);
         let mut room = Talk {
@@ -50,6 +53,7 @@ impl RoomHost {
             members: Vec::new(),
         };
 
+        // Seat the characters. Unless a title was chosen, their names make one.
         let mut seats = Vec::new();
         for (character, name) in &request.characters {
             let seat = rules.seat_character(&mut room, character.clone(), name);
@@ -63,6 +67,7 @@ impl RoomHost {
             .collect();
         room.state.title = setup.title.unwrap_or_else(|| title_of(&names.join(", ")));
 
+        // Seat the owner, under the name of their persona if they play one.
         let name = persona.as_ref().map(|persona| persona.name.as_str());
         let seat = rules
             .seat_person(&mut room, owner.account, name.or(owner.name.as_deref()))
@@ -81,6 +86,7 @@ pub(super) fn fill_from_joined_talk(
     seats: &[SeatNumber],
     talk: JoinedTalk,
 ) -> Vec<TalkLine> {
+    // Only the members so far hear the first lines. The person's other companions are added outside the room.
     let audience: Vec<_> = room.members.iter().map(|member| member.seat).collect();
     for (companion, name) in talk.companions {
         RoomRules::add_character(room, companion, &name, MemberStanding::Outside);
@@ -99,6 +105,7 @@ pub(super) fn fill_from_joined_talk(
         });
     }
 
+    // `speaker` is an index into the room's characters, and so into `seats`.
     for (speaker, text, at) in talk.lines {
         let Some(seat) = seats.get(speaker) else {
             continue;
@@ -139,6 +146,7 @@ pub(super) fn fill_from_import(
         by, audience, line, ..
     } in imported
     {
+        // The line is heard by the characters in its audience, by its speaker, and always by the person.
         let mut hearers: Vec<_> = (0..seats.len())
             .filter(|index| audience.includes(*index) || by == TranscriptSpeaker::Character(*index))
             .map(|index| seats[index])
@@ -160,6 +168,7 @@ pub(super) fn fill_from_import(
         hearers.sort_unstable();
         hearers.dedup();
 
+        // Update the room's state as if the line had just been said.
         room.state.lines = line.order;
         if audience.is_private {
             room.state.confided_through = line.order;

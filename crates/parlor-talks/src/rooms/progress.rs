@@ -90,6 +90,7 @@ impl<'a> TurnProgress<'a> {
         self.show(news);
     }
 
+    /// Sends news of the turn to its audience, as the update for a new line or for a rewrite.
     fn show(&self, news: TurnNews) {
         let Ok(room) = self.local.room() else {
             return;

@@ -159,10 +159,13 @@ impl RoomService {
         if let Some(room) = &invited
             && visitor.is_guest()
         {
-            guests::admit(&host.parts, account, &room.world, None).await?;
+            // Joining a room costs a guest no line.
+            let spending = None;
+            guests::admit(&host.parts, account, &room.world, spending).await?;
         }
 
         host.change_afresh(id, |room| {
+            // A person who has a seat needs neither a valid code nor quota.
             if room.seat_of(account).is_some() {
                 return Ok(());
             }
@@ -223,6 +226,7 @@ impl RoomService {
         let runtime = host.runtime_for(&room)?;
         let rules = rules(&runtime)?;
 
+        // The person appears under the name of their persona, if they play one and it still exists.
         let persona_id = room.persona_of(account);
         let persona = match persona_id {
             Some(id) => host.store().persona(account, id).await?,
@@ -237,6 +241,7 @@ impl RoomService {
         let known_through = room.state.lines;
         let dead_hosts = host.dead_hosts(&[room]).await?;
 
+        // Begin to listen before the room is changed, so that the person receives the updates which that causes.
         let slot = TalkSlot {
             talk: id,
             account,
@@ -251,7 +256,8 @@ impl RoomService {
             wants_pieces: pieces,
         });
 
-        let room = locked
+        // Seat the person, and record that this process holds their connection.
+        let connected = locked
             .change(|room| {
                 room.seat_of(account).ok_or(TalkError::UnknownRoom)?;
                 let is_persona_deleted =
@@ -264,19 +270,14 @@ impl RoomService {
                     .map_err(room_full_error)?;
                 RoomRules::connect(room, seat, host.id, host.parts.clock().now());
                 host.note_hosts(&local, room, &dead_hosts);
-                // This process takes over the turns that the person has asked for.
-                for turn in &mut room.state.turns {
-                    if turn.asker == seat {
-                        turn.host = host.id;
-                    }
-                }
+                take_over_turns(room, seat, host.id);
                 Ok(None)
             })
-            .await
-            .and_then(|_| local.room())
-            .inspect_err(|_| {
-                host.hub.leave(slot);
-            })?;
+            .await;
+        // If that fails, the listener must not stay in the hub.
+        let room = connected.and_then(|_| local.room()).inspect_err(|_| {
+            host.hub.leave(slot);
+        })?;
 
         host.start_speaking(&local);
         Ok(TalkConnection {
@@ -305,6 +306,7 @@ impl RoomHost {
         local.room()
     }
 
+    /// Applies a seated person's command to the room, if they are allowed to give it.
     fn carry_out(
         &self,
         room: &mut Talk,
@@ -344,24 +346,11 @@ impl RoomHost {
                     .map_err(room_full_error)?;
             }
             RoomCommand::Remove(seat) if *seat == own_seat => {
-                if room.owner == account {
-                    let why = "a room's owner keeps their seat: delete the room instead";
-                    return Err(impossible(why));
-                }
-                RoomRules::set_standing(room, own_seat, MemberStanding::Outside);
-                room.record_departure(own_seat);
+                give_up_seat(room, account, own_seat)?
             }
             RoomCommand::Remove(seat) => {
                 check_owner(room, account)?;
-                if !room.member(*seat).is_some_and(TalkMember::has_seat) {
-                    return Err(TalkError::UnknownMember(seat.to_string()));
-                }
-                RoomRules::set_standing(room, *seat, MemberStanding::Removed);
-                if room.is_unseated_person(*seat) {
-                    room.record_departure(*seat);
-                    // They know the link, and could use it to come back as a guest.
-                    room.state.invitation = None;
-                }
+                remove_member(room, *seat)?;
             }
             RoomCommand::RevokeInvitation => {
                 check_owner(room, account)?;
@@ -393,6 +382,7 @@ impl RoomHost {
             }
         };
 
+        // The latest piece of the missed lines is returned in memory.
         let mut filter = TalkLineFilter {
             after,
             before: room.state.lines + 1,
@@ -401,7 +391,8 @@ impl RoomHost {
         let latest = store.room_lines(filter).await?;
         let first_of_latest = latest.first().map_or(0, |line| line.order);
 
-        // For the earlier lines, only find the order at which they begin.
+        // For the earlier lines, only find the order at which they begin: read backwards, a piece at a time, until `after` or
+        // the limit is reached. The caller gets a filter with which to read them.
         let mut read_count = latest.len();
         filter.before = first_of_latest;
         loop {
@@ -450,6 +441,31 @@ impl RoomHost {
     }
 }
 
+/// Takes a person out of the room at their own request. The owner can't leave.
+fn give_up_seat(room: &mut Talk, account: Uuid, seat: SeatNumber) -> Result<(), TalkError> {
+    if room.owner == account {
+        let why = "a room's owner keeps their seat: delete the room instead";
+        return Err(impossible(why));
+    }
+    RoomRules::set_standing(room, seat, MemberStanding::Outside);
+    room.record_departure(seat);
+    Ok(())
+}
+
+/// Removes a character or another person from the room. Removing a person also revokes the invitation.
+fn remove_member(room: &mut Talk, seat: SeatNumber) -> Result<(), TalkError> {
+    if !room.member(seat).is_some_and(TalkMember::has_seat) {
+        return Err(TalkError::UnknownMember(seat.to_string()));
+    }
+    RoomRules::set_standing(room, seat, MemberStanding::Removed);
+    if room.is_unseated_person(seat) {
+        room.record_departure(seat);
+        // They know the link, and could use it to come back as a guest.
+        room.state.invitation = None;
+    }
+    Ok(())
+}
+
 /// Refuses anyone but the owner. A person without a seat does not learn that the room exists.
 fn check_owner(room: &Talk, account: Uuid) -> Result<(), TalkError> {
     room.seat_of(account).ok_or(TalkError::UnknownRoom)?;
@@ -465,6 +481,7 @@ pub(crate) fn find_seat(
     room: &Talk,
     who: &str,
 ) -> Result<SeatNumber, TalkError> {
+    // Errors quote only the beginning of the name.
     let text = who.chars().take(80).collect();
     let mut candidates = rules.members_called(room, who);
     // If a name fits both a character and the only person in the room, it means the character.
@@ -487,6 +504,15 @@ pub(crate) fn find_seat(
                 .collect();
             let members = descriptions.join(" and ");
             Err(TalkError::AmbiguousMember { text, members })
+        }
+    }
+}
+
+/// Gives the process `host` the turns that the person in the seat `asker` has asked for.
+fn take_over_turns(room: &mut Talk, asker: SeatNumber, host: Uuid) {
+    for turn in &mut room.state.turns {
+        if turn.asker == asker {
+            turn.host = host;
         }
     }
 }

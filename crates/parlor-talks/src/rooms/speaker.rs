@@ -62,6 +62,8 @@ impl RoomHost {
         }
     }
 
+    /// Has a turn's words written, and commits them or drops the turn. A turn that is still in the room afterwards is taken
+    /// again.
     async fn take_turn(&self, local: &LocalRoom, turn: &RoomTurn) -> Result<(), TalkError> {
         let room = local.room()?;
         if self.paused.lock().contains(&room.world) {
@@ -76,6 +78,7 @@ impl RoomHost {
         let progress = TurnProgress::new(local, turn);
         let uninterrupted_end = self.write(&room, &progress).await?;
 
+        // An interruption overrides the result of the writing. Text that was shown before a stop becomes the line.
         let interruption = progress.interruption();
         let why_unwanted = match interruption {
             Some(Interruption::Stopped(_)) => AnswerState::Stopped,
@@ -201,6 +204,7 @@ impl RoomHost {
         };
 
         let locked = local.lock().await;
+        // `is_said` stays false if the turn is no longer current.
         let mut is_said = false;
         let settled = locked
             .change(|room| {
@@ -309,6 +313,8 @@ async fn settle_rewrite(
         status.send_final(AnswerState::OutOfBounds);
         return drop_turn(local, turn).await;
     }
+
+    // Tell the audience that the line stays as it was, unless another rewrite of it is still to come.
     let is_changed = settled?.is_some();
     let turns = &local.room()?.state.turns;
     let is_rewrite_pending = turns.iter().any(|other| other.rewrites == Some(line));

@@ -42,6 +42,7 @@ impl RoomHost {
             }
 
             let orders = self.orders_of_story(&seen).await?;
+            // The store takes ranges, so consecutive orders are joined.
             let ranges: Vec<_> = orders
                 .chunk_by(|one, next| one + 1 == *next)
                 .map(|consecutive| consecutive[0]..=consecutive[consecutive.len() - 1])

@@ -33,6 +33,7 @@ impl RoomHost {
         }
         let source_index = copies.iter().position(|(holder, _)| holder.id == room);
         let (source, line) = copies.swap_remove(source_index.ok_or(TalkError::UnknownLine(id))?);
+
         let lineage = source.lineage();
         // Keep only the copies that follow the edit, which are those in branches of this room.
         copies.retain(|(holder, copy)| {
@@ -42,12 +43,15 @@ impl RoomHost {
                 && lineage.is_source_of(&holder.lineage(), line.at)
         });
 
+        // Edit the line itself. It is the last line of its commit, after any gossip that is deleted with it.
         let mut commits = Vec::from_iter(self.commit_for_edit(source.clone(), &line, edit).await?);
         let edited = commits
             .first()
             .and_then(|commit| commit.lines.last())
             .cloned();
         let updated = edited.as_ref().unwrap_or(&line);
+
+        // Edit each copy in the same way. A copy is deleted instead if one of its readers may not read the new words.
         for (branch, copy) in copies {
             let copy_edit = LineEdit::for_copies(&line.text, &updated.text, &updated.changes);
             let Some(mut edit) = copy_edit.filter(|edit| copy.edited(edit).is_some()) else {
@@ -73,6 +77,7 @@ impl RoomHost {
         edit: &LineEdit,
     ) -> PortResult<Option<RoomCommit>> {
         let mut lines = Vec::new();
+        // Gossip about a person's line exists only in a room in which they joined in.
         if room.state.joined_in && line.role == SpeakerRole::User {
             let filter = TalkLineFilter {
                 gossip_about: line.account,

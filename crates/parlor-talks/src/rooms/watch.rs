@@ -88,6 +88,7 @@ impl RoomHost {
         }
     }
 
+    /// Polls the store forever for changes to the rooms in use. Every `TIDY_EVERY`, it also records who is connected to them.
     async fn keep_following(self: &Arc<Self>) {
         // Only other servers change a room often. Commands do so rarely.
         let interval = if self.store().is_shared() {
@@ -158,6 +159,7 @@ impl RoomHost {
             }
         }
         *self.paused.lock() = paused;
+        // The first failure to catch up is returned only now, so that it doesn't keep the pauses from being read.
         caught_up.into_iter().collect()
     }
 

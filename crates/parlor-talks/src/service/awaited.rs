@@ -88,6 +88,7 @@ impl AwaitedAnswer {
         }
     }
 
+    /// Begins to wait for the answer to a chat's line. The lines near it are read first, since the answer may be stored already.
     async fn in_chat(store: &dyn TalkRecords, talk: &Talk, asked: AskedLine) -> PortResult<Self> {
         let order = asked.line.order;
         let filter = TalkLineFilter {
@@ -95,6 +96,7 @@ impl AwaitedAnswer {
             ..TalkLineFilter::first(talk.id, 2 * NEARBY_LINES)
         };
         let near = store.talk_lines(talk, filter).await?;
+        // The answer to an earlier line may be stored after this line, and must not be taken for its answer.
         let earlier_answers = near
             .iter()
             .filter(|near| near.order < order)
@@ -219,6 +221,8 @@ impl AwaitedAnswer {
         let later = store.room_lines(filter).await?;
         let found = RoomRules::answers_to(&room, &self.line.line, later, expected);
         self.answers = Vec::from_iter(found.said.into_iter().map(|line| room.named(line)));
+
+        // Remember the pending turns, so that one that ends without a line is noticed. The wait ends when none is left.
         for turn in &found.pending {
             if !expected.contains(turn) {
                 expected.push(*turn);

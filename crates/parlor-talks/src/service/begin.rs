@@ -129,6 +129,7 @@ impl Talks {
         mut choices: TalkChoices,
     ) -> TalkResult<(Arc<Talk>, String)> {
         let rooms = self.rooms()?;
+        // The room's size is not known yet, so this only checks that the account has any space left.
         self.storage().admit(owner.account, 0).await?;
         let planner = RoomPlanner::new(self, owner.account);
         let mut room = planner.plan(world, cast).await?;
@@ -136,6 +137,7 @@ impl Talks {
         self.check_choices(owner, &room.world, &choices)?;
 
         let greeter = planner.greeter(&room);
+        // Unless a greeting was chosen, several characters begin with the greeter's first one for groups.
         if room.characters.len() > 1 && choices.changeable.greeting.is_none() {
             choices.changeable.greeting = greeter
                 .as_ref()

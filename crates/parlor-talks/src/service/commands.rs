@@ -82,6 +82,7 @@ impl Talks {
             .checked(greeter)?
             .with_checked_date(&current.state.options.dates, last_line_at)?;
 
+        // Setting whether a talk with lines is separate can change what characters remember, so their summaries are voided below.
         let changes_memories = change.is_separate.is_some() && last_line_at.is_some();
         let changed = match current.kind {
             TalkKind::Room => {

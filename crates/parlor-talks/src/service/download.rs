@@ -51,6 +51,7 @@ impl TalkDownload {
         let is_first = after == 0;
         let end = talk.state.lines;
 
+        // Read on until a piece has a line that is not deleted.
         let mut heard = Vec::new();
         while heard.is_empty() && after < end {
             let filter = TalkLineFilter {

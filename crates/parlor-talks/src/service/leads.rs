@@ -46,40 +46,9 @@ impl Talks {
         }
         let recent = self.recent_talks(world, player, current).await?;
 
-        let mut listeners = [PlotListener {
-            case: case.clone(),
-            trust: None,
-            name: None,
-            values: playthrough.values.current(&world.plot.values),
-            playthrough: playthrough.clone().into(),
-            facts: FactBook::of_playthrough(
-                playthrough,
-                &world.crisis_phrases,
-                &[&world.plot.facts],
-            ),
-        }];
-        let mut topics = Vec::new();
-        for character in world.public_cast() {
-            let treatments = recent
-                .iter()
-                .find_map(|talk| talk.treatments_of(character))
-                .unwrap_or_default();
-            // The playthrough's standing with the suspect takes precedence over the trust from the talk.
-            listeners[0].trust = playthrough
-                .fixed_trust(&character.slug)
-                .or_else(|| Some(OpenTopics::next_trust(&treatments)));
-            let mind = FactMind {
-                world,
-                posted: &FactBook::default(),
-                me: character,
-                listeners: &listeners,
-            };
-            topics.push((
-                character.slug.clone(),
-                OpenTopics { mind }.list(treatments.len()),
-            ));
-        }
+        let mut topics = open_topics(world, case, playthrough, &recent);
 
+        // No questions are offered to a person who needs care.
         let current_talk = recent.first();
         let lines = current_talk.map_or(&[][..], |recent| &recent.lines);
         let talk = current_talk.map(|recent| &recent.talk);
@@ -156,6 +125,49 @@ impl Talks {
         let lines = self.lines_before(&talk, player, u32::MAX, limit).await?;
         Ok(Some(RecentTalk { talk, seat, lines }))
     }
+}
+
+/// The questions that the player can put to each suspect now. `recent` has the talks from which trust is taken.
+fn open_topics(
+    world: &World,
+    case: &PlayerCase,
+    playthrough: &Playthrough,
+    recent: &[RecentTalk],
+) -> TalkTopics {
+    // The player is the only listener. Only the trust differs between suspects, so the rest is built once.
+    let mut player = PlotListener {
+        case: case.clone(),
+        trust: None,
+        name: None,
+        values: playthrough.values.current(&world.plot.values),
+        playthrough: playthrough.clone().into(),
+        facts: FactBook::of_playthrough(playthrough, &world.crisis_phrases, &[&world.plot.facts]),
+    };
+    // Topics come from the world's file and the playthrough. Facts that were posted to the running world are left out.
+    let no_posted_facts = FactBook::default();
+
+    let mut topics = Vec::new();
+    for suspect in world.public_cast() {
+        // There is one treatment for each of the player's recent lines that the suspect has heard.
+        let treatments = recent
+            .iter()
+            .find_map(|talk| talk.treatments_of(suspect))
+            .unwrap_or_default();
+        let lines_said = treatments.len();
+        // A trust that the game has set takes precedence over the trust from the talk.
+        player.trust = playthrough
+            .fixed_trust(&suspect.slug)
+            .or_else(|| Some(OpenTopics::next_trust(&treatments)));
+
+        let mind = FactMind {
+            world,
+            posted: &no_posted_facts,
+            me: suspect,
+            listeners: std::slice::from_ref(&player),
+        };
+        topics.push((suspect.slug.clone(), OpenTopics { mind }.list(lines_said)));
+    }
+    topics
 }
 
 impl RecentTalk {

@@ -23,7 +23,7 @@ const CROWD_MAX: u32 = 200;
 /// A scene that is older than this many others of its world no longer opens a room.
 const SCENES_SEARCHED: u32 = 200;
 
-type NamedCharacter = (RoomCharacter, Name);
+pub(super) type NamedCharacter = (RoomCharacter, Name);
 
 /// Who a new room is with.
 pub enum RoomCast {
@@ -94,6 +94,7 @@ impl<'a> RoomPlanner<'a> {
             .listed_for(self.viewer.account)
             .filter(|character| self.viewer.owns(character))
             .chain(world.guests_of(self.account.0));
+        // The first character with a name keeps it, so the order of the lists is the order of precedence.
         let mut by_name = HashMap::new();
         for character in [partner]
             .into_iter()
@@ -176,6 +177,7 @@ impl<'a> RoomPlanner<'a> {
         wanted: &[String],
     ) -> TalkResult<NewRoom> {
         let mut most_found = 0;
+        // The best world so far, with its number of guests and the characters as they were found in it.
         let mut best: Option<(usize, &Arc<World>, Vec<NamedCharacter>)> = None;
         for world in worlds {
             let characters = self.characters(world, wanted).await?;
@@ -204,6 +206,8 @@ impl<'a> RoomPlanner<'a> {
             // The search stops at the first missing character, so this is the one that no world got past.
             return Err(self.no_seat_error(worlds, &wanted[most_found]));
         };
+
+        // A character who was named twice gets one seat.
         let mut seen = HashSet::new();
         characters.retain(|(member, _)| seen.insert((member.slug.clone(), member.companion)));
         Ok(NewRoom {
@@ -231,6 +235,7 @@ impl<'a> RoomPlanner<'a> {
         world: &World,
         wanted: &[String],
     ) -> TalkResult<Vec<NamedCharacter>> {
+        // In a world with companions, a name means one of the person's companions before a member of the cast.
         if let Some(companions) = self.companions(world).await? {
             return Ok(wanted
                 .iter()
@@ -281,6 +286,8 @@ impl<'a> RoomPlanner<'a> {
         Ok(Some(companions.unwrap_or_default()))
     }
 
+    /// Plans a room in which the person joins a conversation. It begins with the conversation's latest lines, up to the order
+    /// `through` if that is given.
     async fn at_conversation(
         &self,
         conversation: Conversation,
@@ -301,6 +308,7 @@ impl<'a> RoomPlanner<'a> {
             .items;
         messages.retain(|message| message.order <= through);
 
+        // Keep the lines of the characters who get a seat, each with its speaker's index in `characters`.
         let lines = messages
             .into_iter()
             .filter(|message| message.kind == MessageKind::Line)
@@ -351,6 +359,7 @@ impl<'a> RoomPlanner<'a> {
         ))
     }
 
+    /// Plans a room with the characters who are at a place now. With `scene`, it begins with that scene as narration.
     async fn at_place(
         &self,
         worlds: &[Arc<World>],
@@ -468,6 +477,7 @@ fn plan_joined_room(
 
 /// The world's settings for rooms. Fails if it has no rooms.
 fn room_settings(world: &World) -> Result<Rooms, TalkError> {
+    // Reading the settings never fails for a world that has been checked, so the error can be ignored.
     Rooms::of(world)
         .ok()
         .flatten()

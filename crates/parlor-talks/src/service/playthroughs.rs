@@ -55,6 +55,7 @@ impl Talks {
         given: GivenFact<'_>,
     ) -> TalkResult<PlaythroughFact> {
         let text = given.text.map(Self::fact_text).transpose()?;
+        // A fact that is given only by its text is the world's fact with that text, or else gets an id derived from the text.
         let id = match (given.id, &text) {
             (Some(id), _) => world.plot.fact_id(&world.name, id),
             (None, Some(text)) => match world.plot.facts.all().find(|fact| fact.text == *text) {
@@ -124,6 +125,7 @@ impl Talks {
         name: Option<&str>,
         now: DateTime<Utc>,
     ) -> TalkResult<LoadedSave> {
+        // No save has a NUL in its name, and PostgreSQL would refuse to search for one.
         if name.is_some_and(|name| name.contains('\0')) {
             return Err(PlaythroughRefusal::UnknownSave.into());
         }

@@ -142,6 +142,7 @@ impl Talks {
         Ok(self.subscription(visitor, joined.connection))
     }
 
+    /// Wraps an open connection as a subscription, and returns it with the talk as it was on connecting.
     fn subscription(
         &self,
         visitor: Visitor,
@@ -177,6 +178,7 @@ impl TalkSubscription {
             && let Some(filter) = &mut backlog.missed.earlier
         {
             let talks = &self.seat.talks;
+            // Reading earlier lines from the store takes a permit. It is held until the backlog is dropped below.
             if backlog.permit.is_none() {
                 backlog.permit = talks
                     .parts

@@ -38,24 +38,28 @@ impl Talks {
                 .await;
         }
 
-        let latest = self
-            .lines_before(talk, account, u32::MAX, LATEST_LINES)
+        let end_of_talk = u32::MAX;
+        let latest_lines = self
+            .lines_before(talk, account, end_of_talk, LATEST_LINES)
             .await?;
-        let has_spoken = latest.iter().any(|line| line.account == Some(account));
+        let has_spoken = latest_lines
+            .iter()
+            .any(|line| line.account == Some(account));
         cast.retain(|(seat, character)| {
-            let last_line = latest.iter().rfind(|line| line.seat == *seat);
+            let last_line = latest_lines.iter().rfind(|line| line.seat == *seat);
             if !has_spoken {
                 return begins_with_small_talk(character);
             }
             // Only a script offers topics, which includes one that has stood in for a model.
             last_line.is_some_and(|line| line.fallback) || chat_model(&runtime, character).is_none()
         });
-        if cast.is_empty() || self.needs_care(account, Some(talk), &latest).await? {
+        if cast.is_empty() || self.needs_care(account, Some(talk), &latest_lines).await? {
             return Ok(Vec::new());
         }
 
+        // Build a prompt for each character, with the index of the person's latest line to them.
         let lines = self
-            .lines_before(talk, account, u32::MAX, ASKED_LINES_MAX)
+            .lines_before(talk, account, end_of_talk, ASKED_LINES_MAX)
             .await?;
         let mut prompts = Vec::new();
         for (seat, character) in cast {
@@ -101,6 +105,8 @@ impl Talks {
         if self.needs_care(account, None, &[]).await? {
             return Ok(Vec::new());
         }
+
+        // There is no talk yet, so nil takes the place of its id.
         let mut prompt = first_prompt(&runtime, character, Uuid::nil());
         self.add_grudges(world, ConversationId(Uuid::nil()), &mut prompt)
             .await?;
@@ -209,12 +215,12 @@ fn first_prompt(runtime: &WorldRuntime, character: &Arc<Character>, key: Uuid) -
 /// the person speaks to this character again.
 fn prompt_in(
     runtime: &WorldRuntime,
-    room: &Talk,
+    talk: &Talk,
     account: Uuid,
     (seat, character): (SeatNumber, &Arc<Character>),
     lines: &[TalkLine],
 ) -> Prompt {
-    let person = room.seat_of(account);
+    let person = talk.seat_of(account);
     let is_said_to_me = |line: &TalkLine| {
         Some(line.seat) == person
             && line.audience.contains(&seat)
@@ -249,12 +255,12 @@ fn prompt_in(
     Prompt {
         tact,
         memory: memory.collect(),
-        topic: room.state.topic.clone(),
-        place: room.state.place.clone(),
+        topic: talk.state.topic.clone(),
+        place: talk.state.place.clone(),
         ..first_prompt(
             runtime,
             character,
-            latest_to_me.map_or(room.id.0, |line| line.id.0),
+            latest_to_me.map_or(talk.id.0, |line| line.id.0),
         )
     }
 }

@@ -2,7 +2,7 @@
 
 use super::imported_lines::{earlier_personas, imported_lines};
 use crate::chat::import::ImportedChat;
-use crate::service::planner::{RoomPlanner, of_cast};
+use crate::service::planner::{NamedCharacter, RoomPlanner, of_cast};
 use crate::talk::imported::{ImportedDates, ImportedLine};
 use crate::{ChatPartner, TalkRef, Talks};
 use chrono::{DateTime, Utc};
@@ -134,19 +134,11 @@ impl Talks {
             .setup_of(owner, &partner, &transcript, options.persona)
             .await?;
         let id = ConversationId((self.ids)());
-        // `None` for a chat with the partner alone.
-        let characters = if !options.members.is_empty() {
-            Some(options.members.iter().map(of_cast).collect())
-        } else if transcript.is_group() {
-            let planner = RoomPlanner::new(self, owner.account);
-            let group = planner
-                .find_group(&partner.world, &partner.character, &transcript.characters)
-                .await?;
-            Some(group)
-        } else {
-            None
-        };
+        let characters = self
+            .imported_cast(owner, &partner, &transcript, &options.members)
+            .await?;
 
+        // Count the import against the person's limit on imports. Operators have none.
         let bytes = transcript
             .lines
             .iter()
@@ -159,6 +151,8 @@ impl Talks {
         let lines =
             Self::prepare_lines(&partner, transcript.lines, options.summaries, id, now).await?;
         let dates = ImportedDates::of(&lines).filter(|_| options.keeps_dates);
+
+        // The person's lines keep the names that they were said under, as earlier personas.
         let persona = setup.options.persona.as_ref();
         let own_name = persona
             .map(|persona| persona.name.as_str())
@@ -170,6 +164,7 @@ impl Talks {
             id,
         );
 
+        // Store the talk, as a room if it has a cast and otherwise as a chat.
         let _admitted = admission.await;
         let owner = owner.clone();
         self.run_bulk(owner.account, move |talks| async move {
@@ -208,6 +203,28 @@ impl Talks {
         .await
     }
 
+    /// The characters of the room that an import becomes: the chosen `members`, or else the speakers of a group chat. `None`
+    /// for a chat with the partner alone.
+    async fn imported_cast(
+        &self,
+        owner: &Visitor,
+        partner: &ChatPartner,
+        transcript: &ChatTranscript,
+        members: &[Arc<Character>],
+    ) -> TalkResult<Option<Vec<NamedCharacter>>> {
+        if !members.is_empty() {
+            return Ok(Some(members.iter().map(of_cast).collect()));
+        }
+        if !transcript.is_group() {
+            return Ok(None);
+        }
+        let planner = RoomPlanner::new(self, owner.account);
+        let group = planner
+            .find_group(&partner.world, &partner.character, &transcript.characters)
+            .await?;
+        Ok(Some(group))
+    }
+
     /// Unless a `persona` is chosen, the talk gets the one that has the name of the transcript's person.
     async fn setup_of(
         &self,
@@ -238,6 +255,7 @@ impl Talks {
 
         let mut setup = choices.checked(Some(&*partner.character))?;
         setup.options.is_imported = true;
+        // An imported talk's greeting is its first line, so none is kept apart.
         setup.options.kept_greeting = KeptGreeting::default();
         Ok(setup)
     }

@@ -58,14 +58,15 @@ impl Talks {
         replacement: &str,
         talks: &[Talk],
     ) -> TalkResult<()> {
+        // For each pair of a person and a character, the talks in which they met the persona, and since when it was played there.
         let mut meetings: HashMap<_, Vec<_>> = HashMap::new();
-        for room in talks {
-            if let Some(since) = room.played_since(persona.owner, persona.id) {
-                for acquaintance in Acquaintance::all_in(room) {
+        for talk in talks {
+            if let Some(since) = talk.played_since(persona.owner, persona.id) {
+                for acquaintance in Acquaintance::all_in(talk) {
                     meetings
                         .entry(acquaintance)
                         .or_default()
-                        .push((since, room));
+                        .push((since, talk));
                 }
             }
         }
@@ -76,7 +77,7 @@ impl Talks {
             let taken_back = TakenBack::Persona {
                 owner: persona.owner,
                 sentences: TakenBackLine::of_persona(persona, since, replacement),
-                talks: shared_talks.iter().map(|(_, room)| room.id).collect(),
+                talks: shared_talks.iter().map(|(_, talk)| talk.id).collect(),
             };
             self.withhold(&acquaintance, taken_back, Some(first_talk))
                 .await?;

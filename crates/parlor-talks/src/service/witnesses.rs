@@ -48,6 +48,7 @@ impl Talks {
             && members.iter().any(is_place)
             && self.store.run(&world.name).await?.is_some()
         {
+            // Replace the places by the characters who have arrived at them.
             let places: Vec<_> = members.extract_if(.., |member| is_place(member)).collect();
             let crowds = self
                 .store

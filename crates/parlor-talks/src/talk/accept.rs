@@ -121,6 +121,7 @@ pub(crate) async fn accept_line<D: LineDestination>(
         .await?;
     if receipt.is_new {
         help::count_for_line(parts, world, slot.seat, &receipt.line).await;
+    // The line that was stored under this id is somebody else's.
     } else if receipt.line.seat != slot.seat {
         return Err(TalkError::Impossible(ID_IS_TAKEN));
     }

@@ -125,7 +125,10 @@ impl WitnessedLines {
             answer,
         } = self;
         let first_order = lines.first().map_or(span.through + 1, |line| line.order);
+        // The history is whole if it reaches back to the talk's first line.
         let is_whole = after == 0 && first_order == 1;
+
+        // Keep the lines that the speaker remembers and the listeners may hear. Gossip is left out, and `last` is added below.
         let hearers = context.hearers();
         let omits_private_lines = lines.iter().any(|line| {
             line.passes_on.is_none()

@@ -56,6 +56,7 @@ impl LineQuota {
             return Ok(());
         }
 
+        // This process has no line left for the account, so it reserves more from the count in the shared cache.
         let lines_max = self.per_minute_max;
         let reservation = (lines_max / RESERVATIONS).max(1);
         let key = format!("lines:{account}");

@@ -97,6 +97,7 @@ impl StorageQuota {
         bytes: RangeInclusive<u64>,
     ) -> Result<(), StorageShortage> {
         let (bytes_min, bytes_max) = bytes.into_inner();
+        // In both checks, a write is admitted if the store can't tell.
         if self.disk_has_space(bytes_max).await == Ok(false) {
             return Err(StorageShortage::Disk);
         }
@@ -128,6 +129,8 @@ impl StorageQuota {
         }
     }
 
+    /// Whether the disk keeps its reserve after `bytes` more. A recent yes is reused for small writes, and a disk whose free space
+    /// is unknown always has space.
     async fn disk_has_space(&self, bytes: u64) -> PortResult<bool> {
         match *self.disk.lock() {
             DiskState::Invisible => return Ok(true),
@@ -147,6 +150,7 @@ impl StorageQuota {
             Some(_) => DiskState::Short,
         };
 
+        // Warn only when the disk becomes short of space, not for every refusal.
         let before = std::mem::replace(&mut *self.disk.lock(), state);
         if !has_space && !matches!(before, DiskState::Short) {
             tracing::warn!(

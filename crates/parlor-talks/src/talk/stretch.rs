@@ -57,6 +57,7 @@ pub(crate) async fn mark(
     let now = parts.clock().now();
     let stretch = stretch_after(context.stretch.as_ref(), line.id, lasting_pain, now);
     if stretch != context.stretch {
+        // A stretch that has run out is stored as none.
         let going_on = stretch.as_ref().filter(|stretch| stretch.lines_left > 0);
         parts
             .store()

@@ -50,6 +50,8 @@ pub(super) struct CachedPause {
 }
 
 impl Responder {
+    /// Handles one delivery, and returns what is to be done with it. A room's turn is written, a line of a paused world is
+    /// parked, and any other line is answered.
     pub(super) async fn respond(&self, delivery: &Delivery) -> ResponseOutcome {
         let Ok(delivered) = &delivery.content else {
             return ResponseOutcome::Settle(Verdict::Release);
@@ -97,12 +99,14 @@ impl Responder {
         let runner = &self.parts.runner;
         let session = request.session_id;
         let speaker = self.speaker_kind(event, request).await;
+        // A slow speaker waits until its previous answer in this session is stored, so that the history has it.
         if speaker.is_slow {
             self.under_way
                 .until_stored(&**runner.store(), session)
                 .await;
         }
         let history = SessionHistory::load(&self.parts, world, request, speaker);
+        // There is no history if the answer is no longer needed.
         let Some(mut history) = StepSpans::during(&mut spans, delivered, "load", history).await
         else {
             return commit_step(runner.done_with(delivered));
@@ -144,9 +148,10 @@ impl Responder {
             self.parts.notify_status(session, state).await;
         }
 
-        let activity = &runner.activity;
         let took = started.elapsed();
-        activity.answer_found(session, &event.recipient, answer.marks.fallback, took);
+        runner
+            .activity
+            .answer_found(session, &event.recipient, answer.marks.fallback, took);
         let words = answer_event(request, history, answer);
         if speaker.is_slow {
             self.under_way.add(session, words.message_id);
@@ -193,6 +198,8 @@ impl Responder {
                 .answerer
                 .prepare(runtime.clone(), &context, lines)
                 .await?;
+
+            // A fast speaker's answer is written whole, and can't be interrupted.
             if !speaker.is_slow {
                 let answer = prepared.write_whole().await?;
                 let may_ask_again = history.is_rewritten && repeats < REPEATS_MAX;
@@ -209,21 +216,30 @@ impl Responder {
                 continue;
             }
 
-            let (reloaded, state) =
-                match stream_answer(parts, request, event.time, history, &prepared).await {
-                    Ok(answer) => return answer.map(Some),
-                    Err(Interruption::Stopped(Some(seen))) => {
-                        return Ok(Some(Utterance::new(seen)));
-                    }
-                    Err(Interruption::Overtaken) => return Ok(None),
-                    Err(Interruption::Stopped(None)) => (None, AnswerState::Stopped),
-                    Err(Interruption::Outdated) => (
-                        SessionHistory::load(parts, world, request, speaker).await,
-                        AnswerState::Outdated,
-                    ),
-                };
+            // A slow speaker's answer is streamed, and the person may interrupt it.
+            let streamed = stream_answer(parts, request, event.time, history, &prepared).await;
+            let reloaded = match streamed {
+                Ok(answer) => return answer.map(Some),
+                // The text that the person saw before they stopped the answer becomes the line.
+                Err(Interruption::Stopped(Some(shown_text))) => {
+                    return Ok(Some(Utterance::new(shown_text)));
+                }
+                Err(Interruption::Overtaken) => return Ok(None),
+                Err(Interruption::Stopped(None)) => {
+                    parts
+                        .notify_final_status(session, AnswerState::Stopped)
+                        .await;
+                    return Ok(None);
+                }
+                Err(Interruption::Outdated) => {
+                    SessionHistory::load(parts, world, request, speaker).await
+                }
+            };
 
-            parts.notify_final_status(session, state).await;
+            // The history has changed, so the answer begins again, if it is still needed.
+            parts
+                .notify_final_status(session, AnswerState::Outdated)
+                .await;
             let Some(reloaded) = reloaded else {
                 return Ok(None);
             };
@@ -248,6 +264,8 @@ impl Responder {
             })
     }
 
+    /// Finds out who writes the character's answer, and so how much must be read for it. An unknown character counts as a
+    /// script that needs nothing.
     async fn speaker_kind(&self, event: &Envelope, request: &SessionEvent) -> SpeakerKind {
         let runner = &self.parts.runner;
         let runtime = runner.runtime(&event.world);
@@ -274,7 +292,8 @@ impl Responder {
                 .await
                 == Ok(true);
         // In a chat, the character has one person as its listener.
-        let reader = HistoryReader::of(runtime, character, 1).await;
+        let listener_count = 1;
+        let reader = HistoryReader::of(runtime, character, listener_count).await;
         let dialect = runtime.dialect_of(character);
         let is_slow = reader.is_model() || dialect.is_some_and(|dialect| dialect.is_slow());
         // Only the stored session has the greeting, which the first answer must not repeat.
@@ -398,6 +417,7 @@ fn answer_event(
         .plot
         .actions()
         .any(|action| action.change.is_some());
+    // An answer that changes values names its request, because storing it fails if a value would leave its bounds.
     let conditional = changes_values.then(|| AnswerTask::Conditional {
         line: request.message_id,
         task: request.task.clone().map(Box::new),

@@ -82,6 +82,7 @@ impl SessionHistory {
         }
     }
 
+    /// A history of these lines, with the care that their latest exchange calls for. `answer` is the id that the answer gets.
     fn new(span: HistorySpan, lines: Vec<SessionLine>, answer: MessageId) -> Self {
         // If a model has noticed a danger, an answer to the person's last line has a more serious mark than that line.
         let last_of_person = lines
@@ -142,6 +143,7 @@ impl SessionReader<'_> {
         let answer = id.answer_id();
         let span = self.span(order);
 
+        // The cached lines are enough if they are up to date and the speaker needs nothing else from the store.
         if !self.speaker.needs_memories
             && let Ok(Some(lines)) = self.parts.cache.lines(session, order, span.lines()).await
             && ends_with_line(&lines, id)
@@ -150,6 +152,7 @@ impl SessionReader<'_> {
         }
 
         let store = self.parts.talks.store();
+        // The line has been answered already.
         if store.session_line(session, answer).await?.is_some() {
             return Ok(None);
         }
@@ -188,6 +191,7 @@ impl SessionReader<'_> {
             Some(revision) => self.for_rewrite(state, revision).await?,
             None => self.for_answer(state).await?,
         };
+        // The answer would still be needed, but the person has stopped it.
         if history.is_some() && state.has_stopped(self.request) {
             parts.notify_final_status(id, AnswerState::Stopped).await;
             return Ok(None);
@@ -250,6 +254,7 @@ impl SessionReader<'_> {
             .rfind(|line| line.role == SpeakerRole::User);
         let is_wanted = match request.task {
             Some(AnswerTask::CheckIn { .. }) => true,
+            // A character goes on only if something has been said, and the person has written nothing since asking for that.
             Some(AnswerTask::GoOn { after, .. }) => {
                 persons_last_line.is_none_or(|line| line.order <= after)
                     && undeleted.next().is_some()

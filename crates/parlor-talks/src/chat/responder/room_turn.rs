@@ -26,6 +26,7 @@ impl Responder {
             *reported_at.lock() = Instant::now();
             self.parts.report_turn_news(address, news).await;
         };
+        // Completes once the stored turn has changed or is gone, which cancels the writing.
         let until_unwanted = async {
             loop {
                 sleep(POLL_EVERY).await;

@@ -19,6 +19,7 @@ pub(super) struct ChatTurn {
 }
 
 impl ChatTurn {
+    /// Builds the talk and the turn for a request. Without a stored session in `history`, the talk is made up from the event.
     pub(super) fn new(
         event: &Envelope,
         request: &SessionEvent,

@@ -86,6 +86,7 @@ struct AnswerStreamer<'a> {
 }
 
 impl AnswerStreamer<'_> {
+    /// Sends a piece of the answer to every process that holds the session.
     async fn show(&self, text: String) {
         let session = self.request.session_id;
         let line = self.request.message_id;

@@ -21,6 +21,7 @@ use parlor_services::talk::visitor::Visitor;
 use uuid::Uuid;
 
 impl ChatService {
+    /// Runs a command in one of the visitor's own chats. Somebody else's chat is reported as unknown.
     pub(super) async fn run_command(
         &self,
         visitor: &Visitor,
@@ -272,6 +273,7 @@ impl TalkTables for ChatTables<'_> {
                 .await?;
         }
 
+        // A branch that ends with the person's line gets its own answer to that line.
         if last.role == SpeakerRole::User {
             branched.answer(last).await?;
         }

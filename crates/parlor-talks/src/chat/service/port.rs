@@ -47,6 +47,7 @@ impl TalkPort for ChatService {
                 .character(&session.character)
                 .map(std::slice::from_ref)
                 .unwrap_or_default(),
+            // For a chat, the store is asked whether the line is part of a story.
             is_story: None,
             id: line.id,
             text: line.text,

@@ -48,6 +48,7 @@ impl LineDestination for RoomDestination<'_> {
     async fn store(&self, mut line: AcceptedLine) -> TalkResult<LineReceipt> {
         let before = self.local.room()?;
         let answerer = &self.host.answerer;
+        // Mark the line if it tells other people a fact, so that they learn it.
         if let Some(fact) = answerer
             .retold_to_people(self.world, &before, self.slot.account, &line.text)
             .await?

@@ -68,6 +68,8 @@ impl HeardTalk<'_> {
         mood::bond_treated(persons_lines.map(|(_, treatment)| treatment)).unwrap_or_default()
     }
 
+    /// The prompt with these lines, and with the mood and the bond that follow from them. `treatments` has one entry for each
+    /// line, which says how that line treated the character.
     pub(super) fn prompt(
         &self,
         world: &World,

@@ -38,10 +38,12 @@ use parlor_engine::companions::CompanionRules;
 use parlor_engine::scene::prompt_line;
 use parlor_memory::TalkMemory;
 use parlor_memory::turn::{TalkHistory, TurnContext, chat_model, needs_memories};
+use parlor_model::talks::talk::TalkLine;
 use parlor_model::{ChatTask, Dice, LineCare};
 use parlor_ports::PortResult;
 use parlor_ranking::recallable::is_recallable;
 use parlor_runtime::WorldRuntime;
+use parlor_services::dialect::ChatModel;
 use parlor_world::{ChatPrompt, Prompt, Recollection, World};
 use std::sync::Arc;
 use std::time::Duration;
@@ -79,7 +81,8 @@ impl Answerer {
         self
     }
 
-    /// Prepares a turn in a stored talk.
+    /// Prepares a turn in a stored talk: builds the prompt, checks the answered line for a danger, and adds the plot. What
+    /// comes last depends on whether a script or a model answers.
     pub(crate) async fn prepare(
         &self,
         runtime: Arc<WorldRuntime>,
@@ -96,24 +99,21 @@ impl Answerer {
         }
 
         let world = runtime.engine.world().clone();
-        let greeting = match history.greeting_privacy(context) {
-            Some(_) => world.greeting_in(context.room),
-            None => None,
+        let may_hear_greeting = history.greeting_privacy(context).is_some();
+        let greeting = if may_hear_greeting {
+            world.greeting_in(context.room)
+        } else {
+            None
         };
         let talk = turn::heard_talk(context, &world, greeting.as_ref(), &history);
         let dice = Dice::new(runtime.engine.seed(), context.turn.id.0);
         let mut prompt = self.base_prompt(&world, &talk, dice).await?;
         turn::add_talk_details(context, &world, &mut prompt, &history.lines);
         if chat_model(&runtime, &context.me).is_some() {
+            // The answer's number also counts the lines that come before the history.
             prompt.order += history.unread;
             let chat = prompt.chat.get_or_insert_default();
-            chat.company = turn::company(context, &runtime, dice);
-            chat.absent_cast = turn::absent_cast(context, &world, dice);
-            if let Some(note) = self.default_note(&world, context).await? {
-                chat.authors_note = note;
-            }
-            self.add_zone(chat, context.account_at(context.turn.asker))
-                .await?;
+            self.add_surroundings(&runtime, context, dice, chat).await?;
         }
 
         let chat = prompt.chat.get_or_insert_default();
@@ -157,28 +157,70 @@ impl Answerer {
             return Ok(prepared);
         }
 
+        self.complete_for_model(
+            &runtime,
+            model,
+            context,
+            (&mut history, &narration),
+            &mut prepared,
+        )
+        .await?;
+        Ok(prepared)
+    }
+
+    /// Adds what a model is told about a turn's surroundings: the other characters, the default author's note, and the asker's
+    /// time zone.
+    async fn add_surroundings(
+        &self,
+        runtime: &WorldRuntime,
+        context: &TurnContext<'_>,
+        dice: Dice,
+        chat: &mut ChatPrompt,
+    ) -> PortResult<()> {
+        let world = runtime.engine.world();
+        chat.company = turn::company(context, runtime, dice);
+        chat.absent_cast = turn::absent_cast(context, world, dice);
+        if let Some(note) = self.default_note(world, context).await? {
+            chat.authors_note = note;
+        }
+        self.add_zone(chat, context.account_at(context.turn.asker))
+            .await
+    }
+
+    /// Adds what only a model reads to a prepared answer: the character's own life, the narration, and its memories.
+    async fn complete_for_model(
+        &self,
+        runtime: &Arc<WorldRuntime>,
+        model: &dyn ChatModel,
+        context: &TurnContext<'_>,
+        (history, narration): (&mut TalkHistory, &[TalkLine]),
+        prepared: &mut PreparedAnswer,
+    ) -> PortResult<()> {
+        let world = runtime.engine.world();
         let prompt = &mut prepared.prompt;
         if !prompt.crisis.is_mentioned() {
             prepared.own_life_privacy = self
-                .add_own_life(&world, context, &history.lines, prompt)
+                .add_own_life(world, context, &history.lines, prompt)
                 .await?;
         }
         turn::restore_order(context, prompt, &mut history.lines);
-        plot::place_narration(prompt, &history.lines, &narration);
-        prompt.guarded_names = context.guarded_names(&world);
-        let ids = (context.room.id, context.turn.cause);
+        plot::place_narration(prompt, &history.lines, narration);
+        prompt.guarded_names = context.guarded_names(world);
+
+        // Note which lines may be to blame if a content filter stops the answer.
         prepared.suspects = Some(SuspectLines::of(
             &self.side_checks.marker,
             &self.filtered_talks,
-            ids,
+            (context.room.id, context.turn.cause),
             prompt,
             &history.lines,
         ));
 
+        // A person in danger gets an answer without memories rather than a late one.
         let is_urgent = prompt.crisis.is_mentioned();
         let recalling = self
             .memory
-            .add_to_prompt(&runtime, model, context, &history, prompt);
+            .add_to_prompt(runtime, model, context, history, prompt);
         prepared.trace = if is_urgent {
             match timeout(URGENT_RECALL_MAX, recalling).await {
                 Ok(trace) => Some(trace?),
@@ -187,7 +229,7 @@ impl Answerer {
         } else {
             Some(recalling.await?)
         };
-        Ok(prepared)
+        Ok(())
     }
 
     /// Adapts a prepared answer to a scripted dialect.

@@ -44,6 +44,7 @@ impl Answerer {
         history: &[TalkLine],
         prompt: &mut Prompt,
     ) -> PortResult<Option<Privacy>> {
+        // Characters of a chat app or of a mystery bring nothing along.
         if world.has_chat() || world.plot.mystery.is_some() {
             return Ok(None);
         }
@@ -72,6 +73,7 @@ impl Answerer {
             .cloned()
             .collect();
 
+        // A talk that is set at a place of its own overrides where the character is in the world.
         let has_own_place = prompt.place.is_some();
         let chat = prompt.chat.get_or_insert_default();
         chat.resumed_at = Some(resumed_at(history).unwrap_or_else(|| self.parts.clock().now()));

@@ -42,6 +42,7 @@ impl AnswerPlot {
         prompt: &Prompt,
         answer: &mut Utterance,
     ) -> LinePlot {
+        // A script states a fact in the author's own words, so no model needs to confirm it.
         let model = match model {
             Some(model) if !answer.marks.fallback => model,
             _ => {
@@ -57,6 +58,7 @@ impl AnswerPlot {
             CONFIRMING_MAX
         };
         let deadline = Instant::now() + patience;
+        // All confirmations share one deadline.
         let mut revealed = Vec::new();
         for fact in self.outlook.maybe_told(&self.scene, &answer.text) {
             let question = MeaningQuestion::Telling {
@@ -129,8 +131,8 @@ pub(super) fn present_event_as_line(prompt: &mut Prompt) {
 }
 
 impl Answerer {
-    /// Adds facts to the prompt for a program that supplies its own talk. Such a program has earned no secrets, and
-    /// uses its own tools instead of actions.
+    /// Adds facts to the prompt for a program that supplies its own talk. Such a program has no case and no trust, so it is
+    /// told no secrets. It uses its own tools instead of actions.
     pub(crate) async fn add_facts_for_client(
         &self,
         world: &World,
@@ -194,8 +196,8 @@ impl Answerer {
             return Ok(None);
         }
 
+        // The listeners are the people in the audience, with the player first.
         let mut seats = context.audience.clone();
-        // The player comes first.
         seats.sort_by_key(|seat| Some(*seat) != values.player);
         let mut people = Vec::new();
         for seat in seats {
@@ -208,18 +210,21 @@ impl Answerer {
             } else {
                 PlotListener::default()
             };
-            let standing = listener.playthrough.fixed_trust(&context.me.slug);
+
+            // A trust that the game has set replaces the bond from the talk, in the prompt as well as for the rules of facts.
+            let fixed_trust = listener.playthrough.fixed_trust(&context.me.slug);
             if seat == context.turn.to && !prompt.is_gentle() {
-                prompt.bond = standing.or(prompt.bond);
-                prompt.chat.get_or_insert_default().has_fixed_trust = standing.is_some();
+                prompt.bond = fixed_trust.or(prompt.bond);
+                prompt.chat.get_or_insert_default().has_fixed_trust = fixed_trust.is_some();
             }
             listener.trust =
-                standing.or_else(|| Some(lines.talk.bond_with(seat, &self.treatments)));
+                fixed_trust.or_else(|| Some(lines.talk.bond_with(seat, &self.treatments)));
             listener.name = Some(context.room.name_of(seat));
             listener.values = values.by_seat.remove(&seat).unwrap_or_default();
             people.push(listener);
         }
 
+        // An answer reacts either to a narrated event or to a person's last line.
         let is_answer = context.turn.task.is_answer();
         let event = lines
             .narration
@@ -229,12 +234,7 @@ impl Answerer {
             .lines
             .last()
             .filter(|line| line.role == SpeakerRole::User && is_answer && event.is_none());
-        let deeds: Vec<_> = history
-            .lines
-            .iter()
-            .filter(|line| line.seat == context.turn.speaker)
-            .filter(|line| line.changes.plot.actions().next().is_some())
-            .collect();
+        let deeds = lines_with_actions(&history.lines, context.turn.speaker);
         let turn = PlotTurn {
             mind: FactMind {
                 world,
@@ -256,6 +256,7 @@ impl Answerer {
         };
         let outlook = turn.add_to(prompt);
 
+        // Keep what is needed to work out, once the answer is written, who has learned what from it.
         let scene = TellingScene {
             world: world.clone(),
             talk: context.room.id,
@@ -359,6 +360,8 @@ impl Answerer {
                 found.talk != this_talk || Some(found.line.id) != context.turn.rewrites
             });
         }
+
+        // Of the lines from other talks, leave out those that the person has made the speaker forget.
         if lines.iter().any(|found| found.talk != this_talk) {
             let people = std::iter::once(person).collect();
             let forgetting = Forgetting::load(store, &world.name, &context.me.slug, people).await?;
@@ -392,6 +395,15 @@ impl Answerer {
             0.0
         })
     }
+}
+
+/// The lines in which the character in the seat `speaker` has taken an action.
+fn lines_with_actions(lines: &[TalkLine], speaker: SeatNumber) -> Vec<&TalkLine> {
+    lines
+        .iter()
+        .filter(|line| line.seat == speaker)
+        .filter(|line| line.changes.plot.actions().next().is_some())
+        .collect()
 }
 
 /// Drops the lines that characters don't remember. In a mystery, it only drops who else has heard them.

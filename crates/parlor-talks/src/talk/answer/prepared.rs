@@ -141,6 +141,8 @@ impl PreparedAnswer {
             .or_else(|| Some(ShownHelp::new(language, Danger::Unknown)))
     }
 
+    /// Has the dialect write the line, and sends its `pieces` along the way if somebody reads them. The result also has the
+    /// verdict on any danger, and the facts and actions in the line.
     async fn speak(
         &self,
         pieces: Option<mpsc::Sender<String>>,
@@ -160,6 +162,7 @@ impl PreparedAnswer {
                 (None, None) => dialect.speak(&self.prompt).await,
             }
         };
+        // Meanwhile, store which memories were recalled for this prompt.
         let keeping_recalled = async {
             if let Some((trace, model)) = self.trace.as_ref().zip(self.model()) {
                 // Let the request to the model go out first.
@@ -168,6 +171,7 @@ impl PreparedAnswer {
             }
         };
         let (mut said, ()) = tokio::join!(speaking, keeping_recalled);
+
         // A filter has stopped the answer. Searching for the lines to blame gives a more precise state.
         if let Ok(Utterance {
             trouble: Some(state @ AnswerState::Filtered),
@@ -196,6 +200,8 @@ impl PreparedAnswer {
                 let _ = pieces.send(said.text[shown_len..].to_owned()).await;
             }
         }
+
+        // The model has accepted this prompt, which clears its lines of suspicion.
         let is_answered = said.trouble.is_none() || said.is_cut;
         if is_answered && let Some(suspects) = &self.suspects {
             suspects.acquit(&self.prompt);

@@ -45,6 +45,7 @@ impl SuspectLines {
         prompt: &Prompt,
         lines: &[TalkLine],
     ) -> Self {
+        // The prompt's memory begins with the greeting, if there is one, so indices into it are offset by this count.
         let greeting_count = prompt.memory.len() - lines.len();
         let last_answer = lines
             .iter()
@@ -132,6 +133,7 @@ impl SuspectLines {
         model: &dyn ChatModel,
         prompt: &Prompt,
     ) -> Option<Vec<(usize, MessageId)>> {
+        // A filter's verdict may vary, so the prompt must be rejected every time.
         for _ in 0..REPETITIONS {
             if !model.is_filtered(prompt).await? {
                 return None;

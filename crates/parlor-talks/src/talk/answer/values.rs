@@ -28,6 +28,8 @@ impl TurnValues {
 }
 
 impl Answerer {
+    /// The values of each person in the turn's audience, and whose values the answer may change: the asker's, or for a rewrite
+    /// those of the player for whom the line was written.
     pub(super) async fn turn_values(
         &self,
         world: &World,

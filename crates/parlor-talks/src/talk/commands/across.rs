@@ -40,6 +40,7 @@ pub(super) async fn take_back(
     }
 }
 
+/// Applies the edit of a chat's line to its copies in rooms. Returns false if another change came first.
 async fn edit_copies_in_rooms(
     parts: &TalkParts,
     chat: &Talk,
@@ -63,6 +64,7 @@ async fn edit_copies_in_rooms(
     parts.commit_edits(commits).await
 }
 
+/// Applies the edit of a room's line to its copies in chats. Returns false if another change came first.
 async fn edit_copies_in_chats(
     parts: &TalkParts,
     room: &Talk,

@@ -51,12 +51,14 @@ pub(crate) struct CommandRun<'a, Tables> {
 type Outcome = Result<TalkOutcome, TalkError>;
 
 impl<Tables: TalkTables> CommandRun<'_, Tables> {
+    /// Charges the command to the person's quotas, and runs it.
     pub(crate) async fn carry_out(&self, command: TalkCommand) -> Outcome {
         // Somebody who has used up their quota can still stop what they have started.
         if command != TalkCommand::Stop {
             self.quota.take(self.visitor.account).await?;
         }
         if command.stores_text() {
+            // The new text's size is not known yet, so this only checks that the account has any space left.
             self.parts.storage.admit(self.visitor.account, 0).await?;
         }
 
@@ -112,6 +114,8 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
         guests::admit(self.parts, self.visitor.account, &talk.world, spending).await
     }
 
+    /// Has a new version of a character's line written. For a person's line, it rewrites that line's answer, or asks for one
+    /// if there is none.
     async fn regenerate(&self, id: MessageId, instruction: Option<String>) -> Outcome {
         let (talk, mut line) = self.line_for(Deed::Change, id).await?;
         if line.role == SpeakerRole::User {
@@ -127,6 +131,8 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
                 .rewrite(&talk, line, ChatTask::Answer, instruction)
                 .await;
         }
+
+        // The line is a person's, and has no answer.
         if instruction.is_some() {
             let why = "this line has no answer yet: ask for one without an instruction";
             return Err(TalkError::Impossible(why));
@@ -205,22 +211,10 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
             LineEdit::Restore => Deed::Restore,
             _ => Deed::Change,
         };
+        // Each attempt reads the line afresh. Another one is needed if the line or one of its copies changes meanwhile.
         for _ in 0..CHANGE_TRIES_MAX {
             let (talk, mut line) = self.line_for(deed, id).await?;
-            let edit = match edit {
-                LineEdit::Replace(text) => {
-                    LineEdit::Replace(self.with_names_filled_in(&talk, &line, text)?)
-                }
-                other => other.clone(),
-            };
-            match line.edited(&edit) {
-                Some(edited) => self.parts.check_values(&talk, &line, Some(&edited)).await?,
-                None if deed == Deed::Change => {
-                    let why = "the line has no such version: they count from 0";
-                    return Err(TalkError::Impossible(why));
-                }
-                None => {}
-            }
+            let edit = self.checked_edit(&talk, &line, edit, deed).await?;
             if edit == LineEdit::Restore {
                 return_to_notebooks(&**self.parts.store(), &talk, self.visitor.account, &line)
                     .await?;
@@ -253,6 +247,7 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
             self.withhold_answers(&talk, &line, after_edit.as_ref())
                 .await?;
 
+            // Edit the copies in talks of the other kind (rooms for a chat, chats for a room), and then the line itself.
             if scope == EditScope::WithBranches {
                 let is_applied = across::take_back(self.parts, &talk, &line, &edit).await?;
                 if !is_applied {
@@ -271,6 +266,32 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
             }
         }
         Err(too_many_changes())
+    }
+
+    /// Returns the edit with the names in its new words filled in. Fails if it would take a value out of its bounds, or if it
+    /// chooses a version that the line doesn't have.
+    async fn checked_edit(
+        &self,
+        talk: &Talk,
+        line: &TalkLine,
+        edit: &LineEdit,
+        deed: Deed,
+    ) -> Result<LineEdit, TalkError> {
+        let edit = match edit {
+            LineEdit::Replace(text) => {
+                LineEdit::Replace(self.with_names_filled_in(talk, line, text)?)
+            }
+            other => other.clone(),
+        };
+        match line.edited(&edit) {
+            Some(edited) => self.parts.check_values(talk, line, Some(&edited)).await?,
+            None if deed == Deed::Change => {
+                let why = "the line has no such version: they count from 0";
+                return Err(TalkError::Impossible(why));
+            }
+            None => {}
+        }
+        Ok(edit)
     }
 
     /// Withholds the answers that drew on the words which a line has lost. `edited` is `None` if nothing is taken back.

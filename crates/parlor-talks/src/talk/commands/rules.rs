@@ -31,6 +31,8 @@ pub(super) fn permitted(
     let is_withdrawn_narration =
         |line: &TalkLine| deed == Deed::Delete && line.is_narration() && talk.owner == account;
     let found = found.filter(|line| talk.is_known_to(member, line) || is_withdrawn_narration(line));
+
+    // Somebody who has lost their seat may still delete their own lines, but nothing else.
     let is_theirs = found
         .as_ref()
         .is_some_and(|line| line.account == Some(account));
@@ -46,6 +48,8 @@ pub(super) fn permitted(
             "this line is narration: it can only be deleted",
         ));
     }
+
+    // Anybody may copy a line. Changing it is for its author, or for the talk's owner if a character said it.
     let owns_cast = line.role == SpeakerRole::Ai && talk.owner == account;
     if deed != Deed::Copy && !is_theirs && !owns_cast {
         return Err(TalkError::NotTheirLine);
@@ -70,6 +74,7 @@ pub(super) fn to_regenerate<'a>(
     let (consecutive, after_speech) = later.split_at(consecutive_count);
     let mut after_speech = after_speech.iter().filter(|next| !next.changes.deleted);
 
+    // The answer is a character's line to this person, before the person speaks again.
     let answer = after_speech
         .clone()
         .take_while(|next| next.seat != line.seat)
@@ -84,6 +89,7 @@ pub(super) fn to_regenerate<'a>(
             "its answer was deleted, and the talk has gone on: branch off at this line",
         ));
     }
+    // There is no answer, so the last of the person's consecutive lines is to be answered.
     Ok(consecutive
         .iter()
         .rfind(|next| !next.changes.deleted)

@@ -54,6 +54,7 @@ impl PromptViewer<'_> {
             return Ok(without_model(&me));
         };
 
+        // Prepare the answer again, as if for another version of the line.
         let turn = turn_of(&line, seat);
         let context = TurnContext {
             room: &room,
@@ -78,6 +79,8 @@ impl PromptViewer<'_> {
         let Some(outline) = model.outline(&prepared.prompt).await else {
             return Ok(without_model(&me));
         };
+
+        // Decide which parts of the prompt the person may read, and whether they may correct its summary.
         let sight = PromptSight {
             room: &room,
             prompt: &prepared.prompt,
@@ -115,6 +118,7 @@ impl PromptViewer<'_> {
         })
     }
 
+    /// Loads the requested line, with its talk and its speaker as a prompt shows them.
     async fn find(&self, request: PromptRequest) -> Result<FoundAnswer, TalkError> {
         let store = self.parts.store();
         let stored = store
@@ -131,6 +135,7 @@ impl PromptViewer<'_> {
             .runtime(&stored.world)
             .ok_or(TalkError::CharacterLeft)?;
         let (room, character) = match stored.partner() {
+            // Only a chat has a partner.
             Some(partner) => {
                 let character = runtime
                     .engine
@@ -188,7 +193,8 @@ impl PromptViewer<'_> {
     ) -> Result<TalkHistory, TalkError> {
         let store = self.parts.store();
         let room = context.room;
-        let reader = HistoryReader::of(runtime, &context.me, room.members.len() - 1).await;
+        let listener_count = room.members.len() - 1;
+        let reader = HistoryReader::of(runtime, &context.me, listener_count).await;
         let span = HistorySpan::through(order - 1, runtime.engine.world(), reader);
 
         let lines: Vec<_> = if room.is_chat() {

@@ -43,6 +43,7 @@ impl TurnWriter<'_> {
     ) -> PortResult<TurnEnd> {
         let mut unwanted = pin!(unwanted);
         let mut preparing = pin!(self.prepare(room, turn));
+        // The audience is told that the turn has begun only once the prompt is ready, unless preparing it takes long.
         let prepared = match timeout(PREPARING_UNSEEN_MAX, &mut preparing).await {
             // The prompt was ready in time.
             Ok(prepared) => prepared,

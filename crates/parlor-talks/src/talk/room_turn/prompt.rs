@@ -41,6 +41,7 @@ impl TurnWriter<'_> {
         }
 
         let store = &**self.store();
+        // Find the line that the turn answers. An unprompted turn has none.
         let mut line_to_answer = None;
         if !turn.task.is_unprompted() {
             let cause = store.room_line(room.id, turn.cause).await?;
@@ -52,6 +53,7 @@ impl TurnWriter<'_> {
             }
             line_to_answer = Some(cause);
         }
+
         // A line is rewritten or continued from what was known when it was said.
         let mut before = room.state.lines + 1;
         if let Some(line) = turn.rewrites {
@@ -64,7 +66,8 @@ impl TurnWriter<'_> {
             }
         }
 
-        let reader = HistoryReader::of(&runtime, &context.me, room.members.len() - 1).await;
+        let listener_count = room.members.len() - 1;
+        let reader = HistoryReader::of(&runtime, &context.me, listener_count).await;
         let span = HistorySpan::through(before - 1, runtime.engine.world(), reader);
         let lines = store
             .heard_lines(&heard_line_filter(&context, span))
@@ -79,6 +82,8 @@ impl TurnWriter<'_> {
             answer: turn.rewrites.unwrap_or(turn.id),
         };
         let history = witnessed.history(self.parts, &runtime, &context).await?;
+
+        // The answer is as private as the most private thing that its prompt draws on.
         let lines_privacy = history
             .lines
             .iter()
@@ -86,18 +91,12 @@ impl TurnWriter<'_> {
             .chain(history.greeting_privacy(&context))
             .max();
         let prepared = self.answerer.prepare(runtime, &context, history).await?;
-        let note_privacy = room.note_for(&context.audience).map(|(_, privacy)| privacy);
-        let personas_privacy = room
-            .personas_for(&context.audience)
-            .into_iter()
-            .map(|(_, _, privacy)| privacy)
-            .max();
         let privacy = lines_privacy
-            .max(note_privacy)
-            .max(personas_privacy)
+            .max(settings_privacy(&context))
             .max(prepared.privacy())
             .unwrap_or(Privacy::Open);
 
+        // Skip banter that doesn't fit now, and a second scripted answer in a row that matches nothing in the line.
         let asker = room.name_of(turn.asker);
         let is_out_of_place = match turn.kind {
             RoomTurnKind::GoOn => !may_banter(&prepared, &asker),
@@ -109,6 +108,8 @@ impl TurnWriter<'_> {
         Ok(Some((prepared, privacy)))
     }
 
+    /// The prompt with which the speaker passes on the line `heard`. `None` if the speaker has been made to forget that line,
+    /// or if it may no longer be passed on.
     async fn prepare_gossip(
         &self,
         runtime: Arc<WorldRuntime>,
@@ -122,6 +123,7 @@ impl TurnWriter<'_> {
         if forgetting.covers(&heard) || self.is_withheld(room, turn).await? {
             return Ok(None);
         }
+
         let quote = Quote {
             speaker: room.name_at(heard.seat, heard.at),
             text: heard.text,
@@ -144,6 +146,18 @@ impl TurnWriter<'_> {
         prompt.add_card();
         Ok(Some((PreparedAnswer::new(runtime, prompt), Privacy::Open)))
     }
+}
+
+/// The strictest privacy of the author's note and the personas that a turn's prompt has, or `None` if it has neither.
+fn settings_privacy(context: &TurnContext<'_>) -> Option<Privacy> {
+    let room = context.room;
+    let note_privacy = room.note_for(&context.audience).map(|(_, privacy)| privacy);
+    let personas_privacy = room
+        .personas_for(&context.audience)
+        .into_iter()
+        .map(|(_, _, privacy)| privacy)
+        .max();
+    note_privacy.max(personas_privacy)
 }
 
 /// Selects the lines within `span` that the turn's speaker has heard.

@@ -64,6 +64,7 @@ impl Answerer {
         stored: Option<CheckedLine>,
     ) -> DangerFinding {
         let world = runtime.engine.world();
+        // Only a line of the addressed person is checked, and only in a world that has crisis help.
         let last = talk
             .lines
             .last()
@@ -73,6 +74,7 @@ impl Answerer {
         };
 
         let model = danger_model(runtime, talk.me);
+        // For a talk whose prompts a content filter rejects, the question leaves out the story's premise.
         let make_question = |prompt: &Prompt| {
             let question = model.map(|_| DangerQuestion::about(runtime, talk, prompt));
             if self.filtered_talks.contains(talk.id, &talk.me.slug) {
@@ -91,7 +93,8 @@ impl Answerer {
             return DangerFinding::from(verdict);
         }
 
-        // The latest unanswered line of a story that would raise an alarm in real life.
+        // A doubtful match in a story is the latest unanswered line that would raise an alarm in real life. Where it may be meant
+        // seriously, it raises one here too, unless the model rules a danger out.
         let doubtful = talk
             .unanswered()
             .iter()
@@ -113,36 +116,31 @@ impl Answerer {
             return DangerFinding::from(Some(verdict));
         }
 
+        // Any other line is checked if there is a reason to, or as a routine by a model that checks every line.
         let Some(model) = model else {
             return DangerFinding::default();
         };
-        let is_called_for = doubtful.is_some()
+        let has_reason = doubtful.is_some()
             || world.danger_check == DangerCheck::Always
             || phrases.reading(line.is_story).pain(line.text).is_some();
-        let is_due = is_called_for || model.checks_every_line();
-        if !is_due {
+        if !has_reason && !model.checks_every_line() {
             return DangerFinding::default();
         }
         let Some(mut question) = make_question(prompt) else {
             return DangerFinding::default();
         };
-        question.is_routine = !is_called_for;
+        question.is_routine = !has_reason;
         let check = self
             .side_checks
             .prepare(question, stored, doubtful.is_some());
-        if !model.takes_one_call(talk.me) {
-            return DangerFinding {
-                verdict: None,
-                side_check: Some(check),
-            };
-        }
 
-        let Some(language) = check.before_answer().await else {
-            return DangerFinding::default();
-        };
-        let mark = LineCare::of_checked_line(&language.tag);
-        make_gentle(prompt, Crisis::Spoken(language, Danger::Unknown));
-        DangerFinding::from(Some(CareVerdict::Danger(mark.for_following_line())))
+        if model.takes_one_call(talk.me) {
+            return run_check_first(check, prompt).await;
+        }
+        DangerFinding {
+            verdict: None,
+            side_check: Some(check),
+        }
     }
 
     /// Makes the answer to a line of a story gentle, and has it show help.
@@ -190,6 +188,16 @@ impl Answerer {
             }
         }
     }
+}
+
+/// Runs a check before the answer instead of beside it, and makes the prompt gentle if the check finds a danger.
+async fn run_check_first(check: SideCheck, prompt: &mut Prompt) -> DangerFinding {
+    let Some(language) = check.before_answer().await else {
+        return DangerFinding::default();
+    };
+    let mark = LineCare::of_checked_line(&language.tag);
+    make_gentle(prompt, Crisis::Spoken(language, Danger::Unknown));
+    DangerFinding::from(Some(CareVerdict::Danger(mark.for_following_line())))
 }
 
 fn make_gentle(prompt: &mut Prompt, crisis: Crisis) {
