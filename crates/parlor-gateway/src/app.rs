@@ -110,6 +110,7 @@ fn all_routes(app: &AppState) -> Router {
     let prefix = worlds.first().map(|world| world.routing.prefix.as_str());
     let guard = HostGuard::new(&options.allowed_hosts, aliases.paths().cloned().collect());
 
+    // The ordinary routes. A path that none of them has may be an alias, or belong to the web page.
     let documented_worlds = worlds.clone();
     let router = with_account_limits(routes::gateway(), app)
         .route_layer(from_fn_with_state(
@@ -130,15 +131,15 @@ fn all_routes(app: &AppState) -> Router {
 
     // The routes that wait for a model get their own middleware, with a longer deadline.
     let origins = Origins::new(&options.allowed_origins);
-    let chats = with_common_middleware(
+    let openai_routes = with_common_middleware(
         v1::router(app.clone()),
         guard.clone().with_origins(origins.clone()),
         options.limits.waiting_for_model(),
         &app.memory,
     );
-    let chats = match origins.layer() {
-        Some(layer) => chats.layer(layer),
-        None => chats,
+    let openai_routes = match origins.layer() {
+        Some(layer) => openai_routes.layer(layer),
+        None => openai_routes,
     };
 
     let trial_routes = routes::model_trials().merge(routes::world_editor());
@@ -151,8 +152,10 @@ fn all_routes(app: &AppState) -> Router {
 
     let router = with_common_middleware(router, guard, options.limits, &app.memory)
         .merge(trials)
-        .merge(chats)
+        .merge(openai_routes)
         .layer(from_fn(v1::openai_errors));
+
+    // Pages of the allowed origins may use the routes for players, if the operator has listed any.
     let Some(cors) = origins.layer() else {
         return router;
     };

@@ -77,6 +77,7 @@ impl BodyMemory {
     ) -> Result<ReceivedBody, Problem> {
         limit.check(body.size_hint().lower())?;
 
+        // The body is kept in blocks. Each block must arrive in time while other bodies wait for memory.
         let mut received = ReceivedBody::default();
         let mut block = Vec::new();
         let mut stream = body.into_data_stream();

@@ -728,6 +728,7 @@ impl Character {
         (!introduction.is_empty()).then_some(introduction)
     }
 
+    /// A character without its description. `present` says whether a running role acts for it.
     pub(crate) fn without_persona(
         viewer: &Viewer,
         world: &parlor_world::World,

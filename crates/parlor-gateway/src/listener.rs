@@ -52,6 +52,7 @@ pub struct RoleTrigger {
     pub ids: Ids,
 }
 
+/// The routes of a role's own listener: its vitals, and whichever of sign-in, chats and aliases the role serves.
 pub fn role_router(options: RoleListener) -> Router {
     let vitals = Vitals {
         role: options.role,

@@ -137,6 +137,7 @@ impl LiveView {
         *self.reader_count.borrow()
     }
 
+    /// Counts one more reader until the returned slot is dropped. Fails if there are too many.
     fn take_slot(self: &Arc<Self>) -> Result<ReaderSlot, Problem> {
         let max = self.readers_max;
         let got_slot = self.reader_count.send_if_modified(|count| {

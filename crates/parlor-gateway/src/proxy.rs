@@ -112,6 +112,7 @@ impl HttpProxy {
         extra_headers: HeaderMap,
     ) -> Result<reqwest::Response, Problem> {
         let (mut parts, body) = request.into_parts();
+        // No address is forwarded for a client on this machine, if the server listens only here.
         let client_address = if self.listens_only_locally && is_from_here(&mut parts).await {
             None
         } else {

@@ -95,6 +95,7 @@ impl FromRequestParts<AppState> for Operator {
 }
 
 impl AppState {
+    /// Builds the services that the handlers share from the gateway's options.
     pub(crate) fn new(options: GatewayOptions) -> Self {
         let clock = options.clock.clone();
         let auth = match &options.sign_in {

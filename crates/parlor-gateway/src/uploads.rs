@@ -157,6 +157,8 @@ pub(crate) async fn receive_upload(
         .cloned()
         .ok_or_else(Problem::internal)?;
     let storage_check = request.extensions().get::<StorageCheck>().cloned();
+
+    // Wait until the sender's share allows another file to arrive. A large file takes all of its permits but one.
     let is_small = declared.upper().unwrap_or(limit.bytes_max as u64) <= SMALL_BYTES_MAX as u64;
     let (body_memory, permits_needed) = if is_small {
         (&memory.small_files, 1)
@@ -171,6 +173,7 @@ pub(crate) async fn receive_upload(
         .await;
     let body = body_memory.receive(request.into_body(), limit).await?;
 
+    // The file has arrived. Wait until the sender may have it processed, and check that there is space to store it.
     let active = share.active.clone().acquire_owned().await;
     if let Some(storage) = storage_check {
         storage.admit_upload(body.bytes).await?;
@@ -275,6 +278,7 @@ impl UploadPermit {
             Problem::unavailable("the server is busy with other large files: try again in a minute")
         })?;
 
+        // A task feeds the blocks to the client, and holds the memory's permits until it is done.
         let (sender, mut receiver) = mpsc::channel(1);
         let permits = (self.reservations, memory);
         tokio::spawn(async move {

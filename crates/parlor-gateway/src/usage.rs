@@ -285,33 +285,22 @@ pub async fn report(
 
     let mut budgets = Vec::new();
     for world in worlds {
-        if filter.world.is_some_and(|only| *only != world.name) {
-            continue;
+        if filter.world.is_none_or(|only| *only == world.name) {
+            budgets.push(world_budget(store, world, filter.today).await?);
         }
-        let name = Some(&world.name);
-        let (calls, tokens) =
-            read_budget(store, name, BudgetPart::Lines, filter.today, world.all).await?;
-        let (own_life_calls, _) = read_budget(
-            store,
-            name,
-            BudgetPart::OwnLife,
-            filter.today,
-            world.own_life,
-        )
-        .await?;
-        budgets.push(Budget {
-            world: world.name.to_string(),
-            day: filter.today,
-            calls,
-            tokens,
-            own_life_calls: own_life_calls.max.is_some().then_some(own_life_calls),
-        });
     }
 
     let mut server_budget = None;
     if !server_limits.is_unlimited() {
-        let (calls, tokens) =
-            read_budget(store, None, BudgetPart::Lines, filter.today, server_limits).await?;
+        let all_worlds = None;
+        let (calls, tokens) = read_budget(
+            store,
+            all_worlds,
+            BudgetPart::Lines,
+            filter.today,
+            server_limits,
+        )
+        .await?;
         server_budget = Some(ServerBudget { calls, tokens });
     }
 
@@ -341,6 +330,25 @@ pub async fn report(
         latest_failures: failures.into_iter().map(LatestFailure::of).collect(),
         hides_worlds: false,
         currency: None,
+    })
+}
+
+/// A world's budgets for one day. The calls of its own life are included only if they have a limit.
+async fn world_budget(
+    store: &(dyn UsageStore + '_),
+    world: &WorldLimits,
+    day: NaiveDate,
+) -> PortResult<Budget> {
+    let name = Some(&world.name);
+    let (calls, tokens) = read_budget(store, name, BudgetPart::Lines, day, world.all).await?;
+    let (own_life_calls, _) =
+        read_budget(store, name, BudgetPart::OwnLife, day, world.own_life).await?;
+    Ok(Budget {
+        world: world.name.to_string(),
+        day,
+        calls,
+        tokens,
+        own_life_calls: own_life_calls.max.is_some().then_some(own_life_calls),
     })
 }
 

@@ -200,6 +200,7 @@ impl AssetRequest {
         Some((response, PAGE_ROUTE))
     }
 
+    /// Responds with one of the page's files, or with 304 if the client has this version of it.
     fn respond_with(&self, entry: &PageAsset) -> Response {
         let caching = if entry.path.starts_with(HASHED_PREFIX) {
             CACHE_FOREVER

@@ -156,6 +156,7 @@ pub(crate) async fn limit_requests(
         .await
         .ok_or_else(too_many_requests)?;
 
+    // A request that changes something gives up its slot if it is cancelled.
     if !parts.method.is_safe() {
         return Ok(slot.run(next.run(Request::from_parts(parts, body))).await);
     }

@@ -60,6 +60,7 @@ async fn world_in_path(
     route: &str,
     parameters: &RawPathParams,
 ) -> PortResult<Option<Slug>> {
+    // The world or the talk is always the first parameter of a path.
     let Some((name, value)) = parameters.iter().next() else {
         return Ok(None);
     };

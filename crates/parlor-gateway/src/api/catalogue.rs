@@ -95,9 +95,10 @@ pub(crate) async fn import(
         }
         None => SlugChoice::FromName,
     };
+    let may_replace = query.replace == Some(true);
     let imported = app
         .characters
-        .import(&world, &card, slug, query.replace == Some(true))
+        .import(&world, &card, slug, may_replace)
         .await
         .map_err(import_problem)?;
 
@@ -106,6 +107,7 @@ pub(crate) async fn import(
     } else {
         StatusCode::CREATED
     };
+
     let mut warnings = card.left_out(world.llm.context_tokens());
     if imported.was_owned {
         let why = "the character belonged to somebody who has no account here: now everybody can meet them";

@@ -95,6 +95,7 @@ pub(crate) async fn start(
     Ok((StatusCode::ACCEPTED, location, Json(started)).into_response())
 }
 
+/// Fails unless the named participants are two different public characters, and the texts are within their limits.
 fn check_start_request(
     viewer: &Viewer,
     limits: RequestLimits,

@@ -94,6 +94,7 @@ pub(crate) async fn events(
         .transpose()?;
     let conversation = query.conversation.map(ConversationId);
     if let Some(id) = conversation {
+        // This fails if the viewer may not see the conversation.
         app.conversation(&viewer, id).await?;
     }
 

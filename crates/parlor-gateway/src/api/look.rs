@@ -83,6 +83,8 @@ fn own_life_mode(app: &AppState, world: &World) -> Option<OwnLifeMode> {
     Some(app.models.own_life(world, Duration::ZERO)?.mode)
 }
 
+/// Starts a conversation if one is due and the visitor `may_begin` one, or else picks one to replay. Returns neither if a
+/// conversation is going on already.
 async fn start_or_replay(
     app: &AppState,
     world: &World,
@@ -146,21 +148,21 @@ async fn start_or_replay(
         }
     }
 
-    let ended = latest
-        .iter()
-        .filter(|conversation| !conversation.is_active());
-    let replay = ended
-        .clone()
-        .find(|conversation| conversation.line_count() >= GOOD_LINES)
-        .or_else(|| {
-            ended
-                .clone()
-                .find(|conversation| conversation.line_count() > 0)
-        });
     Ok(Sight {
         began: None,
-        replay: replay.map(|conversation| conversation.id.0),
+        replay: best_to_replay(&latest).map(|conversation| conversation.id.0),
     })
+}
+
+/// The first of the `latest` conversations that has ended with at least `GOOD_LINES` lines, or else with any lines.
+fn best_to_replay(latest: &[Conversation]) -> Option<&Conversation> {
+    let mut ended = latest
+        .iter()
+        .filter(|conversation| !conversation.is_active());
+    ended
+        .clone()
+        .find(|conversation| conversation.line_count() >= GOOD_LINES)
+        .or_else(|| ended.find(|conversation| conversation.line_count() > 0))
 }
 
 /// A key shared by all processes that saw the same last conversation, so that together they start only one.

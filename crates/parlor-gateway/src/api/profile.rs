@@ -117,6 +117,7 @@ pub(crate) async fn character_profile(
         .filter(|subject| viewer.may_list(subject) || viewer.may_meet_cast(&world))
         .ok_or_else(|| unknown_character(&world, &slug))?;
 
+    // What the character has said and where it has been are shown only to those who may listen to the world.
     let mut lines = Vec::new();
     let mut moves = Vec::new();
     if app.may_overhear(&viewer, &world)? {
@@ -134,6 +135,8 @@ pub(crate) async fn character_profile(
         .into_iter()
         .any(|role| role.acts_for(&world.name, &subject.slug));
     let character = Character::seen_by(&viewer, &world, subject, present);
+
+    // The character is where its latest move led, or else at home.
     let home = subject
         .place
         .as_ref()
@@ -182,6 +185,7 @@ async fn latest_moves(
     Ok(journey.items)
 }
 
+/// The character's bonds from these lines, and its friends from the world's file, the warmest first.
 fn likes(
     viewer: &Viewer,
     world: &World,

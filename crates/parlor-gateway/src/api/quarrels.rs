@@ -64,6 +64,7 @@ pub(crate) async fn world_quarrels(
     Ok(Json(List::whole(items)))
 }
 
+/// A quarrel as JSON. Its topic is that of the conversation in which its first grudge began.
 async fn shape_of(app: &AppState, quarrel: Quarrel) -> Result<QuarrelShape, Problem> {
     let conversation = match quarrel.grudges.first() {
         Some(grudge) => app.store.conversation(grudge.cause.conversation_id).await?,

@@ -183,6 +183,7 @@ pub(crate) async fn characters(
         is_brief,
     });
 
+    // A cast can be large, so the list is written a part at a time.
     let body = PartWriter::body(parts, |mut writer| async move {
         writer.open_list(br#"{"items":["#);
         let mut start = 0;

@@ -24,6 +24,7 @@ pub struct MysteryShape {
 }
 
 impl MysteryShape {
+    /// `None` if the world is no mystery.
     pub(super) fn of(world: &World) -> Option<Self> {
         world.plot.mystery.as_ref().map(|mystery| Self {
             briefing: mystery.briefing.clone(),

@@ -115,6 +115,7 @@ impl super::World {
             return;
         }
 
+        // Other processes write with a model, and this one can neither switch that nor tell their limits.
         let remote_life = OwnLife {
             mode: OwnLifeMode::AsStarted,
             can_switch: false,

@@ -113,6 +113,7 @@ impl FrameBatch {
     }
 }
 
+/// Appends a change as one event, whose id is the change's cursor.
 fn write_frame(buffer: &mut BytesMut, change: Change) {
     let (event, data) = match change.happening {
         Happening::Message(message) => ("message", to_json(&message)),

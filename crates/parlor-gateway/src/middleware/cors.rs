@@ -79,12 +79,13 @@ pub(crate) async fn admit_game_pages(
     let origin = headers
         .get(header::ORIGIN)
         .and_then(|value| value.to_str().ok());
-    let is_admitted = origin.is_some_and(|origin| pages.origins.allows(origin))
+    // A request from one of the server's own pages keeps its cookies, so it doesn't count as a game's.
+    let is_from_game_page = origin.is_some_and(|origin| pages.origins.allows(origin))
         && !is_own_page(headers, &pages.allowed_hosts)
         && headers
             .get("sec-fetch-site")
-            .is_none_or(|site| site != "same-origin")
-        && is_for_players(request.method(), request.uri().path());
+            .is_none_or(|site| site != "same-origin");
+    let is_admitted = is_from_game_page && is_for_players(request.method(), request.uri().path());
     if !is_admitted {
         return next.run(request).await;
     }

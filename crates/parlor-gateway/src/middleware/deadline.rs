@@ -66,6 +66,7 @@ impl RequestProgress {
     }
 }
 
+/// Middleware that answers with a problem if the request's body stalls, or if its handler takes longer than `answer_time_max`.
 pub(crate) async fn deadline(
     State(answer_time_max): State<Duration>,
     mut request: Request,
@@ -79,6 +80,7 @@ pub(crate) async fn deadline(
         answer_time_max,
         stall_max,
     })));
+    // Watch the body, so that its arrival counts as progress.
     if !request.body().is_end_stream() {
         request.extensions_mut().insert(progress.clone());
         let progress = progress.clone();
@@ -97,6 +99,7 @@ pub(crate) async fn deadline(
         if let Ok(response) = timeout_at(check_at, &mut answering).await {
             return response;
         }
+        // The check either gives the time of the next one, or ends the request.
         match progress.check() {
             Ok(later) => check_at = later,
             Err(problem) => return problem.into_response(),

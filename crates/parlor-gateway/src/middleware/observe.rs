@@ -36,6 +36,8 @@ pub(crate) async fn measure(request: Request, next: Next) -> Response {
         None => handling.await,
     };
     let response = as_problem(raw_response);
+
+    // The label is the route's template, never the path itself, so that the number of labels is bounded.
     let route = match (&matched, response.extensions().get::<RouteLabel>()) {
         (Some(path), _) => path.as_str(),
         (None, Some(label)) => label.0,
@@ -45,6 +47,7 @@ pub(crate) async fn measure(request: Request, next: Next) -> Response {
     let status = response.status();
     let took = started_at.elapsed();
     let seconds = took.as_secs_f64();
+
     access_log::log_if_refused(&route, &response);
     let trace = span.map(|span| span.end(&route, status, took));
     tracing::debug!(http.method = %method, http.route = route, http.status = status.as_u16(), seconds, "request");
@@ -86,6 +89,7 @@ fn as_problem(response: Response) -> Response {
         _ => Problem::internal(),
     };
 
+    // Replace the body, but keep the other headers, such as `Allow`, and the extensions.
     let (mut parts, _) = response.into_parts();
     parts.headers.remove(header::CONTENT_LENGTH);
     parts.headers.remove(header::CONTENT_TYPE);

@@ -84,6 +84,7 @@ impl HeldBytes {
     where
         F: Future<Output = Option<Bytes>> + Send,
     {
+        // The stream's state has the offset at which the next frame starts.
         stream::try_unfold((self, remake, 0), |(held, remake, start)| async move {
             if start == held.length {
                 return Ok(None);

@@ -40,6 +40,7 @@ pub(crate) async fn send_in_pieces(
         .run(Request::from_parts(head, body), next)
         .await;
 
+    // A response of unknown length is streamed.
     let Some(length) = response.body().size_hint().exact() else {
         return response.map(|body| with_large_frames_held(body, memory));
     };

@@ -73,6 +73,7 @@ pub(super) async fn for_path(app: &AppState, path: &str) -> Option<Preview> {
     }
 }
 
+/// A character's preview, with its picture if an anonymous visitor may see that.
 fn of_character(world: &World, character: &Character) -> Preview {
     let stranger = Viewer::from(None);
     let about = json::Character::about(&stranger, world, character);

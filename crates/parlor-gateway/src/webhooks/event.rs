@@ -21,6 +21,7 @@ pub(super) async fn payload_for(
 ) -> PortResult<Option<Value>> {
     let worlds = &talks.worlds;
     let talk = NotifiedTalk::of(talks, delivery).await?;
+    // The event's name and its own data. Only deletions are reported for a talk that is gone.
     let (event, data) = match (delivery.kind, &talk) {
         (WebhookKind::Deletion, _) => ("deleted", Some(json!({ "lines": delivery.order }))),
         (WebhookKind::LineDeleted, _) => {
@@ -52,6 +53,7 @@ pub(super) async fn payload_for(
         return Ok(None);
     };
 
+    // Add the fields that all events have.
     data[format!("{kind}_id")] = json!(delivery.talk);
     let world = talk
         .as_ref()

@@ -116,6 +116,7 @@ impl WebhookSender {
         }
     }
 
+    /// Sends one webhook's deliveries as they become due. It returns only if no HTTP client can be built.
     async fn serve(self: Arc<Self>, webhook: Webhook) {
         let client = reqwest::Client::builder()
             .user_agent(http::USER_AGENT)
@@ -135,6 +136,7 @@ impl WebhookSender {
         };
         loop {
             match self.send_due(&endpoint).await {
+                // Nothing was due.
                 Ok(0) => sleep(POLL_EVERY).await,
                 Ok(_) => {}
                 Err(error) => {
@@ -220,6 +222,7 @@ impl WebhookSender {
         true
     }
 
+    /// Builds, signs and posts one delivery. One that has nothing to send counts as delivered. The error is a text for the log.
     async fn send(
         &self,
         endpoint: &WebhookEndpoint,

@@ -93,6 +93,7 @@ impl WebSocketProxy {
     }
 }
 
+/// Passes a request on to the `chat-ws`. If that accepts the WebSocket, a task then forwards the bytes in both directions.
 async fn proxy_connection(
     State((proxy, limits)): State<(WebSocketProxy, RequestLimits)>,
     mut request: Request,
@@ -170,6 +171,8 @@ async fn pump(
     };
     let downward = forward_to_client(from_upstream, to_client, write_timeout);
     tokio::pin!(upward, downward);
+
+    // Run until the `chat-ws` has nothing more to send, even if the client stops sending first.
     let mut is_connected = true;
     loop {
         tokio::select! {

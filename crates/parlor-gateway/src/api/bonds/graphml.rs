@@ -34,13 +34,14 @@ impl WorldBonds {
         graph.finish()
     }
 
+    /// Writes a bond as one edge for each period, or as a single edge with its totals if the graph has no periods.
     fn write_edges(
         &self,
         graph: &mut GraphmlWriter<Vec<u8>>,
         bond: &BondEdgeShape,
     ) -> io::Result<()> {
-        let total = (bond.first_at, bond.lines, bond.warmth, bond.affinity);
-        let total = self.every.is_none().then_some(total);
+        let totals = (bond.first_at, bond.lines, bond.warmth, bond.affinity);
+        let total = self.every.is_none().then_some(totals);
         let periods = bond
             .periods
             .iter()

@@ -62,6 +62,7 @@ pub(super) async fn find_remembering(
 ) -> Result<Acquaintance, Problem> {
     let is_in_named_world =
         |candidate: &Acquaintance| world.is_none_or(|name| candidate.world.as_str() == name);
+    // Search the casts first, and then the person's companions and rooms. If several match, those whom they have met come first.
     let mut found = find_in_casts(app, person, id, world);
     if found.is_empty() {
         found = find_beyond_casts(app, person, id).await?;
@@ -145,6 +146,7 @@ async fn find_beyond_casts(
         }
     }
 
+    // A companion is found only by its id.
     let worlds = app.worlds.all();
     for world in worlds.iter() {
         if uuid.is_some() && matches!(CompanionRules::of(world), Ok(Some(_))) {

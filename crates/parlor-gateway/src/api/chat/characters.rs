@@ -172,6 +172,7 @@ impl GalleryCharacter {
         let own = viewer.owns(character);
         let moment = world.greeting_moment(app.clock.now(), greeted.zone.as_deref());
         let greeted_names = [greeted.name.as_deref().unwrap_or(NAMELESS).into()];
+        // The greetings for groups are numbered after the ordinary ones.
         let first_for_groups = character.first_group_greeting();
         let (greetings, group_greetings) = character
             .greetings(&greeted_names, moment)
@@ -275,6 +276,7 @@ pub(crate) async fn gallery(
         .filter(|(_, character)| viewer.owns(character) || query.own != Some(true))
         .skip(skip);
 
+    // A page ends at the limit, or earlier once its texts are too large.
     let mut items = Vec::new();
     let mut bytes = 0;
     while items.len() < limit

@@ -89,6 +89,7 @@ pub(crate) struct CheckInSettings {
 }
 
 impl CheckInSettings {
+    /// Validates the settings, and returns them as a check-in that has not been sent yet.
     fn checked(self) -> Result<CheckIn, Problem> {
         let reason = self.reason.trim().to_owned();
         if !(1..=REASON_CHARS_MAX).contains(&reason.chars().count()) || reason.contains('\0') {

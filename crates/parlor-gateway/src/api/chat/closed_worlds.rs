@@ -59,6 +59,7 @@ pub(crate) async fn closed_worlds(
     let owner = person.account.0;
     let mut ties = ties_of(&app, owner).await?;
     ties.retain(|world, _| app.worlds.get(world).is_none_or(|world| world.is_closed()));
+    // The worlds that the server could open are read only for their titles and the names of their characters.
     let openable = match &app.bundled_worlds {
         Some(bundled) if !ties.is_empty() => bundled.list().await,
         _ => Vec::new(),
@@ -71,22 +72,7 @@ pub(crate) async fn closed_worlds(
             .map(|openable| &*openable.world)
             .find(|world| world.name == world_slug);
 
-        let mut characters = Vec::new();
-        for (character_slug, tie) in character_ties {
-            let own = matches!(tie, ClosedTie::Owns { .. });
-            let name = match tie {
-                ClosedTie::Owns { name } => Some(name),
-                ClosedTie::ChatsWith { address } => {
-                    match app.store.kept_card(&world_slug, &character_slug).await? {
-                        Some(stored) => name_on_card(&stored.card),
-                        None => name_in_file(world, &character_slug, &address),
-                    }
-                }
-            };
-            let id = character_id(&world_slug, &character_slug);
-            characters.extend(name.map(|name| ClosedCharacter { id, name, own }));
-        }
-        characters.sort_by(|a, b| a.name.cmp(&b.name));
+        let characters = closed_characters(&app, &world_slug, world, character_ties).await?;
 
         items.push(ClosedWorld {
             name: world_slug.to_string(),
@@ -95,6 +81,33 @@ pub(crate) async fn closed_worlds(
         });
     }
     Ok(Json(List::whole(items)))
+}
+
+/// The characters of a closed world to whom the person has these `ties`, sorted by name. One whose name can't be found is
+/// left out. `world` is the world's definition, if the server can open it.
+async fn closed_characters(
+    app: &AppState,
+    world_slug: &Slug,
+    world: Option<&World>,
+    ties: impl IntoIterator<Item = (Slug, ClosedTie)>,
+) -> Result<Vec<ClosedCharacter>, Problem> {
+    let mut characters = Vec::new();
+    for (character_slug, tie) in ties {
+        let own = matches!(tie, ClosedTie::Owns { .. });
+        let name = match tie {
+            ClosedTie::Owns { name } => Some(name),
+            ClosedTie::ChatsWith { address } => {
+                match app.store.kept_card(world_slug, &character_slug).await? {
+                    Some(stored) => name_on_card(&stored.card),
+                    None => name_in_file(world, &character_slug, &address),
+                }
+            }
+        };
+        let id = character_id(world_slug, &character_slug);
+        characters.extend(name.map(|name| ClosedCharacter { id, name, own }));
+    }
+    characters.sort_by(|a, b| a.name.cmp(&b.name));
+    Ok(characters)
 }
 
 /// Every world in which a person has something, with their characters and chat partners there.

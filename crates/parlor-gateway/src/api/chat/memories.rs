@@ -195,6 +195,7 @@ pub(crate) async fn correct_memory(
         return memory_response(&app, &acquaintance).await;
     };
 
+    // The text is checked before anything is stored, but only if the person has changed it.
     let is_unchanged = shown_memory(&app, &acquaintance).await?.text == change.text;
     let notes = if is_unchanged {
         None
@@ -231,6 +232,7 @@ async fn entry_changes(
         }
     }
 
+    // Add the entries without an id, and correct the others.
     let stored_entries = entries(app, acquaintance, NotebookQuery::Keys(keys)).await?;
     for entry in wanted {
         let Some(id) = entry.id else {

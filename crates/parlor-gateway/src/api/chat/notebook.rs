@@ -177,6 +177,7 @@ impl NotebookChange {
             self.take_back(entry, correction);
         }
 
+        // The entry's mark holds the person's own words: this correction, or those that they wrote before.
         let earlier_text = (entry.source == MemorySource::Notebook).then(|| entry.text.clone());
         let mark_text = correction.or(earlier_text);
         self.marks_to_store.retain(|mark| mark.key != entry.key);
@@ -214,6 +215,8 @@ impl NotebookChange {
         }
     }
 
+    /// Stores the change, after withholding the answers that drew on the words which it takes back. Fails if the notebook would
+    /// become too large.
     pub(super) async fn store(
         mut self,
         app: &AppState,
@@ -225,6 +228,27 @@ impl NotebookChange {
             return Ok(());
         }
 
+        self.check_size(app, acquaintance).await?;
+
+        app.talks
+            .withhold_answers_to_entries(acquaintance, self.taken_back)
+            .await?;
+
+        // An export lists only the memories that have a row, so make sure that this one has one.
+        let memory = app.store.memory(acquaintance).await?;
+        if memory.revision == 0 {
+            app.store
+                .keep_memory(acquaintance, &memory, ReplacedText::Overwrite)
+                .await?;
+        }
+        Ok(app
+            .store
+            .change_notebook(acquaintance, &self.marks_to_store, &self.keys_to_remove)
+            .await?)
+    }
+
+    /// Fails if the notebook would have too many marks, or too much text in them, after this change.
+    async fn check_size(&self, app: &AppState, acquaintance: &Acquaintance) -> Result<(), Problem> {
         let marks = app
             .store
             .notebook_marks(
@@ -256,22 +280,7 @@ impl NotebookChange {
             );
             return Err(Problem::conflict("notebook_full", detail));
         }
-
-        app.talks
-            .withhold_answers_to_entries(acquaintance, self.taken_back)
-            .await?;
-
-        // An export lists only the memories that have a row, so make sure that this one has one.
-        let memory = app.store.memory(acquaintance).await?;
-        if memory.revision == 0 {
-            app.store
-                .keep_memory(acquaintance, &memory, ReplacedText::Overwrite)
-                .await?;
-        }
-        Ok(app
-            .store
-            .change_notebook(acquaintance, &self.marks_to_store, &self.keys_to_remove)
-            .await?)
+        Ok(())
     }
 }
 

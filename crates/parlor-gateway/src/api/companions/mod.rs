@@ -302,6 +302,7 @@ pub(crate) async fn recover(
     headers: HeaderMap,
 ) -> Result<Json<Recovered>, Problem> {
     let world = CompanionWorld::of(&app, query.world.as_deref())?;
+    // Without a key from the caller, a fresh one makes this a new attempt.
     let key = idempotency_key(&headers)?
         .map(str::to_owned)
         .unwrap_or_else(|| (app.ids)().to_string());

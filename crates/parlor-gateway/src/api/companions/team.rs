@@ -133,18 +133,16 @@ pub(crate) async fn choose_first(
         store.pay(person.account, coins, &key, now).await?;
     }
 
+    // Roll the other companions who move in. The chosen one comes first in the list.
     let (random_seed, _) = (app.ids)().as_u64_pair();
     let dice = Dice::new(random_seed, person.account.0);
     let mut newcomers = newcomers::first_companions(chosen, &world.definition, &world.rules, dice);
-    if let (Some(name), Some((first, others))) = (name, newcomers.split_first_mut()) {
-        name.clone_into(&mut first.name);
-        // Another newcomer who has the chosen name gets a suffix.
-        let other_names = others.iter_mut().map(|other| &mut other.name);
-        for namesake in other_names.filter(|other| other.eq_ignore_ascii_case(name)) {
-            namesake.push_str(" II");
-        }
+    if let Some(name) = name {
+        let names = newcomers.iter_mut().map(|newcomer| &mut newcomer.name);
+        rename_first(names, name);
     }
 
+    // The store checks the number of companions again, in case two requests came at once.
     store
         .welcome_companions(world.name(), person.account, &newcomers, now)
         .await?
@@ -155,6 +153,16 @@ pub(crate) async fn choose_first(
     let moods = moods_of(&app, &world, person.account).await;
     begin_first_conversation(&app, &world, person.account).await;
     Ok((StatusCode::CREATED, Json(moods?)))
+}
+
+/// Replaces the first of the newcomers' `names` by `chosen_name`. Any other newcomer who has that name gets a suffix.
+fn rename_first<'a>(mut names: impl Iterator<Item = &'a mut String>, chosen_name: &str) {
+    if let Some(first) = names.next() {
+        chosen_name.clone_into(first);
+    }
+    for namesake in names.filter(|other| other.eq_ignore_ascii_case(chosen_name)) {
+        namesake.push_str(" II");
+    }
 }
 
 fn already_has_companions() -> Problem {

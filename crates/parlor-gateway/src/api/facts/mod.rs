@@ -19,6 +19,7 @@ use parlor_macros::operation;
 use parlor_model::talks::plot::{FactPoster, PlaythroughChange, PlaythroughFact, PostedFact};
 use parlor_model::talks::talk::{Talk, TalkLine};
 use parlor_model::{ConversationId, FactId, MessageId};
+use parlor_ports::playthroughs::WorldPlayer;
 use parlor_talks::Talks;
 use parlor_world::World;
 use serde::Deserialize;
@@ -80,14 +81,7 @@ pub(crate) async fn post_fact(
         Talks::check_witnesses(talk, &world, &known_by)?;
     }
 
-    // Idempotency keys are scoped to each playthrough and talk. Visitors have a scope of their own, so that they can't
-    // use up a key that the game will need.
-    let scope = match (&player, body.talk) {
-        (Some(player), _) => format!("fact for {}", player.owner),
-        (None, Some(talk)) => format!("fact in {talk}"),
-        (None, None) if viewer.as_poster() == FactPoster::Visitor => "fact by a visitor".to_owned(),
-        (None, None) => "fact".to_owned(),
-    };
+    let scope = idempotency_scope(&viewer, player.as_ref(), body.talk);
     let id = match idempotency_key(&headers)? {
         Some(key) => derived_key(&app, &world, &format!("{scope} {key}"), &body).await?,
         None => (app.ids)(),
@@ -101,6 +95,7 @@ pub(crate) async fn post_fact(
         poster: viewer.as_poster(),
     };
 
+    // The fact happens in one talk, in one playthrough, or in the whole world.
     match (talk, player) {
         (Some(talk), _) => {
             let line = TalkLine::narration(MessageId(id), fact.text.clone(), fact.at);
@@ -117,6 +112,17 @@ pub(crate) async fn post_fact(
         StatusCode::CREATED,
         Json(FactShape::of(fact, &viewer, &world)),
     ))
+}
+
+/// The scope of a fact's idempotency key: its playthrough, its talk, or the world. Visitors have a scope of their own, so
+/// that they can't use up a key that the game will need.
+fn idempotency_scope(viewer: &Viewer, player: Option<&WorldPlayer>, talk: Option<Uuid>) -> String {
+    match (player, talk) {
+        (Some(player), _) => format!("fact for {}", player.owner),
+        (None, Some(talk)) => format!("fact in {talk}"),
+        (None, None) if viewer.as_poster() == FactPoster::Visitor => "fact by a visitor".to_owned(),
+        (None, None) => "fact".to_owned(),
+    }
 }
 
 #[derive(Debug, Deserialize, IntoParams)]

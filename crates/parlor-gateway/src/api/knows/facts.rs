@@ -37,6 +37,7 @@ impl<'a> TracedFacts<'a> {
         has_words: impl Fn(&str) -> bool,
         with_secrets: bool,
     ) -> PortResult<Self> {
+        // Read every change to the world's posted facts, from the first on.
         let changes = store.fact_changes(world_slug, 0, u32::MAX).await?;
         let playthroughs = if with_secrets {
             store.playthroughs_in(world_slug, PLAYTHROUGHS_MAX).await?
@@ -44,6 +45,7 @@ impl<'a> TracedFacts<'a> {
             Vec::new()
         };
 
+        // Facts come from three sources: the world's file, posts to the running world, and the events of playthroughs.
         let from_file = world
             .into_iter()
             .flat_map(|world| world.plot.facts.all())

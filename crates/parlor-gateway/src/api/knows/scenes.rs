@@ -24,6 +24,7 @@ pub(super) struct TracedScenes {
 }
 
 impl TracedScenes {
+    /// Reads the world's latest scenes, and returns those whose text or outcome `has_words`, each as a line.
     pub(super) async fn find(
         store: &dyn Store,
         world_slug: &Slug,
@@ -47,6 +48,7 @@ impl TracedScenes {
             let outcome = scene.outcome().unwrap_or_default();
             has_words(&format!("{} {outcome}", scene.incident.text))
         });
+        // The journeys of a run are worked out once, when the first of its scenes matches.
         let mut runs: HashMap<RunId, RunJourneys<'_>> = HashMap::new();
         let mut lines = Vec::new();
         for scene in matching.by_ref().take(TRACED_MAX) {

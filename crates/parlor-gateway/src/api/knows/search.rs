@@ -191,6 +191,7 @@ impl<'a> LineSearch<'a> {
                 continue;
             };
 
+            // Find the gossip that passes this line on. It is the first line of a side thread.
             let is_line = message.kind == MessageKind::Line;
             // A side thread continues its parent's exchange count from the line that it passes on.
             let exchange = cached.conversation.carried + message.order;

@@ -105,6 +105,7 @@ pub(crate) async fn inboxes(
         limit,
     );
 
+    // Only the inboxes on this page are looked up on the bus.
     let names: Vec<_> = page.items.iter().map(|inbox| inbox.name.clone()).collect();
     let statuses = app.bus.inboxes(&names).await?;
     let traffic_by_name = traffic_by_inbox(&app).await?;

@@ -53,6 +53,7 @@ pub(crate) async fn stats(
     Ok(Json(stats))
 }
 
+/// Computes the statistics of these worlds, from the store and from the reports of the running roles.
 async fn measure(app: &AppState, worlds: &[Slug]) -> Result<Stats, Problem> {
     let store = &app.store;
     let tally = store.tally(worlds).await?;
@@ -67,6 +68,7 @@ async fn measure(app: &AppState, worlds: &[Slug]) -> Result<Stats, Problem> {
         closed += months.iter().map(|month| month.removed).sum::<u64>();
     }
 
+    // Sum the roles' rates of stored lines, for each of three periods.
     let mut rates = [0.0; 3];
     for report in app.live_role_reports().await? {
         for stored in report

@@ -87,6 +87,7 @@ pub(crate) struct LoadedShape {
 }
 
 impl PlaythroughShape {
+    /// A playthrough with its talks and saves, and only those values that the player may see.
     pub(super) fn of(
         world: &World,
         playthrough: &Playthrough,

@@ -102,6 +102,7 @@ pub(crate) async fn list_rooms(
     let account = person.account.0;
     let includes_chats = query.chats == Some(true);
     let after = query.cursor.as_deref().map(parse_cursor).transpose()?;
+    // A request without `chats`, `cursor` or `limit` gets all rooms at once.
     let is_paged = includes_chats || after.is_some() || query.limit.is_some();
     let limit = if is_paged {
         page_limit(query.limit)?

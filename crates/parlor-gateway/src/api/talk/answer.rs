@@ -119,17 +119,14 @@ pub(crate) async fn respond(
         )
     };
 
-    let world = connection
-        .client
-        .state
-        .talks
-        .worlds
-        .get(&connection.talk.world);
+    let worlds = &connection.client.state.talks.worlds;
+    let world = worlds.get(&connection.talk.world);
+    // Crisis help is shown once, for the first of the line and its answers that calls for it.
     let crisis = world.as_ref().and_then(|world| world.crisis.as_deref());
     let help = std::iter::once(&awaited.line)
         .chain(&awaited.answers)
-        .find_map(|named| ShownHelp::with_line(crisis, seat.slot().seat, &named.line));
-    let help = help.map(|help| help.text);
+        .find_map(|named| ShownHelp::with_line(crisis, seat.slot().seat, &named.line))
+        .map(|help| help.text);
     let values = connection.client.values().await;
     Ok((
         status,
@@ -138,6 +135,8 @@ pub(crate) async fn respond(
         .into_response())
 }
 
+/// The person's line with its answers so far, in the shape of the route's family. `state` says why an answer is missing or
+/// incomplete.
 fn answer_body(
     connection: &RequestConnection,
     awaited: AwaitedAnswer,

@@ -31,6 +31,7 @@ pub(crate) struct ChatExportQuery {
     format: Option<ChatFileFormat>,
 }
 
+/// Sends what the person has heard in a talk as a file, which is made a piece at a time while it is read.
 pub(crate) async fn download(
     person: Person,
     State(state): State<TalkHandlerState>,

@@ -84,6 +84,7 @@ pub(crate) async fn delete(
     Ok(StatusCode::NO_CONTENT)
 }
 
+/// Says a line in a talk, or narrates an event there, and responds with the answer.
 pub(crate) async fn say(
     person: Person,
     State(state): State<TalkHandlerState>,
@@ -106,8 +107,11 @@ pub(crate) async fn say(
 
     let is_streamed = stream::is_wanted(body.stream, &headers);
     let now = state.auth.clock.now();
+    // The request needs none of the talk's earlier lines.
+    let after = None;
     let connection =
-        RequestConnection::open(state, &person, (talk, path.family), None, is_streamed).await?;
+        RequestConnection::open(state, &person, (talk, path.family), after, is_streamed).await?;
+    // Narration is stored first, and the request then becomes one for a character's reaction to it.
     let request = match request {
         SeatRequest::Line(event) if body.narration == Some(true) => {
             connection
@@ -122,6 +126,7 @@ pub(crate) async fn say(
     respond(connection, request, is_streamed).await
 }
 
+/// Streams everything that happens in a talk as server-sent events, beginning with the lines that the client has missed.
 pub(crate) async fn events(
     person: Person,
     State(state): State<TalkHandlerState>,
@@ -168,6 +173,7 @@ pub(crate) async fn dismiss_alarm(
     Ok(StatusCode::NO_CONTENT)
 }
 
+/// Edits a line, and responds with it as the person now sees it.
 pub(crate) async fn change_line(
     person: Person,
     State(state): State<TalkHandlerState>,

@@ -66,26 +66,27 @@ pub(crate) struct RoomShape {
 }
 
 impl RoomShape {
-    pub(crate) fn of(room: &Talk, account: Uuid, worlds: &Worlds) -> Self {
-        let world = worlds.hosting(room);
+    /// A talk as the member with this account sees it. Callers fill in the invitation and the last line where they have them.
+    pub(crate) fn of(talk: &Talk, account: Uuid, worlds: &Worlds) -> Self {
+        let world = worlds.hosting(talk);
         Self {
-            id: room.id.0,
-            world: room.world.to_string(),
-            chat: room.is_chat(),
+            id: talk.id.0,
+            world: talk.world.to_string(),
+            chat: talk.is_chat(),
             solo_story: world
                 .as_ref()
-                .is_some_and(|world| world.is_solo_story(room)),
+                .is_some_and(|world| world.is_solo_story(talk)),
             world_closed: world.is_none(),
-            title: room.state.title.clone(),
-            place: room.state.place.clone(),
-            joined_in: room.state.joined_in,
-            is_owner: room.owner == account,
-            you: room.person(account).map_or(0, |member| member.seat),
-            has_invitation: room.invitation().is_some(),
-            members: RoomMemberShape::all(room),
-            created_at: room.created_at,
-            updated_at: room.updated_at,
-            options: TalkOptionsShape::of(room, account, world.as_deref()),
+            title: talk.state.title.clone(),
+            place: talk.state.place.clone(),
+            joined_in: talk.state.joined_in,
+            is_owner: talk.owner == account,
+            you: talk.person(account).map_or(0, |member| member.seat),
+            has_invitation: talk.invitation().is_some(),
+            members: RoomMemberShape::all(talk),
+            created_at: talk.created_at,
+            updated_at: talk.updated_at,
+            options: TalkOptionsShape::of(talk, account, world.as_deref()),
             invite: None,
             link: None,
             last: None,

@@ -303,6 +303,7 @@ async fn states_of(app: &AppState, world: &World) -> Result<States, Problem> {
     let mut places = Vec::with_capacity(world.places.len());
     for (index, place) in world.places.iter().enumerate() {
         let crowd = crowd_by_place.get(&place.slug);
+        // `here` also has those who are still on their way to the place.
         let here = crowd.map_or(&[][..], |crowd| &crowd.people);
         let coming = here
             .iter()

@@ -26,6 +26,7 @@ use parlor_world::World;
 use std::sync::Arc;
 use tokio::sync::mpsc;
 use tokio::time::Instant;
+use uuid::Uuid;
 
 /// Answers a talk in the format that `make_format` provides.
 pub(super) async fn answer<F: AnswerFormat>(
@@ -39,20 +40,14 @@ pub(super) async fn answer<F: AnswerFormat>(
 
     let options = &state.app.options;
     if let Some(account) = viewer.account() {
-        if let Some(chat) = state.app.chat_in_use(&world) {
-            // This fails if the person has reached their limit on lines.
-            chat.count_line(account).await?;
-        }
-        if request.person.is_none() {
-            let stored = options.store.account(AccountId(account)).await?;
-            request.person = stored.and_then(|stored| stored.chosen_name());
-        }
+        admit_person(state, &world, account, &mut request).await?;
     }
 
     let is_story = world.is_story_with(std::slice::from_ref(&character), request.is_story);
     let mut help = Help::of(&world, is_story, &mut request.talk, &request.form);
     count_help(state, &world, &help).await;
 
+    // Divide the request among the response's header, its filter for stop strings, and the question to the character.
     let header = AnswerHeader {
         id: (options.ids)(),
         created: options.clock.now().timestamp(),
@@ -94,11 +89,13 @@ pub(super) async fn answer<F: AnswerFormat>(
 
     let format = make_format(header);
     if !request.stream {
-        let answer = question.ask(None).await?;
+        let no_pieces = None;
+        let answer = question.ask(no_pieces).await?;
         help.note_answer(&answer);
         return Ok(whole_response(&answer, &format, filter, &help));
     }
 
+    // Stream the answer while it is written, until it ends or the server shuts down.
     let (sender, pieces) = mpsc::channel(PIECES_MAX);
     let pending = question.ask(Some(sender)).boxed();
     let stream = AnswerStream::new(pending, pieces, format, help, deadline)
@@ -108,6 +105,24 @@ pub(super) async fn answer<F: AnswerFormat>(
     let shutdown = options.shutdown.clone().cancelled_owned();
     let body = stream.body().take_until(shutdown);
     Ok((EVENT_STREAM_HEADERS, Body::from_stream(body)).into_response())
+}
+
+/// Counts the request as one of the person's lines, which fails if they have reached their limit. If the request names no
+/// person, it gets the name that they have chosen for their account.
+async fn admit_person(
+    state: &OpenAiState,
+    world: &World,
+    account: Uuid,
+    request: &mut TalkRequest,
+) -> Result<(), Problem> {
+    if let Some(chat) = state.app.chat_in_use(world) {
+        chat.count_line(account).await?;
+    }
+    if request.person.is_none() {
+        let stored = state.app.options.store.account(AccountId(account)).await?;
+        request.person = stored.and_then(|stored| stored.chosen_name());
+    }
+    Ok(())
 }
 
 async fn count_help(state: &OpenAiState, world: &World, help: &Help) {

@@ -80,6 +80,7 @@ fn form_refused(character: &str, form: &ReplyForm, fields: FormFields) -> Proble
     Problem::malformed("unsupported_parameter", detail).with("param", param)
 }
 
+/// The problem for a model's failure: 503 with a remedy and `Retry-After` if trying again may help, and otherwise 500.
 fn no_words(character: &str, cause: &PortError) -> Problem {
     if !cause.is_retryable() {
         let detail = format!("'{character}' finds no words; the server's log says why");

@@ -26,6 +26,7 @@ pub(super) struct SentForm<'a> {
 }
 
 impl SentForm<'_> {
+    /// Parses the tools, the choice among them, and the format. `fields` has this API's names for them, for errors.
     pub(super) fn read(&self, fields: FormFields) -> Result<ReplyForm, Problem> {
         let mut tools = self
             .tools

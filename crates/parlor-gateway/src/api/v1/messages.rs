@@ -98,6 +98,7 @@ struct AwaitedCall {
 }
 
 impl ClientTalkReader {
+    /// Adds a message according to its role. `param` is its path in the request, for errors.
     fn add_message(&mut self, message: SentMessage, param: &str) -> Result<(), Problem> {
         let is_system_message = message.is_system_message();
         let text = message_text(message.content, param)?;

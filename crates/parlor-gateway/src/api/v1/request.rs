@@ -201,6 +201,7 @@ pub(super) fn tokens_max(name: &str, wanted: Option<i64>) -> Result<Option<u32>,
         .map(|wanted| u32::try_from(wanted).unwrap_or(u32::MAX)))
 }
 
+/// Parses `stop`, which is one string or a list. Empty strings are left out.
 fn parse_stops(sent: Option<Value>) -> Result<Vec<String>, Problem> {
     let all = match sent {
         None | Some(Value::Null) => return Ok(Vec::new()),

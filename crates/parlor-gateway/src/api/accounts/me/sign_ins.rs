@@ -106,6 +106,7 @@ pub(crate) async fn end_one(
     Ok(StatusCode::NO_CONTENT)
 }
 
+/// Opens a WebSocket that carries no messages, and is closed with a reason when the person's sign-in ends.
 async fn watch(
     person: Result<Person, Problem>,
     State(app): State<AppState>,

@@ -69,6 +69,7 @@ impl CharacterDraft {
         receive_json(request, person, EDITED_CARD_LIMIT).await
     }
 
+    /// Converts the draft to an edit. A missing picture keeps the present one, and an empty one removes it.
     pub(super) fn into_edit(self) -> Result<CharacterEdit, CharacterError> {
         let picture = match self.picture.as_deref() {
             None => PictureChange::Keep,

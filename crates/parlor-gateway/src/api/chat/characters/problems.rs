@@ -29,6 +29,7 @@ impl From<CharacterError> for Problem {
             CharacterError::Ownerless => Self::conflict("not_a_persons", detail),
             CharacterError::NameTaken => Self::conflict("name_taken", detail),
             CharacterError::TooLarge(_) | CharacterError::Full(_) => {
+                // Only a full server concerns its operator, so a person's own limit is not logged.
                 if detail.starts_with(SERVER_IS_FULL) && may_log() {
                     tracing::warn!(
                         told = detail,

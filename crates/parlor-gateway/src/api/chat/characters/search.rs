@@ -165,6 +165,7 @@ pub(crate) async fn search_characters(
 }
 
 impl CharacterQuery {
+    /// Runs the search, and returns the requested page of its results, with their most common tags.
     fn run(&self, viewer: &Viewer, worlds: &[Arc<World>]) -> Result<FoundCharacters, Problem> {
         let start = position_of(self.cursor.as_deref())?;
         let end = start.saturating_add(page_limit(self.limit)? as usize);
@@ -208,6 +209,7 @@ impl CharacterQuery {
         })
     }
 
+    /// The characters that the viewer may find and that pass the query's filters, each with what the viewer may see of it.
     fn candidates<'a>(
         &self,
         viewer: &'a Viewer,
@@ -250,6 +252,7 @@ impl CharacterQuery {
 }
 
 impl CharacterSummary {
+    /// A character as a search result. `owner` is filled in later, and only for a moderator.
     fn of(viewer: &Viewer, listed: ListedCharacter<'_>) -> Self {
         let ListedCharacter {
             world, character, ..

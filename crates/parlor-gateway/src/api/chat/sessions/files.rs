@@ -102,6 +102,7 @@ struct ChatUpload {
 }
 
 impl ChatUpload {
+    /// Checks that the person may import a chat with this character, and then receives and parses the file.
     async fn receive(
         person: &Person,
         state: &TalkHandlerState,
@@ -247,20 +248,24 @@ pub(crate) async fn import_session(
 
     query.apply_to(&mut transcript);
 
+    // With `once`, a file that was imported before gets the talk that it became then.
     let digest = (query.once == Some(true)).then(|| transcript_digest(&transcript.chat));
     if let Some(digest) = digest
         && let Some(earlier_talk) = talks.imported_before(&owner, digest).await?
     {
+        let no_notes = Vec::new();
         let body = ImportedSession::of(
             &earlier_talk,
             &talks.worlds,
-            Vec::new(),
+            no_notes,
             ImportCost::default(),
         )?;
         return Ok((StatusCode::OK, Json(body)));
     }
 
     let now = state.auth.clock.now();
+    // If the caller names the members of a group, the file's speakers are matched to them. The notes tell the person about
+    // anything unexpected in the file.
     let mut members = Vec::new();
     if let Some(id_list) = &query.members {
         let member_ids: Vec<_> = id_list.split(',').map(str::to_owned).collect();
@@ -308,20 +313,24 @@ pub(crate) async fn import_session(
         })
         .await??;
 
-    let name_in_talk = talk
-        .person(owner.account)
-        .map(|member| member.name.as_str());
-    let has_other_name =
-        !name_in_file.is_empty() && name_in_file != name_in_talk.unwrap_or(NAMELESS);
-    if query.persona.is_none() && has_other_name {
-        let before = excerpt(&name_in_file);
-        notes.push(format!(
-            "In the file you are called {before}. To go on under that name, make a persona and choose it for this chat."
-        ));
+    if query.persona.is_none() {
+        notes.extend(note_on_name(&name_in_file, &talk, owner.account));
     }
 
     let body = ImportedSession::of(&talk, &talks.worlds, notes, cost)?;
     Ok((StatusCode::CREATED, Json(body)))
+}
+
+/// A note for the person if the file calls them by another name than the imported talk does.
+fn note_on_name(name_in_file: &str, talk: &Talk, account: Uuid) -> Option<String> {
+    let name_in_talk = talk.person(account).map(|member| member.name.as_str());
+    if name_in_file.is_empty() || name_in_file == name_in_talk.unwrap_or(NAMELESS) {
+        return None;
+    }
+    let before = excerpt(name_in_file);
+    Some(format!(
+        "In the file you are called {before}. To go on under that name, make a persona and choose it for this chat."
+    ))
 }
 
 /// Says who gets the characters' lines, unless that is obvious.

@@ -117,6 +117,7 @@ async fn list_chats(
     })
 }
 
+/// A page of the owner's chats, with one character if the query names one.
 async fn read_chats(
     talks: &Talks,
     owner: Uuid,

@@ -181,6 +181,7 @@ impl CaseShape {
 }
 
 impl CaseVerdict {
+    /// The outcome of an accusation, which reveals the truth and every secret. `notes` has the facts that the person has learned.
     fn of(
         world: &World,
         mystery: &Mystery,

@@ -42,6 +42,7 @@ impl ResponseEvents {
         }
     }
 
+    /// The response object with this status and output. Most fields echo the request, or have the value of an unused feature.
     fn response(&self, status: &str, output: Value) -> Value {
         json!({
             "id": format!("resp_{}", self.header.id.simple()),

@@ -62,6 +62,7 @@ struct ResultItem {
     output: Option<Value>,
 }
 
+/// Parses the body of a request. Also returns the parts of it that the response must repeat.
 pub(super) fn read(body: &[u8]) -> Result<(TalkRequest, RequestEcho), Problem> {
     let sent: ResponsesBody = request::parse_body(body)?;
     let model = request::required_model(sent.model.clone())?;
@@ -75,6 +76,7 @@ pub(super) fn read(body: &[u8]) -> Result<(TalkRequest, RequestEcho), Problem> {
     })?;
 
     let mut talk = SentTalk::read(parse_input(sent.input)?, FIELDS.messages)?;
+    // The instructions come before the input's system messages.
     let notes: Vec<_> = sent.instructions.iter().cloned().chain(talk.note).collect();
     talk.note = Some(notes.join("\n\n")).filter(|note| !note.trim().is_empty());
 

@@ -81,6 +81,7 @@ impl ExportWriter {
         let username = account.username.to_string();
         let account_json = json_items([Account::with_details(&*store, account).await?]);
 
+        // Each field after the account is a list. `begin_field` closes the previous list and opens the next.
         self.out
             .open_list(&[br#"{"account":"#, &*account_json, br#","signIns":["#].concat());
         for grant in &grants {
@@ -330,6 +331,7 @@ impl ExportWriter {
         let mut export = self.talks.export(account, kind).await?;
         while let Some(talk) = export.next_talk().await? {
             owned.extend(talk.as_owned());
+            // Write the talk without its lines. Only a chat has the shape of a session.
             let head = match ExportedSession::without_lines(&talk.known) {
                 Some(chat) => json_items([chat]),
                 None => json_items([ExportedRoom::without_lines(
@@ -343,6 +345,7 @@ impl ExportWriter {
             self.out.open_list(&head[..head.len() - "]}".len()]);
             drop(head);
 
+            // Write the lines a part at a time. Each part also returns the lines that remain, if any.
             let mut unread = Some(talk);
             while let Some(lines) = unread {
                 self.out.flush_if_full().await?;

@@ -73,6 +73,7 @@ impl ExportedPlaythrough {
 }
 
 impl ExportedSave {
+    /// A save with the texts that it holds: its talks' titles, notes and lines, and what characters remember.
     pub(super) fn of(save: ListedSave, content: SaveContent) -> Self {
         let chat_settings = content
             .chats
