@@ -250,10 +250,12 @@ impl DailyBudget {
         }
     }
 
-    /// Takes a ticket from the lease, if it has enough left.
+    /// Takes a ticket for a request of up to `calls` attempts and `tokens` tokens from the lease. Returns `None` if the
+    /// lease has too little left.
     fn take_ticket(&self, calls: u64, tokens: u64) -> Option<Ticket> {
         let now = self.clock.now();
         let mut state = self.state.lock();
+        // A lease holds for one day only.
         if state.day != now.date_naive() {
             state.queue_correction(LeaseState::Ended);
             state.day = now.date_naive();
@@ -264,6 +266,7 @@ impl DailyBudget {
             return None;
         }
 
+        // Only what has a limit is reserved. The ticket may allow fewer attempts than were asked for.
         let mut ticket = Ticket {
             day: state.day,
             calls,
@@ -373,6 +376,7 @@ impl DailyBudget {
         }
     }
 
+    /// The error for a call that this budget can't pay for. It names the setting to raise, and when to try again.
     fn spent_error(&self, now: DateTime<Utc>) -> ModelError {
         let midnight = (now.date_naive() + TimeDelta::days(1))
             .and_time(chrono::NaiveTime::MIN)

@@ -79,7 +79,8 @@ impl ReportedContext {
         self.is_small.store(is_small, Ordering::Relaxed);
     }
 
-    /// Asks the provider unless the cached answer is recent. Keeps the old value if there is no new one.
+    /// Returns the model's context size. It asks the provider unless the cached answer is recent, and keeps the old
+    /// value if there is no new one.
     pub(super) async fn size(
         &self,
         model: &NamedModel,
@@ -114,6 +115,7 @@ impl ReportedContext {
         size
     }
 
+    /// Asks the provider for the context size, in that provider's own way. `entry` is the model's entry in its list.
     async fn ask(
         &self,
         model: &NamedModel,

@@ -106,6 +106,7 @@ impl LlmDialect {
             }
         }
 
+        // The process's setting can only lower the context size, and only for a world that doesn't set one.
         let world_sets_size = world.llm.context_tokens_max.is_some();
         let size_setting = models.and_then(Models::context_tokens_max);
         let mut limits = PromptLimits::from(&world.llm);
@@ -173,7 +174,8 @@ impl LlmDialect {
         }
     }
 
-    /// Asks the speaker's model for a line, and streams it to `pieces` if that is given.
+    /// Asks the speaker's model for a line, and streams it to `pieces` if that is given. A retryable error makes the line
+    /// wait, and a terminal one lets the fallback speak or goes to the API client.
     async fn line(
         &self,
         prompt: &Prompt,
@@ -216,6 +218,7 @@ impl LlmDialect {
         tools::withheld(&error, spent).ok_or(error)
     }
 
+    /// Asks `model` in the way that the prompt calls for: for a client's request, a plain line, or a line with actions.
     async fn ask(
         &self,
         model: &dyn Model,
@@ -360,6 +363,7 @@ impl LlmDialect {
             speakers.with_person()
         };
 
+        // Sections that the author's texts ask for, such as `<thoughts>`, stay in the answer.
         let fields = prompt.speaker.card.as_ref().map(|card| card.fields());
         let card_texts = fields.iter().flat_map(|fields| fields.spoken_texts());
         let lore = prompt.lore.iter().map(|lore| lore.text.as_str());
@@ -404,7 +408,7 @@ impl LlmDialect {
             _ => AnswerState::Unavailable,
         };
 
-        let recurs = matches!(error.kind, Refused | Garbage | TooLong | BadRequest);
+        let would_recur = matches!(error.kind, Refused | Garbage | TooLong | BadRequest);
         let holds_up_others =
             is_paid_gossip(prompt) || (error.is_payers_budget && prompt.chat.is_none());
         let cannot_wait_for_budget = holds_up_others && error.kind == BudgetSpent;
@@ -412,7 +416,7 @@ impl LlmDialect {
         let has_no_fallback = prompt.refuses_fallback();
         let waits = self.on_failure == OnFailure::Wait || has_no_fallback;
 
-        let error = if waits && !recurs && !cannot_wait_for_budget {
+        let error = if waits && !would_recur && !cannot_wait_for_budget {
             let wait = error.retry_after;
             PortError::retryable("language model", error).with_retry_after(wait)
         } else {
@@ -508,6 +512,7 @@ impl ChatModel for LlmDialect {
         CACHE_KEPT_FOR.checked_sub(habits.idle_for?)
     }
 
+    /// Asks the speaker's model a question that is answered with yes or no. Returns `None` if there is no usable answer.
     async fn confirms(&self, prompt: &Prompt, question: MeaningQuestion<'_>) -> Option<bool> {
         let ModelChoice::Model(model) = self.choice_for(&prompt.speaker) else {
             return None;

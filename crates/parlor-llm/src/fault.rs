@@ -214,6 +214,32 @@ impl ErrorContext<'_> {
         self.reported_failure(&reported, &problem)
     }
 
+    /// The most specific remedy for a reported error. It is empty if the provider's own message says enough.
+    fn advice_for(
+        &self,
+        reported: &ProviderError,
+        kind: ModelFault,
+        clue: Option<&Clue>,
+    ) -> &'static str {
+        match clue {
+            Some(Clue::OutOfMemory) => "it is out of memory: free some, or name a smaller model",
+            Some(Clue::TooLong(_))
+                if self.request.is_some_and(|request| request.wants_embeddings) =>
+            {
+                "the text is too long for it to embed"
+            }
+            _ if reported.is_about_workspace() => {
+                "the key needs the ID of a workspace that it may use: enter that in \"Connect a model\", or set \
+                 ANTHROPIC_WORKSPACE_ID"
+            }
+            _ if kind == ModelFault::BadKey && self.key.is_none() => {
+                "it was sent no key: set a key that it accepts (llm_keys gives an address its own)"
+            }
+            _ if kind == ModelFault::BadRequest && reported.explains_itself() => "",
+            _ => advice(kind),
+        }
+    }
+
     /// Builds the failure for an error that the provider has reported: its kind, its clue, and a message with a remedy.
     fn reported_failure(&self, reported: &ProviderError, problem: &str) -> RequestFailure {
         let (_, model) = self.name.split_once(':').unwrap_or_default();
@@ -239,23 +265,9 @@ impl ErrorContext<'_> {
                 returns_at.format("%H:%M UTC")
             )
         });
-        let advice = match clue {
-            _ if let Some(quota_advice) = &quota_advice => quota_advice,
-            Some(Clue::OutOfMemory) => "it is out of memory: free some, or name a smaller model",
-            Some(Clue::TooLong(_))
-                if self.request.is_some_and(|request| request.wants_embeddings) =>
-            {
-                "the text is too long for it to embed"
-            }
-            _ if reported.is_about_workspace() => {
-                "the key needs the ID of a workspace that it may use: enter that in \"Connect a model\", or set \
-                 ANTHROPIC_WORKSPACE_ID"
-            }
-            _ if kind == ModelFault::BadKey && self.key.is_none() => {
-                "it was sent no key: set a key that it accepts (llm_keys gives an address its own)"
-            }
-            _ if kind == ModelFault::BadRequest && reported.explains_itself() => "",
-            _ => advice(kind),
+        let advice = match &quota_advice {
+            Some(quota_advice) => quota_advice,
+            None => self.advice_for(reported, kind, clue.as_ref()),
         };
 
         let message = format!("{problem}{code}; {advice}");

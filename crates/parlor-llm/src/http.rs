@@ -142,6 +142,7 @@ fn tls() -> Result<rustls::ClientConfig, rustls::Error> {
     Ok(config)
 }
 
+/// The headers for every request to `model`: its key in the provider's own form, and Anthropic's version and workspace.
 fn headers(model: &NamedModel, keys: &ProviderKeys) -> Result<HeaderMap, ClientBuildError> {
     let provider = model.provider();
     let mut headers = HeaderMap::new();

@@ -7,7 +7,9 @@ use super::spec::{NamedModel, Provider};
 use super::tools;
 use serde_json::{Value, json};
 
-/// Adds the messages to `body`, unless the library can write them. Cache marks are set only if `has_marks`.
+/// Writes the system text and the turns into `body` as raw messages, which replace the library's.
+///
+/// The messages are left to the library unless they have cache marks or reasoning. Marks are set only if `has_marks`.
 pub(super) fn add(body: &mut Value, request: &ModelRequest, model: &NamedModel, has_marks: bool) {
     let provider = model.provider();
     let style = if has_marks {

@@ -117,6 +117,7 @@ impl UsageMeter {
         Ok(())
     }
 
+    /// Writes the usage that has been counted since the last flush to the store.
     async fn flush_counts(&self) -> Result<(), PortError> {
         let counts = std::mem::take(&mut *self.counts.lock());
         if counts.is_empty() {
@@ -125,8 +126,8 @@ impl UsageMeter {
 
         let entries: Vec<_> = counts
             .into_iter()
-            .map(|((of, model), usage)| UsageEntry {
-                budget_day: of,
+            .map(|((budget_day, model), usage)| UsageEntry {
+                budget_day,
                 model,
                 usage,
             })

@@ -70,7 +70,8 @@ impl MeteredModel {
         self.meter.count(budget_day, self.model.name(), change);
     }
 
-    /// Admits a call if the person's, the world's and the server's budgets allow it.
+    /// Admits a call if the person's, the world's and the server's budgets allow it. The returned request may have a
+    /// shorter reply, less reasoning and fewer attempts than the given one, so that they can pay for it.
     async fn admit(
         &self,
         request: &ModelRequest,
@@ -105,6 +106,7 @@ impl MeteredModel {
                 .reduced_to(affordable_tokens.saturating_sub(request.tokens_out_max));
         }
 
+        // Every attempt counts as a call, so the request may make only as many as could be reserved.
         let model_attempts_max = self.model.attempts_max().max(1);
         let calls = request
             .attempts_max
@@ -183,6 +185,7 @@ impl Model for MeteredModel {
         ModelPrice::of(&*self.model, &self.meter.people.rules.prices).await
     }
 
+    /// Admits the call, passes it to the wrapped model, and charges the budgets for what it has used.
     async fn complete(
         &self,
         request: &ModelRequest,
@@ -202,6 +205,7 @@ impl Model for MeteredModel {
                 kind => self.count_failure(self.today(), kind.as_str()),
             })?;
 
+        // The streamed text is counted as it arrives, so that a call that is abandoned can be charged too.
         let progress = PartialReply::default();
         let mut call = MeteredCall {
             metered: self,

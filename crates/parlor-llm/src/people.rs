@@ -198,6 +198,8 @@ fn refusal(problem: &str) -> ModelError {
 }
 
 impl PersonCall {
+    /// Reserves `amount` of the person's budget in the store. If their other calls hold what is left, it waits a while
+    /// for those to end. Fails if the budget is spent or stays held.
     async fn reserve(&mut self, amount: Spending) -> Result<(), ModelError> {
         let ledger = &self.ledger;
         let began = Instant::now();

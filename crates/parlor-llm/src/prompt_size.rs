@@ -116,66 +116,69 @@ impl AcceptedSize {
         percent(saturating_u32(prompt), self.counted_percent(now)) as usize
     }
 
-    /// Learns from a refusal. Returns true if the same prompt can be sent again, because its reply now gets less space.
+    /// Learns from a request that the provider has refused as too long. `stated` holds the numbers in its error, if any.
+    /// Returns true if the same prompt can be sent again, because its reply now gets less space, and false if the prompt
+    /// itself is too long.
     pub(super) fn note_refusal(
         &mut self,
         request: &RefusedRequest,
         stated: Option<StatedSize>,
         now: DateTime<Utc>,
     ) -> bool {
-        let prompt = saturating_u32(request.prompt);
-        let mut reply = request.reply_wanted;
+        let prompt_tokens = saturating_u32(request.prompt);
+        let mut reply_tokens = request.reply_wanted;
         // The prompt size that follows from the numbers in the refusal, if that is smaller than the refused prompt.
         let mut stated_limit = None;
 
         if let Some(stated) = stated {
-            let budget = prompt_budget(stated.context, reply);
-            reply = stated.context - budget;
+            let budget = prompt_budget(stated.context, reply_tokens);
+            reply_tokens = stated.context - budget;
             self.stated = Some((stated.context, now + STATED_FOR));
-            // Leave a margin for the tokens that the chat template adds.
+            // Leave a margin of 5% for the tokens that the chat template adds.
             tighten(
                 &mut self.lasting,
                 percent(budget, 95),
-                reply,
+                reply_tokens,
                 now,
                 STATED_FOR,
             );
 
             let fitting = percent(budget.min(to_estimated_tokens(budget, request, stated)), 95);
             let shorter_reply = reply_budget(stated.context, request.prompt, request.reply_sent);
-            if prompt <= fitting && shorter_reply < request.reply_sent {
+            if prompt_tokens <= fitting && shorter_reply < request.reply_sent {
                 // The prompt itself fits, so only the space for the reply was too large.
                 return true;
             }
-            if fitting < prompt {
+            if fitting < prompt_tokens {
                 stated_limit = Some(fitting);
             }
         }
 
-        if stated.is_none() && request.reply_sent > prompt.max(REPLY_TOKENS_USUAL) {
+        if stated.is_none() && request.reply_sent > prompt_tokens.max(REPLY_TOKENS_USUAL) {
             // Most of the request was space for the reply, so reduce that instead of shortening the prompt.
-            let context = prompt.midpoint(request.reply_sent);
+            let context = prompt_tokens.midpoint(request.reply_sent);
             self.stated = Some((context, now + GUESSED_FOR));
             return true;
         }
 
-        if prompt <= PROMPT_TOKENS_MIN {
+        // The prompt has to be shortened, unless it is at the minimum already.
+        if prompt_tokens <= PROMPT_TOKENS_MIN {
             return false;
         }
 
         let limit = stated_limit
-            .unwrap_or_else(|| self.guess(prompt))
+            .unwrap_or_else(|| self.guess(prompt_tokens))
             .max(PROMPT_TOKENS_MIN);
         let is_mostly_one_message = request.last_turn > request.prompt / 2;
         if is_mostly_one_message {
-            tighten(&mut self.temporary, limit, reply, now, TEMPORARY_FOR);
+            tighten(&mut self.temporary, limit, reply_tokens, now, TEMPORARY_FOR);
         } else {
             let valid_for = if stated_limit.is_some() {
                 STATED_FOR
             } else {
                 GUESSED_FOR
             };
-            tighten(&mut self.lasting, limit, reply, now, valid_for);
+            tighten(&mut self.lasting, limit, reply_tokens, now, valid_for);
         }
         false
     }

@@ -191,6 +191,8 @@ fn wording(question: MeaningQuestion<'_>) -> String {
     }
 }
 
+/// Words the question whether `line` shows a danger, after the premise of the `story`, if the talk is one, and the
+/// ends of the `earlier` lines.
 fn danger_wording(line: &str, story: Option<&str>, earlier: &[PromptLine]) -> String {
     let premise = story.map(|premise| {
         format!(

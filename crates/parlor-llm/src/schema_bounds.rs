@@ -36,6 +36,7 @@ pub(super) fn without_bounds(schema: &Value) -> Value {
     schema
 }
 
+/// Removes the bounds from `schema` and all its subschemas. A range of numbers that can be listed becomes an `enum`.
 fn remove_bounds(schema: &mut Value) {
     match schema {
         Value::Array(schemas) => schemas.iter_mut().for_each(remove_bounds),

@@ -227,7 +227,7 @@ impl AcceptedSettings {
         &mut self.reasoning[kind as usize]
     }
 
-    /// The settings of the next request.
+    /// Chooses the settings of the next request: those that it calls for, without those that the model has refused.
     pub(super) fn choose(
         &self,
         request: &ModelRequest,
@@ -304,8 +304,9 @@ impl AcceptedSettings {
         })
     }
 
-    /// Works out from the provider's complaint which of the `sent` settings it refuses, and remembers that. If the
-    /// complaint names none, an effort or a reasoning budget that has never been accepted is blamed.
+    /// Works out from the provider's complaint which of the `sent` settings it refuses, remembers that, and returns it.
+    /// If the complaint names none, an effort or a reasoning budget that has never been accepted is blamed. Returns
+    /// `None` if no setting can be left out.
     pub(super) fn note_refusal(
         &mut self,
         request: &ModelRequest,
@@ -465,18 +466,20 @@ impl AcceptedSettings {
         }
     }
 
+    /// Summarises what has been learned about `model`: the settings that it refuses, and how it reasons.
     pub(super) fn habits(&self, model: &NamedModel) -> ModelHabits {
         let refused_stream = (self.unreadable_streams > 0).then_some(&RequestSetting::Stream);
         let refused = self.refused.refused_in_own_requests();
 
-        let answers = &self.reasoning[CallKind::Answer as usize];
-        let effort = answers
+        let answer_lessons = &self.reasoning[CallKind::Answer as usize];
+        let effort = answer_lessons
             .efforts(model.provider())
             .iter()
             .copied()
             .map(RequestSetting::Effort)
             .find(|setting| !refused.contains(setting));
-        let budget = (answers.budget().tokens > 0).then_some(RequestSetting::ReasoningBudget);
+        let budget =
+            (answer_lessons.budget().tokens > 0).then_some(RequestSetting::ReasoningBudget);
         let mut next_settings = effort.into_iter().chain(budget);
 
         let mut refused_settings: Vec<_> = refused
@@ -489,7 +492,8 @@ impl AcceptedSettings {
             refused_settings,
             has_cache_marks: MarkStyle::of(model).is_some()
                 && !refused.contains(&RequestSetting::CacheMarks),
-            has_untried_settings: next_settings.any(|setting| !answers.proven.contains(&setting)),
+            has_untried_settings: next_settings
+                .any(|setting| !answer_lessons.proven.contains(&setting)),
             reasoning_budgets: ReasoningBudgets(
                 self.reasoning.each_ref().map(ReasoningLessons::budget),
             ),

@@ -60,6 +60,7 @@ impl ModelWithSuccessor {
         result.ok()?.as_ref()
     }
 
+    /// Looks for the newest Flash model in the provider's list, logs the result, and returns a client for it, if any.
     async fn find_successor(&self) -> Result<Option<Client>, String> {
         let listed = self
             .first

@@ -12,6 +12,7 @@ use parlor_world::{Prompt, PromptLine};
 /// asked for.
 const WRITTEN_PERCENT: u64 = 55;
 
+/// Estimates the calls, tokens and money for summarizing `lines`, in as many batches as a real summary would need.
 pub(super) async fn estimate(
     prompt: &Prompt,
     limits: &PromptLimits,
@@ -20,11 +21,11 @@ pub(super) async fn estimate(
     price: Option<ModelPrice>,
 ) -> SummaryCost {
     let story = StoryRequest::new(prompt, limits);
-    let budget = match subject {
+    let summary_tokens_max = match subject {
         SummarySubject::Person => SUMMARY_TOKENS_USUAL,
         SummarySubject::Story => story.summary_tokens,
     };
-    let summary_tokens = budget as u64 * WRITTEN_PERCENT / 100;
+    let summary_tokens = summary_tokens_max as u64 * WRITTEN_PERCENT / 100;
 
     let mut calls = 0;
     let mut tokens = TokenCount::default();

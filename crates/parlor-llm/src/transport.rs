@@ -153,7 +153,8 @@ impl Transport {
         })
     }
 
-    /// Sends one request. A panic in the library counts as an unreadable reply.
+    /// Sends one request, and learns about the model from its reply or its failure. The error says whether to try again.
+    /// A panic in the library counts as an unreadable reply.
     pub(super) async fn send(
         &self,
         request: &ModelRequest,
@@ -181,13 +182,13 @@ impl Transport {
         let time_left = time_left.saturating_sub(started.elapsed());
         let mut attempt = ModelAttempt::new(self, &plan, errors, slot, time_left);
         let time_max = attempt.time_max();
-        let guarded = AssertUnwindSafe(attempt.run(sink))
+        let unwind_safe_run = AssertUnwindSafe(attempt.run(sink))
             .catch_unwind()
             .with_subscriber(NO_LOG.clone());
         // If the reply and the timeout are ready together, the reply wins.
         let ended = tokio::select! {
             biased;
-            ended = guarded => Some(ended),
+            ended = unwind_safe_run => Some(ended),
             () = slot.outlasts(time_max) => None,
         };
 
@@ -232,15 +233,11 @@ impl Transport {
                     failure.error.kind = ModelFault::ServerError;
                 }
 
-                // A request that the model has processed is billed. If no count has arrived, assume that the model has
-                // read the prompt and reasoned as usual, or to the end of its budget if it timed out.
-                let reasoning = match failure.error.kind {
-                    ModelFault::Timeout => plan.reasoning_tokens(),
-                    _ => plan.reasoning_tokens().min(request.reasoning_budget.needed),
-                };
-                let estimated = TokenCount::new(plan.prompt_tokens as u64, reasoning.into());
+                // A request that the model has processed is billed, even if no count has arrived.
+                let estimated = estimated_cost(&plan, request, failure.error.kind);
                 let presumed = failure.is_processed.then_some(estimated);
                 failure.error.spent = reported_tokens.or(presumed).unwrap_or_default();
+
                 let effort = effort_in(&plan.settings);
                 let mut failure = tools::reclassify(failure, request, self.model.model(), effort);
                 failure.error.sent = Some(Box::new(sent_settings));
@@ -270,6 +267,7 @@ impl Transport {
             plan.put_system_into_first_turn();
         }
 
+        // Keep the reply's length within the range that the model accepts.
         let allowed = learned.settings.reply_tokens_allowed(request);
         plan.limit_reply(*allowed.end());
         if plan.reply_tokens() < *allowed.start() {
@@ -300,7 +298,8 @@ impl Transport {
         Ok(())
     }
 
-    /// Fails if the prompt doesn't fit the largest window, because Ollama would silently drop its beginning.
+    /// Chooses the context size ("window") that Ollama is to use for this request, and fits the plan into it. Fails if
+    /// the prompt doesn't fit the largest window, because Ollama would silently drop its beginning.
     async fn choose_window(
         &self,
         plan: &mut RequestPlan<'_>,
@@ -386,4 +385,14 @@ impl Transport {
             now,
         }
     }
+}
+
+/// Estimates the tokens of an attempt that has failed with `fault`. It assumes that the model has read the prompt and
+/// reasoned as usual, or to the end of its budget if it timed out.
+fn estimated_cost(plan: &RequestPlan<'_>, request: &ModelRequest, fault: ModelFault) -> TokenCount {
+    let reasoning = match fault {
+        ModelFault::Timeout => plan.reasoning_tokens(),
+        _ => plan.reasoning_tokens().min(request.reasoning_budget.needed),
+    };
+    TokenCount::new(plan.prompt_tokens as u64, reasoning.into())
 }

@@ -43,6 +43,7 @@ pub(super) fn chat_options(
         body["max_completion_tokens"] = json!(tokens);
     }
 
+    // Sampling and stop sequences.
     if settings.contains(&RequestSetting::Temperature) {
         options.temperature = provider.temperature_for(request.sampling.temperature);
     }
@@ -53,6 +54,7 @@ pub(super) fn chat_options(
         options = options.with_stop_sequences(request.stop.clone());
     }
 
+    // The form of the reply: a schema, tools, or a client's format.
     if let Some((named, schema)) = request.schema.as_ref().zip(schema_in(request, settings)) {
         let format = JsonSpec::new(named.name.clone(), schema);
         options = options.with_response_format(format);

@@ -166,32 +166,27 @@ impl ReplyReader for CallingReader<'_> {
         Some(self)
     }
 
+    /// Reads the line and the tool calls of a reply, including calls that were written into its text. `Err` says why
+    /// the reply is unusable, and makes the caller ask the model again if it has a try left.
     fn read(&mut self, reply: &Completion) -> Result<Utterance, String> {
-        let mut reply = reply.clone();
-        let reply_hit_limit = reply.is_cut && self.has_client_limit;
-        let mut are_calls_readable = reply.calls.iter().all(has_readable_arguments);
-        if let Some((speech, calls)) = self.calls_in_text.split(&reply.text) {
-            are_calls_readable &= calls.iter().all(|call| self.calls_in_text.is_valid(call));
-            reply.text = speech.to_owned();
-            reply.calls.extend(calls);
-            // If the reply was cut, the cut is in the call, so the speech before it is complete.
-            reply.is_cut = false;
-        }
+        let (mut parsed, are_calls_readable) = self.with_written_calls_extracted(reply);
 
-        // An API client must never get an unreadable call, so the model is asked once more, or else all calls are dropped.
-        // A character's action needs neither, because it goes back to the model as a failed call.
+        // An API client must never get an unreadable call, so the model is asked once more, or else all calls are
+        // dropped. Outside a client's request the call is kept, and is later sent back to the model as having failed.
         if self.is_for_client && !are_calls_readable {
-            if !reply_hit_limit && self.line.retry_with_hint(BROKEN_CALL_HINT) {
+            // If the client's own token limit has cut the call, asking again would not help.
+            let was_cut_by_client = reply.is_cut && self.has_client_limit;
+            if !was_cut_by_client && self.line.retry_with_hint(BROKEN_CALL_HINT) {
                 return Err("wrote a tool call that can't be read".to_owned());
             }
-            reply.calls.clear();
-            reply.is_cut = reply_hit_limit;
+            parsed.calls.clear();
+            parsed.is_cut = was_cut_by_client;
         }
 
-        let line = self.line.read(&reply);
+        let line = self.line.read(&parsed);
         // With tool calls, or at the client's own limit of tokens, even an empty line is a valid answer.
-        let speech_hit_limit = reply.is_cut && self.has_client_limit;
-        if reply.calls.is_empty() && !speech_hit_limit {
+        let may_lack_words = !parsed.calls.is_empty() || (parsed.is_cut && self.has_client_limit);
+        if !may_lack_words {
             return line;
         }
 
@@ -200,7 +195,7 @@ impl ReplyReader for CallingReader<'_> {
             .or_else(|| self.line.salvage(ModelFault::Garbage))
             .map(|line| line.text)
             .unwrap_or_default();
-        Ok(answer(text, &reply))
+        Ok(answer(text, &parsed))
     }
 
     fn start_over(&mut self) -> bool {
@@ -209,6 +204,23 @@ impl ReplyReader for CallingReader<'_> {
 
     fn salvage(&mut self, fault: ModelFault) -> Option<Utterance> {
         self.line.salvage(fault)
+    }
+}
+
+impl CallingReader<'_> {
+    /// Returns a copy of `reply` in which the calls that were written into its text are moved to its `calls`, and
+    /// whether all of its calls can be read.
+    fn with_written_calls_extracted(&self, reply: &Completion) -> (Completion, bool) {
+        let mut parsed = reply.clone();
+        let mut are_calls_readable = reply.calls.iter().all(has_readable_arguments);
+        if let Some((speech, calls)) = self.calls_in_text.split(&reply.text) {
+            are_calls_readable &= calls.iter().all(|call| self.calls_in_text.is_valid(call));
+            parsed.text = speech.to_owned();
+            parsed.calls.extend(calls);
+            // If the reply was cut, the cut is in the call, so the speech before it is complete.
+            parsed.is_cut = false;
+        }
+        (parsed, are_calls_readable)
     }
 }
 

@@ -110,6 +110,8 @@ impl ReplyReader for SpeechReader<'_> {
         )
     }
 
+    /// Returns the cleaned line of a reply. If it has none, or repeats an earlier line, this stores a hint for the next
+    /// request and returns `Err`, which makes the caller ask again.
     fn read(&mut self, reply: &Completion) -> Result<Utterance, String> {
         let speaker = &self.wanted.prompt.speaker;
         let name = data::name(&speaker.name);
@@ -132,6 +134,7 @@ impl ReplyReader for SpeechReader<'_> {
         self.repeat = None;
         let hint = match utterance {
             Some(utterance) if self.earlier_lines.is_repeat(&utterance.text) => {
+                // Except among characters, the repetition is kept in case no better reply comes.
                 if !self.earlier_lines.is_among_characters() {
                     self.repeat = Some(utterance);
                 }

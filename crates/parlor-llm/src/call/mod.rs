@@ -112,6 +112,16 @@ struct CallProgress {
 }
 
 impl CallProgress {
+    /// Counts the requests and tokens of one try, which are paid for whether it has succeeded or not.
+    fn add_cost(&mut self, result: &Result<Completion, ModelError>) {
+        let (requests, spent) = match result {
+            Ok(reply) => (reply.attempts, reply.spent),
+            Err(error) => (error.requests, error.spent),
+        };
+        self.requests += requests;
+        self.spent += spent;
+    }
+
     fn answer<T>(&self, value: T, reply: Option<Completion>) -> ModelAnswer<T> {
         ModelAnswer {
             value,
@@ -253,7 +263,8 @@ impl<'a> Call<'a> {
         }
     }
 
-    /// Asks the model until `reader` accepts a reply, or no further retry is allowed. See the diagram of this module.
+    /// Asks the model until `reader` accepts a reply, or no further retry is allowed. In that case it returns what can
+    /// be salvaged from the earlier replies, or else the last error. See the diagram of this module.
     async fn ask<R: ReplyReader>(
         &self,
         prompt: impl Fn(&PromptLimits) -> ModelRequest + Sync,
@@ -272,17 +283,13 @@ impl<'a> Call<'a> {
                 .complete(&corrected, reader.begin(self.model))
                 .await;
 
-            let (requests, spent, next_reasoning_budget) = match &result {
-                Ok(reply) => (reply.attempts, reply.spent, reply.next_reasoning_budget),
-                Err(error) => (
-                    error.requests,
-                    error.spent,
-                    error.next_reasoning_budget.as_deref().copied(),
-                ),
+            progress.add_cost(&result);
+            let next_reasoning_budget = match &result {
+                Ok(reply) => reply.next_reasoning_budget,
+                Err(error) => error.next_reasoning_budget.as_deref().copied(),
             };
-            progress.requests += requests;
-            progress.spent += spent;
 
+            // Reasoning has used up the reply's tokens, so the same request is sent again with a larger budget for it.
             let may_enlarge =
                 self.fixed_reasoning_budget.is_none() && progress.enlargements < ENLARGEMENTS_MAX;
             if may_enlarge
@@ -301,7 +308,11 @@ impl<'a> Call<'a> {
             match result {
                 Ok(reply) => {
                     progress.replies += 1;
-                    match reader.read(&reply).inspect_err(|_| self.model.discarded()) {
+                    let reading = reader.read(&reply);
+                    if reading.is_err() {
+                        self.model.discarded();
+                    }
+                    match reading {
                         Ok(value) => return Ok(progress.answer(value, Some(reply))),
                         // The reader has noted what was wrong, and tells the model in the next request.
                         Err(_) if progress.replies < REPLIES_MAX => {}

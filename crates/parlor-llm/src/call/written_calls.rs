@@ -85,15 +85,17 @@ pub(super) struct WrittenCalls<'a> {
 }
 
 impl<'a> WrittenCalls<'a> {
+    /// Prepares to find calls of the client's tools, or else of the character's actions. The `openers` are the texts
+    /// with which such a call can begin.
     pub(super) fn new(prompt: &'a Prompt) -> Self {
-        let client = prompt.client().map(|client| &client.form);
+        let client_form = prompt.client().map(|client_form| &client_form.form);
         // The prompt also names the actions that are barred right now, so a model may write a call of one.
         let barred = prompt
             .plot
             .iter()
             .flat_map(|plot| &plot.barred_actions)
             .map(|(action, _)| action);
-        let names: Vec<_> = match client {
+        let names: Vec<_> = match client_form {
             Some(form) if form.may_call_tools() => {
                 form.tools.iter().map(|tool| tool.name.as_str()).collect()
             }
@@ -111,7 +113,7 @@ impl<'a> WrittenCalls<'a> {
             .chain(&BRACKETS)
             .map(|text| (*text).to_owned())
             .collect();
-        if client.is_none() {
+        if client_form.is_none() {
             for name in &names {
                 openers.extend(AROUND_NAME.map(|(before, after)| format!("{before}{name}{after}")));
             }
@@ -119,7 +121,7 @@ impl<'a> WrittenCalls<'a> {
 
         Self {
             names,
-            is_for_client: client.is_some(),
+            is_for_client: client_form.is_some(),
             openers,
             held: String::new(),
         }
@@ -175,13 +177,14 @@ impl<'a> WrittenCalls<'a> {
             _ => reply.rfind(answer).unwrap_or(0),
         };
 
+        // A call can begin anywhere in the answer, except where a call is only mentioned.
         let mentions = self.mentions_in(reply, answer_start);
-        let candidates = reply.char_indices().filter(|(at, _)| {
+        let unmentioned_chars = reply.char_indices().filter(|(at, _)| {
             *at >= answer_start && !mentions.iter().any(|mention| mention.contains(at))
         });
         // A reply that holds nothing but a call can look empty, because some calls begin with a marker that ends the
         // turn. In that case the call counts only if it comes after the reasoning.
-        let (start, _) = candidates.clone().find(|(at, _)| {
+        let (start, _) = unmentioned_chars.clone().find(|(at, _)| {
             self.begins_call(&reply[*at..])
                 && (!answer.is_empty() || answer_would_follow(&reply[..*at]))
         })?;
@@ -191,7 +194,7 @@ impl<'a> WrittenCalls<'a> {
             return None;
         }
 
-        let call_text: String = candidates
+        let call_text: String = unmentioned_chars
             .skip_while(|(at, _)| *at < start)
             .map(|(_, c)| c)
             .collect();

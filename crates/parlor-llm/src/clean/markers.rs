@@ -91,8 +91,10 @@ pub(super) enum MarkerMatch {
     Open,
 }
 
-/// Looks for a marker at the start of `text`, which begins with one of [`OPENERS`].
+/// Looks for a marker at the start of `text`, which begins with one of [`OPENERS`]. The result is `Whole` with the
+/// marker's length, `Words` for ordinary text, or `Open` if the text ends before that can be told.
 pub(super) fn match_marker(text: &str) -> MarkerMatch {
+    // The first character decides which bracket closes the marker.
     let mut chars = text.char_indices();
     let (open, close) = match chars.next() {
         Some((_, '<')) => ('<', '>'),
@@ -198,7 +200,8 @@ fn triangle_marker(name: &str) -> Option<Marker> {
     }
 }
 
-/// Markers in angle brackets, such as `<think>`, `<|channel|>` and `</s>`.
+/// Classifies a marker in angle brackets, such as `<think>`, `<|channel|>` or `</s>`, by the words in its `name`.
+/// Returns `None` if it is ordinary text.
 fn angle_marker(name: &str) -> Option<Marker> {
     // DeepSeek's tags use full-width bars, and `▁` for spaces.
     let name = name.replace('｜', "|").replace('▁', "_").to_lowercase();
@@ -207,14 +210,14 @@ fn angle_marker(name: &str) -> Option<Marker> {
     }
 
     // Bars mark a tokenizer's special token, which is never ordinary text.
-    let is_special = name.starts_with('|') || name.ends_with('|');
+    let is_special_token = name.starts_with('|') || name.ends_with('|');
     let words: Vec<&str> = name
         .split(|c: char| !c.is_ascii_alphanumeric())
         .filter(|word| !word.is_empty())
         .collect();
     let is_closing = name.trim_start_matches('|').starts_with('/')
         || has_any_of(&words, &["end", "close", "suffix"]);
-    if !is_special && words.len() > TAG_WORDS_MAX {
+    if !is_special_token && words.len() > TAG_WORDS_MAX {
         return None;
     }
 
@@ -231,19 +234,19 @@ fn angle_marker(name: &str) -> Option<Marker> {
 
     let is_turn_end = has_any_of(&words, &TURN_ENDS)
         || (is_closing && has_any_of(&words, &["im", "turn", "text", "sentence"]));
-    if is_special && is_turn_end && !words.contains(&"start") {
+    if is_special_token && is_turn_end && !words.contains(&"start") {
         return Some(Marker::TurnEnd);
     }
 
     let names_answer = words.iter().all(|word| ANSWERS.contains(word)) && !words.is_empty();
-    if names_answer || (is_special && has_any_of(&words, &ANSWERS)) {
+    if names_answer || (is_special_token && has_any_of(&words, &ANSWERS)) {
         return Some(if is_closing {
             Marker::AnswerEnd
         } else {
             Marker::Answer
         });
     }
-    is_special.then_some(Marker::Empty)
+    is_special_token.then_some(Marker::Empty)
 }
 
 pub(super) fn has_any_of(words: &[&str], wanted: &[&str]) -> bool {

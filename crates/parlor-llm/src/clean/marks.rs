@@ -92,18 +92,14 @@ pub(super) fn without_directions(line: &str, is_narration: &dyn Fn(&str) -> bool
         return spoken;
     }
     // Nothing but directions was found, so their words are kept and only the marks are removed.
-    line.replace(
-        |c| {
-            c == '*'
-                || c == '_'
-                || BRACKETS
-                    .iter()
-                    .any(|(open, close)| c == *open || c == *close)
-        },
-        " ",
-    )
-    .trim()
-    .to_owned()
+    let is_mark = |c: char| {
+        c == '*'
+            || c == '_'
+            || BRACKETS
+                .iter()
+                .any(|(open, close)| c == *open || c == *close)
+    };
+    line.replace(is_mark, " ").trim().to_owned()
 }
 
 /// Returns the text between an opening mark and its closing mark, and the text after that.

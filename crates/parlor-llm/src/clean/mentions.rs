@@ -106,6 +106,7 @@ impl Mentions {
             }
             Marker::AnswerEnd if is_tag && self.has_kept_any => Some(true),
             Marker::ThoughtEnd(_) if is_tag && surroundings.is_indented() => Some(true),
+            // The marker may close a tag that this row has opened as text.
             _ if self.open_in_row > 0 && found.written.contains('/') => Some(true),
             _ => {
                 let is_wrapped = surroundings.last().is_some_and(|c| "(*'‘".contains(c));

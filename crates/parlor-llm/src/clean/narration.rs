@@ -55,6 +55,7 @@ pub(super) fn quoted_speech(line: &str, speakers: &Speakers) -> Option<String> {
         return None;
     }
 
+    // Join the quoted parts. A tag is the narration between them, such as "she asks."
     let mut spoken = String::new();
     let mut has_tag_ended_sentence = false;
     for (index, part) in parts.iter().enumerate() {
@@ -121,9 +122,10 @@ pub(super) fn narrates_speaker(sentence: &str, speakers: &Speakers) -> bool {
     is_sentence && (is_own || is_pronoun)
 }
 
+/// Splits a line into its emphasised parts, its quotations, and the bare text between them.
 fn split_into_parts(line: &str) -> Vec<NarrationPart<'_>> {
     let mut parts = Vec::new();
-    let mut start = 0;
+    let mut bare_start = 0;
     let mut at = 0;
     while let Some(c) = line[at..].chars().next() {
         let inside = at + c.len_utf8();
@@ -136,15 +138,15 @@ fn split_into_parts(line: &str) -> Vec<NarrationPart<'_>> {
         };
         match part {
             Some((part, after)) => {
-                push_bare(&mut parts, &line[start..at]);
+                push_bare(&mut parts, &line[bare_start..at]);
                 parts.push(part);
                 at = line.len() - after.len();
-                start = at;
+                bare_start = at;
             }
             None => at = inside,
         }
     }
-    push_bare(&mut parts, &line[start..]);
+    push_bare(&mut parts, &line[bare_start..]);
     parts
 }
 

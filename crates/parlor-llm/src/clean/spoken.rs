@@ -75,9 +75,9 @@ impl<'s> SpokenLine<'s> {
         let is_speech =
             |line: &String| has_reasoning_markers || !self.speakers.is_speaker_named_in(line);
         let stable = self.stable_prefix(answer);
-        let line = self.clean(stable).filter(is_speech);
+        let stable_line = self.clean(stable).filter(is_speech);
         self.whole = self.final_line(answer).filter(is_speech);
-        if let Some(line) = line {
+        if let Some(line) = stable_line {
             // An ellipsis that the length limit has added is not shown early, because the line may yet be cut
             // elsewhere.
             let is_cut = line.ends_with('…') && stable.chars().count() > self.chars_max;

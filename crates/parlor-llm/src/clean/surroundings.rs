@@ -29,6 +29,7 @@ impl Surroundings {
         Self { code, row }
     }
 
+    /// Advances past the character `c`, updating the row's indentation and whether code or a quotation is open.
     pub(super) fn push(&mut self, c: char) {
         self.code.push(c);
         let row = &mut self.row;

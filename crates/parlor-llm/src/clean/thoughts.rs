@@ -244,6 +244,7 @@ impl Splitter {
         }
     }
 
+    /// Appends `c` to the answer, and checks whether the text so far turns out to be reasoning that has no markers.
     fn push_to_answer(&mut self, c: char) {
         if self.first_word.is_none() {
             if c == '\n' && self.has_markers() {
@@ -274,9 +275,9 @@ impl Splitter {
         };
         let first_words = &self.answer[first_word..];
         // A stripped marker looks like "analysisWe must ..". In ordinary speech, a space would follow the word.
-        let is_bare =
+        let is_stripped_marker =
             first_words.strip_suffix(last) == Some(BARE_ANALYSIS) && last.is_alphanumeric();
-        if is_bare
+        if is_stripped_marker
             || BEGINNINGS
                 .iter()
                 .any(|words| first_words.eq_ignore_ascii_case(words))

@@ -21,7 +21,8 @@ const VALUE_WORDS_MAX: usize = 8;
 const ABOVE_BYTES_MAX: usize = 160;
 
 impl Start<'_> {
-    /// Decides what this text begins with.
+    /// Decides what this text begins with: a copy of one of the prompt's marks, a speaker's label that begins a turn, or
+    /// ordinary text. `Unclear` and `Labelled` mean that more text has to arrive first.
     pub(super) fn judge(&self, speakers: &Speakers) -> Beginning {
         if let Some(copy) = speakers.marks().judge(self) {
             return copy;
@@ -42,6 +43,8 @@ impl Start<'_> {
         // A label with no space after it belongs to a link or a URL: `[Dana](https://..)`, `user:secret@host`.
         let is_glued = label.ends_with([':', ']'])
             && rest.starts_with(|c: char| c.is_ascii_lowercase() || "(:/".contains(c));
+        // `above` is the previous row if the label begins a row, and `None` in the middle of one. `is_turn` is `None`
+        // while it can't be told yet.
         let is_turn = match self.above {
             _ if is_glued => Some(false),
             // The answer begins with the speaker's own label.
@@ -61,7 +64,8 @@ impl Start<'_> {
         }
     }
 
-    /// Decides whether a label at the start of a row begins a turn. Returns `None` until enough text has arrived.
+    /// Decides whether a label at the start of a row begins a turn (`true`) or a list entry (`false`). `rest` is the text
+    /// after the label, and `above` is the previous row. Returns `None` until enough text has arrived.
     fn is_turn_of_row(&self, rest: &str, above: &str) -> Option<bool> {
         let mut rows = rest.split_inclusive('\n').filter(|row| !is_blank(row));
         // Nothing follows the label yet.
@@ -92,6 +96,7 @@ impl Start<'_> {
             return None;
         }
 
+        // The words after the label could be either, so the row above decides.
         match above {
             RowAbove::List => Some(false),
             RowAbove::Title if is_sentence(value) => Some(!has_figure),
@@ -147,6 +152,7 @@ enum RowAbove {
 }
 
 impl RowAbove {
+    /// Classifies the row above a label as part of a list, a title, or prose.
     fn of(row: &str) -> Self {
         let end = &row[row.ceil_char_boundary(row.len().saturating_sub(ABOVE_BYTES_MAX))..];
         if end.trim_end_matches(['*', '_']).ends_with(is_colon) {

@@ -59,6 +59,8 @@ impl<'a> ModelCall<'a> {
         })
     }
 
+    /// Makes attempts until one succeeds or no retry is allowed. The reply is streamed to `sink`, if there is one, and
+    /// a retry needs that sink to be able to start over.
     async fn run(
         &mut self,
         mut sink: Option<&mut dyn ReplySink>,
@@ -68,12 +70,12 @@ impl<'a> ModelCall<'a> {
             return Err(self.client.error(ModelFault::BadRequest, problem));
         }
 
-        let mut nobody = Unwatched;
+        let mut discarding_sink = Unwatched;
         let mut has_timed_out = false;
         loop {
             // After a timeout the reply is streamed even if nobody reads it, because only a stream shows whether the
             // model is reasoning.
-            let unwatched = has_timed_out.then_some(&mut nobody as &mut dyn ReplySink);
+            let unwatched = has_timed_out.then_some(&mut discarding_sink as &mut dyn ReplySink);
             let failure = match self.attempt(reborrowed(&mut sink).or(unwatched)).await {
                 Ok(reply) => return Ok(self.completion(reply)),
                 Err(failure) => failure,
@@ -164,6 +166,7 @@ impl<'a> ModelCall<'a> {
             _ => self.requests += 1,
         }
 
+        // The breaker learns whether the provider was reachable, which it can be even if the request has failed.
         let is_provider_up = result
             .as_ref()
             .err()

@@ -134,6 +134,8 @@ impl ProviderError {
         }
     }
 
+    /// Takes what one JSON object of an error says: codes, the HTTP status, the context size, a daily quota, the delay
+    /// before a retry, and the field that is to blame. Each provider uses only some of these keys.
     fn add_fields(&mut self, fields: &Map<String, Value>) {
         let text = |name: &str| fields.get(name)?.as_str();
         let number = |name: &str| {

@@ -230,9 +230,9 @@ impl<'a> ChatLayout<'a> {
         }
     }
 
-    /// Returns the lines from `first` on, as turns that start with a user turn. The cache mark ends the part that the
-    /// next prompt will repeat. That part ends at the first lore between the lines, because such lore moves with every
-    /// new line.
+    /// Returns the lines from the index `first` on, as turns that start with a user turn. The cache mark ends the part
+    /// that the next prompt will repeat. That part ends at the first lore between the lines, because such lore moves
+    /// with every new line.
     fn history(&mut self, first: usize) -> (Vec<PromptTurn>, CacheMark) {
         let lines: Vec<_> = self
             .prompt
@@ -248,7 +248,8 @@ impl<'a> ChatLayout<'a> {
             .cloned()
             .filter_map(with_depth)
             .collect();
-        let deepest = inserted_lore
+        // A depth counts lines from the end. Only the lines above everything that moves can be cached.
+        let moving_depth_max = inserted_lore
             .iter()
             .map(|(depth, _)| *depth)
             .max()
@@ -265,54 +266,63 @@ impl<'a> ChatLayout<'a> {
             if let Some(note) = self.interlude_before(*index) {
                 append(&mut turns, TurnRole::User, None, &note);
             }
-            let text = head(&line.text, self.budget.history.saturating_sub(TURN_TOKENS));
-            self.report.heard_cut |= text.len() < line.text.len();
-
-            let is_own = line.from == self.prompt.speaker.name;
-            let is_greeting = *index == 0 && self.chat.begins_with_greeting;
-            let words = if is_greeting {
-                authored::text(self.prompt, text)
-            } else if is_own {
-                shaped::own(text, &self.names)
-            } else {
-                shaped::heard(text, &self.names)
-            };
-
-            let mut audience_mark = self.mark_before(*index);
-            if is_own && !audience_mark.is_empty() {
-                // The mark goes into a user turn. If it were in the model's own turn, the model would learn to write
-                // marks.
-                append(
-                    &mut turns,
-                    TurnRole::User,
-                    None,
-                    &std::mem::take(&mut audience_mark),
-                );
-            }
-
-            let words = audience_mark + &words;
-            let (role, words) = if is_own {
-                (TurnRole::Assistant, words)
-            } else if !self.is_group {
-                (TurnRole::User, words)
-            } else if is_greeting {
-                (TurnRole::User, labelled(line, &words))
-            } else {
-                (
-                    TurnRole::User,
-                    shaped::with_labels(&self.label_of(*index), &words),
-                )
-            };
-            append(&mut turns, role, Some(data::name(&line.from)), &words);
-            if depth > deepest {
+            self.append_line(&mut turns, *index, line);
+            if depth > moving_depth_max {
                 mark = CacheMark::after(&turns);
             }
         }
 
-        add_lore(&mut turns, &inserted_lore, 0, lines.len(), self.prompt);
+        let after_last_line = 0;
+        add_lore(
+            &mut turns,
+            &inserted_lore,
+            after_last_line,
+            lines.len(),
+            self.prompt,
+        );
 
         self.open_history(first, &mut turns, &mut mark);
         (turns, mark)
+    }
+
+    /// Appends `line`, which is at `index` in the prompt's memory, to `turns`: as the model's turn if it is the speaker's
+    /// own, and else as the user's. A line that is longer than the whole history may be is cut.
+    fn append_line(&mut self, turns: &mut Vec<PromptTurn>, index: usize, line: &PromptLine) {
+        let text = head(&line.text, self.budget.history.saturating_sub(TURN_TOKENS));
+        self.report.heard_cut |= text.len() < line.text.len();
+
+        let is_own = line.from == self.prompt.speaker.name;
+        let is_greeting = index == 0 && self.chat.begins_with_greeting;
+        let words = if is_greeting {
+            authored::text(self.prompt, text)
+        } else if is_own {
+            shaped::own(text, &self.names)
+        } else {
+            shaped::heard(text, &self.names)
+        };
+
+        let mut audience_mark = self.mark_before(index);
+        if is_own && !audience_mark.is_empty() {
+            // The mark goes into a user turn. If it were in the model's own turn, the model would learn to write marks.
+            append(turns, TurnRole::User, None, &audience_mark);
+            audience_mark.clear();
+        }
+
+        // Only in a group do the others' lines need a label that says who speaks.
+        let words = audience_mark + &words;
+        let (role, words) = if is_own {
+            (TurnRole::Assistant, words)
+        } else if !self.is_group {
+            (TurnRole::User, words)
+        } else if is_greeting {
+            (TurnRole::User, labelled(line, &words))
+        } else {
+            (
+                TurnRole::User,
+                shaped::with_labels(&self.label_of(index), &words),
+            )
+        };
+        append(turns, role, Some(data::name(&line.from)), &words);
     }
 
     /// Adds a first turn to a history that would begin with the model's own.
@@ -334,6 +344,7 @@ impl<'a> ChatLayout<'a> {
         mark.turn += 1;
     }
 
+    /// Assembles the request: the system text with the memories, the history, the note, and a client's closing parts.
     pub(super) fn build(mut self) -> FittedRequest {
         self.report.memory_dropped = self.lines_out_of_sight;
         let memories = self.memories();
@@ -350,6 +361,7 @@ impl<'a> ChatLayout<'a> {
             .add_notes(&mut turns, self.prompt.memory.len()..);
         turns.extend(self.client.last_rounds());
 
+        // The part of the system text that changes least comes first, and is cached by itself.
         let lasting = self.standing_text() + &memories.conversations + &memories.standing;
         mark.lasting_system_bytes = lasting.len();
         let system = lasting + &memories.summary + &self.story();

@@ -124,8 +124,8 @@ fn under_headings(facts: &[&PromptFact], row: impl Fn(&PromptFact) -> String) ->
     rows
 }
 
-/// Formats as many facts as fit into `tokens_max`, with events in their order. The first fact is always included, and so is
-/// a standing one that the line asks about.
+/// The prompt's rows about the plot: the facts that fit into `tokens_max`, the player's values, and what the speaker is
+/// to tell or how to react. `elsewhere` says what other parts of the prompt hold already.
 pub(super) fn rows(
     prompt: &Prompt,
     names: &SpeakerNames,
@@ -136,31 +136,7 @@ pub(super) fn rows(
         return Vec::new();
     };
 
-    let mut tokens = 0;
-    let mut facts: Vec<_> = plot
-        .facts
-        .iter()
-        .filter(|fact| fact.is_asked || !(elsewhere.has_standing && is_standing(fact)))
-        .take_while(|fact| {
-            let is_first = tokens == 0;
-            tokens += fact_tokens(fact);
-            is_first || tokens <= tokens_max
-        })
-        .collect();
-    facts.sort_by_key(|fact| fact.at);
-
-    // An event is left out if the prompt has it as narration already. It stays if it is asked about, or if it follows
-    // an action of the speaker's, because it may then say what has come of that action.
-    let first_deed_at = facts
-        .iter()
-        .find(|fact| fact.kind == PromptFactKind::OwnDeed)
-        .and_then(|deed| deed.at);
-    facts.retain(|fact| {
-        fact.kind != PromptFactKind::HappenedHere
-            || fact.is_asked
-            || !elsewhere.narration.contains(&&fact.text)
-            || first_deed_at.is_some_and(|at| fact.at >= Some(at))
-    });
+    let facts = fitting_facts(plot, elsewhere, tokens_max);
 
     // An event is pointed out as the answer only if it is the latest, because a later event may have overtaken it.
     let latest_at = facts.last().and_then(|fact| fact.at);
@@ -201,6 +177,43 @@ pub(super) fn rows(
         ));
     }
     rows
+}
+
+/// Chooses as many facts as fit into `tokens_max`, with events in their order. The first fact always fits. A standing
+/// fact that is in the prompt already is repeated only if the line asks about it.
+fn fitting_facts<'p>(
+    plot: &'p PromptPlot,
+    elsewhere: &FactsElsewhere<'_>,
+    tokens_max: usize,
+) -> Vec<&'p PromptFact> {
+    let mut facts = Vec::new();
+    let mut tokens = 0;
+    for fact in &plot.facts {
+        if !fact.is_asked && elsewhere.has_standing && is_standing(fact) {
+            continue;
+        }
+        let is_first = tokens == 0;
+        tokens += fact_tokens(fact);
+        if !is_first && tokens > tokens_max {
+            break;
+        }
+        facts.push(fact);
+    }
+    facts.sort_by_key(|fact| fact.at);
+
+    // An event is left out if the prompt has it as narration already. It stays if it is asked about, or if it follows
+    // an action of the speaker's, because it may then say what has come of that action.
+    let first_deed_at = facts
+        .iter()
+        .find(|fact| fact.kind == PromptFactKind::OwnDeed)
+        .and_then(|deed| deed.at);
+    facts.retain(|fact| {
+        fact.kind != PromptFactKind::HappenedHere
+            || fact.is_asked
+            || !elsewhere.narration.contains(&&fact.text)
+            || first_deed_at.is_some_and(|at| fact.at >= Some(at))
+    });
+    facts
 }
 
 /// The values in one line, and why each action that they forbid isn't offered.

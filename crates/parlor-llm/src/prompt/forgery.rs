@@ -60,6 +60,7 @@ pub(super) enum RowKind {
 }
 
 impl SpeakerNames {
+    /// Collects every name in the prompt that a forged label could use, and the words that mean only the speaker.
     pub(super) fn of(prompt: &Prompt) -> Self {
         let lines = prompt
             .memory
@@ -194,6 +195,7 @@ impl SpeakerNames {
         self.without_labels_in(line, RowKind::Prose)
     }
 
+    /// Replaces each colon that makes a name look like a speaker's label by a comma, so "Ross: hi" becomes "Ross, hi".
     pub(super) fn without_labels_in(&self, line: &str, row: RowKind) -> String {
         if !has_one_of(line, &COLONS) {
             return line.to_owned();

@@ -165,6 +165,7 @@ struct PromptDraft<'a> {
 }
 
 impl<'a> PromptDraft<'a> {
+    /// Starts a draft with the lore that fits, and with all of the prompt's lines and recollections.
     fn new(prompt: &'a Prompt, limits: &'a PromptLimits) -> Self {
         let names = SpeakerNames::of(prompt);
         let (lore, report) = fitting_lore(prompt, limits);
@@ -224,18 +225,18 @@ impl<'a> PromptDraft<'a> {
         self.cut_heard(excess);
     }
 
-    /// Adds what the speaker has witnessed, and its life, to a prompt that has `total` tokens so far, of which
-    /// `fixed` are not for the conversation's lines.
-    fn fill(&mut self, fixed: usize, total: usize) {
+    /// Fills the spare space with earlier lines of the conversation, what the speaker has witnessed, and its life. The
+    /// prompt has `total_tokens` so far, of which `fixed_tokens` are not for the conversation's lines.
+    fn fill(&mut self, fixed_tokens: usize, total_tokens: usize) {
         let tokens_max = self.limits.context_tokens_max as usize;
-        // The tokens that are free for filling.
+        // Some of the free tokens are set aside for the life. The rest is the budget for earlier lines and experiences.
         let free = filled_tokens_max(self.limits)
-            .max(fixed + FILLED_LINE_TOKENS_MIN)
+            .max(fixed_tokens + FILLED_LINE_TOKENS_MIN)
             .min(tokens_max)
-            .saturating_sub(total);
+            .saturating_sub(total_tokens);
         let life_max = tokens_max
             .min(LOCAL_FILLED_TOKENS_MAX)
-            .saturating_sub(total);
+            .saturating_sub(total_tokens);
         let reserved_for_life = estimate(&life::text(self.prompt, life_max)).min(free / LIFE_SHARE);
         let budget = (free - reserved_for_life).min(tokens_max / WITNESSED_SHARE);
 
@@ -412,8 +413,16 @@ impl<'a> PromptDraft<'a> {
             };
             self.add_line(&mut turns, line, text);
         }
-        add_lore(&mut turns, &self.inserted_lore, 0, lines.len(), self.prompt);
+        let after_last_line = 0;
+        add_lore(
+            &mut turns,
+            &self.inserted_lore,
+            after_last_line,
+            lines.len(),
+            self.prompt,
+        );
 
+        // The turns must begin with a user turn.
         if turns
             .first()
             .is_some_and(|turn| turn.role == TurnRole::Assistant)

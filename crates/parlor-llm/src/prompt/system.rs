@@ -37,6 +37,8 @@ pub(super) struct SystemText<'a> {
 }
 
 impl SystemText<'_> {
+    /// Writes the system text: an introduction, and then the persona, the scene, memories, examples, the author's
+    /// instructions and the rules, each as a section.
     pub(super) fn text(&self) -> String {
         let heading = "How you talk, from other conversations:";
         let examples = (!self.examples.is_empty()).then(|| self.examples.join("\n\n"));
@@ -79,6 +81,7 @@ impl SystemText<'_> {
         text
     }
 
+    /// The rows about the present moment: the place, the company, the topic, facts, and the speaker's feelings.
     fn scene(&self) -> Vec<String> {
         let prompt = self.prompt;
         let mut lines = Vec::new();
@@ -183,6 +186,7 @@ impl SystemText<'_> {
         headed(heading, lines.collect())
     }
 
+    /// Parlor's own rules for a line among characters.
     fn rules(&self) -> Vec<String> {
         let speaker = data::name(&self.prompt.speaker.name);
         let mut lines = vec![

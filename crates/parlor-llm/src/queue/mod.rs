@@ -164,6 +164,7 @@ impl QueueState {
             })
     }
 
+    /// Decides whether the waiting call `key` to `model` may be sent now, at a later time, or only after another call.
     fn admission_of(&mut self, model: &str, key: QueueKey, now: Instant) -> QueueAdmission {
         let (rank, _) = key;
         let under_way = self.sent.len();
@@ -176,12 +177,14 @@ impl QueueState {
         let is_first = queue.waiting.keys().next() == Some(&key);
         let paused_until = queue.rate.earliest_send_time(rank);
 
+        // A call needs a free slot, and must be the next in line, both for its model and among all models.
         if !is_first
             || next_of_all_models.is_some_and(|next_key| next_key < key)
             || under_way >= self.slots
         {
             return QueueAdmission::AfterAnother;
         }
+        // A person's call waits for nothing else. Any other also waits for pauses, and for the server's capacity.
         if rank == CallRank::Person {
             return QueueAdmission::Now;
         }

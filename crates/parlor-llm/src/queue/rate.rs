@@ -97,6 +97,8 @@ impl RateLimitPause {
         self.answers.push_back(now);
     }
 
+    /// Records a refusal by the rate limit. Calls pause for `retry_after`, or else for a time that doubles from
+    /// `first_pause`. Afterwards the worlds' calls are spaced out, and optional calls are rationed for a while.
     pub(super) fn limited(
         &mut self,
         retry_after: Option<Duration>,

@@ -76,6 +76,7 @@ fn openai_tools(body: &mut Value, form: &ReplyForm) {
     }
 }
 
+/// Writes the tools of `form`, and the choice among them, into `body` in Anthropic's format.
 fn anthropic_tools(body: &mut Value, form: &ReplyForm) {
     let tools = form.tools.iter().map(|tool| {
         let strict = tool.strict.filter(|strict| *strict);

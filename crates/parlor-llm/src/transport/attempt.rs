@@ -116,6 +116,7 @@ impl<'a> ModelAttempt<'a> {
             None => self.request_whole().await,
         };
 
+        // The answer has gone past its limit by an estimate. The provider's own count may show that more of it fits.
         if let Some(limit) = &mut self.answer_limit
             && limit.end().is_some()
         {
@@ -142,6 +143,7 @@ impl<'a> ModelAttempt<'a> {
         Ok(is_cut)
     }
 
+    /// Requests the reply in one piece, and reads it into `incoming`.
     async fn request_whole(&mut self) -> Result<ReplyEnd, RequestFailure> {
         let transport = self.transport;
         let plan = self.plan;
@@ -187,6 +189,8 @@ impl<'a> ModelAttempt<'a> {
         Ok(ReplyEnd::Complete)
     }
 
+    /// Requests the reply as a stream, reads it into `incoming`, and passes its text to `sink`. Returns how the stream
+    /// has ended: complete, closed without an end marker, or stopped here because enough has arrived.
     async fn request_stream(
         &mut self,
         sink: &mut dyn ReplySink,
@@ -258,7 +262,8 @@ impl<'a> ModelAttempt<'a> {
         }
     }
 
-    /// Ollama's streamed replies have the same format as whole ones, only with more lines.
+    /// Requests the reply from Ollama, reads it into `incoming`, and returns how it has ended. Ollama's streamed replies
+    /// have the same format as whole ones, only with more lines of JSON.
     async fn request_from_ollama(
         &mut self,
         mut sink: Option<&mut dyn ReplySink>,
@@ -290,6 +295,7 @@ impl<'a> ModelAttempt<'a> {
                     return Err(self.errors.in_place_of_reply(error));
                 }
 
+                // The reasoning is also kept with the calls, because it has to be sent back with their results.
                 self.take_thought(&part.message.thinking);
                 self.incoming
                     .calls
@@ -300,6 +306,7 @@ impl<'a> ModelAttempt<'a> {
                 }
                 let flow = self.take_text(&part.message.content, sink.as_deref_mut());
 
+                // The last part has the token counts and the reason for the stop.
                 if part.done {
                     let mut watch = self.incoming.watch.lock();
                     let facts = watch.facts();
@@ -322,6 +329,7 @@ impl<'a> ModelAttempt<'a> {
         }
     }
 
+    /// Sends the request to Ollama, and returns its response, with the body unread, if that is successful and JSON.
     async fn open_ollama(&self) -> Result<reqwest::Response, RequestFailure> {
         let transport = self.transport;
         let plan = self.plan;
@@ -358,7 +366,8 @@ impl<'a> ModelAttempt<'a> {
         Err(self.errors.rejection(status, &body, &headers))
     }
 
-    /// Adds a piece of text to the reply, and passes what is within the answer's limit to the sink.
+    /// Adds a piece of text to the reply, and passes what is within the answer's limit to the sink. `Break` means that
+    /// no more of the reply is wanted.
     fn take_text(
         &mut self,
         piece: &str,

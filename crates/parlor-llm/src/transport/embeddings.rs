@@ -36,6 +36,7 @@ enum EmbeddingEntry {
 }
 
 impl Transport {
+    /// Asks for an embedding of the text of each turn in `request`. The reply has them in the same order, and no text.
     pub(super) async fn embed(
         &self,
         request: &ModelRequest,
@@ -98,6 +99,7 @@ impl Transport {
     }
 }
 
+/// The path below the provider's base address, and the body, of a request to embed `texts`.
 fn path_and_body(named: &NamedModel, texts: &[&str]) -> (String, Value) {
     let model = named.model();
     match named.provider() {

@@ -22,8 +22,9 @@ use crate::tokens::{call_tokens, estimate, use_tokens};
 const REPLY_FRAME_TOKENS: u64 = 8;
 
 impl Transport {
-    /// Learns from a reply, and adds to it what follows: the reasoning budget for a second try, and the reasoning that
-    /// an unfinished reply is presumed to have cost.
+    /// Learns from a reply which settings and sizes the model accepts, and how much it reasons. It also adds two things
+    /// to `reply`: the reasoning that an unfinished reply is presumed to have cost, and a larger reasoning budget for a
+    /// second try if it has run out of tokens.
     pub(super) fn learn_from_reply(
         &self,
         plan: &RequestPlan<'_>,
@@ -55,18 +56,18 @@ impl Transport {
             reply.tokens.reasoning += presumed;
         }
 
-        let before = lessons.outlook();
+        let outlook_before = lessons.outlook();
         lessons.replied(sizes);
         // Reasoning has used up all the tokens.
-        let is_silenced = reply.is_cut && sizes.spoken == 0 && sizes.reasoned > Some(0);
+        let is_spent_on_reasoning = reply.is_cut && sizes.spoken == 0 && sizes.reasoned > Some(0);
         let is_slowed_by_reasoning =
             took > self.options.timeout && sizes.reasoned > Some(sizes.spoken);
-        if is_silenced || is_slowed_by_reasoning {
+        if is_spent_on_reasoning || is_slowed_by_reasoning {
             lessons.reasoned_too_much(sizes.effort);
         }
 
         let has_run_out = if plan.is_at_clients_limit() {
-            is_silenced
+            is_spent_on_reasoning
         } else {
             reply.is_cut && lessons.has_run_out(sizes, request.schema.is_some())
         };
@@ -77,7 +78,7 @@ impl Transport {
         self.log_change(
             request.kind,
             learned.settings.reasoning(request.kind),
-            before,
+            outlook_before,
         );
     }
 
@@ -203,7 +204,8 @@ impl Transport {
         NextAttempt::WithAmendedRequest
     }
 
-    /// The caller has to shorten the prompt, unless it is enough to leave fewer tokens for the reply.
+    /// Learns from a request that was refused as too long. It is sent again if leaving fewer tokens for the reply is
+    /// enough, and otherwise the caller has to shorten the prompt.
     fn refused_size(
         &self,
         plan: &RequestPlan<'_>,
@@ -219,6 +221,7 @@ impl Transport {
             reply_sent: plan.reply_tokens(),
         };
 
+        // Nothing is learned from an API client's request. The error only tells the caller which size would fit.
         if plan.request.kind == CallKind::ClientAnswer {
             error.fitting = Some(Box::new(fitting_alone(&refused, stated, now)));
             return NextAttempt::Never;

@@ -95,7 +95,8 @@ impl TokensReported {
 
     /// Converts the providers' different counts to Parlor's, in which the output includes the reasoning.
     pub(super) fn count(&self) -> TokenCount {
-        let read = match self.prompt {
+        // Some providers report the prompt only in its parts.
+        let input_tokens = match self.prompt {
             0 => self.uncached + self.cached + self.cache_written,
             prompt => prompt,
         };
@@ -109,22 +110,23 @@ impl TokensReported {
             reported_output
         };
         // Some servers include the reasoning only in the total.
-        let written = match read {
+        let output_tokens = match input_tokens {
             0 => summed,
             read => summed.max(self.total.saturating_sub(read)),
         };
 
-        let cached = self.cached.min(read);
+        let cached = self.cached.min(input_tokens);
+        // Output beyond what is reported as such is taken for reasoning.
         let unexplained = if reported_output > 0 {
-            written - reported_output
+            output_tokens - reported_output
         } else {
             0
         };
         TokenCount {
-            input: read,
+            input: input_tokens,
             cached,
-            cache_written: self.cache_written.min(read - cached),
-            output: written,
+            cache_written: self.cache_written.min(input_tokens - cached),
+            output: output_tokens,
             reasoning: self.reasoning.max(unexplained),
             reported_nanos: self.cost_nanos,
         }

@@ -33,6 +33,7 @@ impl Call<'_> {
     ) -> Result<Utterance, ModelError> {
         let mut choice = ActionChoice::new(wanted.prompt);
         let chosen = self.chosen_action(&prompt, wanted.prompt).await?;
+        // The action is checked before the line is written, so that the model can be told whether it succeeds.
         let direction = chosen.map(|(action, call)| {
             let result = choice.accept(&[call]).pop();
             ActionDirection {

@@ -65,6 +65,8 @@ impl<'a> ActionChoice<'a> {
         results
     }
 
+    /// Accepts a tool call as one of the character's actions, if it is offered, has valid arguments, and the player's
+    /// values allow it. `Err` is the reason for its refusal, in words for the model.
     fn accept_one(&mut self, call: &ToolCall) -> Result<(), String> {
         if let Some(plot) = &self.prompt.plot
             && let Some((_, broken_rule)) = plot
@@ -89,7 +91,7 @@ impl<'a> ActionChoice<'a> {
         action.check_arguments(&arguments)?;
 
         // For an action that changes values by an amount, a call with other arguments corrects the earlier one.
-        let earlier = self.taken.iter().position(|taken| {
+        let earlier_index = self.taken.iter().position(|taken| {
             taken.action.name == action.name
                 && (taken.arguments == arguments || action.change.depends_on_arguments())
         });
@@ -100,7 +102,7 @@ impl<'a> ActionChoice<'a> {
         };
         // Work on a copy, which is kept only if the values allow all of its actions.
         let mut taken = self.taken.clone();
-        match earlier {
+        match earlier_index {
             // The model's words may promise each repeated call, so it has to learn that only one of them counts.
             Some(index) if taken[index].reply == self.replies && !action.change.is_empty() => {
                 return Err(

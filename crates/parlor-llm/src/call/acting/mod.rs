@@ -38,29 +38,31 @@ impl Call<'_> {
         let mut choice = ActionChoice::new(wanted.prompt);
         let mut form = offer(wanted.prompt.actions());
         let mut rounds = Vec::new();
-        let mut streamed = wanted.unless_values_at_stake();
+        // The words are not streamed if they could promise a change of values that is then refused.
+        let mut wanted_now = wanted.unless_values_at_stake();
         let mut line_with_refused_call = None;
         let mut final_line = None;
 
-        for number in 1..=ROUNDS_WITH_TOOLS {
-            let reply = match self.round(&prompt, streamed, &form, &rounds).await {
+        // Each round asks for a reply and checks its calls. Another follows only if a call was refused.
+        for round_number in 1..=ROUNDS_WITH_TOOLS {
+            let reply = match self.round(&prompt, wanted_now, &form, &rounds).await {
                 Ok(reply) => reply,
                 Err(error) if rounds.is_empty() => return Err(error),
                 // Only the correction has failed, so the first reply can still be used.
                 Err(_) => break,
             };
             let refusals_before = choice.refusals().len();
-            rounds.push(turn_with_results(&reply, &mut choice, number));
+            rounds.push(turn_with_results(&reply, &mut choice, round_number));
             let has_new_refusal = choice.refusals().len() != refusals_before;
 
             let line = Some(reply).filter(|reply| !reply.text.is_empty());
             if line.is_some() {
                 // Streamed pieces can't be taken back, so later rounds aren't streamed. The whole line replaces them at
                 // the end.
-                streamed.watcher = None;
+                wanted_now.watcher = None;
             }
             // If the last round has a refused call too, its line is kept, and is marked by `accompany`.
-            if !has_new_refusal || number == ROUNDS_WITH_TOOLS {
+            if !has_new_refusal || round_number == ROUNDS_WITH_TOOLS {
                 final_line = line;
                 break;
             }
@@ -75,10 +77,11 @@ impl Call<'_> {
             None => {
                 // The model has only called tools, so it is asked for its words alone.
                 form.tool_choice = Some(ToolChoice::Never);
-                let reply = self.round(&prompt, streamed, &form, &rounds).await;
+                let reply = self.round(&prompt, wanted_now, &form, &rounds).await;
                 best_line(reply, line_with_refused_call, &choice)?
             }
         };
+        // Words that were held back from the stream are shown now.
         Ok(wanted.release(choice.accompany(line)))
     }
 

@@ -20,6 +20,7 @@ impl Call<'_> {
         prompt: impl Fn(&PromptLimits) -> ModelRequest + Sync,
         wanted: LineWanted<'_>,
     ) -> Result<Utterance, ModelError> {
+        // First the line, with a note of what the character can do.
         let actions = wanted.prompt.actions();
         let abilities: Vec<_> = actions
             .iter()
@@ -40,6 +41,7 @@ impl Call<'_> {
             NO_WORDS.clone_into(&mut line.text);
         }
 
+        // Then the actions, as the answer to a question that follows the line.
         let schema = schema_of(actions);
         let question = format!(
             "{NOTE_BEGINS} What do you do with that reply, if anything? An action counts once. Answer with one JSON object that fits this \
@@ -75,6 +77,7 @@ impl Call<'_> {
             tracing::warn!(%error, "a model has not said what its character does");
         }
 
+        // The line may promise an action that was refused, so it is replaced, or else marked.
         choice.report_dropped();
         if !choice.refusals().is_empty() {
             line = self

@@ -107,20 +107,21 @@ impl<'a> ChatLayout<'a> {
             .min(setting.map_or(usize::MAX, |tokens| tokens as usize))
     }
 
-    /// Counts what must be sent, and cuts the persona if that leaves the lines less than their share.
+    /// Counts what must be sent, and cuts the persona if that leaves the lines less than their share. Then records in
+    /// `self.budget` what is left for the other parts.
     pub(super) fn fit_required_parts(&mut self) {
         let context = self.context();
         let history_min = context / HISTORY_SHARE;
         // The examples are optional, so the system text is measured without them.
         let examples = std::mem::take(&mut self.texts.examples);
-        let system = TURN_TOKENS + estimate(&self.standing_text());
+        let system_tokens = TURN_TOKENS + estimate(&self.standing_text());
         self.texts.examples = examples;
 
         // A client's parts take space from the history, never from the persona.
-        let required = system.saturating_sub(self.client.leading_tokens())
+        let required_tokens = system_tokens.saturating_sub(self.client.leading_tokens())
             + self.note_tokens()
             + self.inserted_lore_tokens();
-        let excess = (required + history_min).saturating_sub(context);
+        let excess = (required_tokens + history_min).saturating_sub(context);
         if excess > 0 {
             let tokens = estimate(&self.texts.persona);
             let tokens_max = tokens.saturating_sub(excess).max(PERSONA_TOKENS_MIN);
@@ -130,22 +131,24 @@ impl<'a> ChatLayout<'a> {
             self.texts.persona = head(&self.texts.persona, tokens_max).to_owned();
         }
 
-        let available = context.saturating_sub(required).max(history_min);
+        // The rest is for the lines and for whatever shares their space. The lines to answer always get theirs.
+        let available = context.saturating_sub(required_tokens).max(history_min);
         let client_tokens = self.client.kept_tokens();
         let lines_to_answer = self.latest_tokens();
-        self.budget.beside_card = context.saturating_sub(system).max(history_min);
+        self.budget.beside_card = context.saturating_sub(system_tokens).max(history_min);
         self.budget.shared = available.saturating_sub(client_tokens).max(lines_to_answer);
         self.budget.is_overfull = client_tokens + lines_to_answer > available;
 
         // The context is not enlarged for a long message, but it is for the results of tools, because a client can't
         // shorten those.
         let latest_indices = self.client.first_line_to_answer()..self.prompt.memory.len();
-        let rounds: usize = latest_indices
+        let tool_round_tokens: usize = latest_indices
             .map(|index| self.client.round_tokens(index))
             .sum();
         let future_tokens = self.inactive_lore_tokens() + self.memory_share();
-        self.budget.shortfall = (required + client_tokens + rounds + future_tokens + history_min)
-            .saturating_sub(context);
+        self.budget.shortfall =
+            (required_tokens + client_tokens + tool_round_tokens + future_tokens + history_min)
+                .saturating_sub(context);
     }
 
     fn inserted_lore_tokens(&self) -> usize {

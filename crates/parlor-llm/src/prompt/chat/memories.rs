@@ -120,6 +120,7 @@ impl<'a> DatedLines<'a> {
         true
     }
 
+    /// Words one remembered line for the prompt: who said it, the action that came with it, and its mark.
     fn row(&self, line: &RecalledLine) -> String {
         let layout = self.layout;
         let words = data::quoted(&line.text, &layout.names);
@@ -351,8 +352,10 @@ impl ChatLayout<'_> {
                 .iter()
                 .map(|part| estimate(part) + 1)
                 .sum::<usize>();
+        // The standing lines go into the system text, and the relevant ones into the note.
         let (standing, relevant) = self.fit_remembered_lines(taken_tokens, estimate(&summary));
 
+        // For the report, find which of the relevant memories have made it into either place.
         let in_sight: HashSet<_> = standing
             .lines()
             .chain(relevant.lines())
@@ -391,7 +394,7 @@ impl ChatLayout<'_> {
         summary_tokens: usize,
     ) -> (DatedLines<'_>, DatedLines<'_>) {
         let memories = &self.chat.memories;
-        let left = self
+        let tokens_left = self
             .budget_beside(self.tokens_in_sight())
             .saturating_sub(taken_tokens);
         let mut relevant = DatedLines::new(self);
@@ -402,9 +405,9 @@ impl ChatLayout<'_> {
             .iter()
             .map(|line| estimate(&line.text))
             .sum();
-        if !memories.all_lines.is_empty() && whole_tokens <= left {
+        if !memories.all_lines.is_empty() && whole_tokens <= tokens_left {
             let mut whole = DatedLines::new(self);
-            if whole.fill(&memories.all_lines, left) {
+            if whole.fill(&memories.all_lines, tokens_left) {
                 return (whole, relevant);
             }
         }
@@ -417,30 +420,31 @@ impl ChatLayout<'_> {
         };
         let standing_budget = self
             .standing_budget(summary_tokens)
-            .min(left.saturating_sub(reserved));
+            .min(tokens_left.saturating_sub(reserved));
         let mut standing = DatedLines::new(self);
         standing.fill(&memories.constant_lines, standing_budget);
 
-        // The text is part of the key, because a different part of a long line may be relevant.
+        // The note gets the relevant lines, and then the constant ones that the system text had no space for. The text is
+        // part of the key, because a different part of a long line may be relevant.
         let mut placed: HashSet<_> = standing
             .lines()
             .map(|line| (line.key, &line.text))
             .collect();
-        let mut others: Vec<_> = memories
+        let mut note_candidates: Vec<_> = memories
             .relevant
             .iter()
             .chain(&memories.constant_lines)
             .filter(|line| placed.insert((line.key, &line.text)))
             .collect();
         if !self.is_question() {
-            keep_best_from_here(&mut others);
+            keep_best_from_here(&mut note_candidates);
         }
 
         let free = self
             .question_budget_beside(self.tokens_in_sight())
             .saturating_sub(taken_tokens + standing.tokens);
-        let tokens = self.relevant_tokens(&others).min(free);
-        relevant.fill(others, tokens);
+        let tokens = self.relevant_tokens(&note_candidates).min(free);
+        relevant.fill(note_candidates, tokens);
         (standing, relevant)
     }
 

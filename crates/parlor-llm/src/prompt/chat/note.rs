@@ -86,6 +86,7 @@ impl ChatLayout<'_> {
         let prompt = self.prompt;
         let addressee = self.addressee();
 
+        // First what the character knows now: lore, the date, memories and facts.
         let mut parts = Vec::new();
         let lore: String = self
             .moving_lore
@@ -102,26 +103,9 @@ impl ChatLayout<'_> {
             parts.push((PromptPartKind::Facts, text));
         }
 
-        let mood = prompt.mood.and_then(words::mood).map(str::to_owned);
-        // A model returns the kindness that it sees in the lines by itself. So it is told only about a bad bond, or
-        // about one that a game has set.
-        let bond = prompt
-            .bond
-            .filter(|bond| *bond < 0.0 || self.chat.has_fixed_trust)
-            .and_then(|bond| words::bond(bond, &addressee));
-        parts.extend(mood.into_iter().chain(bond).map(situation));
-        parts.extend(self.later_quarrels().into_iter().map(situation));
-        if self.chat.omits_private_lines {
-            parts.push(situation(UNSHARED_RULE.to_owned()));
-        }
-        parts.extend(self.secrecy_rule().map(situation));
-        if !self.client.has_closing_instruction() {
-            parts.extend(self.cue().map(situation));
-        }
-        if self.chat.is_whisper {
-            parts.push(situation(format!("You whisper your reply to {addressee}.")));
-        }
+        parts.extend(self.situation_rows(&addressee).into_iter().map(situation));
 
+        // These instructions end the note, after the reminder.
         let mut closing = Vec::new();
         closing.extend(
             self.authors_note()
@@ -140,6 +124,33 @@ impl ChatLayout<'_> {
         }
         parts.extend(closing);
         parts
+    }
+
+    /// What the note says about this moment: the speaker's feelings and quarrels, what to keep private, and what to
+    /// answer.
+    fn situation_rows(&self, addressee: &str) -> Vec<String> {
+        let prompt = self.prompt;
+        let mood = prompt.mood.and_then(words::mood).map(str::to_owned);
+        // A model returns the kindness that it sees in the lines by itself. So it is told only about a bad bond, or
+        // about one that a game has set.
+        let bond = prompt
+            .bond
+            .filter(|bond| *bond < 0.0 || self.chat.has_fixed_trust)
+            .and_then(|bond| words::bond(bond, addressee));
+
+        let mut rows: Vec<_> = mood.into_iter().chain(bond).collect();
+        rows.extend(self.later_quarrels());
+        if self.chat.omits_private_lines {
+            rows.push(UNSHARED_RULE.to_owned());
+        }
+        rows.extend(self.secrecy_rule());
+        if !self.client.has_closing_instruction() {
+            rows.extend(self.cue());
+        }
+        if self.chat.is_whisper {
+            rows.push(format!("You whisper your reply to {addressee}."));
+        }
+        rows
     }
 
     /// True if the reply is data for a client, and no speech.

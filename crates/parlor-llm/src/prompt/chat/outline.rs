@@ -10,11 +10,13 @@ use parlor_world::prompt::{PromptOutline, PromptPart, PromptPartKind};
 use std::collections::BTreeMap;
 
 impl<'a> ChatLayout<'a> {
+    /// Returns the prompt's text grouped by kind, and the kinds that had to be shortened to fit.
     pub(crate) fn outline(prompt: &'a Prompt, limits: &'a PromptLimits) -> PromptOutline {
+        // Building consumes a layout, so one is built for its report and another is read for its texts.
         let report = Self::new(prompt, limits).build().report;
         let mut layout = Self::new(prompt, limits);
         let story = &layout.chat.memories.story;
-        let shortened = [
+        let is_shortened_by_kind = [
             (PromptPartKind::Character, report.persona_cut),
             (
                 PromptPartKind::Story,
@@ -41,11 +43,12 @@ impl<'a> ChatLayout<'a> {
                     .push(text.trim().to_owned());
             }
         }
-        let shortened: Vec<_> = shortened
+        let shortened: Vec<_> = is_shortened_by_kind
             .into_iter()
             .filter(|(_, is_shortened)| *is_shortened)
             .map(|(kind, _)| kind)
             .collect();
+        // A kind that was dropped entirely is still listed, with an empty text.
         for kind in &shortened {
             by_kind.entry(*kind).or_default();
         }
@@ -66,8 +69,9 @@ impl<'a> ChatLayout<'a> {
         }
     }
 
-    /// The texts of a prompt whose history begins with the line `first`.
-    fn all_parts(&mut self, first: usize) -> Vec<(PromptPartKind, String)> {
+    /// All texts of a prompt whose history begins at the index `first_line`, each with its kind. This empties
+    /// `moving_lore`.
+    fn all_parts(&mut self, first_line: usize) -> Vec<(PromptPartKind, String)> {
         let memories = self.memories();
         let mut parts = self.standing_parts();
         parts.push((
@@ -78,7 +82,8 @@ impl<'a> ChatLayout<'a> {
         parts.push((PromptPartKind::Story, self.story()));
         parts.extend(self.note_parts(memories.changing));
 
-        let (sent_turns, _) = self.history(first);
+        // These are the turns of the real prompt, with its lore.
+        let (sent_turns, _) = self.history(first_line);
 
         // Lore between the lines belongs to the card, so it is taken out before the conversation is written.
         for lore in std::mem::take(&mut self.moving_lore) {
@@ -90,7 +95,7 @@ impl<'a> ChatLayout<'a> {
             }
         }
 
-        let (mut turns, _) = self.history(first);
+        let (mut turns, _) = self.history(first_line);
 
         // Without the lore, the history may get an opening turn before its greeting that the real prompt doesn't have.
         let begins_with_unsent_filler = turns.first().is_some_and(|turn| {

@@ -93,13 +93,14 @@ impl ChatLayout<'_> {
             experiences.partition_point(|experience| Some(experience.at) > self.chat.resumed_at);
         let share = self.memory_share() / 4;
 
+        // The experiences fill the system text up to a target size, within a lower and an upper limit.
         let system_tokens = self.context() - self.budget.beside_card;
-        let filled = if self.limits.is_local {
+        let target_tokens = if self.limits.is_local {
             LOCAL_FILLED_SYSTEM_TOKENS
         } else {
             filled_tokens_max(self.limits)
         };
-        let budget = filled
+        let budget = target_tokens
             .saturating_sub(system_tokens)
             .max(WITNESSED_TOKENS_MIN)
             .min(2 * share);

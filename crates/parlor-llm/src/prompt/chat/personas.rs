@@ -43,6 +43,7 @@ impl ChatLayout<'_> {
         Vec::from_iter(absence.into_iter().chain(introductions)).join("\n")
     }
 
+    /// Quotes how the people in the talk describe their personas. Each gets an equal share of the tokens for that.
     pub(super) fn personas(&self) -> PersonaDescriptions {
         let described: Vec<_> = self
             .chat

@@ -50,7 +50,9 @@ impl ModelAttempt<'_> {
             if facts.is_invalid() || !self.can_be_continued() {
                 return Err(self.errors.unfinished(reason));
             }
-            return self.check_size(0).map(|()| true);
+            // The reply has stopped early, but it can be continued, so it counts as truncated.
+            self.check_size(0)?;
+            return Ok(true);
         }
 
         // Not every server names the limit as the reason for a reply that reasoning has left empty.
@@ -63,9 +65,9 @@ impl ModelAttempt<'_> {
         &mut self,
         ending: Result<ReplyEnd, RequestFailure>,
     ) -> Result<bool, RequestFailure> {
-        let is_enough = matches!(ending, Ok(ReplyEnd::Enough));
+        let was_stopped_by_us = matches!(ending, Ok(ReplyEnd::Enough));
         let is_cut = match self.check_ending(ending) {
-            Ok(_) if is_enough => return Ok(false),
+            Ok(_) if was_stopped_by_us => return Ok(false),
             Err(RequestFailure {
                 clue: Some(Clue::RanOut),
                 ..
@@ -78,10 +80,12 @@ impl ModelAttempt<'_> {
 
         let request = &self.plan.request;
         let text = &self.incoming.text;
-        let has_run_out = is_cut
+        let is_spent_on_reasoning = is_cut
             && !self.plan.is_at_clients_limit()
             && is_all_thought(text, self.transport.begins_with_thoughts());
-        if !has_run_out && tools::lacks_required_call(&request.form, &self.incoming.calls.lock()) {
+        if !is_spent_on_reasoning
+            && tools::lacks_required_call(&request.form, &self.incoming.calls.lock())
+        {
             let problem = "did not call the tool that was required";
             return Err(self.failure(ModelFault::BadRequest, problem));
         }
@@ -92,7 +96,7 @@ impl ModelAttempt<'_> {
             return self.check_size(0).map(|()| is_cut);
         }
 
-        if has_run_out {
+        if is_spent_on_reasoning {
             let problem = "used up its tokens on reasoning before it said anything; use a model that reasons less, or one \
                         with a larger context";
             return Err(self
