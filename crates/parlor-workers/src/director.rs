@@ -91,7 +91,8 @@ impl WorldDirector {
         self.relay.write_and_send(sends, commit).await
     }
 
-    /// Finds the move with this id, which exists if the same request was made before.
+    /// Finds the move with this id among the recent moves of the group's first member. It exists if the same request was
+    /// made before.
     async fn earlier_move(
         &self,
         world: &World,
@@ -144,6 +145,7 @@ struct TravelParty {
 }
 
 impl TravelParty {
+    /// Looks up the characters and the destination that a request names. A character who is named twice counts once.
     fn from_request(world: &World, request: &ManualMove) -> Result<Self, DirectorError> {
         let mut members: Vec<Arc<Character>> =
             Vec::with_capacity(request.who.len().min(BY_HAND_MAX));
@@ -175,7 +177,8 @@ impl TravelParty {
         Ok(Self { members, to })
     }
 
-    /// Builds the move, provided that all are at the same place and it is not the destination.
+    /// Builds the move of this party, whose `whereabouts` are in the order of its members. Fails unless all are at the
+    /// same place and it is not the destination.
     fn build_move(
         &self,
         world: &World,
@@ -208,6 +211,7 @@ impl TravelParty {
                 run,
                 group: ConversationId::derive(id.0, "group"),
                 hop: 1,
+                // The party makes this one move, and doesn't travel on by itself.
                 left: Some(0),
                 from: Some(from.name_and_slug()),
                 to: self.to.name_and_slug(),
@@ -288,6 +292,8 @@ fn list_choices<'a>(slugs: impl IntoIterator<Item = &'a Slug>) -> String {
 #[async_trait]
 #[outlined]
 impl Director for WorldDirector {
+    /// Opens a conversation and sends its first event. Repeating a request with the same key returns the same
+    /// conversation.
     async fn start(
         &self,
         world: &Slug,
@@ -327,7 +333,8 @@ impl Director for WorldDirector {
 
         let sends = opened.effects.sends.clone();
         let span = RootSpan::begin(&self.runner);
-        let conversation = if self.commit_opening(opened.effects).await? == CommitOutcome::Applied {
+        let outcome = self.commit_opening(opened.effects).await?;
+        let conversation = if outcome == CommitOutcome::Applied {
             metrics::counter!(metric::CONVERSATIONS_OPENED).increment(1);
             let trace = opened.conversation.id.0;
             span.started("start conversation", world, trace, &sends);
@@ -399,6 +406,8 @@ impl Director for WorldDirector {
             .await
     }
 
+    /// Sends characters who are at one place to another, in the world's current run. Repeating a request with the same
+    /// key returns the same move.
     async fn send_by_hand(&self, world: &Slug, request: ManualMove) -> Result<Move, DirectorError> {
         let runtime = self.runtime(world)?;
         let engine = &runtime.engine;
@@ -410,10 +419,10 @@ impl Director for WorldDirector {
             return Err(DirectorError::NotTogether(reason.to_owned()));
         };
 
-        let group = TravelParty::from_request(world, &request)?;
+        let party = TravelParty::from_request(world, &request)?;
         let id = EventId::derive(request.key, "by hand");
-        let mut whereabouts = Vec::with_capacity(group.members.len());
-        for character in &group.members {
+        let mut whereabouts = Vec::with_capacity(party.members.len());
+        for character in &party.members {
             let found = store.where_is(&world.name, &character.slug).await?;
             whereabouts.push(found.ok_or_else(|| {
                 let name = &character.name;
@@ -421,12 +430,13 @@ impl Director for WorldDirector {
             })?);
         }
         let now = self.runner.clock().now();
-        let new_move = match group.build_move(world, &whereabouts, id, run.id, now) {
+        let new_move = match party.build_move(world, &whereabouts, id, run.id, now) {
             Ok(new_move) => new_move,
             // The refusal may be due to an earlier attempt of the same request, which has moved the group.
-            Err(refusal) => return self.earlier_move(world, &group, id).await?.ok_or(refusal),
+            Err(refusal) => return self.earlier_move(world, &party, id).await?.ok_or(refusal),
         };
 
+        // Store the move together with the event of its arrival.
         let row = travel::arrival_row(&new_move.journey, self.runner.pace_now(engine).await?);
         let mut effects = Effects::none(id);
         effects.guard = Guard::Travel {
@@ -436,21 +446,23 @@ impl Director for WorldDirector {
             at: new_move.journey.sent_at,
         };
         effects.sends = vec![row.clone()];
-        let result = new_move.journey.clone();
+        let sent_move = new_move.journey.clone();
         effects.moves = vec![new_move];
 
         let span = RootSpan::begin(&self.runner);
-        if !self.commit(effects).await? {
+        let is_applied = self.commit(effects).await?;
+        if !is_applied {
+            // Here too, an earlier attempt of the same request may be the reason.
             let refusal = DirectorError::NotTogether(format!(
                 "one of them has just left, or there is no room for them at {}: look who is where and try again",
-                result.to.name
+                sent_move.to.name
             ));
-            return self.earlier_move(world, &group, id).await?.ok_or(refusal);
+            return self.earlier_move(world, &party, id).await?.ok_or(refusal);
         }
 
         metrics::counter!(metric::MOVES, "by" => MovedBy::Hand.word()).increment(1);
-        span.started("start journey", &world.name, result.group.0, &[row]);
-        Ok(result)
+        span.started("start journey", &world.name, sent_move.group.0, &[row]);
+        Ok(sent_move)
     }
 
     async fn quarrels(&self, world: &Slug) -> Result<Vec<Quarrel>, DirectorError> {

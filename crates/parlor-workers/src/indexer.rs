@@ -24,6 +24,7 @@ const BUSY_PAUSE: u32 = 32;
 /// The upper limit of that pause.
 const PAUSE_MAX: Duration = Duration::from_secs(1);
 
+/// Indexes batch after batch until cancelled, and backs off after an error.
 pub async fn run(store: Arc<dyn LineLogStore>, clock: Arc<dyn Clock>, cancel: CancellationToken) {
     let mut backoff = Backoff::new(uuid::Uuid::nil());
     let mut previous_change = Cursor::START;

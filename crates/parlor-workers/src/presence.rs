@@ -32,6 +32,28 @@ pub async fn run(
     }
 }
 
+/// Puts each world's models, file and routing into `report`.
+fn describe_worlds(
+    report: &mut RoleReport,
+    worlds: &[Arc<World>],
+    models_of: impl Fn(&World) -> Option<String>,
+) {
+    report.models = worlds
+        .iter()
+        .filter_map(|world| Some((world.name.clone(), models_of(world)?)))
+        .collect();
+    report.world_files = worlds
+        .iter()
+        .filter_map(|world| Some((world.name.clone(), world.edition.file.clone()?)))
+        .collect();
+    report.routings = worlds
+        .iter()
+        .map(|world| (world.name.clone(), world.routing.comparable_values()))
+        .collect();
+}
+
+/// Writes this process's heartbeat with an updated `report`, at every beat and for ever. `models_of` describes the
+/// models that a world uses.
 async fn keep_reporting(
     runner: &StepRunner,
     id: Uuid,
@@ -51,19 +73,7 @@ async fn keep_reporting(
             .as_ref()
             .is_some_and(|reported| Arc::ptr_eq(reported, &worlds));
         if !is_unchanged {
-            report.models = worlds
-                .iter()
-                .filter_map(|world| Some((world.name.clone(), models_of(world)?)))
-                .collect();
-
-            report.world_files = worlds
-                .iter()
-                .filter_map(|world| Some((world.name.clone(), world.edition.file.clone()?)))
-                .collect();
-            report.routings = worlds
-                .iter()
-                .map(|world| (world.name.clone(), world.routing.comparable_values()))
-                .collect();
+            describe_worlds(&mut report, &worlds, &models_of);
             reported_worlds = Some(worlds);
         }
         report.worlds = runner.worlds().names();

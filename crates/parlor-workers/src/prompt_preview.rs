@@ -60,7 +60,7 @@ pub enum PreviewError {
     Port(#[from] PortError),
 }
 
-/// Finds the prompt of a line.
+/// Rebuilds the prompt of a line that was said, or of the conversation's next line, with what its speaker knew then.
 pub async fn rehearse(
     engine: &Engine,
     store: &dyn Store,
@@ -76,14 +76,18 @@ pub async fn rehearse(
         return Err(PreviewError::OtherWorld(id, world));
     }
 
-    let said = conversation.line_count();
+    let said_count = conversation.line_count();
     // A conversation that is over has no next line, so its last one is the latest that can be previewed.
-    let next = said + u32::from(conversation.is_active());
+    let next = said_count + u32::from(conversation.is_active());
     let order = choice.line.unwrap_or(next);
     if order == 0 || order > next {
-        return Err(PreviewError::NoSuchLine { said, next });
+        return Err(PreviewError::NoSuchLine {
+            said: said_count,
+            next,
+        });
     }
 
+    // Rebuild the event that led to the line, and its scene, with the quarrels of that time.
     let heard = line_before(store, id, order).await?;
     let event = triggering_event(engine, &conversation, heard, choice.speaker)?;
     let mut scene = load_scene(engine, store, event, order).await?;
@@ -94,6 +98,7 @@ pub async fn rehearse(
         quarrels.add_to(world, &mut scene);
     }
 
+    // Decide the step again, and add what a real step adds for a language model: the background and the facts.
     let mut prompt = decide_prompt(engine, &scene)?;
     let world = engine.world();
     let mut lines =
@@ -108,7 +113,7 @@ pub async fn rehearse(
     Ok(PromptPreview {
         prompt,
         order,
-        is_past: order <= said,
+        is_past: order <= said_count,
     })
 }
 
@@ -167,7 +172,7 @@ fn first_named(engine: &Engine, names: &[Name]) -> Result<Arc<Character>, Previe
         .ok_or_else(|| PreviewError::NotInCast(name.to_owned()))
 }
 
-/// Loads the event's scene as it was before the line.
+/// Loads the event's scene as it was before the line with the number `order`.
 async fn load_scene(
     engine: &Engine,
     store: &dyn Store,
@@ -188,13 +193,9 @@ async fn load_scene(
         window: world.memory.window,
         recall: world.memory.recall,
     };
-    let mut record = store
-        .scenes(&[request])
-        .await?
-        .into_iter()
-        .next()
-        .flatten()
-        .ok_or(PreviewError::UnknownConversation(event.conversation))?;
+    let records = store.scenes(&[request]).await?;
+    let only_record = records.into_iter().next().flatten();
+    let mut record = only_record.ok_or(PreviewError::UnknownConversation(event.conversation))?;
     record
         .recalled
         .retain(|line| world.may_remember(&character, line));

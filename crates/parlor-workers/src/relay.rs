@@ -105,7 +105,8 @@ impl Relay {
         (relay, handle)
     }
 
-    /// Runs until cancelled. Rows still waiting in memory are also in the table, for the next relay.
+    /// Holds delayed rows until they are due and sends them, sweeps the outbox, and clears rows that were sent. Runs
+    /// until cancelled. Rows still waiting in memory are also in the table, for the next relay.
     pub async fn run(mut self, cancel: CancellationToken) {
         let runner = self.shared.runner.clone();
         let mut waiting = BinaryHeap::new();
@@ -345,6 +346,7 @@ impl RelayState {
         let mut clearable = Vec::with_capacity(batch.len());
         for (outgoing, result) in batch.iter().zip(results) {
             match result {
+                // A bus that isn't durable may still lose the envelope, so its row is not cleared here.
                 Ok(()) if durable => clearable.push(outgoing.envelope.id),
                 Ok(()) => {}
                 // The recipient has left, and their inbox is gone.
@@ -393,6 +395,7 @@ impl RelayState {
         sent.into_iter().next().unwrap_or(Ok(()))
     }
 
+    /// Publishes a batch on the bus, and records its metrics and spans. Returns a result for each envelope, in order.
     async fn send(&self, batch: &[OutgoingEnvelope]) -> Vec<PortResult<()>> {
         let tracing_start = trace::tracer().map(|tracer| (tracer, self.runner.clock().now()));
         let started = Instant::now();

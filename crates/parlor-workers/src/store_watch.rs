@@ -46,6 +46,7 @@ impl StoreWatch {
         }
     }
 
+    /// Reports the store's size and growth as metrics, and stores the size as a sample if one is due.
     async fn measure(&self) -> PortResult<()> {
         let size = self.store.size().await?;
         let mut samples = self.store.size_samples().await?;

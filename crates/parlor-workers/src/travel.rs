@@ -84,7 +84,7 @@ impl PlaceWatch {
         };
         let roles = self.runner.store().roles(ROLES_MAX).await?;
         let now = self.runner.clock().now();
-        let living: Vec<_> = self.living(&roles, now);
+        let living_roles: Vec<_> = self.living(&roles, now);
         // A watcher that has just started has not seen any heartbeats yet.
         if now <= LeaseTerm::PLACE.until(self.since) {
             return Ok(());
@@ -99,13 +99,14 @@ impl PlaceWatch {
             .expired_before(LeaseTerm::PLACE, now);
         let may_mark_as_down = expired_before == now;
         let were_down = self.runner.places_down(&self.world);
+        // A place is down if no living process serves it.
         let down: Arc<[Slug]> = world
             .places
             .iter()
             .map(|place| &place.slug)
             .filter(|place| may_mark_as_down || were_down.contains(place))
             .filter(|place| {
-                !living
+                !living_roles
                     .iter()
                     .any(|role| role.report.serves(&self.world, place))
             })
@@ -175,7 +176,7 @@ impl PlaceWatch {
 
         for waiting_move in waiting {
             let now = self.runner.clock().now();
-            let Some(start) = travel::relief(
+            let Some(restart_move) = travel::relief(
                 world,
                 &waiting_move,
                 &mut crowds_at_live_places,
@@ -184,10 +185,10 @@ impl PlaceWatch {
             ) else {
                 continue;
             };
-            let row = travel::arrival_row(&start, pace);
+            let row = travel::arrival_row(&restart_move, pace);
             let store = store.clone();
             let sends = row.clone();
-            let write = async move { store.relieve(waiting_move.id, start, sends).await };
+            let write = async move { store.relieve(waiting_move.id, restart_move, sends).await };
             self.relay.write_and_send(vec![row], write).await?;
         }
         Ok(())

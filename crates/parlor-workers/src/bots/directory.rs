@@ -75,7 +75,8 @@ impl DirectoryRole {
         }
     }
 
-    /// Removes expired bots and, if `for_silence` is set, closes silent conversations.
+    /// Makes one pass: removes expired bots and what they have left behind, reports messages that were lost with their
+    /// process, closes silent conversations if `for_silence` is set, and removes stray inboxes.
     pub async fn look(&mut self, for_silence: bool) -> PortResult<()> {
         let runner = self.runner.clone();
         let store = runner.store();
@@ -93,6 +94,7 @@ impl DirectoryRole {
             tracing::info!(world.name = %name, bots = bots.len(), "bots disappeared without leaving");
             self.swept.entry(name).or_default().extend(bots);
         }
+        // `swept` holds the removed bots until their clean-up has succeeded, so a failure is retried on the next pass.
         for (name, bots) in std::mem::take(&mut self.swept) {
             if let Err(error) = self.clean_up_swept(&name, &bots, now).await {
                 tracing::warn!(world.name = %name, %error, "what expired bots left behind can't be removed yet");
@@ -274,6 +276,7 @@ pub(crate) async fn clean_up_after(
     ended
 }
 
+/// Closes the active conversations in which one of these `bots` takes part, and returns them.
 async fn close_conversations(
     world: &World,
     bots: &[Slug],

@@ -72,8 +72,8 @@ impl BotsRole {
         Ok(false)
     }
 
-    /// Registers some of the missing bots. They join the cast in growing batches, because each batch rebuilds the
-    /// cast, at a cost proportional to its full size.
+    /// Registers the bots with configured names, and then some with drawn names, towards a total of `wanted`. They join
+    /// the cast in growing batches, because each batch rebuilds the cast, at a cost proportional to its full size.
     pub(super) async fn add_missing(&mut self, wanted: usize) -> PortResult<()> {
         let mut configured_names = self.options.names.clone();
         configured_names.retain(|name| !self.hosted.contains(name));
@@ -84,6 +84,7 @@ impl BotsRole {
             return Err(PortError::retryable(&context, reason));
         }
 
+        // One call adds at most as many bots as are active already, or `AT_ONCE` if that is more.
         let active_count = self.hosted.len() - self.arriving.len();
         let target_count = wanted.min(self.hosted.len() + active_count.max(AT_ONCE));
         let mut failed_draws = 0;
@@ -96,6 +97,7 @@ impl BotsRole {
             let names: Vec<_> = names.into_iter().collect();
 
             let before = self.hosted.len();
+            // Drawn names that are taken are simply replaced in the next round of the loop.
             self.register_bots(&names).await?;
             let has_grown = self.hosted.len() > before;
             failed_draws = if has_grown { 0 } else { failed_draws + 1 };
@@ -160,21 +162,24 @@ impl BotsRole {
             self.runner.local_cast.add(name, &arrived);
         }
 
-        // A bot's own inbox is new; shared ones may be served already.
+        // Choose the inboxes to consume, and the token that stops their consumer. Bots that have their own inboxes and
+        // may leave get a consumer group, with a token of its own.
         let has_own_inboxes = world.routing.inbox == InboxKind::Character;
-        let (inboxes, end) = if has_own_inboxes && self.rules.leaves_per_hour > 0.0 {
-            let (consumer_group, end) = self.groups.add(arrived, &self.stop_acting);
-            (world.inboxes_of_bots(&consumer_group), end)
+        let (inboxes, stop) = if has_own_inboxes && self.rules.leaves_per_hour > 0.0 {
+            let (consumer_group, stop) = self.groups.add(arrived, &self.stop_acting);
+            (world.inboxes_of_bots(&consumer_group), stop)
         } else {
             let mut new_inboxes = Vec::new();
             for binding in topology.inboxes {
-                if !has_own_inboxes {
-                    let is_new = self.served.insert(binding.inbox.clone());
-                    if !is_new {
-                        continue;
-                    }
+                // A bot's own inbox is new, but a shared one may be served already.
+                let is_new = if has_own_inboxes {
+                    true
+                } else {
+                    self.served.insert(binding.inbox.clone())
+                };
+                if is_new {
+                    new_inboxes.push(binding.inbox);
                 }
-                new_inboxes.push(binding.inbox);
             }
             (new_inboxes, self.stop_acting.clone())
         };
@@ -185,7 +190,7 @@ impl BotsRole {
         let mut role = self.factory.role(world, inboxes);
         // Subscribe before any of them leaves: a removed inbox can't be subscribed to.
         role.listen().await;
-        self.acting.spawn(role.run(end));
+        self.acting.spawn(role.run(stop));
         Ok(())
     }
 

@@ -193,6 +193,8 @@ impl BotsRole {
         }
     }
 
+    /// Runs a round on every tick until cancelled, while the lease is renewed in the background. After a retryable error
+    /// it backs off, and any other error ends it.
     async fn run_rounds(&mut self, cancel: &CancellationToken) -> PortResult<()> {
         let mut tick = tokio::time::interval(TICK);
         tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
@@ -227,7 +229,8 @@ impl BotsRole {
         }
     }
 
-    /// Runs one round: recovers from a lapsed lease, adds missing bots, and lets each bot act.
+    /// Runs one round: recovers from a lapsed lease, adds missing bots, and lets each bot act. `acted_at` is when they
+    /// last acted, and is updated.
     async fn round(
         &mut self,
         acted_at: &mut Instant,
@@ -253,9 +256,9 @@ impl BotsRole {
             self.add_missing(wanted).await?;
         }
 
-        let span = acted_at.elapsed();
+        let elapsed = acted_at.elapsed();
         *acted_at = Instant::now();
-        self.act(span, cancel).await
+        self.act(elapsed, cancel).await
     }
 
     /// Handles the end of a role that acted at some inboxes. A failure is expected if the bots were swept out of the
@@ -282,7 +285,8 @@ impl BotsRole {
         lease(&self.runner, self.options.host, self.rules.lease_seconds)
     }
 
-    /// Each bot that is free may open a conversation, and any may leave.
+    /// Rolls what the bots do in the time `span` since the last round: any may leave, those that are free may open a
+    /// conversation, and they use their feeds. Nothing happens while the world rests.
     async fn act(&mut self, span: Duration, cancel: &CancellationToken) -> PortResult<()> {
         let name = self.options.world.clone();
         let Some(world) = self.runner.worlds().get(&name) else {
@@ -296,23 +300,20 @@ impl BotsRole {
         }
 
         let leave_chance = Bots::chance_within(self.rules.leaves_per_hour / 60.0, span);
+        let leaver_indexes = self.roll.select_indices(self.hosted.len(), leave_chance);
         // Removing from the back keeps the remaining indexes valid.
-        for index in self
-            .roll
-            .select_indices(self.hosted.len(), leave_chance)
-            .into_iter()
-            .rev()
-        {
+        for index in leaver_indexes.into_iter().rev() {
             self.leaving.push(self.hosted.swap_remove(index));
         }
 
         let open_chance = Bots::chance_within(self.rules.opens_per_minute, span);
         let openers = self.roll.select_indices(self.hosted.len(), open_chance);
-        let is_opening = self
+        // While the previous round's conversations are still being opened, this round opens none.
+        let is_still_opening = self
             .opening
             .as_ref()
             .is_some_and(|task| !task.is_finished());
-        if !openers.is_empty() && !is_opening {
+        if !openers.is_empty() && !is_still_opening {
             let are_counts_stale = self
                 .busy_read_at
                 .is_none_or(|at| at.elapsed() >= READ_BUSY_EVERY);
@@ -330,6 +331,7 @@ impl BotsRole {
 
     /// Picks a partner, where there is one, for each of these openers (indexes into `hosted`).
     fn pick_partners(&mut self, world: &Arc<World>, openers: &[usize]) -> Vec<[Name; 2]> {
+        // The list of possible partners is rebuilt only when the world has changed.
         let cached_world = self.partners_world.as_ref();
         if !cached_world.is_some_and(|seen| Arc::ptr_eq(seen, world)) {
             self.partners = world.registered().cloned().collect();
@@ -342,7 +344,7 @@ impl BotsRole {
             _ => usize::MAX,
         };
         let mut pairs = Vec::new();
-        let mut missed = 0;
+        let mut misses_in_a_row = 0;
         for index in openers {
             let bot = &self.hosted[*index];
             // The bot may have become busy a moment ago.
@@ -354,17 +356,18 @@ impl BotsRole {
             }
 
             let Some(other) = self.rules.pick(&self.partners, &self.busy, &mut self.roll) else {
-                missed += 1;
-                if missed == MISSED_MAX {
+                misses_in_a_row += 1;
+                if misses_in_a_row == MISSED_MAX {
                     break;
                 }
                 continue;
             };
-            missed = 0;
+            misses_in_a_row = 0;
             if other.slug == *bot {
                 continue;
             }
 
+            // Both count as busy at once, so that the later picks of this round see it.
             let names = [bot, &other.slug].map(|slug| Name::from(slug.as_str()));
             for name in &names {
                 *self.busy.entry(name.clone()).or_default() += 1;

@@ -62,6 +62,7 @@ impl Listeners {
         }
         self.checked_at = Some(Instant::now());
 
+        // Forget the groups whose listener has ended, and stop those that have no inboxes left.
         // Messages that arrived before an inbox was removed have been handled by now.
         let listening_since = &mut self.listening_since;
         self.groups.retain(|group| {
@@ -76,6 +77,8 @@ impl Listeners {
             !group.inboxes.is_empty()
         });
 
+        // Remove the inboxes of conversations that are over. A new inbox is spared, because it is created before its
+        // conversation is stored.
         let (active_inboxes, our_inboxes) = self.active_inboxes(world, hosted).await?;
         let finished_inboxes: Vec<_> = self
             .listening_since
@@ -109,20 +112,20 @@ impl Listeners {
         let now = Instant::now();
         self.listening_since
             .extend(inboxes.iter().map(|inbox| (inbox.clone(), now)));
-        let end = cancel.child_token();
+        let stop = cancel.child_token();
         self.groups.push(ListenerGroup {
             inboxes: inboxes.clone(),
-            cancel: end.clone(),
+            cancel: stop.clone(),
         });
 
         let role = self.factory.role(world.clone(), inboxes);
         roles.spawn(async move {
-            if let Err(error) = role.run(end.clone()).await {
+            if let Err(error) = role.run(stop.clone()).await {
                 // An inbox may have been removed before listening began.
                 tracing::warn!(%error, "some conversations have no listener for a moment");
             }
             // This tells `refresh` that the listener has ended.
-            end.cancel();
+            stop.cancel();
             Ok(())
         });
         Ok(())

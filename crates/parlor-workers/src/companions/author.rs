@@ -95,6 +95,8 @@ impl Producer {
             .map(AsRef::as_ref)
     }
 
+    /// Asks `author` for the words of one conversation, and replaces its drafts. A line for which the reply has no words
+    /// keeps its draft.
     async fn rewrite(
         &self,
         author: &Arc<dyn DecisionModel>,
@@ -122,6 +124,8 @@ impl Producer {
         Ok(())
     }
 
+    /// Builds the request to reword a conversation: who takes part, the numbered drafts, and a schema that asks for as
+    /// many lines.
     fn question(&self, conversation: &BulkConversation) -> DecisionRequest {
         let mut setting = format!("{SETTING}\n\nWho they are:\n");
         for participant in &conversation.participants {

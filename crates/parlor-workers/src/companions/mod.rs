@@ -167,7 +167,8 @@ impl Producer {
         Ok(people.into_iter().collect())
     }
 
-    /// Decides the outcome of a batch. Nothing happens to those in `had_first_conversation`.
+    /// Decides what happens in each household of a batch. Nothing happens to owners whom the run's rollout leaves out,
+    /// or to those in `had_first_conversation`.
     pub fn decide(
         &self,
         run: &GenerationRun,
@@ -285,6 +286,7 @@ impl Producer {
         let (lines, template_numbers) =
             self.wording
                 .lines(&self.generator, household, conversation, dice);
+        // The last of the past conversations is this one.
         if let Some([.., latest]) = turn.past_conversations.as_deref_mut() {
             latest.used_templates = template_numbers;
         }
@@ -351,6 +353,7 @@ fn unchanged_household(owner: AccountId) -> HouseholdResult {
     }
 }
 
+/// The notices for a household's owner: one for each companion that has run away, and one if coins were found.
 fn notices(
     run: &GenerationRun,
     household: &Household,

@@ -95,11 +95,8 @@ impl Wording {
             };
 
             // A companion whose character has left the cast uses the dialect of the cast's first member.
-            let speaker = &self.phrasings[self
-                .index_by_character
-                .get(&companion.character)
-                .copied()
-                .unwrap_or(0)];
+            let phrasing_index = self.index_by_character.get(&companion.character).copied();
+            let speaker = &self.phrasings[phrasing_index.unwrap_or(0)];
             let (number, text) = speaker.phrasing.say(&phrase, &used_templates, &mut roll);
             used_templates.push(number);
             let sentiment = speaker.sentiments.get(number as usize).copied();

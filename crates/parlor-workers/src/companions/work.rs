@@ -47,13 +47,13 @@ pub async fn work(
     progress: mpsc::Sender<RunTotals>,
 ) -> PortResult<GenerationRun> {
     producer.publish_topics(&**store, run.at).await?;
-    let pooled = producer.pooled(&**store, run.at).await?;
+    let pooled_topics = producer.pooled(&**store, run.at).await?;
     let options = producer.adjust_options(options);
     let shared = Arc::new(RunWork {
         producer: Arc::clone(producer),
         store: Arc::clone(store),
         clock: Arc::clone(clock),
-        agenda: Arc::new(producer.agenda(&pooled, run.at)),
+        agenda: Arc::new(producer.agenda(&pooled_topics, run.at)),
         had_first_conversation: Arc::new(producer.had_first_conversation(&**store, run).await?),
         run: run.clone(),
         options,

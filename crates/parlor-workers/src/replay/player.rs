@@ -106,6 +106,7 @@ pub struct Player<'a> {
 }
 
 impl<'a> Player<'a> {
+    /// Indexes the recording's lines by their id, and each conversation's first line by the conversation.
     pub fn new(recording: &'a Recording) -> Self {
         let recorded_lines = recording
             .entries
@@ -167,6 +168,7 @@ impl<'a> Player<'a> {
         playback: &Playback,
         mut show: impl FnMut(&Change),
     ) -> Result<(), ReplayError> {
+        // Gossip must go to the same characters as in the recording.
         runner.recorded_confidants.get_or_init(|| self.confidants());
 
         for (index, entry) in self.recording.entries.iter().enumerate() {
@@ -182,6 +184,7 @@ impl<'a> Player<'a> {
                 ChangeKind::Said(said) => {
                     let has_all_words = self.say(runner, clock, &said.message).await?;
                     if !has_all_words {
+                        // Words may be missing only from the last step, which a killed process may have left incomplete.
                         if self.nothing_comes_after(index) {
                             return Ok(());
                         }
@@ -322,13 +325,13 @@ impl<'a> Player<'a> {
 
     /// Fails if a replayed message, or its prompt, differs from the recording.
     fn compare(&self, replayed: &Message) -> Result<(), ReplayError> {
-        let said = self
+        let recorded = self
             .words
             .lines
             .get(&replayed.id)
             .ok_or(ReplayError::Unexplained(replayed.id))?;
         let differs = |field, now, then| ReplayError::Different {
-            id: said.message.id,
+            id: recorded.message.id,
             field,
             now,
             then,
@@ -336,12 +339,12 @@ impl<'a> Player<'a> {
 
         let mut changed_prompts = self.words.changed_prompts.lock();
         if let Some((_, digest)) = changed_prompts.drain(..).find(|(id, _)| *id == replayed.id) {
-            let then = said.prompt.clone().unwrap_or_default();
+            let then = recorded.prompt.clone().unwrap_or_default();
             return Err(differs("the digest of its prompt", digest, then));
         }
 
         let replayed_json = json!(replayed);
-        let recorded_json = json!(said.message);
+        let recorded_json = json!(recorded.message);
         let fields = [
             "from",
             "to",

@@ -121,6 +121,7 @@ impl Recorder {
             let Some(entry) = RecordedChange::of(change, note) else {
                 continue;
             };
+            // A conversation is recorded only if its opening is.
             self.recorded_conversations.extend(entry.what.opened());
             if self
                 .recorded_conversations

@@ -75,7 +75,8 @@ impl RetentionRole {
         }
     }
 
-    /// Deletes all that has expired by now.
+    /// Stores what this process asks for, deletes all that has expired by now, and reclaims the space now and then.
+    /// Nothing is deleted while the clock is in doubt.
     pub async fn round(&mut self, worlds: &[Arc<World>]) -> PortResult<()> {
         let now = self.clock.now();
         let store = &*self.store.clone();
@@ -93,6 +94,7 @@ impl RetentionRole {
             }
         }
 
+        // People's talks are swept less often than the worlds, or at once if their retention has changed.
         let retention = state.in_force(&RetentionScope::Talks);
         let is_due = self.talks_swept.is_none_or(|(swept_retention, swept_at)| {
             swept_retention != retention || (now - swept_at).abs() >= TALKS_EVERY

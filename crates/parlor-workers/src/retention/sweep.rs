@@ -118,6 +118,7 @@ impl<'a> RetentionSweep<'a> {
         Ok(())
     }
 
+    /// Deletes the rooms that have been idle since the cutoff, page by page, unless somebody is still connected to them.
     async fn expire_rooms(&mut self) -> PortResult<()> {
         let mut after = Uuid::nil();
         while self.may_continue().await? {
@@ -127,8 +128,9 @@ impl<'a> RetentionSweep<'a> {
             };
             after = last.id.0;
 
-            // A host that was killed stays in its rooms until somebody opens them.
-            let hosts = self.store.room_hosts_since(self.cutoff).await?;
+            // A host is a process that holds a member's connection. One that was killed stays listed in its rooms until
+            // somebody opens them, so only hosts that have been alive since the cutoff count.
+            let live_hosts = self.store.room_hosts_since(self.cutoff).await?;
             for talk in idle {
                 let Some(room) = self.store.room(talk.id).await? else {
                     continue;
@@ -137,7 +139,7 @@ impl<'a> RetentionSweep<'a> {
                     .members
                     .iter()
                     .flat_map(|member| &member.hosts)
-                    .any(|host| hosts.contains(host));
+                    .any(|host| live_hosts.contains(host));
                 if !is_visited && self.store.is_idle(talk.id, self.cutoff).await? {
                     let began = Instant::now();
                     self.store.delete_room(talk.id).await?;

@@ -6,6 +6,7 @@ use parlor_engine::background::{WITNESSED_LINES_MAX, background_of};
 use parlor_runtime::witnessed;
 
 impl StepRunner {
+    /// Adds what the speaker has witnessed to each prompt of the step, if a language model ("slow" dialect) is to speak.
     pub(super) async fn add_background(&self, step: &mut DecidedStep) {
         let runtime = &step.running.runtime;
         let scene = &step.scene;

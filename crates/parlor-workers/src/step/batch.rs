@@ -47,27 +47,27 @@ impl<'a> StepBatch<'a> {
         events: &'a [Arc<Envelope>],
         chain: u16,
     ) -> Self {
-        let (lines, arrival_results) = if events.iter().any(is_arrival) {
+        let (line_events, arrival_results) = if events.iter().any(is_arrival) {
             let (arrivals, lines): (Vec<_>, Vec<_>) = events.iter().cloned().partition(is_arrival);
             (Cow::Owned(lines), handle_arrivals(runner, &arrivals).await)
         } else {
             (Cow::Borrowed(events), Vec::new())
         };
 
-        let (scenes, timer) = runner.load(&lines).await;
-        if !lines.is_empty() {
-            exemplar::of(first_trace(&lines), || {
+        let (scenes, timer) = runner.load(&line_events).await;
+        if !line_events.is_empty() {
+            exemplar::of(first_trace(&line_events), || {
                 metrics::histogram!(metric::LOAD_SECONDS).record(timer.loaded);
             });
         }
 
         Self {
             reach: runner.reach(&scenes, chain).await,
-            settled: DecidedBatch::with_capacity(lines.len()),
+            settled: DecidedBatch::with_capacity(line_events.len()),
             scenes: scenes.into_iter(),
             runner,
             events,
-            lines,
+            lines: line_events,
             arrival_results,
             timer,
         }

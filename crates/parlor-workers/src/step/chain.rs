@@ -104,7 +104,8 @@ impl StepRunner {
         }
     }
 
-    /// Adds `latest` to the batch, followed by the asides and answers that can be handled without the bus.
+    /// Adds `latest` to the batch, followed by the asides and answers that can be handled without the bus. Each answer
+    /// becomes the next `latest`, until the chain is at its limit or an envelope has to be sent.
     async fn extend_chain(
         &self,
         mut draft: Draft<'_>,

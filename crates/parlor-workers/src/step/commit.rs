@@ -94,7 +94,8 @@ impl StepRunner {
         steps
     }
 
-    /// Writes steps, and returns each one's result and whether its guard held.
+    /// Commits steps in one transaction, and records their metrics and spans. Returns each one's result and whether its
+    /// guard held.
     pub(super) async fn write_guarded(
         &self,
         prepared: Vec<PreparedStep>,
@@ -103,6 +104,7 @@ impl StepRunner {
             return Vec::new();
         }
 
+        // The store gets the effects. The rest of each step is needed only after the commit.
         let mut batch = Vec::with_capacity(prepared.len() + 1);
         let mut follow_ups = Vec::with_capacity(prepared.len());
         let first_trace = prepared.first().map(|step| step.trace);
@@ -279,6 +281,7 @@ fn increment_if_nonzero(name: &'static str, n: u64) {
 }
 
 impl BatchCounts {
+    /// Counts one committed step of `world`: its moves, its messages, and the conversations that it opens and closes.
     fn add(&mut self, effects: &Effects, outcome: &CommitOutcome, world: Option<Arc<World>>) {
         if *outcome == CommitOutcome::Stale {
             // A stale chain counts once, because it stands for a single delivery.
@@ -299,7 +302,8 @@ impl BatchCounts {
         self.closed += closed as u64 + u64::from(closes_conversation);
 
         let message_count = effects.messages.len() as u64;
-        // The later steps of a chain carry no world; they belong to the world of the preceding step.
+        // Messages are counted per world, and consecutive steps of one world share an entry. The later steps of a chain
+        // carry no world; they belong to the world of the preceding step.
         match (world, self.worlds.last_mut()) {
             _ if message_count == 0 => {}
             (None, Some((_, messages))) if effects.depends_on_previous => {

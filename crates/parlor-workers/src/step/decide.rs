@@ -16,7 +16,10 @@ use std::ops::ControlFlow::{self, Break, Continue};
 use std::sync::Arc;
 
 impl StepRunner {
-    /// Decides what an event leads to: lines that need words, or the end of its step.
+    /// Decides what an event leads to. `Continue` holds lines whose words can be found at once. `Break` means that the
+    /// step is over, needs only a commit, or is deferred because a language model has to speak.
+    ///
+    /// `record` is the event's scene as the store has it. `supplied_words` come from a bot whose program runs elsewhere.
     pub(super) async fn decide(
         &self,
         event: &Arc<Envelope>,
@@ -35,6 +38,7 @@ impl StepRunner {
         let character = recipient_of(event, world)?;
         let record = check_record(event, world, record)?;
 
+        // In a paused world, the event goes back into the outbox until the world resumes.
         if record.paused {
             let inbox = world.inbox_in(&record.conversation, character);
             let spans = StepSpans::of(event, || inbox.clone(), &batch_timer.decided(event));
@@ -67,6 +71,7 @@ impl StepRunner {
         }
 
         let mut decision = self.decide_with_partners(&running, &mut scene).await;
+        // A line that can't be said because a participant has left is no error. It simply goes unheard.
         if matches!(decision, Decision::Refuse(_))
             && self.has_lost_participant(&scene.conversation, world)
         {
@@ -93,7 +98,7 @@ impl StepRunner {
         };
 
         let is_slow = running.is_slow && speak::is_slow(&runtime.dialects, &plan);
-        let lines = DecidedStep {
+        let decided = DecidedStep {
             delivered: event.clone(),
             running,
             scene,
@@ -101,9 +106,9 @@ impl StepRunner {
             timer,
         };
         if is_slow {
-            return Break(defer(DeferredWork::Lines(lines)));
+            return Break(defer(DeferredWork::Lines(decided)));
         }
-        Continue(lines)
+        Continue(decided)
     }
 }
 

@@ -406,7 +406,7 @@ impl StepRunner {
     /// Generates the words of a step that [`StepRunner::take`] deferred; the result must then be written. Dropping
     /// the future abandons the step without side effects.
     pub async fn speak(&self, deferred: DeferredStep) -> PreparedStep {
-        let mut lines = match deferred.0 {
+        let mut decided = match deferred.0 {
             DeferredWork::Lines(lines) => lines,
             DeferredWork::Arrival(pending) => {
                 let arrival = self.ask_model(pending).await;
@@ -416,22 +416,28 @@ impl StepRunner {
             }
         };
 
-        payer::set_in_prompts(&mut lines.plan, &lines.scene.conversation, &**self.store()).await;
-        let world = lines.running.runtime.engine.world();
+        // A language model's prompts also need to name who pays, and to hold the facts that the speaker knows.
+        payer::set_in_prompts(
+            &mut decided.plan,
+            &decided.scene.conversation,
+            &**self.store(),
+        )
+        .await;
+        let world = decided.running.runtime.engine.world();
         let posted = self.process.facts.of(world, &**self.store()).await;
-        for line in &mut lines.plan.lines {
+        for line in &mut decided.plan.lines {
             if let WordSource::Prompt(prompt) = &mut line.words {
                 FactMind::add_to_own_life(world, &posted, prompt);
             }
         }
 
-        let delivered = lines.delivered.clone();
+        let delivered = decided.delivered.clone();
         // A late line is said even if its conversation is closed, so the end of the conversation must not cancel it.
-        if lines.plan.lines.iter().any(|line| line.late) {
-            return self.settle(self.find_words(lines).await);
+        if decided.plan.lines.iter().any(|line| line.late) {
+            return self.settle(self.find_words(decided).await);
         }
         tokio::select! {
-            spoken = self.find_words(lines) => self.settle(spoken),
+            spoken = self.find_words(decided) => self.settle(spoken),
             () = self.until_closed(delivered.conversation) => self.done_with(&delivered),
         }
     }

@@ -97,6 +97,8 @@ impl LineSpans {
     }
 }
 
+/// Returns the words of a line, asking its dialect unless they are given. `Err` is always retryable: after any other
+/// failure, the character says a placeholder that is marked as a fallback.
 async fn speak_line(running: &RunningWorld, line: &PlannedLine) -> PortResult<Utterance> {
     let prompt = match &line.words {
         WordSource::Given(text) => return Ok(Utterance::new(text)),

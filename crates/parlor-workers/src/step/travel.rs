@@ -128,8 +128,9 @@ impl StepRunner {
         results
     }
 
-    /// One attempt: loads the place, decides, and commits once. Returns `None` for an arrival that must be retried,
-    /// because it lost a race or the cached place was not enough.
+    /// Makes one attempt at these arrivals: loads the place, decides each, and commits them together. `attempts` counts
+    /// from 1. Returns a result for each arrival, in order. It is `None` for an arrival that must be retried, because it
+    /// lost a race or the cached place was not enough.
     async fn attempt(
         &self,
         place_key: &PlaceKey,
@@ -150,9 +151,10 @@ impl StepRunner {
             .await;
         let took = started.elapsed();
 
+        // Decide the arrivals in turn. Each move is applied to the cached place, so that the next arrival sees it.
         let mut results: Vec<Option<BatchItem>> = Vec::with_capacity(arrivals.len());
         let mut prepared = Vec::new();
-        let mut indexes = Vec::new();
+        let mut prepared_indexes = Vec::new();
         let mut leaving_reservations = Vec::new();
         for (index, ((_, arrival), group)) in arrivals.iter().zip(incoming).enumerate() {
             cached.receive(group);
@@ -160,8 +162,8 @@ impl StepRunner {
             if let Some(spans) = &mut arrival.spans {
                 spans.add_part("load", began, took);
             }
-            // A prepared step gets its result after the commit below.
-            results.push(match self.decide_arrival(arrival, cached.record()).await {
+            // A prepared step gets `None` for now, and its result after the commit below.
+            let result = match self.decide_arrival(arrival, cached.record()).await {
                 Progress::Commit(step) if step.effects.is_travel() => {
                     let moves = step.effects.moves.iter();
                     let travellers = moves
@@ -170,19 +172,20 @@ impl StepRunner {
                     leaving_reservations.push(self.leaving.reserve(place_key, travellers));
                     cached.apply(&step.effects, places);
                     prepared.push(step);
-                    indexes.push(index);
+                    prepared_indexes.push(index);
                     None
                 }
                 // Only a move is checked by a guard, so any other outcome is decided again from the store's record.
                 _ if !is_from_store => None,
                 Progress::Commit(step) => {
                     prepared.push(step);
-                    indexes.push(index);
+                    prepared_indexes.push(index);
                     None
                 }
                 Progress::Over(step) => Some(BatchItem::Over(step)),
                 Progress::Slow(deferred) => Some(BatchItem::Slow(deferred)),
-            });
+            };
+            results.push(result);
             cached.drop_arriving();
         }
         let newcomers = cached.take_newcomers();
@@ -191,6 +194,7 @@ impl StepRunner {
 
         let is_last_attempt = attempts > ATTEMPTS_MAX;
         let written = self.write_moves(prepared, is_last_attempt).await;
+        // If a step has lost a race, the cached place holds a move that never happened.
         let mut cached = self.place_cache.lock(place_key).await;
         if written.iter().all(Option::is_some) {
             cached.add_newcomers(newcomers);
@@ -199,14 +203,14 @@ impl StepRunner {
         }
         drop((cached, leaving_reservations));
 
-        for (index, step) in indexes.into_iter().zip(written) {
+        for (index, step) in prepared_indexes.into_iter().zip(written) {
             results[index] = step.map(BatchItem::Over);
         }
         results
     }
 
-    /// Loads the arrivals at a place. On the first attempt the moves' own data is enough, and the place is only reloaded
-    /// occasionally.
+    /// Loads the arrivals at a place, and brings `cached` up to date. On the first attempt in a world without a model,
+    /// the moves' own data is enough, and the place is only reloaded occasionally. Otherwise all is read from the store.
     async fn load_place(
         &self,
         cached: &mut CachedPlace,
@@ -221,7 +225,8 @@ impl StepRunner {
             && let Some(incoming) = arrivals_from_moves(arrivals)
         {
             if !cached.is_reliable(now) {
-                let record = self.read_place(place_key, &[None]).await.pop();
+                let place_alone = [None];
+                let record = self.read_place(place_key, &place_alone).await.pop();
                 cached.replace(place_key, record.unwrap_or_default(), &self.leaving, now);
             }
             // Even a record that was just read is not relied on if the world is paused or has no run.
@@ -286,7 +291,8 @@ impl StepRunner {
         records
     }
 
-    /// Decides one arrival.
+    /// Decides one arrival at the place that `record` describes: whether it has to wait, who travels on, and what
+    /// happens. If a model is to choose, the arrival is deferred, and comes here again with the model's choice.
     async fn decide_arrival(&self, mut arrival: ArrivalStep, record: &PlaceRecord) -> Progress {
         let event = arrival.event.clone();
         let Some(running) = self.process.running(&event.world) else {
@@ -298,7 +304,7 @@ impl StepRunner {
         if world.place(&event.recipient).is_none() && self.has_departed(&event) {
             return Progress::Commit(self.done_with(&arrival.delivered));
         }
-        let (Some(travel), Some(place), Some(made)) = (
+        let (Some(travel), Some(place), Some(arriving_move)) = (
             engine.travel(),
             world.place(&event.recipient),
             event.arriving_move(),
@@ -309,6 +315,7 @@ impl StepRunner {
             ));
         };
 
+        // Nobody arrives while the world is paused or rests.
         if record.paused {
             let parked = self.park(&arrival.delivered, world.inbox_of_place(place));
             return Progress::Commit(parked.tracked(arrival.spans));
@@ -318,11 +325,12 @@ impl StepRunner {
             return Progress::Commit(self.retry_arrival(world, place, arrival, RESTING_WAIT));
         }
 
+        // The rules decide first. `departure` is `None` if the travellers arrive and nobody goes on.
         let down = self.places_down(&world.name);
         let stop = Stop {
             world,
             place,
-            arrival: made,
+            arrival: arriving_move,
             record,
             down: &down,
             dice: Dice::new(engine.seed(), event.id.0),
@@ -342,7 +350,8 @@ impl StepRunner {
             ArrivalOutcome::Send(departure) => Some(departure),
         };
 
-        let chosen = arrival
+        // If the model has been asked, its choice is fitted to who is still here.
+        let model_choice = arrival
             .choice
             .as_ref()
             .and_then(|choice| match &arrival.storyline {
@@ -351,19 +360,19 @@ impl StepRunner {
             });
         // Ask the model if somebody travels on and it has no choice that applies, unless it has failed or was asked
         // enough.
+        let may_ask_model = !arrival.model_failed && arrival.times_asked < ASKED_MAX;
         if let (Some(_), Some(decision_model)) = (&departure, self.decision_model(&world.name))
-            && chosen.is_none()
-            && !arrival.model_failed
-            && arrival.times_asked < ASKED_MAX
+            && model_choice.is_none()
+            && may_ask_model
         {
             let pending = self.prepare_question(arrival, &stop, travel, decision_model);
             return defer(DeferredWork::Arrival(pending));
         }
 
-        let onward = match (departure, chosen) {
+        let onward = match (departure, model_choice) {
             (None, _) => None,
             // The model's choice wins over the rules, if any of it still applies.
-            (Some(_), Some(chosen)) => Some((chosen, MovedBy::Model)),
+            (Some(_), Some(model_choice)) => Some((model_choice, MovedBy::Model)),
             (Some(departure), None) => {
                 let scripted =
                     scripted_departure(&running, &stop, travel, departure, &mut arrival).await;

@@ -26,7 +26,8 @@ pub struct CastRole {
 }
 
 impl CastRole {
-    /// Runs until cancelled, finishing the batches in flight first.
+    /// Starts a character role for the cast's inboxes, and another whenever newcomers bring new ones. Runs until
+    /// cancelled, finishing the batches in flight first.
     ///
     /// # Errors
     /// Fails if the bus permanently refuses a subscription.

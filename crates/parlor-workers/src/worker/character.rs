@@ -201,6 +201,8 @@ impl CharacterRole {
         let (slow_path, spoken) =
             SlowPath::new(lane.runner.clone(), load.slow_max.into(), batch_max);
         let weak_slow_path = slow_path.downgrade();
+        // The writer commits the lines that the slow path has spoken. A step that is deferred again goes back to the
+        // slow path, if that still exists.
         let writer = tokio::spawn(lane.clone().write_spoken(
             spoken,
             batch_max,
@@ -221,7 +223,8 @@ impl CharacterRole {
     }
 }
 
-/// Hands batches to lanes until cancelled, then waits for those in flight.
+/// Takes batches of deliveries from the subscription and handles each in a task, at most `load.lanes` at once. When
+/// cancelled, or when the subscription fails, it waits for those in flight.
 async fn dispatch_batches(
     subscription: &mut dyn Subscription,
     load: Concurrency,
@@ -229,27 +232,28 @@ async fn dispatch_batches(
     slow: &SlowPath,
     cancel: &CancellationToken,
 ) -> Result<(), PortError> {
-    let lanes = Arc::new(Semaphore::new(load.lanes.max(1)));
+    let free_lanes = Arc::new(Semaphore::new(load.lanes.max(1)));
     let tasks = TaskTracker::new();
-    let mut not_before = Instant::now();
+    let mut next_batch_at = Instant::now();
     let mut gathering = Gathering::default();
 
     let ended = loop {
+        // A batch is fetched only once a lane is free for it.
         let permit = tokio::select! {
             () = cancel.cancelled() => break Ok(()),
-            permit = lanes.clone().acquire_owned() => permit.expect("never closed"),
+            permit = free_lanes.clone().acquire_owned() => permit.expect("never closed"),
         };
         let deliveries = tokio::select! {
             () = cancel.cancelled() => break Ok(()),
             deliveries = async {
                 if !load.batch_interval.is_zero() {
-                    tokio::time::sleep_until(not_before).await;
+                    tokio::time::sleep_until(next_batch_at).await;
                 }
                 gathering.wait().await;
                 subscription.next(load.batch_max.max(1)).await
             } => deliveries,
         };
-        not_before = Instant::now() + load.batch_interval;
+        next_batch_at = Instant::now() + load.batch_interval;
 
         match deliveries {
             Ok(deliveries) => {
@@ -309,7 +313,9 @@ impl Lane {
         self.acknowledge(verdicts).await;
     }
 
-    /// Extracts the events from deliveries, and rejects deliveries that are not valid events for their inbox.
+    /// Extracts the events from deliveries, and rejects deliveries that are not valid events for their inbox. One whose
+    /// recipient has left is acknowledged instead. Returns the events, and all the deliveries, which are yet to be
+    /// settled.
     async fn consume(
         &self,
         deliveries: Vec<Delivery>,
@@ -343,6 +349,7 @@ impl Lane {
         if let AckMode::OnReceipt(host) = self.handling.ack {
             self.ack_on_receipt(host, &accepted).await;
         }
+        // A world can give its bots an effort, which is a pause that simulates work.
         if !self.handling.effort.is_zero() && !events.is_empty() {
             tokio::time::sleep(self.handling.effort).await;
         }

@@ -83,6 +83,8 @@ impl BotApiRole {
         self.api.ask(&self.world, request).await
     }
 
+    /// Carries out a request, and sends the result to its `reply-to` address, if it has one. Returns how the request's
+    /// delivery is to be settled.
     async fn reply(&self, request: &ForeignMessage) -> Verdict {
         let outcome = self.answer(&request.body).await;
         let Some(to) = header(request, "reply-to") else {

@@ -55,6 +55,8 @@ impl BotService {
         found.ok_or_else(|| BotError::refused("no_bots", format!("the world '{name}' has no bots")))
     }
 
+    /// Registers a bot whose program runs elsewhere, under the requested `name` or else a drawn one, and creates its
+    /// inbox. The reply has the key for its further requests, of which only a digest is stored.
     async fn register(&self, world: &Slug, name: Option<String>) -> Result<BotReply, BotError> {
         let (world, bots) = self.world_with_bots(world)?;
         let expired_before = self.expired_before(self.runner.clock().now());
@@ -64,10 +66,12 @@ impl BotService {
         }
 
         let requested_name = name.as_deref().map(parse_slug).transpose()?;
+        // The bot is its own host, so its lease lapses independently of all others.
         let host = (self.ids)();
         let secret = format!("{}{}", (self.ids)().simple(), (self.ids)().simple());
         let mut roll = Dice::new(0, (self.ids)()).roll("name");
 
+        // A drawn name may be taken, so several are tried. A requested name gets one try.
         for _ in 0..DRAWS_MAX {
             let name = requested_name
                 .clone()
@@ -88,7 +92,9 @@ impl BotService {
             let topology = world.topology_of(character.clone());
             self.bus.declare(&topology).await?;
             let lease = lease(&self.runner, host, bots.lease_seconds);
-            if store.register_bots(&world.name, lease, &[bot]).await? == [true] {
+            let registered = store.register_bots(&world.name, lease, &[bot]).await?;
+            // The store answers for each bot whether its name was free.
+            if registered == [true] {
                 self.runner.look_for_newcomers(&world.name).await;
                 return Ok(BotReply::Registered(BotRegistration {
                     inbox: world.inbox_of(&character),
@@ -189,6 +195,8 @@ impl BotService {
         Ok(BotReply::Inboxes { items, next })
     }
 
+    /// Opens a conversation from the bot with this `key` to the character `to`, or to a partner who is picked for it.
+    /// If `text` is given, it is said as the first line.
     async fn open(
         &self,
         key: &str,
@@ -224,7 +232,8 @@ impl BotService {
 
         let id = started.conversation.id;
         if let Some(text) = text {
-            let event = Envelope::opening(&started.conversation, &bot.name, None);
+            let given_words = None;
+            let event = Envelope::opening(&started.conversation, &bot.name, given_words);
             let is_last_line = false;
             self.say_line(event, text, is_last_line).await?;
         }
@@ -254,7 +263,8 @@ impl BotService {
         Ok(picked.slug.to_string())
     }
 
-    /// Answers the line `message`, or without one opens the conversation.
+    /// Says `text` for the bot with this `key`, as its answer to the line `message`. Without a `message`, it is the
+    /// conversation's first line.
     async fn say(
         &self,
         key: &str,
@@ -281,6 +291,7 @@ impl BotService {
             })
             .ok_or_else(unknown)?;
 
+        // A line is always the response to an event, so that event is built again here.
         let event = match message.map(MessageId) {
             None => Envelope::opening(&conversation, &bot.name, None),
             Some(id) => {
@@ -296,7 +307,8 @@ impl BotService {
         })
     }
 
-    /// Says `text` as the bot's answer to `event`, and sends what follows from it.
+    /// Says `text` as the bot's answer to `event`, and sends what follows from it. Fails if the event has been answered
+    /// already, the world is paused, or the step refuses the line.
     async fn say_line(
         &self,
         event: Envelope,
@@ -383,7 +395,10 @@ impl BotApi for BotService {
                 text,
                 last,
             } => self.say(&key, conversation, message, text, last).await,
-            BotRequest::Post { key, text, id } => self.post(&key, text, id, None).await,
+            BotRequest::Post { key, text, id } => {
+                let replies_to = None;
+                self.post(&key, text, id, replies_to).await
+            }
             BotRequest::Reply {
                 key,
                 post,
@@ -392,8 +407,14 @@ impl BotApi for BotService {
             } => self.post(&key, text, id, Some(post)).await,
             BotRequest::Repost { key, post } => self.repost(&key, post).await,
             BotRequest::Like { key, post } => self.like(&key, post).await,
-            BotRequest::Follow { key, name } => self.follow(&key, name, true).await,
-            BotRequest::Unfollow { key, name } => self.follow(&key, name, false).await,
+            BotRequest::Follow { key, name } => {
+                let is_following = true;
+                self.follow(&key, name, is_following).await
+            }
+            BotRequest::Unfollow { key, name } => {
+                let is_following = false;
+                self.follow(&key, name, is_following).await
+            }
             BotRequest::Feed { name, after, limit } => {
                 let (feeds, after, limit) = self.feed_page_request(world, after, limit)?;
                 Ok(feeds.feed(&parse_slug(&name)?, after, limit).await?.into())

@@ -139,7 +139,8 @@ impl FeedService {
         Ok(())
     }
 
-    /// Reads new posts, and reacts to each as the dice for that reader and post decide.
+    /// Has a bot read the posts of its timeline that it has not `seen`. The dice for that reader and post decide whether
+    /// it likes, reposts or answers each, and whether it follows the author afterwards.
     async fn read(
         &self,
         character: &Arc<Character>,
