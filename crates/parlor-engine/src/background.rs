@@ -19,6 +19,7 @@ pub fn background_of(
     prompt: &Prompt,
     witnessed: &[Message],
 ) -> PromptBackground {
+    // The speaker is told who its addressees are, from their own introductions.
     let addressees = prompt
         .to
         .iter()
@@ -31,10 +32,11 @@ pub fn background_of(
             }
         });
 
-    let (here, elsewhere): (Vec<_>, Vec<_>) = witnessed
+    let (lines_here, lines_elsewhere): (Vec<_>, Vec<_>) = witnessed
         .iter()
         .partition(|line| line.conversation_id == scene.conversation.id);
-    // The prompt's memory already has the lines from this one on, so only those before it are added as `earlier`.
+    // The prompt's memory already has this conversation from this line number on, so only the lines before it are
+    // added as `earlier`.
     let first_remembered_order = scene
         .memory
         .iter()
@@ -52,7 +54,7 @@ pub fn background_of(
         .map(|line| line.text.as_str())
         .or(chosen_topic);
     let cue = RecallCue::new(subject.unwrap_or_default(), &prompt.present);
-    let experiences = elsewhere
+    let experiences = lines_elsewhere
         .into_iter()
         .map(|line| experience_of(line, &scene.me.name))
         .collect();
@@ -61,7 +63,7 @@ pub fn background_of(
         company: addressees
             .filter(|other| !other.description.is_empty())
             .collect(),
-        earlier: here
+        earlier: lines_here
             .into_iter()
             .filter(|line| line.order < first_remembered_order)
             .map(prompt_line)

@@ -133,6 +133,7 @@ fn edges_of(
     every: Option<BondPeriod>,
 ) -> [Option<BondEdge>; 2] {
     let mut edges = [None, None];
+    // The pair has one affinity, which the lines in both directions change.
     let mut affinity = 0.0;
     let mut previous_at = None;
     for line in lines {
@@ -140,10 +141,11 @@ fn edges_of(
         previous_at = Some(line.at);
         affinity = affinity_after(affinity, gap, line.treatment, line.sentiment);
 
+        let (first, second) = pair;
         let (from, to) = if line.is_reversed {
-            (&pair.1, &pair.0)
+            (second, first)
         } else {
-            (&pair.0, &pair.1)
+            (first, second)
         };
         let edge = edges[usize::from(line.is_reversed)].get_or_insert_with(|| BondEdge {
             from: from.clone(),

@@ -90,8 +90,10 @@ impl Engine {
             .any(|mechanic| mechanic.may_overhear(&self.world, conversation))
     }
 
-    /// Decides which lines the scene's event leads to. The lines have no words yet, unless those are given.
+    /// Decides which lines the scene's event leads to: the recipient's own line, if any, and those that the world's
+    /// mechanics add. The lines have no words yet, unless those are given.
     pub fn decide(&self, scene: &Scene) -> Decision {
+        // `Err` holds a decision that ends the step here. Otherwise the plan starts with one line or none.
         let lines = match self.first_line(scene) {
             Ok(line) => Vec::from_iter(line),
             Err(decision) => return decision,
@@ -157,11 +159,13 @@ impl Engine {
         (dice, exchanges_max, now): (Dice, Option<u32>, DateTime<Utc>),
         effects: &mut Effects,
     ) {
-        let closes = line.is_last(exchanges_max);
-        let misses_turn = words.skips_quarrel_turn;
+        let closes_conversation = line.is_last(exchanges_max);
+        let skips_quarrel_turn = words.skips_quarrel_turn;
         let mut message = message_of(&mut line, scene.envelope.id, words, now);
+        // With grudges, each message records what it does to a quarrel. Words that leave out the turn that the dice had
+        // chosen for the quarrel do nothing to it.
         if self.grudges.is_some() {
-            message.quarrel = Some(if misses_turn {
+            message.quarrel = Some(if skips_quarrel_turn {
                 QuarrelEffect::Neutral
             } else {
                 quarrels::effect_of(&message, line.prompt())
@@ -169,6 +173,7 @@ impl Engine {
         }
         let message = Arc::new(message);
 
+        // The speaker and the addressees hear the line.
         let mut audience = Vec::with_capacity(1 + message.to.len());
         audience.push(message.from.clone());
         audience.extend(message.to.iter().filter(|to| **to != message.from).cloned());
@@ -176,12 +181,13 @@ impl Engine {
         let pace = scene.pace.unwrap_or(self.pace);
         let sends = &mut effects.sends;
 
+        // Only an ordinary line is delivered to its addressees, after the pause between two lines.
         if message.kind == MessageKind::Line {
-            for hearer in message
+            let hearers = message
                 .to
                 .iter()
-                .filter_map(|name| self.world.character_named(name))
-            {
+                .filter_map(|name| self.world.character_named(name));
+            for hearer in hearers {
                 let envelope = Envelope::said(&self.world.name, &message, &hearer.slug, trace_id);
                 sends.push(OutboxRow {
                     inbox: self.world.inbox_in(&line.conversation, hearer),
@@ -192,11 +198,12 @@ impl Engine {
             }
         }
 
+        // The mechanics may add hearers and envelopes, as for a character who overhears the line.
         let mut settled_line = SettledLine {
             message: &message,
             conversation: &line.conversation,
             part: line.part,
-            closes,
+            closes: closes_conversation,
             dice,
             pace,
             trace_id,
@@ -215,7 +222,7 @@ impl Engine {
         if line.opens {
             effects
                 .opened
-                .push(conversation_opened_by(line, closes, now));
+                .push(conversation_opened_by(line, closes_conversation, now));
         }
     }
 
@@ -253,6 +260,8 @@ impl Engine {
         Err(Decision::Refuse(refusal.to_owned()))
     }
 
+    /// Plans the first line of a conversation. Its words are the given `text`, or else the greeting on the speaker's
+    /// card, or else come from a dialect. `Err` holds the decision that ends the step instead.
     fn open_line(&self, scene: &Scene, text: Option<&str>) -> Result<PlannedLine, Decision> {
         let conversation = &scene.conversation;
         if conversation.participants.first() != Some(&scene.me.name) {

@@ -123,6 +123,8 @@ impl QuarrelBook {
             return;
         }
 
+        // The pair's quarrel is taken out and appended again, so the book stays in the order of the latest change. The
+        // grudges of a quarrel that has ended are not carried over.
         let mut grudges = match previous_index.map(|index| self.0.remove(index)) {
             Some(quarrel) if is_open => quarrel.grudges,
             _ => Vec::new(),

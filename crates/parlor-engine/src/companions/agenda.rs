@@ -62,7 +62,8 @@ impl Agenda {
         Self { categories }
     }
 
-    /// A topic for these participants, by weight.
+    /// Draws a topic for these participants: first a category, which weighs more the more of them like it, and then one
+    /// of its topics by weight. Returns `None` if the agenda is empty.
     pub(super) fn draw<'c>(
         &self,
         generator: &Generator,
@@ -90,6 +91,7 @@ impl Agenda {
             None => self.categories.last()?,
         };
 
+        // The topics are stored with running totals of their weights, so a binary search finds the drawn one.
         let topic_draw = roll.unit() * chosen.total_weight;
         let index = chosen
             .topics

@@ -43,20 +43,21 @@ impl ConversationScript<'_> {
     fn cue(&self, speaker: usize, earlier: &[Cue], roll: &mut Roll) -> Cue {
         let line_index = earlier.len();
         let next_speaker = self.order.get(line_index + 1).copied();
-        let cue = |to, act, tone| Cue {
+        let make_cue = |to, act, tone| Cue {
             speaker,
             to,
             act,
             tone,
         };
         let own_tone = tone(self.speakers[speaker].side);
+        // The first line has nothing to respond to, so it opens the conversation.
         let Some(previous) = earlier.last() else {
             let act = if self.is_owner_missed {
                 SpeechAct::Missing
             } else {
                 SpeechAct::Opening
             };
-            return cue(next_speaker.unwrap_or(speaker), act, own_tone);
+            return make_cue(next_speaker.unwrap_or(speaker), act, own_tone);
         };
 
         let to = previous.speaker;
@@ -67,37 +68,38 @@ impl ConversationScript<'_> {
             } else {
                 Mood::Happy
             };
-            return cue(to, SpeechAct::Closing, tone);
+            return make_cue(to, SpeechAct::Closing, tone);
         };
 
         if previous.act == SpeechAct::Question {
-            return cue(to, SpeechAct::Answer, own_tone);
+            return make_cue(to, SpeechAct::Answer, own_tone);
         }
         let was_repeat_mentioned = earlier.iter().any(|cue| cue.act == SpeechAct::Again);
         if !was_repeat_mentioned && (self.has_discussed_topic)(speaker, to) {
-            return cue(to, SpeechAct::Again, own_tone);
+            return make_cue(to, SpeechAct::Again, own_tone);
         }
         // Only somebody who has already spoken mentions a bond or asks a question.
         if earlier.iter().any(|cue| cue.speaker == speaker) {
             if let Some(act) = self.roll_bond_remark(speaker, to, roll) {
-                return cue(to, act, own_tone);
+                return make_cue(to, act, own_tone);
             }
             // A question needs space for its answer before the closing line.
             if line_index + 2 < self.order.len()
                 && !has_explained(next_speaker, earlier)
                 && self.roll_asks_back(speaker, roll)
             {
-                return cue(next_speaker, SpeechAct::Question, own_tone);
+                return make_cue(next_speaker, SpeechAct::Question, own_tone);
             }
         }
 
+        // Otherwise the speaker reacts to the previous one, unless that reaction would read badly after the earlier lines.
         let reaction = self.reaction(speaker, to);
         let act = if follows_well(reaction, earlier) {
             reaction
         } else {
             SpeechAct::Answer
         };
-        cue(to, act, own_tone)
+        make_cue(to, act, own_tone)
     }
 
     /// How a speaker reacts to another participant's opinion.

@@ -126,7 +126,8 @@ impl CompanionUpdate {
 }
 
 impl Generator {
-    /// Decides one person's turn. `dice` are derived from (seed, run, person).
+    /// Decides what happens in one person's household during a run: the conversation, and the changes to moods,
+    /// meditation and bonds, and who runs away. `dice` are derived from (seed, run, person).
     pub fn turn(
         &self,
         agenda: &Agenda,
@@ -144,8 +145,8 @@ impl Generator {
         let mut ties = None;
         let mut past_conversations = None;
         let conversation = self.plan_conversation(agenda, household, &free_indexes, dice, now);
-        if let Ok((conversation, feelings)) = &conversation {
-            for (participant, feeling) in conversation.participants.iter().zip(feelings) {
+        if let Ok((conversation, moods_after)) = &conversation {
+            for (participant, feeling) in conversation.participants.iter().zip(moods_after) {
                 updates[participant.companion].mood = feeling.mood;
                 updates[participant.companion].unhappy_count = feeling.unhappy_count;
             }
@@ -214,7 +215,8 @@ impl Generator {
         runaways
     }
 
-    /// Returns the conversation, and each participant's mood after it, in the order of its participants.
+    /// Plans a conversation among the `free` companions, which are indexes into the household. Returns it with each
+    /// participant's mood after it, in the order of its participants. `Err` says why no conversation takes place.
     fn plan_conversation(
         &self,
         agenda: &Agenda,
@@ -224,12 +226,16 @@ impl Generator {
         now: DateTime<Utc>,
     ) -> Result<(PlannedConversation, Vec<ParticipantMood>), Skip> {
         let companions = &household.companions;
-        let indexes = self.draw_participants(household, free, dice)?;
-        let size = indexes.len();
-        let taking_part: Vec<&Companion> =
-            indexes.iter().map(|index| &companions[*index]).collect();
+        // Who talks, and about what. From here on, an `index` is a position in `taking_part`.
+        let household_indexes = self.draw_participants(household, free, dice)?;
+        let size = household_indexes.len();
+        let taking_part: Vec<&Companion> = household_indexes
+            .iter()
+            .map(|index| &companions[*index])
+            .collect();
         let subject = self.draw_subject(agenda, household, &taking_part, dice, now)?;
 
+        // Which side each of them takes.
         let traits: Vec<Traits> = taking_part
             .iter()
             .map(|companion| self.traits(companion))
@@ -240,6 +246,7 @@ impl Generator {
             .map(|opinion| self.rules.opinion.side(*opinion))
             .collect();
 
+        // What the sides do to their moods. `settle` changes the moods in place, and tells whether it was a conflict.
         let mut feelings: Vec<ParticipantMood> = (0..size)
             .map(|index| ParticipantMood {
                 side: sides[index],
@@ -251,6 +258,7 @@ impl Generator {
         let mut roll = dice.roll("moods");
         let conflict = self.rules.moods.settle(&mut feelings, &mut roll);
 
+        // Who speaks when, and which kind of line. The closures take the positions of two participants.
         let speakers: Vec<ScriptSpeaker> = (0..size)
             .map(|index| ScriptSpeaker {
                 side: sides[index],
@@ -283,7 +291,7 @@ impl Generator {
         .cues(&mut roll);
 
         let participants = (0..size).map(|index| Participant {
-            companion: indexes[index],
+            companion: household_indexes[index],
             opinion: opinions[index],
             side: sides[index],
             before: taking_part[index].mood,
@@ -300,8 +308,8 @@ impl Generator {
         Ok((conversation, feelings))
     }
 
-    /// Draws the participants from the `free` companions, and returns their indexes in the household. A debutant
-    /// is always among them, and opens.
+    /// Draws the participants from the `free` companions, and returns their indexes in the household. A newcomer who
+    /// has not spoken yet is always among them if it is free, and comes first, so that it opens.
     fn draw_participants(
         &self,
         household: &Household,
@@ -317,6 +325,7 @@ impl Generator {
             });
         };
 
+        // The rule of synergy may narrow the choice by who is on the owner's team.
         let candidates = match &self.rules.synergy {
             Some(synergy) => synergy.candidates(
                 free,
@@ -331,13 +340,13 @@ impl Generator {
             .map(|position| candidates[position])
             .collect();
 
-        if let Some(debutant) = household
+        if let Some(newcomer) = household
             .silent_newcomer_index()
             .filter(|index| free.contains(index))
         {
-            match drawn.iter().position(|index| *index == debutant) {
+            match drawn.iter().position(|index| *index == newcomer) {
                 Some(position) => drawn.swap(0, position),
-                None => drawn[0] = debutant,
+                None => drawn[0] = newcomer,
             }
         }
         Ok(drawn)
@@ -480,7 +489,7 @@ impl Generator {
                 Friendship::set_tie(
                     &mut ties,
                     own_number,
-                    you,
+                    other_number,
                     friendship.affinity_after(hundredths_before, agreed),
                 );
             }

@@ -75,7 +75,8 @@ impl Engine {
         }
     }
 
-    /// A post that refers to no other.
+    /// Builds a post that is neither a reply nor a repost, together with the author's feed, which is the conversation
+    /// that holds their posts.
     fn plain_post(
         &self,
         author: &Character,

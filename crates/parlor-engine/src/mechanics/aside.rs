@@ -52,6 +52,8 @@ impl Mechanic for Aside {
             && (self.all || conversation.parent_id.is_none())
     }
 
+    /// Rolls whether the commentator overhears `line`. If so, adds them to its audience, and sends them the event that
+    /// leads to their remark.
     fn extend_effects(&self, world: &World, line: &mut SettledLine<'_>) {
         let Some(commentator) = Slug::new(&self.by).ok().and_then(|by| world.character(&by)) else {
             return;
@@ -62,6 +64,7 @@ impl Mechanic for Aside {
             return;
         }
 
+        // The exceptions are a conversation's last line, and the lines of a side thread.
         let is_exempt = line.closes || message.parent_id.is_some();
         let overhears = self.all
             || (!is_exempt

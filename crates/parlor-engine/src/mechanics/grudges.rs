@@ -89,7 +89,8 @@ impl Grudges {
         now - TimeDelta::days(self.days.into())
     }
 
-    /// What a line does about the speaker's quarrels, which `prompt` lists by relevance.
+    /// Rolls what a line does about the speaker's quarrels, which `prompt` lists by relevance, or `None` if it does
+    /// nothing about them. `apology_from` is the number of the first line that may be an apology.
     fn roll_turn(
         &self,
         scene: &Scene,
@@ -97,7 +98,7 @@ impl Grudges {
         is_last: bool,
         apology_from: u32,
     ) -> Option<QuarrelTurn> {
-        let heard_id = scene.heard.as_ref().map(|heard_id| heard_id.id);
+        let heard_id = scene.heard.as_ref().map(|heard| heard.id);
         if heard_id.is_some() && heard_id == scene.quarrels.apology {
             return Some(QuarrelTurn::Forgive);
         }
@@ -116,6 +117,7 @@ impl Grudges {
             );
         }
 
+        // The two have no quarrel with each other. An opening line may complain about a third character.
         let dice = prompt.dice;
         if prompt.purpose == Purpose::Open {
             let holds_grudge = grudges.first()?.holder == scene.me.name;
@@ -129,7 +131,8 @@ impl Grudges {
         (may_start && dice.chance("grudges/start", self.flare_up)).then_some(QuarrelTurn::Start)
     }
 
-    /// What a line does about the `grudges` between its speaker and its addressee.
+    /// Rolls what a line does about the `grudges` between its speaker and its addressee. Returns `None` for an ordinary
+    /// line. `apology_from` is the number of the first line that may be an apology.
     fn turn_in_quarrel(
         &self,
         scene: &Scene,
@@ -140,6 +143,7 @@ impl Grudges {
     ) -> Option<QuarrelTurn> {
         let own_grudge = grudges.iter().find(|grudge| grudge.holder == scene.me.name);
         let is_offender = grudges.iter().any(|grudge| grudge.holder != scene.me.name);
+        // When nothing else happens, the wronged one sulks and the offender feels guilty.
         let cold_turn = if own_grudge.is_some() {
             QuarrelTurn::Sulk
         } else {
@@ -150,7 +154,7 @@ impl Grudges {
         }
 
         // An insult or an accusation that has just been said is answered like any angry line.
-        let heard_id = scene.heard.as_ref().map(|heard_id| heard_id.id);
+        let heard_id = scene.heard.as_ref().map(|heard| heard.id);
         if grudges
             .iter()
             .any(|grudge| Some(grudge.latest.id) == heard_id)
@@ -158,12 +162,12 @@ impl Grudges {
             return None;
         }
 
-        let here = scene.conversation.id;
+        let this_conversation = scene.conversation.id;
         // The number of the latest line with which the quarrel has flared up in this conversation.
         let flare_up_order = grudges
             .iter()
             .map(|grudge| &grudge.latest)
-            .filter(|line| line.conversation_id == here)
+            .filter(|line| line.conversation_id == this_conversation)
             .map(|line| line.order)
             .max();
         let is_from_earlier_conversation = flare_up_order.is_none();

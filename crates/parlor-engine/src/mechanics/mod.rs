@@ -73,6 +73,7 @@ const fn settings_only<S: MechanicSettings>() -> MechanicRegistration {
     entry::<S>(|value| S::deserialize(value).map(|_| None))
 }
 
+/// Registers the mechanic whose settings are `S`: how its table in a world's file is checked, and how it is built.
 const fn entry<S: MechanicSettings>(build: BuildMechanic) -> MechanicRegistration {
     MechanicRegistration {
         file: MechanicEntry {

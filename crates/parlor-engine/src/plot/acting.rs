@@ -31,9 +31,11 @@ pub(super) enum RuleOutcome<'a> {
 }
 
 impl ActionOffer {
-    /// Sorts the character's actions into open, barred and unearned ones. Only those in `allowed` are considered, if
-    /// the person's line came with such a list. A character that a person has created has no actions, because its
-    /// creator writes its instructions.
+    /// Sorts the character's actions into three groups: `unearned` if the asking player doesn't meet the action's
+    /// `only_if`, `barred` if even its smallest change would break a rule about the player's values, and else `open`.
+    ///
+    /// Only those in `allowed` are considered, if the person's line came with such a list. A character that a person
+    /// has created has no actions, because its creator writes its instructions.
     pub(super) fn of(mind: FactMind<'_>, allowed: Option<&[String]>) -> Self {
         let mut offer = Self::default();
         if mind.me.owner.is_some() {
@@ -52,9 +54,10 @@ impl ActionOffer {
                 && allowed.is_none_or(|names| names.contains(&action.name))
         });
         for action in own_actions.cloned() {
+            let smallest_change = action.change.smallest();
             match plot
                 .values
-                .apply_change(&action.name, &asker.values, &action.change.smallest())
+                .apply_change(&action.name, &asker.values, &smallest_change)
             {
                 _ if !asker.meets(&action.only_if) => offer.unearned.push(action),
                 Ok(_) => offer.open.push(action),

@@ -92,10 +92,12 @@ pub(super) struct Inquiry {
 }
 
 impl Inquiry {
+    /// Analyses the person's line `text`, as the character of `mind` hears it: its terms, whether it is a question or a
+    /// statement, and which fact it repeats.
     pub(super) fn of(text: &str, mind: FactMind<'_>) -> Self {
         let all_terms = TermSet::of_subjects(text);
-        let run = TermRun::of(text);
-        let has_phrase = |phrases: &[TermRun]| run.longest_of(phrases).is_some();
+        let line_run = TermRun::of(text);
+        let has_phrase = |phrases: &[TermRun]| line_run.longest_of(phrases).is_some();
         let terms = all_terms
             .without(&TermSet::of(&mind.me.name))
             .without(&ASKING_WORDS);
@@ -127,7 +129,7 @@ impl Inquiry {
                 terms.clone()
             },
             terms,
-            run,
+            run: line_run,
         }
     }
 
@@ -164,6 +166,9 @@ impl Inquiry {
 
     /// Returns the facts that the line asks for, the clearest first. Ties go to a fact that is news, then to a secret,
     /// then to the fact with the longest matching phrase.
+    ///
+    /// Any `witnessed` fact can be asked for in a way that its author has written. Shared words ask only for the facts
+    /// `in_mind`, which are those selected for the prompt.
     pub(super) fn candidates(
         &self,
         mind: FactMind<'_>,
@@ -172,10 +177,11 @@ impl Inquiry {
     ) -> Vec<(AskingWay, KnownFact)> {
         let by_author = witnessed.iter().filter_map(|fact| {
             let way = self.way_by_author(fact)?;
-            // Once a lie is exposed, its question gets the truth.
-            let known = mind
-                .known_fact(fact)
-                .or_else(|| mind.known_fact(mind.fact(fact.covers?)?))?;
+            // Once a lie is exposed, its question gets the truth that it has covered.
+            let known = mind.known_fact(fact).or_else(|| {
+                let covered_truth = mind.fact(fact.covers?)?;
+                mind.known_fact(covered_truth)
+            })?;
             Some((way, known))
         });
         let by_words = in_mind

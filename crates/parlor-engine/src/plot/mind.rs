@@ -259,7 +259,7 @@ impl<'a> FactMind<'a> {
 
         // A fact can come from several of the lists below, and is selected only the first time.
         let mut seen = HashSet::new();
-        let guarded = authored
+        let secrets_and_lies = authored
             .iter()
             .chain(&events)
             .copied()
@@ -267,12 +267,13 @@ impl<'a> FactMind<'a> {
         let mut selected: Vec<_> = recalled_authored
             .into_iter()
             .take(RECALLED_MAX)
-            .chain(guarded)
+            .chain(secrets_and_lies)
             .filter_map(|fact| self.known_fact(fact))
             .filter(|known| seen.insert(known.fact.id))
             .take(IN_MIND_MAX)
             .collect();
 
+        // Then come relevant events, the other witnessed facts, and what the asker has learned.
         let others = recalled_events
             .into_iter()
             .take(RECALLED_MAX)

@@ -16,6 +16,8 @@ const ROLE_ENDS: [&str; 8] = ["of", "who", "to", "and", "at", "with", "from", "i
 pub(super) struct SuspectNames(pub(super) Vec<TermRun>);
 
 impl SuspectNames {
+    /// Collects the names that can mean only this suspect: the full name, its parts with and without a title, and their
+    /// roles.
     pub(super) fn of(world: &World, suspect: &Character) -> Self {
         let name_parts = plain_words(&suspect.name);
         let others: Vec<_> = world
@@ -39,6 +41,7 @@ impl SuspectNames {
                 names.push(part.clone());
                 names.extend(TITLES.map(|title| format!("{title} {part}")));
             } else if !is_shared_with_cast {
+                // The briefing uses this part for somebody else too, so it counts only with a title that the facts give it.
                 names.extend(titled_in_facts(world, briefing, part));
             }
         }

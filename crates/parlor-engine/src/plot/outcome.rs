@@ -55,15 +55,18 @@ pub struct TellingScene {
 }
 
 impl PlotOutlook {
-    /// An answer that draws on facts that only these people may hear is hidden from people who join later.
+    /// Whether the answer is hidden from people who join the talk later. It is if its prompt had a fact that was allowed
+    /// only because of who is listening now, since the answer may draw on that fact.
     pub fn privacy(&self) -> Privacy {
-        let has_earned_facts = self.known_facts.iter().any(|known| {
+        // `Admissible` is a secret whose condition all present listeners meet, and `Hearsay` is a fact that the character
+        // was told while all of them were there. Neither need be true of a newcomer.
+        let has_listener_bound_facts = self.known_facts.iter().any(|known| {
             matches!(
                 known.kind,
                 PromptFactKind::Admissible | PromptFactKind::Hearsay
             )
         });
-        if self.has_own_facts || has_earned_facts {
+        if self.has_own_facts || has_listener_bound_facts {
             Privacy::Confided
         } else {
             Privacy::Open
@@ -81,7 +84,11 @@ impl PlotOutlook {
             .retold
             .iter()
             .filter(|fact| scene.is_news(fact))
-            .map(|fact| scene.telling(fact, None));
+            .map(|fact| {
+                // A telling without a character is the person's own.
+                let teller = None;
+                scene.telling(fact, teller)
+            });
         let by_speaker = told_facts
             .iter()
             .filter(|fact| scene.is_news(fact))
@@ -97,6 +104,7 @@ impl PlotOutlook {
             .chain(remark)
             .map(PlotMark::Telling);
 
+        // Each tool call of the answer is an action that the character has taken.
         let actions = answer.calls.iter().enumerate().map(|(number, call)| {
             let arguments = serde_json::from_str(&call.arguments).unwrap_or_default();
             TakenAction {
@@ -127,10 +135,11 @@ impl PlotOutlook {
     }
 
     /// The facts that a model's reply may have told, and that would be news, likeliest first. The fact that it must
-    /// tell is always among them.
+    /// tell is always among them. The caller has the model confirm each, so there are at most [`CANDIDATES_MAX`].
     pub fn maybe_told(&self, scene: &TellingScene, reply: &str) -> Vec<Arc<Fact>> {
         let reply_terms = TermSet::of(reply);
         let own_name = TermSet::of(&scene.me.name);
+        // The lists of crisis phrases are used here only to recognise a text's language.
         let phrases = &scene.world.crisis_phrases;
         let reply_language =
             LazyCell::new(|| phrases.language_of(&[reply]).map(|language| &language.tag));
@@ -142,7 +151,7 @@ impl PlotOutlook {
         {
             let fact = &known.fact;
             let terms = fact.terms.without(&own_name);
-            // "Yes, it did" tells a fact with the words of the question.
+            // The words of the person's question count as said too, because "Yes, it did" tells a fact with them.
             let unsaid = terms.without(&reply_terms).without(&self.question);
             let shared = terms.without(&unsaid);
             let share = terms.share_in(&shared);
@@ -171,6 +180,7 @@ impl PlotOutlook {
             let suggested_first = other.is_suggested.cmp(&one.is_suggested);
             suggested_first.then(other.share.total_cmp(&one.share))
         });
+        // The owed fact goes first, whether it is a candidate or not.
         let owed = self.owed.as_ref().map(|known| &known.fact);
         let others = candidates
             .into_iter()

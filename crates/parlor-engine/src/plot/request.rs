@@ -96,16 +96,13 @@ fn form_of(phrase: &TermRun, clause: &TermRun) -> Option<RequestForm> {
     let (before, from_phrase) = clause.split_at(clause.position(phrase)?);
     let (_, after) = from_phrase.split_at(phrase.word_count());
 
-    // What comes before the phrase: [courtesies] [a wish or a polite question] [a verb of taking] [a determiner].
+    // The words before the phrase must be, each optional and in this order: courtesies, words of wanting or a polite
+    // question, a verb of taking, and a determiner. They are stripped in turn, and nothing may remain.
     let before = without_courtesies(before);
     let after_question = before.strip_one_of(&POLITE_QUESTIONS);
     let after_wish = before.strip_one_of(&WISHES);
-    let before = without_courtesies(
-        after_question
-            .clone()
-            .or(after_wish.clone())
-            .unwrap_or(before),
-    );
+    let after_opening = after_question.clone().or(after_wish.clone());
+    let before = without_courtesies(after_opening.unwrap_or(before));
     let after_verb = before.strip_one_of(&TAKING);
     let before = after_verb.clone().unwrap_or(before);
     let after_determiner = before.strip_one_of(&DETERMINERS);

@@ -37,7 +37,8 @@ pub struct PlotTurn<'a> {
 }
 
 impl PlotTurn<'_> {
-    /// Adds facts and actions to the prompt. Returns what is needed to work out afterwards what the answer has told.
+    /// Adds facts and actions to the prompt, together with what a script is to say and do. Returns what is needed to
+    /// work out afterwards what the answer has told.
     pub fn add_to(self, prompt: &mut Prompt) -> PlotOutlook {
         let mind = self.mind;
         let heard_text = prompt.line_to_answer().map_or("", |line| &line.text);
@@ -50,6 +51,7 @@ impl PlotTurn<'_> {
             Some(line) if !prompt.is_gentle() => Some(Inquiry::of(line, mind)),
             _ => None,
         };
+        // Work out how the plot answers the line: with a fact, with a reaction, or by introducing somebody.
         let interview = Interview {
             mind,
             witnessed: &witnessed,
@@ -80,48 +82,41 @@ impl PlotTurn<'_> {
         known_facts.retain(|other| Some(other.fact.id) != asked_id);
         known_facts.splice(..0, asked_fact.clone());
 
-        // Sadness alone does not block an action that the player asks for, but a crisis does.
+        // Find the actions to offer, and the rule by which a script takes or refuses one. Sadness alone does not block
+        // an action that the player asks for, but a crisis does.
         let (offer, rule_input) = match self.event.or(self.said) {
             Some(text) if !prompt.crisis.is_mentioned() => {
                 (ActionOffer::of(mind, self.allowed), Some(text))
             }
             _ => (ActionOffer::default(), None),
         };
-        let rule = rule_input.and_then(|text| {
-            let own_words = mind.world.own_words(text);
-            offer.outcome_of(own_words, self.event.is_some())
-        });
+        let is_event = self.event.is_some();
+        let rule =
+            rule_input.and_then(|text| offer.outcome_of(mind.world.own_words(text), is_event));
+        let (words_of_rule, scripted_call) = words_and_call(rule, is_event);
+
+        // The character remarks on gossip only in answer to a line that was analysed above.
         let remarked = match inquiry {
             Some(_) => self.fresh_gossip(),
             None => None,
         };
-        let (words_of_rule, scripted_call) = match rule {
-            Some(RuleOutcome::Takes(action, rule)) => {
-                let call = ToolCall {
-                    name: action.name.clone(),
-                    arguments: rule.arguments.to_string(),
-                    ..ToolCall::default()
-                };
-                // In reaction to an event, an action without words of its own is taken silently.
-                let words = rule.says.as_deref().or(self.event.map(|_| NO_WORDS));
-                (words, Some(call))
-            }
-            Some(RuleOutcome::Refuses(words)) => (Some(words), None),
-            None => (None, None),
-        };
+
+        let omits_secrets = witnessed.iter().any(|fact| {
+            fact.is_secret() && mind.kind_of(fact).is_none() && Some(fact.id) != asked_id
+        });
+        // A fact without a time is the author's, not an event.
+        let has_all_authored = witnessed
+            .iter()
+            .filter(|fact| fact.at.is_none() && mind.kind_of(fact).is_some())
+            .all(|fact| known_facts.iter().any(|known| known.fact.id == fact.id));
 
         prompt.plot = Some(Box::new(PromptPlot {
             facts: known_facts
                 .iter()
                 .map(|known| known.in_prompt(Some(known.fact.id) == asked_id))
                 .collect(),
-            omits_secrets: witnessed.iter().any(|fact| {
-                fact.is_secret() && mind.kind_of(fact).is_none() && Some(fact.id) != asked_id
-            }),
-            has_all_authored: witnessed
-                .iter()
-                .filter(|fact| fact.at.is_none() && mind.kind_of(fact).is_some())
-                .all(|fact| known_facts.iter().any(|known| known.fact.id == fact.id)),
+            omits_secrets,
+            has_all_authored,
             remark: remarked.as_ref().and_then(|fact| fact.gossip.clone()),
             scripted_words: words_of_rule
                 .map(str::to_owned)
@@ -137,6 +132,7 @@ impl PlotTurn<'_> {
             event: self.event.map(str::to_owned),
         }));
 
+        // These facts exist only in this player's playthrough, which makes the answer private.
         let has_own_facts = known_facts.iter().any(|known| {
             known.fact.starts_off
                 || mind
@@ -210,6 +206,27 @@ impl PlotTurn<'_> {
                         .all(|hearing| hearing.by.as_ref() != speaker_slug)
             })
             .cloned()
+    }
+}
+
+/// What a script says and which action it calls, under the `rule` that has matched the line or the event.
+fn words_and_call(
+    rule: Option<RuleOutcome<'_>>,
+    is_event: bool,
+) -> (Option<&str>, Option<ToolCall>) {
+    match rule {
+        Some(RuleOutcome::Takes(action, rule)) => {
+            let call = ToolCall {
+                name: action.name.clone(),
+                arguments: rule.arguments.to_string(),
+                ..ToolCall::default()
+            };
+            // In reaction to an event, an action without words of its own is taken silently.
+            let words = rule.says.as_deref().or(is_event.then_some(NO_WORDS));
+            (words, Some(call))
+        }
+        Some(RuleOutcome::Refuses(words)) => (Some(words), None),
+        None => (None, None),
     }
 }
 

@@ -109,6 +109,7 @@ fn follow_departures(room: &mut Talk, world: &World) {
             MemberStanding::Away
         };
 
+        // `missing` lists the seats that this function has emptied, so that only those are given back.
         if is_gone && member.has_seat() && member.standing != absence {
             member.standing = absence;
             if !was_missing {

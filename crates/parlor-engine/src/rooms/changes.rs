@@ -45,45 +45,14 @@ impl RoomRules {
             .audience
             .retain(|seat| *seat == line.seat || !room.is_unseated_person(*seat));
 
-        if *edit == LineEdit::FalseAlarm {
-            room.state.gentle_until = 0;
-            for turn in &mut room.state.turns {
-                if turn.cause == line.id {
-                    turn.care = None;
-                }
-            }
-        } else if let Some(care) = &line.care {
-            withhold_gossip(room, line.seat);
-            for turn in &mut room.state.turns {
-                if is_answer_to(turn, line) {
-                    turn.care = Some(care.for_following_line());
-                }
-            }
-        }
+        update_care(room, line, edit);
 
-        if *edit == LineEdit::NoticeDanger {
-            keep_gentle(room, line.seat);
-        }
-
-        let author = line.account.and_then(|account| room.seat_of(account));
-        // A speaker who missed the line may have heard another character repeat it.
-        let concerns_all = edit.takes_back()
-            && line
-                .audience
-                .iter()
-                .any(|seat| room.member(*seat).is_some_and(|member| !member.is_person()));
+        restart_concerned_turns(room, line, edit);
 
         let state = &mut room.state;
         state.stopped = None;
-        for turn in &mut state.turns {
-            // Nobody else can put off the answer to somebody in pain.
-            let may_restart = turn.care.is_none() || author == Some(turn.asker);
-            let is_concerned = concerns_all || line.audience.contains(&turn.speaker);
-            if may_restart && is_concerned {
-                turn.restarts += 1;
-            }
-        }
 
+        // The room counts its changes, and remembers which lines the latest of them were to.
         state.changes += 1;
         state.changed.push(line.id);
         let surplus = state.changed.len().saturating_sub(CHANGED_MAX);
@@ -94,6 +63,8 @@ impl RoomRules {
             .turns
             .retain(|turn| turn.rewrites != Some(line.id) || turn.task != ChatTask::Continue);
         if edit.takes_back() {
+            // Retracted words are neither rewritten nor passed on as gossip. They are still answered, unless the line is
+            // deleted.
             state.turns.retain(|turn| {
                 let still_answers = turn.kind != RoomTurnKind::Gossip && !edited.changes.deleted;
                 turn.rewrites != Some(line.id) && (turn.cause != line.id || still_answers)
@@ -165,6 +136,7 @@ impl RoomRules {
         instruction: Option<String>,
         request: TurnRequest,
     ) {
+        // A new request replaces any pending rewrite of the same line.
         room.state
             .turns
             .retain(|turn| turn.rewrites != Some(line.id));
@@ -192,11 +164,12 @@ impl RoomRules {
         queue_turn(room, turn);
     }
 
-    /// Adds the version or the continuation that a turn produced. `None` if the turn is no longer pending, or is
-    /// retried with new dice because a scripted dialect repeated itself.
+    /// Adds the version or the continuation that a turn produced, and returns the changed line. Returns `None` if the
+    /// turn is no longer pending, if it is retried with new dice because a scripted dialect repeated itself, or if its
+    /// words are not used.
     pub fn settle_rewrite(
         room: &mut Talk,
-        turn: MessageId,
+        turn_id: MessageId,
         line: &TalkLine,
         rewording: Rewording<'_>,
     ) -> Option<TalkLine> {
@@ -205,14 +178,16 @@ impl RoomRules {
             .state
             .turns
             .iter()
-            .position(|pending| pending.id == turn)?;
+            .position(|pending| pending.id == turn_id)?;
         let pending_turn = &mut room.state.turns[index];
         if rewording.is_scripted && repeats_a_version(line, text) && pending_turn.lines_left > 0 {
-            pending_turn.id = MessageId::derive(turn.0, "again");
+            // The dice derive from the turn's id. In a rewrite, `lines_left` counts the retries.
+            pending_turn.id = MessageId::derive(turn_id.0, "again");
             pending_turn.lines_left -= 1;
             return None;
         }
-        let edit = match room.state.turns.remove(index).task {
+        let finished_turn = room.state.turns.remove(index);
+        let edit = match finished_turn.task {
             ChatTask::Continue => LineEdit::Extend(text.to_owned()),
             _ => LineEdit::Add(text.to_owned()),
         };
@@ -225,6 +200,50 @@ impl RoomRules {
         let shared_through = &mut room.state.answers_shared_through;
         *shared_through = (*shared_through).min(Some(line.order - 1));
         Some(TalkLine { fallback, ..edited })
+    }
+}
+
+/// Updates the room's stretch of care, and the care marks of its pending turns, after an `edit` of `line`.
+fn update_care(room: &mut Talk, line: &TalkLine, edit: &LineEdit) {
+    if *edit == LineEdit::FalseAlarm {
+        // The line was no sign of danger after all, so the stretch of care ends.
+        room.state.gentle_until = 0;
+        for turn in &mut room.state.turns {
+            if turn.cause == line.id {
+                turn.care = None;
+            }
+        }
+    } else if let Some(care) = &line.care {
+        withhold_gossip(room, line.seat);
+        for turn in &mut room.state.turns {
+            if is_answer_to(turn, line) {
+                turn.care = Some(care.for_following_line());
+            }
+        }
+    }
+
+    if *edit == LineEdit::NoticeDanger {
+        keep_gentle(room, line.seat);
+    }
+}
+
+/// Makes the pending turns begin again whose speakers may know the old words of `line`.
+fn restart_concerned_turns(room: &mut Talk, line: &TalkLine, edit: &LineEdit) {
+    let author = line.account.and_then(|account| room.seat_of(account));
+    // A speaker who missed the line may have heard another character repeat it.
+    let concerns_all = edit.takes_back()
+        && line
+            .audience
+            .iter()
+            .any(|seat| room.member(*seat).is_some_and(|member| !member.is_person()));
+
+    for turn in &mut room.state.turns {
+        // The answer to somebody in pain can be put off only by their own edit.
+        let may_restart = turn.care.is_none() || author == Some(turn.asker);
+        let is_concerned = concerns_all || line.audience.contains(&turn.speaker);
+        if may_restart && is_concerned {
+            turn.restarts += 1;
+        }
     }
 }
 

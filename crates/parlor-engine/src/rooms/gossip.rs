@@ -66,7 +66,7 @@ impl RoomRules {
         line: &TalkLine,
         roll: &mut Roll,
     ) -> Option<SeatNumber> {
-        let characters: Vec<_> = room
+        let member_characters: Vec<_> = room
             .members
             .iter()
             .filter_map(|member| member.character.as_ref())
@@ -77,15 +77,18 @@ impl RoomRules {
             .filter(|member| !member.has_seat() && !member.is_person())
             .map(|member| member.seat)
             .collect();
+        // The confidant is an outside member or a stranger, which is a character of the world who is no member yet.
         let is_closed_to_strangers = outside_members.len() >= CONFIDANTS_MAX
-            || characters.iter().any(|member| member.companion.is_some());
+            || member_characters
+                .iter()
+                .any(|member| member.companion.is_some());
         outside_members.retain(|seat| !line.audience.contains(seat));
         let strangers: Vec<_> = self
             .world
             .public_cast()
             .filter(|candidate| {
                 !is_closed_to_strangers
-                    && characters
+                    && member_characters
                         .iter()
                         .all(|member| member.slug != candidate.slug)
             })
@@ -94,6 +97,7 @@ impl RoomRules {
             return None;
         }
 
+        // One draw covers both lists.
         let drawn = roll.below(outside_members.len() + strangers.len());
         if let Some(seat) = outside_members.get(drawn) {
             return Some(*seat);

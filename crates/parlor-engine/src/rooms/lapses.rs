@@ -33,6 +33,7 @@ impl RoomRules {
             if room.lapse(seat, host).is_some() {
                 continue;
             }
+            // A member keeps only a limited number of lapses, so the oldest makes way.
             let lapses = &mut room.state.lapses;
             if lapses.iter().filter(|lapse| lapse.seat == seat).count() >= LAPSES_MAX
                 && let Some(oldest) = lapses.iter().position(|lapse| lapse.seat == seat)

@@ -117,6 +117,7 @@ impl RoomRules {
 
     /// Adds a person's line, and the turns that it leads to.
     pub fn say(&self, room: &mut Talk, person_line: PersonLine, now: DateTime<Utc>) -> TalkLine {
+        // Everybody present hears the line. A whisper reaches only its addressees.
         let audience = room
             .present()
             .map(|member| member.seat)
@@ -124,6 +125,7 @@ impl RoomRules {
                 !person_line.whisper || *seat == person_line.seat || person_line.to.contains(seat)
             })
             .collect();
+        // If the person has chosen no addressee, the line's words decide.
         let is_inferred = person_line.to.is_empty();
         let to = if is_inferred {
             self.addressees(room, person_line.seat, &person_line.text)
@@ -248,8 +250,9 @@ impl RoomRules {
             .collect()
     }
 
-    /// Gives a pending turn, and the other answers to the same line, the mark that a model's verdict calls for. After a
-    /// danger, nobody banters or gossips.
+    /// Applies a model's verdict on whether a line shows danger. The turn `turn_id` and the other pending turns that
+    /// follow from the same line get the care mark that it calls for. A danger keeps the room gentle, so that nobody
+    /// banters or gossips, and a harmless line ends that.
     pub fn apply_verdict(room: &mut Talk, turn_id: MessageId, verdict: &CareVerdict) {
         let Some(judged) = room
             .state
@@ -303,14 +306,12 @@ impl RoomRules {
         TurnText { text, is_fallback }: TurnText,
         now: DateTime<Utc>,
     ) -> Option<TalkLine> {
-        let index = room
-            .state
-            .turns
-            .iter()
-            .position(|pending| pending.id == turn_id)?;
-        let is_gossip = room.state.turns[index].kind == RoomTurnKind::Gossip;
-        let account = room.member(room.state.turns[index].asker)?.account;
-        if !is_gossip && !is_awaited(room, &room.state.turns[index]) {
+        let turns = &room.state.turns;
+        let index = turns.iter().position(|pending| pending.id == turn_id)?;
+        let pending_turn = &turns[index];
+        let is_gossip = pending_turn.kind == RoomTurnKind::Gossip;
+        let account = room.member(pending_turn.asker)?.account;
+        if !is_gossip && !is_awaited(room, pending_turn) {
             return None;
         }
 
@@ -337,21 +338,30 @@ impl RoomRules {
         if is_gossip {
             self.plan_gossip(room, &line, (turn.asker, turn.lines_left), turn.host);
         } else {
-            room.state.spoke.insert(turn.speaker, line.order);
-            let asks_person = partners::update_partners(room, &line);
-            if !asks_person {
-                self.plan_going_on(room, &line, &turn);
-                let is_last_word = room
-                    .state
-                    .turns
-                    .iter()
-                    .all(|next| next.kind == RoomTurnKind::Gossip);
-                if is_last_word {
-                    partners::note_last_word(room, &line, turn.asker);
-                }
-            }
+            self.plan_after_spoken_line(room, &line, &turn);
         }
         Some(line)
+    }
+
+    /// Notes that a character has said `line` in the room, and lets another one respond, unless it asks a person
+    /// something.
+    fn plan_after_spoken_line(&self, room: &mut Talk, line: &TalkLine, turn: &RoomTurn) {
+        room.state.spoke.insert(turn.speaker, line.order);
+        let asks_person = partners::update_partners(room, line);
+        if asks_person {
+            return;
+        }
+
+        self.plan_going_on(room, line, turn);
+        // Gossip is said outside the room, so it doesn't count as a further line.
+        let is_last_word = room
+            .state
+            .turns
+            .iter()
+            .all(|next| next.kind == RoomTurnKind::Gossip);
+        if is_last_word {
+            partners::note_last_word(room, line, turn.asker);
+        }
     }
 
     /// Queues the answers to a person's line. With `is_troubled`, a line without addressees is answered however little
@@ -359,6 +369,8 @@ impl RoomRules {
     fn plan_answers(&self, room: &mut Talk, line: &TalkLine, is_troubled: bool, host: Uuid) {
         let care = self.care_of(line);
         let is_painful = care.is_some() || self.world.pain(line).is_some();
+
+        // The characters who are addressed, and who hear the line, answer it.
         let listeners = self.listeners(room, line);
         let mut speakers: Vec<_> = line
             .to
@@ -366,7 +378,8 @@ impl RoomRules {
             .copied()
             .filter(|seat| listeners.iter().any(|(other, _)| other == seat))
             .collect();
-        // A crisis is not left to a person who may not answer, or to a character who is not there.
+        // A line without addressees is answered by the listener with the highest stake. So is a crisis, which is not
+        // left to a person who may not answer, or to a character who is not there.
         let may_be_confided = self.may_be_confided(room, line);
         let is_crisis =
             may_be_confided || care.is_some_and(|care| care.is_crisis() && care.parts > 0);
@@ -374,6 +387,7 @@ impl RoomRules {
             let people = line.audience.iter().filter_map(|seat| room.member(*seat));
             let is_alone = people.filter(|member| member.is_person()).count() == 1;
             let stake_min = if is_alone || is_troubled || may_be_confided {
+                // Any stake is enough.
                 f64::MIN
             } else {
                 stake::TO_ANSWER
@@ -381,6 +395,7 @@ impl RoomRules {
             let dice = self.dice(room, line);
             speakers.extend(stake::keenest(room, line, &listeners, stake_min, dice));
         }
+
         let lines_max = self.settings.lines_max.unwrap_or(LINES_MAX_DEFAULT);
         speakers.truncate(lines_max as usize);
         if speakers.is_empty() {
@@ -389,9 +404,11 @@ impl RoomRules {
                 .partners
                 .retain(|person, _| *person != line.seat && !line.to.contains(person));
         }
+
         // Only the last answer may be followed by further lines, and after a painful line none is.
         let speaker_before_banter = speakers.last().copied().filter(|_| !is_painful);
         let lines_left = lines_max - u32::try_from(speakers.len()).unwrap_or(lines_max);
+
         let is_whispered = self.must_answer_in_whisper(room, line);
         for speaker in speakers {
             let mut turn = RoomTurn {
@@ -437,14 +454,12 @@ impl RoomRules {
             .present()
             .any(|member| !line.audience.contains(&member.seat));
         // Don't make a newcomer sit through a conversation that they can't hear.
-        if previous_turn.lines_left == 0
-            || is_busy
-            || is_gentle(room)
-            || (has_newcomer && !line.whisper)
-        {
+        let excludes_newcomer = has_newcomer && !line.whisper;
+        if previous_turn.lines_left == 0 || is_busy || is_gentle(room) || excludes_newcomer {
             return;
         }
 
+        // A listener whom the line calls by name responds, or else the one with the highest stake, if that is enough.
         let listeners = self.listeners(room, line);
         let called = Addressing::of(room, &line.text, line.seat).called;
         let called_listener = called

@@ -90,11 +90,13 @@ impl RoomRules {
         if room.seat_of(account).is_none() && people_count >= self.settings.people_max {
             return Err(SeatRefusal::People(self.settings.people_max));
         }
+
         Self::tell_apart(room);
         let seat = match room.person(account) {
             Some(member) => member.seat,
             None => add_member(room, Some(account), None, MemberStanding::Seated),
         };
+        // A person without a name is numbered by their position among the room's people.
         let people_up_to_seat = room
             .members
             .iter()
@@ -113,6 +115,7 @@ impl RoomRules {
             .collect();
         let name = free_name(room, seat, name.unwrap_or(&guest_name), reserved);
         room.rename(seat, name);
+
         if let Some(member) = room.member_mut(seat).filter(|member| !member.has_seat()) {
             member.standing = MemberStanding::Seated;
         }

@@ -38,23 +38,25 @@ pub(super) fn keenest(
     let named = Addressing::of(room, &line.text, line.seat).named;
     let state = &room.state;
     let mut roll = dice.roll("stake");
+    // A stake is a weighted sum of the reasons to speak up, and a random whim.
     let stakes = listeners.iter().map(|(seat, listener)| {
         let mut interests = listener
             .likes
             .iter()
             .chain(&listener.dislikes)
             .flat_map(|text| stems(text));
-        let is_touched = named.contains(seat) || interests.any(|stem| line_stems.contains(&stem));
+        let is_named_or_interested =
+            named.contains(seat) || interests.any(|stem| line_stems.contains(&stem));
         let bond = state.bonds.get(seat).and_then(|with| with.get(&line.seat));
         let silent_lines = state
             .spoke
             .get(seat)
             .map_or(LONG_SILENCE, |last| line.order.saturating_sub(*last));
-        let is_partner = line.to.contains(seat);
-        let stake = TOPIC * f64::from(is_touched)
+        let is_addressed = line.to.contains(seat);
+        let stake = TOPIC * f64::from(is_named_or_interested)
             + BOND * bond.map_or(0.0, |bond| bond.abs())
             + SILENCE * f64::from(silent_lines.min(LONG_SILENCE)) / f64::from(LONG_SILENCE)
-            + PARTNER * f64::from(is_partner)
+            + PARTNER * f64::from(is_addressed)
             + QUESTION * f64::from(is_question(&line.text))
             + TEMPER * listener.traits.get("extraversion").copied().unwrap_or(0.5)
             + WHIM * roll.unit();

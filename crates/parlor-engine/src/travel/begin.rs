@@ -27,11 +27,13 @@ pub fn begin(
     let groups = u32::try_from(places.len()).unwrap_or(u32::MAX);
 
     for (n, place) in (0..).zip(places) {
+        // The run's moves are divided among the groups. A group whose share is zero doesn't start.
         let moves_left = travel.max_moves.map(|max| share(max, groups, n));
         if moves_left == Some(0) {
             break;
         }
 
+        // A group starts with an empty move from nowhere, whose arrival picks its first travellers.
         let event = EventId::derive(id.0, &format!("group {n}"));
         let first_move = Move {
             id: event,

@@ -224,20 +224,13 @@ impl Stop<'_> {
         let Some((departure, mut incident, by)) = departure else {
             return effects;
         };
+        // The group's deck, which records the written lines that it has used, travels on unless the incident has a new one.
         incident.deck = incident.deck.or_else(|| arrival.incident.deck.clone());
 
         let travellers: Vec<_> = departure
             .go
             .iter()
-            .map(|who| {
-                let tired = self
-                    .record
-                    .occupants
-                    .iter()
-                    .find(|occupant| occupant.slug == who.slug)
-                    .map_or(0, |occupant| occupant.tired);
-                traveller(self.world, who, tired, &departure.to.slug)
-            })
+            .map(|who| traveller(self.world, who, self.tiredness_of(who), &departure.to.slug))
             .collect();
         let onward_move = Move {
             id: Move::onward_id(arrival.id),
@@ -270,6 +263,15 @@ impl Stop<'_> {
             capacity: departure.to.capacity,
         });
         effects
+    }
+
+    /// How tired a character at this place is. It is zero for one whom the record doesn't list.
+    fn tiredness_of(&self, character: &Character) -> u32 {
+        self.record
+            .occupants
+            .iter()
+            .find(|occupant| occupant.slug == character.slug)
+            .map_or(0, |occupant| occupant.tired)
     }
 }
 

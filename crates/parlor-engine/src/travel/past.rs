@@ -19,6 +19,7 @@ pub fn past(arrival: &Move, recent: &[Move], window: u32) -> String {
         return text;
     }
 
+    // A move carries the scene that happened where it set out.
     if let Some(from) = &arrival.from
         && !arrival.characters.is_empty()
     {
@@ -41,6 +42,7 @@ pub fn past(arrival: &Move, recent: &[Move], window: u32) -> String {
                 .is_some_and(|from| from.slug == arrival.to.slug)
         });
 
+    // Scenes at this place come first, and those elsewhere get what is left of the limit.
     let here = latest(&here, window.min(SCENES_MAX));
     if !here.is_empty() {
         text.push_str("What happened here lately, the latest last:\n");

@@ -55,9 +55,11 @@ const FRIENDS_MAX: usize = 8;
 const DESCRIPTIONS_CHARS_MAX: usize = 3_000;
 const DESCRIPTION_CHARS_MAX: usize = 500;
 
-/// Builds the question for an arrival. Only those in the record of `stop` may leave. `present` also has those whom
-/// another question may send on meanwhile. With a `storyline`, its next move is settled, and the model only tells the
-/// scene.
+/// Builds the question to a model about an arrival: what happens at the place, and who travels on.
+///
+/// `present` lists everybody at the place. The record of `stop` lists only those who may leave, without those whom
+/// another question may send on meanwhile. With a `storyline`, or for a group that is passing through, the next move is
+/// settled, and the model only tells the scene.
 pub fn question_of(
     stop: &Stop<'_>,
     present: &PlaceRecord,
@@ -79,20 +81,12 @@ pub fn question_of(
         .collect();
 
     let people = stop.people();
-    let mut here = format!("You are the mind of {}. Here are:\n", stop.place.name);
     let whole_place = Stop {
         record: present,
         ..*stop
     };
     let everybody = whole_place.people();
-    let chars_max = (DESCRIPTIONS_CHARS_MAX / everybody.len().max(1)).min(DESCRIPTION_CHARS_MAX);
-    for (occupant, character) in &everybody {
-        describe(&mut here, stop, travel, occupant, character);
-        let description = stop.world.description_within(character, chars_max);
-        if !description.is_empty() {
-            let _ = writeln!(here, "  {description}");
-        }
-    }
+    let here = describe_everybody(stop, travel, &everybody);
 
     let may_leave: Vec<Name> = match &settled {
         Some(settled) => names(&settled.go),
@@ -186,6 +180,25 @@ fn setting(stop: &Stop<'_>, travel: &Travel) -> String {
         let _ = write!(setting, "\n{directions}");
     }
     setting
+}
+
+/// The part of the question that lists who is at the place, each with their state and description.
+fn describe_everybody(
+    stop: &Stop<'_>,
+    travel: &Travel,
+    everybody: &[(&Occupant, &Arc<Character>)],
+) -> String {
+    let mut here = format!("You are the mind of {}. Here are:\n", stop.place.name);
+    // The descriptions share one limit, so that a crowd doesn't make the question too long.
+    let chars_max = (DESCRIPTIONS_CHARS_MAX / everybody.len().max(1)).min(DESCRIPTION_CHARS_MAX);
+    for (occupant, character) in everybody {
+        describe(&mut here, stop, travel, occupant, character);
+        let description = stop.world.description_within(character, chars_max);
+        if !description.is_empty() {
+            let _ = writeln!(here, "  {description}");
+        }
+    }
+    here
 }
 
 /// Appends a line about a character who is here to `text`.
@@ -292,15 +305,15 @@ impl TravelChoice {
     /// Applies the choice to the place's current state: those who are still there leave, up to the space at the next
     /// stop. `None` if nobody is left or the choice is invalid.
     pub fn apply_at(&self, stop: &Stop<'_>, travel: &Travel) -> Option<(Departure, Incident)> {
-        let aim = stop
+        let destination = stop
             .world
             .places
             .iter()
             .find(|place| place.name == self.to && place.slug != stop.place.slug)?;
-        let to = stop.way_to(aim)?;
+        let next_stop = stop.way_to(destination)?;
 
         let people = stop.people();
-        let group_max = stop.group_max(travel, &to);
+        let group_max = stop.group_max(travel, &next_stop);
         let mut travellers: Vec<Arc<Character>> = Vec::with_capacity(self.go.len().min(group_max));
         for name in &self.go {
             let present = people.iter().find(|(_, character)| character.name == *name);
@@ -323,6 +336,6 @@ impl TravelChoice {
             consequence: one_line(self.consequence.clone()),
             ..Incident::default()
         };
-        Some((stop.departure(travellers, to, aim), incident))
+        Some((stop.departure(travellers, next_stop, destination), incident))
     }
 }

@@ -76,7 +76,8 @@ impl Stop<'_> {
 }
 
 impl<'a> OpenStoryline<'a> {
-    /// The storyline before its first part, if it has an unused opening here and time to end, and can be cast.
+    /// Sets up the storyline at `index` before its first part. Returns `None` unless it has an unused opening for this
+    /// place, the group has enough moves left for all its parts, and those who are here can fill its roles.
     fn begin(stop: &'a Stop<'a>, travel: &'a Travel, index: usize) -> Option<Self> {
         let table = travel.storylines.get(index)?;
         let progress = StorylineProgress {
@@ -84,32 +85,35 @@ impl<'a> OpenStoryline<'a> {
             parts: table.parts(),
             ..StorylineProgress::default()
         };
-        let mut story = Self::new(stop, travel, index, Vec::new(), progress)?;
+        let mut storyline = Self::new(stop, travel, index, Vec::new(), progress)?;
         let has_time = stop.arrival.left.is_none_or(|left| left >= table.parts());
-        if !has_time || !story.has_unused_line(1, stop.place) {
+        if !has_time || !storyline.has_unused_line(1, stop.place) {
             return None;
         }
 
-        let is_rerun = story
+        // A storyline of which some opening has been told before is begun again only now and then.
+        let is_rerun = storyline
             .lines_at(1, stop.place)
-            .any(|(card, ..)| !story.deck.is_unused(card));
-        if is_rerun && !story.roll.chance(RERUN_CHANCE) {
+            .any(|(card, ..)| !storyline.deck.is_unused(card));
+        if is_rerun && !storyline.roll.chance(RERUN_CHANCE) {
             return None;
         }
 
+        // Those who want to go home are not cast.
         let rested = stop
             .people()
             .into_iter()
             .filter(|(occupant, who)| !choose::wants_home(stop, travel, occupant, who))
             .map(|(_, who)| who)
             .collect();
-        let rested: Vec<_> = in_random_order(rested, &mut story.roll).collect();
-        story.cast = cast_roles(&table.who, &rested, &|cast| has_valid_sides(table, cast))?;
-        story.draw_thing();
-        Some(story)
+        let rested: Vec<_> = in_random_order(rested, &mut storyline.roll).collect();
+        storyline.cast = cast_roles(&table.who, &rested, &|cast| has_valid_sides(table, cast))?;
+        storyline.draw_thing();
+        Some(storyline)
     }
 
-    /// The storyline of the arrival, unless the world has changed so that it no longer fits.
+    /// Picks up the storyline that the arriving travellers are in. Returns `None` if there is none, or if the world has
+    /// changed so that it no longer fits.
     fn resume(stop: &'a Stop<'a>, travel: &'a Travel) -> Option<Self> {
         let progress = stop.arrival.incident.storyline.as_ref()?;
         let (index, table) = travel
@@ -206,7 +210,7 @@ impl<'a> OpenStoryline<'a> {
             .any(|(card, ..)| self.deck.is_unused(card))
     }
 
-    /// Tells the next part here, and sends the characters on.
+    /// Tells the next part here, and sends the characters on. Returns `None` if they can't go on, or no line fits.
     fn tell_part(mut self) -> Option<(Departure, Incident)> {
         self.progress.part += 1;
         self.progress.detours = 0;
@@ -214,8 +218,10 @@ impl<'a> OpenStoryline<'a> {
 
         let lines = self.lines_at(self.progress.part, self.stop.place).collect();
         let mut lines: Vec<_> = in_random_order(lines, &mut self.roll).collect();
-        // Unused lines are tried first. The first whose placeholders can all be filled is told.
+        // Unused lines are tried first. The first whose placeholders can all be filled is told. A card is the number by
+        // which the deck remembers a line.
         lines.sort_by_key(|(card, ..)| !self.deck.is_unused(*card));
+        // The dice choose which of the two sides gets the scene's points.
         let scorer = self.roll.below(2);
 
         let (card, points, text, title) = lines.into_iter().find_map(|(card, scene, line)| {

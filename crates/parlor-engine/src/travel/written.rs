@@ -45,8 +45,11 @@ impl Stop<'_> {
         })
     }
 
-    /// Draws a table first and a line second, so that a character's few own lines are not lost among the many that
-    /// suit anybody. Returns the line's card and its sentence.
+    /// Draws a written incident in which at least one of the departing travellers has a role. It draws a table first
+    /// and a line second, so that a character's few own lines are not lost among the many that suit anybody.
+    ///
+    /// Returns the line's card, which is its number in the deck, and its sentence. Only cards that `is_wanted` accepts
+    /// are drawn.
     fn draw_incident(
         &self,
         travel: &Travel,

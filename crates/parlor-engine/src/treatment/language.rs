@@ -111,6 +111,8 @@ impl Languages {
         LANGUAGES.get_or_init(|| Self::read(&FILES).expect("a test reads the same files"))
     }
 
+    /// Parses the language files, given as pairs of a name and a text, and indexes the languages by the words with
+    /// which their patterns can start.
     fn read(files: &[(&str, &str)]) -> Result<Self, String> {
         let mut vocabulary = Lexicon::default();
         let mut languages = Vec::new();
@@ -120,6 +122,7 @@ impl Languages {
             languages.push(language.map_err(|error| format!("{name}: {error}"))?);
         }
 
+        // Both tables hold a set of languages for each word, with one bit for each language.
         let mut beginnings = vec![0; vocabulary.len()];
         let mut endings = beginnings.clone();
         // A clause in any language may begin with the listener's name.
@@ -181,6 +184,7 @@ impl Languages {
 }
 
 impl Language {
+    /// Compiles the patterns of a language file into rules, and adds their words to `vocabulary`.
     fn new(file: &TreatmentFile, vocabulary: &mut Lexicon) -> Result<Self, String> {
         let treatment = PatternMeaning::Treatment;
         let hostile = treatment(Treatment::Hostile);

@@ -77,6 +77,7 @@ struct Tokenizer<'a> {
 }
 
 impl Tokenizer<'_> {
+    /// Appends the id of `word` to the line, unless it is a title. Also counts the word if it is capitalised.
     fn push_word(&mut self, word: &str) {
         if TITLES.iter().any(|title| word.eq_ignore_ascii_case(title)) {
             return;
@@ -102,11 +103,13 @@ impl Tokenizer<'_> {
         self.line.words.push(word_id);
     }
 
+    /// Adds a token's words to the line, or ends the clause or sentence at its punctuation.
     fn push_token(&mut self, token: TextToken<'_>) {
         match token.kind {
             TextTokenKind::Word => token.parts().for_each(|part| self.push_word(part)),
             TextTokenKind::Joiner => {}
             TextTokenKind::Dense => {
+                // In a script without spaces, the listener's name is recognised only at the start of a run.
                 let run = token.text;
                 let after_name = self
                     .names

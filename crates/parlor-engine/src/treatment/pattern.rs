@@ -152,7 +152,9 @@ pub(super) struct Pattern {
 }
 
 impl Pattern {
-    /// Reads a pattern; `lists` are the phrases that `$name` stands for.
+    /// Reads a pattern. Spaces separate its positions, and `|` the choices for one position. A position that ends in
+    /// `?` is optional, and one that ends in `*` may also repeat. `..` at either end lets other words stand there.
+    /// `lists` are the phrases that `$name` stands for.
     pub(super) fn parse(
         text: &str,
         lists: &BTreeMap<String, Vec<String>>,

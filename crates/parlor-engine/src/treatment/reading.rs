@@ -39,6 +39,8 @@ pub(super) struct LineReading {
 }
 
 impl LineReading {
+    /// Matches each clause of `line` against the rules of every language that it may be in. A set of languages is a bit
+    /// mask, with one bit for each.
     pub(super) fn new(line: &TokenizedLine, languages: &Languages) -> Self {
         let empty_sentence = Sentence {
             is_understood: true,
@@ -55,9 +57,9 @@ impl LineReading {
             let sentence = &mut sentences[clause.sentence];
             let mut is_understood = false;
             for (number, language) in languages.candidates_for(words) {
-                let bit = 1 << number;
+                let language_bit = 1 << number;
                 if language.is_condition(words) {
-                    sentence.conditional |= bit;
+                    sentence.conditional |= language_bit;
                 }
                 let rules = language.read_clause(words);
                 is_understood |= rules.is_some();
@@ -66,7 +68,7 @@ impl LineReading {
                     scope: rule.scope,
                     clause: index,
                     sentence: clause.sentence,
-                    language: bit,
+                    language: language_bit,
                 }));
             }
             sentence.is_understood &= is_understood;
@@ -76,6 +78,8 @@ impl LineReading {
             }
         }
 
+        // A language's findings are not aimed at the listener if the line turns to somebody else in that language, or only
+        // reports what was said.
         let mut matched_languages = 0;
         let mut addressing_others = 0;
         for finding in &findings {

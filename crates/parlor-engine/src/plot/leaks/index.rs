@@ -51,6 +51,7 @@ pub(super) struct SecretIndex {
 }
 
 impl SecretIndex {
+    /// Splits each of the `secrets` into passages that would give it away, and indexes those by their rarest words.
     pub(super) fn of(world: &World, secrets: &[&Fact]) -> Self {
         let names: HashSet<_> = world
             .cast
@@ -59,7 +60,7 @@ impl SecretIndex {
             .chain(TITLES.map(str::to_owned))
             .collect();
         let mut passages = Vec::new();
-        for (secret, fact) in secrets.iter().enumerate() {
+        for (secret_index, fact) in secrets.iter().enumerate() {
             // Single sentences of what a character says are often turns of phrase, which others use too.
             let spoken_words = fact
                 .says
@@ -71,25 +72,13 @@ impl SecretIndex {
             let mut subjects = content_words(&fact.text);
             subjects.retain(|word| names.contains(word) && !TITLES.contains(&word.as_str()));
             passages.extend(parts.map(|words| SecretPassage {
-                secret,
+                secret: secret_index,
                 words,
                 subjects: subjects.clone(),
             }));
         }
 
-        let mut counts: HashMap<&str, usize> = HashMap::new();
-        for word in passages.iter().flat_map(|passage| &passage.words) {
-            *counts.entry(word).or_default() += 1;
-        }
-
-        let mut by_word: HashMap<String, Vec<usize>> = HashMap::new();
-        for (number, passage) in passages.iter().enumerate() {
-            let mut rarest: Vec<_> = passage.words.iter().collect();
-            rarest.sort_by_key(|word| counts[word.as_str()]);
-            for word in rarest.into_iter().take(passage.misses_max() + 1) {
-                by_word.entry(word.clone()).or_default().push(number);
-            }
-        }
+        let by_word = index_by_rarest_words(&passages);
         Self { passages, by_word }
     }
 
@@ -99,7 +88,8 @@ impl SecretIndex {
         owner: TextOwner<'_>,
         texts: impl IntoIterator<Item = impl AsRef<str>>,
     ) -> BTreeSet<usize> {
-        let speaker = match owner {
+        // A character's own texts are about them, so their name counts as part of every sentence.
+        let owner_terms = match owner {
             TextOwner::Named(name) => words::query_terms(name),
             TextOwner::Nobody | TextOwner::Anybody => Vec::new(),
         };
@@ -109,14 +99,17 @@ impl SecretIndex {
             let sentences: Vec<_> = sentences(text.as_ref()).map(content_words).collect();
             // A short text is a single window. `windows` panics on a size of zero.
             for neighbours in sentences.windows(NEIGHBOURS.min(sentences.len()).max(1)) {
-                let window: HashSet<_> =
-                    speaker.iter().chain(neighbours.iter().flatten()).collect();
+                let window: HashSet<_> = owner_terms
+                    .iter()
+                    .chain(neighbours.iter().flatten())
+                    .collect();
 
-                let candidate_lists = window.iter().filter_map(|word| self.by_word.get(*word));
-                for passage in candidate_lists
+                let candidate_passages = window
+                    .iter()
+                    .filter_map(|word| self.by_word.get(*word))
                     .flatten()
-                    .map(|number| &self.passages[*number])
-                {
+                    .map(|number| &self.passages[*number]);
+                for passage in candidate_passages {
                     let missing = passage.words.iter().filter(|word| !window.contains(word));
                     let has_subject = matches!(owner, TextOwner::Anybody)
                         || passage.subjects.is_empty()
@@ -129,6 +122,27 @@ impl SecretIndex {
         }
         secrets
     }
+}
+
+/// Maps words to the indexes of the passages that are to be checked when a text has that word.
+///
+/// A text may miss `misses_max` words of a passage and still give it away. So it has at least one of any
+/// `misses_max + 1` of them, and only that many are indexed: the rarest, which lead to the fewest checks.
+fn index_by_rarest_words(passages: &[SecretPassage]) -> HashMap<String, Vec<usize>> {
+    let mut counts: HashMap<&str, usize> = HashMap::new();
+    for word in passages.iter().flat_map(|passage| &passage.words) {
+        *counts.entry(word).or_default() += 1;
+    }
+
+    let mut by_word: HashMap<String, Vec<usize>> = HashMap::new();
+    for (number, passage) in passages.iter().enumerate() {
+        let mut rarest: Vec<_> = passage.words.iter().collect();
+        rarest.sort_by_key(|word| counts[word.as_str()]);
+        for word in rarest.into_iter().take(passage.misses_max() + 1) {
+            by_word.entry(word.clone()).or_default().push(number);
+        }
+    }
+    by_word
 }
 
 /// The sets of words that give a secret away: those of its whole text, and those of each longer sentence.

@@ -1,4 +1,4 @@
-//! Finds secrets whose words stand where a person or a model can read them before the secret is earned.
+//! Finds secrets whose words stand where a person or a model can read them before a player has found the secret out.
 
 mod index;
 
@@ -18,6 +18,7 @@ const TRUTH: FactId = FactId(Uuid::nil());
 
 /// Returns a warning for each part of the world that gives a secret away.
 pub fn leaked_secrets(world: &World) -> Vec<String> {
+    // The solution of a mystery is searched for like one more secret, which nobody knows.
     let truth = (world.plot.mystery.as_ref()).map(|mystery| {
         Fact::new(
             TRUTH,
@@ -107,12 +108,15 @@ impl LeakSearch<'_> {
         }
     }
 
+    /// Searches the scripted texts that any character may say: the world's answers, its dialects and its actions.
     fn search_scripts(&mut self, world: &World) {
+        let no_exceptions = &[];
+        let common_answers = answers_in(&world.visiting.answers.everybody);
         self.warn_of_leaks(
             "one of the [answers]",
             Anybody,
-            answers_in(&world.visiting.answers.everybody),
-            &[],
+            common_answers,
+            no_exceptions,
         );
 
         for (name, dialect) in &world.dialects {
@@ -126,7 +130,7 @@ impl LeakSearch<'_> {
                 &format!("a line of the dialect '{name}'"),
                 Anybody,
                 lines,
-                &[],
+                no_exceptions,
             );
         }
 
@@ -140,11 +144,12 @@ impl LeakSearch<'_> {
                 &format!("the action '{}'", action.name),
                 Anybody,
                 texts,
-                &[],
+                no_exceptions,
             );
         }
     }
 
+    /// Searches the texts that describe `character`, and those that are written for them to say.
     fn search_character(&mut self, world: &World, character: &Character) {
         let greetings = character.greetings(&[], GreetingMoment::default());
         let answers = world.visiting.answers.by_character.get(&character.slug);
@@ -171,13 +176,22 @@ impl LeakSearch<'_> {
 
         let name = character.name.as_str();
         for (section, texts) in sections {
-            self.warn_of_leaks(&format!("{section} of {name}"), Named(name), texts, &[]);
+            let no_exceptions = &[];
+            self.warn_of_leaks(
+                &format!("{section} of {name}"),
+                Named(name),
+                texts,
+                no_exceptions,
+            );
         }
     }
 
+    /// Searches the texts that belong to `fact`: its own words unless it is a secret, the replies to it, and its
+    /// question.
     fn search_fact(&mut self, fact: &Fact) {
         let label = fact.label();
-        // A lie may deny its secret in so many words, and whoever gets a reply has heard the fact and those that it needs.
+        // Some secrets may be named here. A lie may deny the secret that it covers, and a player who gets a reply has
+        // already heard the fact and its prerequisites.
         let mut allowed = vec![TRUTH, fact.id];
         allowed.extend(fact.covers.iter().chain(fact.prerequisites()));
 
@@ -197,6 +211,7 @@ impl LeakSearch<'_> {
             &allowed,
         );
 
+        // The question is offered only after its own prerequisites have been heard.
         allowed.extend(&fact.question.prerequisites);
         self.warn_of_leaks(
             &format!("the question of {label}"),

@@ -76,6 +76,7 @@ impl<'a> LineAccusation<'a> {
         let mystery = world.plot.mystery.as_ref()?;
         let line = without_stops_after_titles(world.own_words(line)).replace('’', "'");
         let line = TAGS.iter().fold(line, |line, tag| line.replace(tag, "."));
+        // Only the clauses of sentences that neither ask nor doubt can accuse.
         let clauses: Vec<_> = line
             .split_inclusive(ends_sentence_or_row)
             .filter(|sentence| {
@@ -89,19 +90,19 @@ impl<'a> LineAccusation<'a> {
             return None;
         }
 
-        let accused = world
-            .public_cast()
-            .map(|suspect| {
-                let SuspectNames(names) = SuspectNames::of(world, suspect);
-                (Self::Named(suspect), names)
-            })
-            .chain([(Self::Addressee, YOU.to_vec())])
-            .find(|(_, names)| {
-                clauses
-                    .iter()
-                    .any(|clause| accuses(clause, names, &mystery.briefing))
-            });
-        accused.map(|(accusation, _)| accusation)
+        // The accused is the first character whom a clause accuses by name, or else the one who is addressed as "you".
+        let is_accused = |names: &[TermRun]| {
+            clauses
+                .iter()
+                .any(|clause| accuses(clause, names, &mystery.briefing))
+        };
+        for suspect in world.public_cast() {
+            let SuspectNames(names) = SuspectNames::of(world, suspect);
+            if is_accused(&names) {
+                return Some(Self::Named(suspect));
+            }
+        }
+        is_accused(&YOU[..]).then_some(Self::Addressee)
     }
 }
 

@@ -83,8 +83,10 @@ pub(super) struct Interview<'a, 'b> {
 }
 
 impl<'a> Interview<'a, '_> {
-    /// Returns `None` if the line has nothing to do with the case.
+    /// Chooses the suspect's answer to a player's line, trying the least ambiguous readings first. Returns `None` if the
+    /// line has nothing to do with the case.
     pub(super) fn answer(self, line: &str, inquiry: &Inquiry) -> Option<SuspectAnswer<'a>> {
+        // The exact text of one note, or of two.
         let mut notes = self.mind.known_to_asker();
         if let Some(note) = notes.find(|note| Quotations::is_quoted(&note.text, line)) {
             return Some(self.answer_to_note(note, NoteReference::Quoted));
@@ -93,6 +95,7 @@ impl<'a> Interview<'a, '_> {
             return Some(answer);
         }
 
+        // The exact text of a question that the player was offered.
         let offered_facts = self.facts_offered_by(line);
         if let Some(known) = offered_facts.iter().find(|known| self.is_news(known)) {
             return Some(SuspectAnswer::Tells {
@@ -110,6 +113,7 @@ impl<'a> Interview<'a, '_> {
         if let Some(accusation) = LineAccusation::of(self.mind.world, line) {
             return Some(self.answer_to_accusation(accusation));
         }
+        // Any other line. An offered question that brings nothing new is answered as a repeated one.
         match self.answer_by_words(line, inquiry) {
             answer @ Some(SuspectAnswer::Tells { .. }) => answer,
             _ if !offered_facts.is_empty() => {
@@ -119,7 +123,9 @@ impl<'a> Interview<'a, '_> {
         }
     }
 
-    /// The answer to a line that is matched only by its words.
+    /// The answer to a line that is matched only by its words. In order of preference, the suspect tells a new fact,
+    /// reacts to praise, answers to a note that the line alludes to, treats the line as a repeated question, or says
+    /// who another character is. `None` leaves the line to the dialect.
     fn answer_by_words(self, line: &str, inquiry: &Inquiry) -> Option<SuspectAnswer<'a>> {
         let mut firsthand = inquiry.candidates(self.mind, self.witnessed, self.in_mind);
         firsthand.retain(|(_, known)| known.kind != PromptFactKind::Hearsay);
@@ -131,26 +137,28 @@ impl<'a> Interview<'a, '_> {
             });
         }
 
-        // A phrase of the world's own questions counts for more than words that an open fact happens to share.
-        let has_own_answer = !self.is_general_question(line) && inquiry.has_own_answer(self.mind);
-        if has_own_answer {
+        // If the world has a written answer for this line, that counts for more than words which the line happens to
+        // share with a fact that is no secret.
+        let has_authored_answer =
+            !self.is_general_question(line) && inquiry.has_own_answer(self.mind);
+        if has_authored_answer {
             firsthand.retain(|(way, known)| *way >= AskingWay::Phrase || known.fact.is_secret());
         }
         let clearest_fact = firsthand.first();
         let note = self.alluded_note(inquiry);
         let words_shared_with_note = note.map_or(0, |note| note.terms.count_in(&inquiry.subjects));
 
-        let news = firsthand.iter().find(|(way, known)| {
-            // A question whose subject is used up gets no unrelated news instead.
+        let new_fact = firsthand.iter().find(|(way, known)| {
+            // If the clearest fact has been told already, a vaguer match is not told instead.
             let is_specific = matches!(way, AskingWay::Words(words) if *words > 1);
             let is_as_clear = clearest_fact.is_some_and(|(clearest, _)| way == clearest);
             // "Cora says that you owed him four hundred pounds" doesn't ask about Cora.
-            let is_beside_note = words_shared_with_note > ALLUDING_WORDS_MIN
+            let is_more_about_note = words_shared_with_note > ALLUDING_WORDS_MIN
                 && words_shared_with_note > known.fact.terms.count_in(&inquiry.subjects)
                 && !known.fact.is_secret();
-            self.is_news(known) && (is_as_clear || is_specific) && !is_beside_note
+            self.is_news(known) && (is_as_clear || is_specific) && !is_more_about_note
         });
-        if let Some((_, known)) = news {
+        if let Some((_, known)) = new_fact {
             return Some(SuspectAnswer::Tells {
                 known: known.clone(),
                 is_owed: self.is_general_question(line),
@@ -166,19 +174,14 @@ impl<'a> Interview<'a, '_> {
             && !self.is_general_question(line)
         {
             let answer = self.answer_to_note(note, NoteReference::Alluded);
-            let has_specific_answer = match &answer {
-                SuspectAnswer::Tells { .. } => true,
-                SuspectAnswer::Reacts(reaction) => reaction.reply.is_some(),
-                SuspectAnswer::Repeats { .. } | SuspectAnswer::Introduces(_) => false,
-            };
-            let is_used_up = clearest_fact.is_some_and(|(_, known)| !self.is_news(known));
-            // Without a specific answer, the note gives way to the world's own answer, or to a repeated question.
-            let gives_way = has_own_answer || (is_question && is_used_up);
-            if has_specific_answer || !gives_way {
+            let is_already_told = clearest_fact.is_some_and(|(_, known)| !self.is_news(known));
+            // Without a specific answer, the note gives way to the world's written answer, or to a repeated question.
+            let gives_way = has_authored_answer || (is_question && is_already_told);
+            if is_specific_answer(&answer) || !gives_way {
                 return Some(answer);
             }
         }
-        if has_own_answer {
+        if has_authored_answer {
             return None;
         }
 
@@ -223,23 +226,24 @@ impl<'a> Interview<'a, '_> {
         }
     }
 
-    /// The answer to a note that is put to the suspect.
+    /// The answer to a note that is put to the suspect: a secret that the note unlocks, or else a reaction.
     fn answer_to_note(self, note: &'a Arc<Fact>, reference: NoteReference) -> SuspectAnswer<'a> {
         let dependent_secrets: Vec<_> = self
             .witnessed
             .iter()
             .filter(|secret| secret.prerequisites().contains(&note.id))
             .collect();
-        let mut opened = dependent_secrets
+        let mut unlocked_secrets = dependent_secrets
             .iter()
             .filter_map(|secret| self.tellable(secret));
-        if let Some(known) = opened.find(|known| self.is_news(known)) {
+        if let Some(known) = unlocked_secrets.find(|known| self.is_news(known)) {
             return SuspectAnswer::Tells {
                 known,
                 is_owed: reference == NoteReference::Quoted,
             };
         }
 
+        // Nothing new is unlocked, so the reaction depends on what the note is to this suspect.
         let character = self.mind.me;
         let is_witness = note.is_witnessed_by(character);
         let covered_secret = note.covers.filter(|_| is_witness);
@@ -321,5 +325,14 @@ impl<'a> Interview<'a, '_> {
         let mut hearings = asker.case.hearings(fact.id).iter();
         fact.is_witnessed_by(character)
             && hearings.any(|hearing| hearing.by.as_ref() == Some(&character.slug))
+    }
+}
+
+/// Whether the answer to a note tells a fact, or has a reply that the author has written for that note.
+fn is_specific_answer(answer: &SuspectAnswer<'_>) -> bool {
+    match answer {
+        SuspectAnswer::Tells { .. } => true,
+        SuspectAnswer::Reacts(reaction) => reaction.reply.is_some(),
+        SuspectAnswer::Repeats { .. } | SuspectAnswer::Introduces(_) => false,
     }
 }

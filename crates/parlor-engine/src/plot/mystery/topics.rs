@@ -46,7 +46,8 @@ impl OpenTopics<'_> {
             .max_by(f64::total_cmp)
     }
 
-    /// The lines that would get something new now. `lines_said` is how many the player has said to the suspect.
+    /// Lists the lines to offer the player, which would each get something new now: general questions, then questions
+    /// for single facts, then perhaps a compliment. `lines_said` is how many the player has said to the suspect.
     pub fn list(self, lines_said: usize) -> Vec<String> {
         let mind = self.mind;
         let Some(mystery) = &mind.world.plot.mystery else {

@@ -20,7 +20,7 @@ impl SuspectReaction<'_> {
             Some(_) if reply.is_none() => ReactionKind::NothingNew,
             _ => self.kind,
         };
-        let answers_key = match reply {
+        let world_answers_key = match reply {
             Some(_) => None,
             None => answers_for(kind, mind),
         };
@@ -41,14 +41,14 @@ impl SuspectReaction<'_> {
             .take(defaults.len())
             .min_by_key(|words| times_said(words, prompt));
 
-        let words = match answers_key {
+        let words = match world_answers_key {
             Some(_) => None,
             None => reply.or(default_words),
         };
         let reaction = PromptReaction {
             kind,
             reply: reply.map(str::to_owned),
-            answers: answers_key,
+            answers: world_answers_key,
             other: self.other.map(|other| other.name.to_string()),
         };
         (reaction, words.map(str::to_owned))

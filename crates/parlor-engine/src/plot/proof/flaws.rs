@@ -119,15 +119,15 @@ fn too_few_notes(sleuth: &Sleuth<'_>, mystery: &Mystery) -> Option<CaseFlaw> {
         ));
     }
 
-    let certain = sleuth
+    let certain_notes_count = sleuth
         .notes()
         .filter(|fact| exposed_early(book, fact).is_none())
         .count();
-    if mystery.has_enough_notes(certain) {
+    if mystery.has_enough_notes(certain_notes_count) {
         return None;
     }
     let message = format!(
-        "a player may never be allowed to accuse: they can count on only {certain} notes, since a lie isn't told \
+        "a player may never be allowed to accuse: they can count on only {certain_notes_count} notes, since a lie isn't told \
              once it is exposed"
     );
     Some(CaseFlaw::new(
@@ -188,7 +188,8 @@ fn broken_link(sleuth: &Sleuth<'_>, index: usize, fact: &Fact) -> CaseFlaw {
     CaseFlaw::new(format!("/facts/{index}{key}"), message, help)
 }
 
-/// The key that is to blame, the reason, and the remedy.
+/// Explains why the simulated player has never heard `fact`. Returns the fact's key that is to blame, as a JSON
+/// pointer (empty for the fact as a whole), the reason, and the remedy.
 fn cause_of_silence(sleuth: &Sleuth<'_>, fact: &Fact) -> (&'static str, String, String) {
     let world = sleuth.world;
     if !world

@@ -33,7 +33,8 @@ pub struct CaseProof {
 }
 
 impl CaseProof {
-    /// Plays the world's mystery. Returns `None` if it has none.
+    /// Plays the world's mystery, and collects its flaws, notes for its author, and the shortest solution if there is
+    /// no flaw. Returns `None` if the world has no mystery, or its culprit is not in the cast.
     pub fn of(world: &World) -> Option<Self> {
         let mystery = world.plot.mystery.as_ref()?;
         let culprit = world.character(&mystery.culprit)?;
@@ -50,16 +51,17 @@ impl CaseProof {
             return Some(proof);
         }
 
-        let behind_values: Vec<_> = facts.all().filter(|fact| fact.needs_values()).collect();
-        if !behind_values.is_empty() {
+        let facts_needing_values: Vec<_> = facts.all().filter(|fact| fact.needs_values()).collect();
+        if !facts_needing_values.is_empty() {
             proof.flaws.extend(flaws::flaw_of_setting(world));
             proof.notes.push(format!(
                 "the mystery is not proved to be solvable, because the proof can't follow values, which decide about {}",
-                flaws::labels(&behind_values)
+                flaws::labels(&facts_needing_values)
             ));
             return Some(proof);
         }
 
+        // The simulated player asks until nothing new comes. Who did it can be proved only if the facts name suspects.
         let mut sleuth = Sleuth::new(world);
         sleuth.ask_everything();
         proof.flaws.extend(flaws::flaw_of_setting(world));
@@ -72,14 +74,14 @@ impl CaseProof {
             return Some(proof);
         }
 
-        let supplied: Vec<_> = facts
+        let facts_from_game: Vec<_> = facts
             .all()
             .filter(|fact| fact.is_found_by_game || fact.starts_off)
             .collect();
-        if !supplied.is_empty() {
+        if !facts_from_game.is_empty() {
             proof.notes.push(format!(
                 "the proof relies on your game for {}",
-                flaws::labels(&supplied)
+                flaws::labels(&facts_from_game)
             ));
         }
 

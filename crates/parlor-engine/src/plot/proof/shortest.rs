@@ -140,18 +140,19 @@ fn bearing_of(fact: &Fact, world: &World) -> String {
     bearing
 }
 
-/// What a solution must show, each as the facts of which any one shows it: that an innocent is cleared, that the culprit
-/// is accused, that a false alibi of theirs is exposed, and what the accusation asks for.
-fn goals(thorough: &Sleuth<'_>, culprit: &Character) -> Vec<Vec<FactId>> {
-    let mut goals: Vec<_> = thorough
+/// What a solution must show: that each innocent is cleared, that the culprit is accused, that each false alibi of
+/// theirs is exposed, and the evidence that the accusation asks for. Each goal is a list of facts, any one of which
+/// meets it. `sleuth` is a player who has asked everything.
+fn goals(sleuth: &Sleuth<'_>, culprit: &Character) -> Vec<Vec<FactId>> {
+    let mut goals: Vec<_> = sleuth
         .world
         .public_cast()
-        .filter(|other| other.slug != culprit.slug && thorough.world.plot.is_suspect(other))
-        .map(|innocent| truths_where(thorough, |fact| innocent.is_in(&fact.clears)))
+        .filter(|other| other.slug != culprit.slug && sleuth.world.plot.is_suspect(other))
+        .map(|innocent| truths_where(sleuth, |fact| innocent.is_in(&fact.clears)))
         .collect();
-    goals.push(truths_where(thorough, |fact| culprit.is_in(&fact.accuses)));
+    goals.push(truths_where(sleuth, |fact| culprit.is_in(&fact.accuses)));
 
-    let alibis = thorough
+    let alibis = sleuth
         .world
         .plot
         .facts
@@ -159,7 +160,7 @@ fn goals(thorough: &Sleuth<'_>, culprit: &Character) -> Vec<Vec<FactId>> {
         .filter(|fact| culprit.is_in(&fact.clears));
     goals.extend(alibis.map(|lie| Vec::from_iter(lie.covers)));
 
-    let evidence = thorough
+    let evidence = sleuth
         .world
         .plot
         .mystery
@@ -213,6 +214,7 @@ impl<'a> MoveSearch<'a, '_> {
             }
         }
 
+        // The shortest choices are followed first, and none that is already as long as the best solution.
         choices.sort_by_key(|choice| choice.steps.len());
         for (rank, choice) in choices.into_iter().enumerate() {
             if choice.steps.len() < self.best.len() && (rank == 0 || self.choices_left > 0) {

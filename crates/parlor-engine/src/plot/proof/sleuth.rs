@@ -235,19 +235,20 @@ impl<'a> Sleuth<'a> {
         true
     }
 
-    /// The states after each way of getting a fact from a suspect. A move may have to be repeated, since other facts can
-    /// come first.
+    /// Tries each move that may get `fact` from `suspect`, and yields the player's state after each one that does. A
+    /// move may have to be repeated, since other facts can come first.
     fn ways_with(&self, suspect: &Arc<Character>, fact: &Fact) -> impl Iterator<Item = Self> {
         let mut trusted = self.clone();
-        let is_open = self.has_notes_for(fact) && trusted.win_trust(suspect, fact);
+        let can_be_told = self.has_notes_for(fact) && trusted.win_trust(suspect, fact);
 
+        // A secret behind a contradiction needs its two notes together. Any other fact may follow a note or a question.
         let mut moves = Vec::new();
         let pair = fact
             .contradiction()
             .map(|ids| ids.map(|id| self.world.plot.facts.get(id).cloned()));
-        if is_open && let Some([Some(one), Some(other)]) = pair {
+        if can_be_told && let Some([Some(one), Some(other)]) = pair {
             moves.push(SleuthMove::Contrast(one, other));
-        } else if is_open {
+        } else if can_be_told {
             let notes = fact
                 .prerequisites()
                 .iter()

@@ -211,8 +211,9 @@ impl Addressing {
         }
     }
 
-    /// A person's addressees: those called directly, or else the character who is implied, or else everyone, if they
-    /// are asked.
+    /// The addressees of a `person`'s line: those called directly, or else the character who is implied, such as the
+    /// `partner` they are talking with. Everyone present is added if the line calls them all, or if it asks them all
+    /// and has no other addressee.
     pub(super) fn of_person(
         self,
         room: &Talk,

@@ -37,6 +37,7 @@ pub(super) enum NameUse {
 impl NameUse {
     /// The use of a name that no punctuation sets off, from the words of its clause before and after it.
     pub(super) fn between(before: &[Word], after: &[Word]) -> Self {
+        // "Bob can you help" begins with the name, at most after a greeting.
         let opens_request = only_greets(before, |_| false)
             && match after {
                 [next, ..] if is_among(AFTER_CALLS, next) => true,
@@ -45,6 +46,7 @@ impl NameUse {
                 }
                 _ => false,
             };
+        // The name may also end a request that is put to "you".
         let closes_request = after.is_empty()
             && before.iter().any(|word| is_among("you your please", word))
             && before

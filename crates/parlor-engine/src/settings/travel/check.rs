@@ -60,6 +60,7 @@ impl ScriptCheck<'_> {
         });
     }
 
+    /// Checks a storyline's roles, sides, title and scenes. `pointer` is its JSON pointer in the settings.
     fn check_storyline(&mut self, pointer: &str, storyline: &StorylineTable) {
         self.check_roles(pointer, &storyline.who);
         self.check_sides(pointer, storyline);
@@ -69,6 +70,7 @@ impl ScriptCheck<'_> {
         placeholders.retain(|name| !matches!(name.trim_end_matches(".side"), "winner" | "loser"));
         self.check_line(format!("{pointer}/title"), &storyline.title, &placeholders);
 
+        // Every part needs a scene.
         let mut parts = 1..=storyline.parts();
         if let Some(part) =
             parts.find(|number| storyline.scenes.iter().all(|scene| scene.part != *number))
@@ -115,6 +117,7 @@ impl ScriptCheck<'_> {
         }
     }
 
+    /// Checks the number of roles in a `who` table, their names, and the words that say who can play each.
     fn check_roles(&mut self, pointer: &str, roles: &SceneRoles) {
         if !(1..=SCENE_ROLES_MAX).contains(&roles.len()) {
             let message = format!("'who' must have 1 to {SCENE_ROLES_MAX} roles");
@@ -182,6 +185,7 @@ impl ScriptCheck<'_> {
         }
     }
 
+    /// Checks that `line` uses only these `placeholders`, and has a permitted number of words.
     fn check_line(&mut self, pointer: String, line: &str, placeholders: &[String]) {
         let filled = fill_line(line, |name| {
             placeholders.iter().find(|placeholder| *placeholder == name)
@@ -192,6 +196,7 @@ impl ScriptCheck<'_> {
                 let message = format!("this line has {words} words");
                 self.report(pointer, message, format!("write 1 to {SCENE_WORDS_MAX}"));
             }
+            // `Err` holds the name of the placeholder that could not be filled.
             Err(name) if !line.contains(&format!("{{{name}}}")) => {
                 self.report(pointer, "this line has a { that is not closed", "add the }");
             }
