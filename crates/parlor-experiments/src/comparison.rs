@@ -61,6 +61,7 @@ impl Comparison {
         self.replies.entry(run.condition).or_default().add(run);
     }
 
+    /// Adds how many accounts were asked each survey question in this run, and how many answered, to its condition.
     fn add_turnout(&mut self, run: &FinishedRun<'_>) {
         let mut counts: BTreeMap<_, [usize; 2]> = BTreeMap::new();
         for answer in &run.outcome.answers {
@@ -84,9 +85,12 @@ impl Comparison {
         }
     }
 
+    /// Adds a run's samples over time to its condition's curves: the spread of each tracked post, and the crowd's
+    /// opinion.
     fn add_curves(&mut self, condition: usize, plan: &Experiment, outcome: &RunOutcome) {
         for (index, post) in plan.posts.iter().enumerate() {
-            if outcome.posts[index].author.is_none() {
+            let was_posted = outcome.posts[index].author.is_some();
+            if !was_posted {
                 continue;
             }
             let samples = outcome.spread.iter().filter(|sample| sample.post == index);
@@ -95,6 +99,7 @@ impl Comparison {
             let zeros_before_posting = (0..)
                 .map(|n| (n * plan.every_ms, 0.0))
                 .take_while(|(at_ms, _)| *at_ms < first_ms);
+
             let reached = samples
                 .clone()
                 .map(|sample| (sample.at_ms, sample.reached.into()));
@@ -112,6 +117,7 @@ impl Comparison {
         }
 
         if !outcome.climate.is_empty() {
+            // A sample of opinions without a group covers the whole crowd.
             let samples = outcome
                 .climate
                 .iter()
@@ -248,6 +254,7 @@ fn post_measures(plan: &Experiment, outcome: &RunOutcome) -> impl Iterator<Item 
     })
 }
 
+/// The measures of a run's whole crowd: its totals of views and reactions, and its final opinion if it has opinions.
 fn crowd_measures(outcome: &RunOutcome) -> impl Iterator<Item = (Measure, f64)> {
     let seen = outcome.total(|exposure| exposure.seen) as f64;
     let own_group = outcome.total(|exposure| exposure.own_group) as f64;
@@ -294,6 +301,7 @@ fn survey_measures(plan: &Experiment, outcome: &RunOutcome) -> Vec<(Measure, f64
             measures.push((Measure::new(&about, "mean"), mean));
             continue;
         };
+        // The value of an answer is the number of the chosen option, from 1.
         for (number, option) in (1_u32..).zip(options) {
             let chosen = values.iter().filter(|value| **value == f64::from(number));
             let share = chosen.count() as f64 / count;

@@ -93,6 +93,7 @@ fn has_recommender(plan: &Experiment) -> bool {
             })
 }
 
+/// Reports each setting of [`REQUIREMENTS`] that the file sets or sweeps although no condition gives it an effect.
 pub(super) fn refuse(form: &mut LocatedFile<'_>, study: &Study) {
     for (paths, has_effect, help) in REQUIREMENTS {
         if study.plans().any(has_effect) {

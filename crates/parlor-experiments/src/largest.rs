@@ -74,6 +74,7 @@ impl Experiment {
 }
 
 impl<'a> WorstCase<'a> {
+    /// Builds an imaginary account whose name, persona, group and topics are each as long as the longest in the plan.
     fn of(plan: &'a Experiment, size: TextSize) -> Self {
         // Among numbered accounts, the last has the longest name.
         let has_names = plan.roster.is_some() || plan.follows.edges.is_some();

@@ -45,6 +45,8 @@ pub(crate) struct MissingReplies {
 }
 
 impl ConditionReplies {
+    /// Counts a run's usable and missing replies, and records the bounds that the missing ones put on each survey
+    /// measure.
     pub(crate) fn add(&mut self, run: &FinishedRun<'_>) {
         self.decisions.add(run.outcome.decided);
         self.decisions_on_tracked_posts

@@ -25,6 +25,7 @@ pub(super) struct Population {
 }
 
 impl Population {
+    /// Draws each account's group and interests, unless its profile gives them, and chooses who decides for it.
     pub(super) fn draw(plan: &Experiment, dice: &Dice) -> Self {
         let mut group_roll = dice.roll("experiment.groups");
         let mut interest_roll = dice.roll("experiment.interests");
@@ -67,13 +68,8 @@ impl Population {
             }
         }
 
-        let mut sum = 0.0;
-        let cumulative_activity = members.iter().zip(&plan.groups).map(|(members, group)| {
-            sum += members.len() as f64 * group.activity;
-            sum
-        });
         let mut people = Self {
-            cumulative_activity_by_group: cumulative_activity.collect(),
+            cumulative_activity_by_group: cumulative_activity_by_group(plan, &members),
             cumulative_activity_by_account: cumulative_activity_by_account(plan, &groups),
             kinds: vec![AccountKind::Rules; groups.len()],
             groups,
@@ -216,6 +212,16 @@ impl Population {
         candidates.truncate(count);
         candidates
     }
+}
+
+/// The running total of the groups' activity, where each group counts once for each of its `members`.
+fn cumulative_activity_by_group(plan: &Experiment, members: &[Vec<u32>]) -> Vec<f64> {
+    let mut sum = 0.0;
+    let totals = members.iter().zip(&plan.groups).map(|(members, group)| {
+        sum += members.len() as f64 * group.activity;
+        sum
+    });
+    totals.collect()
 }
 
 /// The cumulative activity by account; empty if no profile specifies activity.

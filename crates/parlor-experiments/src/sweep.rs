@@ -79,36 +79,31 @@ pub(super) fn axes(
         .iter()
         .map(|axis| axis.values.len())
         .fold(1, usize::saturating_mul);
-    let repeats = file.experiment.repeats;
+    let is_within_limits = check_size(form, count, file.experiment.repeats);
+    (is_valid && is_within_limits).then_some(axes)
+}
+
+/// Returns whether `count` combinations, each run `repeats` times, fit the limits. If not, records that in `form`.
+fn check_size(form: &mut LocatedFile<'_>, count: usize, repeats: u32) -> bool {
     if count > CONDITIONS_MAX || count.saturating_mul(repeats as usize) > RUNS_MAX {
         let message = format!("that makes {count} combinations, {repeats} times each");
         let help = format!("at most {CONDITIONS_MAX} combinations and {RUNS_MAX} runs fit");
         form.blame("/sweep", message, Some(help));
-        is_valid = false;
+        return false;
     }
-    is_valid.then_some(axes)
+    true
 }
 
-/// Every combination, with the last setting varying fastest; `None` if any of them is invalid.
+/// Builds the experiment for every combination of the axes' values. Returns `None` if one is invalid, and records its
+/// mistakes in `form`.
 pub(super) fn conditions(
     axes: &[Axis],
     form: &mut LocatedFile<'_>,
     json: &Value,
     files: &NamedFiles<'_>,
 ) -> Option<Vec<Condition>> {
-    let mut combinations: Vec<Vec<Value>> = vec![Vec::new()];
-    for axis in axes {
-        for values in std::mem::take(&mut combinations) {
-            combinations.extend(
-                axis.values
-                    .iter()
-                    .map(|value| [&values[..], std::slice::from_ref(value)].concat()),
-            );
-        }
-    }
-
     let mut conditions = Vec::new();
-    for values in combinations {
+    for values in combinations(axes) {
         let assignments = axes.iter().zip(&values);
         let changed_json = assignments
             .clone()
@@ -135,6 +130,21 @@ pub(super) fn conditions(
         }
     }
     Some(conditions)
+}
+
+/// Every way to take one value from each axis, with the last axis varying fastest.
+fn combinations(axes: &[Axis]) -> Vec<Vec<Value>> {
+    let mut combinations: Vec<Vec<Value>> = vec![Vec::new()];
+    for axis in axes {
+        for values in std::mem::take(&mut combinations) {
+            combinations.extend(
+                axis.values
+                    .iter()
+                    .map(|value| [&values[..], std::slice::from_ref(value)].concat()),
+            );
+        }
+    }
+    combinations
 }
 
 /// Converts a path to a JSON pointer. The path identifies list entries by name. An error is a message and its help.

@@ -6,6 +6,8 @@ use crate::inputs::network::{FOLLOWS_MAX, NetworkOptions};
 use crate::plan::GraphPlan;
 
 impl Builder<'_> {
+    /// Builds the plan of the follow graph: the follows of a file or of the profiles, or the settings for generating
+    /// them.
     pub(super) fn graph_plan(&mut self) -> GraphPlan {
         let table = &self.file.follows;
         let profiles = self.profiles.as_deref();
@@ -33,8 +35,8 @@ impl Builder<'_> {
             shuffled: profiles.is_some(),
         };
 
-        let key = self.profiles_key();
-        let profiles = key.as_ref().zip(profiles);
+        let profiles_key = self.profiles_key();
+        let profiles = profiles_key.as_ref().zip(profiles);
         match (kind, &table.file) {
             (GraphKind::Edges, Some(file)) => match self.files.edges(file, profiles, &plan.reading)
             {

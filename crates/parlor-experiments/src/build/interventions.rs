@@ -47,6 +47,7 @@ impl Builder<'_> {
         }
     }
 
+    /// Builds the condition of an intervention's `when` table. Returns `None` if it has no such table.
     fn trigger(&mut self, table: &InterventionTable, pointer: &str) -> Option<CrowdTrigger> {
         let when = table.when.as_ref()?;
         let when_pointer = format!("{pointer}/when");
@@ -58,6 +59,7 @@ impl Builder<'_> {
             self.report(&when_pointer, "'when' waits for nothing", help);
         }
 
+        // Counts refer to the post that `when` names, or else to the intervention's own, or else to the only one.
         let posts = &self.file.posts;
         let only_post = (posts.len() == 1).then(|| &posts[0].name);
         let name = when.post.as_ref().or(table.post.as_ref()).or(only_post);
@@ -138,6 +140,7 @@ impl Builder<'_> {
         self.account_selection(experiment, who, group, table.count, pointer)
     }
 
+    /// Builds the tracked post that corrects another one. Returns `None` if the post to correct is unknown.
     fn correction(
         &mut self,
         experiment: &Experiment,
@@ -148,7 +151,8 @@ impl Builder<'_> {
     ) -> Option<TrackedPost> {
         let post = self.target_post(table, pointer)?;
         let group = table.group.as_deref();
-        let who = self.account_selection(experiment, table.who.as_deref(), group, None, pointer);
+        let count = None;
+        let who = self.account_selection(experiment, table.who.as_deref(), group, count, pointer);
         let corrected = experiment.posts.get(post)?;
 
         if matches!(who.pick, Pick::Account(_)) && who.pick == corrected.who.pick {
@@ -213,8 +217,8 @@ impl Builder<'_> {
             ("appeal", table.appeal.is_some()),
             ("stance", table.stance.is_some()),
         ];
-        for (key, is_written) in optional_keys {
-            if is_written && !used_keys.contains(&key) {
+        for (key, is_in_file) in optional_keys {
+            if is_in_file && !used_keys.contains(&key) {
                 let message = format!("what = \"{what}\" has no use for '{key}'");
                 let help = format!("its keys are {}", used_keys.join(", "));
                 self.report(format!("{pointer}/{key}"), message, help);

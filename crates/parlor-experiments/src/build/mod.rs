@@ -105,17 +105,7 @@ impl<'a> Builder<'a> {
             ends_with_survey: false,
         };
 
-        let opinion = self.file.behaviour.opinion.as_ref();
-        if let Some(topic) = opinion.and_then(|rules| rules.topic.as_ref()) {
-            self.topic_index("/behaviour/opinion/topic".to_owned(), topic);
-        }
-
-        let default_rule = if self.specifies_thresholds() {
-            SharingRule::Threshold
-        } else {
-            SharingRule::Chance
-        };
-        experiment.behaviour.rule.get_or_insert(default_rule);
+        self.complete_behaviour(&mut experiment);
 
         self.add_posts(&mut experiment);
         self.add_interventions(&mut experiment);
@@ -128,6 +118,22 @@ impl<'a> Builder<'a> {
         } else {
             Err(self.mistakes)
         }
+    }
+
+    /// Checks the topic of the opinions, and chooses the rule for sharing if the file names none.
+    fn complete_behaviour(&mut self, experiment: &mut Experiment) {
+        let opinion = self.file.behaviour.opinion.as_ref();
+        if let Some(topic) = opinion.and_then(|rules| rules.topic.as_ref()) {
+            // The lookup reports an unknown topic. Its result is not needed.
+            self.topic_index("/behaviour/opinion/topic".to_owned(), topic);
+        }
+
+        let default_rule = if self.specifies_thresholds() {
+            SharingRule::Threshold
+        } else {
+            SharingRule::Chance
+        };
+        experiment.behaviour.rule.get_or_insert(default_rule);
     }
 
     fn report(
@@ -307,24 +313,7 @@ impl<'a> Builder<'a> {
 
     /// Checks that the expected posts, reads and interests fit the limits.
     fn check_limits(&mut self, experiment: &Experiment) {
-        let total_share: f64 = experiment.groups.iter().map(|group| group.share).sum();
-        let total_activity: f64 = experiment
-            .groups
-            .iter()
-            .map(|group| group.share * group.activity)
-            .sum();
-        let mean_activity = total_activity / total_share.max(f64::MIN_POSITIVE);
-        // A profile's own activity replaces the mean activity that is assumed for each account below.
-        let extra_activity: f64 = self
-            .profiles
-            .iter()
-            .flat_map(|profiles| &profiles.accounts)
-            .filter_map(|profile| Some(profile.activity? - mean_activity))
-            .sum();
-        let hours = experiment.length_ms as f64 / 3_600_000.0;
-        let active_hours =
-            hours * (f64::from(experiment.accounts) * mean_activity + extra_activity);
-
+        let active_hours = self.active_hours(experiment);
         let feed = &experiment.feed;
         let posts = highest_rate(experiment, "posts_per_hour", feed.posts_per_hour) * active_hours;
         let reads = highest_rate(experiment, "reads_per_hour", feed.reads_per_hour) * active_hours;
@@ -346,6 +335,27 @@ impl<'a> Builder<'a> {
             );
             self.report("/groups", message, help);
         }
+    }
+
+    /// The experiment's length in hours, multiplied by the expected sum of all accounts' activity.
+    fn active_hours(&self, experiment: &Experiment) -> f64 {
+        let total_share: f64 = experiment.groups.iter().map(|group| group.share).sum();
+        let total_activity: f64 = experiment
+            .groups
+            .iter()
+            .map(|group| group.share * group.activity)
+            .sum();
+        let mean_activity = total_activity / total_share.max(f64::MIN_POSITIVE);
+
+        // A profile's own activity replaces the mean activity that is assumed for each account below.
+        let extra_activity: f64 = self
+            .profiles
+            .iter()
+            .flat_map(|profiles| &profiles.accounts)
+            .filter_map(|profile| Some(profile.activity? - mean_activity))
+            .sum();
+        let hours = experiment.length_ms as f64 / 3_600_000.0;
+        hours * (f64::from(experiment.accounts) * mean_activity + extra_activity)
     }
 
     /// Parses a time within the experiment. Returns `None` for "never".

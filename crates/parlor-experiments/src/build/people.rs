@@ -143,24 +143,28 @@ impl Builder<'_> {
             .collect()
     }
 
-    /// The profiles with their groups and topics looked up.
+    /// The profiles with their groups and topics looked up, or `None` if there is no file of profiles. A profile whose
+    /// group is not among `groups` is reported.
     pub(super) fn roster(&self, groups: &[PopulationGroup]) -> Option<Roster> {
         let file = self.file.population.file.as_ref()?;
         let profiles = self.profiles.clone()?;
-        let names = groups.iter().map(|group| &group.name);
-        let indices: Vec<_> = profiles
+        let group_names = groups.iter().map(|group| &group.name);
+        let group_indices: Vec<_> = profiles
             .groups
             .iter()
-            .map(|name| index_of(name, names.clone()))
+            .map(|name| index_of(name, group_names.clone()))
             .collect();
         let mut unknown_groups = Vec::new();
         for profile in &profiles.accounts {
-            let Some(group) = profile.group.filter(|group| indices[*group].is_none()) else {
+            let Some(group) = profile
+                .group
+                .filter(|group| group_indices[*group].is_none())
+            else {
                 continue;
             };
             let name = &profiles.groups[group];
             let add = "add it to [[groups]]";
-            let help = match suggest(name, "the groups", names.clone().map(String::as_str)) {
+            let help = match suggest(name, "the groups", group_names.clone().map(String::as_str)) {
                 // A suggestion that ends in a question mark needs no semicolon after it.
                 Some(like) => format!("{like}; or {add}").replace("?;", "?"),
                 None => add.to_owned(),
@@ -171,7 +175,10 @@ impl Builder<'_> {
         self.files.blame(file, unknown_groups);
 
         Some(Roster {
-            groups: indices.iter().map(|index| index.unwrap_or(0)).collect(),
+            groups: group_indices
+                .iter()
+                .map(|index| index.unwrap_or(0))
+                .collect(),
             topics: profiles
                 .topics
                 .iter()

@@ -44,8 +44,10 @@ impl Builder<'_> {
         }
     }
 
+    /// Checks `[thinking]`, which says for which accounts a language model decides, and fills in its defaults.
     fn thinking(&mut self, experiment: &Experiment, table: ThinkingTable) -> Thinking {
         let pointer = "/thinking";
+        // Accounts are either drawn at random or listed by name.
         let is_drawn = table.share.is_some() || table.group.is_some();
         let selects_nobody = !is_drawn && table.accounts.is_empty();
         // With a survey, the table may be there only to configure the model that answers it.
@@ -98,6 +100,7 @@ impl Builder<'_> {
         }
     }
 
+    /// Checks `[participants]`, which reserves accounts for people to control.
     fn participants(&mut self, experiment: &Experiment, table: &ParticipantsTable) -> Participants {
         let pointer = "/participants";
         if table.count.is_none() && table.accounts.is_empty() {
@@ -156,33 +159,10 @@ impl Builder<'_> {
             .collect()
     }
 
+    /// Checks one `[[survey]]` and builds it. `pointer` is the table's location in the file.
     fn survey(&mut self, experiment: &Experiment, table: &SurveyTable, pointer: &str) -> Survey {
-        let at_ms: BTreeSet<u64> = table
-            .at
-            .iter()
-            .enumerate()
-            .filter_map(|(index, time)| {
-                // A survey may take place at the very end, which is too late for anything else.
-                millis(time)
-                    .filter(|ms| *ms == experiment.length_ms)
-                    .or_else(|| self.parse_time(&format!("{pointer}/at/{index}"), time))
-            })
-            .collect();
-
-        let names = table
-            .questions
-            .iter()
-            .map(|question| question.name.as_str());
-        // `check_unique` takes the list's path without the leading slash.
-        self.check_unique(&format!("{}/questions", &pointer[1..]), names);
-        let mut questions = Vec::new();
-        for (index, question_table) in table.questions.iter().enumerate() {
-            questions.push(self.question(
-                experiment,
-                question_table,
-                &format!("{pointer}/questions/{index}"),
-            ));
-        }
+        let at_ms = self.survey_times(experiment, table, pointer);
+        let questions = self.survey_questions(experiment, table, pointer);
 
         self.check_count(experiment, table.sample, format!("{pointer}/sample"));
         let is_drawn = table.sample.is_some() || table.group.is_some();
@@ -216,6 +196,47 @@ impl Builder<'_> {
         }
     }
 
+    /// The distinct times at which a survey is taken, in milliseconds. Invalid times are reported and left out.
+    fn survey_times(
+        &mut self,
+        experiment: &Experiment,
+        table: &SurveyTable,
+        pointer: &str,
+    ) -> BTreeSet<u64> {
+        let mut times = BTreeSet::new();
+        for (index, time) in table.at.iter().enumerate() {
+            // A survey may take place at the very end, which is too late for anything else.
+            let at_ms = millis(time)
+                .filter(|ms| *ms == experiment.length_ms)
+                .or_else(|| self.parse_time(&format!("{pointer}/at/{index}"), time));
+            times.extend(at_ms);
+        }
+        times
+    }
+
+    /// Builds a survey's questions, and checks that their names differ.
+    fn survey_questions(
+        &mut self,
+        experiment: &Experiment,
+        table: &SurveyTable,
+        pointer: &str,
+    ) -> Vec<SurveyQuestion> {
+        let names = table
+            .questions
+            .iter()
+            .map(|question| question.name.as_str());
+        // `check_unique` takes the list's path without the leading slash.
+        self.check_unique(&format!("{}/questions", &pointer[1..]), names);
+
+        let mut questions = Vec::new();
+        for (index, question_table) in table.questions.iter().enumerate() {
+            let question_pointer = format!("{pointer}/questions/{index}");
+            questions.push(self.question(experiment, question_table, &question_pointer));
+        }
+        questions
+    }
+
+    /// Checks and builds a survey's question. One with a `state` is not asked, but read from the account's state.
     fn question(
         &mut self,
         experiment: &Experiment,

@@ -6,6 +6,7 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 impl Builder<'_> {
+    /// Loads the texts of the file that `[words]` names, each with its topic and stance.
     pub(super) fn add_words(&mut self, experiment: &mut Experiment) {
         let table = &self.file.words;
         experiment.words.settings = table.clone();

@@ -182,20 +182,32 @@ impl<'a> Crowd<'a> {
         self.deliver_to_followers(author, post, at_ms);
     }
 
-    /// Publishes a tracked post, which `seeds` repost immediately.
+    /// Publishes a tracked post, which `seeds` repost immediately. `index` is its position in the experiment's posts.
     pub(super) fn launch(&mut self, author: u32, seeds: &[u32], index: usize, at_ms: u64) {
-        let tracked = index_as_u16(index);
-        let plan = &self.plan.posts[index];
-        let number = u32::from(tracked);
+        let planned_post = &self.plan.posts[index];
         let outcome = &mut self.outcome.posts[index];
         (outcome.author, outcome.at_ms) = (Some(author), at_ms);
         outcome.cascade.add(author, author, at_ms);
 
-        let kind = CrowdEventKind::Post;
-        self.record_event(at_ms, kind, Some(author), None, Some(number));
+        let tracked = index_as_u16(index);
+        let (other_account, about) = (None, Some(tracked.into()));
+        self.record_event(
+            at_ms,
+            CrowdEventKind::Post,
+            Some(author),
+            other_account,
+            about,
+        );
         self.outcome.activity[author as usize].posted += 1;
 
-        let post = self.create_post(author, plan.topic, Some(tracked), number, &plan.text);
+        // A tracked post's index also serves as the number that seeds its dice.
+        let post = self.create_post(
+            author,
+            planned_post.topic,
+            Some(tracked),
+            tracked.into(),
+            &planned_post.text,
+        );
         self.trackers[index].note_seen(author);
         self.trackers[index].post = Some(post);
         self.deliver_to_followers(author, post, at_ms);
@@ -294,6 +306,8 @@ impl<'a> Crowd<'a> {
         }
     }
 
+    /// Logs an event of `account`. `other` is the second account involved, if any, and `about` is the index of the
+    /// tracked post or the intervention that the event concerns.
     pub(super) fn record_event(
         &mut self,
         at_ms: u64,

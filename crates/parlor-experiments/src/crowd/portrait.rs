@@ -13,6 +13,7 @@ pub(crate) const INTERESTS_MAX: usize = 5;
 const INTEREST_MIN: f64 = 0.2;
 
 impl Crowd<'_> {
+    /// Describes an account: who it is, what it thinks, which tracked posts it has seen, and what it wrote.
     pub(crate) fn portrait(&self, account: u32) -> AccountPortrait {
         let plan = self.plan;
         let group = &plan.groups[usize::from(self.people.groups[account as usize])];

@@ -64,10 +64,12 @@ impl Crowd<'_> {
             ReaderDeed::Repost => Reaction::Repost,
         };
 
+        // The repost is decided with the dice of the reader's first sight of the post.
+        let times_seen = 1;
         let is_hidden = tracked.is_some_and(|index| self.trackers[index].hidden);
         let has_shared = tracked.is_some_and(|index| self.has_shared(reader, index));
         let is_blocked = reaction == Reaction::Repost
-            && (has_shared || !self.repost_passes(&post, self.dice(reader, &post, 1)));
+            && (has_shared || !self.repost_passes(&post, self.dice(reader, &post, times_seen)));
         if is_hidden || is_blocked {
             return false;
         }
@@ -250,6 +252,7 @@ impl Crowd<'_> {
         chance >= 1.0 || dice.chance("experiment.slow", chance)
     }
 
+    /// Counts a reader's reaction to the post of `act`, records it if the post is tracked, and delivers a repost.
     pub(super) fn react(&mut self, reader: u32, act: PostEvent, reaction: Reaction, at_ms: u64) {
         let post = &mut self.posts[act.post as usize];
         let group = usize::from(self.people.groups[reader as usize]);

@@ -33,6 +33,7 @@ impl Crowd<'_> {
         self.outcome.reads += 1;
         shown.clear();
 
+        // The reused buffer is taken out of `self` so that both can be borrowed, and is put back at the end.
         let mut offered = std::mem::take(&mut self.offered);
         self.gather(reader, &mut offered);
         let mut order = RankTournament::new();
@@ -47,6 +48,7 @@ impl Crowd<'_> {
             if is_duplicate {
                 continue;
             }
+            // Only the reader's unread posts have a slot in their timeline.
             if let Some(slot) = offered.slots.get(index) {
                 self.timelines.forget(reader, *slot);
             } else {
@@ -85,6 +87,7 @@ impl Crowd<'_> {
                 .fold(0, |all, act| all ^ self.posts[act.post as usize].author),
         );
 
+        // Keep the posts that may be shown, and remove the others from the reader's timeline.
         let mut kept_count = 0;
         for index in 0..acts.len() {
             if self.may_show(reader, acts[index], OfferSource::Unread) {

@@ -21,6 +21,7 @@ pub struct Graph {
 }
 
 impl Graph {
+    /// Builds a run's graph from the plan's follows, or else generates one by the plan's model.
     pub fn draw(plan: &GraphPlan, accounts: u32, dice: &Dice) -> Self {
         if let Some(edges) = &plan.edges {
             return Self::from_follows(accounts, edges.follows.iter().copied());
@@ -37,6 +38,7 @@ impl Graph {
             }
         };
 
+        // Assign the accounts to the nodes at random, so that an account's number says nothing about its ties.
         if plan.shuffled {
             let mut account_of_node: Vec<u32> = (0..accounts).collect();
             let mut roll = dice.roll("experiment.places");

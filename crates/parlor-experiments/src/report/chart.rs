@@ -134,11 +134,13 @@ pub(super) fn curves(
         (bottom, 10.0),
     );
 
+    // Draw the axis of hours, and a labelled grid line for each tick of the other axis.
     let mut drawing = x_axis.render_horizontal(bottom, "hours");
     drawing.extend(y_axis.ticks().map(|(y, label)| {
         format!(r##"<path d="M60 {y:.1}H{}" stroke="#ddd"/><text x="54" y="{:.1}" text-anchor="end">{label}</text>"##, WIDTH - 16.0, y + 4.0)
     }));
 
+    // Draw each condition's mean as a line, inside a band that shows its interval.
     let coordinates = |hours, value| {
         format!(
             "{:.1},{:.1} ",
@@ -169,9 +171,10 @@ pub(super) fn curves(
         .filter(|_| !study.swept.is_empty())
         .map(|(condition, _)| (*condition, condition_name(study, *condition)))
         .collect();
+    let has_more_conditions = curves.len() < curves_by_condition.len();
     figure(
         title,
-        &caption(study, "mean", curves.len() < curves_by_condition.len()),
+        &caption(study, "mean", has_more_conditions),
         (WIDTH, HEIGHT),
         drawing,
         &legend,
@@ -205,6 +208,7 @@ pub(super) fn intervals(
     let x_axis = ChartAxis::around(ends.flat_map(<[f64; 2]>::from), (28.0, WIDTH - 28.0));
     let bottom = 16.0 + shown.len() as f64 * BAR_HEIGHT;
 
+    // Draw the axis, and a vertical line at zero.
     let mut drawing = x_axis.render_horizontal(bottom, axis);
     drawing += &format!(
         r##"<path d="M{:.1} 10V{bottom}" stroke="#75857a"/>"##,

@@ -41,6 +41,7 @@ pub(super) fn condition_name(study: &Study, condition: usize) -> String {
     Vec::from_iter(settings.map(|(path, value)| setting_name(path, &text_of(value)))).join(" and ")
 }
 
+/// Words for a swept setting, such as "a chronological feed" for the `path` `feed.by` and the `value` `time`.
 fn setting_name(path: &str, value: &str) -> String {
     let path = path.replace('_', " ");
     match (&Vec::from_iter(path.split('.'))[..], value) {

@@ -52,6 +52,7 @@ pub(super) fn paragraph(
     sentences.join(" ")
 }
 
+/// A sentence on where the accounts came from, and on their groups.
 fn population(plan: &Experiment) -> String {
     let count = plan.groups.len();
     let are_groups_from_profiles = plan
@@ -105,6 +106,7 @@ fn told_facts(study: &Study) -> Vec<String> {
     sentences.collect()
 }
 
+/// Sentences on how often accounts posted and read, how posts were chosen, and the chances of each reaction.
 fn feed(study: &Study) -> Vec<String> {
     let feed = &study.conditions[0].experiment.feed;
     let kind = match feed.by {
@@ -130,6 +132,7 @@ fn feed(study: &Study) -> Vec<String> {
     sentences
 }
 
+/// Sentences on who decided for the accounts: a language model, people, or only the rules.
 fn deciders(study: &Study) -> Vec<String> {
     let mut sentences = Vec::new();
     if let Some((plan, label)) = first_with(study, |plan| !plan.thinking.who.is_nobody()) {
@@ -168,6 +171,7 @@ fn conditions(study: &Study) -> Vec<String> {
     sentences
 }
 
+/// Sentences on which models replied, when, and with which deviations from the file. Empty if none replied.
 fn models(study: &Study, uses: &[ConditionModelUse]) -> Vec<String> {
     let Some(models) = models_in_words(uses) else {
         return Vec::new();

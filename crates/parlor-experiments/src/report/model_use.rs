@@ -281,6 +281,7 @@ pub(super) fn models_in_words(uses: &[ConditionModelUse]) -> Option<String> {
     (!by_model.is_empty()).then(|| Vec::from_iter(models).join(", "))
 }
 
+/// Lists the versions, temperatures, efforts and token limits with which these replies were generated.
 fn settings_in_words(origins: &[&ReplyOrigin]) -> String {
     let versions = origins.iter().filter_map(|origin| origin.version.clone());
     let version = match join_distinct(versions) {

@@ -2,6 +2,7 @@
 
 use super::conditions::condition_name;
 use super::markup::{COLOURS, colour, figure};
+use crate::cascade::Sharer;
 use crate::graph::Graph;
 use crate::outcome::FinishedRun;
 use foldhash::HashMap;
@@ -90,6 +91,7 @@ fn lay_out(count: usize, ties: &[(usize, usize)]) -> Vec<(f64, f64)> {
         .collect();
 
     for round in 0..ROUNDS {
+        // Every node is pulled towards the centre, repelled by all others, and attracted by its ties.
         let mut moves: Vec<(f64, f64)> = positions
             .iter()
             .map(|(x, y)| (-x * 1.5, -y * 1.5))
@@ -117,7 +119,11 @@ fn lay_out(count: usize, ties: &[(usize, usize)]) -> Vec<(f64, f64)> {
         }
     }
 
-    // Scale the layout to coordinates from -1 to 1.
+    scale_to_unit_square(positions)
+}
+
+/// Scales a layout to coordinates from -1 to 1.
+fn scale_to_unit_square(positions: Vec<(f64, f64)>) -> Vec<(f64, f64)> {
     let extent = positions
         .iter()
         .fold(1e-9_f64, |extent, (x, y)| extent.max(x.abs()).max(y.abs()));
@@ -145,6 +151,14 @@ fn push_apart(
 pub(super) fn cascade(run: &FinishedRun<'_>, post: usize) -> String {
     let all_sharers = run.outcome.posts[post].cascade.sharers();
     let sharers = &all_sharers[..all_sharers.len().min(SHARERS_MAX)];
+    let (drawn, ties) = lay_out_cascade(sharers);
+    let caption = cascade_caption(run, sharers.len(), all_sharers.len());
+    let title = format!("How “{}” spread", run.plan.posts[post].name);
+    draw(run, &drawn, &ties, &title, &caption)
+}
+
+/// Positions a cascade's accounts, and returns them with their ties, each as a parent's and a child's index.
+fn lay_out_cascade(sharers: &[Sharer]) -> (Vec<DrawnAccount>, Vec<(usize, usize)>) {
     // Each node's sector is proportional to the number of leaves in its subtree.
     let mut leaf_counts = vec![0.0_f64; sharers.len()];
     for (index, sharer) in sharers.iter().enumerate().skip(1).rev() {
@@ -175,7 +189,12 @@ pub(super) fn cascade(run: &FinishedRun<'_>, post: usize) -> String {
         ties.push((sharer.parent as usize, index));
     }
 
-    let first = if sharers.len() < all_sharers.len() {
+    (drawn, ties)
+}
+
+/// Says which run a cascade is from, and how many of the post's sharers are drawn.
+fn cascade_caption(run: &FinishedRun<'_>, drawn_count: usize, sharer_count: usize) -> String {
+    let first = if drawn_count < sharer_count {
         format!("the first {SHARERS_MAX} of ")
     } else {
         String::new()
@@ -186,13 +205,11 @@ pub(super) fn cascade(run: &FinishedRun<'_>, post: usize) -> String {
         let label = condition_name(run.study, run.condition);
         format!(" ({label})")
     };
-    let caption = format!(
+    format!(
         "in run {}{label}: {first}{} accounts, the author in the middle",
         run.number,
-        with_thousands_separators(all_sharers.len())
-    );
-    let title = format!("How “{}” spread", run.plan.posts[post].name);
-    draw(run, &drawn, &ties, &title, &caption)
+        with_thousands_separators(sharer_count)
+    )
 }
 
 /// Draws accounts in their groups' colours. Coordinates run from -1 to 1.

@@ -110,14 +110,7 @@ impl<'a> StudyResults<'a> {
             }
         };
 
-        let basis = match estimate.sd {
-            None => "This may be chance: raise 'repeats' to find out.".to_owned(),
-            Some(sd) if sd < 1e-12 => format!(
-                "All {} repetitions gave this same figure, so the interval says nothing about chance.",
-                estimate.n
-            ),
-            Some(_) => format!("From {} repetitions of a simulated crowd.", estimate.n),
-        };
+        let basis = basis_in_words(&estimate);
         let caveat_clause = caveat(self.study, self.comparison)
             .map_or_else(String::new, |caveat| format!(", but {}", escape(caveat)));
         let text = format!(
@@ -167,6 +160,7 @@ impl<'a> StudyResults<'a> {
         }))
     }
 
+    /// Renders a table for each survey question, with how many were asked and how many answered under each condition.
     pub(super) fn turnout(&self) -> String {
         let question_titles: IndexMap<_, _> = self
             .study
@@ -194,6 +188,7 @@ impl<'a> StudyResults<'a> {
         }))
     }
 
+    /// Renders the differences between conditions: a table for each main measure, and a chart for the first few.
     pub(super) fn differences(&self) -> String {
         let main = self
             .titles
@@ -201,11 +196,7 @@ impl<'a> StudyResults<'a> {
             .filter(|(measure, _)| self.is_main(measure) && self.differences.contains_key(measure));
         let tables_and_charts = grid(main.enumerate().map(|(index, (measure, title))| {
             let rows = self.differences[measure].iter().map(|difference| {
-                let p = match difference.estimate.p() {
-                    Some(p) if p < 0.001 => "<0.001".to_owned(),
-                    Some(p) => format!("{p:.3}"),
-                    None => "–".to_owned(),
-                };
+                let p = p_value_in_words(difference.estimate.p());
                 let mut name = format!(
                     "{}, against {}",
                     self.name(difference.condition),
@@ -249,6 +240,27 @@ impl<'a> StudyResults<'a> {
     }
 }
 
+/// A sentence on how many repetitions an estimate rests on, or on why they can't rule out chance.
+fn basis_in_words(estimate: &MeanEstimate) -> String {
+    match estimate.sd {
+        None => "This may be chance: raise 'repeats' to find out.".to_owned(),
+        Some(sd) if sd < 1e-12 => format!(
+            "All {} repetitions gave this same figure, so the interval says nothing about chance.",
+            estimate.n
+        ),
+        Some(_) => format!("From {} repetitions of a simulated crowd.", estimate.n),
+    }
+}
+
+/// Formats a p-value with three decimals, or as a dash if there is none.
+fn p_value_in_words(p: Option<f64>) -> String {
+    match p {
+        Some(p) if p < 0.001 => "<0.001".to_owned(),
+        Some(p) => format!("{p:.3}"),
+        None => "–".to_owned(),
+    }
+}
+
 fn interval_in_words(estimate: &MeanEstimate) -> String {
     let digits = estimate.digits();
     match estimate.interval {
@@ -259,6 +271,7 @@ fn interval_in_words(estimate: &MeanEstimate) -> String {
     }
 }
 
+/// The end of a sentence, in HTML, that says how a measure differs from the condition named `baseline`.
 fn difference_in_words(estimate: &MeanEstimate, baseline: &str) -> String {
     let mean = estimate.mean;
     let digits = estimate.digits();

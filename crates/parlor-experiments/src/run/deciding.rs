@@ -83,6 +83,8 @@ impl Simulation<'_> {
         self.open_decision(account, DecisionSubject::Post(topic, number), question);
     }
 
+    /// Shows an account its timeline, and opens the decision on how it reacts. If the experiment has an opinion
+    /// question and a post takes a stance, that question is opened too.
     pub(super) fn ask_to_read(&mut self, account: u32) {
         let sees = self.crowd.rules().sees;
         self.crowd
@@ -184,43 +186,7 @@ impl Simulation<'_> {
             DecisionSubject::Post(..) | DecisionSubject::Opinion => false,
         };
         let is_partly_read = matches!(answer, CrowdAnswer::SomeActions(..));
-        match (decision.subject, answer) {
-            (DecisionSubject::Timeline(acts), CrowdAnswer::Actions(actions)) => {
-                self.apply_actions(&record, &acts, actions)
-            }
-            (DecisionSubject::Post(topic, number), CrowdAnswer::Words(text))
-                if !text.is_empty() =>
-            {
-                self.crowd
-                    .post_untracked(decision.account, topic, number, &text, self.now_ms);
-                (record.action, record.topic, record.text) = ("post", Some(topic), text);
-            }
-            (
-                DecisionSubject::Timeline(acts),
-                CrowdAnswer::SomeActions(actions, unreadable_actions),
-            ) => {
-                self.apply_actions(&record, &acts, actions);
-                self.deliberation
-                    .records
-                    .extend(unreadable_actions.into_iter().map(|text| DecisionRecord {
-                        action: "unreadable-action",
-                        text,
-                        ..record
-                    }));
-            }
-            (DecisionSubject::Opinion, CrowdAnswer::Words(text)) => {
-                if let (Some(opinions), Ok(point)) = (&mut self.crowd.opinions, text.parse::<f64>())
-                {
-                    // This maps the scale from 1 to 5 onto opinions from -1 to 1.
-                    opinions.set(decision.account, (point - 3.0) / 2.0);
-                }
-                (record.action, record.text) = ("opinion", text);
-            }
-            (_, CrowdAnswer::Refused) => record.action = "refused",
-            (_, CrowdAnswer::Unreadable) => record.action = "unreadable",
-            (_, CrowdAnswer::Absent) => record.action = "absent",
-            _ => {}
-        }
+        self.apply_answer(decision.subject, answer, &mut record);
 
         // A partly readable reply counts as unreadable, because the lost action may be the one that the study measures.
         let status = if is_partly_read {
@@ -240,6 +206,53 @@ impl Simulation<'_> {
         Ok(())
     }
 
+    /// Carries out the `answer` for the account of `record`. Actions on a timeline add records of their own; any other
+    /// result is written to `record`.
+    fn apply_answer(
+        &mut self,
+        subject: DecisionSubject,
+        answer: CrowdAnswer,
+        record: &mut DecisionRecord,
+    ) {
+        match (subject, answer) {
+            (DecisionSubject::Timeline(acts), CrowdAnswer::Actions(actions)) => {
+                self.apply_actions(record, &acts, actions);
+            }
+            (DecisionSubject::Post(topic, number), CrowdAnswer::Words(text))
+                if !text.is_empty() =>
+            {
+                self.crowd
+                    .post_untracked(record.account, topic, number, &text, self.now_ms);
+                (record.action, record.topic, record.text) = ("post", Some(topic), text);
+            }
+            (
+                DecisionSubject::Timeline(acts),
+                CrowdAnswer::SomeActions(actions, unreadable_actions),
+            ) => {
+                self.apply_actions(record, &acts, actions);
+                let unreadable_records =
+                    unreadable_actions.into_iter().map(|text| DecisionRecord {
+                        action: "unreadable-action",
+                        text,
+                        ..*record
+                    });
+                self.deliberation.records.extend(unreadable_records);
+            }
+            (DecisionSubject::Opinion, CrowdAnswer::Words(text)) => {
+                if let (Some(opinions), Ok(point)) = (&mut self.crowd.opinions, text.parse::<f64>())
+                {
+                    // This maps the scale from 1 to 5 onto opinions from -1 to 1.
+                    opinions.set(record.account, (point - 3.0) / 2.0);
+                }
+                (record.action, record.text) = ("opinion", text);
+            }
+            (_, CrowdAnswer::Refused) => record.action = "refused",
+            (_, CrowdAnswer::Unreadable) => record.action = "unreadable",
+            (_, CrowdAnswer::Absent) => record.action = "absent",
+            _ => {}
+        }
+    }
+
     /// Sends all questions that have not been asked yet, in batches, and queues their answers.
     fn ask_open_questions(&mut self) -> Result<(), RunStop> {
         let unasked = std::mem::take(&mut self.deliberation.unasked);
@@ -250,7 +263,8 @@ impl Simulation<'_> {
         Ok(())
     }
 
-    /// Applies each action to a post only once, even if it is listed several times.
+    /// Carries out a reader's `actions` on the posts in `acts`, and records those that have an effect. An action that
+    /// is listed several times is applied only once.
     fn apply_actions(
         &mut self,
         decision: &DecisionRecord,

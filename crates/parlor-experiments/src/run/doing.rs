@@ -7,6 +7,7 @@ use crate::parse::overlay;
 use crate::plan::{AccountSelection, InterventionAction, Pick};
 
 impl Simulation<'_> {
+    /// Publishes the tracked post at `index`, after choosing its author and its seeds, who repost it at once.
     pub(super) fn launch(&mut self, index: usize, at_ms: u64) {
         let post = &self.plan.posts[index];
         let Some(author) = self.author_of(index) else {
@@ -60,11 +61,18 @@ impl Simulation<'_> {
         })
     }
 
+    /// Records and carries out the intervention at `index`.
     pub(super) fn intervene(&mut self, index: usize, at_ms: u64) {
         let intervention = &self.plan.interventions[index];
         let about = u32::try_from(index).ok();
-        self.crowd
-            .record_event(at_ms, CrowdEventKind::Intervention, None, None, about);
+        let (account, other_account) = (None, None);
+        self.crowd.record_event(
+            at_ms,
+            CrowdEventKind::Intervention,
+            account,
+            other_account,
+            about,
+        );
         let name = &intervention.name;
         match &intervention.act {
             InterventionAction::Hide(post) => self.crowd.hide(*post),

@@ -200,6 +200,7 @@ impl<'a> Simulation<'a> {
             let number = self.posting_chances;
             self.posting_chances += 1;
             if is_rule_driven {
+                // An empty text makes the crowd draw one from the experiment's words.
                 self.crowd.post_untracked(account, topic, number, "", at_ms);
             } else {
                 self.ask_to_write(account, topic, number);

@@ -25,6 +25,8 @@ impl Simulation<'_> {
                 let questions = survey.questions.iter().enumerate();
                 questions.map(|numbered| (*account, numbered))
             });
+
+            // Send all questions of this batch at once, except those that are read from an account's state.
             let mut to_ask = Vec::new();
             for (account, (_, question)) in pairs.clone() {
                 if question.state.is_none() {
@@ -41,6 +43,7 @@ impl Simulation<'_> {
                 to_ask => self.respondents.answer(to_ask).ok_or(RunStop)?.into_iter(),
             };
 
+            // The replies are in the order of the questions, so the same walk pairs them up.
             for (account, (question_index, question)) in pairs {
                 let mut answer = SurveyAnswer {
                     survey: index,

@@ -14,7 +14,7 @@ use foldhash::{HashMap, HashSet};
 const ALL_PAIRS_PERCENT: usize = 75;
 
 /// Looks at a table that was not taken as a matrix. Returns its layout if only its numbers can tell, and `None` if the
-/// usual guesses apply.
+/// usual guesses apply. Fails if the table could be read in several ways.
 pub(super) fn layout_of_numbers(sample: &[StringRecord]) -> Result<Option<RowLayout>, String> {
     let rows = filled_rows(sample);
     let Some((first_row, body)) = rows.split_first().filter(|(_, body)| body.len() > 1) else {
@@ -25,15 +25,7 @@ pub(super) fn layout_of_numbers(sample: &[StringRecord]) -> Result<Option<RowLay
         return Ok(None);
     }
 
-    // A matrix may stand behind row names and a column of ids, or behind any number of columns if it is large.
-    let label_columns_max = 1 + usize::from(first_row[0].is_empty() || first_row.len() < width);
-    let columns_before_square = width
-        .checked_sub(body.len())
-        .filter(|_| body.len() > LIST_COLUMNS_MAX);
-    let may_be_matrix = (0..=label_columns_max)
-        .chain(columns_before_square)
-        .any(|skipped| width >= skipped + 3 && has_only_binary(body, skipped));
-    if may_be_matrix {
+    if may_be_binary_matrix(first_row, body) {
         return Err(
             "its cells are 0 and 1, but its rows and columns are not the same accounts: give a matrix one row and one \
              column for each account, and nothing else, or set 'columns' if two of its columns hold accounts"
@@ -63,6 +55,19 @@ pub(super) fn layout_of_numbers(sample: &[StringRecord]) -> Result<Option<RowLay
         ));
     }
     Ok(Some(RowLayout::Pairs))
+}
+
+/// Whether the rows of `body`, which are equally long, hold only 0 and 1 behind the columns that may be labels.
+fn may_be_binary_matrix(first_row: &StringRecord, body: &[&StringRecord]) -> bool {
+    let width = body[0].len();
+    // A matrix may stand behind row names and a column of ids, or behind any number of columns if it is large.
+    let label_columns_max = 1 + usize::from(first_row[0].is_empty() || first_row.len() < width);
+    let columns_before_square = width
+        .checked_sub(body.len())
+        .filter(|_| body.len() > LIST_COLUMNS_MAX);
+    (0..=label_columns_max)
+        .chain(columns_before_square)
+        .any(|skipped| width >= skipped + 3 && has_only_binary(body, skipped))
 }
 
 /// Whether the rows hold only 0 and 1 after their first `skipped` cells. Some cells may be missing, but not all.
@@ -102,6 +107,8 @@ impl AllPairs {
         pairs.sort_unstable();
         pairs.dedup();
         let ordered_pair_count = pairs.len();
+
+        // From here on, a pair counts once, whichever direction it is listed in.
         for (one, other) in &mut pairs {
             (*one, *other) = ((*one).min(*other), (*one).max(*other));
         }

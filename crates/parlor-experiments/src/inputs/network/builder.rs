@@ -135,6 +135,8 @@ impl GraphBuilder {
         })
     }
 
+    /// Removes duplicate follows and returns the network with its notes. Fails if it has too few accounts or no
+    /// follows.
     pub(super) fn finish(mut self) -> Result<EdgeList, String> {
         if self.names.len() < 2 {
             return Err("it names fewer than two accounts".to_owned());

@@ -102,7 +102,10 @@ pub(crate) fn entries(cell: &str) -> Vec<String> {
         .trim_start_matches(['[', '{'])
         .trim_end_matches([']', '}']);
     let is_list_literal = inside.len() < cell.len();
+    // Beside semicolons or bars, commas are part of the entries.
     let has_other_separator = !is_list_literal && inside.contains([';', '|']);
+
+    // Each character is added to the last entry, begins a new one, or opens or closes a quote.
     let mut entries = vec![String::new()];
     let mut open_quote = None;
     let mut chars = inside.chars().peekable();
@@ -110,11 +113,8 @@ pub(crate) fn entries(cell: &str) -> Vec<String> {
         let Some(entry) = entries.last_mut() else {
             break;
         };
-        // A decimal comma, as in `health=0,5`.
-        let is_decimal = !is_list_literal
-            && entry.contains(['=', ':'])
-            && !entry.contains(['.', ','])
-            && chars.peek().is_some_and(char::is_ascii_digit);
+        let is_before_digit = chars.peek().is_some_and(char::is_ascii_digit);
+        let is_decimal = !is_list_literal && may_take_decimal_comma(entry) && is_before_digit;
         match (c, open_quote) {
             (_, Some(open)) if c == open => {
                 open_quote = None;
@@ -128,11 +128,7 @@ pub(crate) fn entries(cell: &str) -> Vec<String> {
                 }
             }
             // NumPy also separates numbers by spaces alone.
-            (' ', None)
-                if is_list_literal
-                    && is_digits(entry.trim())
-                    && chars.peek().is_some_and(char::is_ascii_digit) =>
-            {
+            (' ', None) if is_list_literal && is_digits(entry.trim()) && is_before_digit => {
                 entries.push(String::new());
             }
             (_, Some(_)) => entry.push(c),
@@ -150,4 +146,9 @@ pub(crate) fn entries(cell: &str) -> Vec<String> {
         .filter(|entry| !entry.is_empty())
         .map(str::to_owned)
         .collect()
+}
+
+/// Whether an unfinished entry has a value without a decimal mark, so that a comma may be one, as in `health=0,5`.
+fn may_take_decimal_comma(entry: &str) -> bool {
+    entry.contains(['=', ':']) && !entry.contains(['.', ','])
 }

@@ -109,23 +109,7 @@ impl ColumnLayout {
                 .any(|column| matches!(column, ColumnChoice::Heading(_)))
         });
         let recognised =
-            top_rows
-                .iter()
-                .enumerate()
-                .take(TITLE_ROWS_MAX)
-                .find_map(|(row_index, row)| {
-                    let columns = match choice_by_heading {
-                        Some(choice) => resolve_chosen_columns(choice, row).ok(),
-                        None => recognised_columns(row)
-                            .filter(|columns| {
-                                top_rows
-                                    .get(row_index + 1)
-                                    .is_none_or(|below| !resembles_row_below(row, below, *columns))
-                            })
-                            .map(Vec::from),
-                    };
-                    Some((row_index, columns?))
-                });
+            Self::find_heading_row(top_rows, choice_by_heading.map(|choice| &choice[..]));
 
         let heading_index = match &recognised {
             Some((row_index, _)) => *row_index,
@@ -146,6 +130,29 @@ impl ColumnLayout {
             (None, None) => columns_by_content(row, body)?.to_vec(),
         };
         Ok(Some(Self::below_headings(heading_index, row, &columns)))
+    }
+
+    /// The index of the first row that has the chosen headings or, without a choice, well-known ones, and the columns
+    /// that these headings name. Rows with a title may stand above it.
+    fn find_heading_row(
+        top_rows: &[StringRecord],
+        choice_by_heading: Option<&[ColumnChoice]>,
+    ) -> Option<(usize, Vec<usize>)> {
+        for (row_index, row) in top_rows.iter().enumerate().take(TITLE_ROWS_MAX) {
+            let row_below = top_rows.get(row_index + 1);
+            let columns = match choice_by_heading {
+                Some(choice) => resolve_chosen_columns(choice, row).ok(),
+                None => recognised_columns(row)
+                    .filter(|columns| {
+                        row_below.is_none_or(|below| !resembles_row_below(row, below, *columns))
+                    })
+                    .map(Vec::from),
+            };
+            if let Some(columns) = columns {
+                return Some((row_index, columns));
+            }
+        }
+        None
     }
 
     /// Returns the layout for `columns` below the headings in row `heading_index`.

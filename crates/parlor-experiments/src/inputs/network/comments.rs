@@ -12,6 +12,7 @@ pub(super) struct Declared {
 }
 
 impl Declared {
+    /// Reads the comments at the top of `text`. Fails for a Matrix Market file in the 'array' form.
     pub(super) fn parse_comments(text: &str) -> Result<Self, String> {
         let mut lines = text
             .lines()
@@ -52,17 +53,22 @@ impl Declared {
             }
             Some("bip") => declared.is_bipartite = true,
             Some("sym" | "symmetric") => declared.is_undirected = true,
-            _ => {
-                // The first word of direction decides, unless it is negated, as in "directed: false".
-                let mut from_direction = words
-                    .into_iter()
-                    .skip_while(|word| !matches!(*word, "directed" | "undirected"));
-                declared.is_undirected = from_direction.next().is_some_and(|word| {
-                    let is_denied = matches!(from_direction.next(), Some("false" | "no"));
-                    (word == "undirected") != is_denied
-                });
-            }
+            _ => declared.is_undirected = declares_undirected(&words),
         }
         Ok(declared)
     }
+}
+
+/// Whether the words of the comments call the network undirected. The first word of direction decides, unless it is
+/// negated, as in "directed: false".
+fn declares_undirected(words: &[&str]) -> bool {
+    let mut from_direction = words
+        .iter()
+        .copied()
+        .skip_while(|word| !matches!(*word, "directed" | "undirected"));
+    let Some(direction) = from_direction.next() else {
+        return false;
+    };
+    let is_negated = matches!(from_direction.next(), Some("false" | "no"));
+    (direction == "undirected") != is_negated
 }

@@ -42,6 +42,8 @@ struct GmlItem {
     weight: Option<f64>,
 }
 
+/// Adds the nodes and edges of a GML text to `graph`. The text is a sequence of keys, each followed by a value or by a
+/// list in brackets. Unknown keys are ignored.
 pub(super) fn read(mut text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
     let mut nodes = Nodes::default();
     let mut edges = Vec::new();
@@ -51,6 +53,7 @@ pub(super) fn read(mut text: &str, graph: &mut GraphBuilder) -> Result<(), Strin
     let mut is_directed = false;
 
     while let Some(token) = next_token(&mut text) {
+        // Read a key, or else the `]` that ends a list and so completes a node or an edge.
         let key = match token {
             GmlToken::Close => {
                 match open_lists.pop() {
@@ -59,12 +62,7 @@ pub(super) fn read(mut text: &str, graph: &mut GraphBuilder) -> Result<(), Strin
                         nodes.add(&id, item.label.take());
                     }
                     Some("edge") if open_lists.len() == 1 => {
-                        let ends = item
-                            .source
-                            .take()
-                            .zip(item.target.take())
-                            .ok_or("an edge has no source or no target")?;
-                        edges.push((ends, item.weight));
+                        edges.push((item.take_ends()?, item.weight));
                     }
                     None => return Err("a ']' closes nothing".to_owned()),
                     Some(_) => {}
@@ -77,6 +75,7 @@ pub(super) fn read(mut text: &str, graph: &mut GraphBuilder) -> Result<(), Strin
             }
         };
 
+        // Read the key's value, or else the `[` that begins its list.
         let value = match next_token(&mut text) {
             Some(GmlToken::Open) if open_lists.len() < DEPTH_MAX => {
                 if open_lists.len() == 1 {
@@ -93,12 +92,7 @@ pub(super) fn read(mut text: &str, graph: &mut GraphBuilder) -> Result<(), Strin
         match (open_lists.as_slice(), key) {
             (["graph"], "directed") => is_directed = value == "1",
             // Two open lists are the graph and one of its nodes or edges.
-            ([_, _], "id") => item.id = Some(value),
-            ([_, _], "label" | "name") => item.label = Some(value),
-            ([_, _], "source") => item.source = Some(value),
-            ([_, _], "target") => item.target = Some(value),
-            ([_, _], "weight") => item.weight = weight(&value),
-            ([_, _], "value") => item.weight = item.weight.or(weight(&value)),
+            ([_, _], _) => item.set(key, value),
             _ => {}
         }
     }
@@ -113,6 +107,27 @@ pub(super) fn read(mut text: &str, graph: &mut GraphBuilder) -> Result<(), Strin
         is_mutual: !is_directed,
     });
     nodes.connect(edges, graph)
+}
+
+impl GmlItem {
+    /// Stores the value of one of a node's or an edge's keys. Other keys are ignored.
+    fn set(&mut self, key: &str, value: String) {
+        match key {
+            "id" => self.id = Some(value),
+            "label" | "name" => self.label = Some(value),
+            "source" => self.source = Some(value),
+            "target" => self.target = Some(value),
+            "weight" => self.weight = weight(&value),
+            "value" => self.weight = self.weight.or(weight(&value)),
+            _ => {}
+        }
+    }
+
+    /// Takes the ids of an edge's source and target.
+    fn take_ends(&mut self) -> Result<(String, String), &'static str> {
+        let ends = self.source.take().zip(self.target.take());
+        ends.ok_or("an edge has no source or no target")
+    }
 }
 
 /// Takes the next token off the text.

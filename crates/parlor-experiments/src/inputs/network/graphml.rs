@@ -85,20 +85,7 @@ impl GraphDocument {
                 self.has_graph = true;
                 self.is_mutual = attribute(element, "edgedefault").as_deref() == Some("undirected");
             }
-            "key" => {
-                let name = attribute(element, "attr.name").unwrap_or_default();
-                let rank = LABELS
-                    .iter()
-                    .position(|label| *label == name.to_lowercase());
-                self.label_ranks.extend(attribute(element, "id").zip(rank));
-                let is_of_edges = attribute(element, "for").as_deref() == Some("edge");
-                let is_weight_key = if is_of_edges {
-                    self.declare_weight(element, &name)
-                } else {
-                    false
-                };
-                self.is_in_weight_key = is_weight_key && !is_empty;
-            }
+            "key" => self.declare_key(element, is_empty),
             "node" => {
                 let id = attribute(element, "id").ok_or("a node has no id")?;
                 if is_empty || self.is_gexf {
@@ -123,6 +110,23 @@ impl GraphDocument {
             _ => {}
         }
         Ok(())
+    }
+
+    /// Handles a `<key>`, which declares an attribute. Remembers it if it holds labels or the weights of edges.
+    fn declare_key(&mut self, element: &BytesStart<'_>, is_empty: bool) {
+        let name = attribute(element, "attr.name").unwrap_or_default();
+        let rank = LABELS
+            .iter()
+            .position(|label| *label == name.to_lowercase());
+        self.label_ranks.extend(attribute(element, "id").zip(rank));
+
+        let is_of_edges = attribute(element, "for").as_deref() == Some("edge");
+        let is_weight_key = if is_of_edges {
+            self.declare_weight(element, &name)
+        } else {
+            false
+        };
+        self.is_in_weight_key = is_weight_key && !is_empty;
     }
 
     /// Notes a key of edges with this name. Returns true if it holds their weights.

@@ -45,20 +45,7 @@ pub(super) fn find(sample: &[StringRecord], options: &NetworkOptions) -> Option<
 
     let mut layout = match columns {
         Some(columns) => ColumnLayout::below_headings(heading_index, headings, &columns),
-        None if is_declared => {
-            // A column of row numbers is skipped, unless the numbered columns of the followed come right behind it.
-            let has_index = headings[0].is_empty()
-                && all_names_are(&body, 0, is_digits)
-                && headings
-                    .get(1)
-                    .is_some_and(|heading| !heading.ends_with(|c: char| c.is_ascii_digit()));
-            let follower = usize::from(has_index);
-            let mut layout =
-                ColumnLayout::below_headings(heading_index, headings, &[follower, follower + 1]);
-            "the rest of its row".clone_into(&mut layout.ends[1]);
-            layout.reads_rest = true;
-            layout
-        }
+        None if is_declared => whole_row_layout(heading_index, headings, &body),
         None => return None,
     };
     layout.notes.push(format!(
@@ -66,6 +53,27 @@ pub(super) fn find(sample: &[StringRecord], options: &NetworkOptions) -> Option<
         layout.ends[1]
     ));
     Some(layout)
+}
+
+/// The layout in which a row's first name follows all the others in that row.
+fn whole_row_layout(
+    heading_index: usize,
+    headings: &StringRecord,
+    body: &[&StringRecord],
+) -> ColumnLayout {
+    // A column of row numbers is skipped, unless the numbered columns of the followed come right behind it.
+    let has_index = headings[0].is_empty()
+        && all_names_are(body, 0, is_digits)
+        && headings
+            .get(1)
+            .is_some_and(|heading| !heading.ends_with(|c: char| c.is_ascii_digit()));
+    let follower = usize::from(has_index);
+
+    let mut layout =
+        ColumnLayout::below_headings(heading_index, headings, &[follower, follower + 1]);
+    "the rest of its row".clone_into(&mut layout.ends[1]);
+    layout.reads_rest = true;
+    layout
 }
 
 /// The layout of a table without headings in which each row's first name follows all others.
@@ -160,24 +168,7 @@ fn by_numbered_headings(headings: &StringRecord, body: &[&StringRecord]) -> Opti
             return None;
         }
 
-        // The follower's column is the one that shares the most names with the series.
-        let named: HashSet<_> = columns
-            .iter()
-            .flat_map(|column| names(body, *column))
-            .collect();
-        let is_only_candidate = columns[0] == 1 && columns.len() > 2;
-        let (follower, shared_names) = (0..columns[0].min(FOLLOWER_COLUMNS_MAX))
-            .filter(|column| {
-                let key = heading_key(&headings[*column]);
-                key == "id" || (key.is_empty() && is_only_candidate) || !is_metadata(&key)
-            })
-            .map(|column| {
-                let column_names: HashSet<_> = names(body, column).collect();
-                (column, column_names.intersection(&named).count())
-            })
-            // `max_by_key` returns the last of equals, and the leftmost column should win.
-            .rev()
-            .max_by_key(|(_, shared_names)| *shared_names)?;
+        let (follower, shared_names) = follower_column(headings, body, columns)?;
 
         let has_words = !all_names_are(body, follower, is_number);
         let is_list = if is_nomination(stem) {
@@ -189,6 +180,32 @@ fn by_numbered_headings(headings: &StringRecord, body: &[&StringRecord]) -> Opti
         };
         is_list.then(|| [&[follower], &columns[..]].concat())
     })
+}
+
+/// Among the columns in front of `series`, finds the one that shares the most names with it. Returns that column and
+/// the number of shared names.
+fn follower_column(
+    headings: &StringRecord,
+    body: &[&StringRecord],
+    series: &[usize],
+) -> Option<(usize, usize)> {
+    let names_in_series: HashSet<_> = series
+        .iter()
+        .flat_map(|column| names(body, *column))
+        .collect();
+    let is_only_candidate = series[0] == 1 && series.len() > 2;
+    let candidates = (0..series[0].min(FOLLOWER_COLUMNS_MAX)).filter(|column| {
+        let key = heading_key(&headings[*column]);
+        key == "id" || (key.is_empty() && is_only_candidate) || !is_metadata(&key)
+    });
+    candidates
+.map(|column| {
+let column_names: HashSet<_> = names(body, column).collect();
+(column, column_names.intersection(&names_in_series).count())
+})
+// `max_by_key` returns the last of equals, and the leftmost column should win.
+.rev()
+.max_by_key(|(_, shared_names)| *shared_names)
 }
 
 /// Finds a column that names each account once, and at least two that repeat its names, and returns them in that order.

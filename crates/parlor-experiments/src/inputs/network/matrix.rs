@@ -40,6 +40,7 @@ pub(super) fn is_binary(cell: &str) -> bool {
 }
 
 impl MatrixLayout {
+    /// Adds the matrix to `graph`: each row's account follows the accounts in whose columns it has a tie.
     pub(super) fn read(
         &self,
         table: &TableText<'_>,
@@ -87,20 +88,9 @@ impl MatrixLayout {
             let follower = graph
                 .account(&plain(name.unwrap_or_default()))
                 .map_err(error_at)?;
-            for (name, cell) in self.names.iter().zip(cells) {
-                let cell = cell.trim();
-                if cell == "0" || cell.is_empty() {
-                    continue;
-                }
-                missing_count += usize::from(is_missing(cell));
-                let is_marked = cell_is_tie(cell).ok_or_else(|| {
-                    error_at("has a cell that is no number: write 0 or 1".to_owned())
-                })?;
-                if is_marked && graph.is_tie(weight(cell), location) {
-                    let ends = (follower, graph.account(&plain(name)).map_err(error_at)?);
-                    graph.follow(ends, is_mutual, location).map_err(error_at)?;
-                }
-            }
+            missing_count += self
+                .read_cells(follower, cells, is_mutual, graph, location)
+                .map_err(error_at)?;
         }
 
         if missing_count > 0 {
@@ -109,5 +99,32 @@ impl MatrixLayout {
                 .push(format!("missing values ({missing_count}) count as no tie"));
         }
         Ok(())
+    }
+
+    /// Adds the follows in the cells of `follower`'s row, and returns how many cells hold a missing value. An error is
+    /// the rest of a sentence that begins with the row's `location`.
+    fn read_cells<'c>(
+        &self,
+        follower: u32,
+        cells: impl Iterator<Item = &'c str>,
+        is_mutual: bool,
+        graph: &mut GraphBuilder,
+        location: impl Fn() -> String + Copy,
+    ) -> Result<usize, String> {
+        let mut missing_count = 0;
+        for (name, cell) in self.names.iter().zip(cells) {
+            let cell = cell.trim();
+            if cell == "0" || cell.is_empty() {
+                continue;
+            }
+            missing_count += usize::from(is_missing(cell));
+            let is_marked =
+                cell_is_tie(cell).ok_or("has a cell that is no number: write 0 or 1")?;
+            if is_marked && graph.is_tie(weight(cell), location) {
+                let ends = (follower, graph.account(&plain(name))?);
+                graph.follow(ends, is_mutual, location)?;
+            }
+        }
+        Ok(missing_count)
     }
 }

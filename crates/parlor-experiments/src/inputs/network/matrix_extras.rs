@@ -17,6 +17,7 @@ pub(super) fn check(
         return Ok(None);
     }
 
+    // Read all rows once, to collect their labels and to see which row or column could hold totals.
     let names = &matrix.names;
     let mut labels = HashSet::default();
     let mut last_label = String::new();
@@ -49,6 +50,8 @@ pub(super) fn check(
     if matrix.is_in_order {
         return Ok(None);
     }
+
+    // The last row holds totals if each of its cells is the sum of the cells above it.
     let mut last_cells = last_row.iter().zip(&column_sums);
     if last_row.iter().any(|cell| *cell > 1.0)
         && last_cells.all(|(cell, sum)| is_total(*cell, *sum))
@@ -56,6 +59,15 @@ pub(super) fn check(
         return Err(refusal(&format!("its row '{last_label}' holds totals")));
     }
 
+    check_columns_without_row(names, &labels)
+}
+
+/// Looks for columns whose `names` are not among the rows' `labels`. Refuses them if they stand beside a square matrix,
+/// and otherwise returns a note that they are read as accounts.
+fn check_columns_without_row(
+    names: &[String],
+    labels: &HashSet<String>,
+) -> Result<Option<String>, String> {
     let has_row = |name: &String| labels.contains(&*plain(name));
     let columns_without_row: StringRecord = names.iter().filter(|name| !has_row(name)).collect();
     if columns_without_row.is_empty() {

@@ -156,7 +156,8 @@ impl MatrixCandidate<'_> {
         !heading.starts_with('X') || (self.has_profile)(number)
     }
 
-    /// `corner` is the number of cells above the rows' labels: R leaves that one out.
+    /// Reads the table as a matrix with headings above it and a label in front of each row. Returns `None` if it is not
+    /// one. `corner` is the number of cells above the labels: 1, or 0 in a file of R, which leaves that cell out.
     fn with_row_labels(&self, corner: usize) -> Option<MatrixLayout> {
         let headings: Vec<_> = self.top_rows[0].iter().skip(corner).collect();
         let body = &self.top_rows[1..];
@@ -170,6 +171,7 @@ impl MatrixCandidate<'_> {
             return None;
         }
 
+        // Judge by the cells alone whether this could be a matrix.
         let is_square = labels.len() == headings.len();
         let is_series = series_stem(&headings).is_some();
         let are_numbers = labels.iter().all(|label| is_digits(label));
@@ -186,6 +188,7 @@ impl MatrixCandidate<'_> {
             return None;
         }
 
+        // Find the account of each column: by the name in its heading if possible, and otherwise by its position.
         let has_titled_corner = corner == 1 && weight(&self.top_rows[0][0]).is_none();
         let by_names = self.by_names(&headings, has_titled_corner || self.is_declared);
         if is_square && has_placeholders && are_numbers && !is_digits(headings[0]) {
@@ -348,27 +351,8 @@ impl MatrixLayout {
             add_corner(&mut top_rows, true);
         }
 
-        let behind_row_names = without_row_names(&top_rows).and_then(|shortened_rows| {
-            let layout = Self::find_in_rows(
-                &shortened_rows,
-                |width| row_labels(table, 1, width),
-                is_declared,
-                has_profile,
-            )?;
-            if !layout.has_headings || !layout.has_row_labels {
-                return None;
-            }
-            // The column of labels also has a cell in the row of headings.
-            if !layout.is_ambiguous
-                && layout.names.len() + 1 != row_labels(table, 1, shortened_rows[0].len()).len()
-            {
-                return None;
-            }
-            Some(Self {
-                skipped: 1,
-                ..layout
-            })
-        });
+        let behind_row_names =
+            Self::find_behind_row_names(table, &top_rows, is_declared, has_profile);
         behind_row_names.or_else(|| {
             Self::find_in_rows(
                 &top_rows,
@@ -379,7 +363,31 @@ impl MatrixLayout {
         })
     }
 
-    /// `labels` returns the first cells of more rows than a square table of the given width has.
+    /// Looks for a matrix that has a column of row names in front of its labels, and so begins in the second column.
+    fn find_behind_row_names(
+        table: &TableText<'_>,
+        top_rows: &[StringRecord],
+        is_declared: bool,
+        has_profile: &dyn Fn(&str) -> bool,
+    ) -> Option<Self> {
+        let shortened_rows = without_row_names(top_rows)?;
+        let labels = |width| row_labels(table, 1, width);
+        let layout = Self::find_in_rows(&shortened_rows, labels, is_declared, has_profile)?;
+        if !layout.has_headings || !layout.has_row_labels {
+            return None;
+        }
+        // The column of labels also has a cell in the row of headings.
+        if !layout.is_ambiguous && layout.names.len() + 1 != labels(shortened_rows[0].len()).len() {
+            return None;
+        }
+        Some(Self {
+            skipped: 1,
+            ..layout
+        })
+    }
+
+    /// Returns the layout if the table whose first rows are `top` is a matrix. `labels` returns the first cell of each
+    /// row, for more rows than a square table of the given width has.
     fn find_in_rows(
         top: &[StringRecord],
         labels: impl Fn(usize) -> Vec<String>,

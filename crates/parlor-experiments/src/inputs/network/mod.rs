@@ -168,22 +168,10 @@ impl EdgeList {
             graph = table::read(text, options, has_profile)?;
         }
 
-        let table_settings = [
-            ("'columns'", options.columns.is_some()),
-            ("'headings'", options.headings.is_some()),
-            ("'layout'", options.layout.is_some()),
-            (
-                "a column in 'weights'",
-                matches!(options.weights, Some(WeightChoice::Column(_))),
-            ),
-        ];
         // Only the reader of tables sets `ends`.
-        if graph.ends.is_none()
-            && let Some((setting, _)) = table_settings.iter().find(|(_, is_set)| *is_set)
-        {
-            return Err(format!(
-                "it is no table, so {setting} has no effect: take it out"
-            ));
+        let is_table = graph.ends.is_some();
+        if !is_table {
+            refuse_table_settings(options)?;
         }
         graph.notes.extend(
             file.note
@@ -216,6 +204,25 @@ impl EdgeList {
         let accounts = with_thousands_separators(self.names.len());
         let follows = with_thousands_separators(self.follows.len());
         format!("{accounts} accounts, {follows} follows, from {from} to {to}")
+    }
+}
+
+/// Fails if `options` has a setting that only applies to tables.
+fn refuse_table_settings(options: &NetworkOptions) -> Result<(), String> {
+    let table_settings = [
+        ("'columns'", options.columns.is_some()),
+        ("'headings'", options.headings.is_some()),
+        ("'layout'", options.layout.is_some()),
+        (
+            "a column in 'weights'",
+            matches!(options.weights, Some(WeightChoice::Column(_))),
+        ),
+    ];
+    match table_settings.iter().find(|(_, is_set)| *is_set) {
+        Some((setting, _)) => Err(format!(
+            "it is no table, so {setting} has no effect: take it out"
+        )),
+        None => Ok(()),
     }
 }
 

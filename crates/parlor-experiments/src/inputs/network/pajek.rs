@@ -25,6 +25,7 @@ pub(super) fn is_pajek(text: &str) -> bool {
         })
 }
 
+/// Adds the vertices and ties of a Pajek file to `graph`. A line that begins with `*` starts a section.
 pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
     let line_end = if text.contains('\n') { '\n' } else { '\r' };
     let mut section = PajekSection::Others;
@@ -42,16 +43,7 @@ pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
         if line.starts_with('*') {
             section = section_of(line).map_err(error_at)?;
             if section == PajekSection::Vertices {
-                vertex_count = line
-                    .split_whitespace()
-                    .nth(1)
-                    .and_then(|count| count.parse().ok())
-                    .unwrap_or(0);
-                if vertex_count > ACCOUNTS_MAX as usize {
-                    return Err(error_at(format!(
-                        "has more than {ACCOUNTS_MAX} accounts, which is the limit"
-                    )));
-                }
+                vertex_count = declared_vertex_count(line).map_err(error_at)?;
             } else if matches!(section, PajekSection::Ties { .. })
                 && let Some(nodes) = nodes.take()
             {
@@ -67,28 +59,56 @@ pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
                 nodes.add(id, label);
             }
             (PajekSection::Ties { is_mutual, is_list }, _) => {
-                let (follower, followed) =
-                    line.split_once(char::is_whitespace).unwrap_or((line, ""));
-                let follower = account_of_vertex(&indices, follower).map_err(error_at)?;
-                if followed.is_empty() && !is_list {
-                    return Err(error_at("has one account, but two are needed".to_owned()));
-                }
-
-                // The number after a pair is its weight.
-                let followed_max = if is_list { usize::MAX } else { 1 };
-                let weight = followed
-                    .split_whitespace()
-                    .nth(followed_max)
-                    .and_then(weight);
-                for id in followed.split_whitespace().take(followed_max) {
-                    let ends = (follower, account_of_vertex(&indices, id).map_err(error_at)?);
-                    let describe = || format!("line {number}");
-                    if graph.is_tie(weight, describe) {
-                        graph.follow(ends, is_mutual, describe).map_err(error_at)?;
-                    }
-                }
+                read_ties(line, number, is_mutual, is_list, &indices, graph).map_err(error_at)?;
             }
             _ => {}
+        }
+    }
+    Ok(())
+}
+
+/// The number in a heading such as `*Vertices 12`, or 0 if it has none. Fails if that is above the limit.
+fn declared_vertex_count(heading: &str) -> Result<usize, String> {
+    let count = heading
+        .split_whitespace()
+        .nth(1)
+        .and_then(|count| count.parse().ok())
+        .unwrap_or(0);
+    if count > ACCOUNTS_MAX as usize {
+        return Err(format!(
+            "has more than {ACCOUNTS_MAX} accounts, which is the limit"
+        ));
+    }
+    Ok(count)
+}
+
+/// Adds the ties in the line with this `number`: a pair with an optional weight or, if `is_list`, a vertex and all whom
+/// it follows. `indices` maps the vertices' ids to accounts.
+fn read_ties(
+    line: &str,
+    number: usize,
+    is_mutual: bool,
+    is_list: bool,
+    indices: &HashMap<String, u32>,
+    graph: &mut GraphBuilder,
+) -> Result<(), String> {
+    let (follower, followed) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
+    let follower = account_of_vertex(indices, follower)?;
+    if followed.is_empty() && !is_list {
+        return Err("has one account, but two are needed".to_owned());
+    }
+
+    // The number after a pair is its weight.
+    let followed_max = if is_list { usize::MAX } else { 1 };
+    let weight = followed
+        .split_whitespace()
+        .nth(followed_max)
+        .and_then(weight);
+    for id in followed.split_whitespace().take(followed_max) {
+        let ends = (follower, account_of_vertex(indices, id)?);
+        let location = || format!("line {number}");
+        if graph.is_tie(weight, location) {
+            graph.follow(ends, is_mutual, location)?;
         }
     }
     Ok(())

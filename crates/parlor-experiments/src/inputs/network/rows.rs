@@ -274,6 +274,8 @@ impl<'a> Rows<'a> {
         !is_data
     }
 
+    /// Reads the next row that is not a comment, or returns `None` at the end. A dictionary of attributes behind a
+    /// pair, as networkx writes it, is removed from the cells and gives the row's weight.
     pub(super) fn next(&mut self) -> Result<Option<TableRow<'_>>, String> {
         loop {
             let mut weight = None;

@@ -13,6 +13,7 @@ use csv::StringRecord;
 /// How many rows are compared to find out what the columns hold.
 const COMPARED_ROWS_MAX: usize = 5_000;
 
+/// Reads a table as a matrix if it is one, and otherwise as rows of pairs or lists.
 pub(super) fn read(
     text: &str,
     options: &NetworkOptions,
@@ -39,9 +40,15 @@ pub(super) fn read(
     };
     let TableTies {
         mut graph,
-        first_pair_mentions: first_mentions,
+        first_pair_mentions,
         ..
     } = read_as(&mut layout)?;
+    // The first row's two names may be unrecognised headings if they occur nowhere else.
+    let is_first_row_in_doubt = layout.headings.is_none()
+        && options.headings.is_none()
+        && !layout.reads_rest
+        && layout.weight_column.is_none()
+        && first_pair_mentions == 2;
 
     if let Some(size) = declared.size {
         // Accounts without ties appear in no row, so add them here.
@@ -50,26 +57,16 @@ pub(super) fn read(
                 .account(&number.to_string())
                 .map_err(|problem| format!("it {problem}"))?;
         }
-    } else if layout.headings.is_none()
-        && options.headings.is_none()
-        && !layout.reads_rest
-        && layout.weight_column.is_none()
-        && first_mentions == 2
-        && let Some(is_heading) = judge_first_row(&graph)
-    {
-        // The first row's two names occur nowhere else, so they may be headings that were not recognised.
+    } else if is_first_row_in_doubt && let Some(is_heading) = judge_first_row(&graph) {
         let names = format!(
             "'{}' and '{}' are only in the first row",
             graph.names[0], graph.names[1]
         );
         if is_heading && let Some(row) = sample.get(layout.first_data_row) {
             let columns = [&layout.columns[..], &layout.more_followed_columns].concat();
-            graph = read_as(&mut ColumnLayout::below_headings(
-                layout.first_data_row,
-                row,
-                &columns,
-            ))?
-            .graph;
+            let mut with_headings =
+                ColumnLayout::below_headings(layout.first_data_row, row, &columns);
+            graph = read_as(&mut with_headings)?.graph;
             graph.notes.push(format!(
                 "{names}, and are read as headings: write headings = false if they are accounts"
             ));
@@ -82,7 +79,7 @@ pub(super) fn read(
     Ok(graph)
 }
 
-/// Returns `None` if the table is not a matrix.
+/// Reads the table as an adjacency matrix. Returns `None` if it is not one, and fails if the settings contradict that.
 fn read_matrix(
     table: &TableText<'_>,
     declared: &Declared,
@@ -220,18 +217,7 @@ fn check_all_pairs(
     }
 
     if !matches!(options.weights, Some(WeightChoice::Column(_))) {
-        let body = lists::filled_rows(sample.get(layout.first_data_row..).unwrap_or_default());
-        let columns = ambiguity::tie_columns(layout, &body);
-        if !columns.is_empty()
-            && let Some(pairs) = AllPairs::of(&ties.graph, &ties.non_ties)
-        {
-            return Err(pairs.refusal(layout, &columns));
-        }
-        if let Some(refusal) = ambiguity::refusal_of_two_values(layout, &body)
-            && AllPairs::of(&ties.graph, &ties.non_ties).is_some()
-        {
-            return Err(refusal);
-        }
+        refuse_unknown_tie_column(ties, layout, sample)?;
     }
     if layout.weight_column.is_none() {
         return Ok(false);
@@ -251,6 +237,27 @@ fn check_all_pairs(
     }
     layout.needs_weight = lacks_weights;
     Ok(lacks_weights || may_be_mutual)
+}
+
+/// Fails if the table lists nearly all pairs, and has a column that may say which of them are ties.
+fn refuse_unknown_tie_column(
+    ties: &TableTies,
+    layout: &ColumnLayout,
+    sample: &[StringRecord],
+) -> Result<(), String> {
+    let body = lists::filled_rows(sample.get(layout.first_data_row..).unwrap_or_default());
+    let columns = ambiguity::tie_columns(layout, &body);
+    if !columns.is_empty()
+        && let Some(pairs) = AllPairs::of(&ties.graph, &ties.non_ties)
+    {
+        return Err(pairs.refusal(layout, &columns));
+    }
+    if let Some(refusal) = ambiguity::refusal_of_two_values(layout, &body)
+        && AllPairs::of(&ties.graph, &ties.non_ties).is_some()
+    {
+        return Err(refusal);
+    }
+    Ok(())
 }
 
 /// Whether a first row whose names never occur again is likely to be headings: it is if they are words, and such

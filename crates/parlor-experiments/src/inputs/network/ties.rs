@@ -44,19 +44,10 @@ impl<'a> TieReader<'a> {
         }
     }
 
+    /// Reads all rows below the headings into a graph.
     pub(super) fn read(mut self, table: &TableText<'_>) -> Result<TableTies, String> {
         let layout = self.layout;
-        let mut ends = layout.ends.clone();
-        if layout.is_reversed {
-            ends.reverse();
-        }
-        self.graph.ends = Some(ends);
-        self.graph.notes.extend_from_slice(&layout.notes);
-        self.graph.notes.extend(layout.unused_note());
-        if self.declared.is_bipartite {
-            let note = "the two columns number different things, so those of the second are called b1, b2 and so on";
-            self.graph.notes.push(note.to_owned());
-        }
+        self.describe_layout();
 
         let mut rows = table.rows();
         rows.width = layout.width;
@@ -93,6 +84,23 @@ impl<'a> TieReader<'a> {
         })
     }
 
+    /// Records in the graph which columns hold the followers and the followed, and adds the notes on the layout.
+    fn describe_layout(&mut self) {
+        let layout = self.layout;
+        let mut ends = layout.ends.clone();
+        if layout.is_reversed {
+            ends.reverse();
+        }
+        self.graph.ends = Some(ends);
+
+        self.graph.notes.extend_from_slice(&layout.notes);
+        self.graph.notes.extend(layout.unused_note());
+        if self.declared.is_bipartite {
+            let note = "the two columns number different things, so those of the second are called b1, b2 and so on";
+            self.graph.notes.push(note.to_owned());
+        }
+    }
+
     /// Adds a row's accounts and follows. An error is the rest of a sentence that begins with the row's `location`.
     fn add_row(
         &mut self,
@@ -111,7 +119,8 @@ impl<'a> TieReader<'a> {
                 .add(|| format!("in {}", location()));
         }
 
-        let row_account = self.account(cell(cells, layout.columns[0]), "", location)?;
+        let no_prefix = "";
+        let row_account = self.account(cell(cells, layout.columns[0]), no_prefix, location)?;
         let weight = match layout.weight_column {
             Some(column) => weight(cell(cells, column)),
             None => row.weight,
@@ -121,6 +130,7 @@ impl<'a> TieReader<'a> {
             || layout
                 .kind_column
                 .is_some_and(|column| cell(cells, column).eq_ignore_ascii_case("undirected"));
+        // In a bipartite network, the same number means different accounts in the two columns.
         let prefix = if self.declared.is_bipartite { "b" } else { "" };
 
         let mut follow = |name: &str| {
@@ -132,6 +142,7 @@ impl<'a> TieReader<'a> {
             }
         };
 
+        // Follow each name in each column of the followed.
         let end_column = if layout.reads_rest {
             cells.len()
         } else {
@@ -241,6 +252,7 @@ impl<'a> TieReader<'a> {
             "" => self.graph.account(name)?,
             _ => self.graph.account(&format!("{prefix}{name}"))?,
         };
+        // Accounts are numbered as they appear, so 0 and 1 are the first two names in the table.
         self.first_pair_mentions += usize::from(account < 2);
         Ok(Some(account))
     }

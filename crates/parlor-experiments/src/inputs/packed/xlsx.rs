@@ -9,6 +9,7 @@ use zip::ZipArchive;
 
 const WORKBOOK: &str = "xl/workbook.xml";
 
+/// Converts the first sheet of a workbook to CSV, with a note if there are more sheets.
 pub(super) fn first_sheet(bytes: &[u8]) -> Result<FileText<'static>, String> {
     let mut archive = ZipArchive::new(Cursor::new(bytes)).map_err(damaged)?;
 
@@ -22,22 +23,8 @@ pub(super) fn first_sheet(bytes: &[u8]) -> Result<FileText<'static>, String> {
         .first()
         .ok_or("this is a zip archive, but no .xlsx: unpack it, or save the table as CSV")?;
 
-    let links = read_part(&mut archive, "xl/_rels/workbook.xml.rels")?;
-    let mut path = String::new();
-    for_each_element(&links, &["Relationship"], |link, _| {
-        if attribute(link, "Id").as_ref() == Some(id) {
-            let target = attribute(link, "Target").unwrap_or_default();
-            path = format!("xl/{}", target.trim_start_matches("/xl/"));
-        }
-        Ok(())
-    })?;
-
-    let shared_strings = read_part(&mut archive, "xl/sharedStrings.xml")?;
-    let mut strings = Vec::new();
-    for_each_element(&shared_strings, &["si"], |_, text| {
-        strings.push(text);
-        Ok(())
-    })?;
+    let path = path_of_sheet(&read_part(&mut archive, "xl/_rels/workbook.xml.rels")?, id)?;
+    let strings = shared_strings(&read_part(&mut archive, "xl/sharedStrings.xml")?)?;
 
     let note = format!(
         "only '{name}' is read, the first of {} sheets",
@@ -49,6 +36,30 @@ pub(super) fn first_sheet(bytes: &[u8]) -> Result<FileText<'static>, String> {
     })
 }
 
+/// Looks up a sheet's `id` in the workbook's relationships, and returns the sheet's path in the archive. The path is
+/// empty if the id is not listed.
+fn path_of_sheet(relationships: &str, id: &String) -> Result<String, String> {
+    let mut path = String::new();
+    for_each_element(relationships, &["Relationship"], |link, _| {
+        if attribute(link, "Id").as_ref() == Some(id) {
+            let target = attribute(link, "Target").unwrap_or_default();
+            path = format!("xl/{}", target.trim_start_matches("/xl/"));
+        }
+        Ok(())
+    })?;
+    Ok(path)
+}
+
+/// Parses the workbook's list of texts, to which cells refer by index.
+fn shared_strings(xml: &str) -> Result<Vec<String>, String> {
+    let mut strings = Vec::new();
+    for_each_element(xml, &["si"], |_, text| {
+        strings.push(text);
+        Ok(())
+    })?;
+    Ok(strings)
+}
+
 /// The text of a file in the archive. A missing file is read as empty.
 fn read_part(archive: &mut ZipArchive<Cursor<&[u8]>>, path: &str) -> Result<String, String> {
     match archive.by_name(path) {
@@ -58,6 +69,7 @@ fn read_part(archive: &mut ZipArchive<Cursor<&[u8]>>, path: &str) -> Result<Stri
     }
 }
 
+/// Converts a sheet's XML to CSV in which every cell with a value is quoted. `strings` are the shared strings.
 fn as_csv(sheet: &str, strings: &[String]) -> Result<String, String> {
     let mut csv = String::new();
     let mut column = 0;

@@ -136,6 +136,7 @@ pub(super) struct ProfileLayout {
 }
 
 impl ProfileLayout {
+    /// Finds what each column holds, by its heading alone.
     pub(super) fn find(headings: &[String]) -> Self {
         let heading_keys: Vec<String> = headings
             .iter()
@@ -186,14 +187,20 @@ impl ProfileLayout {
             fields: FIELD_HEADINGS.map(|names| names.iter().find_map(|name| column_named(name))),
         };
 
-        layout.used = (layout.name.into_iter())
-            .chain(layout.personas.first().copied())
-            .chain(layout.topics.iter().map(|(column, _)| *column))
-            .chain(layout.facts.iter().map(|(column, _)| *column))
-            .chain(layout.fields.into_iter().flatten())
-            .collect();
-        layout.used.sort_unstable();
+        layout.used = layout.used_columns();
         layout
+    }
+
+    /// The columns from which a profile is built, in ascending order.
+    fn used_columns(&self) -> Vec<usize> {
+        let mut columns: Vec<usize> = (self.name.into_iter())
+            .chain(self.personas.first().copied())
+            .chain(self.topics.iter().map(|(column, _)| *column))
+            .chain(self.facts.iter().map(|(column, _)| *column))
+            .chain(self.fields.into_iter().flatten())
+            .collect();
+        columns.sort_unstable();
+        columns
     }
 
     /// Replaces the usual facts with these columns. Fails with the first name that is none of the `headings`.

@@ -46,7 +46,8 @@ pub(super) struct AccountNaming {
 }
 
 impl AccountNaming {
-    /// `cells` holds each account's name. One that is there twice identifies nobody.
+    /// Looks up each of the `network_names` in `cells`, which holds each account's name. A name that is there twice
+    /// identifies nobody.
     fn new(cells: &[&str], network_names: &[&str]) -> Self {
         let by_name = index_accounts(cells, |cell| Some(name_key(cell)));
         let by_number = LazyCell::new(|| index_accounts(cells, number_key));
@@ -219,6 +220,7 @@ impl Profiles {
             candidates.push(naming);
         }
 
+        // The lists of OASIS profiles go by row numbers, or else by a column of ids.
         let row_number_naming = take_row_number_naming(&mut candidates);
         if origin == NameOrigin::OasisLists {
             candidates.retain(|naming| naming.has_role(ColumnRole::Id));
@@ -233,6 +235,8 @@ impl Profiles {
             Some(naming) => self.unless_contested(naming, &candidates)?,
             None => self.without_fit(&candidates, network_names, origin)?,
         };
+
+        // Warn if another column also holds every name, but for other accounts.
         let rival = candidates
             .iter()
             .find(|other| other.misses == 0 && other.accounts != naming.accounts);

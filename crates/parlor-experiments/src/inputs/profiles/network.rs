@@ -88,6 +88,7 @@ impl Profiles {
         let by_labels = self.naming_in_file(&list.names);
         let has_misses = by_labels.as_ref().map_or(true, |naming| naming.misses > 0);
 
+        // A matrix without names numbers its rows from 0, but the profiles' ids may count from 1.
         if has_misses && list.is_numbered {
             let from_1: Vec<_> = list
                 .names
@@ -176,6 +177,7 @@ impl Profiles {
     }
 
     /// Builds a graph from the profiles' own lists, unless all are empty, and reports names without a profile.
+    /// `following` holds the names in each profile's list, in the order of the profiles.
     pub(super) fn network_from_lists(
         &self,
         following: &[Vec<String>],
@@ -201,6 +203,7 @@ impl Profiles {
             }
         };
 
+        // Sort each entry of each list: it is a missing value, a follow, a follow to leave out, or a mistake.
         let mut ties = TieSample::default();
         let mut tally = ReadingTally::default();
         let mut follows_without_profile = Occurrences::default();
@@ -216,7 +219,12 @@ impl Profiles {
                 if let Some(followed) = naming.accounts[index] {
                     follows.push((follower, followed));
                     if follower != followed {
-                        ties.add(&profile.name, &self.accounts[followed as usize].name, false);
+                        let is_mutual = false;
+                        ties.add(
+                            &profile.name,
+                            &self.accounts[followed as usize].name,
+                            is_mutual,
+                        );
                     }
                 } else if (self.chosen_id.is_some() && naming.matches_most(self.accounts.len()))
                     || (naming.is_by_id() && number_key(name).is_some())
@@ -225,21 +233,37 @@ impl Profiles {
                     follows_without_profile.add(example);
                 } else {
                     let is_looked_up = unknown_names.len() < LOOKED_UP_MAX;
-                    let help = is_looked_up.then(|| self.remedy(name, &naming));
+                    let help = if is_looked_up {
+                        self.remedy(name, &naming)
+                    } else {
+                        String::new()
+                    };
                     let message = format!(
                         "'{}' follows '{name}', who has {}",
                         profile.name,
                         naming.reason_for_miss(name)
                     );
-                    unknown_names.push(LineFinding::new(
-                        profile.line,
-                        message,
-                        help.unwrap_or_default(),
-                    ));
+                    unknown_names.push(LineFinding::new(profile.line, message, help));
                 }
             }
         }
 
+        let mut graph = self.graph_of_lists(follows, tally, &naming);
+        graph.ties = ties;
+        graph.notes.extend(
+            follows_without_profile
+                .note("follows of accounts that have no profile", " are left out"),
+        );
+        (Some(graph), unknown_names)
+    }
+
+    /// Builds the graph of the `follows` in the profiles' lists, with the notes on how their names were matched.
+    fn graph_of_lists(
+        &self,
+        follows: Vec<(u32, u32)>,
+        tally: ReadingTally,
+        naming: &AccountNaming,
+    ) -> EdgeList {
         let joined_by = if naming.is_by_name {
             "name"
         } else {
@@ -250,14 +274,9 @@ impl Profiles {
             format!("those in its list, by {joined_by}"),
         ];
         let mut graph = self.graph(follows, ends, tally);
-        graph.ties = ties;
         graph.join = (!naming.is_by_name).then(|| naming.in_words());
         graph.notes.splice(..0, naming.notes());
-        graph.notes.extend(
-            follows_without_profile
-                .note("follows of accounts that have no profile", " are left out"),
-        );
-        (Some(graph), unknown_names)
+        graph
     }
 
     fn remedy(&self, name: &str, naming: &AccountNaming) -> String {
@@ -294,21 +313,7 @@ impl Profiles {
         }
         tally.deduplicate(&mut follows);
 
-        let mut is_tied = vec![false; self.accounts.len()];
-        for (from, to) in &follows {
-            (is_tied[*from as usize], is_tied[*to as usize]) = (true, true);
-        }
-        let mut isolated = self
-            .accounts
-            .iter()
-            .zip(is_tied)
-            .filter(|(_, is_tied)| !is_tied);
-        let note = isolated.next().map(|(first, _)| {
-            let name = &first.name;
-            let line = first.line;
-            let count = isolated.count() + 1;
-            format!("{count} of the profiles follow nobody and have no follower, the first '{name}' (line {line})")
-        });
+        let note = self.note_on_isolated(&follows);
         EdgeList {
             names: self
                 .accounts
@@ -320,6 +325,27 @@ impl Profiles {
             notes: tally.notes().chain(note).collect(),
             ..EdgeList::default()
         }
+    }
+
+    /// A note that counts the profiles that are in none of the `follows`, if there are any.
+    fn note_on_isolated(&self, follows: &[(u32, u32)]) -> Option<String> {
+        let mut is_tied = vec![false; self.accounts.len()];
+        for (from, to) in follows {
+            (is_tied[*from as usize], is_tied[*to as usize]) = (true, true);
+        }
+
+        let mut isolated = self
+            .accounts
+            .iter()
+            .zip(is_tied)
+            .filter(|(_, is_tied)| !is_tied);
+        let (first, _) = isolated.next()?;
+        let name = &first.name;
+        let line = first.line;
+        let count = isolated.count() + 1;
+        Some(format!(
+            "{count} of the profiles follow nobody and have no follower, the first '{name}' (line {line})"
+        ))
     }
 }
 

@@ -76,6 +76,7 @@ impl ProfileReader {
             .ids
             .extend(chosen_column.filter(|column| !layout.names.contains(column)));
 
+        // Without a heading for names, another column names the accounts.
         if layout.name.is_none() {
             layout.find_name(&table.records, chosen_column);
             self.profiles.notes.extend(layout.name.map(|column| {
@@ -101,53 +102,15 @@ impl ProfileReader {
         if let Some(facts) = &columns.facts {
             layout
                 .choose_facts(facts, &table.headings)
-                .map_err(|unknown| {
-                    let headings = table.headings.iter().map(String::as_str);
-                    let help = suggest(unknown, "the columns", headings).unwrap_or_default();
-                    LineFinding::new(
-                        table.line,
-                        format!("'facts' names the column '{unknown}', which is not there"),
-                        help,
-                    )
-                })?;
+                .map_err(|unknown| unknown_fact_column(unknown, table))?;
         }
         Ok((layout, name_column))
     }
 
+    /// Reads the table's rows into `self.profiles`, and collects the problems and notes on them.
     fn read(&mut self, mut layout: ProfileLayout, name_column: usize, table: ProfileTable) {
-        if table.has_row_names {
-            let message =
-                "the headings are one cell short, so the first column is read as R's row names";
-            let help = "add the missing heading if it is not";
-            self.profiles
-                .notes
-                .push(LineFinding::new(table.line, message, help));
-        }
-        if let Some(column) = layout.drop_counts(&table.records) {
-            let message = format!(
-                "'{}' seems to hold counts, and is not used",
-                table.headings[column]
-            );
-            let help = "write lists such as [2] if it says whom they follow";
-            self.profiles
-                .notes
-                .push(LineFinding::new(table.line, message, help));
-        }
-
-        self.has_ids = layout.distinguishes_namesakes(&table.records);
-        self.profiles.id_columns = IdColumn::candidates(&layout, &table, self.profiles.chosen_id);
-        self.profiles.may_lack_personas = layout.has_self_descriptions;
-        self.profiles.facts = layout.fact_names().map(str::to_owned).collect();
-        self.profiles.used_headings = layout
-            .used
-            .iter()
-            .map(|column| table.headings[*column].clone())
-            .collect();
-        self.profiles.unused_headings = (0..table.headings.len())
-            .filter(|column| !layout.used.contains(column))
-            .map(|column| table.headings[column].clone())
-            .filter(|name| !name.is_empty())
-            .collect();
+        self.drop_and_note_odd_columns(&mut layout, &table);
+        self.record_columns(&layout, &table);
 
         for record in table.records {
             if self.profiles.accounts.len() >= ACCOUNTS_MAX as usize {
@@ -167,6 +130,52 @@ impl ProfileReader {
 
         self.report_gaps();
         self.note_names();
+        self.connect_profiles(&layout);
+    }
+
+    /// Drops a column of follows that seems to hold counts instead of lists. Adds a note on that, and on a first column
+    /// that is read as row names.
+    fn drop_and_note_odd_columns(&mut self, layout: &mut ProfileLayout, table: &ProfileTable) {
+        if table.has_row_names {
+            let message =
+                "the headings are one cell short, so the first column is read as R's row names";
+            let help = "add the missing heading if it is not";
+            self.profiles
+                .notes
+                .push(LineFinding::new(table.line, message, help));
+        }
+        if let Some(column) = layout.drop_counts(&table.records) {
+            let message = format!(
+                "'{}' seems to hold counts, and is not used",
+                table.headings[column]
+            );
+            let help = "write lists such as [2] if it says whom they follow";
+            self.profiles
+                .notes
+                .push(LineFinding::new(table.line, message, help));
+        }
+    }
+
+    /// Records which columns may identify accounts, which hold facts, and which are not used.
+    fn record_columns(&mut self, layout: &ProfileLayout, table: &ProfileTable) {
+        self.has_ids = layout.distinguishes_namesakes(&table.records);
+        self.profiles.id_columns = IdColumn::candidates(layout, table, self.profiles.chosen_id);
+        self.profiles.may_lack_personas = layout.has_self_descriptions;
+        self.profiles.facts = layout.fact_names().map(str::to_owned).collect();
+        self.profiles.used_headings = layout
+            .used
+            .iter()
+            .map(|column| table.headings[*column].clone())
+            .collect();
+        self.profiles.unused_headings = (0..table.headings.len())
+            .filter(|column| !layout.used.contains(column))
+            .map(|column| table.headings[column].clone())
+            .filter(|name| !name.is_empty())
+            .collect();
+    }
+
+    /// Builds the follow graph from the profiles' lists of whom they follow, and reports unknown names in them.
+    fn connect_profiles(&mut self, layout: &ProfileLayout) {
         let origin = if layout.follows_by_number {
             NameOrigin::OasisLists
         } else {
@@ -202,6 +211,7 @@ impl ProfileReader {
             notes.push(note.and_others(with_doubtful_name.count()));
         }
 
+        // Two groups may be one if their names have the same letters and digits.
         let mut by_letters = HashMap::default();
         for (group, name) in groups.iter().enumerate() {
             let letters = searchable(name).replace(|c: char| !c.is_alphanumeric(), "");
@@ -222,6 +232,7 @@ impl ProfileReader {
         self.problems.push(LineFinding::new(line, message, help));
     }
 
+    /// Adds the account in one row, unless its name can't be used.
     fn add_profile(&mut self, layout: &ProfileLayout, name_column: usize, record: &ProfileRecord) {
         let line = record.line;
         let Some(name) = self.register_name(record.cell(name_column), line) else {
@@ -232,18 +243,7 @@ impl ProfileReader {
         for column in id_columns.filter(|column| column.index != name_column) {
             column.cells.push(record.cell(column.index).to_owned());
         }
-        for fact in layout.missing_facts(record) {
-            let entry = self.missing_facts.entry(fact.to_owned());
-            entry
-                .and_modify(|(_, others)| *others += 1)
-                .or_insert_with(|| {
-                    let help = "fill it in, or a model is told nothing about it";
-                    (
-                        LineFinding::new(line, format!("'{name}' has no {fact}"), help),
-                        0,
-                    )
-                });
-        }
+        self.count_missing_facts(layout, record, &name);
 
         let cell = |field| layout.cell(record, field);
         let profile = AccountProfile {
@@ -273,6 +273,22 @@ impl ProfileReader {
 
         self.following.push(entries(cell(ProfileField::Following)));
         self.profiles.accounts.push(profile);
+    }
+
+    /// Counts the facts that the profile `name` leaves empty. The first profile that lacks a fact is named in its note.
+    fn count_missing_facts(&mut self, layout: &ProfileLayout, record: &ProfileRecord, name: &str) {
+        for fact in layout.missing_facts(record) {
+            let entry = self.missing_facts.entry(fact.to_owned());
+            entry
+                .and_modify(|(_, others)| *others += 1)
+                .or_insert_with(|| {
+                    let help = "fill it in, or a model is told nothing about it";
+                    let note =
+                        LineFinding::new(record.line, format!("'{name}' has no {fact}"), help);
+                    let others = 0;
+                    (note, others)
+                });
+        }
     }
 
     /// Parses a cell as a number in `range`, and reports it if it is none.
@@ -341,6 +357,7 @@ impl ProfileReader {
         index.or(Some(0))
     }
 
+    /// A profile's interests, from its list and from the columns of single topics, each with its topic's index.
     fn interests(&mut self, layout: &ProfileLayout, record: &ProfileRecord) -> Vec<(usize, f32)> {
         let listed = layout.cell(record, ProfileField::Interests);
         let from_topic_columns = layout.topics.iter().filter_map(|(column, topic)| {
@@ -412,6 +429,14 @@ impl ProfileReader {
             }
         }
     }
+}
+
+/// The problem that the setting `facts` names a column that the table does not have.
+fn unknown_fact_column(unknown: &str, table: &ProfileTable) -> LineFinding {
+    let headings = table.headings.iter().map(String::as_str);
+    let help = suggest(unknown, "the columns", headings).unwrap_or_default();
+    let message = format!("'facts' names the column '{unknown}', which is not there");
+    LineFinding::new(table.line, message, help)
 }
 
 fn missing_field(profile: &AccountProfile, field: &str, help: &str) -> LineFinding {

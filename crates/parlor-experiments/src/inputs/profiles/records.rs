@@ -110,6 +110,8 @@ fn find_headings(text: &str) -> Option<(ProfileRecord, u8)> {
     }
 }
 
+/// Splits a table into headings and rows, without its comments and repeated headings. Malformed rows are added to
+/// `problems`.
 fn from_table(text: &str, problems: &mut Vec<LineFinding>) -> ProfileTable {
     let Some((mut heading, separator)) = find_headings(text) else {
         let help = "write headings, and a profile in each line";
@@ -134,10 +136,27 @@ fn from_table(text: &str, problems: &mut Vec<LineFinding>) -> ProfileTable {
         heading.cells.insert(0, String::new());
     }
 
+    report_malformed_rows(&text, separator, heading.cells.len(), &records, problems);
+
+    ProfileTable {
+        line: heading.line,
+        headings: heading.cells,
+        records,
+        has_row_names,
+    }
+}
+
+/// Reports the rows that don't fit under `columns` headings, or that have an unclosed quote.
+fn report_malformed_rows(
+    text: &str,
+    separator: u8,
+    columns: usize,
+    records: &[ProfileRecord],
+    problems: &mut Vec<LineFinding>,
+) {
     let has_odd_quotes = !text.matches('"').count().is_multiple_of(2);
-    for row in &records {
+    for row in records {
         let cell_count = row.cells.len();
-        let columns = heading.cells.len();
         if row.cells.iter().skip(columns).any(|cell| !cell.is_empty()) {
             let separator = char::from(separator);
             let message = format!("this line has {cell_count} cells under {columns} headings");
@@ -155,13 +174,6 @@ fn from_table(text: &str, problems: &mut Vec<LineFinding>) -> ProfileTable {
             problems.push(LineFinding::new(row.line, message, help));
         }
     }
-
-    ProfileTable {
-        line: heading.line,
-        headings: heading.cells,
-        records,
-        has_row_names,
-    }
 }
 
 /// Whether an unclosed quote swallowed the lines below: the last cell has lines that look like rows.
@@ -172,6 +184,7 @@ fn swallows_rows(row: &ProfileRecord, separator: u8, columns: usize) -> bool {
         .any(|line| line.bytes().filter(|byte| *byte == separator).count() + 1 >= columns)
 }
 
+/// Turns JSON objects into a table with a column for each key, in lower case and in order of first appearance.
 fn from_json(text: &str, problems: &mut Vec<LineFinding>) -> ProfileTable {
     let mut keys = IndexSet::new();
     let mut records = Vec::new();

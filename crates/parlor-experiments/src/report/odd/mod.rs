@@ -137,7 +137,7 @@ fn entities(plan: &Experiment) -> Vec<String> {
     ]
 }
 
-/// Returns `None` for a post that is never made.
+/// Says when a tracked post is made, by whom, and what it is like. Returns `None` for a post that is never made.
 fn describe_post(plan: &Experiment, post: &TrackedPost) -> Option<String> {
     let correction_clause = post.corrects.map(|correction| {
         let corrected = &plan.posts[correction.post].name;
@@ -184,6 +184,7 @@ fn describe_post(plan: &Experiment, post: &TrackedPost) -> Option<String> {
     ))
 }
 
+/// A sentence that says when an intervention happens, and what it does.
 fn describe_intervention(plan: &Experiment, intervention: &Intervention) -> String {
     let effect = match &intervention.act {
         InterventionAction::Hide(post) => format!("{} is hidden", plan.posts[*post].name),
@@ -272,6 +273,7 @@ fn concepts(study: &Study, plan: &Experiment) -> Vec<String> {
     statements
 }
 
+/// A statement for each survey: whom it asks, when, and what.
 pub(super) fn surveys(plan: &Experiment) -> Vec<String> {
     let mut statements = Vec::new();
     for survey in &plan.surveys {
@@ -297,6 +299,7 @@ pub(super) fn surveys(plan: &Experiment) -> Vec<String> {
     statements
 }
 
+/// Says whether the follow graph is read from a file or generated, and how.
 pub(super) fn network(plan: &Experiment) -> String {
     let graph = &plan.follows;
     let model = match graph.kind {
@@ -328,6 +331,7 @@ pub(super) fn network(plan: &Experiment) -> String {
     }
 }
 
+/// The ODD element "Initialisation": the network, and the starting values of each group.
 fn initialisation(plan: &Experiment) -> Vec<String> {
     let mut statements = vec![
         network(plan),
@@ -362,6 +366,7 @@ fn initialisation(plan: &Experiment) -> Vec<String> {
     statements
 }
 
+/// The ODD element "Input data": the files of profiles and of the network, if there are any.
 fn inputs(plan: &Experiment) -> Vec<String> {
     let mut statements = Vec::new();
     if let Some(roster) = &plan.roster {

@@ -60,6 +60,7 @@ pub(super) fn question_in_words(question: &SurveyQuestion) -> String {
     }
 }
 
+/// Begins a sentence with when something happens: at `at_ms`, or after the `trigger` first holds from then on.
 pub(super) fn timing_in_words(
     plan: &Experiment,
     at_ms: u64,

@@ -57,6 +57,7 @@ pub(super) fn reading(plan: &Experiment) -> Vec<String> {
     ]
 }
 
+/// Statements on thresholds, repeated exposure and opinions, each with the values of the first condition that has it.
 pub(in crate::report) fn behaviour(study: &Study) -> Vec<String> {
     let thresholds = first_with(study, |plan| plan.behaviour.has_thresholds()).map(|(plan, label)| {
         format!(
@@ -90,6 +91,7 @@ pub(in crate::report) fn behaviour(study: &Study) -> Vec<String> {
         .collect()
 }
 
+/// Statements on where the texts of rule-driven accounts come from, and on which replies are shown to others.
 pub(super) fn words(plan: &Experiment) -> Vec<String> {
     let settings = &plan.words.settings;
     let has_profile_texts = settings.profiles
@@ -122,6 +124,7 @@ pub(super) fn words(plan: &Experiment) -> Vec<String> {
     ]
 }
 
+/// Statements on the accounts that a model decides for, on what the model is told, and on human participants.
 pub(super) fn thinking(study: &Study, uses: &[ConditionModelUse]) -> Vec<String> {
     let thinkers = first_with(study, |plan| !plan.thinking.who.is_nobody()).map(|(plan, label)| {
         format!(
