@@ -52,7 +52,7 @@ async fn without_an_effect_95_percent_of_intervals_contain_zero() {
         roll: Mutex::new(Dice::new(7, uuid::Uuid::nil()).roll("model")),
         stored: Mutex::default(),
     });
-    let mut holding = 0;
+    let mut intervals_with_zero = 0;
     for seed in 0..400 {
         let study = Arc::new(Study {
             seed,
@@ -72,8 +72,11 @@ async fn without_an_effect_95_percent_of_intervals_contain_zero() {
         let differences = comparison.differences(&study);
         let survey = differences.iter().find(|one| one.measure.name == "mean");
         let (low, high) = survey.unwrap().estimate.interval.unwrap();
-        holding += u32::from(low <= 0.0 && 0.0 <= high);
+        intervals_with_zero += u32::from(low <= 0.0 && 0.0 <= high);
     }
     // Three standard deviations around 380.
-    assert!((367..=393).contains(&holding), "{holding} of 400");
+    assert!(
+        (367..=393).contains(&intervals_with_zero),
+        "{intervals_with_zero} of 400"
+    );
 }

@@ -101,6 +101,7 @@ fn reply_by_rules(task: &CrowdTask) -> String {
     }
 }
 
+/// Simulates the study without asking anybody, and prints the calls, tokens and money that a real run would need.
 pub(super) async fn print(
     study: &Arc<Study>,
     mut models: StudyModels,
@@ -121,7 +122,15 @@ pub(super) async fn print(
     {
         runs::all(study, respondents.clone(), options, &mut |_| Ok(())).await?;
     }
+    print_estimate(study, &respondents, as_json)
+}
 
+/// Prints what `respondents` have counted, and whether a cap would stop the study.
+fn print_estimate(
+    study: &Study,
+    respondents: &SimulatedRespondents,
+    as_json: bool,
+) -> anyhow::Result<()> {
     let models = &respondents.models;
     let forecast = respondents.forecast.lock();
     let likely = forecast.likely;
@@ -161,6 +170,7 @@ pub(super) async fn print(
     })
 }
 
+/// Prints the forecast as lines of text. Without `is_priced`, it says how to set a price instead of the cost.
 fn print_forecast(forecast: &CallForecast, is_priced: bool) -> anyhow::Result<()> {
     let CallForecast {
         likely,

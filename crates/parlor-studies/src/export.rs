@@ -75,7 +75,8 @@ pub(super) struct Export {
 }
 
 impl Export {
-    /// Starts writing to an existing directory, replacing any results in it.
+    /// Starts writing to an existing directory, replacing any results in it. The first `graphs` runs get GraphML files,
+    /// if that is among the `formats`.
     pub(super) fn create(
         dir: &Path,
         study: &Study,
@@ -119,6 +120,7 @@ impl Export {
         })
     }
 
+    /// Adds a run to the tables and to the report, and writes its graphs if it is one of the first runs.
     pub(super) fn add(&mut self, run: &FinishedRun<'_>) -> anyhow::Result<()> {
         for open in &mut self.tables {
             open.table.rows(run, &mut |cells| {
@@ -130,9 +132,14 @@ impl Export {
             report.add(run);
         }
 
-        if run.number > self.graph_runs {
-            return Ok(());
+        if run.number <= self.graph_runs {
+            self.write_graphs(run)?;
         }
+        Ok(())
+    }
+
+    /// Writes a run's follow graph, and the cascade of each tracked post that was posted, as GraphML.
+    fn write_graphs(&mut self, run: &FinishedRun<'_>) -> anyhow::Result<()> {
         let file = format!("follows-{}.graphml", run.number);
         graphml::follows(&self.dir.join(&file), run)?;
         self.other_files.push(file);

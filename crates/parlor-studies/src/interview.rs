@@ -18,7 +18,7 @@ use parlor_experiments::questions::{
     SurveyQuestion,
 };
 use parlor_experiments::report::ConditionModelUse;
-use parlor_experiments::{Experiment, SurveyAnswer, millis};
+use parlor_experiments::{Experiment, Study, SurveyAnswer, millis};
 use parlor_server::flags::SettingsArgs;
 use serde_json::{Value, json};
 use std::cell::Cell;
@@ -80,6 +80,7 @@ pub struct InterviewArgs {
 }
 
 impl InterviewArgs {
+    /// Checks the options, and turns them into a survey that is taken once: at `--at`, or else at the end.
     fn survey(&self, plan: &Experiment) -> anyhow::Result<Survey> {
         let at_ms = match &self.at {
             Some(at) => millis(at).with_context(|| {
@@ -161,6 +162,7 @@ impl Respondents for Interviewer {
     }
 }
 
+/// Replays a run with the interview as its only survey, prints the answers, and appends them to the results.
 pub(super) async fn run(args: &InterviewArgs, flags: &SettingsArgs) -> anyhow::Result<ExitStatus> {
     let Some((mut study, _)) = read::load(&args.file)? else {
         return Ok(ExitStatus::FoundProblems);
@@ -172,17 +174,7 @@ pub(super) async fn run(args: &InterviewArgs, flags: &SettingsArgs) -> anyhow::R
         out.display()
     );
 
-    let EarlierSettings {
-        seed,
-        repeats,
-        models,
-    } = manifest::settings_of(&out);
-    study.seed = flags.seed.or(seed).unwrap_or(study.seed);
-    study.repeats = repeats.unwrap_or(study.repeats);
-    if are_shared(&out) == Some(true) {
-        study.replay_shared_replies();
-        eprintln!("warning: {}", summary::SHARED_REPLIES);
-    }
+    let earlier_models = restore_settings(&mut study, &out, flags);
 
     let count = runs::count(&study);
     ensure!(
@@ -190,25 +182,23 @@ pub(super) async fn run(args: &InterviewArgs, flags: &SettingsArgs) -> anyhow::R
         "--run: there are runs 1 to {count}"
     );
     let (condition, repeat) = runs::condition_and_repeat(&study, args.run - 1);
-    let plan = &mut study.conditions[condition].experiment;
-    plan.surveys = vec![args.survey(plan)?];
-    plan.ends_with_survey = true;
-    if let Some((_, needed)) = fit::too_large(plan) {
-        bail!(
-            "with the tracked posts, a question may need {needed} tokens, and a prompt has {}: shorten it, or write prompt_tokens_max = {needed} under [thinking] and run the experiment again with --resume",
-            plan.thinking.prompt_tokens_max
-        );
-    }
-    let plan = Arc::new(plan.clone());
+    let plan = plan_interview(&mut study.conditions[condition].experiment, args)?;
     let seed = study.seed_of(repeat);
 
     let study_models = StudyModels::of(&study, flags, args.caps).await?;
     // The answers may be stored already, so a model that can't be called is no error yet.
-    study_models.check(false)?;
+    let will_ask = false;
+    study_models.check(will_ask)?;
     let mut journal = ReplyJournal::default();
     journal.store_in(&out, ExistingReplies::Keep)?;
     let stop = StopSignal::with_signals()?;
-    let service = Arc::new(AnswerService::new(study_models, journal, None, stop));
+    let participant_page = None;
+    let service = Arc::new(AnswerService::new(
+        study_models,
+        journal,
+        participant_page,
+        stop,
+    ));
 
     let interviewer = Interviewer {
         service: service.clone(),
@@ -224,7 +214,7 @@ pub(super) async fn run(args: &InterviewArgs, flags: &SettingsArgs) -> anyhow::R
     service.close().await?;
 
     if has_diverged {
-        let models = match models.join(", ").as_str() {
+        let models = match earlier_models.join(", ").as_str() {
             "" => String::new(),
             names => format!(" ({names})"),
         };
@@ -246,6 +236,37 @@ pub(super) async fn run(args: &InterviewArgs, flags: &SettingsArgs) -> anyhow::R
         eprintln!("warning: {warning}");
     }
     service.stop.status("ask again")
+}
+
+/// Gives `study` the seed, the repetitions and the sharing of replies with which the results in `out` were made, unless
+/// `--seed` overrides the seed. Returns the names of the models that made them.
+fn restore_settings(study: &mut Study, out: &Path, flags: &SettingsArgs) -> Vec<String> {
+    let EarlierSettings {
+        seed,
+        repeats,
+        models,
+    } = manifest::settings_of(out);
+    study.seed = flags.seed.or(seed).unwrap_or(study.seed);
+    study.repeats = repeats.unwrap_or(study.repeats);
+    if are_shared(out) == Some(true) {
+        study.replay_shared_replies();
+        eprintln!("warning: {}", summary::SHARED_REPLIES);
+    }
+    models
+}
+
+/// Replaces the surveys of `plan` with the interview, at which the run then ends, and returns a copy of the plan. Fails
+/// if a question may not fit into a prompt.
+fn plan_interview(plan: &mut Experiment, args: &InterviewArgs) -> anyhow::Result<Arc<Experiment>> {
+    plan.surveys = vec![args.survey(plan)?];
+    plan.ends_with_survey = true;
+    if let Some((_, needed)) = fit::too_large(plan) {
+        bail!(
+            "with the tracked posts, a question may need {needed} tokens, and a prompt has {}: shorten it, or write prompt_tokens_max = {needed} under [thinking] and run the experiment again with --resume",
+            plan.thinking.prompt_tokens_max
+        );
+    }
+    Ok(Arc::new(plan.clone()))
 }
 
 fn row(args: &InterviewArgs, plan: &Experiment, answer: &SurveyAnswer) -> Value {

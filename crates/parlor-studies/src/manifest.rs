@@ -56,16 +56,9 @@ pub(super) fn write(
     service: &AnswerService,
     comparison: &Comparison,
 ) -> anyhow::Result<()> {
-    let mut columns = Map::new();
-    for table in Table::all_of(study) {
-        let types = table
-            .columns(study)
-            .into_iter()
-            .map(|column| (column.name, json!(column.column_type)));
-        columns.insert(table.name().to_owned(), Value::Object(types.collect()));
-    }
-
+    let columns = column_types(study);
     let uses = service.uses();
+    // Each distinct way in which a model was called is listed once, in a fixed order.
     let mut calls: Vec<_> = uses
         .iter()
         .flat_map(|usage| &usage.origins)
@@ -99,10 +92,24 @@ pub(super) fn write(
         columns,
     };
     let text = serde_json::to_string_pretty(&manifest)? + "\n";
+    // The first input is the experiment's own file.
     if let Some((_, source)) = inputs.first() {
         std::fs::write(out.join(COPY), source)?;
     }
     std::fs::write(out.join(MANIFEST), text).context("the manifest can't be written")
+}
+
+/// For each table, the type of each of its columns.
+fn column_types(study: &Study) -> Map<String, Value> {
+    let mut columns = Map::new();
+    for table in Table::all_of(study) {
+        let types = table
+            .columns(study)
+            .into_iter()
+            .map(|column| (column.name, json!(column.column_type)));
+        columns.insert(table.name().to_owned(), Value::Object(types.collect()));
+    }
+    columns
 }
 
 /// What an earlier manifest records about its study. Anything that it lacks is empty.

@@ -186,6 +186,7 @@ impl Parquet {
         })
     }
 
+    /// Writes the buffered rows as a row group, and keeps its metadata for the footer.
     fn write_group(&mut self) -> anyhow::Result<()> {
         let rows = as_i64(self.buffered_rows);
         if rows == 0 {

@@ -131,7 +131,8 @@ pub(super) fn load(path: &Path) -> anyhow::Result<Option<(Study, Inputs)>> {
         .ok())
 }
 
-/// Fails if the file can't be read. Problems with its contents are the inner error.
+/// Loads a study, and returns it with the contents of all files that it was read from, its own first. Fails if the file
+/// can't be read. Problems with its contents are the inner error.
 fn check(path: &Path) -> anyhow::Result<Result<(Study, Inputs), FileProblems>> {
     let text = read_text(path)?;
     let dir = path
@@ -189,10 +190,11 @@ fn add_dialect_texts(
         }
 
         for (topic, texts) in texts_by_dialect[&key].iter().enumerate() {
+            let stance = None;
             plan.words.add(
                 texts
                     .iter()
-                    .map(|text| (Arc::clone(text), Some(topic), None)),
+                    .map(|text| (Arc::clone(text), Some(topic), stance)),
             );
         }
     }

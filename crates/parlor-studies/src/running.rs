@@ -90,6 +90,7 @@ impl ExperimentArgs {
     }
 }
 
+/// Runs a study, writes its results and prints a summary. With `--estimate`, it only prints what that would cost.
 pub(super) async fn run(args: &ExperimentArgs, flags: &SettingsArgs) -> anyhow::Result<ExitStatus> {
     let begun = Instant::now();
     let Some((mut study, inputs)) = read::load(&args.file)? else {
@@ -115,13 +116,7 @@ pub(super) async fn run(args: &ExperimentArgs, flags: &SettingsArgs) -> anyhow::
         eprintln!("warning: {warning}");
     }
     if args.estimate {
-        let mut journal = ReplyJournal::default();
-        if args.resume {
-            journal.read_from(&out)?;
-        }
-        if let Some(file) = &args.replies {
-            journal.borrow_from(file)?;
-        }
+        let journal = stored_replies(args, &out)?;
         estimate::print(&study, models, journal, args.options(), args.json).await?;
         return Ok(ExitStatus::Success);
     }
@@ -135,6 +130,18 @@ pub(super) async fn run(args: &ExperimentArgs, flags: &SettingsArgs) -> anyhow::
         eprintln!("warning: {warning}");
     }
     service.stop.status("go on with --resume")
+}
+
+/// Reads the replies that `--resume` and `--replies` make available, without opening any file for writing.
+fn stored_replies(args: &ExperimentArgs, out: &Path) -> anyhow::Result<ReplyJournal> {
+    let mut journal = ReplyJournal::default();
+    if args.resume {
+        journal.read_from(out)?;
+    }
+    if let Some(file) = &args.replies {
+        journal.borrow_from(file)?;
+    }
+    Ok(journal)
 }
 
 /// Prints the summary of a finished study, as JSON or as text.
@@ -180,8 +187,9 @@ async fn begin(
     models: StudyModels,
     args: &ExperimentArgs,
 ) -> anyhow::Result<Arc<AnswerService>> {
-    // No key is needed if all replies are already stored.
-    models.check(!args.resume && args.replies.is_none())?;
+    // With stored replies, no model may have to be called, so a missing key is no error yet.
+    let will_ask = !args.resume && args.replies.is_none();
+    models.check(will_ask)?;
     let mut journal = ReplyJournal::default();
     if let Some(file) = &args.replies {
         journal.borrow_from(file)?;

@@ -87,6 +87,8 @@ pub(super) async fn all(
         .buffered(options.threads);
     let mut ticks = tokio::time::interval(DRAWN_EVERY);
     ticks.set_missed_tick_behavior(MissedTickBehavior::Skip);
+
+    // Redraw the progress bar while waiting for the next run.
     loop {
         let next = tokio::select! {
             next = runs.next() => next,

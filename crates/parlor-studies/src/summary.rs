@@ -88,6 +88,7 @@ pub(super) fn lines(study: &Study, comparison: &Comparison, seconds: f64) -> Vec
     lines
 }
 
+/// A table of each tracked post's figures under each condition, or a hint if the study measures nothing.
 fn post_lines(study: &Study, comparison: &Comparison) -> Vec<String> {
     if study.plans().all(|plan| plan.posts.is_empty()) {
         if study
@@ -124,17 +125,21 @@ fn post_lines(study: &Study, comparison: &Comparison) -> Vec<String> {
         let figures = FIGURES
             .iter()
             .filter_map(|name| comparison.mean(condition, post, name))
-            .map(|MeanEstimate { mean, sd, .. }| {
-                // Means below 100 get one decimal, and larger ones none.
-                let digits = usize::from(mean < 100.0);
-                let spread = sd.map(|sd| format!(" ± {sd:.digits$}")).unwrap_or_default();
-                format!("{:>17}", format!("{mean:.digits$}{spread}"))
-            });
+            .map(mean_cell);
         lines.push(format!("{post:width$}{}", figures.collect::<String>()));
     }
     lines
 }
 
+/// A mean with its standard deviation, aligned to the right of a column.
+fn mean_cell(MeanEstimate { mean, sd, .. }: MeanEstimate) -> String {
+    // Means below 100 get one decimal, and larger ones none.
+    let digits = usize::from(mean < 100.0);
+    let spread = sd.map(|sd| format!(" ± {sd:.digits$}")).unwrap_or_default();
+    format!("{:>17}", format!("{mean:.digits$}{spread}"))
+}
+
+/// The differences in the headline measures, under a heading for each pair of conditions.
 fn difference_lines(study: &Study, comparison: &Comparison) -> Vec<String> {
     let mut headlines = comparison.differences(study);
     headlines.retain(|difference| difference.measure.is_headline() && difference.estimate.n > 1);
@@ -199,7 +204,17 @@ pub(super) struct RunWarnings {
 }
 
 impl RunWarnings {
+    /// Counts a run's unusable replies and, if it has finished, what did not happen in it as planned.
     pub(super) fn add(&mut self, run: &FinishedRun<'_>) {
+        self.count_replies(run);
+        if !run.outcome.is_stopped {
+            self.finished_runs += 1;
+            self.count_missed_plans(run);
+        }
+    }
+
+    /// Counts the replies by their status, and the posts that were shown to models and people.
+    fn count_replies(&mut self, run: &FinishedRun<'_>) {
         let outcome = run.outcome;
         let statuses = outcome
             .decisions
@@ -216,12 +231,11 @@ impl RunWarnings {
         self.asked += last_decision.map_or(0, |last| last.number as usize);
         let answers = outcome.answers.iter();
         self.asked += answers.filter(|answer| answer.by != "state").count();
+    }
 
-        if outcome.is_stopped {
-            return;
-        }
-
-        self.finished_runs += 1;
+    /// Counts the interventions that were not done, and the tracked posts that were not posted or reached nobody.
+    fn count_missed_plans(&mut self, run: &FinishedRun<'_>) {
+        let outcome = run.outcome;
         let performed: Vec<_> = outcome
             .events
             .iter()
@@ -259,6 +273,7 @@ impl RunWarnings {
             .or_default() += 1;
     }
 
+    /// One warning for each kind of problem that was counted.
     pub(super) fn lines(&self, study: &Study) -> Vec<String> {
         let runs = runs::count(study);
         let finished = self.finished_runs;

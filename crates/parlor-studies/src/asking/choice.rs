@@ -102,7 +102,8 @@ impl StudyModels {
         }
     }
 
-    /// `--llm` overrides the file, which overrides the settings. The settings are only read if a model is asked.
+    /// Chooses each condition's model, and creates its client. `--llm` overrides the file, which overrides the
+    /// settings. The settings are only read if a model is asked.
     pub(crate) async fn of(
         study: &Study,
         flags: &SettingsArgs,

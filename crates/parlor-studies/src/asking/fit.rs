@@ -40,6 +40,7 @@ fn sufficient_size(study: &Study, mut size: u32) -> u32 {
 
 /// Refuses a study if a prompt may not fit under one of its conditions. `source` is the text of `file`.
 pub(crate) fn check(study: &Study, source: &str, file: &str) -> Result<(), FileProblems> {
+    // Only the condition that needs the most tokens is reported.
     let failing = study
         .plans()
         .enumerate()
@@ -65,19 +66,24 @@ pub(crate) fn check(study: &Study, source: &str, file: &str) -> Result<(), FileP
         "{condition_prefix}{description} may need {needed} tokens, and a prompt has {allowed}; tracked posts and questions are never shortened"
     );
 
-    let size = sufficient_size(study, needed);
-    let (pointer, remedy) = if study.swept.iter().any(|path| path == SETTING) {
-        let remedy = format!("sweep prompt_tokens_max from {size}");
-        (format!("/sweep/{SETTING}"), remedy)
-    } else {
-        let remedy = format!("write prompt_tokens_max = {size} under [thinking]");
-        ("/thinking/prompt_tokens_max".to_owned(), remedy)
-    };
+    let (pointer, remedy) = remedy_for(study, needed);
     let help = format!("{remedy}, or more to leave room for personas and other posts");
 
     let mut form = LocatedFile::read(source, &parlor_experiments::schema());
     form.blame(&pointer, message, Some(help));
     Err(form.into_problems(file))
+}
+
+/// The JSON pointer of the setting to raise so that prompts of `needed` tokens fit, and advice on what to write there.
+fn remedy_for(study: &Study, needed: u32) -> (String, String) {
+    let size = sufficient_size(study, needed);
+    if study.swept.iter().any(|path| path == SETTING) {
+        let remedy = format!("sweep prompt_tokens_max from {size}");
+        (format!("/sweep/{SETTING}"), remedy)
+    } else {
+        let remedy = format!("write prompt_tokens_max = {size} under [thinking]");
+        ("/thinking/prompt_tokens_max".to_owned(), remedy)
+    }
 }
 
 #[cfg(test)]

@@ -32,6 +32,7 @@ pub(super) const PERSON: &str = "person";
 pub(crate) struct ReplyKey(u128);
 
 impl ReplyKey {
+    /// The first half of a SHA-256 over the model, its settings, the seed and the prompt.
     pub(super) fn of(
         model: &str,
         temperature: Option<f64>,
@@ -48,6 +49,7 @@ impl ReplyKey {
         let schema = &prompt.schema;
         for part in [model, &temperature, system, user, schema] {
             hash.update(part);
+            // The zero byte keeps the end of one part from being taken for the start of the next.
             hash.update([0]);
         }
 
@@ -156,7 +158,8 @@ struct SpendingGroup {
 }
 
 impl JournalFile {
-    /// An unreadable line is skipped, so its question is asked again.
+    /// Indexes the replies in a file, and adds up what they and the failed tries have cost. An unreadable line is
+    /// skipped, so its question is asked again.
     fn read(path: PathBuf, file: File) -> anyhow::Result<Self> {
         let mut lines = BufReader::new(&file);
         let mut line = Vec::new();
@@ -180,24 +183,11 @@ impl JournalFile {
             if let Ok(stored) = serde_json::from_slice::<StoredReply<'_>>(&line)
                 && let Ok(key) = u128::from_str_radix(&stored.key, 16)
             {
-                if stored.origin.model != PERSON {
-                    let spending = ModelSpending::of_call(TokenCount {
-                        cached: stored.tokens_cached,
-                        cache_written: stored.tokens_cache_written,
-                        reported_nanos: stored.cost_nanos,
-                        ..TokenCount::new(stored.tokens_in, stored.tokens_out)
-                    });
-                    let group = SpendingGroup {
-                        model: stored.origin.model.clone(),
-                        is_cost_reported: stored.cost_nanos.is_some(),
-                    };
+                if let Some((group, spending)) = stored.spending() {
                     *spent.entry(group).or_default() += spending;
                 }
                 edition.get_or_insert(stored.edition);
-                // Only older versions left `schema_sent` out, and a shortened text ends in an ellipsis.
-                has_old_cuts |= stored.origin.model != PERSON
-                    && stored.origin.schema_sent.is_none()
-                    && (stored.prompt.contains('…') || stored.system.contains('…'));
+                has_old_cuts |= stored.was_cut_by_older_version();
                 let entry = JournalEntry {
                     origin: as_sent(stored.origin),
                     reply: stored.reply.into_owned(),
@@ -291,6 +281,34 @@ impl JournalFile {
             .with_context(|| unwritable(&self.path))?;
         self.end += line.len() as u64;
         Ok(())
+    }
+}
+
+impl StoredReply<'_> {
+    /// What the reply has cost, and the group that this counts under. `None` for a person's reply.
+    fn spending(&self) -> Option<(SpendingGroup, ModelSpending)> {
+        if self.origin.model == PERSON {
+            return None;
+        }
+        let spending = ModelSpending::of_call(TokenCount {
+            cached: self.tokens_cached,
+            cache_written: self.tokens_cache_written,
+            reported_nanos: self.cost_nanos,
+            ..TokenCount::new(self.tokens_in, self.tokens_out)
+        });
+        let group = SpendingGroup {
+            model: self.origin.model.clone(),
+            is_cost_reported: self.cost_nanos.is_some(),
+        };
+        Some((group, spending))
+    }
+
+    /// Whether an older version shortened this prompt to a model. Only those versions left `schema_sent` out, and a
+    /// shortened text ends in an ellipsis.
+    fn was_cut_by_older_version(&self) -> bool {
+        self.origin.model != PERSON
+            && self.origin.schema_sent.is_none()
+            && (self.prompt.contains('…') || self.system.contains('…'))
     }
 }
 
@@ -416,6 +434,7 @@ impl ReplyJournal {
         }
     }
 
+    /// Appends a reply, with its prompt and its tokens, to this study's file of replies.
     pub(super) fn add(
         &mut self,
         key: ReplyKey,
@@ -443,8 +462,8 @@ impl ReplyJournal {
         })?;
 
         line.push(b'\n');
-        let own = self.own.as_mut().context("there is no file for replies")?;
-        own.append(key, origin, reply, &line)
+        let own_file = self.own.as_mut().context("there is no file for replies")?;
+        own_file.append(key, origin, reply, &line)
     }
 
     /// Records the tokens of a try that gave no reply, if it had any.

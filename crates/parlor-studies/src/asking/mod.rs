@@ -160,7 +160,7 @@ impl AnswerService {
     ) -> Option<String> {
         let is_person = question.participant.is_some();
         if is_person && self.page.is_none() {
-            // A model never answers for a person.
+            // A model never answers for a person. Without a stored reply, the empty text marks them as absent.
             let ledger = self.ledger.lock();
             return Some(ledger.journal.get(&key).unwrap_or_default().to_owned());
         }
@@ -172,6 +172,7 @@ impl AnswerService {
             let reasoning_budget =
                 retry_reasoning_budget.unwrap_or_else(|| model.reasoning_budget());
             let call = match question.participant {
+                // A person's answer costs nothing.
                 Some(_) => PlannedCall::default(),
                 None => PlannedCall {
                     condition,
@@ -184,14 +185,15 @@ impl AnswerService {
                 CallVerdict::Stop => return None,
                 CallVerdict::Wait => call_ended.await,
                 CallVerdict::Ask => {
-                    match self
+                    let result = self
                         .ask(condition, question, model, prompt, reasoning_budget)
-                        .await
-                    {
+                        .await;
+                    match result {
                         Ok(reply) => return Some(self.store_reply(key, question, prompt, reply)),
                         Err(failed_try) => {
-                            retry_reasoning_budget =
-                                Some(self.count_wasted(key, model, failed_try)?)
+                            // The loop asks again with the next budget, unless this failure stops the study.
+                            let next_budget = self.count_wasted(key, model, failed_try)?;
+                            retry_reasoning_budget = Some(next_budget);
                         }
                     }
                 }

@@ -62,7 +62,7 @@ impl WastedTry {
 
 /// Asks the model. A withheld or empty reply counts as an empty text. So does one that uses up the largest reasoning
 /// budget, unless the call `is_first` under its condition. Then the study stops, because all later calls would cost as
-/// much.
+/// much. An error holds the tokens that were spent, and says whether to ask again with a larger budget or to stop.
 pub(super) async fn ask_model(
     model: &ChosenModel,
     prompt: &CrowdPrompt,
@@ -121,10 +121,15 @@ pub(super) async fn ask_model(
         });
     }
 
+    Ok(reply_with_origin(model, answer))
+}
+
+/// Turns a model's answer into a reply that records its cost and the settings that were really sent.
+fn reply_with_origin(model: &ChosenModel, answer: ModelAnswer<String>) -> FreshReply {
     let sent = answer.sent;
     let effort = sent.map(|sent| sent.effort.map_or(DEFAULT_EFFORT, ReasoningEffort::as_str));
     let reply = FreshReply::by(&model.name, answer.value);
-    Ok(FreshReply {
+    FreshReply {
         spending: model.spending(answer.spent),
         origin: ReplyOrigin {
             version: answer.version,
@@ -136,7 +141,7 @@ pub(super) async fn ask_model(
             ..reply.origin
         },
         text: reply.text,
-    })
+    }
 }
 
 fn has_used_up_reasoning_budget(error: &ModelError) -> bool {

@@ -59,6 +59,7 @@ impl CrowdPrompt {
         Self::within(LEAST_BUDGET, question, thinking, StudyEdition::default())
     }
 
+    /// Writes the prompt with its parts shortened to `budget`, and counts what was cut.
     fn within(
         budget: StudyPromptBudget,
         question: &CrowdQuestion,

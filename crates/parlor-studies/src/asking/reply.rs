@@ -195,14 +195,8 @@ fn in_form(words: &str, form: &AnswerForm) -> Option<String> {
             })
             .cloned(),
         AnswerForm::Scale(least, most) => {
-            // "3,5" and "3, 4" are not 3, but "3/5" is on a scale to 5.
-            let next_number = rest
-                .trim_start()
-                .split(|c: char| !c.is_ascii_digit())
-                .next()?;
-            let is_out_of_maximum =
-                words[clause.len()..].starts_with('/') && next_number == most.to_string();
-            if !next_number.is_empty() && !is_out_of_maximum {
+            let has_slash = words[clause.len()..].starts_with('/');
+            if has_second_number(rest, has_slash, *most) {
                 return None;
             }
             let number: i32 = leading_answer.trim_end_matches(".0").parse().ok()?;
@@ -211,6 +205,18 @@ fn in_form(words: &str, form: &AnswerForm) -> Option<String> {
                 .then(|| number.to_string())
         }
     }
+}
+
+/// Whether the `rest` of an answer, after its first punctuation mark, begins with a number that makes the first one
+/// doubtful. "3,5" and "3, 4" are not 3, but "3/5" is on a scale whose `maximum` is 5.
+fn has_second_number(rest: &str, follows_slash: bool, maximum: i32) -> bool {
+    let next_number = rest
+        .trim_start()
+        .split(|c: char| !c.is_ascii_digit())
+        .next()
+        .unwrap_or_default();
+    let is_out_of_maximum = follows_slash && next_number == maximum.to_string();
+    !next_number.is_empty() && !is_out_of_maximum
 }
 
 /// The option that equals `text` but for case and the punctuation around it. `None` if there are several.

@@ -36,9 +36,27 @@ fn notice_with_head(head: &str, text: &str) -> String {
     document(head, &format!("<h1>An experiment</h1><p>{text}</p>"))
 }
 
+/// The page that asks a participant a question. `number` is sent back with the form, so that an answer to an earlier
+/// question is recognised. `complaint` says why the previous answer was refused.
 pub(super) fn question(question: &CrowdQuestion, number: u64, complaint: Option<&str>) -> String {
     let portrait = &question.portrait;
-    let fields = match &question.task {
+    let fields = fields_for(&question.task);
+    let complaint = complaint
+        .map(|text| format!("<p role=\"alert\"><b>{text}</b></p>"))
+        .unwrap_or_default();
+    let body = format!(
+        "<h1>You are {}</h1><p>{}</p><p>It is {}.</p>{complaint}<form method=\"post\"><input type=\"hidden\" name=\"question\" value=\"{number}\">\
+         {fields}<button>Go on</button></form>",
+        escape(&portrait.name),
+        escape(&portrait.persona),
+        clock(question.at_ms)
+    );
+    document("", &body)
+}
+
+/// The inputs with which a participant does a task.
+fn fields_for(task: &CrowdTask) -> String {
+    match task {
         CrowdTask::Read {
             posts, may_follow, ..
         } => posts
@@ -63,19 +81,7 @@ pub(super) fn question(question: &CrowdQuestion, number: u64, complaint: Option<
             "<p><label>{} ({least} to {most}) <input type=\"number\" name=\"text\" min=\"{least}\" max=\"{most}\" required></label></p>",
             escape(text)
         ),
-    };
-
-    let complaint = complaint
-        .map(|text| format!("<p role=\"alert\"><b>{text}</b></p>"))
-        .unwrap_or_default();
-    let body = format!(
-        "<h1>You are {}</h1><p>{}</p><p>It is {}.</p>{complaint}<form method=\"post\"><input type=\"hidden\" name=\"question\" value=\"{number}\">\
-         {fields}<button>Go on</button></form>",
-        escape(&portrait.name),
-        escape(&portrait.persona),
-        clock(question.at_ms)
-    );
-    document("", &body)
+    }
 }
 
 fn about(topic: &str) -> String {
@@ -101,6 +107,7 @@ fn radio_buttons(text: &str, options: impl Iterator<Item = String>) -> String {
     html + "</fieldset>"
 }
 
+/// One post of a timeline, with a checkbox for each reaction and a field for a reply.
 fn post_fieldset(index: usize, post: &ShownPost, may_follow: bool) -> String {
     let via = if let Some(via) = &post.via {
         format!(", reposted by {}", escape(via))

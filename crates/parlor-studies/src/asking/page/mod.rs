@@ -211,6 +211,8 @@ async fn show_page(
     html(StatusCode::OK, shown)
 }
 
+/// Passes a submitted form to the simulation, and redirects to the participant's page. A form for a question that is no
+/// longer open is ignored, and one with an unfit answer is shown again.
 async fn submit_answer(
     State(page): State<Arc<ParticipantPage>>,
     Path(secret): Path<String>,
