@@ -63,18 +63,9 @@ pub(crate) fn devices_for(brief: &DraftBrief) -> Vec<CastDevice> {
 /// Chooses one device each for motive, means and opportunity, and then plain ones until there are enough roles to clear
 /// every innocent suspect. The roles all point to suspect 0 until [`deal_roles`] assigns them.
 fn choose_devices(cast_size: usize, roll: &mut Roll) -> Vec<CastDevice> {
-    let all: Vec<_> = DEVICES.iter().collect();
-    let mut unused: Vec<_> = shuffled(all.len(), roll)
-        .into_iter()
-        .map(|index| {
-            let (name, device) = all[index];
-            CastDevice {
-                name: (*name).to_owned(),
-                roles: device.roles().into_iter().map(|role| (role, 0)).collect(),
-            }
-        })
-        .collect();
+    let mut unused = shuffled_devices(roll);
 
+    // Two of the three elements always get a device with a twist, and the third sometimes does.
     let mut chosen = Vec::new();
     let twists = [true, true, roll.chance(THIRD_TWIST_CHANCE)];
     for (element, has_twist) in shuffled(GuiltElement::ALL.len(), roll)
@@ -106,6 +97,21 @@ fn choose_devices(cast_size: usize, roll: &mut Roll) -> Vec<CastDevice> {
         }
     }
     chosen
+}
+
+/// All devices in random order, with every role pointing to suspect 0.
+fn shuffled_devices(roll: &mut Roll) -> Vec<CastDevice> {
+    let all: Vec<_> = DEVICES.iter().collect();
+    shuffled(all.len(), roll)
+        .into_iter()
+        .map(|index| {
+            let (name, device) = all[index];
+            CastDevice {
+                name: (*name).to_owned(),
+                roles: device.roles().into_iter().map(|role| (role, 0)).collect(),
+            }
+        })
+        .collect()
 }
 
 /// Gives the devices' roles to random suspects. Nobody gets two roles for one element, or they would have been in two

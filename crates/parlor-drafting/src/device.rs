@@ -90,8 +90,20 @@ pub(crate) enum NoteTopic {
 }
 
 impl NoteTopic {
+    /// The phrasebook's key for the question that is suggested to a player.
+    pub(crate) fn question_key(self) -> &'static str {
+        let (question, _) = self.phrase_keys();
+        question
+    }
+
+    /// The phrasebook's key for the words by which a player can ask about this topic.
+    pub(crate) fn asking_words_key(self) -> &'static str {
+        let (_, asking_words) = self.phrase_keys();
+        asking_words
+    }
+
     /// The keys of the phrases for its question, and for the words that ask it.
-    pub(crate) fn phrases(self) -> (&'static str, &'static str) {
+    fn phrase_keys(self) -> (&'static str, &'static str) {
         match self {
             Self::When => ("when-question", "when"),
             Self::Found => ("found-question", "found"),

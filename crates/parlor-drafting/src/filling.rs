@@ -46,18 +46,7 @@ impl DraftFiller {
         patience: Patience<'_>,
     ) -> Result<(), String> {
         let form = form_of(draft, part);
-        // A passage costs too much to be sent twice, and a model that can't translate at the first try won't at the second.
-        let is_worth_retrying = !matches!(part, DraftPart::Story(_) | DraftPart::Phrases(_));
-        // This is what the draft has spent, plus the parts that are due, plus one more call for the retry.
-        let expected_tokens = draft.spent.tokens.saturating_sub(draft.tokens_before_redo)
-            + (draft.due_parts().len() as u64 + 1) * PART_TOKENS;
-        let can_afford_retry =
-            expected_tokens <= TOKENS_MAX && draft.parts().len() + draft.second_tries < CALLS_MAX;
-        let tries = if is_worth_retrying && can_afford_retry {
-            2
-        } else {
-            1
-        };
+        let tries = if may_ask_twice(draft, part) { 2 } else { 1 };
 
         let mut accepted = form.given.clone();
         for attempt in 0..tries {
@@ -171,6 +160,18 @@ impl DraftFiller {
             *cost.money.get_or_insert_default() += micros / 1e6;
         }
     }
+}
+
+/// Whether a second call for `part` is worth making, and fits the draft's limits on tokens and calls.
+fn may_ask_twice(draft: &DraftedWorld, part: DraftPart) -> bool {
+    // A passage costs too much to be sent twice, and a model that can't translate at the first try won't at the second.
+    let is_worth_retrying = !matches!(part, DraftPart::Story(_) | DraftPart::Phrases(_));
+    // This is what the draft has spent, plus the parts that are due, plus one more call for the retry.
+    let expected_tokens = draft.spent.tokens.saturating_sub(draft.tokens_before_redo)
+        + (draft.due_parts().len() as u64 + 1) * PART_TOKENS;
+    let can_afford_retry =
+        expected_tokens <= TOKENS_MAX && draft.parts().len() + draft.second_tries < CALLS_MAX;
+    is_worth_retrying && can_afford_retry
 }
 
 /// The form for the fields that have no value yet. It is `None` if only optional fields are missing.

@@ -36,7 +36,8 @@ pub enum DraftPart {
 }
 
 impl DraftPart {
-    /// The parts of a draft. Each comes after those that it builds on.
+    /// The parts of a draft. Each comes after those that it builds on. `translations` is the number of batches of stock
+    /// phrases to translate.
     pub(crate) fn all(brief: &DraftBrief, pattern: DraftPattern, translations: usize) -> Vec<Self> {
         let cast = 0..brief.cast_size;
         let mut parts = Vec::from_iter(brief.asks_language.then_some(Self::Language));

@@ -65,6 +65,7 @@ pub(crate) struct DraftPlan {
 }
 
 impl DraftPlan {
+    /// Draws the plan from the brief's seed. The same brief always gives the same plan.
     pub(crate) fn of(brief: &DraftBrief) -> Self {
         let size = brief.cast_size;
         let dice = Dice::new(brief.seed, Uuid::nil());
@@ -104,6 +105,7 @@ impl DraftPlan {
 /// Gives each character two traits, a theme for their secret, and their two neighbours in a random circle as friends.
 fn plan_cast(size: usize, roll: &mut Roll) -> Vec<CharacterPlan> {
     let themes = shuffled(SECRET_THEMES.len(), roll);
+    // Each trait has two ends, so end `n` belongs to trait `n / 2`.
     let trait_ends = shuffled(2 * TRAITS.len(), roll);
     let circle = shuffled(size, roll);
 

@@ -45,16 +45,10 @@ impl DraftedWorld {
         }
     }
 
+    /// Describes one part. Its fields are left out if they would give away a solution that is to stay hidden.
     pub fn part_status(&self, part: DraftPart) -> DraftPartStatus {
         let saved = self.finished_part(part);
-        let about = match part.character().map(|number| (number, self.name(number))) {
-            Some((number, "")) => format!("{} of person {}", part.about(), number + 1),
-            Some((_, name)) => format!("{} of {name}", part.about()),
-            None if part == DraftPart::Language && saved.is_some() => {
-                format!("{}: {}", part.about(), self.brief.language)
-            }
-            None => part.about().to_owned(),
-        };
+        let about = self.part_description(part);
 
         let is_hidden = self.brief.hides_solution && !part.is_public();
         let mut fields: Vec<_> = match saved {
@@ -80,6 +74,18 @@ impl DraftedWorld {
             kept: saved.map_or_else(Vec::new, |saved| keys_to_show(&saved.kept, is_hidden)),
             fallbacks: saved
                 .map_or_else(Vec::new, |saved| keys_to_show(&saved.fallbacks, is_hidden)),
+        }
+    }
+
+    /// Says what a part is about, with the character's name or the language once these are known.
+    fn part_description(&self, part: DraftPart) -> String {
+        match part.character().map(|number| (number, self.name(number))) {
+            Some((number, "")) => format!("{} of person {}", part.about(), number + 1),
+            Some((_, name)) => format!("{} of {name}", part.about()),
+            None if part == DraftPart::Language && self.finished_part(part).is_some() => {
+                format!("{}: {}", part.about(), self.brief.language)
+            }
+            None => part.about().to_owned(),
         }
     }
 }

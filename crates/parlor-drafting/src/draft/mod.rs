@@ -252,16 +252,8 @@ impl DraftedWorld {
                 continue;
             }
 
-            let used_keys = self.used_likeness_keys(part, &fields);
-            let value = field
-                .fallbacks
-                .iter()
-                .find(|value| {
-                    field.may_repeat
-                        || !used_keys.contains(&likeness_key(value, self.brief.phrasebook()))
-                })
-                .or(field.fallbacks.first());
-            fields.insert(field.key.clone(), value.cloned().unwrap_or_default());
+            let fallback = self.unused_fallback(part, field, &fields);
+            fields.insert(field.key.clone(), fallback);
             fallbacks.push(field.key.clone());
         }
 
@@ -283,6 +275,23 @@ impl DraftedWorld {
         if part == DraftPart::Language {
             self.adopt_language();
         }
+    }
+
+    /// The field's first fallback that repeats no other value of the draft or of `accepted`, or else its very first.
+    fn unused_fallback(
+        &self,
+        part: DraftPart,
+        field: &FormField,
+        accepted: &FieldValues,
+    ) -> String {
+        let used_keys = self.used_likeness_keys(part, accepted);
+        let unused = field.fallbacks.iter().find(|value| {
+            field.may_repeat || !used_keys.contains(&likeness_key(value, self.brief.phrasebook()))
+        });
+        unused
+            .or(field.fallbacks.first())
+            .cloned()
+            .unwrap_or_default()
     }
 
     /// Makes the language that the model has named the draft's language.

@@ -96,20 +96,22 @@ impl FormField {
         Self { fallbacks, ..self }
     }
 
-    pub(crate) fn repeatable(self) -> Self {
+    /// Lets the value equal that of another field of the draft, which most kinds of field otherwise may not.
+    pub(crate) fn allowing_duplicates(self) -> Self {
         Self {
             may_repeat: true,
             ..self
         }
     }
 
-    /// The value must have one of the `required` words, if there are any, and none of the `forbidden` ones.
-    pub(crate) fn with_words(self, required: Vec<String>, forbidden: Vec<String>) -> Self {
-        Self {
-            required,
-            forbidden,
-            ..self
-        }
+    /// The value must have one of these words, unless there are none.
+    pub(crate) fn requiring_one_of(self, required: Vec<String>) -> Self {
+        Self { required, ..self }
+    }
+
+    /// The value must have none of these words.
+    pub(crate) fn forbidding(self, forbidden: Vec<String>) -> Self {
+        Self { forbidden, ..self }
     }
 
     /// The value must have a word that `text` doesn't have.

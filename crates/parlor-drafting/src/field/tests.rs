@@ -4,7 +4,7 @@ use super::*;
 
 fn accepted(kind: FieldKind, words: &str) -> Option<String> {
     FormField::new("key", kind, "one short sentence about it")
-        .with_words(Vec::new(), words::query_terms("Tom"))
+        .forbidding(words::query_terms("Tom"))
         .accept(words, Some(DraftPhrases::english()))
 }
 

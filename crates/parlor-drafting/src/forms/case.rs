@@ -10,6 +10,8 @@ use parlor_model::text::words;
 const CRIMES: &[&str] = &["murder", "theft", "sabotage"];
 
 impl FormWriter<'_> {
+    /// Asks for the kind of crime, its victim, its object and its scene. A story whose crime doesn't happen unseen at
+    /// night is also retold.
     pub(super) fn crime(&self) -> PartForm {
         let mut fields = vec![
             FormField::new(
@@ -48,7 +50,7 @@ impl FormWriter<'_> {
             fields.push(
                 retold
                     .with_fallbacks(vec![self.place().to_owned()])
-                    .repeatable(),
+                    .allowing_duplicates(),
             );
         }
         self.form(
@@ -95,6 +97,7 @@ impl FormWriter<'_> {
         self.form(&self.premise(), &task, fields.collect())
     }
 
+    /// Asks for each suspect's grudge against the victim.
     pub(super) fn motives(&self) -> PartForm {
         let victim = self.victim();
 
@@ -112,7 +115,7 @@ impl FormWriter<'_> {
             let name = self.draft.name(number);
             let ask = format!("one short sentence: what {victim} had done to {name}");
             FormField::new(numbered("grudge", number), FieldKind::Sentence, ask)
-                .with_words(self.name_words(number), Vec::new())
+                .requiring_one_of(self.name_words(number))
                 .with_fallbacks(self.fallbacks(
                     "motive",
                     number,
@@ -122,6 +125,7 @@ impl FormWriter<'_> {
         self.form(&self.premise(), &task, fields.collect())
     }
 
+    /// Asks how the culprit did it and, in a mystery with devices, for their confession.
     pub(super) fn truth(&self) -> PartForm {
         let culprit = self.plan.culprit;
         let name = self.draft.name(culprit);
@@ -145,10 +149,8 @@ impl FormWriter<'_> {
         let bare_object = self.draft.brief.phrasebook().bare(object);
         let ask = format!("one short sentence in the past tense: what {name} did with {object}");
         let field = FormField::new("how", FieldKind::Sentence, ask)
-            .with_words(
-                words::query_terms(bare_object),
-                self.name_words_of_others(culprit),
-            )
+            .requiring_one_of(words::query_terms(bare_object))
+            .forbidding(self.name_words_of_others(culprit))
             .with_fallbacks(self.fallbacks("how", 0, &[("name", name)]));
         let mut fields = vec![field];
         if !self.draft.devices.is_empty() {
@@ -160,7 +162,7 @@ impl FormWriter<'_> {
             );
             fields.push(
                 FormField::new("confession", FieldKind::Speech, ask)
-                    .with_words(Vec::new(), self.name_words(culprit))
+                    .forbidding(self.name_words(culprit))
                     .with_fallbacks(self.fallbacks("last-words", 0, &[])),
             );
         }

@@ -16,6 +16,8 @@ pub(crate) const ODDITIES: usize = 2;
 const EXCLAMATION_CHARS_MAX: usize = 60;
 
 impl FormWriter<'_> {
+    /// Asks for the details around the crime: the victim's portrait, the sight in the morning, the tool and its store,
+    /// and some oddities that lead nowhere.
     pub(super) fn scene(&self) -> PartForm {
         let victim = self.victim();
         let object = self.draft.value(DraftPart::Crime, "object");
@@ -29,7 +31,7 @@ impl FormWriter<'_> {
                  position there, and what they were like"
                 ),
             )
-            .with_words(words::query_terms(victim), Vec::new()),
+            .requiring_one_of(words::query_terms(victim)),
             self.stock_field(
                 "sight",
                 FieldKind::Sentence,
@@ -79,7 +81,8 @@ impl FormWriter<'_> {
         self.form(&self.premise(), &task, fields.collect())
     }
 
-    /// Every suspect is asked alike, so the culprit doesn't sound guiltier than the others.
+    /// Asks for a suspect's answers to the detective, and for gossip about them. Every suspect is asked alike, so the
+    /// culprit doesn't sound guiltier than the others.
     pub(super) fn suspect(&self, number: usize) -> PartForm {
         let name = self.draft.name(number);
         let victim = self.victim();
@@ -108,8 +111,8 @@ impl FormWriter<'_> {
 
         let [memory, hurt, denial, mut cornered] = speeches.map(|(key, ask)| {
             self.stock_field(key, FieldKind::Speech, number, ask)
-                .with_words(Vec::new(), self.name_words(number))
-                .repeatable()
+                .forbidding(self.name_words(number))
+                .allowing_duplicates()
         });
         cornered.chars_max = EXCLAMATION_CHARS_MAX;
         let mut fields = vec![memory, hurt, denial, cornered];
@@ -119,7 +122,7 @@ impl FormWriter<'_> {
         );
         fields.push(
             FormField::new("quirk", FieldKind::Sentence, ask)
-                .with_words(self.name_words(number), Vec::new())
+                .requiring_one_of(self.name_words(number))
                 .with_fallbacks(self.fallbacks("looks", number, &[("name", name)])),
         );
 
@@ -199,7 +202,7 @@ impl FormWriter<'_> {
             "I",
         );
         FormField::new(key, FieldKind::Speech, full_ask)
-            .with_words(Vec::new(), self.speaker_of(ask))
+            .forbidding(self.speaker_of(ask))
             .not_only_from(before)
     }
 

@@ -62,6 +62,7 @@ struct FormWriter<'a> {
 }
 
 impl FormWriter<'_> {
+    /// Asks for each character's name and job. Names that the story already has are given, and not asked for.
     fn cast(&self) -> PartForm {
         let story_names = self.people_of_story();
         let mut fields = Vec::new();
@@ -86,7 +87,7 @@ impl FormWriter<'_> {
             let job = FormField::new(numbered("job", number), FieldKind::Phrase, job_request);
             fields.push(
                 job.with_fallbacks(self.fallbacks("job", number, &[]))
-                    .repeatable(),
+                    .allowing_duplicates(),
             );
         }
 
@@ -104,6 +105,7 @@ impl FormWriter<'_> {
         }
     }
 
+    /// Asks for one character's greeting, motto, work, wants, hobby and looks.
     fn person(&self, number: usize) -> PartForm {
         let name = self.draft.name(number);
         let field = |key: &str, kind, ask: String| {
@@ -114,9 +116,8 @@ impl FormWriter<'_> {
             ))
         };
         // A greeting with the character's own name is a description and not a speech, so the name is forbidden.
-        let speech = |key, ask| {
-            field(key, FieldKind::Speech, ask).with_words(Vec::new(), self.name_words(number))
-        };
+        let speech =
+            |key, ask| field(key, FieldKind::Speech, ask).forbidding(self.name_words(number));
 
         let fields = vec![
             speech(
@@ -138,7 +139,7 @@ impl FormWriter<'_> {
                 FieldKind::Phrase,
                 "a hobby of yours, in one or two words".to_owned(),
             )
-            .repeatable(),
+            .allowing_duplicates(),
             field(
                 "looks",
                 FieldKind::Sentence,
@@ -219,7 +220,7 @@ impl FormWriter<'_> {
             "I",
         );
         let field = FormField::new("confession", FieldKind::Speech, ask)
-            .with_words(Vec::new(), self.name_words(number))
+            .forbidding(self.name_words(number))
             .with_fallbacks(self.fallbacks("confession", number, &[]));
         let task = format!(
             "{name} ({}) has a harmless secret. It is about {}.",
@@ -229,6 +230,7 @@ impl FormWriter<'_> {
         self.form(&self.premise(), &task, vec![field])
     }
 
+    /// Asks for the translation of the batch of stock phrases with this `number`.
     fn phrases(&self, number: usize) -> PartForm {
         let phrases = self
             .draft

@@ -21,7 +21,7 @@ impl FormWriter<'_> {
             "the name of that language, as one word",
         )
         .with_fallbacks(vec![brief.language.clone()])
-        .repeatable();
+        .allowing_duplicates();
         let task = "In which language is the text in quotation marks written? It \
                  doesn't matter where the story is set.";
         PartForm {
@@ -49,12 +49,14 @@ impl FormWriter<'_> {
         self.form(passage, "Read this passage.", fields)
     }
 
+    /// Asks for the title, the place and the premise. For a mystery with devices, it also asks whether the story fits a
+    /// crime that happens unseen at night.
     pub(super) fn setting(&self) -> PartForm {
         let title = capitalised(&self.draft.brief.name.as_str().replace('-', " "));
         let mut fields = vec![
             FormField::new("title", FieldKind::Phrase, "a title of two to five words")
                 .with_fallbacks(vec![title])
-                .repeatable(),
+                .allowing_duplicates(),
             FormField::new(
                 "about",
                 FieldKind::Sentence,
@@ -82,7 +84,7 @@ impl FormWriter<'_> {
         let idea = self.idea();
         let ask = "the story in one or two full sentences, which players read first. \
                  Keep its words and all its details, such as the year";
-        let mut field = FormField::new("premise", FieldKind::Paragraph, ask).repeatable();
+        let mut field = FormField::new("premise", FieldKind::Paragraph, ask).allowing_duplicates();
         field.fallbacks.extend(field.accept(&idea, None));
 
         if self.passages.is_empty() && idea.chars().count() <= WHOLE_IDEA_CHARS_MAX {

@@ -22,11 +22,32 @@ const COMMON_ANSWERS: [&str; 7] = [
 pub(super) fn write_head(out: &mut TomlLines, wording: &DraftWording<'_>, introduction: &str) {
     let draft = wording.draft;
     let name = draft.brief.name.as_str();
+    out.comment(&opening_comment(wording, introduction))
+        .paragraph();
+
+    let [title, about] = ["title", "about"].map(|key| wording.field(DraftPart::Setting, key));
+    // The same brief always gives the same uid, so a draft that is redone stays the same world.
+    let uid_source = format!("/drafts/{name}/{}/{}", draft.brief.seed, draft.brief.source);
+    let uid = Uuid::new_v5(&Uuid::NAMESPACE_URL, uid_source.as_bytes());
+    out.table("[world]").set("name", name);
+    out.set("uid", uid.to_string());
+    out.set("title", title.text)
+        .mark_if_fallback(title.is_fallback);
+    out.set("about", draft.premise_and_place())
+        .mark_if_fallback(about.is_fallback);
+    out.set("guests", true)
+        .remark("the first lines of a talk need no account");
+}
+
+/// The comment at the top of the file: the `introduction`, how the file was made, and whether it has fallbacks.
+fn opening_comment(wording: &DraftWording<'_>, introduction: &str) -> String {
+    let draft = wording.draft;
     let mut comment = format!(
         "{introduction}\n\nA language model wrote its names and sayings, and Parlor made its structure from the seed {}. Change \
          it as you like.",
         draft.brief.seed
     );
+
     let mut parts_with_fallbacks = draft.parts();
     parts_with_fallbacks.retain(|part| {
         draft
@@ -42,20 +63,7 @@ pub(super) fn write_head(out: &mut TomlLines, wording: &DraftWording<'_>, introd
     {
         comment += "\nStock phrases that are still English are plain fallbacks too.";
     }
-    out.comment(&comment).paragraph();
-
-    let [title, about] = ["title", "about"].map(|key| wording.field(DraftPart::Setting, key));
-    // The same brief always gives the same uid, so a draft that is redone stays the same world.
-    let uid_source = format!("/drafts/{name}/{}/{}", draft.brief.seed, draft.brief.source);
-    let uid = Uuid::new_v5(&Uuid::NAMESPACE_URL, uid_source.as_bytes());
-    out.table("[world]").set("name", name);
-    out.set("uid", uid.to_string());
-    out.set("title", title.text)
-        .mark_if_fallback(title.is_fallback);
-    out.set("about", draft.premise_and_place())
-        .mark_if_fallback(about.is_fallback);
-    out.set("guests", true)
-        .remark("the first lines of a talk need no account");
+    comment
 }
 
 /// Writes the dialects, up to the header of the grammar's rules.

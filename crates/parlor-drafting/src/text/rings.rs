@@ -77,6 +77,7 @@ impl<'a> CaseWriter<'a> {
         mystery::write_reactions(out, wording);
     }
 
+    /// Writes the facts that need no other note: the crime, the two things at the scene, and each suspect's motive.
     fn write_open_facts(&mut self) {
         let wording = self.wording;
         self.out.comment("What anybody can find out by asking: the crime, what lay at the scene, and a motive for each.");
@@ -117,6 +118,7 @@ impl<'a> CaseWriter<'a> {
         }
     }
 
+    /// Writes each suspect's false claim about where they were.
     fn write_lies(&mut self) {
         let wording = self.wording;
         self.out.comment(
@@ -288,6 +290,7 @@ impl<'a> CaseWriter<'a> {
         }
     }
 
+    /// Writes `[mystery]`: the briefing, the notes that an accusation needs, and the solution.
     fn write_mystery(&mut self) {
         let wording = self.wording;
         let culprit = wording.plan.culprit;

@@ -34,6 +34,7 @@ pub(super) struct DevicePhrase {
 }
 
 impl<'a> DraftWording<'a> {
+    /// Gathers a draft's phrases from its phrasebook and its devices. A model's translations replace them.
     pub(super) fn of(draft: &'a DraftedWorld) -> Self {
         let brief = &draft.brief;
         let mut phrases: BTreeMap<_, _> = brief

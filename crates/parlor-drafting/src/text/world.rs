@@ -12,6 +12,7 @@ use toml_edit::Array;
 /// The bond at which a character tells their secret. One kind line is enough.
 const TRUST: f64 = 0.2;
 
+/// The text of the world file for a draft that is no mystery.
 pub(super) fn world_file(wording: &DraftWording<'_>) -> String {
     let mut out = TomlLines::default();
     let name = &wording.draft.brief.name;
@@ -19,6 +20,22 @@ pub(super) fn world_file(wording: &DraftWording<'_>) -> String {
         "A drafted world.\n\n    parlor play {name}.toml     plays one conversation\n    parlor up {name}.toml       serves it"
     );
     cast::write_head(&mut out, wording, &introduction);
+    write_rules(&mut out);
+    cast::write_dialects(&mut out);
+    write_script(&mut out, wording);
+    for number in wording.character_numbers() {
+        write_character(&mut out, wording, number);
+    }
+
+    write_questions_and_answers(&mut out, wording);
+
+    write_news(&mut out, wording);
+    write_secrets(&mut out, wording);
+    out.into_text()
+}
+
+/// Ends `[world]` with the pace, and writes the mechanics and `[crisis]`.
+fn write_rules(out: &mut TomlLines) {
     out.set("pace", "2s").remark("a pause between lines");
     out.table("[mechanics.exchange_limit]");
     out.set("max", QUESTIONS as i64 + 2)
@@ -28,30 +45,24 @@ pub(super) fn world_file(wording: &DraftWording<'_>) -> String {
     out.table("[crisis]")
         .set("story", true)
         .remark("talks begin as stories, whose dangers are fiction");
+}
 
-    cast::write_dialects(&mut out);
-    write_script(&mut out, wording);
-    for number in wording.character_numbers() {
-        write_character(&mut out, wording, number);
-    }
-
-    cast::write_questions(&mut out, wording);
+/// Writes what people can ask, and the answers that all characters share.
+fn write_questions_and_answers(out: &mut TomlLines, wording: &DraftWording<'_>) {
+    cast::write_questions(out, wording);
     for number in 0..QUESTIONS {
         let question = wording.entry(DraftPart::Topics, "question", number);
         out.list(&numbered("question", number), [question.text])
             .mark_if_fallback(question.is_fallback);
     }
     out.list("secret", wording.asking_words("secret"));
-    cast::write_answers(&mut out, wording);
+
+    cast::write_answers(out, wording);
     out.list("secret", wording.variants("too-soon", &[]));
     out.list(
         "opinion",
         wording.variants("opinion", &[("name", "#other#")]),
     );
-
-    write_news(&mut out, wording);
-    write_secrets(&mut out, wording);
-    out.into_text()
 }
 
 /// Writes the rules by which the characters talk to each other. Each line answers the question that it hears, and asks
@@ -125,6 +136,7 @@ fn write_news(out: &mut TomlLines, wording: &DraftWording<'_>) {
     }
 }
 
+/// Writes each character's secret, and the lie that covers one of them. The liar is the plan's culprit.
 fn write_secrets(out: &mut TomlLines, wording: &DraftWording<'_>) {
     let liar = wording.plan.culprit;
     out.comment(
@@ -151,7 +163,11 @@ fn write_secrets(out: &mut TomlLines, wording: &DraftWording<'_>) {
         out.set("says", wording.variant("secret-says", number, &values));
         out.list("asked_by", wording.asking_words("secret"));
     }
+    write_lie_and_hint(out, wording, liar);
+}
 
+/// Writes the denial with which `liar` covers their secret, and the hint from their friends that unlocks it.
+fn write_lie_and_hint(out: &mut TomlLines, wording: &DraftWording<'_>, liar: usize) {
     let values = [("name", wording.name(liar))];
     wording.begin_fact(out, "lie");
     out.set("text", wording.phrase("denial-note", &values));

@@ -14,7 +14,7 @@ const CUES_MAX: usize = 80;
 /// The usual phrases for a topic, and the name of the thing that it is about.
 pub(super) fn of_topic(wording: &DraftWording<'_>, topic: NoteTopic) -> Vec<String> {
     let book = wording.draft.brief.phrasebook();
-    let mut cues = wording.asking_words(topic.phrases().1);
+    let mut cues = wording.asking_words(topic.asking_words_key());
     match topic {
         NoteTopic::Means => cues.extend(peculiar_to(book.bare(wording.tool().text), "")),
         NoteTopic::Found => cues.push(

@@ -60,6 +60,7 @@ pub(super) fn write_setting(out: &mut TomlLines, wording: &DraftWording<'_>) {
     out.list("reply", wording.variants("lounge-reply", &[]));
 }
 
+/// Writes a suspect's table, with their own answers about the victim, their grudge and their guilt.
 fn write_suspect(out: &mut TomlLines, wording: &DraftWording<'_>, number: usize) {
     let portrait = wording.field(DraftPart::Scene, "portrait").text;
     let grudge = wording.entry(DraftPart::Motives, "grudge", number).text;
@@ -84,26 +85,36 @@ fn write_suspect(out: &mut TomlLines, wording: &DraftWording<'_>, number: usize)
     }
 }
 
+/// Writes the table of questions. Each key names a question, and lists the words by which a player can ask it. The
+/// answers stand under the same keys, in [`write_answers`] and [`write_suspect`].
 fn write_questions(out: &mut TomlLines, wording: &DraftWording<'_>, notes: &CaseNotes<'_>) {
     cast::write_questions(out, wording);
+    // These ask whether the suspect did it, how they got on with the victim, what happened and when, when they last saw
+    // the victim, and who has a key.
     for key in ["guilty", "terms", "what", "when", "last", "access"] {
         out.list(key, wording.asking_words(key));
     }
     for topic in [NoteTopic::Found, NoteTopic::Means] {
-        out.list(topic.phrases().1, cues::of_topic(wording, topic));
+        out.list(topic.asking_words_key(), cues::of_topic(wording, topic));
     }
     for number in wording.character_numbers() {
         out.list(&numbered("grudge", number), notes.cues_of_motive(number));
     }
+    write_questions_about_victim(out, wording);
+}
 
+/// Writes the questions what the victim was like and what their position was, in every way of naming the victim.
+fn write_questions_about_victim(out: &mut TomlLines, wording: &DraftWording<'_>) {
     let victim = wording.field(DraftPart::Crime, "victim").text;
     let the_victim = wording.phrase("the-victim", &[]);
-    // A player may call the victim by the whole name, by one word of it that is no title, or "the victim".
+    // A player may say one word of the name, the whole name, or "the victim". Words of up to three bytes are not used
+    // alone, which leaves out "Mr" and "Mrs", but also short names.
     let names: Vec<_> = victim
         .split(' ')
         .filter(|word| word.len() > "Mrs".len())
         .chain([victim, &the_victim])
         .collect();
+
     for key in ["victim", "position"] {
         let mut phrases: Vec<_> = wording
             .asking_words(key)
@@ -126,7 +137,7 @@ fn write_answers(out: &mut TomlLines, wording: &DraftWording<'_>, notes: &CaseNo
     out.list("what", [crime_sentence(wording)]);
     out.list("access", wording.variants("own-key", &[]));
     for topic in [NoteTopic::When, NoteTopic::Found, NoteTopic::Means] {
-        out.list(topic.phrases().1, notes.text_on(topic));
+        out.list(topic.asking_words_key(), notes.text_on(topic));
     }
     write_reactions(out, wording);
 }
@@ -145,9 +156,16 @@ pub(super) fn write_reactions(out: &mut TomlLines, wording: &DraftWording<'_>) {
     }
 }
 
+/// Writes `[mystery]`: what the player is told at the start, the solution, and the evidence that an accusation needs.
 fn write_mystery(out: &mut TomlLines, wording: &DraftWording<'_>, notes: &CaseNotes<'_>) {
+    write_briefing(out, wording);
+    write_solution(out, wording);
+    write_evidence(out, wording, notes);
+}
+
+/// Begins `[mystery]` with the briefing, the suggested questions and the rules of the case.
+fn write_briefing(out: &mut TomlLines, wording: &DraftWording<'_>) {
     let draft = wording.draft;
-    let culprit = wording.plan.culprit;
     let portrait = wording.field(DraftPart::Scene, "portrait");
     let opening = [draft.premise(), draft.value(DraftPart::Setting, "about")]
         .into_iter()
@@ -169,15 +187,21 @@ fn write_mystery(out: &mut TomlLines, wording: &DraftWording<'_>, notes: &CaseNo
         .mark_if_fallback(crime_has_fallback || portrait.is_fallback);
     out.list(
         "questions",
-        GENERAL_TOPICS.map(|topic| wording.phrase(topic.phrases().0, &[])),
+        GENERAL_TOPICS.map(|topic| wording.phrase(topic.question_key(), &[])),
     );
+    // An accusation needs two notes for each innocent suspect.
     out.set("facts_min", 2 * (wording.slugs.len() as i64 - 1))
         .remark("the notes that an accusation needs");
     if draft.brief.hides_solution {
         out.set("hide_solution", true)
             .remark("neither the check nor the editor shows it unasked");
     }
+}
 
+/// Continues `[mystery]` with the culprit, the explanation of the case, and the confession.
+fn write_solution(out: &mut TomlLines, wording: &DraftWording<'_>) {
+    let draft = wording.draft;
+    let culprit = wording.plan.culprit;
     let how = wording.field(DraftPart::Truth, "how");
     let values = [
         ("name", wording.name(culprit)),
@@ -200,8 +224,12 @@ fn write_mystery(out: &mut TomlLines, wording: &DraftWording<'_>, notes: &CaseNo
         .mark_if_fallback(how.is_fallback);
     out.set("last_words", confession.text)
         .mark_if_fallback(confession.is_fallback);
+}
 
-    let victim = [("victim", draft.value(DraftPart::Crime, "victim"))];
+/// Writes the two questions of an accusation, about the culprit's motive and cover, with the notes that answer them.
+fn write_evidence(out: &mut TomlLines, wording: &DraftWording<'_>, notes: &CaseNotes<'_>) {
+    let culprit = wording.plan.culprit;
+    let victim = [("victim", wording.draft.value(DraftPart::Crime, "victim"))];
     for (question, ids) in [
         ("evidence-motive", vec![notes.motive_of(culprit)]),
         ("evidence-cover", notes.against_culprit()),

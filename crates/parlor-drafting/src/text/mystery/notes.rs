@@ -48,6 +48,7 @@ pub(super) struct CaseNotes<'a> {
 }
 
 impl<'a> CaseNotes<'a> {
+    /// Collects the notes of the case: those of each device, of the scene, and of each suspect.
     pub(super) fn of(wording: &'a DraftWording<'a>) -> Self {
         let roll = Dice::new(wording.draft.brief.seed, Uuid::nil()).roll("notes");
         let mut case = Self {
@@ -115,41 +116,15 @@ impl<'a> CaseNotes<'a> {
             .collect()
     }
 
+    /// Adds one of a device's notes, with the suspects of `cast` in its roles.
     fn add_from_device(&mut self, cast: &CastDevice, note: &DeviceNote) {
         let wording = self.wording;
         let teller = match note.teller {
             Some(role) => cast.roles[&role],
             None => self.bystander(&Vec::from_iter(cast.roles.values().copied())),
         };
-        let twist = cast.device().twist();
-        let shielded = cast.roles.get(&DeviceRole::Shielded).copied();
         let phrase = wording.device_phrase(cast, &note.id);
-
-        // A bystander's note and the two halves of a contradiction are plain observations, which don't name their
-        // teller.
-        let is_impersonal =
-            note.teller.is_none() || twist.is_some_and(|twist| twist.opened_by.contains(&note.id));
-        let is_twist = twist.is_some_and(|twist| twist.id == note.id);
-        let mut base_note = if is_impersonal {
-            CaseNote {
-                text: phrase.text,
-                ..CaseNote::default()
-            }
-        } else if note.opened_by.is_empty() {
-            self.quoted("statement", teller, phrase.text)
-        } else {
-            self.quoted("admission", teller, phrase.text)
-        };
-        if is_twist {
-            let cornered = wording.field(DraftPart::Suspect(teller), "cornered").text;
-            base_note.says = base_note.says.map(|says| format!("{cornered} {says}"));
-            base_note.accuses = shielded;
-        }
-        if !note.opened_by.is_empty()
-            && let Some(shielded) = shielded
-        {
-            base_note.reply = Some((shielded, self.reaction_to_exposure(cast, shielded)));
-        }
+        let base_note = self.spoken_note(cast, note, teller, phrase.text);
 
         self.notes.push(CaseNote {
             key: cast.key_of(&note.id),
@@ -167,6 +142,51 @@ impl<'a> CaseNotes<'a> {
             clears: note.clears.iter().map(|role| cast.roles[role]).collect(),
             ..base_note
         });
+    }
+
+    /// The words of a device's note: its `text` as an observation or as a quotation of `teller`, and what the suspect
+    /// whom it exposes replies. The other fields have their defaults.
+    fn spoken_note(
+        &self,
+        cast: &CastDevice,
+        note: &DeviceNote,
+        teller: usize,
+        text: String,
+    ) -> CaseNote {
+        let twist = cast.device().twist();
+        let shielded = cast.roles.get(&DeviceRole::Shielded).copied();
+
+        // A bystander's note and the two halves of a contradiction are plain observations, which don't name their
+        // teller.
+        let is_impersonal =
+            note.teller.is_none() || twist.is_some_and(|twist| twist.opened_by.contains(&note.id));
+        let mut spoken = if is_impersonal {
+            CaseNote {
+                text,
+                ..CaseNote::default()
+            }
+        } else if note.opened_by.is_empty() {
+            self.quoted("statement", teller, text)
+        } else {
+            self.quoted("admission", teller, text)
+        };
+
+        // The twist begins with its teller's exclamation, and accuses the suspect whom the device has shielded.
+        let is_twist = twist.is_some_and(|twist| twist.id == note.id);
+        if is_twist {
+            let cornered = self
+                .wording
+                .field(DraftPart::Suspect(teller), "cornered")
+                .text;
+            spoken.says = spoken.says.map(|says| format!("{cornered} {says}"));
+            spoken.accuses = shielded;
+        }
+        if !note.opened_by.is_empty()
+            && let Some(shielded) = shielded
+        {
+            spoken.reply = Some((shielded, self.reaction_to_exposure(cast, shielded)));
+        }
+        spoken
     }
 
     /// Draws one of the topics on which an aside may be told, if the note is an aside. The halves of contradictions are
@@ -221,6 +241,12 @@ impl<'a> CaseNotes<'a> {
         discovery.teller = Some(finder);
         discovery.is_fallback = sight.is_fallback;
 
+        self.add_oddities();
+    }
+
+    /// Adds the odd observations that lead nowhere, each told by a bystander.
+    fn add_oddities(&mut self) {
+        let wording = self.wording;
         for number in 0..ODDITIES {
             let oddity = wording.entry(DraftPart::Scene, "oddity", number);
             let teller = self.bystander(&[]);
@@ -330,7 +356,7 @@ impl<'a> CaseNotes<'a> {
         let victim = self.wording.field(DraftPart::Crime, "victim").text;
         note.question.clone().unwrap_or_else(|| {
             self.wording
-                .phrase(topic.phrases().0, &[("victim", victim)])
+                .phrase(topic.question_key(), &[("victim", victim)])
         })
     }
 
@@ -376,6 +402,7 @@ impl<'a> CaseNotes<'a> {
         }
     }
 
+    /// Writes a note as a fact: its text and teller, how a player gets it, and whom it clears or accuses.
     fn write_note(&self, out: &mut TomlLines, note: &CaseNote) {
         let wording = self.wording;
         let slugs = &wording.slugs;
@@ -390,6 +417,22 @@ impl<'a> CaseNotes<'a> {
             out.set("says", says);
         }
 
+        self.write_ways_to_learn(out, note);
+
+        if !note.clears.is_empty() {
+            out.list("clears", note.clears.iter().map(|suspect| &slugs[*suspect]));
+        }
+        if let Some(accused) = note.accuses {
+            out.list("accuses", [&slugs[accused]]);
+        }
+        if let Some((suspect, reply)) = &note.reply {
+            out.set("replies", inline_table([(&slugs[*suspect], reply)]));
+        }
+    }
+
+    /// Writes the keys that say when a note is told: what asks for it, and which notes must be known first.
+    fn write_ways_to_learn(&self, out: &mut TomlLines, note: &CaseNote) {
+        let wording = self.wording;
         if let Some(topic) = note.topic {
             out.set("question", self.question_of(note, topic))
                 .list("asked_by", cues::of_topic(wording, topic));
@@ -415,16 +458,6 @@ impl<'a> CaseNotes<'a> {
             let ids: Array = note.opened_by.iter().map(|key| self.id_of(key)).collect();
             out.set("secret", true)
                 .set("tell_if", inline_table([(kind, ids)]));
-        }
-
-        if !note.clears.is_empty() {
-            out.list("clears", note.clears.iter().map(|suspect| &slugs[*suspect]));
-        }
-        if let Some(accused) = note.accuses {
-            out.list("accuses", [&slugs[accused]]);
-        }
-        if let Some((suspect, reply)) = &note.reply {
-            out.set("replies", inline_table([(&slugs[*suspect], reply)]));
         }
     }
 }
